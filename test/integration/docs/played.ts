@@ -3,12 +3,12 @@
  * `text` right after one is what it prints. A page starts from nothing, and has its sandbox stopped for it.
  */
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
-
-const BIN = join(import.meta.dirname, "../../../bin");
+import { BIN } from "../../harness/programs/ours.ts";
+import { settled } from "./settled.ts";
 
 /** Commands, and what they are said to print. */
 const EXAMPLE = /^```sh\n(?<commands>.*?)^```\n(?:\n```text\n(?<output>.*?)^```\n)?/gms;
@@ -20,9 +20,9 @@ const EXAMPLE = /^```sh\n(?<commands>.*?)^```\n(?:\n```text\n(?<output>.*?)^```\
 const NETWORK = "127.0.1.";
 const OWN_NETWORK = `127.${1 + (process.pid % 254)}.${(process.pid >> 8) & 255}.`;
 
-/** Between the outputs of blocks, and before the exit status of each: no program prints them. */
+/** After each block the shell tells how it went, between characters that no program prints. */
 const MARK = "\u001e";
-const STATUS = "\u001f";
+const REPORT = `printf '${MARK}%s${MARK}%s${MARK}%s${MARK}' "$?" "$OVN_IC_SANDBOX" "$OVN_IC_CONFIG"`;
 
 /** What is another one each time. */
 const VOLATILE: readonly [RegExp, string][] = [
@@ -32,21 +32,8 @@ const VOLATILE: readonly [RegExp, string][] = [
   [/\/tmp\/[\w./-]+/g, "PATH"],
   // What was missing after a second, if it took as long.
   [/^(ovn-ic wait: .*\n)+(?=Reached after)/gm, ""],
+  [/^ovn-ic az \w+: waiting: .*\n/gm, ""],
 ];
-
-/**
- * Before a block whose output is shown: a person takes longer from one block to the next than controllers do,
- * as long as they run.
- */
-const SETTLE = `
-[ -z "\${OVN_IC_SANDBOX-}" ] || (
-  for in_zone in $(compgen -A function in_); do
-    $in_zone ovn-nbctl --timeout=10 --wait=sb sync
-    $in_zone ovn-appctl -t ovn-ic version || exit
-  done
-  timeout 10 bash -c 'until ovn-ic doctor --check=IC0206 --json | grep -F "\\"problems\\":[]"; do sleep 0.1; done'
-) >/dev/null 2>&1
-`;
 
 const steady = (output: string): string =>
   VOLATILE.reduce((kept, [pattern, name]) => kept.replace(pattern, name), output);
@@ -58,38 +45,49 @@ const steady = (output: string): string =>
  * @throws Error when a block fails whose output the page doesn't show: a reader would be left with it.
  */
 export async function played(page: string): Promise<string> {
-  const blocks = [...page.matchAll(EXAMPLE)].map(
-    ({ groups }) => `${groups?.["output"] === undefined ? "" : SETTLE}${groups?.["commands"]}`,
-  );
-  const outputs = (await run(blocks)).split(MARK);
-  if (outputs.length !== blocks.length + 1)
-    throw new Error(
-      `the shell ended after ${outputs.length - 1} of ${blocks.length} blocks:\n${outputs.at(-1)}`,
-    );
+  const outcomes = await run([...page.matchAll(EXAMPLE)].map(({ groups }) => groups?.["commands"] ?? ""));
   return page.replace(EXAMPLE, (whole, commands: string, shown: string | undefined) => {
-    const [output = "", status] = (outputs.shift() ?? "").split(STATUS);
+    const { output = "", status } = outcomes.shift() ?? {};
     if (shown === undefined && status !== "0") throw new Error(`status ${status}: ${commands}${output}`);
     if (shown === undefined || steady(shown) === steady(output)) return whole;
     return `\`\`\`sh\n${commands}\`\`\`\n\n\`\`\`text\n${output}\`\`\`\n`;
   });
 }
 
-async function run(blocks: readonly string[]): Promise<string> {
+interface Outcome {
+  readonly output: string;
+  readonly status: string;
+}
+
+/** Types each block when all has come to rest that the one before has set going. */
+async function run(blocks: readonly string[]): Promise<Outcome[]> {
   const home = await mkdtemp(join(tmpdir(), "page-"));
-  const script = [
-    `trap '[ -z "\${OVN_IC_SANDBOX-}" ] || ovn-ic sandbox --stop "$OVN_IC_SANDBOX" >/dev/null 2>&1' EXIT`,
-    ...blocks.map((commands) => `${commands}printf '${STATUS}%s${MARK}' "$?"\n`),
-  ]
-    .join("\n")
-    .replaceAll(NETWORK, OWN_NETWORK);
+  const shell = spawn("bash", ["--noprofile", "--norc"], {
+    cwd: home,
+    env: { ...process.env, HOME: home, PATH: `${BIN}:${process.env["PATH"]}` },
+    stdio: ["pipe", "pipe", "inherit"],
+  });
+  const ended = once(shell, "exit");
+  const chunks = shell.stdout.setEncoding("utf8")[Symbol.asyncIterator]();
+  const outcomes: Outcome[] = [];
   try {
-    const shell = spawn("bash", ["--noprofile", "--norc", "-c", `exec 2>&1 </dev/null\n${script}`], {
-      cwd: home,
-      env: { ...process.env, HOME: home, PATH: `${BIN}:${process.env["PATH"]}` },
-      stdio: ["ignore", "pipe", "inherit"],
-    });
-    return (await text(shell.stdout)).replaceAll(OWN_NETWORK, NETWORK);
+    shell.stdin.write(`trap 'ovn-ic sandbox --stop "$OVN_IC_SANDBOX" >/dev/null 2>&1' EXIT\n`);
+    for (const commands of blocks) {
+      shell.stdin.write(`{\n${commands.replaceAll(NETWORK, OWN_NETWORK)}} 2>&1 </dev/null; ${REPORT}\n`);
+      let printed = "";
+      while (printed.split(MARK).length < REPORT.split(MARK).length) {
+        const { done, value } = await chunks.next();
+        if (done) throw new Error(`the shell has ended: ${commands}${printed}`);
+        printed += value;
+      }
+      const [output = "", status = "", sandbox, config] = printed.split(MARK);
+      outcomes.push({ output: output.replaceAll(OWN_NETWORK, NETWORK), status });
+      if (sandbox && config) await settled(sandbox, config);
+    }
+    return outcomes;
   } finally {
+    shell.stdin.end();
+    await ended;
     await rm(home, { recursive: true, force: true });
   }
 }
