@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `npm test`: set-up if needed, lint, types, import rules, width of comments, dead code, build, tests.
+# `npm test`: set-up if needed, build, tests, lint, types, import rules, width of comments, dead code.
 # Arguments go to vitest, and limit the tests only: `npm test -- packages/ovsdb-client-ts`.
 #
 # A check that fails keeps no test from running: one run tells all that is wrong. At the end stands what failed, and
@@ -19,9 +19,9 @@ trap 'rm -rf "$outputs"' EXIT
 
 failed=()
 declare -A checks=()
-# Begins a check: its name, and the command. Several run beside each other.
+# Begins a check: its name, and the command. It runs beside the tests, while these wait for something.
 begin() {
-  "${@:2}" >"$outputs/$1" 2>&1 &
+  nice -n 19 "${@:2}" >"$outputs/$1" 2>&1 &
   checks[$1]=$!
 }
 
@@ -41,22 +41,22 @@ need() {
 }
 
 need set-up scripts/setup.sh
-# What many tests compare with comes while other things are checked.
+# What many tests compare with comes while the first ones run.
 if (($# == 0)) && [[ -z ${OVN_SID_ROOT-} && ! -e .cache/ovn-sid ]]; then
   mkdir -p .cache
   flock .cache/ovn-sid.lock scripts/install-ovn.sh sid >/dev/null 2>&1 &
 fi
+need build node scripts/build.mjs
 begin types scripts/check-types.sh
 begin lint biome ci --colors=off .
 begin "import rules" node scripts/check-imports.mjs
 begin "width of comments" node scripts/check-comments.mjs
 begin "dead code" knip --no-progress
-need build node scripts/build.mjs
-for name in lint "import rules" "width of comments" "dead code" types; do end "$name"; done
 
 printf '== tests\n'
-vitest run --reporter=default --reporter=json --outputFile.json="$report" "$@"
+vitest run --reporter=default --reporter=./scripts/outcome-reporter.mjs --outputFile="$report" "$@"
 tests=$?
+for name in lint "import rules" "width of comments" "dead code" types; do end "$name"; done
 
 node scripts/count-tests.mjs "$report" "$tests" "${failed[@]}"
 ((tests == 0 && ${#failed[@]} == 0))

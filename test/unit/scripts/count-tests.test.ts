@@ -1,0 +1,36 @@
+// The last lines of `npm test` are all that some get to see of a run.
+import { spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { makeDirectory } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { ROOT } from "../../harness/programs/ours.ts";
+
+const run = (script: string, ...words: string[]) =>
+  spawnSync(process.execPath, [join(ROOT, script), ...words], { encoding: "utf8" });
+
+test("they say how a page differs, and what failed outside of tests", () => {
+  const directory = makeDirectory();
+  const report = join(directory, "report.json");
+  const tests = `
+    test("page", () => expect("same\\nnow\\n").toMatchFileSnapshot("page.md"));
+    test("good", () => {});
+    describe("lab", () => {
+      beforeAll(() => { throw new Error("no server"); });
+      test("never", () => {});
+    });`;
+  writeFileSync(join(directory, "page.md"), "same\nbefore\n");
+  writeFileSync(join(directory, "some.test.mjs"), tests);
+  const reporter = [`--reporter=${join(ROOT, "scripts/outcome-reporter.mjs")}`, `--outputFile=${report}`];
+  const { status } = run("node_modules/vitest/vitest.mjs", "run", "--globals", "-r", directory, ...reporter);
+
+  const { stdout } = run("scripts/count-tests.mjs", report, String(status));
+  expect(stdout).toContain("some.test.mjs\n  no server\n");
+  expect(stdout).toContain("  - before\n  + now\n");
+  expect(stdout).toMatch(/\n1 passed, 2 failed, 1 skipped\n$/);
+});
+
+test("a run that leaves no report is a failure, and so is each check", () => {
+  const { stdout } = run("scripts/count-tests.mjs", join(makeDirectory(), "none"), "137", "lint");
+  expect(stdout).toMatch(/lint failed\nvitest failed.*\n0 passed, 2 failed\n$/);
+});
