@@ -65,8 +65,12 @@ export class RowIndex<R extends { readonly _uuid: Uuid }> implements Index<R> {
   find(...values: readonly IndexKey[]): readonly R[] {
     const bucket = this.#bucket(values);
     if (bucket === undefined) return NONE;
+    if (typeof bucket === "string") {
+      const row = this.#rows.get(bucket);
+      return row === undefined ? NONE : [row];
+    }
     const rows: R[] = [];
-    for (const uuid of typeof bucket === "string" ? [bucket] : bucket) {
+    for (const uuid of bucket) {
       const row = this.#rows.get(uuid);
       if (row !== undefined) rows.push(row);
     }
@@ -122,15 +126,20 @@ function replacePath(root: Level, before: readonly IndexKey[], after: readonly I
   if (after.length > 0) addPath(root, after, uuid);
 }
 
-/** Only what is not the same at both ends has changed, which in sorted keys is nearly nothing else. */
+/**
+ * One walk along both lists: of sorted keys only those are touched that came or went. In another order a key
+ * may seem to do both, so that none is added before all are removed.
+ */
 function replaceList(root: Level, before: readonly IndexKey[], after: readonly IndexKey[], uuid: Uuid): void {
-  const least = Math.min(before.length, after.length);
-  let head = 0;
-  while (head < least && before[head] === after[head]) head++;
-  let tail = 0;
-  while (tail < least - head && before.at(-1 - tail) === after.at(-1 - tail)) tail++;
-  for (let i = head; i < before.length - tail; i++) removeKey(root, before[i] ?? null, uuid);
-  for (let i = head; i < after.length - tail; i++) addKey(root, after[i] ?? null, uuid);
+  const added: IndexKey[] = [];
+  let next = 0;
+  for (const key of before) {
+    while (next < after.length && after[next] !== key && (after[next] ?? "") < (key ?? ""))
+      added.push(after[next++] ?? null);
+    if (after[next] === key) next++;
+    else removeKey(root, key, uuid);
+  }
+  for (const key of added.concat(after.slice(next))) addKey(root, key, uuid);
 }
 
 function addPath(root: Level, path: readonly IndexKey[], uuid: Uuid): void {

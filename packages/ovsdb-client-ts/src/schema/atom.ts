@@ -39,19 +39,11 @@ export const EMPTY_SET: readonly never[] = Object.freeze([]);
 export const EMPTY_MAP: ReadonlyMap<never, never> = new Map<never, never>();
 export const ZERO_UUID = "00000000-0000-0000-0000-000000000000";
 
-const UUID_FORM = ZERO_UUID;
-const HYPHEN = 0x2d;
+const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 
 /** Whether a text is a whole uuid (RFC 7047 §3.1), in lower case as servers write it. */
 export function isUuid(text: string): text is Uuid {
-  if (text.length !== UUID_FORM.length) return false;
-  // By hand, which is twice as fast as a regular expression: a replica checks every uuid that it reads.
-  for (let i = 0; i < UUID_FORM.length; i++) {
-    const c = text.charCodeAt(i);
-    const isHex = (c >= 0x30 && c <= 0x39) || (c >= 0x61 && c <= 0x66);
-    if (UUID_FORM.charCodeAt(i) === HYPHEN ? c !== HYPHEN : !isHex) return false;
-  }
-  return true;
+  return UUID.test(text);
 }
 
 /** The one representation of a 64-bit integer: a number where that is exact. */

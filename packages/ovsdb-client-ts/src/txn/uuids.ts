@@ -22,13 +22,12 @@ export function withUuids(json: JsonValue, uuid: EncodeUuid): JsonValue {
  * their first digits. Loading node:crypto for `randomUUID` would take a short program milliseconds.
  */
 export function newUuid(): string {
-  const [a, b, c, d] = [word(), word(), word(), word()];
-  const variant = "89ab"[Number.parseInt(c.slice(0, 1), 16) & 3];
-  return `${a}-${b.slice(0, 4)}-4${b.slice(5)}-${variant}${c.slice(1, 4)}-${c.slice(4)}${d}`;
+  const variant = "89ab"[Math.floor(Math.random() * 4)];
+  return `${digits(4)}${digits(4)}-${digits(4)}-4${digits(3)}-${variant}${digits(3)}-${digits(6)}${digits(6)}`;
 }
 
-function word(): string {
-  return Math.floor(Math.random() * 2 ** 32)
-    .toString(16)
-    .padStart(8, "0");
+/** Random hexadecimal ones, six at most: V8 takes much longer to write a number of 32 bits. */
+function digits(count: number): string {
+  const limit = 1 << (4 * count);
+  return (limit | (Math.random() * limit)).toString(16).slice(1);
 }
