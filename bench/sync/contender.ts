@@ -125,6 +125,8 @@ export function cpuOf(pid: number): number {
   return nanoseconds / 1e6;
 }
 
+const ENDS_WITHIN_MS = 10_000;
+
 /** A running one. */
 export class Running {
   readonly directory = mkdtempSync("/tmp/ov-bench-");
@@ -206,7 +208,10 @@ export class Running {
 
   async stop(): Promise<void> {
     this.#child.kill("SIGTERM");
+    // C takes signals between two passes only, and one may take many minutes.
+    const impatient = setTimeout(() => this.#child.kill("SIGKILL"), ENDS_WITHIN_MS);
     await this.#exited;
+    clearTimeout(impatient);
     rmSync(this.directory, { recursive: true, force: true });
   }
 }
