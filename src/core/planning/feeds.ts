@@ -27,7 +27,9 @@ export function fedUnits<S extends OvsSchema>(
       }
     }
   }
-  return inTurn([keys, ...lists]);
+  // Servers tell rows in no order. In that of their keys, the routes of one transaction are for a few routers
+  // instead of hundreds, each of which is a row that the server writes and tells of.
+  return inTurn([planner.independent === true ? [...keys].sort() : keys, ...lists]);
 }
 
 function* inTurn(lists: readonly Iterable<string>[]): Generator<string, void, void> {

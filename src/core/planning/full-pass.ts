@@ -8,6 +8,7 @@ import type { PlanObserver } from "./observer.ts";
 import { observed } from "./observer.ts";
 import { Plan } from "./plan.ts";
 import type { Planner } from "./planner.ts";
+import { allUnits } from "./planner.ts";
 import type { PlannedTransaction, UnitOperations } from "./transactions.ts";
 import { TunnelKeys } from "./tunnel-keys.ts";
 
@@ -45,7 +46,7 @@ function planAll(view: View, planners: readonly Planner[], options: FullPassOpti
   if (orphans(view) !== null) return [];
   for (const planner of planners) {
     if (planner.last === true && [...parts.values()].some((list) => list.length > 0)) continue;
-    for (const key of new Set(planner.units(view))) {
+    for (const key of allUnits(planner, view)) {
       const plan = new Plan({
         warn: options.warn ?? (() => {}),
         explain: options.explain ?? null,

@@ -68,9 +68,20 @@ export interface Planner {
   readonly last?: boolean;
   /** What people know a unit by, where the parts of its key don't tell them. */
   nameOf?(key: string, view: View): string | undefined;
-  /** The keys of all units that have, or should have, anything. */
+  /** The keys of all units that have, or should have, anything; but see `leftovers`. */
   units(view: View): Iterable<string>;
+  /**
+   * The keys of units that have something, and that no row of the `partial` tables leads to: `units` may
+   * leave them out. They are asked for once these tables are known whole. Before that it would be nearly
+   * all, and each would be planned only to wait.
+   */
+  leftovers?(view: View): Generator<string, void, void>;
   plan(key: string, view: View, plan: Plan): void;
+}
+
+/** The keys of all units of a planner, each once. */
+export function allUnits(planner: Planner, view: View): Set<string> {
+  return new Set([...planner.units(view), ...(planner.leftovers?.(view) ?? [])]);
 }
 
 /** What a controller goes by: what should exist, and which rows that takes. */

@@ -18,6 +18,7 @@ import {
   isTrue,
   joinKey,
   leadsToTransitSwitch,
+  networkKey,
   prefixKey,
   routerBehind,
   routerOf,
@@ -146,7 +147,7 @@ export const advertisedRoutes: Planner = {
     reconcile(view, plan, {
       database: "icSb",
       table: "Route",
-      existing: ownRoutes(view, key),
+      existing: ownRoutes(view, key, text),
       keysOf: (route) => [joinKey(route.route_table, route.nexthop)],
       desired,
       whyNot: (route) =>
@@ -159,10 +160,16 @@ function unitOf(route: Route): string {
   return joinKey(route.transit_switch, prefixKey(route.ip_prefix));
 }
 
-function ownRoutes(view: View, key: string): Route[] {
-  return [...view.icSbIndexes.routeByPrefix.find(key)].filter(
-    (route) => route.availability_zone === view.zone,
-  );
+/** Routes to one network that are gone through rather than looked up. */
+const FEW = 64;
+
+function ownRoutes(view: View, key: string, prefix: string): Route[] {
+  const { routeByNetwork, routeByPrefix } = view.icSbIndexes;
+  const network = networkKey(prefix);
+  // An index is made when it is first used, of the routes of all zones. Learning needs the first one anyway.
+  const routes =
+    routeByNetwork.count(network) <= FEW ? routeByNetwork.find(network) : routeByPrefix.find(key);
+  return routes.filter((route) => route.availability_zone === view.zone && unitOf(route) === key);
 }
 
 /** Every prefix that a router could advertise. */

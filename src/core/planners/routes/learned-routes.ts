@@ -127,7 +127,10 @@ export const learnedRoutes: Planner = {
     return `${text} of router ${view.nb.Logical_Router.get(uuid)?.name ?? uuid}`;
   },
   *units(view) {
-    for (const router of view.nb.Logical_Router) yield* unitsOf(view, router._uuid);
+    for (const router of view.nb.Logical_Router) yield* offeredTo(view, router._uuid);
+  },
+  *leftovers(view) {
+    for (const router of view.nb.Logical_Router) yield* leftoversOf(view, router._uuid);
   },
   plan(key, view, plan) {
     if (view.zone === null) return;
@@ -203,19 +206,28 @@ function routeKeys(
 /** Everything that a router has learned or could learn. */
 const unitsOf = fact((view: View, uuid: Uuid) =>
   later(function* () {
-    const learned = new Set<string>();
-    for (const one of view.nb.Logical_Router.get(uuid)?.static_routes ?? []) {
-      const route = view.nb.Logical_Router_Static_Route.get(one);
-      if (route === undefined || !isLearned(route)) continue;
-      const key = unitOf(uuid, route.ip_prefix);
-      learned.add(key);
-      yield key;
-    }
-    // Nearly all of these have been learned already.
-    for (const name of transitSwitchesOfRouter(view, uuid))
-      for (const key of unitsOnSwitch(view, uuid, name)) if (!learned.has(key)) yield key;
+    yield* offeredTo(view, uuid);
+    yield* leftoversOf(view, uuid);
   }),
 );
+
+/** What is advertised on the transit switches of a router. */
+function* offeredTo(view: View, uuid: Uuid): Generator<string, void, void> {
+  for (const name of transitSwitchesOfRouter(view, uuid)) yield* unitsOnSwitch(view, uuid, name);
+}
+
+/** What a router has learned from routes that are not among these. */
+function* leftoversOf(view: View, uuid: Uuid): Generator<string, void, void> {
+  const switches = new Set(transitSwitchesOfRouter(view, uuid));
+  for (const one of view.nb.Logical_Router.get(uuid)?.static_routes ?? []) {
+    const route = view.nb.Logical_Router_Static_Route.get(one);
+    const from = route && learnedFrom(route);
+    if (route === undefined || from === undefined) continue;
+    const source = view.icSb.Route.get(from);
+    const isOffered = source?.ip_prefix === route.ip_prefix && switches.has(source.transit_switch);
+    if (!isOffered) yield unitOf(uuid, route.ip_prefix);
+  }
+}
 
 /** Whether a change of a port is one of what next hops are checked against. */
 function decidesAboutNexthops(change: RowChange<PortBinding>): boolean {

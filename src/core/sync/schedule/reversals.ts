@@ -57,8 +57,8 @@ export interface Pause {
 export class Reversals {
   /** Until when nothing contested is written, since something just was. */
   #gate = 0;
-  /** What was written last, by planner, and by database and unit, in the order of time. */
-  readonly #written = new Map<Planner, Map<string, Written>>();
+  /** What was written last, by planner, database and unit, in the order of time. */
+  readonly #written = new Map<Planner, Record<DatabaseName, Map<string, Written>>>();
 
   /**
    * Takes in what a unit has written.
@@ -67,15 +67,14 @@ export class Reversals {
    * @returns whether it is contested
    */
   committed(unit: Unit, database: DatabaseName, operations: readonly Operation[], now: number): boolean {
-    const units = this.#written.get(unit.planner) ?? new Map<string, Written>();
-    this.#written.set(unit.planner, units);
+    const units = this.#writtenBy(unit, database);
     forget(units, now);
-    const key = keyOf(unit, database);
+    const { key } = unit;
     const known = units.get(key);
     const what = fingerprint(operations);
     const last = known === undefined || isOver(known, now) ? null : known;
     const next = last?.what === what ? again(last, operations, now) : other(last, what, now);
-    units.delete(key);
+    if (known !== undefined) units.delete(key);
     units.set(key, next);
     if (next.pauses > 0) this.#gate = tickAfter(now);
     return next.pauses > 0;
@@ -86,14 +85,14 @@ export class Reversals {
    * changed.
    */
   contented(unit: Unit, database: DatabaseName, isInPlace: (operation: Operation) => boolean): void {
-    const units = this.#written.get(unit.planner);
-    const repeated = units?.get(keyOf(unit, database))?.repeated;
-    if (repeated && !repeated.every(isInPlace)) units?.delete(keyOf(unit, database));
+    const units = this.#writtenBy(unit, database);
+    const repeated = units.get(unit.key)?.repeated;
+    if (repeated && !repeated.every(isInPlace)) units.delete(unit.key);
   }
 
   /** Until when something has to wait that a unit wants to write; null if it doesn't. */
   pauseOf(unit: Unit, database: DatabaseName, operations: readonly Operation[]): Pause | null {
-    const known = this.#written.get(unit.planner)?.get(keyOf(unit, database));
+    const known = this.#writtenBy(unit, database).get(unit.key);
     if (known === undefined || known.until === 0) return null;
     const what = fingerprint(operations);
     if (known.pauses === 0)
@@ -103,26 +102,26 @@ export class Reversals {
 
   /** Whether something is contested now. */
   isAtWar(now: number): boolean {
-    for (const units of this.#written.values())
+    for (const units of this.#all())
       for (const written of units.values()) if (written.pauses > 0 && !isOver(written, now)) return true;
     return false;
   }
 
   /** Whether a unit's first pause has just begun. */
   isNew(unit: Unit, database: DatabaseName): boolean {
-    return this.#written.get(unit.planner)?.get(keyOf(unit, database))?.pauses === 1;
+    return this.#writtenBy(unit, database).get(unit.key)?.pauses === 1;
   }
 
   /** Whether a unit writes a few things by turns: that has its own, shorter, waits. */
   takesTurns(unit: Unit, database: DatabaseName, now: number): boolean {
-    const last = this.#written.get(unit.planner)?.get(keyOf(unit, database))?.turns.at(-1);
+    const last = this.#writtenBy(unit, database).get(unit.key)?.turns.at(-1);
     return last !== undefined && now - last <= WINDOW;
   }
 
   /** Ends all pauses: what they were about may have changed. Returns whether there were any. */
   end(): boolean {
     let paused = false;
-    for (const units of this.#written.values())
+    for (const units of this.#all())
       for (const [key, { pauses }] of units) {
         if (pauses === 0) continue;
         units.delete(key);
@@ -130,18 +129,28 @@ export class Reversals {
       }
     return paused;
   }
-}
 
-function keyOf({ key }: Unit, database: DatabaseName): string {
-  return `${database} ${key}`;
+  /** What all units of a unit's planner have written to a database. */
+  #writtenBy({ planner }: Unit, database: DatabaseName): Map<string, Written> {
+    let known = this.#written.get(planner);
+    if (known === undefined) {
+      known = { nb: new Map(), sb: new Map(), icNb: new Map(), icSb: new Map() };
+      this.#written.set(planner, known);
+    }
+    return known[database];
+  }
+
+  #all(): Map<string, Written>[] {
+    return [...this.#written.values()].flatMap((databases) => Object.values(databases));
+  }
 }
 
 const NONE: readonly number[] = [];
 
 /** @param last what the unit wrote before, if that was lately */
 function other(last: Written | null, what: number, now: number): Written {
-  const once = { what, times: [now], pauses: 0, repeated: null };
-  if (last === null) return { ...once, until: 0, before: NONE, turns: NONE };
+  const once = { what, times: [now], pauses: 0, repeated: null, until: 0, before: NONE, turns: NONE };
+  if (last === null) return once;
   const before = [last.what, ...last.before.filter((one) => one !== what)].slice(0, THINGS);
   const turns = last.before.includes(what) ? recent(last.turns, now, GREAT_PATIENCE) : last.turns;
   const until = turns.length > GREAT_PATIENCE ? tickAfter(now) : 0;

@@ -64,7 +64,10 @@ const LASTING = 3;
 
 /** A unit that is due. */
 export function newUnit({ planner, key }: Unit): UnitState {
-  const record: Record = {
+  return {
+    planner,
+    key,
+    phase: DUE_NOW,
     refusals: 0,
     alone: 0,
     refusedBy: null,
@@ -72,7 +75,6 @@ export function newUnit({ planner, key }: Unit): UnitState {
     problem: null,
     lasting: false,
   };
-  return { planner, key, phase: DUE_NOW, ...record };
 }
 
 /** Whether it may be planned, as far as its own life is concerned. */
@@ -134,11 +136,10 @@ export function quarantined(unit: UnitState, group: Group): void {
 
 /** A database has taken what it wrote. */
 export function accepted(unit: UnitState, database: DatabaseName): void {
-  const commits = unit.commits + 1;
+  assign(unit, { commits: unit.commits + 1, lasting: false });
   // What another one has refused is refused still.
   const solved = unit.refusedBy === null || unit.refusedBy === database;
-  const record = solved ? { refusals: 0, alone: 0, refusedBy: null, problem: null } : {};
-  assign(unit, { ...record, commits, lasting: false });
+  if (solved) assign(unit, { refusals: 0, alone: 0, refusedBy: null, problem: null });
 }
 
 /** A database has refused a transaction in which it was, alone or with others. */

@@ -80,6 +80,7 @@ export class Passes {
   readonly #view: View;
   readonly #visit: (planner: Planner, key: string) => void;
   readonly #full = new Map<Planner, Iterator<string>>();
+  readonly #leftovers = new Map<Planner, Iterator<string>>();
   readonly #fed = new Map<Planner, Iterator<string>>();
 
   constructor(view: View, visit: (planner: Planner, key: string) => void) {
@@ -90,6 +91,7 @@ export class Passes {
   /** Begins a full pass, anew if one is under way. What changes meanwhile is named by its feeds. */
   begin(planner: Planner): void {
     this.#full.set(planner, planner.units(this.#view)[Symbol.iterator]());
+    if (planner.leftovers !== undefined) this.#leftovers.set(planner, planner.leftovers(this.#view));
   }
 
   /**
@@ -103,14 +105,20 @@ export class Passes {
     this.#take(this.#fed, now);
   }
 
-  /** Whether some have not been named. */
+  /** Whether some have not been named that can be. */
   get pending(): boolean {
-    return this.#full.size + this.#fed.size > 0;
+    return this.#full.size + this.#fed.size > 0 || this.#areLeftoversDue;
+  }
+
+  get #areLeftoversDue(): boolean {
+    const tables = [...this.#leftovers.keys()].flatMap(({ partial = [] }) => partial);
+    return this.#leftovers.size > 0 && !tables.some((table) => this.#view.incomplete.has(table));
   }
 
   /** Names so many at most. */
   take(most: number): void {
-    this.#take(this.#full, this.#take(this.#fed, most));
+    const left = this.#take(this.#full, this.#take(this.#fed, most));
+    if (this.#areLeftoversDue) this.#take(this.#leftovers, left);
   }
 
   /** Gives how many more might have been. */

@@ -102,6 +102,22 @@ describe("a static route", () => {
         }),
         does: ["icSb - Route r1"],
       },
+      ...[2, 100].map((count) => ({
+        name: `goes alone, of ${count} routes to its network`,
+        given: rows(bare(), {
+          icSb: {
+            Route: Array.from({ length: count }, (_, n) => ({
+              _uuid: `r${n}`,
+              transit_switch: "ts1",
+              availability_zone: n === 0 ? "az1" : "az2",
+              ip_prefix: "10.4.0.1/24",
+              nexthop: `169.254.1.${n + 1}`,
+              origin: "static" as const,
+            })),
+          },
+        }),
+        does: ["icSb - Route r0"],
+      })),
       {
         name: "that was learned is not advertised",
         given: router({ route: { external_ids: { "ic-learned-route": id("x") } } }),

@@ -90,6 +90,16 @@ describe("a route of another zone", () => {
         does: ["nb - Logical_Router_Static_Route s1 in Logical_Router lr1"],
       },
       {
+        name: "goes when its row has moved to a switch that the router is not on",
+        given: rows(having(), route({ transit_switch: "ts2" })),
+        does: ["nb - Logical_Router_Static_Route s1 in Logical_Router lr1"],
+      },
+      {
+        name: "takes the place of what its row was before",
+        given: rows(having({ ip_prefix: "10.3.0.0/24" }), route()),
+        does: [made, "nb - Logical_Router_Static_Route s1 in Logical_Router lr1"],
+      },
+      {
         name: "goes when nothing is to be learned",
         given: rows(having({}, { options: { "ic-route-learn": "false" } }), route()),
         does: ["nb - Logical_Router_Static_Route s1 in Logical_Router lr1"],

@@ -1,10 +1,12 @@
 /** What planners ask for and say, in a form that is short enough to be written down in tests. */
+
 import type { DatumInput } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import type { DatabaseName, Note, Subject, View } from "../../../../src/core/model/index.ts";
 import { DATABASE_NAMES } from "../../../../src/core/model/index.ts";
 import type { Holder, Operation, Planner } from "../../../../src/core/planning/index.ts";
 import { isPlaceholder, Plan, TunnelKeys, unitName } from "../../../../src/core/planning/index.ts";
+import { allUnits } from "../../../../src/core/planning/planner.ts";
 import { tokenOf } from "../../../harness/memory/database.ts";
 
 type Level = "warn" | "explain" | "finding";
@@ -57,7 +59,7 @@ export function outcomeOf(planner: Planner, view: View): Outcome {
   const keys = new TunnelKeys(view);
   const quietKeys = new TunnelKeys(view);
   view.facts.during(() => {
-    for (const key of new Set(planner.units(view))) {
+    for (const key of allUnits(planner, view)) {
       const { plan, said } = planUnit(planner, key, view, true, keys);
       const lines = linesOf(plan);
       const quiet = linesOf(planUnit(planner, key, view, false, quietKeys).plan);

@@ -5,9 +5,11 @@
  * A unit's plan follows from what it reads and nothing else, so that only those units are planned again which
  * have read something that is not the same any more.
  */
+
 import type { View } from "../../../../src/core/model/index.ts";
 import type { Planner } from "../../../../src/core/planning/index.ts";
 import { ALL, ChangeBatch, fedUnits, unitName } from "../../../../src/core/planning/index.ts";
+import { allUnits } from "../../../../src/core/planning/planner.ts";
 import type { Announced } from "../../../harness/memory/rows.ts";
 import { lineOfNote, linesOf, planUnit } from "./planned.ts";
 import type { Recorder } from "./recorder.ts";
@@ -62,7 +64,7 @@ export class Tracker {
    */
   planAll(): string[] {
     for (const planner of this.#planners)
-      for (const key of planner.units(this.#view))
+      for (const key of allUnits(planner, this.#view))
         if (!this.#units.has(idOf(planner, key))) this.#plan(planner, key);
     return [...this.#units.values()].flatMap((before) => {
       const after = this.#plan(before.planner, before.key);
@@ -106,7 +108,7 @@ export class Tracker {
     const forgotten: Forgotten[] = [];
     const listed = new Set<string>();
     for (const planner of this.#planners) {
-      for (const key of planner.units(this.#view)) {
+      for (const key of allUnits(planner, this.#view)) {
         const id = idOf(planner, key);
         listed.add(id);
         if (this.#units.has(id)) continue;

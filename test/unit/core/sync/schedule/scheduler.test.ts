@@ -136,12 +136,36 @@ describe("a table of which a part will do", () => {
     expect(planned).toEqual(["unsure"]);
   });
 
+  it("has leftovers looked for when it is whole, and not before", () => {
+    function* leftovers() {
+      yield "left";
+    }
+    useEngine([{ ...script.planner, partial: [table], units: () => ["sure"], leftovers }]);
+    engine.setIncomplete(new Set([table]));
+    start("sure", "left");
+    expect(serve(new Set())).toEqual(["sure"]);
+    engine.setIncomplete(new Set());
+    expect(engine.settled).toBe(false);
+    expect(serve(new Set())).toEqual(["left"]);
+    expect(engine.settled).toBe(true);
+  });
+
   it("is not enough for who lacks another one as well", () => {
     engine.setIncomplete(new Set([table, "nb.Logical_Switch"]));
     expect(next(0)).toEqual([]);
     engine.setIncomplete(new Set([table]));
     expect(keys(next(0))).toEqual([["sure"]]);
   });
+});
+
+test("independent units that one batch feeds are written in the order of their keys", () => {
+  const fed = ["lr2 b", "lr1 b", "lr2 a", "lr1 a"];
+  useEngine([{ ...script.planner, independent: true, feeds: { icSb: { Gateway: () => fed } } }]);
+  start();
+  serve(new Set());
+  for (const key of fed) script.wanted.add(key);
+  feed("any");
+  expect(serve(new Set())).toEqual(["lr1 a", "lr1 b", "lr2 a", "lr2 b"]);
 });
 
 describe("the last planner", () => {
