@@ -74,14 +74,18 @@ export interface Planner {
    * The keys of units that have something, and that no row of the `partial` tables leads to: `units` may
    * leave them out. They are asked for once these tables are known whole. Before that it would be nearly
    * all, and each would be planned only to wait.
+   *
+   * Null stands for a row that was looked at and is none: the search can be interrupted there.
    */
-  leftovers?(view: View): Generator<string, void, void>;
+  leftovers?(view: View): Generator<string | null, void, void>;
   plan(key: string, view: View, plan: Plan): void;
 }
 
 /** The keys of all units of a planner, each once. */
 export function allUnits(planner: Planner, view: View): Set<string> {
-  return new Set([...planner.units(view), ...(planner.leftovers?.(view) ?? [])]);
+  const keys = new Set(planner.units(view));
+  for (const key of planner.leftovers?.(view) ?? []) if (key !== null) keys.add(key);
+  return keys;
 }
 
 /** What a controller goes by: what should exist, and which rows that takes. */

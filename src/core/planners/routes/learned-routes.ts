@@ -207,7 +207,7 @@ function routeKeys(
 const unitsOf = fact((view: View, uuid: Uuid) =>
   later(function* () {
     yield* offeredTo(view, uuid);
-    yield* leftoversOf(view, uuid);
+    for (const key of leftoversOf(view, uuid)) if (key !== null) yield key;
   }),
 );
 
@@ -216,8 +216,8 @@ function* offeredTo(view: View, uuid: Uuid): Generator<string, void, void> {
   for (const name of transitSwitchesOfRouter(view, uuid)) yield* unitsOnSwitch(view, uuid, name);
 }
 
-/** What a router has learned from routes that are not among these. */
-function* leftoversOf(view: View, uuid: Uuid): Generator<string, void, void> {
+/** What a router has learned from routes that are not among these; null for each of the others. */
+function* leftoversOf(view: View, uuid: Uuid): Generator<string | null, void, void> {
   const switches = new Set(transitSwitchesOfRouter(view, uuid));
   for (const one of view.nb.Logical_Router.get(uuid)?.static_routes ?? []) {
     const route = view.nb.Logical_Router_Static_Route.get(one);
@@ -225,7 +225,7 @@ function* leftoversOf(view: View, uuid: Uuid): Generator<string, void, void> {
     if (route === undefined || from === undefined) continue;
     const source = view.icSb.Route.get(from);
     const isOffered = source?.ip_prefix === route.ip_prefix && switches.has(source.transit_switch);
-    if (!isOffered) yield unitOf(uuid, route.ip_prefix);
+    yield isOffered ? null : unitOf(uuid, route.ip_prefix);
   }
 }
 

@@ -80,7 +80,7 @@ export class Passes {
   readonly #view: View;
   readonly #visit: (planner: Planner, key: string) => void;
   readonly #full = new Map<Planner, Iterator<string>>();
-  readonly #leftovers = new Map<Planner, Iterator<string>>();
+  readonly #leftovers = new Map<Planner, Iterator<string | null>>();
   readonly #fed = new Map<Planner, Iterator<string>>();
 
   constructor(view: View, visit: (planner: Planner, key: string) => void) {
@@ -122,7 +122,7 @@ export class Passes {
   }
 
   /** Gives how many more might have been. */
-  #take(passes: Map<Planner, Iterator<string>>, most: number): number {
+  #take(passes: Map<Planner, Iterator<string | null>>, most: number): number {
     let left = most;
     for (const [planner, keys] of passes) {
       for (; left > 0; left--) {
@@ -131,7 +131,7 @@ export class Passes {
           passes.delete(planner);
           break;
         }
-        this.#visit(planner, next.value);
+        if (next.value !== null) this.#visit(planner, next.value);
       }
     }
     return left;

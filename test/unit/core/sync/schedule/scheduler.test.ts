@@ -136,8 +136,9 @@ describe("a table of which a part will do", () => {
     expect(planned).toEqual(["unsure"]);
   });
 
-  it("has leftovers looked for when it is whole, and not before", () => {
+  it("has leftovers looked for when it is whole, and not before; in several turns", () => {
     function* leftovers() {
+      for (let n = 0; n < 100_000; n++) yield null;
       yield "left";
     }
     useEngine([{ ...script.planner, partial: [table], units: () => ["sure"], leftovers }]);
@@ -146,6 +147,7 @@ describe("a table of which a part will do", () => {
     expect(serve(new Set())).toEqual(["sure"]);
     engine.setIncomplete(new Set());
     expect(engine.settled).toBe(false);
+    expect(next(0)).toEqual([]);
     expect(serve(new Set())).toEqual(["left"]);
     expect(engine.settled).toBe(true);
   });
