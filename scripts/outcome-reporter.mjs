@@ -7,12 +7,14 @@ import { stripVTControlCharacters } from "node:util";
 const LINES = 30;
 
 function describe(title, errors = []) {
-  const lines = errors.flatMap(({ message, diff = "", stack = "" }) => [
+  const lines = errors.flatMap(({ message, diff, stack }) => [
     ...String(message).split("\n"),
-    ...stripVTControlCharacters(diff)
+    ...stripVTControlCharacters(String(diff))
       .split("\n")
       .filter((line) => /^[-+@]/.test(line)),
-    ...stack.split("\n").filter((line) => /^\s+at /.test(line) && !line.includes("node_modules")),
+    ...String(stack)
+      .split("\n")
+      .filter((line) => /^\s+at /.test(line) && !line.includes("node_modules")),
   ]);
   return [title, ...lines.slice(0, LINES)].join("\n  ");
 }

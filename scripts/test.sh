@@ -59,4 +59,3 @@ tests=$?
 for name in lint "import rules" "width of comments" "dead code" types; do end "$name"; done
 
 node scripts/count-tests.mjs "$report" "$tests" "${failed[@]}"
-((tests == 0 && ${#failed[@]} == 0))

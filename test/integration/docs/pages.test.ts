@@ -13,3 +13,7 @@ test.each(PAGES)("%s", { timeout: 600_000 }, async (page) => {
   const path = join(import.meta.dirname, "../../..", page);
   await expect(await played(await readFile(path, "utf8"))).toMatchFileSnapshot(path);
 });
+
+test("a block that a shell can't read is named", async () => {
+  await expect(played("```sh\necho it's\n```\n")).rejects.toThrow("echo it's");
+});

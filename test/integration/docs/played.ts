@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { quoteForShell } from "../../../src/sandbox/index.ts";
 import { BIN } from "../../harness/programs/ours.ts";
 import { settled } from "./settled.ts";
 
@@ -73,7 +74,8 @@ async function run(blocks: readonly string[]): Promise<Outcome[]> {
   try {
     shell.stdin.write(`trap 'ovn-ic sandbox --stop "$OVN_IC_SANDBOX" >/dev/null 2>&1' EXIT\n`);
     for (const commands of blocks) {
-      shell.stdin.write(`{\n${commands.replaceAll(NETWORK, OWN_NETWORK)}} 2>&1 </dev/null; ${REPORT}\n`);
+      const block = quoteForShell(commands.replaceAll(NETWORK, OWN_NETWORK));
+      shell.stdin.write(`eval ${block} 2>&1 </dev/null; ${REPORT}\n`);
       let printed = "";
       while (printed.split(MARK).length < REPORT.split(MARK).length) {
         const { done, value } = await chunks.next();

@@ -31,6 +31,7 @@ test("they say how a page differs, and what failed outside of tests", () => {
 });
 
 test("a run that leaves no report is a failure, and so is each check", () => {
-  const { stdout } = run("scripts/count-tests.mjs", join(makeDirectory(), "none"), "137", "lint");
+  const { stdout, status } = run("scripts/count-tests.mjs", join(makeDirectory(), "none"), "0", "lint");
+  expect(status).toBe(1);
   expect(stdout).toMatch(/lint failed\nvitest failed.*\n0 passed, 2 failed\n$/);
 });
