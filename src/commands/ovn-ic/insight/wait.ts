@@ -152,6 +152,9 @@ function placeOf({ zones }: Places, zone: string): Place {
 /** Milliseconds that a database has to answer before it is said that it doesn't. */
 const PATIENCE = 1000;
 
+/** Milliseconds between two looks for what keeps a route back, at most. */
+const LONGEST_PAUSE = 60_000;
+
 type End = "met" | "late" | "never";
 
 /**
@@ -167,8 +170,10 @@ function followed(
   return new Promise((resolve, reject) => {
     const said = new Map<Goal, string>();
     let patient = true;
+    let finished = false;
     const ends: (() => void)[] = [];
     const finish = (end: End) => {
+      finished = true;
       for (const stop of ends) stop();
       resolve(end);
     };
@@ -193,14 +198,19 @@ function followed(
       const timer = setTimeout(work, milliseconds);
       ends.push(() => clearTimeout(timer));
     };
-    after(PATIENCE, () => {
-      patient = false;
-      look();
+    // The route, or what keeps it back, may come at any time. To look costs servers a read: ever more rarely.
+    const lookForObstacles = (pause: number) => {
       whyNever().then((text) => {
-        if (text === null) return;
+        if (finished) return;
+        if (text === null) return after(pause, () => lookForObstacles(Math.min(2 * pause, LONGEST_PAUSE)));
         show(2, `ovn-ic wait: ${printable(text)}\n`);
         finish("never");
       }, reject);
+    };
+    after(PATIENCE, () => {
+      patient = false;
+      look();
+      lookForObstacles(2 * PATIENCE);
     });
     if (timeout > 0) after(timeout * 1000, timeUp);
     signal.addEventListener("abort", giveUp);
