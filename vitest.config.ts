@@ -52,12 +52,15 @@ function kind(name: string, include: string | string[], startsPrograms: boolean,
   };
 }
 
-/** Files that take minutes come early, those that take an instant last: no processor waits in the end. */
+/**
+ * Kinds whose files take minutes come early, those that take an instant last: no processor waits in the end.
+ * Within a kind files go by name. By size, the short ones that mostly wait for a timer all come together.
+ */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]) {
     const kinds = ["client", "oracle", "oracle-in-process", "e2e", "faults", "integration", "unit"];
     const place = ({ project }: TestSpecification) => kinds.indexOf(project.name);
-    return (await super.sort(files)).toSorted((a, b) => place(a) - place(b));
+    return files.toSorted((a, b) => place(a) - place(b) || (a.moduleId < b.moduleId ? -1 : 1));
   }
 }
 
@@ -67,6 +70,8 @@ export default defineConfig({
   define: { __OVN_IC_TOOLS_VERSION__: JSON.stringify(version) },
   test: {
     pool: "forks",
+    // To optimise less eagerly saves 2 to 3 % of all CPU. Later versions don't know this option.
+    execArgv: process.versions.node.startsWith("20.") ? ["--interrupt-budget=800000"] : [],
     // More than there are cores, for a file waits now and then, but not many more: what a file waits for are
     // mostly programs that it has started itself, up to twenty, and they want these cores, too.
     maxWorkers: Math.min(Math.ceil(1.5 * availableParallelism()), 12),
