@@ -5,7 +5,8 @@ import { defaultRemote } from "../../core/databases.ts";
 import type { DatabaseName } from "../../core/model/index.ts";
 import type { ConnectOptions } from "../../core/sync/run/index.ts";
 import { requireZone } from "./sandbox-zone.ts";
-import { addConnectionOptions, parseSeconds, tlsOf } from "./tls-options.ts";
+import { parseSeconds } from "./seconds.ts";
+import { addConnectionOptions, tlsOf } from "./tls-options.ts";
 
 /** Those about TLS are there too, by the names that commander makes: `connectOptions` reads them. */
 export interface Options {

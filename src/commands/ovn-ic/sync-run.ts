@@ -12,6 +12,7 @@ import { Progress } from "../cli/progress.ts";
 import { paintFor } from "./colours.ts";
 import type { EndSignals } from "./end-signals.ts";
 import { Findings } from "./findings.ts";
+import { timeoutMs } from "./seconds.ts";
 import type { End } from "./sync-endings.ts";
 import {
   IMPATIENCE,
@@ -79,7 +80,7 @@ export async function drive(
   done: () => boolean,
   judge: () => End | Promise<End>,
 ): Promise<SyncReport> {
-  const clock = options.timeout === 0 ? [] : [AbortSignal.timeout(options.timeout * 1000)];
+  const clock = options.timeout === 0 ? [] : [AbortSignal.timeout(timeoutMs(options.timeout))];
   const progress = new Progress(process.stderr, !options.quiet && !options.json, () =>
     describeProgress(controller, record),
   );

@@ -55,9 +55,3 @@ function parseMebibytes(value: string): number {
   if (size === null) throw new InvalidArgumentError("It must be a number of MiB from 1 to 1024.");
   return size;
 }
-
-export function parseSeconds(value: string): number {
-  const seconds = Number(value);
-  if (!/^[0-9]+(\.[0-9]+)?$/.test(value)) throw new InvalidArgumentError("It must be a number of seconds.");
-  return seconds;
-}

@@ -80,7 +80,7 @@ test("nor one that is kept back only after a while", async () => {
   const sandbox = await twoQuietZones();
   await sandbox.run("ovn-nbctl", ["lr-route-del", "lr1"], "az1");
   const wait = (seconds: number) => ovnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", `--timeout=${seconds}`);
-  const waiting = wait(40);
+  const waiting = wait(0);
   expect(await wait(2)).toMatchObject({ status: 4 });
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-route-denylist=10.0.0.0/8"], "az1");
   expect(await waiting).toMatchObject({ status: 5, stderr: expect.stringContaining("ic-route-denylist") });

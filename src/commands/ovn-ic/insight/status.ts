@@ -21,6 +21,7 @@ import type { Paint } from "../colours.ts";
 import { paintFor } from "../colours.ts";
 import { EndSignals } from "../end-signals.ts";
 import { jsonText } from "../json-text.ts";
+import { timeoutMs } from "../seconds.ts";
 import { Clients } from "./clients.ts";
 import type { FailOn } from "./output.ts";
 import { columns, EXIT, failOnOption, fails, pasted, print, printJson, run } from "./output.ts";
@@ -117,7 +118,10 @@ async function probe(options: Options): Promise<Echoes> {
   if (options.from !== undefined) throw new CommandError("--probe asks controllers: a file has none");
   const clients = new Clients(options);
   try {
-    return await askForEchoes(clients.openGlobal(findPlaces(options, process.env)), options.timeout * 1000);
+    return await askForEchoes(
+      clients.openGlobal(findPlaces(options, process.env)),
+      timeoutMs(options.timeout),
+    );
   } catch (error) {
     if (error instanceof SchemaError)
       throw new CommandError("--probe: the servers' schemas have no sequence numbers, by which zones answer");

@@ -8,6 +8,7 @@ import { findEnds, TRACE_NEEDS, traceBetween } from "../../../core/insight/trace
 import { printable } from "../../../core/printable.ts";
 import { CommandError } from "../../cli/index.ts";
 import { paintFor } from "../colours.ts";
+import { timeoutMs } from "../seconds.ts";
 import type { FailOn } from "./output.ts";
 import { EXIT, failOnOption, fails, print, printJson, run } from "./output.ts";
 import type { Comparison } from "./ovn-trace.ts";
@@ -76,7 +77,7 @@ function compare(world: World, found: Trace, options: Options): Promise<Comparis
     const readings = world.zones.get(name)?.readings ?? null;
     return (readings && zones[world.readings.zones.indexOf(readings)]?.sb) ?? null;
   };
-  return askOvnTrace(found, { placeOf, timeout: options.timeout * 1000 });
+  return askOvnTrace(found, { placeOf, timeout: timeoutMs(options.timeout) });
 }
 
 function serviceOf({ tcp, udp }: Options): Service | null {

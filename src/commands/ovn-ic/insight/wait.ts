@@ -8,7 +8,7 @@ import { parsePrefix } from "../../../core/net/prefix.ts";
 import { printable } from "../../../core/printable.ts";
 import { CommandError, show } from "../../cli/index.ts";
 import { EndSignals } from "../end-signals.ts";
-import { parseSeconds } from "../tls-options.ts";
+import { parseSeconds, timeoutMs } from "../seconds.ts";
 import { Clients } from "./clients.ts";
 import type { Place } from "./config.ts";
 import { readNetwork } from "./network.ts";
@@ -134,7 +134,7 @@ async function zonesNow(
   signal: AbortSignal,
 ): Promise<string[]> {
   try {
-    const options = { columns: ["name"], signal, timeout: timeout * 1000 } as const;
+    const options = { columns: ["name"], signal, timeout: timeoutMs(timeout) } as const;
     return (await icSb.select("Availability_Zone", options)).map(({ name }) => name).sort();
   } catch (error) {
     throw error instanceof OvsdbError ? new CommandError(`--all: ${error.message}`) : error;
@@ -212,7 +212,7 @@ function followed(
       look();
       lookForObstacles(2 * PATIENCE);
     });
-    if (timeout > 0) after(timeout * 1000, timeUp);
+    if (timeout > 0) after(timeoutMs(timeout), timeUp);
     signal.addEventListener("abort", giveUp);
     ends.push(
       () => signal.removeEventListener("abort", giveUp),

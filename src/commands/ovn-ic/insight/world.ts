@@ -6,7 +6,7 @@ import type { Needs, Reading, Readings, ZoneReadings } from "../../../core/insig
 import { capture, isCapture, narrowed, World } from "../../../core/insight/index.ts";
 import type { DatabaseName } from "../../../core/model/index.ts";
 import { CommandError } from "../../cli/index.ts";
-import { parseSeconds } from "../tls-options.ts";
+import { parseSeconds, timeoutMs } from "../seconds.ts";
 import { setUpV8 } from "../v8.ts";
 import type { Place } from "./config.ts";
 import { readStored } from "./files.ts";
@@ -25,7 +25,12 @@ export function addWorldOptions(command: Command, live = false): Command {
       "--from <FILE>",
       "a snapshot or a recording, or FILE@TIME of one, instead of live databases",
     );
-  command.option("--timeout <SECONDS>", "give up a server that doesn't answer for so long", parseSeconds, 30);
+  command.option(
+    "--timeout <SECONDS>",
+    "give up a server that doesn't answer for so long; 0: never",
+    parseSeconds,
+    30,
+  );
   return addPlaceOptions(command);
 }
 
@@ -57,7 +62,7 @@ export async function readDatabases(
     if (place === null) return { database, remote: null, reason: "nobody said where it is" };
     return capture(database, place.remotes, {
       tls: place.tls,
-      timeout: options.timeout * 1000,
+      timeout: timeoutMs(options.timeout),
       ...(needs === undefined ? {} : { needs: needs[database] }),
       ...(options.maxMessageSize === undefined ? {} : { maxMessageSize: options.maxMessageSize }),
     });

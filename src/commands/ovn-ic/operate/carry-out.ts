@@ -12,6 +12,7 @@ import { printable } from "../../../core/printable.ts";
 import { CommandError, show } from "../../cli/index.ts";
 import { ask } from "../ask.ts";
 import { EXIT, pasted, print, printJson } from "../insight/output.ts";
+import { timeoutMs } from "../seconds.ts";
 import { commandLine } from "./command-line.ts";
 import type { Rows } from "./databases.ts";
 import { driftOf } from "./drift.ts";
@@ -47,8 +48,8 @@ export function stepOf<D extends DatabaseName>(edit: Edit<D>, rows: Rows<D>): St
         throw new Moved("rows have moved since it was planned, and it was not written: run it again");
       return now.length > 0;
     };
-    await leaveToOthers(edit, rows, edit.missing === undefined ? PATIENCE : timeout * 1000);
-    await makeEdit(edit, rows.replica, timeout * 1000, isLeft);
+    await leaveToOthers(edit, rows, edit.missing === undefined ? PATIENCE : timeoutMs(timeout));
+    await makeEdit(edit, rows.replica, timeoutMs(timeout), isLeft);
   };
   const drift = async () => driftOf(edit.database, (await rehearse(edit, rows)).changes);
   return { zone: edit.zone, plan, drift, write };

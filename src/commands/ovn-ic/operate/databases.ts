@@ -9,6 +9,7 @@ import { SCHEMAS } from "../../../core/model/index.ts";
 import { CommandError } from "../../cli/index.ts";
 import type { Clients } from "../insight/clients.ts";
 import type { Place } from "../insight/config.ts";
+import { timeoutMs } from "../seconds.ts";
 
 /** A database's rows: they can be looked at, copied and written. */
 export interface Rows<D extends DatabaseName> extends RowSource<Schemas[D]> {
@@ -37,7 +38,7 @@ export async function openRows<D extends DatabaseName>(
   const client = clients.open(database, place, false);
   const replica = client.replica(requestsOf<Schemas[D]>(SCHEMAS[database], needs));
   try {
-    await replica.synced({ timeout: timeout * 1000 });
+    await replica.synced({ timeout: timeoutMs(timeout) });
     client.session.setRetry(true);
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;

@@ -11,6 +11,7 @@ import { withClients } from "../insight/clients.ts";
 import { columns, EXIT, print, printJson, run } from "../insight/output.ts";
 import type { PlaceOptions } from "../insight/places.ts";
 import { addPlaceOptions } from "../insight/places.ts";
+import { timeoutMs } from "../seconds.ts";
 import type { CarryOutOptions } from "./carry-out.ts";
 import { carryOut, refusable, stepOf } from "./carry-out.ts";
 import { openRows } from "./databases.ts";
@@ -76,7 +77,7 @@ function reserve(name: string, options: Options): Promise<number> {
     };
     const isTried = options.dryRun === true;
     if (isTried) fill(global.icNb.replica.transaction());
-    else await write({ database: "icNb", zone: null, fill }, global.icNb.replica, options.timeout * 1000);
+    else await write({ database: "icNb", zone: null, fill }, global.icNb.replica, timeoutMs(options.timeout));
     const mac = macFor(addresses[0] ?? "");
     if (options.json === true) printJson("ipam next", { transitSwitch: name, addresses, mac });
     else print(`${[mac, ...addresses].join(" ")}\n`);

@@ -1,7 +1,7 @@
 // The options that all commands have in common which write.
 
 import type { Command } from "commander";
-import { parseSeconds } from "../tls-options.ts";
+import { parseSeconds } from "../seconds.ts";
 
 export function addWritingOptions(command: Command): Command {
   return addAskingOptions(
@@ -17,7 +17,7 @@ export function addAskingOptions(command: Command): Command {
     .option("--json", "print JSON")
     .option(
       "--timeout <SECONDS>",
-      "give up what doesn't answer, or doesn't happen, for so long",
+      "give up what doesn't answer, or doesn't happen, for so long; 0: never",
       parseSeconds,
       30,
     );

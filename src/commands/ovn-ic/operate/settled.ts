@@ -10,6 +10,7 @@ import { EXIT, print } from "../insight/output.ts";
 import type { PlaceOptions } from "../insight/places.ts";
 import { findPlaces } from "../insight/places.ts";
 import { LiveFeed } from "../insight/watch/live.ts";
+import { timeoutMs } from "../seconds.ts";
 import type { CarryOutOptions } from "./carry-out.ts";
 
 /** How it has ended. */
@@ -36,7 +37,7 @@ export async function settled(
   const { timeout, json = false } = options;
   const signals = new EndSignals();
   const clients = new Clients(options);
-  const end = Date.now() + timeout * 1000;
+  const end = Date.now() + timeoutMs(timeout);
   let said: string | null = null;
   try {
     const feed = new LiveFeed(clients.openAll(findPlaces(options, process.env)), CHANGE_NEEDS);

@@ -6,7 +6,7 @@ import { CHANGE_NEEDS, Chronicle, compare, count, eventsOf } from "../../../../c
 import { show } from "../../../cli/index.ts";
 import { paintFor } from "../../colours.ts";
 import { EndSignals } from "../../end-signals.ts";
-import { parseSeconds } from "../../tls-options.ts";
+import { parseSeconds } from "../../seconds.ts";
 import { Clients } from "../clients.ts";
 import { EXIT, run } from "../output.ts";
 import type { PlaceOptions } from "../places.ts";

@@ -12,6 +12,7 @@ import { withClients } from "../../insight/clients.ts";
 import { EXIT, pasted } from "../../insight/output.ts";
 import type { PlaceOptions, Places } from "../../insight/places.ts";
 import { readWorld } from "../../insight/world.ts";
+import { timeoutMs } from "../../seconds.ts";
 import type { CarryOutOptions } from "../carry-out.ts";
 import { carryOut, stepOf } from "../carry-out.ts";
 import { everythingIn, openRows } from "../databases.ts";
@@ -88,7 +89,10 @@ async function whatMayRun(
   timeout: number,
 ): Promise<string | null> {
   try {
-    const echoes = await askForEchoes(clients.openGlobal(places), 1000 * Math.min(PATIENCE, timeout));
+    const echoes = await askForEchoes(
+      clients.openGlobal(places),
+      Math.min(1000 * PATIENCE, timeoutMs(timeout)),
+    );
     return typeof echoes.get(name) === "number" ? "its controller runs: stop it first" : null;
   } catch (error) {
     if (error instanceof SchemaError)
