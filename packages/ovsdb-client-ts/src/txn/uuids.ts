@@ -26,7 +26,7 @@ export function newUuid(): string {
   return `${digits(4)}${digits(4)}-${digits(4)}-4${digits(3)}-${variant}${digits(3)}-${digits(6)}${digits(6)}`;
 }
 
-/** Random hexadecimal ones, six at most: V8 takes much longer to write a number of 32 bits. */
+/** Random hexadecimal digits, six at most: V8 takes much longer to write a number of 32 bits. */
 function digits(count: number): string {
   const limit = 1 << (4 * count);
   return (limit | (Math.random() * limit)).toString(16).slice(1);
