@@ -72,7 +72,9 @@ async function run(blocks: readonly string[]): Promise<Outcome[]> {
   const chunks = shell.stdout.setEncoding("utf8")[Symbol.asyncIterator]();
   const outcomes: Outcome[] = [];
   try {
-    shell.stdin.write(`trap 'ovn-ic sandbox --stop "$OVN_IC_SANDBOX" >/dev/null 2>&1' EXIT\n`);
+    shell.stdin.write(
+      `trap '[ -z "$OVN_IC_SANDBOX" ] || ovn-ic sandbox --stop "$OVN_IC_SANDBOX" >/dev/null 2>&1' EXIT\n`,
+    );
     for (const commands of blocks) {
       const block = quoteForShell(commands.replaceAll(NETWORK, OWN_NETWORK));
       shell.stdin.write(`eval ${block} 2>&1 </dev/null; ${REPORT}\n`);

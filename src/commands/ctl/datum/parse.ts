@@ -2,7 +2,7 @@
  * Column values that a user types: atoms, sets and maps (ovs-vsctl(8), "Database Values").
  */
 import type { Atom, BaseType, ColumnKind, Datum } from "ovsdb-client-ts";
-import { compareAtoms, normalizeInteger } from "ovsdb-client-ts";
+import { compareAtoms, isUuid, normalizeInteger } from "ovsdb-client-ts";
 import { CommandError } from "../../cli/index.ts";
 import { checkConstraints } from "./constraints.ts";
 import type { Element } from "./elements.ts";
@@ -177,7 +177,7 @@ function parseBoolean(text: string): boolean | null {
 
 function parseUuid(text: string): string {
   const uuid = text.toLowerCase();
-  if (!/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(uuid)) fail(`"${text}" is not a valid UUID`);
+  if (!isUuid(uuid)) fail(`"${text}" is not a valid UUID`);
   return uuid;
 }
 

@@ -1,5 +1,4 @@
 /** What planners ask for and say, in a form that is short enough to be written down in tests. */
-
 import type { DatumInput } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import type { DatabaseName, Note, Subject, View } from "../../../../src/core/model/index.ts";

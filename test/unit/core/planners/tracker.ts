@@ -5,7 +5,6 @@
  * A unit's plan follows from what it reads and nothing else, so that only those units are planned again which
  * have read something that is not the same any more.
  */
-
 import type { View } from "../../../../src/core/model/index.ts";
 import type { Planner } from "../../../../src/core/planning/index.ts";
 import { ALL, ChangeBatch, fedUnits, unitName } from "../../../../src/core/planning/index.ts";
