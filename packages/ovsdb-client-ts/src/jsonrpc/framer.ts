@@ -14,9 +14,9 @@
  * - in a string: an unescaped quote leads back.
  * After an exception the framer is done for; whoever pushes must drop it along with the stream.
  *
- * Invariants, all positions counted in `#buffer`: `#start` ≤ `#scanned` ≤ `#end`; the bytes before `#start`
- * are decoded; the containers at depths 1 … `#spine.depth` are in the spine, and `#start` lies in the last of
- * them.
+ * Invariants, all positions counted in `#buffer`: `#start` ≤ `#scanned` ≤ `#end` (or one more: a byte that is
+ * escaped is passed before it has come); the bytes before `#start` are decoded; the containers at depths 1 …
+ * `#spine.depth` are in the spine, and `#start` lies in the last of them.
  */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { ProtocolError } from "../errors.ts";
@@ -53,19 +53,15 @@ const COMMA = 0x2c;
 const BACKSLASH = 0x5c;
 const OPEN_OBJECT = 0x7b;
 
-const STRING = 1;
-const OPEN = 2;
-const CLOSE = 3;
-const SEPARATOR = 4;
-const DIGIT = 5;
-const SPACE = 6;
+const OPEN = 1;
+const CLOSE = 2;
+const DIGIT = 3;
+const SPACE = 4;
 
 const CLASSES = new Uint8Array(256);
 for (const [characters, kind] of [
-  ['"', STRING],
   ["{[", OPEN],
   ["}]", CLOSE],
-  [",", SEPARATOR],
   ["0123456789", DIGIT],
   [" \t\n\r", SPACE],
 ] as const) {
@@ -98,10 +94,13 @@ export class Framer {
   #depth = 0;
   /** Position after the last digit that made a number long enough not to fit a double. */
   #longNumberAt = -1;
-  /** Per depth: the opening bracket, its position, the position of the last comma since (or −1). */
-  readonly #kind: Uint8Array;
-  readonly #openAt: Float64Array;
-  readonly #commaAt: Float64Array;
+  /**
+   * Per depth: the opening bracket, its position, the position of the last comma since (or −1). Out of a
+   * Float64Array positions come as reals, and all loops over bytes would count in those.
+   */
+  readonly #kind = [0];
+  readonly #openAt = [0];
+  readonly #commaAt = [-1];
 
   constructor(onMessage: (message: JsonValue) => void, options: FramerOptions = {}) {
     this.#onMessage = onMessage;
@@ -109,9 +108,6 @@ export class Framer {
     // A piece is counted before it is parsed, so that a message within one piece needs no count of its own.
     this.#maxNodes = Math.max(PIECE, options.maxNodes ?? Math.floor(this.#maxMessageSize / BYTES_PER_NODE));
     this.#maxDepth = options.maxDepth ?? 1000;
-    this.#kind = new Uint8Array(this.#maxDepth + 1);
-    this.#openAt = new Float64Array(this.#maxDepth + 1);
-    this.#commaAt = new Float64Array(this.#maxDepth + 1);
   }
 
   /**
@@ -142,51 +138,49 @@ export class Framer {
   }
 
   #scan(): void {
-    const bytes = this.#buffer;
-    const end = this.#end;
-    let i = this.#scanned;
-    while (i < end) {
-      if (this.#inString) {
-        i = this.#endOfString(i);
-        continue;
-      }
-      const byte = bytes[i] ?? 0;
+    for (this.#skim(); this.#scanned < this.#end; this.#skim()) {
+      const at = this.#scanned++;
+      const byte = this.#buffer[at] ?? 0;
       const kind = CLASSES[byte];
-      if (this.#depth === 0 && kind !== OPEN && kind !== SPACE) this.#failBetween(byte);
-      switch (kind) {
-        case STRING:
-          this.#inString = true;
-          break;
-        case SEPARATOR:
-          this.#commaAt[this.#depth] = i;
-          this.#nodes++;
-          break;
-        case OPEN:
-          this.#open(byte, i);
-          break;
-        case CLOSE:
-          this.#close(i);
-          break;
-        case DIGIT:
-          i = this.#endOfDigits(i);
-          continue;
-      }
-      i++;
+      if (kind === SPACE) continue;
+      if (kind === OPEN) this.#begin(byte, at);
+      else if (this.#depth === 0) this.#failBetween(byte);
+      else this.#close(at);
     }
-    this.#scanned = i;
   }
 
-  /** Position after the quote that ends the string, or the end of what has arrived. */
-  #endOfString(from: number): number {
+  /**
+   * Goes on within a message, until a bracket that ends something to be decoded, or is one too deep. Nearly
+   * all bytes are seen here only: it is small, and so is compiled early and once.
+   */
+  #skim(): void {
+    let depth = this.#depth;
+    if (depth === 0) return;
     const bytes = this.#buffer;
     const end = this.#end;
-    let quote = from;
-    while (quote < end && bytes[quote] !== QUOTE) quote++;
-    if (quote === end) return quote;
-    let first = quote;
-    while (bytes[first - 1] === BACKSLASH) first--;
-    this.#inString = (quote - first) % 2 === 1;
-    return quote + 1;
+    const floor = Math.max(this.#spine.depth, 1);
+    let inString = this.#inString;
+    let at = this.#scanned;
+    for (; at < end; at++) {
+      const byte = bytes[at] ?? 0;
+      if (inString || byte === QUOTE) {
+        at = endOfString(bytes, inString ? at : at + 1, end);
+        inString = at >= end;
+        if (inString) at--;
+      } else if (byte === COMMA) {
+        this.#commaAt[depth] = at;
+        this.#nodes++;
+      } else if (CLASSES[byte] === OPEN) {
+        if (depth === this.#maxDepth) break;
+        this.#open(++depth, byte, at);
+      } else if (CLASSES[byte] === CLOSE) {
+        if (depth === floor) break;
+        depth--;
+      } else if (CLASSES[byte] === DIGIT) at = this.#endOfDigits(at) - 1;
+    }
+    this.#depth = depth;
+    this.#inString = inString;
+    this.#scanned = at;
   }
 
   #endOfDigits(from: number): number {
@@ -201,20 +195,22 @@ export class Framer {
     return to;
   }
 
-  #open(bracket: number, at: number): void {
+  /** A bracket that `#skim` has not taken: the first of a message, unless it is too deep. */
+  #begin(bracket: number, at: number): void {
     if (this.#depth === this.#maxDepth) {
       throw new ProtocolError(`message is nested deeper than the limit of ${this.#maxDepth}`);
     }
-    if (this.#depth === 0) {
-      this.#start = at;
-      this.#messageAt = at;
-      this.#nodes = 0;
-    }
+    this.#start = at;
+    this.#messageAt = at;
+    this.#nodes = 0;
+    this.#open(++this.#depth, bracket, at);
+  }
+
+  #open(depth: number, bracket: number, at: number): void {
     this.#nodes++;
-    this.#depth++;
-    this.#kind[this.#depth] = bracket;
-    this.#openAt[this.#depth] = at;
-    this.#commaAt[this.#depth] = -1;
+    this.#kind[depth] = bracket;
+    this.#openAt[depth] = at;
+    this.#commaAt[depth] = -1;
   }
 
   #close(at: number): void {
@@ -225,7 +221,7 @@ export class Framer {
       this.#commaAt[depth - 1] = -1;
       const message = this.#spine.leave();
       if (depth === 1) this.#emit(message, at);
-    } else if (depth === 1) {
+    } else {
       const message = this.#parse(this.#start, at + 1);
       this.#start = at + 1;
       this.#emit(message, at);
@@ -355,4 +351,15 @@ export class Framer {
   #failSyntax(text: string): never {
     throw new ProtocolError(`message is not JSON: unexpected ${JSON.stringify(text.slice(0, 40))}`);
   }
+}
+
+/** Where the quote is that ends a string; or, if that has not come, where to go on. */
+function endOfString(bytes: Uint8Array, from: number, end: number): number {
+  let at = from;
+  for (; at < end; at++) {
+    const byte = bytes[at];
+    if (byte === QUOTE) break;
+    if (byte === BACKSLASH) at++;
+  }
+  return at;
 }
