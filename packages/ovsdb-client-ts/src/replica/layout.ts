@@ -28,8 +28,9 @@ interface LaidOutColumn {
   /** The server's own description, null when it lacks the column or has it with another type. */
   readonly server: ColumnSchema | null;
   readonly initial: Datum;
-  /** The value decoded last. */
+  /** The value decoded last, and what it was made of. */
   last: Datum;
+  lastJson: unknown;
 }
 
 /** The layout of one table's rows. */
@@ -39,6 +40,8 @@ export class Layout {
   readonly exists: boolean;
   readonly columns: readonly LaidOutColumn[];
   readonly #byName: ReadonlyMap<string, LaidOutColumn>;
+  /** A row of defaults: a copy has its shape at once, and need not grow column by column. */
+  readonly #blank: Record<string, Datum> = { _uuid: "" };
   /** The columns to be monitored: wanted by the program and known to the server. */
   readonly monitored: readonly string[];
   /** Layouts with the same signature make the same rows of the same contents. */
@@ -57,8 +60,9 @@ export class Layout {
       const usable =
         theirs !== undefined && isReadableAs(theirs, column) && (wanted?.includes(column.name) ?? true);
       const initial = defaultDatum(column);
-      return { column, server: usable ? theirs : null, initial, last: initial };
+      return { column, server: usable ? theirs : null, initial, last: initial, lastJson: undefined };
     });
+    for (const { column, initial } of this.columns) this.#blank[column.name] = initial;
     this.#byName = new Map(this.columns.map((laidOut) => [laidOut.column.name, laidOut]));
     this.monitored = this.columns.filter(({ server }) => server !== null).map(({ column }) => column.name);
     const types = this.columns.map(({ column, server }) => [
@@ -81,11 +85,12 @@ export class Layout {
 
   /** A row from its JSON; what is left out has its default. */
   decode(uuid: Uuid, json: Readonly<Record<string, unknown>>): AnyRow {
-    const row: Record<string, Datum> = { _uuid: uuid };
+    const row = { ...this.#blank };
+    row._uuid = uuid;
     for (const laidOut of this.columns) {
-      const { column, server, initial } = laidOut;
-      const value = server === null ? undefined : member(json, column.name);
-      row[column.name] = value === undefined ? initial : this.#decodeColumn(uuid, value, laidOut);
+      const { name } = laidOut.column;
+      const value = laidOut.server === null ? undefined : member(json, name);
+      if (value !== undefined) row[name] = this.#decodeColumn(uuid, value, laidOut);
     }
     return row as AnyRow;
   }
@@ -144,19 +149,31 @@ export class Layout {
 
   /**
    * In many columns one row has what the row before it had (the same zone, the same options): these share one
-   * value, which takes a third off the memory of 100,000 routes.
+   * value, which is decoded once, and takes a third off the memory of 100,000 routes.
    */
   #decodeColumn(uuid: Uuid, value: unknown, laidOut: LaidOutColumn): Datum {
+    if (isSameJson(value, laidOut.lastJson)) return laidOut.last;
     try {
       const datum = decodeDatum(value, laidOut.column);
-      if (datumEquals(datum, laidOut.last)) return laidOut.last;
       laidOut.last = datum;
+      laidOut.lastJson = Array.isArray(datum) && datum.length > LONG_SET ? undefined : value;
       return datum;
     } catch (cause) {
       const text = cause instanceof Error ? cause.message : String(cause);
       throw new ProtocolError(`table ${this.table}, row ${uuid}: ${text}`, { cause });
     }
   }
+}
+
+/** Elements of a set whose JSON, which is several times as large, is not worth keeping. */
+const LONG_SET = 100;
+
+/** Of values of columns, in which there are no objects. */
+function isSameJson(a: unknown, b: unknown): boolean {
+  if (!Array.isArray(a)) return a === b;
+  if (!Array.isArray(b) || a.length !== b.length) return false;
+  for (let i = a.length - 1; i >= 0; i--) if (!isSameJson(a[i], b[i])) return false;
+  return true;
 }
 
 /** A member of a JSON object, unlike what every object inherits: a column may be called "constructor". */

@@ -1,10 +1,10 @@
 /**
  * Secondary indexes over the rows of a replica's table, kept current by the table.
  *
- * An index leads to uuids, not rows: a row that changes elsewhere than in its keys, or in one of 100,000
- * keys, costs the index no more than that. A key path has one level for each indexed column. A bucket is the
- * uuid itself while there is just one, which is the common case and saves a Set for each row of a unique
- * index.
+ * A key path has one level for each indexed column. A bucket is a Set of uuids only if there are several,
+ * which saves a Set for each row of a unique index. A row that has one key, and has it alone, is the bucket
+ * itself, and need not be looked up once more among 100,000. All others are there by uuid, so that a row
+ * which changes in one of 100,000 keys costs the index no more than that one.
  */
 import type { Atom, Datum, Uuid } from "../schema/atom.ts";
 
@@ -23,8 +23,9 @@ export interface Index<R> {
   keys(): Iterable<IndexKey>;
 }
 
-type Bucket = Uuid | Set<Uuid>;
-type Level = Map<IndexKey, Level | Bucket>;
+type Identified = { readonly _uuid: Uuid };
+type Bucket<R> = R | Uuid | Set<Uuid>;
+type Level<R> = Map<IndexKey, Level<R> | Bucket<R>>;
 
 /**
  * What a row is found under: a key, each of several distinct keys, or not at all; of a path, the values of
@@ -43,12 +44,12 @@ const NONE: readonly never[] = [];
  * It is made when it is first asked for something: whoever looks at a table once hardly ever needs all of
  * its indexes.
  */
-export class RowIndex<R extends { readonly _uuid: Uuid }> implements Index<R> {
+export class RowIndex<R extends Identified> implements Index<R> {
   readonly #keys: RowKeys<R>;
   readonly #rows: ReadonlyMap<Uuid, R>;
-  #root: Level | null = null;
+  #root: Level<R> | null = null;
 
-  /** @param rows the rows by uuid, of which the index need not be told as long as their keys are the same */
+  /** @param rows the rows by uuid */
   constructor(keys: RowKeys<R>, rows: ReadonlyMap<Uuid, R>) {
     this.#keys = keys;
     this.#rows = rows;
@@ -58,6 +59,7 @@ export class RowIndex<R extends { readonly _uuid: Uuid }> implements Index<R> {
     const bucket = this.#bucket(values);
     if (bucket === undefined) return undefined;
     if (typeof bucket === "string") return this.#rows.get(bucket);
+    if (!(bucket instanceof Set)) return bucket;
     for (const uuid of bucket) return this.#rows.get(uuid);
     return undefined;
   }
@@ -69,6 +71,7 @@ export class RowIndex<R extends { readonly _uuid: Uuid }> implements Index<R> {
       const row = this.#rows.get(bucket);
       return row === undefined ? NONE : [row];
     }
+    if (!(bucket instanceof Set)) return [bucket];
     const rows: R[] = [];
     for (const uuid of bucket) {
       const row = this.#rows.get(uuid);
@@ -80,14 +83,14 @@ export class RowIndex<R extends { readonly _uuid: Uuid }> implements Index<R> {
   count(...values: readonly IndexKey[]): number {
     const bucket = this.#bucket(values);
     if (bucket === undefined) return 0;
-    return typeof bucket === "string" ? 1 : bucket.size;
+    return bucket instanceof Set ? bucket.size : 1;
   }
 
   keys(): Iterable<IndexKey> {
     return this.#made().keys();
   }
 
-  #made(): Level {
+  #made(): Level<R> {
     if (this.#root === null) {
       this.#root = new Map();
       for (const row of this.#rows.values()) this.replace(undefined, row);
@@ -102,16 +105,19 @@ export class RowIndex<R extends { readonly _uuid: Uuid }> implements Index<R> {
     if (uuid === undefined || root === null) return;
     const before = old === undefined ? undefined : this.#keys.of(old);
     const after = row === undefined ? undefined : this.#keys.of(row);
-    if (before === after) return;
-    if (!isList(before) && !isList(after)) {
-      if (before !== undefined) removeKey(root, before, uuid);
-      if (after !== undefined) addKey(root, after, uuid);
-    } else if (this.#keys.isPath) replacePath(root, listOf(before), listOf(after), uuid);
-    else replaceList(root, listOf(before), listOf(after), uuid);
+    if (this.#keys.isPath) replacePath(root, listOf(before), listOf(after), uuid);
+    else if (isList(before) || isList(after)) {
+      // The old row must not stay under a key that is one of several now.
+      if (before !== undefined && !isList(before)) addKey(root, before, uuid);
+      if (before !== after) replaceList(root, listOf(before), listOf(after), uuid);
+    } else {
+      if (before !== undefined && before !== after) removeKey(root, before, uuid);
+      if (after !== undefined) addKey(root, after, uuid, row);
+    }
   }
 
-  #bucket(values: readonly IndexKey[]): Bucket | undefined {
-    let level: Level | Bucket | undefined = this.#made();
+  #bucket(values: readonly IndexKey[]): Bucket<R> | undefined {
+    let level: Level<R> | Bucket<R> | undefined = this.#made();
     for (const value of values) {
       if (!(level instanceof Map)) return undefined;
       level = level.get(value);
@@ -120,7 +126,12 @@ export class RowIndex<R extends { readonly _uuid: Uuid }> implements Index<R> {
   }
 }
 
-function replacePath(root: Level, before: readonly IndexKey[], after: readonly IndexKey[], uuid: Uuid): void {
+function replacePath<R extends Identified>(
+  root: Level<R>,
+  before: readonly IndexKey[],
+  after: readonly IndexKey[],
+  uuid: Uuid,
+): void {
   if (before.length === after.length && before.every((key, i) => key === after[i])) return;
   if (before.length > 0) removePath(root, before, 0, uuid);
   if (after.length > 0) addPath(root, after, uuid);
@@ -130,7 +141,12 @@ function replacePath(root: Level, before: readonly IndexKey[], after: readonly I
  * One walk along both lists: of sorted keys only those are touched that came or went. In another order a key
  * may seem to do both, so that none is added before all are removed.
  */
-function replaceList(root: Level, before: readonly IndexKey[], after: readonly IndexKey[], uuid: Uuid): void {
+function replaceList<R extends Identified>(
+  root: Level<R>,
+  before: readonly IndexKey[],
+  after: readonly IndexKey[],
+  uuid: Uuid,
+): void {
   const added: IndexKey[] = [];
   let next = 0;
   for (const key of before) {
@@ -142,14 +158,14 @@ function replaceList(root: Level, before: readonly IndexKey[], after: readonly I
   for (const key of added.concat(after.slice(next))) addKey(root, key, uuid);
 }
 
-function addPath(root: Level, path: readonly IndexKey[], uuid: Uuid): void {
+function addPath<R extends Identified>(root: Level<R>, path: readonly IndexKey[], uuid: Uuid): void {
   let level = root;
   for (const key of path.slice(0, -1)) {
     const next = level.get(key);
     if (next instanceof Map) {
       level = next;
     } else {
-      const made: Level = new Map();
+      const made: Level<R> = new Map();
       level.set(key, made);
       level = made;
     }
@@ -158,7 +174,12 @@ function addPath(root: Level, path: readonly IndexKey[], uuid: Uuid): void {
 }
 
 /** Removes a row from below `level`, and the levels that this leaves empty. */
-function removePath(level: Level, path: readonly IndexKey[], depth: number, uuid: Uuid): void {
+function removePath<R extends Identified>(
+  level: Level<R>,
+  path: readonly IndexKey[],
+  depth: number,
+  uuid: Uuid,
+): void {
   const key = path[depth] ?? null;
   const next = level.get(key);
   if (next instanceof Map) {
@@ -169,18 +190,27 @@ function removePath(level: Level, path: readonly IndexKey[], depth: number, uuid
   }
 }
 
-function addKey(level: Level, key: IndexKey, uuid: Uuid): void {
+/** A row that is there already keeps its place. */
+function addKey<R extends Identified>(level: Level<R>, key: IndexKey, uuid: Uuid, row?: R): void {
   const bucket = level.get(key);
   if (bucket instanceof Set) bucket.add(uuid);
-  else level.set(key, typeof bucket === "string" ? new Set([bucket, uuid]) : uuid);
+  else {
+    const there = onlyOne(bucket) ?? uuid;
+    level.set(key, there === uuid ? (row ?? uuid) : new Set([there, uuid]));
+  }
 }
 
-function removeKey(level: Level, key: IndexKey, uuid: Uuid): void {
+function onlyOne<R extends Identified>(bucket: Level<R> | R | Uuid | undefined): Uuid | undefined {
+  if (typeof bucket !== "object") return bucket;
+  return bucket instanceof Map ? undefined : bucket._uuid;
+}
+
+function removeKey<R extends Identified>(level: Level<R>, key: IndexKey, uuid: Uuid): void {
   const bucket = level.get(key);
   if (bucket instanceof Set) {
     bucket.delete(uuid);
     if (bucket.size === 0) level.delete(key);
-  } else if (bucket === uuid) {
+  } else if (onlyOne(bucket) === uuid) {
     level.delete(key);
   }
 }

@@ -7,7 +7,7 @@
  */
 import { ProtocolError } from "../errors.ts";
 import type { Uuid } from "../schema/atom.ts";
-import { isUuid } from "../schema/atom.ts";
+import { toUuid } from "../schema/atom.ts";
 import { AnyChange } from "./changes.ts";
 import type { AnyRow, Layout } from "./layout.ts";
 import type { TableStore } from "./table.ts";
@@ -80,8 +80,8 @@ function forEachRow(
     if (!isObject(rows)) throw new ProtocolError(`table ${table}: the update must be a JSON object`);
     // Not Object.entries: the list of pairs would double the memory that a dump of a large table takes.
     for (const key of Object.keys(rows)) {
-      const uuid = key.toLowerCase();
-      if (!isUuid(uuid)) throw new ProtocolError(`table ${table}: "${key}" is not a row's uuid`);
+      const uuid = toUuid(key);
+      if (uuid === undefined) throw new ProtocolError(`table ${table}: "${key}" is not a row's uuid`);
       const update = rows[key];
       if (!isObject(update))
         throw new ProtocolError(`table ${table}, row ${uuid}: the update must be a JSON object`);

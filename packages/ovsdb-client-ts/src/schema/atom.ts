@@ -46,6 +46,17 @@ export function isUuid(text: string): text is Uuid {
   return UUID.test(text);
 }
 
+/**
+ * The uuid that a text is, in whichever case; undefined if it is none.
+ *
+ * @example toUuid("0A3C3F5E-1B0F-4C0E-9D5B-2F6A7C8D9E0F"); // "0a3c3f5e-1b0f-4c0e-9d5b-2f6a7c8d9e0f"
+ */
+export function toUuid(text: string): Uuid | undefined {
+  if (UUID.test(text)) return text;
+  const lower = text.toLowerCase();
+  return UUID.test(lower) ? lower : undefined;
+}
+
 /** The one representation of a 64-bit integer: a number where that is exact. */
 export function normalizeInteger(value: number | bigint): Integer {
   if (typeof value === "number") return value;

@@ -53,7 +53,7 @@ async function witness(
   { before, uuids }: Lost,
   options: WaitOptions,
 ): Promise<Outcome | "proven"> {
-  const columns = [...row.writes.values()].map((write) => write.column);
+  const columns = row.writes.map((write) => write.column);
   const hasUuid = row.kind !== "insert" || uuids;
   const where = hasUuid ? [["_uuid", "==", ["uuid", row.uuid]]] : insertedWhere(row);
   if (where.length === 0) return "undetermined";
@@ -81,8 +81,8 @@ async function witness(
  * the same transaction.
  */
 function insertedWhere(row: PendingRow): JsonValue[] {
-  const index = row.table.indexes.find((columns) => columns.every((name) => row.writes.has(name)));
-  const writes = index?.flatMap((name) => row.writes.get(name) ?? []) ?? [...row.writes.values()];
+  const index = row.table.indexes.find((columns) => columns.every((name) => row.written(name) !== undefined));
+  const writes = index?.flatMap((name) => row.written(name) ?? []) ?? row.writes;
   return writes.flatMap(({ column, whole }): JsonValue[] =>
     whole === undefined || holdsUuids(column) ? [] : [[column.name, "==", encodeDatum(whole, column)]],
   );
@@ -93,7 +93,7 @@ function holdsUuids(column: ColumnSchema): boolean {
 }
 
 function updateOutcome(row: PendingRow, found: JsonObject): Outcome {
-  for (const write of row.writes.values()) {
+  for (const write of row.writes) {
     if (write.isEmpty) continue;
     const now = decodeDatum(found[write.column.name], write.column);
     const outcome = writeOutcome(write, now, row.old?.[write.column.name]);

@@ -43,7 +43,8 @@ export class PendingRow {
   kind: RowKind;
   /** The row as the transaction saw it; undefined if it is new, or was not seen. */
   readonly old: AnyRow | undefined;
-  readonly writes = new Map<string, ColumnWrite>();
+  /** One for each column that is written. They are few, and a Map is larger than all of them. */
+  readonly writes: ColumnWrite[] = [];
   readonly #rowSchema: TableSchema;
   readonly #sees: (column: string) => boolean;
 
@@ -58,9 +59,15 @@ export class PendingRow {
     this.#sees = row.sees;
   }
 
+  /** The write of a column, if there is one. */
+  written(name: string): ColumnWrite | undefined {
+    for (const write of this.writes) if (write.column.name === name) return write;
+    return undefined;
+  }
+
   /** The write of a column, to be added to. @throws SchemaError if the server has no such column. */
   write(name: string): ColumnWrite {
-    const known = this.writes.get(name);
+    const known = this.written(name);
     if (known !== undefined) return known;
     const write = this.#newWrite(name);
     if (this.kind === "insert") write.overwrite(defaultDatum(write.column));
@@ -72,7 +79,7 @@ export class PendingRow {
    * type.
    */
   overwrite(name: string, value: DatumInput): void {
-    const write = this.writes.get(name) ?? this.#newWrite(name);
+    const write = this.written(name) ?? this.#newWrite(name);
     write.overwrite(normalizeDatum(value, write.column));
   }
 
@@ -81,21 +88,21 @@ export class PendingRow {
     if (column === undefined) {
       throw new SchemaError(`table ${this.table.name} of the server has no column ${name} to be written`);
     }
-    const write = new ColumnWrite(column, this.#sees(name) ? this.old?.[name] : undefined);
-    this.writes.set(name, write);
+    const write = new ColumnWrite(column, this.old && this.#sees(name) ? this.old[name] : undefined);
+    this.writes.push(write);
     return write;
   }
 
   /** Whether the row needs no operation. */
   get isEmpty(): boolean {
     if (this.kind !== "update") return false;
-    for (const write of this.writes.values()) if (!write.isEmpty) return false;
+    for (const write of this.writes) if (!write.isEmpty) return false;
     return true;
   }
 
   /** The columns in which at least one write is left out, as the row has the value already. */
   get unwritten(): string[] {
-    return [...this.writes].flatMap(([name, write]) => (write.leavesOut ? [name] : []));
+    return this.writes.filter((write) => write.leavesOut).map(({ column }) => column.name);
   }
 
   /** The row as it will be; undefined if it is deleted, or was not seen. */
@@ -105,9 +112,9 @@ export class PendingRow {
     const row: Record<string, Datum> = { _uuid: this.uuid };
     for (const column of this.#rowSchema.columns.values())
       row[column.name] = this.old?.[column.name] ?? defaultDatum(column);
-    for (const [name, write] of this.writes) {
+    for (const write of this.writes) {
       const value = write.result;
-      if (value !== undefined) row[name] = value;
+      if (value !== undefined) row[write.column.name] = value;
     }
     return row as AnyRow;
   }
@@ -115,7 +122,7 @@ export class PendingRow {
   /** One column of it. */
   resultOf(name: string): Datum | undefined {
     if (this.kind === "delete" || (this.kind === "update" && this.old === undefined)) return undefined;
-    const written = this.writes.get(name)?.result;
+    const written = this.written(name)?.result;
     if (written !== undefined) return written;
     const column = this.#rowSchema.columns.get(name);
     return column === undefined ? undefined : (this.old?.[name] ?? defaultDatum(column));
@@ -136,7 +143,7 @@ export class PendingRow {
         return [{ op: "delete", table, where }];
       case "update": {
         const row = this.#encodeWhole(uuid);
-        const mutations = [...this.writes.values()].flatMap((write) => write.mutations(uuid));
+        const mutations = this.writes.flatMap((write) => write.mutations(uuid));
         return [
           ...(Object.keys(row).length > 0 ? [{ op: "update", table, where, row }] : []),
           ...(mutations.length > 0 ? [{ op: "mutate", table, where, mutations }] : []),
@@ -147,9 +154,9 @@ export class PendingRow {
 
   #encodeWhole(uuid: EncodeUuid): Record<string, JsonValue> {
     const row: Record<string, JsonValue> = {};
-    for (const [name, write] of this.writes) {
+    for (const write of this.writes) {
       if (write.whole !== undefined && !write.isEmpty)
-        row[name] = encodeDatum(write.whole, write.column, uuid);
+        row[write.column.name] = encodeDatum(write.whole, write.column, uuid);
     }
     return row;
   }

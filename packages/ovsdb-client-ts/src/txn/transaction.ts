@@ -195,7 +195,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     if (row.kind === "insert") this.#rows.delete(uuid);
     else {
       row.kind = "delete";
-      row.writes.clear();
+      row.writes.length = 0;
     }
   }
 

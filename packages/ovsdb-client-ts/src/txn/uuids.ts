@@ -22,12 +22,17 @@ export function withUuids(json: JsonValue, uuid: EncodeUuid): JsonValue {
  * their first digits. Loading node:crypto for `randomUUID` would take a short program milliseconds.
  */
 export function newUuid(): string {
-  const variant = "89ab"[Math.floor(Math.random() * 4)];
-  return `${digits(4)}${digits(4)}-${digits(4)}-4${digits(3)}-${variant}${digits(3)}-${digits(6)}${digits(6)}`;
+  // Character by character: a text that is joined of pieces has to be copied before anything can read it.
+  for (let i = 0; i < FORM.length; i++) {
+    if (FORM[i] === "x") codes[i] = oneOf("0123456789abcdef");
+    else codes[i] = FORM[i] === "v" ? oneOf("89ab") : FORM.charCodeAt(i);
+  }
+  return String.fromCharCode.apply(null, codes);
 }
 
-/** Random hexadecimal digits, six at most: V8 takes much longer to write a number of 32 bits. */
-function digits(count: number): string {
-  const limit = 1 << (4 * count);
-  return (limit | (Math.random() * limit)).toString(16).slice(1);
+const FORM = "xxxxxxxx-xxxx-4xxx-vxxx-xxxxxxxxxxxx";
+const codes: number[] = [];
+
+function oneOf(characters: string): number {
+  return characters.charCodeAt((Math.random() * characters.length) | 0);
 }

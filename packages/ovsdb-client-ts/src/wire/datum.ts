@@ -18,6 +18,7 @@ import {
   makeSet,
   normalizeInteger,
   setPosition,
+  toUuid,
   ZERO_UUID,
 } from "../schema/atom.ts";
 import type { AtomicType, BaseType, ColumnSchema } from "../schema/schema.ts";
@@ -101,8 +102,8 @@ function decodeAtom(json: unknown, base: BaseType, column: ColumnSchema): Atom {
       break;
     case "uuid":
       if (Array.isArray(json) && json.length === 2 && json[0] === "uuid" && typeof json[1] === "string") {
-        const uuid = json[1].toLowerCase();
-        if (isUuid(uuid)) return uuid;
+        const uuid = toUuid(json[1]);
+        if (uuid !== undefined) return uuid;
       }
       break;
     case "integer":
@@ -234,7 +235,9 @@ export function encodeDatum(datum: Datum, column: ColumnSchema, uuid: EncodeUuid
   if (datum instanceof Map) {
     const { key, value } = column;
     if (value === null) throw new SchemaError(`column ${column.name} is no map`);
-    return ["map", [...datum].map(([k, v]) => [encodeAtom(k, key, uuid), encodeAtom(v, value, uuid)])];
+    const pairs: JsonValue[] = [];
+    for (const [k, v] of datum) pairs.push([encodeAtom(k, key, uuid), encodeAtom(v, value, uuid)]);
+    return ["map", pairs];
   }
   if (Array.isArray(datum)) return ["set", datum.map((atom: Atom) => encodeAtom(atom, column.key, uuid))];
   return encodeAtom(datum as Atom, column.key, uuid);
