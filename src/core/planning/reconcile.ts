@@ -53,7 +53,7 @@ export function reconcile<D extends DatabaseName, T extends TableOf<D>>(
     plan.delete(database, table, row, { why: task.whyNot(row), leader, holder: holder(row), verify });
   for (const [row, wanted] of pairs) update(view, plan, task, row, wanted);
   for (const wanted of missing) {
-    const columns = known(view, database, table, { ...withKeys(wanted), ...wanted.initial?.() });
+    const columns = known(view, database, table, Object.assign(withKeys(wanted), wanted.initial?.()));
     plan.insert(database, table, columns, { why: wanted.why, leader, holder: holder(null) });
   }
 }

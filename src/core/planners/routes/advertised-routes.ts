@@ -136,7 +136,14 @@ export const advertisedRoutes: Planner = {
   *units(view) {
     if (view.zone === null) return;
     for (const route of view.icSbIndexes.routeByZone.find(view.zone)) yield unitOf(route);
-    for (const router of view.nb.Logical_Router) yield* unitsOf(view, router._uuid, prefixesOf(view, router));
+    for (const router of view.nb.Logical_Router)
+      yield* unitsOf(view, router._uuid, otherPrefixesOf(view, router));
+    // Not router by router: nearly all that these have may be learned.
+    const { ownRouteByPrefix, routerByRoute } = view.nbIndexes;
+    for (const prefix of ownRouteByPrefix.keys())
+      for (const route of ownRouteByPrefix.find(prefix))
+        for (const router of routerByRoute.find(route._uuid))
+          yield* unitsOf(view, router._uuid, [String(prefix)]);
   },
   plan(key, view, plan) {
     if (view.zone === null) return;
@@ -178,6 +185,11 @@ export function* prefixesOf(view: View, router: LogicalRouter): Generator<string
     const route = view.nb.Logical_Router_Static_Route.get(uuid);
     if (route !== undefined && !isLearned(route)) yield prefixKey(route.ip_prefix);
   }
+  yield* otherPrefixesOf(view, router);
+}
+
+/** Those that are not of static routes. */
+function* otherPrefixesOf(view: View, router: LogicalRouter): Generator<string, void, void> {
   for (const uuid of router.ports) {
     const port = view.nb.Logical_Router_Port.get(uuid);
     // The networks of transit ports are advertised nowhere, and hundreds of these would have as many units on

@@ -31,9 +31,16 @@ const THINGS = 8;
 const TICK = 1000;
 const MAX_PAUSE = 60_000;
 
+/** What a unit has written last, and when. After a start there is one for each route, so it is small. */
 interface Written {
   readonly what: number;
-  /** When this was written, the last few times. */
+  readonly at: number;
+  readonly history: History;
+}
+
+/** What went before, lately. */
+interface History {
+  /** When the same was written before, the last few times. */
   readonly times: readonly number[];
   /** Pauses so far. */
   readonly pauses: number;
@@ -73,11 +80,11 @@ export class Reversals {
     const known = units.get(key);
     const what = fingerprint(operations);
     const last = known === undefined || isOver(known, now) ? null : known;
-    const next = last?.what === what ? again(last, operations, now) : other(last, what, now);
+    const history = last?.what === what ? again(last, operations, now) : other(last, what, now);
     if (known !== undefined) units.delete(key);
-    units.set(key, next);
-    if (next.pauses > 0) this.#gate = tickAfter(now);
-    return next.pauses > 0;
+    units.set(key, { what, at: now, history });
+    if (history.pauses > 0) this.#gate = tickAfter(now);
+    return history.pauses > 0;
   }
 
   /**
@@ -86,35 +93,36 @@ export class Reversals {
    */
   contented(unit: Unit, database: DatabaseName, isInPlace: (operation: Operation) => boolean): void {
     const units = this.#writtenBy(unit, database);
-    const repeated = units.get(unit.key)?.repeated;
+    const repeated = units.get(unit.key)?.history.repeated;
     if (repeated && !repeated.every(isInPlace)) units.delete(unit.key);
   }
 
   /** Until when something has to wait that a unit wants to write; null if it doesn't. */
   pauseOf(unit: Unit, database: DatabaseName, operations: readonly Operation[]): Pause | null {
     const known = this.#writtenBy(unit, database).get(unit.key);
-    if (known === undefined || known.until === 0) return null;
+    if (known === undefined || known.history.until === 0) return null;
+    const { pauses, before, until } = known.history;
     const what = fingerprint(operations);
-    if (known.pauses === 0)
-      return known.before.includes(what) ? { until: known.until, isContested: false } : null;
-    return known.what === what ? { until: Math.max(known.until, this.#gate), isContested: true } : null;
+    if (pauses === 0) return before.includes(what) ? { until, isContested: false } : null;
+    return known.what === what ? { until: Math.max(until, this.#gate), isContested: true } : null;
   }
 
   /** Whether something is contested now. */
   isAtWar(now: number): boolean {
     for (const units of this.#all())
-      for (const written of units.values()) if (written.pauses > 0 && !isOver(written, now)) return true;
+      for (const written of units.values())
+        if (written.history.pauses > 0 && !isOver(written, now)) return true;
     return false;
   }
 
   /** Whether a unit's first pause has just begun. */
   isNew(unit: Unit, database: DatabaseName): boolean {
-    return this.#writtenBy(unit, database).get(unit.key)?.pauses === 1;
+    return this.#writtenBy(unit, database).get(unit.key)?.history.pauses === 1;
   }
 
   /** Whether a unit writes a few things by turns: that has its own, shorter, waits. */
   takesTurns(unit: Unit, database: DatabaseName, now: number): boolean {
-    const last = this.#writtenBy(unit, database).get(unit.key)?.turns.at(-1);
+    const last = this.#writtenBy(unit, database).get(unit.key)?.history.turns.at(-1);
     return last !== undefined && now - last <= WINDOW;
   }
 
@@ -122,8 +130,8 @@ export class Reversals {
   end(): boolean {
     let paused = false;
     for (const units of this.#all())
-      for (const [key, { pauses }] of units) {
-        if (pauses === 0) continue;
+      for (const [key, { history }] of units) {
+        if (history.pauses === 0) continue;
         units.delete(key);
         paused = true;
       }
@@ -145,16 +153,16 @@ export class Reversals {
   }
 }
 
-const NONE: readonly number[] = [];
+const NONE: History = { times: [], pauses: 0, repeated: null, until: 0, before: [], turns: [] };
 
 /** @param last what the unit wrote before, if that was lately */
-function other(last: Written | null, what: number, now: number): Written {
-  const once = { what, times: [now], pauses: 0, repeated: null, until: 0, before: NONE, turns: NONE };
-  if (last === null) return once;
-  const before = [last.what, ...last.before.filter((one) => one !== what)].slice(0, THINGS);
-  const turns = last.before.includes(what) ? recent(last.turns, now, GREAT_PATIENCE) : last.turns;
+function other(last: Written | null, what: number, now: number): History {
+  if (last === null) return NONE;
+  const { history } = last;
+  const before = [last.what, ...history.before.filter((one) => one !== what)].slice(0, THINGS);
+  const turns = history.before.includes(what) ? recent(history.turns, now, GREAT_PATIENCE) : history.turns;
   const until = turns.length > GREAT_PATIENCE ? tickAfter(now) : 0;
-  return { ...once, until, before, turns };
+  return { ...NONE, until, before, turns };
 }
 
 /** Times within the window, the last ones, and now. */
@@ -166,18 +174,18 @@ function tickAfter(now: number): number {
   return Math.ceil((now + 1) / TICK) * TICK;
 }
 
-function again(known: Written, repeated: readonly Operation[], now: number): Written {
-  const times = recent(known.times, now, PATIENCE);
-  const isWar = known.pauses > 0 || times.length > PATIENCE;
-  const pauses = isWar ? known.pauses + 1 : 0;
+function again({ at, history }: Written, repeated: readonly Operation[], now: number): History {
+  const times = recent([...history.times, at], now, PATIENCE).slice(0, -1);
+  const isWar = history.pauses > 0 || times.length >= PATIENCE;
+  const pauses = isWar ? history.pauses + 1 : 0;
   const pause = Math.min(TICK * 2 ** (pauses - 1), MAX_PAUSE);
   const until = isWar ? Math.ceil((now + pause) / TICK) * TICK : 0;
-  return { ...known, times, pauses, until, repeated };
+  return { ...history, times, pauses, until, repeated };
 }
 
 /** Whether what was written has lasted. */
-function isOver({ times, until }: Written, now: number): boolean {
-  return now - Math.max(times.at(-1) ?? 0, until) > WINDOW;
+function isOver({ at, history }: Written, now: number): boolean {
+  return now - Math.max(at, history.until) > WINDOW;
 }
 
 /** Forgets what was written long ago. Pauses may keep one longer than those after it, which then go later. */
@@ -193,7 +201,7 @@ function forget(units: Map<string, Written>, now: number): void {
  * uuids of new rows and of rows that new ones refer to, and tunnel keys.
  */
 function fingerprint(operations: readonly Operation[]): number {
-  let hash = 0x811c9dc5;
+  let hash = 0x811c9dc5 | 0;
   for (const operation of operations) {
     if (operation.kind === "absent") continue;
     hash = mix(mix(hash, operation.kind), operation.table);

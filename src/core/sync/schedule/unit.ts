@@ -94,7 +94,7 @@ export function groupOf({ phase }: UnitState): Group | null {
 /** It is about to be planned. */
 export function planning(unit: UnitState): void {
   if (unit.phase.name === "in flight") throw wrong(unit, "planned");
-  if (unit.phase !== DUE_NOW) assign(unit, { phase: DUE_NOW });
+  if (unit.phase !== DUE_NOW) writable(unit).phase = DUE_NOW;
 }
 
 /** Operations of its plan are in a transaction. */
@@ -108,7 +108,7 @@ export function sent(unit: UnitState, transaction: PlannedTransaction): void {
     transactions: [...before, transaction],
     group: null,
   };
-  assign(unit, { phase: next });
+  writable(unit).phase = next;
 }
 
 /** A transaction was answered. Where no other one is left, what comes next begins. */
@@ -117,49 +117,55 @@ export function landed(unit: UnitState, transaction: PlannedTransaction): void {
   if (phase.name !== "in flight" || !phase.transactions.includes(transaction)) throw wrong(unit, "answered");
   const transactions = phase.transactions.filter((one) => one !== transaction);
   const { from, group } = phase;
-  if (transactions.length > 0) assign(unit, { phase: { ...phase, transactions } });
-  else if (group !== null) assign(unit, { phase: { name: "quarantined", from, group } });
-  else assign(unit, { phase: from === 0 ? DUE_NOW : { name: "due", from } });
+  if (transactions.length > 0) writable(unit).phase = { ...phase, transactions };
+  else if (group !== null) writable(unit).phase = { name: "quarantined", from, group };
+  else writable(unit).phase = from === 0 ? DUE_NOW : { name: "due", from };
 }
 
 /** It must not be planned before some time. */
 export function deferred(unit: UnitState, from: number): void {
-  if (unit.phase.from !== from) assign(unit, { phase: { ...unit.phase, from } });
+  if (unit.phase.from !== from) writable(unit).phase = { ...unit.phase, from };
 }
 
 /** It is to be planned with a group, and with nobody else. */
 export function quarantined(unit: UnitState, group: Group): void {
   const { phase } = unit;
-  if (phase.name === "in flight") assign(unit, { phase: { ...phase, group } });
-  else assign(unit, { phase: { name: "quarantined", from: phase.from, group } });
+  if (phase.name === "in flight") writable(unit).phase = { ...phase, group };
+  else writable(unit).phase = { name: "quarantined", from: phase.from, group };
 }
 
 /** A database has taken what it wrote. */
 export function accepted(unit: UnitState, database: DatabaseName): void {
-  assign(unit, { commits: unit.commits + 1, lasting: false });
+  const record = writable(unit);
+  record.commits++;
+  record.lasting = false;
   // What another one has refused is refused still.
-  const solved = unit.refusedBy === null || unit.refusedBy === database;
-  if (solved) assign(unit, { refusals: 0, alone: 0, refusedBy: null, problem: null });
+  if (unit.refusedBy !== null && unit.refusedBy !== database) return;
+  record.refusals = 0;
+  record.alone = 0;
+  record.refusedBy = null;
+  record.problem = null;
 }
 
 /** A database has refused a transaction in which it was, alone or with others. */
 export function refused(unit: UnitState, database: DatabaseName): void {
-  assign(unit, { refusals: unit.refusals + 1, refusedBy: database });
+  writable(unit).refusals++;
+  writable(unit).refusedBy = database;
 }
 
 /** It was the only one there, and not for the first time. */
 export function refusedAlone(unit: UnitState): void {
-  assign(unit, { alone: unit.alone + 1 });
+  writable(unit).alone++;
 }
 
 /** Something is wrong with it. */
 export function blamed(unit: UnitState, problem: Problem): void {
-  assign(unit, { problem });
+  writable(unit).problem = problem;
 }
 
 /** Whether more attempts would solve nothing, as long as nothing changes. */
 export function expectedToLast(unit: UnitState, lasting: boolean): void {
-  assign(unit, { lasting });
+  writable(unit).lasting = lasting;
 }
 
 /** Whether it waits with a problem that more attempts don't solve, unless something changes. */
@@ -170,8 +176,8 @@ export function isGivenUp({ phase, problem, lasting, alone, commits }: UnitState
   );
 }
 
-function assign(unit: UnitState, fields: Partial<Record & { phase: Phase }>): void {
-  Object.assign(unit, fields);
+function writable(unit: UnitState): { -readonly [F in keyof Record | "phase"]: UnitState[F] } {
+  return unit;
 }
 
 function wrong({ planner, key, phase }: UnitState, what: string): Error {
