@@ -15,7 +15,7 @@ import type { DatabaseSchema } from "../schema/schema.ts";
 import { parseSchema } from "../schema/schema.ts";
 import type { Session } from "../session/session.ts";
 import type { SessionOptions, SessionState } from "../session/types.ts";
-import { now } from "../support/clock.ts";
+import { after, now } from "../support/clock.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { areSame, caughtUp, hearOfConversions } from "./catch-up.ts";
 
@@ -126,22 +126,22 @@ export class Relays {
    */
   #judge(late: () => void): () => void {
     let over = false;
-    let timer: NodeJS.Timeout | undefined;
+    let cancel: () => void;
     const wait = () => {
-      timer = setTimeout(async () => {
+      cancel = after(this.#limit / 2, async () => {
         const answered = await this.#options.to.request("echo", []).then(
           () => true,
           () => false,
         );
         if (over || !answered) return;
         if (this.#options.loading()) wait();
-        else timer = setTimeout(late, this.#limit / 2);
-      }, this.#limit / 2);
+        else cancel = after(this.#limit / 2, late);
+      });
     };
     wait();
     return () => {
       over = true;
-      clearTimeout(timer);
+      cancel();
     };
   }
 

@@ -13,7 +13,7 @@ import { checkEcho } from "../jsonrpc/answers.ts";
 import { Connection } from "../jsonrpc/connection.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
-import { now } from "../support/clock.ts";
+import { after, now } from "../support/clock.ts";
 import type { ByteStream } from "../transport/byte-stream.ts";
 import { connect } from "../transport/connect.ts";
 import type { Listener } from "../transport/listen.ts";
@@ -60,7 +60,7 @@ export class JsonrpcSession {
   #over = false;
   #forced = "";
   #approved = false;
-  #timer: NodeJS.Timeout | undefined;
+  #cancelTimer: (() => void) | undefined;
 
   /** @throws ConnectionError when a remote cannot be read. */
   constructor(options: JsonrpcSessionOptions, handlers: JsonrpcSessionHandlers) {
@@ -182,7 +182,7 @@ export class JsonrpcSession {
 
   /** Does what the state machine says, and waits for its next deadline. */
   #step(): void {
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     for (;;) {
       const action = this.#reconnect.run(now());
       if (action === null) break;
@@ -195,7 +195,7 @@ export class JsonrpcSession {
     // setImmediate: after a long computation, what the peer has sent meanwhile is read before its silence is
     // judged.
     const onTimer = () => setImmediate(() => this.#step());
-    this.#timer = setTimeout(onTimer, Math.max(0, deadline - now()));
+    this.#cancelTimer = after(Math.max(0, deadline - now()), onTimer);
   }
 
   #try(): void {
@@ -355,7 +355,7 @@ export class JsonrpcSession {
 
   #finish(error: OvsdbError): void {
     this.#over = true;
-    clearTimeout(this.#timer);
+    this.#cancelTimer?.();
     void this.#listener?.close();
     this.#handlers.ended(error, true);
   }

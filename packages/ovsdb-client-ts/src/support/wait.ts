@@ -1,7 +1,7 @@
 /** Waiting for what others bring about, until the time is up or a signal says to stop. */
 import { TimeoutError } from "../errors.ts";
 import { onAbort } from "./abort.ts";
-import { now } from "./clock.ts";
+import { after, now } from "./clock.ts";
 
 /** How long to wait, and what ends the wait early. */
 export interface WaitOptions {
@@ -37,10 +37,10 @@ export function limit(
   late: Late = (milliseconds) => `not within ${milliseconds} ms`,
 ): () => void {
   const onTimeout = () => giveUp(new TimeoutError(late(Math.ceil(timeout ?? 0))));
-  const timer = timeout ? setTimeout(onTimeout, timeout) : undefined;
+  const cancel = timeout ? after(timeout, onTimeout) : undefined;
   const leave = onAbort(signal, () => giveUp(signal?.reason));
   return () => {
-    clearTimeout(timer);
+    cancel?.();
     leave();
   };
 }

@@ -1,7 +1,7 @@
 // A wait ends once, whoever ends it, and leaves no listener and no timer behind.
 
 import { TimeoutError } from "ovsdb-client-ts";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { waitFor } from "../../src/support/wait.ts";
 
 /** Something to wait for, with what becomes of its listeners. */
@@ -69,4 +69,16 @@ test("the time is up", async () => {
   const wait = waitFor<string>({ timeout: 0.5 }, { listen: news.listen, late });
   await expect(wait).rejects.toThrow(new TimeoutError("nothing within 1 ms"));
   expect(news.stopped).toHaveBeenCalledTimes(1);
+});
+
+test("a timeout that is longer than a timer can be ends neither at once nor early", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const year = 365 * 86_400_000;
+  const news = new News();
+  const wait = waitFor({ timeout: year }, news);
+  vi.advanceTimersByTime(year - 1);
+  expect(news.stopped).not.toHaveBeenCalled();
+  vi.advanceTimersByTime(1);
+  await expect(wait).rejects.toThrow(TimeoutError);
 });
