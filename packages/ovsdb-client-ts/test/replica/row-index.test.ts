@@ -53,6 +53,11 @@ test("find the same rows as a search", async () => {
       table.indexBy("computed", (cage) => [...cage.strings, cage.label, ...cage.options.values()].reverse()),
       (cage: Cage) => [...cage.strings, cage.label, ...cage.options.values()],
     ],
+    // Now one key, now several, now none.
+    changing: [
+      table.indexBy("changing", (cage) => (cage.open ? [cage.label, cage.nick] : (cage.nick ?? undefined))),
+      (cage: Cage) => (cage.open ? [cage.label, cage.nick] : cage.nick === null ? [] : [cage.nick]),
+    ],
   } as const;
   const both = table.index(["label", "open"]);
   const check = () => {
@@ -69,6 +74,7 @@ test("find the same rows as a search", async () => {
       expect(new Set(index.keys()), name).toEqual(all);
       for (const key of [...letters, null]) {
         expect(uuids(index.find(key)), name).toEqual(found((cage) => keys(cage).includes(key)));
+        for (const cage of index.find(key)) expect(cage, name).toBe(table.get(cage._uuid));
         expect(index.get(key) === undefined, name).toBe(!all.has(key));
       }
     }
