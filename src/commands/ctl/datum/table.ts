@@ -63,16 +63,26 @@ function cellOf(style: OutputStyle): Cell {
   }
 }
 
-/** The texts of each row, made when it is written: a table may be large. */
-function* cells({ columns, rows }: OutputTable, style: OutputStyle): Generator<string[]> {
-  const cell = cellOf(style);
-  for (const row of rows) yield columns.map(({ type }, index) => cell(row[index] ?? null, type));
+/**
+ * The texts of each row, made when it is written: a table may be large. Many a cell has the value of the one
+ * above it, and then its text.
+ */
+function* cells({ columns, rows }: OutputTable, cell: Cell): Generator<readonly string[]> {
+  let above: readonly Datum[] = [];
+  let texts: readonly string[] = [];
+  for (const row of rows) {
+    texts = columns.map(
+      ({ type }, i) => (row[i] === above[i] ? texts[i] : null) ?? cell(row[i] ?? null, type),
+    );
+    above = row;
+    yield texts;
+  }
 }
 
 /** Widths count bytes, as in C; so what isn't ASCII stands a bit to the left. */
 function formatColumns(table: OutputTable, style: OutputStyle): string {
   const headings = table.columns.map(({ heading }) => heading);
-  const body = [...cells(table, style)];
+  const body = [...cells(table, cellOf(style))];
   const lines = style.headings ? [headings, ...body] : body;
   const limit = style.maxColumnWidth === 0 ? Number.POSITIVE_INFINITY : style.maxColumnWidth;
   const widths = headings.map((heading, column) => {
@@ -105,7 +115,7 @@ function withoutTrailingSpaces(text: string): string {
 function formatList(table: OutputTable, style: OutputStyle): string {
   const heads = table.columns.map(({ heading }) => (style.headings ? `${heading.padEnd(20)}: ` : ""));
   let result = "";
-  for (const texts of cells(table, style)) {
+  for (const texts of cells(table, cellOf(style))) {
     const lines = texts.map((text, index) => `${heads[index]}${text}\n`).join("");
     result += result === "" ? lines : `\n${lines}`;
   }
@@ -113,9 +123,10 @@ function formatList(table: OutputTable, style: OutputStyle): string {
 }
 
 function formatCsv(table: OutputTable, style: OutputStyle): string {
-  const line = (texts: readonly string[]) => `${texts.map(quoteCsv).join(",")}\n`;
-  let result = style.headings ? line(table.columns.map(({ heading }) => heading)) : "";
-  for (const texts of cells(table, style)) result += line(texts);
+  const cell = cellOf(style);
+  let result = style.headings ? `${table.columns.map(({ heading }) => quoteCsv(heading)).join(",")}\n` : "";
+  for (const texts of cells(table, (datum, type) => quoteCsv(cell(datum, type))))
+    result += `${texts.join(",")}\n`;
   return result;
 }
 
@@ -129,7 +140,7 @@ function formatHtml(table: OutputTable, style: OutputStyle): string {
   const headings = table.columns.map(({ heading }) => heading);
   const head = style.headings ? line("th", headings.map(escapeHtml)) : "";
   let body = "";
-  for (const texts of cells(table, style)) {
+  for (const texts of cells(table, cellOf(style))) {
     const linked = texts.map((text, column) =>
       headings[column] === "_uuid" ? linkTarget(text) : linkUuids(text),
     );
@@ -164,10 +175,7 @@ function linkUuids(text: string): string {
 
 /** `--pretty` indents as OVS does: a closing bracket stays on the line of what it closes. */
 function formatJson(table: OutputTable, style: OutputStyle): string {
-  const rows = table.rows.map(
-    (row) =>
-      `[${table.columns.map(({ type }, index) => formatJsonDatum(row[index] ?? null, type)).join(",")}]`,
-  );
+  const rows = Array.from(cells(table, formatJsonDatum), (texts) => `[${texts.join(",")}]`);
   const headings = table.columns.map(({ heading }) => JSON.stringify(heading));
   const text = `{"data":[${rows.join(",")}],"headings":[${headings.join(",")}]}`;
   return `${style.pretty ? indentJson(text) : text}\n`;
