@@ -62,6 +62,7 @@ export {
   zoneNumber,
   zoneOption,
 } from "./settings.ts";
+export { hasRoute, routersOfRoute } from "./static-routes.ts";
 export type { Owned } from "./stolen-rows.ts";
 export type { Decision, Note, Subject } from "./subject.ts";
 export type { RowSource } from "./tables.ts";

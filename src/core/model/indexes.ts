@@ -65,7 +65,7 @@ export function nbIndexes(tables: Tables<Schemas["nb"]>) {
     addressSetByName: tables.Address_Set.index("name"),
     portGroupByName: tables.Port_Group.index("name"),
     routerByPort: tables.Logical_Router.index("ports"),
-    routerByRoute: tables.Logical_Router.index("static_routes"),
+    routersByRoute: tables.Logical_Router.index("static_routes"),
     routerByBalancer: tables.Logical_Router.index("load_balancer"),
     routerByBalancerGroup: tables.Logical_Router.index("load_balancer_group"),
     groupByBalancer: tables.Load_Balancer_Group.index("load_balancer"),

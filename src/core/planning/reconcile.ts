@@ -31,6 +31,7 @@ export interface Reconciliation<D extends DatabaseName, T extends TableOf<D>> {
   readonly desired: readonly Desired<D, T>[];
   /** All rows that the unit owns. */
   readonly existing: Iterable<RowOf<D, T>>;
+  /** Fewer of a row that may be paired by the more exact ones only; none of one that has to go. */
   readonly keysOf: (row: RowOf<D, T>) => readonly string[];
   /** Why a row is not wanted any more. */
   readonly whyNot: (row: RowOf<D, T>) => string;

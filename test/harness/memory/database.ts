@@ -201,6 +201,8 @@ export class NamedDatabase<S extends OvsSchema> implements RowSource<S> {
     for (const { table, new: row } of changes) {
       for (const referring of this.#references.in.get(table) ?? []) {
         if (this.#described.tables.get(referring.to)?.isRoot !== false) continue;
+        // It counts for each router that has it.
+        if (referring.to === "Logical_Router_Static_Route") continue;
         const holders = (uuid: Atom) =>
           (this.#references.to.get(referring.to) ?? []).reduce(
             (sum, one) => sum + referringRows(untyped(trial, one.table), one).count(uuid),

@@ -13,6 +13,8 @@ import type { Scenario } from "./scenario.ts";
 import { NEWER } from "./scenario.ts";
 
 const PORT = "Logical_Router_Port";
+const OWN_ROUTE = '{az1 Logical_Router_Static_Route nexthop="10.0.1.9"}';
+
 const advertise: Omit<Scenario, "rule">[] = [
   { name: "static and connected, IPv4 and IPv6", steps: routed },
   { name: "static ones go", steps: [...routed, ["az1 lr-route-del lr1 172.16.0.0/16"]] },
@@ -271,6 +273,17 @@ const advertise: Omit<Scenario, "rule">[] = [
       [...router("az1", 3), ...join("az1", 3)],
       ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9", "az1 lr-route-add lr3 172.16.0.0/16 10.0.3.9"],
       ["az1 lr-route-del lr1 172.16.0.0/16"],
+    ],
+  },
+  {
+    name: "two routers with the same row",
+    releases: NEWER,
+    steps: [
+      ...routed,
+      [...router("az1", 3), ...join("az1", 3)],
+      [`az1 add Logical_Router lr3 static_routes ${OWN_ROUTE}`],
+      [`az1 set Logical_Router_Static_Route ${OWN_ROUTE} ip_prefix="172.17.0.0/16"`],
+      [`az1 remove Logical_Router lr1 static_routes ${OWN_ROUTE}`],
     ],
   },
 ];

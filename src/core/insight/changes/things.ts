@@ -4,7 +4,7 @@
  */
 import type { AnyRow, ReplicaTable, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, TableOf } from "../../model/index.ts";
-import { isLearned } from "../../model/index.ts";
+import { isLearned, routersOfRoute } from "../../model/index.ts";
 import type { Needs } from "../capture.ts";
 import { ROUTE_NEEDS } from "../routes/index.ts";
 import type { AnyRows, World, Zone } from "../world.ts";
@@ -131,10 +131,14 @@ export const KINDS: readonly Kind[] = [
   ),
   kind("learned route", "nb", "Logical_Router_Static_Route", (route, world, zone) => {
     const view = zone === null ? null : world.zones.get(zone)?.view;
-    const router = isLearned(route) ? view?.nbIndexes.routerByRoute.get(route._uuid)?.name : undefined;
-    if (router === undefined) return [];
+    if (!view || !isLearned(route)) return [];
     const { ip_prefix: prefix, nexthop } = route;
-    return [{ name: `${prefix} via ${nexthop} in ${router}`, value: "", prefix, router }];
+    return routersOfRoute(view, route).map(({ name: router }) => ({
+      name: `${prefix} via ${nexthop} in ${router}`,
+      value: "",
+      prefix,
+      router,
+    }));
   }),
 ];
 

@@ -1,7 +1,7 @@
 /** The commands of which remedies are made. */
 import { isUuid } from "ovsdb-client-ts";
 import type { Subject, View } from "../../model/index.ts";
-import { networkKey, routerPortSubject, transitPortsOn } from "../../model/index.ts";
+import { networkKey, routerPortSubject, routersOfRoute, transitPortsOn } from "../../model/index.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
 import type { Chassis } from "../../schema/sb.ts";
 import type { ReadZone, Remedy } from "./check.ts";
@@ -108,16 +108,16 @@ function isPlain(name: string): boolean {
   return /^[A-Za-z_][\w.:-]*$/.test(name) && !isUuid(name);
 }
 
-/** Takes a static route away from the router that has it. */
+/** Takes a static route away from the router that has it; of several, one may need it. */
 export function removeRoute(
   zone: string,
-  { nb, nbIndexes }: View,
+  view: View,
   uuid: string,
   options: Pick<Remedy, "when"> = {},
 ): Remedy[] {
-  const router = nbIndexes.routerByRoute.get(uuid);
-  if (router === undefined) return [];
-  const record = nameOrUuid(router, nb.Logical_Router);
+  const [router, ...others] = routersOfRoute(view, { _uuid: uuid });
+  if (router === undefined || others.length > 0) return [];
+  const record = nameOrUuid(router, view.nb.Logical_Router);
   return [{ ...nbctl(zone, ["remove", "Logical_Router", record, "static_routes", uuid]), ...options }];
 }
 

@@ -1,6 +1,7 @@
 /** IC06: what goes before a learned route in a router, and what a learned route should not go before. */
 import type { Subject, View } from "../../model/index.ts";
 import {
+  hasRoute,
   icRouteSubject,
   isLearned,
   isTransitPort,
@@ -8,6 +9,7 @@ import {
   networkKey,
   routerPortSubject,
   routerSubject,
+  routersOfRoute,
   transitSwitchOf,
 } from "../../model/index.ts";
 import { hostKey } from "../../net/addresses.ts";
@@ -125,10 +127,9 @@ function* findOtherTables({ name: zone, view }: ReadZone): Generator<Finding> {
 }
 
 function hasOwnRoute(view: View, router: LogicalRouter, table: string, prefix: string): boolean {
-  const { routeByNetwork, routerByRoute } = view.nbIndexes;
-  return routeByNetwork
+  return view.nbIndexes.routeByNetwork
     .find(networkKey(prefix))
-    .some((route) => route.route_table === table && routerByRoute.get(route._uuid) === router);
+    .some((route) => route.route_table === table && hasRoute(view, router, route));
 }
 
 /** ovn-northd from 25.03 on takes what is connected in another zone for connected. */
@@ -173,7 +174,8 @@ function* findLoops({ global, zones }: World): Generator<Finding> {
     const advertiser = zones.get(nameOf(route.availability_zone));
     const view = advertiser?.view ?? null;
     const source = view?.nb.Logical_Router_Static_Route.get(route.external_ids.get("nb-id") ?? "");
-    const router = view?.nbIndexes.routerByRoute.get(source?._uuid ?? "");
+    const routers = view === null || source === undefined ? [] : routersOfRoute(view, source);
+    const router = routers.find(({ _uuid }) => _uuid === route.external_ids.get("lr-id")) ?? routers[0];
     if (advertiser === undefined || view === null || source === undefined || router === undefined) continue;
     const [next] = global.icSbIndexes.portByAddress.find(hostKey(source.nexthop) ?? "");
     const other = zones.get(nameOf(next?.availability_zone ?? ""));

@@ -1,6 +1,6 @@
 /** How far a route of the global database gets on its way into the other zones: to each router there. */
 import type { Subject, View } from "../../model/index.ts";
-import { learnedFrom, networkKey, routerSubject, routersOnSwitch } from "../../model/index.ts";
+import { hasRoute, learnedFrom, networkKey, routerSubject, routersOnSwitch } from "../../model/index.ts";
 import { judgeOffers } from "../../planners/index.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
@@ -82,9 +82,7 @@ function arrivalsAtRouter(
 ): Arrival[] {
   const row = view.nbIndexes.routeByNetwork
     .find(networkKey(route.ip_prefix))
-    .find(
-      (one) => learnedFrom(one) === route._uuid && view.nbIndexes.routerByRoute.get(one._uuid) === router,
-    );
+    .find((one) => learnedFrom(one) === route._uuid && hasRoute(view, router, one));
   const learned: Subject | null =
     row === undefined
       ? null

@@ -3,7 +3,14 @@
  * depends on the length of the prefix, and then on the kind of route; how, on northd's release.
  */
 import type { Subject, View } from "../../model/index.ts";
-import { dynamicRoutesOf, isLearned, isTrue, networkKey, routerPortSubject } from "../../model/index.ts";
+import {
+  dynamicRoutesOf,
+  hasRoute,
+  isLearned,
+  isTrue,
+  networkKey,
+  routerPortSubject,
+} from "../../model/index.ts";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "../../schema/nb.ts";
 import type { Northd } from "./northd.ts";
 import { northdOf } from "./northd.ts";
@@ -101,7 +108,7 @@ function statics(view: View, router: LogicalRouter, network: string, release: st
 function staticsTo(view: View, router: LogicalRouter, network: string): LogicalRouterStaticRoute[] {
   return view.nbIndexes.routeByNetwork
     .find(network)
-    .filter((route) => route.policy !== "src-ip" && view.nbIndexes.routerByRoute.get(route._uuid) === router);
+    .filter((route) => route.policy !== "src-ip" && hasRoute(view, router, route));
 }
 
 /** Whether a static route is in all route tables, as what northd takes for connected. */

@@ -1,6 +1,6 @@
 /** Whether what a router has learned from another zone leaves it again by a routing protocol, as BGP. */
 import type { View } from "../../model/index.ts";
-import { isLearned, isTrue } from "../../model/index.ts";
+import { hasRoute, isLearned, isTrue } from "../../model/index.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
 import { northdOf } from "./northd.ts";
 
@@ -17,7 +17,7 @@ export function redistributionOf(view: View, router: LogicalRouter, network: str
   if (!isTrue(router.options.get("dynamic-routing"))) return null;
   const learned = view.nbIndexes.routeByNetwork
     .find(network)
-    .find((route) => isLearned(route) && view.nbIndexes.routerByRoute.get(route._uuid) === router);
+    .find((route) => isLearned(route) && hasRoute(view, router, route));
   if (learned === undefined) return null;
   const token = tokenOf(learned.options.get("origin"), northdOf(view).release);
   const ports = router.ports

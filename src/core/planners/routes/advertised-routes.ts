@@ -26,6 +26,7 @@ import {
   routersOfChangedBalancer,
   routersOfChangedSwitch,
   routersOfDatapath,
+  routersOfRoute,
   routersOnSwitch,
   routesOfChangedDatapath,
   splitKey,
@@ -38,7 +39,7 @@ import { vipPrefixes } from "../../net/vips.ts";
 import type { Desired, Fed, Plan, Planner } from "../../planning/index.ts";
 import { later, reconcile } from "../../planning/index.ts";
 import type { Route } from "../../schema/ic-sb.ts";
-import type { LogicalRouter, LogicalRouterPort } from "../../schema/nb.ts";
+import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../../schema/nb.ts";
 import type { Candidate, Source } from "./advertising-rules.ts";
 import { nexthopOf, passes } from "./advertising-rules.ts";
 import { unitsOfOptions } from "./option-changes.ts";
@@ -79,8 +80,7 @@ export const advertisedRoutes: Planner = {
         bothRows(change).flatMap((route) => {
           // A learned route is nothing to be advertised, and there may be many more of these than others.
           if (isLearned(route)) return [];
-          const router = view.nbIndexes.routerByRoute.get(route._uuid);
-          return router === undefined ? [] : unitsOf(view, router._uuid, [prefixKey(route.ip_prefix)]);
+          return unitsOfStaticRoute(view, route);
         }),
       Load_Balancer: (change, view) => {
         const prefixes = bothRows(change).flatMap(vipPrefixes);
@@ -139,11 +139,9 @@ export const advertisedRoutes: Planner = {
     for (const router of view.nb.Logical_Router)
       yield* unitsOf(view, router._uuid, otherPrefixesOf(view, router));
     // Not router by router: nearly all that these have may be learned.
-    const { ownRouteByPrefix, routerByRoute } = view.nbIndexes;
+    const { ownRouteByPrefix } = view.nbIndexes;
     for (const prefix of ownRouteByPrefix.keys())
-      for (const route of ownRouteByPrefix.find(prefix))
-        for (const router of routerByRoute.find(route._uuid))
-          yield* unitsOf(view, router._uuid, [String(prefix)]);
+      for (const route of ownRouteByPrefix.find(prefix)) yield* unitsOfStaticRoute(view, route);
   },
   plan(key, view, plan) {
     if (view.zone === null) return;
@@ -165,6 +163,12 @@ export const advertisedRoutes: Planner = {
 
 function unitOf(route: Route): string {
   return joinKey(route.transit_switch, prefixKey(route.ip_prefix));
+}
+
+function unitsOfStaticRoute(view: View, route: LogicalRouterStaticRoute): string[] {
+  return routersOfRoute(view, route).flatMap(({ _uuid }) =>
+    unitsOf(view, _uuid, [prefixKey(route.ip_prefix)]),
+  );
 }
 
 /** Routes to one network that are gone through rather than looked up. */

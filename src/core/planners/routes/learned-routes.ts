@@ -12,6 +12,7 @@ import {
   changedElements,
   coveringPrefixes,
   fact,
+  hasRoute,
   icRouteSubject,
   isLearned,
   isTrue,
@@ -26,6 +27,7 @@ import {
   routersOfChangedBalancer,
   routersOfChangedSwitch,
   routersOfDatapath,
+  routersOfRoute,
   routersOnSwitch,
   routesOfChangedDatapath,
   splitKey,
@@ -72,13 +74,10 @@ export const learnedRoutes: Planner = {
           return decides ? [...behind, unitsOf(view, router._uuid)] : behind;
         }),
       Logical_Router_Static_Route: (change, view) =>
-        bothRows(change).flatMap((route) => {
-          const router = view.nbIndexes.routerByRoute.get(route._uuid);
-          return [
-            ...(router === undefined ? [] : [unitOf(router._uuid, route.ip_prefix)]),
-            ...successorsOfRoute(view, change).flatMap((one) => unitsOfRoute(view, one)),
-          ];
-        }),
+        bothRows(change).flatMap((route) => [
+          ...routersOfRoute(view, route).map((router) => unitOf(router._uuid, route.ip_prefix)),
+          ...successorsOfRoute(view, change).flatMap((one) => unitsOfRoute(view, one)),
+        ]),
       Load_Balancer: (change, view) => {
         const prefixes = bothRows(change).flatMap(coveringPrefixes);
         return routersOfChangedBalancer(change, view).flatMap((router) =>
@@ -155,7 +154,7 @@ export const learnedRoutes: Planner = {
       table: "Logical_Router_Static_Route",
       existing: learned,
       // The same route under another uuid is taken over, not replaced: that costs the data path nothing.
-      keysOf: (route) => routeKeys(route, learnedFrom(route) ?? ""),
+      keysOf: (route) => keysOfLearned(view, route, accepted),
       desired: accepted.map(({ port, route }) => desiredRoute(view, port, route)),
       whyNot: (route) =>
         `learned-routes: no ISB Route ${route.ip_prefix} via ${route.nexthop} for router ${router.name}`,
@@ -169,7 +168,7 @@ export function routesTo(view: View, router: LogicalRouter, network: string) {
   const learned: LogicalRouterStaticRoute[] = [];
   const own: LogicalRouterStaticRoute[] = [];
   for (const route of view.nbIndexes.routeByNetwork.find(network)) {
-    if (view.nbIndexes.routerByRoute.get(route._uuid) !== router) continue;
+    if (!hasRoute(view, router, route)) continue;
     if (isLearned(route)) learned.push(route);
     // One that names something else than a row is advertised, but wins over none.
     else if (!route.external_ids.has("ic-learned-route")) own.push(route);
@@ -348,7 +347,17 @@ function isInOrder(
   const [row, first] = [learned[0], accepted[0]];
   if (learned.length > 1 || accepted.length > 1 || row === undefined || first === undefined)
     return learned.length + accepted.length === 0;
-  const { port, route: wanted } = first;
+  return isAsWanted(view, row, first);
+}
+
+/** A row that somebody has given to several routers is not changed for one of them: that gets its own. */
+function keysOfLearned(view: View, row: LogicalRouterStaticRoute, accepted: readonly Accepted[]): string[] {
+  const keys = routeKeys(row, learnedFrom(row) ?? "");
+  if (routersOfRoute(view, row).length === 1) return keys;
+  return accepted.some((one) => isAsWanted(view, row, one)) ? keys.slice(0, 1) : [];
+}
+
+function isAsWanted(view: View, row: LogicalRouterStaticRoute, { port, route: wanted }: Accepted): boolean {
   const override = overridesConnected(view, port, wanted) ? "true" : undefined;
   return (
     row.external_ids.get("ic-learned-route") === wanted._uuid &&

@@ -1,4 +1,5 @@
 /** What routers could advertise: the rows behind routes. */
+import { compareAtoms } from "ovsdb-client-ts";
 import type { Subject, TransitPort, View } from "../../model/index.ts";
 import {
   fact,
@@ -10,6 +11,7 @@ import {
   routerPortSubject,
   routerSubject,
   routersOfBalancer,
+  routersOfRoute,
   routersOnSwitch,
   transitPortsOn,
 } from "../../model/index.ts";
@@ -28,10 +30,11 @@ export function candidates(view: View, transitSwitch: string, text: string): Can
   const found: Candidate[] = [];
   const here = routersThere(view, transitSwitch);
   for (const route of view.nbIndexes.ownRouteByPrefix.find(text)) {
-    const router = view.nbIndexes.routerByRoute.get(route._uuid);
-    if (router === undefined || !here.has(router._uuid)) continue;
-    for (const port of transitPortsOn(view, router, transitSwitch))
-      found.push(staticCandidate(view, route, port));
+    for (const router of routersOfRoute(view, route)) {
+      if (!here.has(router._uuid)) continue;
+      for (const port of transitPortsOn(view, router, transitSwitch))
+        found.push(staticCandidate(view, route, port));
+    }
   }
   for (const routerPort of portsOnNetwork(view, here, text)) {
     const router = view.nbIndexes.routerByPort.get(routerPort._uuid);
@@ -106,7 +109,8 @@ function portsOnNetwork(
 
 function compareSources(a: Candidate, b: Candidate): number {
   if (a.source.uuid !== b.source.uuid) return a.source.uuid < b.source.uuid ? -1 : 1;
-  return Number(a.override) - Number(b.override);
+  // Of routers that share it, the same one in each run.
+  return Number(a.override) - Number(b.override) || compareAtoms(a.port.router._uuid, b.port.router._uuid);
 }
 
 function staticCandidate(view: View, route: LogicalRouterStaticRoute, port: TransitPort): Candidate {

@@ -74,6 +74,8 @@ function having(more: GivenRow<"nb", "Logical_Router_Static_Route"> = {}, given:
   });
 }
 
+const sharing: Rows = { nb: { Logical_Router: [{ name: "lr0", static_routes: ["s1"] }] } };
+
 const made =
   'nb + Logical_Router_Static_Route ip_prefix=10.2.0.0/24, nexthop=169.254.1.2, route_table="", external_ids={ic-learned-route=r1}, options={origin=static} in Logical_Router lr1';
 const dropped = (reason: string, by = "") => `explain: ${reason} of Route r1${by}`;
@@ -109,6 +111,20 @@ describe("a route of another zone", () => {
         name: "is taken over under another uuid, instead of being replaced",
         given: rows(having({ external_ids: { "ic-learned-route": uuidOf("icSb", "Route", "r0") } }), route()),
         does: ["nb ~ Logical_Router_Static_Route s1: external_ids:ic-learned-route=r1"],
+      },
+      {
+        name: "stays in the one of two routers with the same row that can learn it",
+        given: rows(sharing, having(), route()),
+        does: ["nb - Logical_Router_Static_Route s1 in Logical_Router lr0"],
+      },
+      {
+        name: "gets a row of its own, rather than that another router's is changed",
+        given: rows(having({ options: { origin: "connected" } }), sharing, route()),
+        does: [
+          "nb - Logical_Router_Static_Route s1 in Logical_Router lr1",
+          made,
+          "nb - Logical_Router_Static_Route s1 in Logical_Router lr0",
+        ],
       },
       {
         name: "waits while routes come, rather than that what was learned goes",

@@ -1,6 +1,6 @@
 /** Where a router sends a packet: by northd's order of routes. */
 import type { View } from "../../../model/index.ts";
-import { networkKey } from "../../../model/index.ts";
+import { hasRoute, networkKey } from "../../../model/index.ts";
 import type { Address } from "../../../net/prefix.ts";
 import { formatPrefix, networkOf, parseNexthop } from "../../../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../../../schema/nb.ts";
@@ -46,10 +46,7 @@ function sourceRoutes(view: View, router: LogicalRouter, network: string, table:
   return view.nbIndexes.routeByNetwork
     .find(network)
     .filter(
-      (route) =>
-        route.policy === "src-ip" &&
-        route.route_table === table &&
-        view.nbIndexes.routerByRoute.get(route._uuid) === router,
+      (route) => route.policy === "src-ip" && route.route_table === table && hasRoute(view, router, route),
     )
     .flatMap((route) => {
       const [port, nexthop] = [portTowards(view, router, route), parseNexthop(route.nexthop)];

@@ -129,13 +129,15 @@ export class Changes {
     });
   }
 
-  /** Has another row hold what one held. */
+  /** Has another row hold what one held; a static route perhaps both. */
   #move(database: DatabaseName, table: string, uuid: string): readonly AnyEdit[] {
     const released = this.#release(database, table, uuid);
     const held = this.#hold(database, table, uuid);
     const [from, to] = [released[0], held[0]];
     if (from === undefined || to === undefined || !("update" in from && "update" in to)) return [];
-    return from.uuid === to.uuid ? [] : [...released, ...held];
+    if (released.some((edit) => "update" in edit && edit.uuid === to.uuid)) return [];
+    const isShared = table === "Logical_Router_Static_Route" && this.#chance.happens(0.5);
+    return isShared ? held : [...released, ...held];
   }
 }
 
