@@ -15,6 +15,7 @@ export * from "./errors.ts";
 export type { Connection, RequestOptions } from "./jsonrpc/connection.ts";
 export { Framer, type FramerOptions } from "./jsonrpc/framer.ts";
 export { isJsonObject, type JsonObject, type JsonValue, parseJson, stringifyJson } from "./jsonrpc/json.ts";
+export type { Part, PartReader } from "./jsonrpc/spine.ts";
 export type { RowEdit } from "./memory/change.ts";
 export { type CopySource, MemoryDatabase } from "./memory/memory-database.ts";
 export type { Feed } from "./relays/relays.ts";

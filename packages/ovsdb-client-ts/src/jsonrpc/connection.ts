@@ -16,6 +16,7 @@ import { describeSocketError, END_OF_FILE } from "../transport/reason.ts";
 import { Framer } from "./framer.ts";
 import type { JsonObject, JsonValue } from "./json.ts";
 import { isJsonArray, isJsonObject, stringifyJson } from "./json.ts";
+import type { Part, PartReader } from "./spine.ts";
 
 export interface ConnectionHandlers {
   /**
@@ -28,6 +29,8 @@ export interface ConnectionHandlers {
   received?(): void;
   /** A message is sent, or was received: for logs. */
   message?(way: "send" | "received", message: JsonObject): void;
+  /** Whether messages are logged now: then they stay whole. */
+  logs?(): boolean;
 }
 
 export interface ConnectionOptions {
@@ -77,6 +80,7 @@ export class Connection {
   readonly #pending = new Map<number, Pending>();
   /** Requests that nobody waits for any more and that the server may yet answer. */
   readonly #cancelled = new Set<number>();
+  readonly #partReaders = new Set<PartReader>();
   #lastId = 0;
   /** Length of the answers that have not left yet. */
   #unread = 0;
@@ -88,7 +92,9 @@ export class Connection {
     this.remote = options.remote ?? "peer";
     this.#stream = stream;
     this.#handlers = handlers;
-    this.#framer = new Framer((message) => this.#take(message), options);
+    const onPart = (part: Part) =>
+      handlers.logs?.() !== true && [...this.#partReaders].some((reader) => reader(part));
+    this.#framer = new Framer((message) => this.#take(message), { ...options, onPart });
     stream.on("data", (chunk: Buffer) => this.#data(chunk));
     stream.on("error", (error: Error) => this.close(this.#lost(describeSocketError(error), error)));
     stream.on("end", () => this.close(this.#lost("connection closed by peer", undefined, END_OF_FILE)));
@@ -148,6 +154,12 @@ export class Connection {
     } finally {
       this.#stream.uncork();
     }
+  }
+
+  /** Offers somebody the parts of large messages, while these arrive. Returns what ends that. */
+  readParts(reader: PartReader): () => void {
+    this.#partReaders.add(reader);
+    return () => this.#partReaders.delete(reader);
   }
 
   /** Sends a notification (JSON-RPC 1.0: a request whose id is null), which nobody answers. */

@@ -1,7 +1,6 @@
 /**
  * Bytes to messages: finds the JSON texts that follow each other in a stream (RFC 7047 §4: nothing separates
- * them) and decodes them. This is the border behind which a streaming parser could take over: `push` in,
- * `onMessage` out.
+ * them) and decodes them. `push` in, `onMessage` out.
  *
  * One pass over every byte tracks strings, nesting and runs of digits. A small message is decoded as a whole
  * when its end is found. A large one is decoded in batches while it arrives, so that neither its bytes nor
@@ -23,6 +22,7 @@ import { ProtocolError } from "../errors.ts";
 import { parseExact } from "./exact.ts";
 import type { JsonValue } from "./json.ts";
 import { LONG_INTEGER_DIGITS, parsePlain } from "./json.ts";
+import type { PartReader } from "./spine.ts";
 import { Spine } from "./spine.ts";
 
 export interface FramerOptions {
@@ -35,6 +35,8 @@ export interface FramerOptions {
   maxNodes?: number;
   /** Greatest nesting of arrays and objects. Default 1000, as in the C library. */
   maxDepth?: number;
+  /** Is offered what is decoded of a large message while it arrives. */
+  onPart?: PartReader;
 }
 
 /** Pending bytes from which on a message is decoded in batches. */
@@ -81,7 +83,7 @@ export class Framer {
   readonly #maxMessageSize: number;
   readonly #maxNodes: number;
   readonly #maxDepth: number;
-  readonly #spine = new Spine();
+  readonly #spine: Spine;
   #buffer = Buffer.allocUnsafe(PIECE);
   #end = 0;
   #scanned = 0;
@@ -104,6 +106,7 @@ export class Framer {
 
   constructor(onMessage: (message: JsonValue) => void, options: FramerOptions = {}) {
     this.#onMessage = onMessage;
+    this.#spine = new Spine(options.onPart);
     this.#maxMessageSize = options.maxMessageSize ?? 2 ** 30;
     // A piece is counted before it is parsed, so that a message within one piece needs no count of its own.
     this.#maxNodes = Math.max(PIECE, options.maxNodes ?? Math.floor(this.#maxMessageSize / BYTES_PER_NODE));

@@ -3,13 +3,33 @@
  * each holding its complete members and, as its last member, the next one.
  */
 import type { JsonObject, JsonValue } from "./json-value.ts";
-import { isJsonArray, setOwn } from "./json-value.ts";
+import { isJsonArray, isJsonObject, setOwn } from "./json-value.ts";
 
 type Container = JsonValue[] | { [key: string]: JsonValue };
 
+/** Some members of an object in a large message that is still arriving. */
+export interface Part {
+  /** As much of the message as has come before. */
+  readonly message: JsonObject;
+  /** The keys that lead to the object; arrays on the way have none. */
+  readonly keys: readonly string[];
+  /** The object, as it will be in the message. */
+  readonly of: JsonObject;
+  readonly members: JsonObject;
+}
+
+/** Says whether it has taken a part, which then is left out of the message. */
+export type PartReader = (part: Part) => boolean;
+
 export class Spine {
   readonly #open: Container[] = [];
+  readonly #keys: (string | null)[] = [];
+  readonly #reader: PartReader | undefined;
   #fresh = false;
+
+  constructor(reader?: PartReader) {
+    this.#reader = reader;
+  }
 
   /** Number of open containers. */
   get depth(): number {
@@ -28,6 +48,7 @@ export class Spine {
     if (Array.isArray(parent)) parent.push(child);
     else if (parent !== undefined) setOwn(parent, key ?? "", child);
     this.#open.push(child);
+    this.#keys.push(key);
     this.#fresh = true;
   }
 
@@ -40,20 +61,23 @@ export class Spine {
       for (const value of batch) last.push(value);
       return batch.length;
     }
-    return last === undefined ? 0 : addMembers(last, batch);
+    if (last === undefined) return 0;
+    if (!isJsonObject(batch)) throw new TypeError("a batch for an object is an object");
+    const keys = Object.keys(batch);
+    if (!this.#isTaken(last, batch)) for (const key of keys) setOwn(last, key, batch[key] ?? null);
+    return keys.length;
+  }
+
+  #isTaken(of: JsonObject, members: JsonObject): boolean {
+    const [message] = this.#open;
+    if (this.#reader === undefined || !isJsonObject(message)) return false;
+    return this.#reader({ message, keys: this.#keys.filter((key) => key !== null), of, members });
   }
 
   /** Closes the last container and returns it. */
   leave(): JsonValue {
     this.#fresh = false;
+    this.#keys.pop();
     return this.#open.pop() ?? null;
   }
-}
-
-function addMembers(to: { [key: string]: JsonValue }, batch: JsonValue): number {
-  if (typeof batch !== "object" || batch === null) throw new TypeError("a batch for an object is an object");
-  const members = batch as JsonObject;
-  const keys = Object.keys(members);
-  for (const key of keys) setOwn(to, key, members[key] ?? null);
-  return keys.length;
 }

@@ -20,6 +20,7 @@ import { checkDone } from "../jsonrpc/answers.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray } from "../jsonrpc/json.ts";
+import type { Part } from "../jsonrpc/spine.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 import type { DatabaseSchema, TableSchema } from "../schema/schema.ts";
 import { conditionColumn } from "../wire/condition.ts";
@@ -28,7 +29,7 @@ import type { ConditionSet, Sent } from "./conditions.ts";
 import { encodeWhere, namedColumns } from "./conditions.ts";
 import type { TableStore } from "./table.ts";
 import type { UpdateFormat } from "./updates.ts";
-import { decodeDump, decodeUpdates } from "./updates.ts";
+import { decodeAhead, decodeDump, decodeUpdates } from "./updates.ts";
 
 /** RFC 7047 §4.1.5 `monitor`; ovsdb-server(7) §4.1.12 `monitor_cond` and §4.1.15 `monitor_cond_since`. */
 export type MonitorMethod = "monitor_cond_since" | "monitor_cond" | "monitor";
@@ -57,6 +58,8 @@ interface Run {
   readonly schema: DatabaseSchema;
   /** By table, what the server was asked for besides the columns that the rows have: what conditions name. */
   readonly hidden: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The id of the request for the first dump. */
+  request?: number;
   live: boolean;
   /** A change of conditions is in flight. */
   changing: boolean;
@@ -69,6 +72,7 @@ export class Monitor {
   readonly #methods: readonly MonitorMethod[];
   #method: MonitorMethod | null = null;
   #run: Run | null = null;
+  #stopReading: (() => void) | undefined;
   #lastTransaction: string = ZERO_UUID;
 
   /** @param best the first method to try, for servers or tests that want an older one */
@@ -93,6 +97,8 @@ export class Monitor {
   up(connection: Connection, schema: DatabaseSchema, resume: boolean): void {
     const run = this.#newRun(connection, schema, null);
     this.#run = run;
+    this.#stopReading?.();
+    this.#stopReading = connection.readParts((part) => this.#readPart(part));
     if (!resume || !this.#host.conditions.stillReflected) this.#lastTransaction = ZERO_UUID;
     this.#load(run).catch((error: unknown) => {
       if (this.#run === run) this.#fail(error);
@@ -104,6 +110,7 @@ export class Monitor {
     // the new ones, or both.
     this.#host.conditions.forget(this.#run?.live === true);
     this.#run = null;
+    this.#stopReading?.();
   }
 
   /** A notification of the current connection; those of other monitors are ignored. */
@@ -170,7 +177,9 @@ export class Monitor {
       };
       try {
         const params = this.#monitorParams(run, method, this.#lastTransaction);
-        await run.connection.request(method, params, { onResult });
+        const reply = run.connection.request(method, params, { onResult });
+        run.request = run.connection.lastId;
+        await reply;
         return;
       } catch (error) {
         if (this.#run !== run) return;
@@ -248,6 +257,15 @@ export class Monitor {
     this.#host.failed(
       error instanceof OvsdbError ? error : new ProtocolError(String(error), { cause: error }),
     );
+  }
+
+  /** Takes rows out of a message that has said by now that it is for this monitor, as servers' do. */
+  #readPart({ message: { id, params }, keys, of, members }: Part): boolean {
+    const run = this.#run;
+    const store = this.#host.tables.get(keys[1] ?? "");
+    if (run === null || store === undefined || keys.length !== 2) return false;
+    const isOurs = run.live ? isJsonArray(params) && params[0] === run.id : id === run.request;
+    return isOurs && decodeAhead(store.layout, of, members);
   }
 
   #decodeNotification(method: string, params: readonly JsonValue[]): AnyChange[] {

@@ -1,7 +1,8 @@
 /**
  * The border between JSON and rows: every form in which a server reports contents (`update`, `update2`,
  * `update3`, and the replies of the three monitor methods) becomes a list of changes with whole old and new
- * rows here. A parser that turns bytes into rows directly can take the place of this module.
+ * rows here. Of a large message new rows are decoded while it arrives, so that their JSON, which is
+ * several times as large, is never there all at once.
  *
  * Invariant: decoding changes nothing. A batch that can't be decoded throws before any of it is applied.
  */
@@ -17,6 +18,34 @@ type JsonObject = Readonly<Record<string, unknown>>;
 /** RFC 7047 §4.1.6 `<table-updates>`, or the `<table-updates2>` of ovsdb-server(7) §4.1.14. */
 export type UpdateFormat = "update" | "update2";
 
+/** Rows that were taken out of messages, by the object of their table in there. */
+const AHEAD = new WeakMap<JsonObject, { readonly layout: Layout; readonly rows: AnyRow[] }>();
+
+/**
+ * Decodes some of a table's `<row-update2>`s, if all of these are whole rows; false: they are left to be
+ * decoded with the message, and what is wrong with them is said then.
+ *
+ * @param of the table's object in the message, from which they are left out
+ */
+export function decodeAhead(layout: Layout, of: JsonObject, updates: JsonObject): boolean {
+  const rows: AnyRow[] = [];
+  try {
+    for (const key of Object.keys(updates)) {
+      const uuid = toUuid(key);
+      const update = updates[key];
+      const whole = isObject(update) ? (update.initial ?? update.insert) : undefined;
+      if (uuid === undefined || !isObject(whole)) return false;
+      rows.push(layout.decode(uuid, whole));
+    }
+  } catch {
+    return false;
+  }
+  const known = AHEAD.get(of);
+  if (known === undefined) AHEAD.set(of, { layout, rows });
+  else for (const row of rows) known.rows.push(row);
+  return true;
+}
+
 /**
  * Decodes updates to what is there.
  *
@@ -29,9 +58,7 @@ export function decodeUpdates(
 ): AnyChange[] {
   const changes: AnyChange[] = [];
   const decodeRow = format === "update" ? decodeRowUpdate : decodeRowUpdate2;
-  forEachRow(json, tables, (store, uuid, update) => {
-    const old = store.get(uuid) ?? null;
-    const row = decodeRow(store.layout, uuid, old, update);
+  forEachRow(json, tables, decodeRow, (store, uuid, old, row) => {
     if (row !== old) changes.push(new AnyChange(store.name, uuid, old, row));
   });
   return changes;
@@ -49,14 +76,15 @@ export function decodeDump(
   const changes: AnyChange[] = [];
   const member = format === "update" ? "new" : "initial";
   const seen = new Map([...tables.keys()].map((table) => [table, new Set<Uuid>()]));
-  forEachRow(json, tables, (store, uuid, update) => {
-    const old = store.get(uuid) ?? null;
-    const row = store.layout.decode(uuid, rowObject(update[member] ?? update.insert, store.name, uuid));
-    if (old !== null) {
-      seen.get(store.name)?.add(uuid);
-      if (store.layout.equals(old, row)) return;
-    }
-    changes.push(new AnyChange(store.name, uuid, old, row));
+  const decodeRow: DecodeRow = (layout, uuid, old, update) =>
+    unlessSame(
+      layout,
+      old,
+      layout.decode(uuid, rowObject(update[member] ?? update.insert, layout.table, uuid)),
+    );
+  forEachRow(json, tables, decodeRow, (store, uuid, old, row) => {
+    if (old !== null) seen.get(store.name)?.add(uuid);
+    if (row !== old) changes.push(new AnyChange(store.name, uuid, old, row));
   });
   for (const store of tables.values()) {
     const uuids = seen.get(store.name);
@@ -68,16 +96,27 @@ export function decodeDump(
   return changes;
 }
 
+/** What an update makes of a row: `old` itself if it stays as it is, null if it goes. */
+type DecodeRow = (layout: Layout, uuid: Uuid, old: AnyRow | null, update: JsonObject) => AnyRow | null;
+
 function forEachRow(
   json: unknown,
   tables: ReadonlyMap<string, TableStore>,
-  visit: (store: TableStore, uuid: Uuid, update: JsonObject) => void,
+  decode: DecodeRow,
+  visit: (store: TableStore, uuid: Uuid, old: AnyRow | null, row: AnyRow | null) => void,
 ): void {
   if (!isObject(json)) throw new ProtocolError("a table update must be a JSON object");
   for (const [table, rows] of Object.entries(json)) {
     const store = tables.get(table);
     if (store === undefined) throw new ProtocolError(`update of table ${table}, which is not monitored`);
     if (!isObject(rows)) throw new ProtocolError(`table ${table}: the update must be a JSON object`);
+    const ahead = AHEAD.get(rows);
+    if (ahead !== undefined && ahead.layout !== store.layout)
+      throw new ProtocolError(`table ${table}: the update began as one for another monitor`);
+    for (const row of ahead?.rows ?? []) {
+      const old = store.get(row._uuid) ?? null;
+      visit(store, row._uuid, old, unlessSame(store.layout, old, row));
+    }
     // Not Object.entries: the list of pairs would double the memory that a dump of a large table takes.
     for (const key of Object.keys(rows)) {
       const uuid = toUuid(key);
@@ -85,7 +124,8 @@ function forEachRow(
       const update = rows[key];
       if (!isObject(update))
         throw new ProtocolError(`table ${table}, row ${uuid}: the update must be a JSON object`);
-      visit(store, uuid, update);
+      const old = store.get(uuid) ?? null;
+      visit(store, uuid, old, decode(store.layout, uuid, old, update));
     }
   }
 }
@@ -95,8 +135,7 @@ function decodeRowUpdate(layout: Layout, uuid: Uuid, old: AnyRow | null, update:
   if (update.new === undefined) return null;
   const json = rowObject(update.new, layout.table, uuid);
   if (old === null) return layout.decode(uuid, json);
-  const row = layout.replace(old, json);
-  return layout.equals(old, row) ? old : row;
+  return unlessSame(layout, old, layout.replace(old, json));
 }
 
 /**
@@ -105,10 +144,8 @@ function decodeRowUpdate(layout: Layout, uuid: Uuid, old: AnyRow | null, update:
  */
 function decodeRowUpdate2(layout: Layout, uuid: Uuid, old: AnyRow | null, update: JsonObject): AnyRow | null {
   const whole = update.initial ?? update.insert;
-  if (whole !== undefined) {
-    const row = layout.decode(uuid, rowObject(whole, layout.table, uuid));
-    return old !== null && layout.equals(old, row) ? old : row;
-  }
+  if (whole !== undefined)
+    return unlessSame(layout, old, layout.decode(uuid, rowObject(whole, layout.table, uuid)));
   if (update.modify !== undefined) {
     if (old === null)
       throw new ProtocolError(`table ${layout.table}: row ${uuid} was modified but is not known`);
@@ -118,6 +155,10 @@ function decodeRowUpdate2(layout: Layout, uuid: Uuid, old: AnyRow | null, update
   throw new ProtocolError(
     `table ${layout.table}, row ${uuid}: the update says neither insert, modify nor delete`,
   );
+}
+
+function unlessSame(layout: Layout, old: AnyRow | null, row: AnyRow): AnyRow {
+  return old !== null && layout.equals(old, row) ? old : row;
 }
 
 function rowObject(json: unknown, table: string, uuid: Uuid): JsonObject {

@@ -266,7 +266,7 @@ export class JsonrpcSession {
         this.#handlers.notification(method, params),
       received: () => this.#reconnect.activity(now()),
       closed: (error: OvsdbError | null) => this.#lost(error),
-      ...(this.#log.wants === undefined ? {} : { message: this.#logMessage(name) }),
+      ...(this.#log.wants === undefined ? {} : { message: this.#logMessage(name), logs: this.#logs }),
     };
     const { maxMessageSize, maxNodes } = this.#options;
     const connection = new Connection(stream, handlers, { remote: name, maxMessageSize, maxNodes });
@@ -276,10 +276,12 @@ export class JsonrpcSession {
     this.#step();
   }
 
+  readonly #logs = (): boolean => this.#log.wants?.("debug", "jsonrpc") === true;
+
   /** Has messages logged while somebody wants to read them, in C's form. */
   #logMessage(name: string): (way: "send" | "received", message: JsonObject) => void {
     return (way, message) => {
-      if (this.#log.wants?.("debug", "jsonrpc") !== true) return;
+      if (!this.#logs()) return;
       const { method, id, error } = message;
       const isCall = typeof method === "string";
       const kind = isCall ? (id === null ? "notification" : "request") : error === null ? "reply" : "error";
