@@ -20,7 +20,7 @@ import type { Connections } from "./connections.ts";
  * each time. Each may bring 1000 routes.
  */
 const PORTION = 32;
-const MOST_PORTIONS = 8;
+const MOST_PORTIONS = 5;
 
 /** What one need asks for. */
 interface Asked {

@@ -70,10 +70,7 @@ const MAX_INDEPENDENT_OPERATIONS = 500;
 const FIRST_OPERATIONS = 100;
 
 /** Units that are named, or planned, in one turn. */
-const MAX_UNITS = 10_000;
-
-/** Units that are named in the turn in which the changes came that concern them. */
-const MAX_NAMES = 3000;
+const MAX_UNITS = 3000;
 
 type TableNames = { readonly [D in DatabaseName]?: readonly string[] };
 
@@ -204,7 +201,7 @@ export class Engine {
         if (keys === ALL) this.#passes.begin(planner);
         else fed.push([planner, keys]);
       }
-      this.#passes.add(fed, MAX_NAMES);
+      this.#passes.add(fed, MAX_UNITS);
     });
     if (!this.#withoutKey.isEmpty && freesTunnelKeys(database, changes))
       for (const [planner, keys] of this.#withoutKey.take(() => true)) this.#mark(planner, keys);
@@ -349,7 +346,8 @@ export class Engine {
       if (!this.#mayPlan(round, planner)) continue;
       const most = this.#mostOperations(planner);
       for (const unit of this.#units.of(planner)) {
-        if (round.operations >= most) return;
+        // Who comes after an independent planner may have more, and must not wait until that one is done.
+        if (round.operations >= most) break;
         this.#interrupted = round.planned >= MAX_UNITS;
         if (this.#interrupted) return;
         if (isDue(unit, now)) this.#plan(round, unit, now);

@@ -313,6 +313,16 @@ describe("a planner whose units are independent", () => {
     expect(keys(next(0))[0]?.[0]).toBe("gateway");
   });
 
+  it("lets those have their turn, too, who come after it", () => {
+    useEngine([{ ...script.planner, name: "independent", independent: true, feeds: {} }, other.planner]);
+    start(...many);
+    next(0);
+    other.wanted.add("address set");
+    feed("address set");
+    answer({ status: "unknown" }, 0);
+    expect(keys(next(0))[0]).toContain("address set");
+  });
+
   it("plans what was refused apart from all others, when nothing is under way", () => {
     start(...many);
     const committed = serve(new Set(["unit3"]));
