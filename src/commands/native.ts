@@ -6,15 +6,18 @@ import { basename } from "node:path";
 
 /**
  * What the runtime reads from its environment only, when it starts. A controller on few cores does better
- * without the last of its compilers, with the one before it later, and with a heap that grows in smaller
- * steps (bench/NOTES.md, "The executable's compilers").
+ * without the last of its compilers, with the one before it later, with a collector that doesn't run beside
+ * it, and with a heap that grows in smaller steps (bench/NOTES.md, "The executable's compilers").
  */
 const RUNTIME_OPTIONS = {
   BUN_JSC_useFTLJIT: "0",
   BUN_JSC_thresholdForOptimizeAfterWarmUp: "16000",
   BUN_JSC_thresholdForOptimizeAfterLongWarmUp: "16000",
   BUN_JSC_thresholdForOptimizeSoon: "16000",
-  BUN_JSC_heapGrowthMaxIncrease: "1",
+  BUN_JSC_useConcurrentGC: "0",
+  // The first is for machines with 16 GiB or more, the second for all others.
+  BUN_JSC_heapGrowthMaxIncrease: "0.7",
+  BUN_JSC_smallHeapGrowthFactor: "1.7",
 };
 
 /** Starts this program once more in the place of this process, with those options, unless it has them. */
