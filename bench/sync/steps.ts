@@ -186,25 +186,29 @@ const gateway: Step = async (session) => {
 };
 
 /**
- * Everything is in place already; a route that has come meanwhile tells when the new process has found that
- * out.
+ * Everything is in place already; routes that have come meanwhile tell when the new process has found that
+ * out. They are on switches all over, up to the last: ours learns those of some before it has read others.
  */
 const warmStart: Step = async (session) => {
   const { world, clients, watches, limit } = session;
   const learned = learnable(world);
-  const mark = world.attached * 1000;
+  const tenths = Array.from({ length: 10 }, (_, i) => Math.ceil(((i + 1) * world.attached) / 10) - 1);
+  const marks = [...new Set(tenths)].map((n) => world.attached * 1000 + n);
   await session.running.stop();
-  await commit(insertRoutes(clients.icSb.transaction(), world, mark, 1));
+  await commit(marks.reduce((all, n) => insertRoutes(all, world, n, 1), clients.icSb.transaction()));
   const begin = performance.now();
   session.start();
-  const reached = Promise.race([watches.learned.reaches(learned + 1, limit), session.running.ended]);
+  const reached = Promise.race([
+    watches.learned.reaches(learned + marks.length, limit),
+    session.running.ended,
+  ]);
   session.sample("warm restart", (await reached) - begin);
   await session.running.quiet();
   session.sample("warm restart, CPU", session.running.cpu);
   session.sample("warm restart, peak memory", session.running.memory.peak, "MiB");
   await timed(
     session,
-    () => commit(deleteRoute(clients.icSb.transaction(), world, mark)),
+    () => commit(marks.reduce((all, n) => deleteRoute(all, world, n), clients.icSb.transaction())),
     () => watches.learned.reaches(learned, limit),
   );
 };
