@@ -30,6 +30,7 @@ const template = await Template.make(
     switches: 200,
     attached: 200,
     routes: ROUTES,
+    samePrefixes: false,
     otherZones: 50,
     portsPerZone: 1,
     unrelated: 0,

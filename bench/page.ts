@@ -57,6 +57,7 @@ async function writePage(): Promise<void> {
       switches: 200,
       attached: 200,
       routes: 20_000,
+      samePrefixes: false,
       otherZones: 49,
       portsPerZone: 1,
       unrelated: 0,

@@ -13,6 +13,8 @@ export interface World {
   readonly attached: number;
   /** Of other zones, spread evenly over the switches. */
   readonly routes: number;
+  /** Whether all switches have the same prefixes, as the networks of tenants do. */
+  readonly samePrefixes: boolean;
   readonly otherZones: number;
   /** Ports of each other zone on each switch. */
   readonly portsPerZone: number;
@@ -81,11 +83,12 @@ export function switchName(n: number): string {
 export function routeRow(world: World, n: number): Record<string, unknown> {
   const zone = Math.floor(n / world.switches) % world.otherZones;
   const part = (m: number) => `${(m >> 8) & 255}.${m & 255}/32`;
-  const tenth = Math.floor(n / 10);
+  const net = world.samePrefixes ? Math.floor(n / world.switches) : n;
+  const tenth = Math.floor(net / 10);
   return {
     transit_switch: switchName(n % world.switches),
     availability_zone: uuidOf("zone", zone),
-    ip_prefix: n % 10 === 0 ? `172.${16 + (tenth >> 16)}.${part(tenth)}` : `10.${n >> 16}.${part(n)}`,
+    ip_prefix: net % 10 === 0 ? `172.${16 + (tenth >> 16)}.${part(tenth)}` : `10.${net >> 16}.${part(net)}`,
     nexthop: otherAddress(zone * world.portsPerZone),
     origin: "static",
   };

@@ -43,12 +43,21 @@ export {
   changedBalancers,
   coveringPrefixes,
   coversVip,
-  routersOfBalancer,
   routersOfChangedBalancer,
 } from "./load-balancers.ts";
 export { fact, trait } from "./memo.ts";
 export type { Reason } from "./reasons.ts";
 export { REASONS } from "./reasons.ts";
+export {
+  BALANCERS_BY_VIP,
+  DYNAMIC_ROUTES_BY_NETWORK,
+  OWN_ROUTES_BY_PREFIX,
+  PORTS_BY_PREFIX,
+  routersOfRoute,
+  routesAround,
+  routesOnSwitch,
+  STATIC_ROUTES_BY_NETWORK,
+} from "./router-rows.ts";
 export type { FilterList, Setting } from "./settings.ts";
 export {
   BEFORE_DRAINED,
@@ -62,7 +71,6 @@ export {
   zoneNumber,
   zoneOption,
 } from "./settings.ts";
-export { hasRoute, routersOfRoute } from "./static-routes.ts";
 export type { Owned } from "./stolen-rows.ts";
 export type { Decision, Note, Subject } from "./subject.ts";
 export type { RowSource } from "./tables.ts";

@@ -8,6 +8,7 @@ import {
   backendKey,
   isLearned,
   joinKey,
+  learnedFrom,
   monitorHostKey,
   monitorKey,
   networkKey,
@@ -90,6 +91,7 @@ export function nbIndexes(tables: Tables<Schemas["nb"]>) {
     ownRouteByPrefix: tables.Logical_Router_Static_Route.indexBy("prefix", (row) =>
       isLearned(row) ? undefined : prefixKey(row.ip_prefix),
     ),
+    routeBySource: tables.Logical_Router_Static_Route.indexBy("ic-learned-route", learnedFrom),
     routeByNetwork: tables.Logical_Router_Static_Route.indexBy("network", (row) => networkKey(row.ip_prefix)),
   };
 }
@@ -113,7 +115,6 @@ export function sbIndexes(tables: Tables<Schemas["sb"]>) {
     ),
     addressSetByName: tables.Address_Set.index("name"),
     learnedRouteByDatapath: tables.Learned_Route.index("datapath"),
-    learnedRouteByPrefix: tables.Learned_Route.indexBy("prefix", (row) => prefixKey(row.ip_prefix)),
     learnedRouteByNetwork: tables.Learned_Route.indexBy("network", (row) => networkKey(row.ip_prefix)),
   };
 }
@@ -154,9 +155,8 @@ export function icSbIndexes(tables: Tables<Schemas["icSb"]>) {
       (row) => monitorHostKey(row.src_ip) ?? undefined,
     ),
     routeByZone: tables.Route.index("availability_zone"),
-    /** By switch and canonical prefix. */
-    routeByPrefix: tables.Route.indexBy("prefix", (row) =>
-      joinKey(row.transit_switch, prefixKey(row.ip_prefix)),
+    routeBySwitchAndNetwork: tables.Route.indexBy("switch and network", (row) =>
+      joinKey(row.transit_switch, networkKey(row.ip_prefix)),
     ),
     routeByNetwork: tables.Route.indexBy("network", (row) => networkKey(row.ip_prefix)),
     routeBySwitch: tables.Route.index("transit_switch"),

@@ -1,6 +1,6 @@
 /** IC0621 and IC0622: addresses that a zone answers for by NAT or a load balancer, and others have, too. */
 import type { Subject, View } from "../../model/index.ts";
-import { balancersOf, hasRoute, isLearned, networkKey } from "../../model/index.ts";
+import { balancersOf, isLearned, networkKey, STATIC_ROUTES_BY_NETWORK } from "../../model/index.ts";
 import { formatPrefix, networkOf } from "../../net/prefix.ts";
 import { parseVip } from "../../net/vips.ts";
 import type { LoadBalancer, LogicalRouter } from "../../schema/nb.ts";
@@ -94,8 +94,8 @@ function learnedAround(view: View, router: LogicalRouter, key: string): string |
   const vip = parseVip(key);
   for (let length = (vip?.length ?? 0) - 1; vip !== null && length > 0; length--) {
     const network = formatPrefix(networkOf({ ...vip, length }));
-    const found = view.nbIndexes.routeByNetwork.find(network);
-    if (found.some((route) => isLearned(route) && hasRoute(view, router, route))) return network;
+    const found = STATIC_ROUTES_BY_NETWORK.of(view, router, network);
+    if (found.some(isLearned)) return network;
   }
   return undefined;
 }

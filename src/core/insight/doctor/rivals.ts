@@ -1,7 +1,6 @@
 /** IC06: what goes before a learned route in a router, and what a learned route should not go before. */
 import type { Subject, View } from "../../model/index.ts";
 import {
-  hasRoute,
   icRouteSubject,
   isLearned,
   isTransitPort,
@@ -10,6 +9,7 @@ import {
   routerPortSubject,
   routerSubject,
   routersOfRoute,
+  STATIC_ROUTES_BY_NETWORK,
   transitSwitchOf,
 } from "../../model/index.ts";
 import { hostKey } from "../../net/addresses.ts";
@@ -127,9 +127,9 @@ function* findOtherTables({ name: zone, view }: ReadZone): Generator<Finding> {
 }
 
 function hasOwnRoute(view: View, router: LogicalRouter, table: string, prefix: string): boolean {
-  return view.nbIndexes.routeByNetwork
-    .find(networkKey(prefix))
-    .some((route) => route.route_table === table && hasRoute(view, router, route));
+  return STATIC_ROUTES_BY_NETWORK.of(view, router, networkKey(prefix)).some(
+    (route) => route.route_table === table,
+  );
 }
 
 /** ovn-northd from 25.03 on takes what is connected in another zone for connected. */

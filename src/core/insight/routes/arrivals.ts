@@ -1,6 +1,12 @@
 /** How far a route of the global database gets on its way into the other zones: to each router there. */
 import type { Subject, View } from "../../model/index.ts";
-import { hasRoute, learnedFrom, networkKey, routerSubject, routersOnSwitch } from "../../model/index.ts";
+import {
+  learnedFrom,
+  networkKey,
+  routerSubject,
+  routersOnSwitch,
+  STATIC_ROUTES_BY_NETWORK,
+} from "../../model/index.ts";
 import { judgeOffers } from "../../planners/index.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
@@ -80,9 +86,9 @@ function arrivalsAtRouter(
   route: Route,
   written: boolean,
 ): Arrival[] {
-  const row = view.nbIndexes.routeByNetwork
-    .find(networkKey(route.ip_prefix))
-    .find((one) => learnedFrom(one) === route._uuid && hasRoute(view, router, one));
+  const row = STATIC_ROUTES_BY_NETWORK.of(view, router, networkKey(route.ip_prefix)).find(
+    (one) => learnedFrom(one) === route._uuid,
+  );
   const learned: Subject | null =
     row === undefined
       ? null

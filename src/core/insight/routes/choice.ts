@@ -5,11 +5,11 @@
 import type { Subject, View } from "../../model/index.ts";
 import {
   dynamicRoutesOf,
-  hasRoute,
   isLearned,
   isTrue,
   networkKey,
   routerPortSubject,
+  STATIC_ROUTES_BY_NETWORK,
 } from "../../model/index.ts";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "../../schema/nb.ts";
 import type { Northd } from "./northd.ts";
@@ -106,9 +106,7 @@ function statics(view: View, router: LogicalRouter, network: string, release: st
 }
 
 function staticsTo(view: View, router: LogicalRouter, network: string): LogicalRouterStaticRoute[] {
-  return view.nbIndexes.routeByNetwork
-    .find(network)
-    .filter((route) => route.policy !== "src-ip" && hasRoute(view, router, route));
+  return STATIC_ROUTES_BY_NETWORK.of(view, router, network).filter((route) => route.policy !== "src-ip");
 }
 
 /** Whether a static route is in all route tables, as what northd takes for connected. */

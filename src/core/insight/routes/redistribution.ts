@@ -1,6 +1,6 @@
 /** Whether what a router has learned from another zone leaves it again by a routing protocol, as BGP. */
 import type { View } from "../../model/index.ts";
-import { hasRoute, isLearned, isTrue } from "../../model/index.ts";
+import { isLearned, isTrue, STATIC_ROUTES_BY_NETWORK } from "../../model/index.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
 import { northdOf } from "./northd.ts";
 
@@ -15,9 +15,7 @@ export interface Redistribution {
 export function redistributionOf(view: View, router: LogicalRouter, network: string): Redistribution | null {
   const option = "dynamic-routing-redistribute";
   if (!isTrue(router.options.get("dynamic-routing"))) return null;
-  const learned = view.nbIndexes.routeByNetwork
-    .find(network)
-    .find((route) => isLearned(route) && hasRoute(view, router, route));
+  const learned = STATIC_ROUTES_BY_NETWORK.of(view, router, network).find(isLearned);
   if (learned === undefined) return null;
   const token = tokenOf(learned.options.get("origin"), northdOf(view).release);
   const ports = router.ports

@@ -29,6 +29,7 @@ import {
   routersOfRoute,
   routersOnSwitch,
   routesOfChangedDatapath,
+  routesOnSwitch,
   splitKey,
   touched,
   transitSwitchesOfRouter,
@@ -152,7 +153,7 @@ export const advertisedRoutes: Planner = {
     reconcile(view, plan, {
       database: "icSb",
       table: "Route",
-      existing: ownRoutes(view, key, text),
+      existing: ownRoutes(view, transitSwitch, text),
       keysOf: (route) => [joinKey(route.route_table, route.nexthop)],
       desired,
       whyNot: (route) =>
@@ -171,16 +172,11 @@ function unitsOfStaticRoute(view: View, route: LogicalRouterStaticRoute): string
   );
 }
 
-/** Routes to one network that are gone through rather than looked up. */
-const FEW = 64;
-
-function ownRoutes(view: View, key: string, prefix: string): Route[] {
-  const { routeByNetwork, routeByPrefix } = view.icSbIndexes;
-  const network = networkKey(prefix);
-  // An index is made when it is first used, of the routes of all zones. Learning needs the first one anyway.
-  const routes =
-    routeByNetwork.count(network) <= FEW ? routeByNetwork.find(network) : routeByPrefix.find(key);
-  return routes.filter((route) => route.availability_zone === view.zone && unitOf(route) === key);
+/** What this zone advertises on a transit switch with a canonical prefix. */
+function ownRoutes(view: View, transitSwitch: string, prefix: string): Route[] {
+  return routesOnSwitch(view, transitSwitch, networkKey(prefix)).filter(
+    (route) => route.availability_zone === view.zone && prefixKey(route.ip_prefix) === prefix,
+  );
 }
 
 /** Every prefix that a router could advertise. */

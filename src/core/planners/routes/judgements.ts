@@ -4,7 +4,7 @@
  */
 
 import type { TransitPort, View } from "../../model/index.ts";
-import { joinKey, networkKey } from "../../model/index.ts";
+import { joinKey, networkKey, prefixKey, routesOnSwitch } from "../../model/index.ts";
 import { parsePrefix } from "../../net/prefix.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
@@ -87,8 +87,9 @@ function goesBefore(earlier: Contender, later: Contender): boolean {
 
 function routeOf(view: View, candidate: Candidate, text: string, nexthop: string) {
   const { columns, mapKeys } = advertisement(view, candidate, text, nexthop);
-  const known = view.icSbIndexes.routeByPrefix.find(joinKey(columns.transit_switch, text)).find(
+  const known = routesOnSwitch(view, columns.transit_switch, networkKey(text)).find(
     (route) =>
+      prefixKey(route.ip_prefix) === text &&
       route.availability_zone === columns.availability_zone &&
       route.route_table === columns.route_table &&
       route.nexthop === nexthop &&

@@ -12,7 +12,6 @@ import {
   changedElements,
   coveringPrefixes,
   fact,
-  hasRoute,
   icRouteSubject,
   isLearned,
   isTrue,
@@ -29,7 +28,9 @@ import {
   routersOfDatapath,
   routersOfRoute,
   routersOnSwitch,
+  routesAround,
   routesOfChangedDatapath,
+  STATIC_ROUTES_BY_NETWORK,
   splitKey,
   touched,
   transitPortsOn,
@@ -167,8 +168,7 @@ export const learnedRoutes: Planner = {
 export function routesTo(view: View, router: LogicalRouter, network: string) {
   const learned: LogicalRouterStaticRoute[] = [];
   const own: LogicalRouterStaticRoute[] = [];
-  for (const route of view.nbIndexes.routeByNetwork.find(network)) {
-    if (!hasRoute(view, router, route)) continue;
+  for (const route of STATIC_ROUTES_BY_NETWORK.of(view, router, network)) {
     if (isLearned(route)) learned.push(route);
     // One that names something else than a row is advertised, but wins over none.
     else if (!route.external_ids.has("ic-learned-route")) own.push(route);
@@ -306,7 +306,7 @@ function acceptedRoutes(
 ): Accepted[] {
   const accepted: Accepted[] = [];
   if (!isTrue(view.options.get("ic-route-learn")) && plan.explain === null) return accepted;
-  for (const route of view.icSbIndexes.routeByNetwork.find(network)) {
+  for (const route of routesAround(view, router, network)) {
     let wrong: { readonly port: TransitPort; readonly reason: Reason } | null = null;
     for (const port of learningPorts(view, router, route)) {
       const drop = whyNotLearned({ view, plan, port, route, own });

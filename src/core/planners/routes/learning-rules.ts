@@ -4,12 +4,12 @@ import type { TransitPort, View } from "../../model/index.ts";
 import {
   balancersOf,
   coversVip,
+  DYNAMIC_ROUTES_BY_NETWORK,
   fact,
   icRouteSubject,
   isTrue,
   networkKey,
   networksOfPort,
-  routerOfDatapath,
   routerPortSubject,
   routerSubject,
   zoneOption,
@@ -183,12 +183,10 @@ function dropByBalancer({ view, port, route, prefix }: ReadableOffer): Drop | nu
 
 function dropByDynamic({ view, port, route }: Offer): Drop | null {
   if (!view.sb.Learned_Route.exists) return null;
-  for (const dynamic of view.sbIndexes.learnedRouteByNetwork.find(networkKey(route.ip_prefix))) {
-    if (routerOfDatapath(view, dynamic.datapath) === port.router._uuid)
-      return {
-        reason: "dynamic-route-wins",
-        decidedBy: { database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: dynamic.ip_prefix },
-      };
-  }
-  return null;
+  const [dynamic] = DYNAMIC_ROUTES_BY_NETWORK.of(view, port.router, networkKey(route.ip_prefix));
+  if (dynamic === undefined) return null;
+  return {
+    reason: "dynamic-route-wins",
+    decidedBy: { database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: dynamic.ip_prefix },
+  };
 }

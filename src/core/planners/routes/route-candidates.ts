@@ -2,20 +2,27 @@
 import { compareAtoms } from "ovsdb-client-ts";
 import type { Subject, TransitPort, View } from "../../model/index.ts";
 import {
+  BALANCERS_BY_VIP,
+  DYNAMIC_ROUTES_BY_NETWORK,
   fact,
   isTransitPort,
   isTrue,
   joinKey,
+  networkKey,
+  OWN_ROUTES_BY_PREFIX,
+  PORTS_BY_PREFIX,
   prefixKey,
-  routerOfDatapath,
   routerPortSubject,
   routerSubject,
-  routersOfBalancer,
-  routersOfRoute,
   routersOnSwitch,
   transitPortsOn,
 } from "../../model/index.ts";
-import type { LoadBalancer, LogicalRouterPort, LogicalRouterStaticRoute } from "../../schema/nb.ts";
+import type {
+  LoadBalancer,
+  LogicalRouter,
+  LogicalRouterPort,
+  LogicalRouterStaticRoute,
+} from "../../schema/nb.ts";
 import type { LearnedRoute } from "../../schema/sb.ts";
 import type { Candidate, Source } from "./advertising-rules.ts";
 
@@ -29,32 +36,18 @@ const routersThere = fact(
 export function candidates(view: View, transitSwitch: string, text: string): Candidate[] {
   const found: Candidate[] = [];
   const here = routersThere(view, transitSwitch);
-  for (const route of view.nbIndexes.ownRouteByPrefix.find(text)) {
-    for (const router of routersOfRoute(view, route)) {
-      if (!here.has(router._uuid)) continue;
-      for (const port of transitPortsOn(view, router, transitSwitch))
-        found.push(staticCandidate(view, route, port));
-    }
+  const portsOf = (router: LogicalRouter) => transitPortsOn(view, router, transitSwitch);
+  for (const { router, row } of OWN_ROUTES_BY_PREFIX.among(view, here, text))
+    for (const port of portsOf(router)) found.push(staticCandidate(view, row, port));
+  for (const { router, row } of PORTS_BY_PREFIX.among(view, here, text)) {
+    if (isTransitPort(view, router, row)) continue;
+    for (const port of portsOf(router)) found.push(...connectedCandidates(view, row, port));
   }
-  for (const routerPort of portsOnNetwork(view, here, text)) {
-    const router = view.nbIndexes.routerByPort.get(routerPort._uuid);
-    if (router === undefined || !here.has(router._uuid) || isTransitPort(view, router, routerPort)) continue;
-    for (const port of transitPortsOn(view, router, transitSwitch))
-      found.push(...connectedCandidates(view, routerPort, port));
-  }
-  for (const balancer of view.nbIndexes.balancerByVip.find(text)) {
-    for (const router of routersOfBalancer(view, balancer)) {
-      for (const port of transitPortsOn(view, router, transitSwitch)) {
-        found.push(...balancerCandidate(balancer, port));
-      }
-    }
-  }
-  for (const route of view.sbIndexes.learnedRouteByPrefix.find(text)) {
-    const uuid = routerOfDatapath(view, route.datapath);
-    const router = uuid === undefined ? undefined : view.nb.Logical_Router.get(uuid);
-    for (const port of router === undefined ? [] : transitPortsOn(view, router, transitSwitch)) {
-      found.push(...dynamicCandidates(view, route, port));
-    }
+  for (const { router, row } of BALANCERS_BY_VIP.among(view, here, text))
+    for (const port of portsOf(router)) found.push(...balancerCandidate(row, port));
+  for (const { router, row } of DYNAMIC_ROUTES_BY_NETWORK.among(view, here, networkKey(text))) {
+    if (prefixKey(row.ip_prefix) !== text) continue;
+    for (const port of portsOf(router)) found.push(...dynamicCandidates(view, row, port));
   }
   return found.sort((a, b) => RANKS[a.kind] - RANKS[b.kind] || compareSources(a, b));
 }
@@ -85,26 +78,6 @@ export function advertisement(view: View, candidate: Candidate, text: string, ne
       },
     },
   };
-}
-
-/** So many ports on a network are looked at one by one. */
-const FEW = 16;
-
-/**
- * The ports on a network, of some routers at least. All routers may have the same network on transit
- * switches, each on another one: then it is these routers' ports that are gone through.
- */
-function portsOnNetwork(
-  view: View,
-  routers: ReadonlySet<string>,
-  network: string,
-): readonly LogicalRouterPort[] {
-  const all = view.nbIndexes.routerPortByNetwork.find(network);
-  if (all.length <= FEW) return all;
-  const uuids = new Set([...routers].flatMap((uuid) => view.nb.Logical_Router.get(uuid)?.ports ?? []));
-  if (uuids.size >= all.length) return all;
-  const ports = [...uuids].flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
-  return ports.filter((port) => port.networks.some((text) => prefixKey(text) === network));
 }
 
 function compareSources(a: Candidate, b: Candidate): number {

@@ -8,7 +8,6 @@ import {
   globalSubject,
   isTrue,
   joinKey,
-  learnedFrom,
   networkKey,
   networksOfPort,
   parseNumber,
@@ -49,9 +48,9 @@ export const ROUTE_QUOTA = new Quota<Route>({
   countOf: (view, zone) => view.icSbIndexes.routeByZone.count(zone),
   rowsOf: (view, zone) => view.icSbIndexes.routeByZone.find(zone),
   isHere: (view, route) =>
-    view.nbIndexes.routeByNetwork
-      .find(networkKey(route.ip_prefix))
-      .some((own) => learnedFrom(own) === route._uuid),
+    view.nbIndexes.routeBySource
+      .find(route._uuid)
+      .some((own) => networkKey(own.ip_prefix) === networkKey(route.ip_prefix)),
 });
 
 /** What other zones must not have a port's router learn: those guards that are on. */

@@ -1,6 +1,6 @@
 /** Where a router sends a packet: by northd's order of routes. */
 import type { View } from "../../../model/index.ts";
-import { hasRoute, networkKey } from "../../../model/index.ts";
+import { networkKey, STATIC_ROUTES_BY_NETWORK } from "../../../model/index.ts";
 import type { Address } from "../../../net/prefix.ts";
 import { formatPrefix, networkOf, parseNexthop } from "../../../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../../../schema/nb.ts";
@@ -43,11 +43,8 @@ export function legsOf(
 }
 
 function sourceRoutes(view: View, router: LogicalRouter, network: string, table: string): Leg[] {
-  return view.nbIndexes.routeByNetwork
-    .find(network)
-    .filter(
-      (route) => route.policy === "src-ip" && route.route_table === table && hasRoute(view, router, route),
-    )
+  return STATIC_ROUTES_BY_NETWORK.of(view, router, network)
+    .filter((route) => route.policy === "src-ip" && route.route_table === table)
     .flatMap((route) => {
       const [port, nexthop] = [portTowards(view, router, route), parseNexthop(route.nexthop)];
       if (port === undefined || nexthop === null) return [];

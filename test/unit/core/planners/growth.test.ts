@@ -1,0 +1,150 @@
+/** Rows that a planner reads for all its units: in a world twice as large, no more than twice as many. */
+import { describe, expect, it } from "vitest";
+import { advertisedRoutes } from "../../../../src/core/planners/routes/advertised-routes.ts";
+import { learnedRoutes } from "../../../../src/core/planners/routes/learned-routes.ts";
+import type { Planner } from "../../../../src/core/planning/index.ts";
+import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
+import { uuidOf, World } from "../../../harness/memory/rows.ts";
+import { rows, zones } from "./cases.ts";
+import { outcomeOf } from "./planned.ts";
+
+const OPTIONS = { "ic-route-learn": "true", "ic-route-adv": "true", "ic-route-adv-lb": "true" };
+
+const times = (count: number, one: (n: number) => Rows) =>
+  rows(...Array.from({ length: count }, (_, n) => one(n)));
+
+/** Router lrN on a transit switch tsN of its own. All have the same address there. */
+function tenant(
+  n: number,
+  { ports = [], ...more }: GivenRow<"nb", "Logical_Router"> & { ports?: string[] } = {},
+): Rows {
+  return {
+    icNb: { Transit_Switch: [{ name: `ts${n}` }] },
+    nb: {
+      Logical_Router: [{ name: `lr${n}`, ports: [`lrp${n}`, ...ports], ...more }],
+      Logical_Router_Port: [{ name: `lrp${n}`, networks: ["169.254.1.1/24"] }],
+      Logical_Switch: [{ name: `ts${n}`, other_config: { "interconn-ts": `ts${n}` }, ports: [`lsp${n}`] }],
+      Logical_Switch_Port: [{ name: `lsp${n}`, type: "router", options: { "router-port": `lrp${n}` } }],
+    },
+    icSb: {
+      Port_Binding: [
+        {
+          logical_port: `lsp${n}`,
+          transit_switch: `ts${n}`,
+          availability_zone: "az1",
+          tunnel_key: 1,
+          address: "02:00:00:00:00:01 169.254.1.1/24",
+          external_ids: { "router-id": uuidOf("nb", "Logical_Router", `lr${n}`) },
+        },
+      ],
+    },
+  };
+}
+
+const ROUTE = { ip_prefix: "10.2.0.0/24", nexthop: "169.254.1.2" };
+
+function offered(n: number): Rows {
+  return {
+    icSb: {
+      Route: [
+        { ...ROUTE, _uuid: `r${n}`, transit_switch: `ts${n}`, availability_zone: "az2", origin: "static" },
+      ],
+    },
+  };
+}
+
+function withStatic(n: number, more: GivenRow<"nb", "Logical_Router_Static_Route"> = {}): Rows {
+  return rows(tenant(n, { static_routes: [`s${n}`] }), {
+    nb: { Logical_Router_Static_Route: [{ ...ROUTE, _uuid: `s${n}`, ...more }] },
+  });
+}
+
+function withLearned(n: number): Rows {
+  const external_ids = { "ic-learned-route": uuidOf("icSb", "Route", `r${n}`) };
+  return rows(offered(n), withStatic(n, { external_ids, options: { origin: "static" } }));
+}
+
+function withDynamic(n: number): Rows {
+  const nb_uuid = uuidOf("nb", "Logical_Router", `lr${n}`);
+  return rows(tenant(n), {
+    sb: {
+      Datapath_Binding: [{ _uuid: `d${n}`, nb_uuid, tunnel_key: n + 1 }],
+      Port_Binding: [{ logical_port: `p${n}`, datapath: `d${n}`, tunnel_key: 1 }],
+      Learned_Route: [{ ...ROUTE, logical_port: `p${n}`, _uuid: `l${n}`, datapath: `d${n}` }],
+    },
+  });
+}
+
+const balancer = (name: string): Rows => ({
+  nb: { Load_Balancer: [{ name, vips: { "10.96.0.1:443": "" } }] },
+});
+
+interface Shape {
+  readonly name: string;
+  readonly planner: Planner;
+  readonly each: (n: number) => Rows;
+  readonly once?: Rows;
+  readonly options?: Readonly<Record<string, string>>;
+  /** Operations, with so many of them. */
+  readonly does: (count: number) => number;
+}
+
+const [none, all] = [() => 0, (count: number) => count];
+
+const SHAPES: readonly Shape[] = [
+  {
+    name: "are offered the same network",
+    planner: learnedRoutes,
+    each: (n) => rows(tenant(n), offered(n)),
+    does: all,
+  },
+  { name: "have learned it", planner: learnedRoutes, each: withLearned, does: none },
+  {
+    name: "have learned more than they may",
+    planner: learnedRoutes,
+    each: withLearned,
+    options: { "ic-max-routes": "3" },
+    does: (count) => count - 3,
+  },
+  {
+    name: "have it by a routing protocol",
+    planner: learnedRoutes,
+    each: (n) => rows(withDynamic(n), offered(n)),
+    does: none,
+  },
+  { name: "advertise the same static route", planner: advertisedRoutes, each: withStatic, does: all },
+  { name: "advertise the same dynamic route", planner: advertisedRoutes, each: withDynamic, does: all },
+  {
+    name: "advertise the same connected network",
+    planner: advertisedRoutes,
+    each: (n) =>
+      rows(tenant(n, { ports: [`net${n}`] }), {
+        nb: { Logical_Router_Port: [{ name: `net${n}`, networks: ["10.1.0.1/24"] }] },
+      }),
+    does: all,
+  },
+  {
+    name: "advertise the same virtual address",
+    planner: advertisedRoutes,
+    each: (n) => rows(tenant(n, { load_balancer: [`lb${n}`] }), balancer(`lb${n}`)),
+    does: all,
+  },
+  {
+    name: "share a load balancer",
+    planner: advertisedRoutes,
+    each: (n) => tenant(n, { load_balancer: ["lb"] }),
+    once: balancer("lb"),
+    does: all,
+  },
+];
+
+describe("the cost grows no faster than the number of tenants who", () => {
+  it.each(SHAPES)("$name", ({ planner, each, once = {}, options, does }) => {
+    const read = (count: number) => {
+      const { view } = new World(rows(zones({ ...OPTIONS, ...options }), once, times(count, each)));
+      expect(outcomeOf(planner, view).does).toHaveLength(does(count));
+      return view.reads.rows;
+    };
+    expect(read(60)).toBeLessThan(2.1 * read(30));
+  });
+});
