@@ -37,13 +37,14 @@ export {
 } from "./keys.ts";
 export { listed } from "./listed.ts";
 export {
+  balancerCovered,
   balancersNamedBy,
   balancersOf,
   balancersOfChangedGroups,
   changedBalancers,
+  changedVips,
   coveringPrefixes,
-  coversVip,
-  routersOfChangedBalancer,
+  routersOfBalancer,
 } from "./load-balancers.ts";
 export { fact, trait } from "./memo.ts";
 export type { Reason } from "./reasons.ts";
@@ -76,6 +77,7 @@ export type { Decision, Note, Subject } from "./subject.ts";
 export type { RowSource } from "./tables.ts";
 export type { TransitPort } from "./topology.ts";
 export {
+  concernsRoutes,
   contendedRouter,
   contendedSwitch,
   doublyClaimed,

@@ -7,10 +7,11 @@ import { parseVip } from "../net/vips.ts";
 import type { LoadBalancer, LoadBalancerGroup, LogicalRouter } from "../schema/nb.ts";
 import type { Batch, RowChange } from "./changes.ts";
 import { bothRows, changedElements, touched } from "./changes.ts";
-import { trait } from "./memo.ts";
+import { FEW } from "./held.ts";
+import { fact, trait } from "./memo.ts";
 import type { View } from "./view.ts";
 
-/** The routers that have a load balancer, by themselves or by a group. */
+/** The routers that have a load balancer, by themselves or by a group; none of one that is gone. */
 export function routersOfBalancer(view: View, balancer: LoadBalancer): LogicalRouter[] {
   const { routerByBalancer, routerByBalancerGroup, groupByBalancer } = view.nbIndexes;
   const direct = routerByBalancer.find(balancer._uuid);
@@ -37,12 +38,33 @@ export function balancersOf(view: View, router: Balanced): LoadBalancer[] {
 /** Networks of a load balancer's addresses, by prefix length, as far as they were asked for. */
 const networksByLength = trait((_: LoadBalancer) => new Map<number, ReadonlySet<string>>());
 
-/** Whether a prefix, exactly as written, is what masking an address of a load balancer gives. */
-export function coversVip(balancer: LoadBalancer, prefix: Prefix, text: string): boolean {
+/** The first of a router's load balancers of which masking an address gives a prefix, exactly as written. */
+export function balancerCovered(
+  view: View,
+  router: LogicalRouter,
+  { length }: Prefix,
+  text: string,
+): LoadBalancer | undefined {
+  const balancers = balancersOfRouter(view, router);
+  if (balancers.length > FEW) return balancersByNetwork(view, balancers, length).get(text);
+  return balancers.find((balancer) => knownNetworks(balancer, length).has(text));
+}
+
+const balancersOfRouter = fact(balancersOf);
+
+const balancersByNetwork = fact((_: View, balancers: readonly LoadBalancer[], length: number) => {
+  const first = new Map<string, LoadBalancer>();
+  for (const balancer of balancers)
+    for (const network of knownNetworks(balancer, length))
+      if (!first.has(network)) first.set(network, balancer);
+  return first;
+});
+
+function knownNetworks(balancer: LoadBalancer, length: number): ReadonlySet<string> {
   const byLength = networksByLength(balancer);
-  const known = byLength.get(prefix.length) ?? new Set(networksOf(balancer, prefix.length));
-  byLength.set(prefix.length, known);
-  return known.has(text);
+  const known = byLength.get(length) ?? new Set(networksOf(balancer, length));
+  byLength.set(length, known);
+  return known;
 }
 
 function networksOf(balancer: LoadBalancer, length: number): string[] {
@@ -91,7 +113,13 @@ export function balancersOfChangedGroups(
   );
 }
 
-/** The routers of a load balancer that changed; of one that is gone, those that lost it say so themselves. */
-export function routersOfChangedBalancer(change: RowChange<LoadBalancer>, view: View): LogicalRouter[] {
-  return [...new Set(bothRows(change).flatMap((balancer) => routersOfBalancer(view, balancer)))];
+/**
+ * A changed load balancer as far as routes go: with those addresses only that came or went. Backends change
+ * all the time, and concern none.
+ */
+export function changedVips(change: RowChange<LoadBalancer>): readonly LoadBalancer[] {
+  const { old, new: now } = change;
+  if (old === null || now === null || touched(change, "name")) return bothRows(change);
+  const vips = new Map([...old.vips, ...now.vips].filter(([key]) => old.vips.has(key) !== now.vips.has(key)));
+  return vips.size === 0 ? [] : [{ ...now, vips }];
 }

@@ -5,7 +5,7 @@
  * together is a `fact`. Outside of a round it is computed anew. What follows from one row alone is true as
  * long as that very object is in use, for a changed row is another one: that is a `trait`.
  */
-type About = string | object;
+type About = string | number | object;
 type Compute = (view: never, ...about: never[]) => unknown;
 
 /** What has facts: the view. */

@@ -9,7 +9,7 @@ import type { PortBinding as IcPortBinding, Route as IcRoute } from "../schema/i
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { DatapathBinding, LearnedRoute } from "../schema/sb.ts";
 import type { Batch, RowChange } from "./changes.ts";
-import { bothRows, changedElements } from "./changes.ts";
+import { bothRows, changedElements, touched } from "./changes.ts";
 import { joinKey } from "./keys.ts";
 import { fact, trait } from "./memo.ts";
 import type { Note, Subject } from "./subject.ts";
@@ -52,14 +52,14 @@ function claims<R extends { readonly _uuid: Uuid }>(
 }
 
 /** The logical switches marked as a transit switch's. */
-export function switchesOf(view: View, transitSwitch: string): Claims<LogicalSwitch> {
+export const switchesOf = fact((view: View, transitSwitch: string): Claims<LogicalSwitch> => {
   const isOurs = (port: LogicalSwitchPort | undefined) => port !== undefined && isOurSwitchPort(port);
   return claims(
     view.nbIndexes.switchByTransitSwitch.find(transitSwitch),
     (row) => requestedKey(row.other_config),
     (row) => row.ports.filter((uuid) => !isOurs(view.nb.Logical_Switch_Port.get(uuid))).length,
   );
-}
+});
 
 /** The logical switch that stands for a transit switch. */
 export function switchOf(view: View, transitSwitch: string): LogicalSwitch | undefined {
@@ -82,14 +82,14 @@ function isOurSwitchPort(port: LogicalSwitchPort): boolean {
 }
 
 /** The logical routers marked as a transit router's. */
-export function routersOf(view: View, transitRouter: string): Claims<LogicalRouter> {
+export const routersOf = fact((view: View, transitRouter: string): Claims<LogicalRouter> => {
   const isOurs = (port: LogicalRouterPort | undefined) => port?.options.has("interconn-tr") === true;
   return claims(
     view.nbIndexes.routerByTransitRouter.find(transitRouter),
     (row) => requestedKey(row.options),
     (row) => row.ports.filter((uuid) => !isOurs(view.nb.Logical_Router_Port.get(uuid))).length,
   );
-}
+});
 
 /** The logical router that stands for a transit router, chosen as that of a transit switch is. */
 export function routerOfTransitRouter(view: View, transitRouter: string): LogicalRouter | undefined {
@@ -186,6 +186,19 @@ export function routerPortBehind(view: View, binding: IcPortBinding): TransitPor
 export const networksOfPort = trait(({ routerPort }: TransitPort): readonly Prefix[] =>
   routerPort.networks.flatMap((network) => parsePrefix(network) ?? []),
 );
+
+/** Whether more of a port has changed than how it is reached: when a gateway fails, no route changes. */
+export function concernsRoutes(change: RowChange<IcPortBinding>): boolean {
+  const columns = [
+    "logical_port",
+    "transit_switch",
+    "availability_zone",
+    "address",
+    "type",
+    "external_ids",
+  ] as const;
+  return columns.some((column) => touched(change, column));
+}
 
 /** A router's ports on one transit switch, in a fixed order. */
 export const transitPortsOn = fact(

@@ -19,6 +19,7 @@ import {
   isTunnelAllowed,
   isTunnelEndFree,
 } from "./gateway-guards.ts";
+import { unitLists } from "./quotas.ts";
 import { refuseTheft } from "./theft.ts";
 
 type AnyEncap = Pick<IcEncap | Encap, "type" | "ip" | "options">;
@@ -36,7 +37,7 @@ export const gateways: Planner = {
       Chassis: (change, view) => [
         ...names(bothRows(change)),
         ...gatewaysAtChassis(view, change),
-        ...names(bothRows(change).flatMap((chassis) => rivalsOf(view, chassis))),
+        ...unitsOfGateways(view, ...bothRows(change).map((chassis) => rivalsOf(view, chassis))),
       ],
       Encap: (change, view) => [
         ...names(bothRows(change).flatMap((encap) => [...view.sbIndexes.chassisByEncap.find(encap._uuid)])),
@@ -45,7 +46,8 @@ export const gateways: Planner = {
     },
     icSb: {
       Gateway: (change, view, batch) => [
-        ...names([...bothRows(change), ...GATEWAY_QUOTA.successors(view, change, batch)]),
+        ...names(bothRows(change)),
+        ...unitsOfGateways(view, ...GATEWAY_QUOTA.successors(view, change, batch)),
         ...chassisAtGateway(view, change),
       ],
       Encap: (change, view) => [
@@ -97,6 +99,8 @@ function rivalsOf(view: View, { name }: Chassis): readonly Gateway[] {
   const gateway = view.icSbIndexes.gatewayByName.get(name);
   return gateway === undefined ? [] : GATEWAY_QUOTA.rivals(view, gateway.availability_zone);
 }
+
+const unitsOfGateways = unitLists((_, gateway: Gateway) => [gateway.name]);
 
 function names(rows: Iterable<{ readonly name: string }>): string[] {
   return Array.from(rows, ({ name }) => name);

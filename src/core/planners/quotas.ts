@@ -32,6 +32,16 @@ export interface Limited<R extends ZoneRow> {
   isHere(view: View, row: R): boolean;
 }
 
+/**
+ * Makes a function from a quota's lists of rows to lists of units. Each of a thousand changes in a batch may
+ * name the same thousand successors: they get the same list, which is gone through once.
+ */
+export function unitLists<R>(unitsOf: (view: View, row: R) => readonly string[]) {
+  const listOf = fact((view: View, rows: readonly R[]) => rows.flatMap((row) => unitsOf(view, row)));
+  return (view: View, ...lists: (readonly R[])[]): string[][] =>
+    lists.filter((rows) => rows.length > 0).map((rows) => listOf(view, rows));
+}
+
 export class Quota<R extends ZoneRow> {
   readonly #limited: Limited<R>;
 
@@ -59,15 +69,15 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * The rows that take the places of one that went: to be planned, since nothing about themselves has
-   * changed.
+   * Lists of the rows that take the places of one that went: to be planned, since nothing about themselves
+   * has changed.
    */
-  successors(view: View, { old, new: now }: RowChange<R>, { size }: Batch): readonly R[] {
+  successors(view: View, { old, new: now }: RowChange<R>, { size }: Batch): (readonly R[])[] {
     const zone = old?.availability_zone;
     if (zone === undefined || zone === now?.availability_zone) return [];
     // One that comes from another zone may be here already, and then takes somebody's place.
     const displaced = now === null ? [] : this.rivals(view, now.availability_zone);
-    return [...displaced, ...this.#nextIn(view, zone, size)];
+    return [displaced, this.#nextIn(view, zone, size)];
   }
 
   /** The same, of a row that is in the global database still, and has nothing here any more. */
@@ -76,9 +86,9 @@ export class Quota<R extends ZoneRow> {
   }
 
   /** All rows of a zone that has more than it may have; none of another one. */
-  rivals(view: View, zone: Zone): readonly R[] {
-    return this.#mayExceed(view, zone) ? this.#limited.rowsOf(view, zone) : [];
-  }
+  readonly rivals = fact((view: View, zone: Zone): readonly R[] =>
+    this.#mayExceed(view, zone) ? this.#limited.rowsOf(view, zone) : [],
+  );
 
   /**
    * @param gone how many rows the zone may have lost just now: until then it may have had more than it may

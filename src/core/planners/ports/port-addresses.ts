@@ -1,6 +1,6 @@
 /** Addresses of ports of other zones: what may be one, and whose it is here already. */
 import type { RowChange, View } from "../../model/index.ts";
-import { icPortSubject, isTrue, localAddresses, touched } from "../../model/index.ts";
+import { fact, icPortSubject, isTrue, localAddresses, touched } from "../../model/index.ts";
 import { hostKeys, parseWholePortAddresses } from "../../net/addresses.ts";
 import type { Plan } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
@@ -52,18 +52,23 @@ export function mayHaveAddress(view: View, plan: Plan, binding: IcPortBinding, o
   return !refused;
 }
 
+/** The first port here with an address, by its switch: all transit switches may have the same subnet. */
+const holdersOf = fact((view: View, key: string) => {
+  const routerPorts = view.nbIndexes.routerPortByAddress.find(key);
+  const ports = [
+    ...view.nbIndexes.localPortByAddress.find(key),
+    ...routerPorts.flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name)),
+  ];
+  return new Map(ports.reverse().map((port) => [view.nbIndexes.switchByPort.get(port._uuid)?._uuid, port]));
+});
+
 function findTaken(
   view: View,
   { address }: IcPortBinding,
   on: LogicalSwitch,
 ): { readonly port: LogicalSwitchPort; readonly address: string } | null {
   for (const key of hostKeys([address])) {
-    const routerPorts = view.nbIndexes.routerPortByAddress.find(key);
-    const ports = [
-      ...view.nbIndexes.localPortByAddress.find(key),
-      ...routerPorts.flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name)),
-    ];
-    const port = ports.find((one) => view.nbIndexes.switchByPort.get(one._uuid)?._uuid === on._uuid);
+    const port = holdersOf(view, key).get(on._uuid);
     if (port !== undefined) return { port, address: key };
   }
   return null;

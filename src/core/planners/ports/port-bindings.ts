@@ -23,6 +23,7 @@ import { ALL, reconcile, updateRow } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
 import type { Chassis, PortBinding } from "../../schema/sb.ts";
+import { unitLists } from "../quotas.ts";
 import { refuseTheft } from "../theft.ts";
 import { ADDRESS_CHECK, mayHaveOtherAddresses, portsLike, portsWithAddress } from "./port-addresses.ts";
 import { PORT_QUOTA } from "./port-guards.ts";
@@ -59,7 +60,7 @@ export const portBindings: Planner = {
       ],
       Logical_Switch_Port: (change, view) => [
         ...bothRows(change).map((port) => port.name),
-        ...successorsOfPort(view, change).map((binding) => binding.logical_port),
+        ...unitsOfPorts(view, successorsOfPort(view, change)),
         ...(mayHaveOtherAddresses(change) ? portsLike(view, bothRows(change)) : []),
         ...contendedSwitch(view, change).flatMap((name) => portsOnSwitch(view, name)),
       ],
@@ -99,7 +100,7 @@ export const portBindings: Planner = {
       Transit_Switch_Port: (change, view) =>
         bothRows(change).flatMap(({ name }) => {
           const binding = view.icSbIndexes.portByName.get(name);
-          return [name, ...PORT_QUOTA.successorsOf(view, binding).map((next) => next.logical_port)];
+          return [name, ...unitsOfPorts(view, PORT_QUOTA.successorsOf(view, binding))];
         }),
     },
     icSb: {
@@ -118,8 +119,10 @@ export const portBindings: Planner = {
         (["name", "availability_zone", "encaps"] as const).some((column) => touched(change, column))
           ? bothRows(change).flatMap(({ name }) => portsBehindGateway(view, name))
           : [],
-      Port_Binding: (change, view, batch) =>
-        [...bothRows(change), ...PORT_QUOTA.successors(view, change, batch)].map((port) => port.logical_port),
+      Port_Binding: (change, view, batch) => [
+        ...bothRows(change).map((port) => port.logical_port),
+        ...unitsOfPorts(view, ...PORT_QUOTA.successors(view, change, batch)),
+      ],
     },
   },
   *units(view) {
@@ -152,6 +155,8 @@ export const portBindings: Planner = {
     planRemote(view, plan, { port, transitSwitch }, foreign ? binding : undefined);
   },
 };
+
+const unitsOfPorts = unitLists((_, port: IcPortBinding) => [port.logical_port]);
 
 /** The ports of another zone that may take the place of one that somebody has removed here. */
 function successorsOfPort(

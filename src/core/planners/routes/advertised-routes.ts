@@ -11,6 +11,8 @@ import {
   bothRows,
   changedBalancers,
   changedElements,
+  changedVips,
+  concernsRoutes,
   dynamicRoutesOf,
   fact,
   isLearned,
@@ -23,7 +25,7 @@ import {
   routerBehind,
   routerOf,
   routersBehindPort,
-  routersOfChangedBalancer,
+  routersOfBalancer,
   routersOfChangedSwitch,
   routersOfDatapath,
   routersOfRoute,
@@ -83,12 +85,11 @@ export const advertisedRoutes: Planner = {
           if (isLearned(route)) return [];
           return unitsOfStaticRoute(view, route);
         }),
-      Load_Balancer: (change, view) => {
-        const prefixes = bothRows(change).flatMap(vipPrefixes);
-        return routersOfChangedBalancer(change, view).flatMap((router) =>
-          unitsOf(view, router._uuid, prefixes),
-        );
-      },
+      Load_Balancer: (change, view) =>
+        changedVips(change).flatMap((balancer) => {
+          const prefixes = vipPrefixes(balancer);
+          return routersOfBalancer(view, balancer).flatMap((router) => unitsOf(view, router._uuid, prefixes));
+        }),
       Load_Balancer_Group: (change, view, batch) => {
         const prefixes = changedBalancers(change, view, batch).flatMap(vipPrefixes);
         const routers = bothRows(change).flatMap((group) => [
@@ -120,7 +121,7 @@ export const advertisedRoutes: Planner = {
     icSb: {
       // One that somebody has given to another zone counts as long as its router is here.
       Port_Binding: (change, view) =>
-        bothRows(change)
+        (concernsRoutes(change) ? bothRows(change) : [])
           .filter((row) => row.availability_zone === view.zone || routerOf(view, row).length > 0)
           .flatMap((row) => [
             existingUnits(view, row.transit_switch),

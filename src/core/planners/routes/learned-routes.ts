@@ -10,6 +10,8 @@ import {
   bothRows,
   changedBalancers,
   changedElements,
+  changedVips,
+  concernsRoutes,
   coveringPrefixes,
   fact,
   icRouteSubject,
@@ -23,7 +25,7 @@ import {
   routerOf,
   routerPortSubject,
   routersBehindPort,
-  routersOfChangedBalancer,
+  routersOfBalancer,
   routersOfChangedSwitch,
   routersOfDatapath,
   routersOfRoute,
@@ -43,6 +45,7 @@ import type { LogicalRouter, LogicalRouterStaticRoute } from "../../schema/nb.ts
 import type { Drop } from "../drops.ts";
 import { formerPortsOn } from "../former-zone.ts";
 import { inZone } from "../ports/port-mistakes.ts";
+import { unitLists } from "../quotas.ts";
 import { whyNotLearned } from "./learning-rules.ts";
 import { unitsOfOptions } from "./option-changes.ts";
 import { isGuarded, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
@@ -77,14 +80,15 @@ export const learnedRoutes: Planner = {
       Logical_Router_Static_Route: (change, view) =>
         bothRows(change).flatMap((route) => [
           ...routersOfRoute(view, route).map((router) => unitOf(router._uuid, route.ip_prefix)),
-          ...successorsOfRoute(view, change).flatMap((one) => unitsOfRoute(view, one)),
+          ...unitsOfRoutes(view, successorsOfRoute(view, change)),
         ]),
-      Load_Balancer: (change, view) => {
-        const prefixes = bothRows(change).flatMap(coveringPrefixes);
-        return routersOfChangedBalancer(change, view).flatMap((router) =>
-          unitsCovering(view, router._uuid, prefixes),
-        );
-      },
+      Load_Balancer: (change, view) =>
+        changedVips(change).flatMap((balancer) => {
+          const prefixes = coveringPrefixes(balancer);
+          return routersOfBalancer(view, balancer).flatMap((router) =>
+            unitsCovering(view, router._uuid, prefixes),
+          );
+        }),
       Load_Balancer_Group: (change, view, batch) => {
         const prefixes = changedBalancers(change, view, batch).flatMap(coveringPrefixes);
         const routers = bothRows(change).flatMap((group) => [
@@ -99,7 +103,7 @@ export const learnedRoutes: Planner = {
     },
     icSb: {
       Port_Binding: (change, view) =>
-        bothRows(change).flatMap((row) =>
+        (concernsRoutes(change) ? bothRows(change) : []).flatMap((row) =>
           routerOf(view, row)
             .flatMap((uuid) => [unitsOf(view, uuid), ...unitsOnFormerSwitch(view, uuid, row.transit_switch)])
             .concat(
@@ -108,10 +112,10 @@ export const learnedRoutes: Planner = {
                 : [],
             ),
         ),
-      Route: (change, view, batch) =>
-        [...bothRows(change), ...ROUTE_QUOTA.successors(view, change, batch)].flatMap((route) =>
-          unitsOfRoute(view, route),
-        ),
+      Route: (change, view, batch) => [
+        ...bothRows(change).flatMap((route) => unitsOfRoute(view, route)),
+        ...unitsOfRoutes(view, ...ROUTE_QUOTA.successors(view, change, batch)),
+      ],
     },
     sb: {
       Learned_Route: (change, view, batch) =>
@@ -184,6 +188,8 @@ function unitsOfRoute(view: View, route: Route): string[] {
   return routersOnSwitch(view, route.transit_switch).map((uuid) => unitOf(uuid, route.ip_prefix));
 }
 
+const unitsOfRoutes = unitLists(unitsOfRoute);
+
 /** The routes of another zone that may take the place of one that somebody has removed here. */
 function successorsOfRoute(
   view: View,
@@ -255,7 +261,7 @@ const unitsOnSwitch = fact((view: View, uuid: Uuid, transitSwitch: string) =>
 
 /** The same of a switch that the router has left, which are not among all of the router. */
 function unitsOnFormerSwitch(view: View, uuid: Uuid, transitSwitch: string): Iterable<string>[] {
-  const isOn = transitSwitchesOfRouter(view, uuid).includes(transitSwitch);
+  const isOn = view.icSbIndexes.portByRouterAndSwitch.has(joinKey(uuid, transitSwitch));
   return isOn ? [] : [unitsOnSwitch(view, uuid, transitSwitch)];
 }
 

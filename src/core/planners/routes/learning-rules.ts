@@ -2,10 +2,8 @@
 import { isUuid } from "ovsdb-client-ts";
 import type { TransitPort, View } from "../../model/index.ts";
 import {
-  balancersOf,
-  coversVip,
+  balancerCovered,
   DYNAMIC_ROUTES_BY_NETWORK,
-  fact,
   icRouteSubject,
   isTrue,
   networkKey,
@@ -168,12 +166,8 @@ function dropByNetwork({ port, nexthop }: ReadableOffer): Drop | null {
   return { reason: "nexthop-not-on-network", decidedBy: routerPortSubject(port.routerPort) };
 }
 
-const balancersOfRouter = fact(balancersOf);
-
 function dropByBalancer({ view, port, route, prefix }: ReadableOffer): Drop | null {
-  const balancer = balancersOfRouter(view, port.router).find((one) =>
-    coversVip(one, prefix, route.ip_prefix),
-  );
+  const balancer = balancerCovered(view, port.router, prefix, route.ip_prefix);
   if (balancer === undefined) return null;
   return {
     reason: "own-load-balancer-wins",

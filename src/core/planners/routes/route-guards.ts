@@ -160,8 +160,12 @@ export function overridesConnected(view: View, port: TransitPort, route: Route):
 export function isGuarded(view: View, router: LogicalRouter, guard: "connected" | "nexthop"): boolean {
   const option = guard === "connected" ? PROTECT_CONNECTED : CHECK_NEXTHOP;
   if (isTrue(settingOf(view, router, option)?.value)) return true;
-  const ports = view.nbIndexes.routerPortByGuard.find(option);
-  return ports.some(
-    (port) => isTrue(port.options.get(option)) && view.nbIndexes.routerByPort.get(port._uuid) === router,
-  );
+  return routersGuardedByPort(view, option).has(router);
 }
+
+const routersGuardedByPort = fact((view: View, option: string) => {
+  const ports = view.nbIndexes.routerPortByGuard
+    .find(option)
+    .filter((port) => isTrue(port.options.get(option)));
+  return new Set(ports.map((port) => view.nbIndexes.routerByPort.get(port._uuid)));
+});

@@ -1,11 +1,14 @@
-/** Rows that a planner reads for all its units: in a world twice as large, no more than twice as many. */
+/** What planners read and name must not grow faster than the world, or the change. */
 import { describe, expect, it } from "vitest";
+import { gateways } from "../../../../src/core/planners/gateways.ts";
+import { portBindings } from "../../../../src/core/planners/ports/port-bindings.ts";
 import { advertisedRoutes } from "../../../../src/core/planners/routes/advertised-routes.ts";
 import { learnedRoutes } from "../../../../src/core/planners/routes/learned-routes.ts";
 import type { Planner } from "../../../../src/core/planning/index.ts";
+import { ChangeBatch, fedUnits } from "../../../../src/core/planning/index.ts";
 import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
 import { uuidOf, World } from "../../../harness/memory/rows.ts";
-import { rows, zones } from "./cases.ts";
+import { itFeeds, rows, zones } from "./cases.ts";
 import { outcomeOf } from "./planned.ts";
 
 const OPTIONS = { "ic-route-learn": "true", "ic-route-adv": "true", "ic-route-adv-lb": "true" };
@@ -140,11 +143,100 @@ const SHAPES: readonly Shape[] = [
 
 describe("the cost grows no faster than the number of tenants who", () => {
   it.each(SHAPES)("$name", ({ planner, each, once = {}, options, does }) => {
-    const read = (count: number) => {
-      const { view } = new World(rows(zones({ ...OPTIONS, ...options }), once, times(count, each)));
-      expect(outcomeOf(planner, view).does).toHaveLength(does(count));
-      return view.reads.rows;
-    };
-    expect(read(60)).toBeLessThan(2.1 * read(30));
+    expectLinear(
+      (count) => rows(zones({ ...OPTIONS, ...options }), once, times(count, each)),
+      ({ view }, count) => expect(outcomeOf(planner, view).does).toHaveLength(does(count)),
+    );
+  });
+});
+
+/** In a world twice as large, no more than twice as many rows are read. */
+function expectLinear(given: (count: number) => Rows, work: (world: World, count: number) => void): void {
+  const read = (count: number) => {
+    const world = new World(given(count));
+    work(world, count);
+    return world.view.reads.rows;
+  };
+  expect(read(60)).toBeLessThan(2.1 * read(30));
+}
+
+function remotePort(n: number, transit_switch: string, address: string): Rows {
+  const port = { logical_port: `far${n}`, availability_zone: "az2", tunnel_key: n + 2 };
+  return { icSb: { Port_Binding: [{ ...port, transit_switch, address }] } };
+}
+
+describe("the cost grows no faster than the number of", () => {
+  it("ports of other zones whose address is one of ours on many switches", () => {
+    const each = (n: number) => rows(tenant(n), remotePort(n, `ts${n}`, "02:00:00:00:00:02 169.254.1.1/24"));
+    expectLinear(
+      (count) => rows(zones(), times(count, each)),
+      ({ view }, count) => {
+        const taken = outcomeOf(portBindings, view).says.filter((line) => line.includes("address-taken"));
+        expect(taken).toHaveLength(count);
+      },
+    );
+  });
+
+  it("chassis that come of a zone with too many gateways", () => {
+    const gateway = (n: number): Rows => ({
+      icSb: {
+        Gateway: [{ name: `gw${n}`, availability_zone: "az2", encaps: [`e${n}`] }],
+        Encap: [{ _uuid: `e${n}`, type: "geneve", ip: `10.0.0.${n}` }],
+      },
+    });
+    const chassis = (_: unknown, n: number) => [
+      { insert: "Chassis", row: { name: `gw${n}`, encaps: [`e${n}`] } },
+      { insert: "Encap", row: { _uuid: `e${n}`, type: "geneve", ip: `10.0.0.${n}` } },
+    ];
+    expectLinear(
+      (count) => rows(zones({ "ic-max-gateways": String(count) }), times(2 * count, gateway)),
+      (world, length) => {
+        const { changes } = world.edit("sb", Array.from({ length }, chassis).flat());
+        world.view.facts.during(() => fedUnits(gateways, world.view, new ChangeBatch("sb", changes)));
+      },
+    );
+  });
+});
+
+describe.each([learnedRoutes, advertisedRoutes])("$name has nothing planned again when", (planner) => {
+  const service: Rows = {
+    icSb: {
+      Route: [
+        { transit_switch: "ts0", availability_zone: "az2", ip_prefix: "10.96.0.0/12", origin: "static" },
+      ],
+    },
+  };
+  const given = rows(zones(OPTIONS), tenant(0, { load_balancer: ["lb"] }), balancer("lb"), service);
+  itFeeds(planner, [
+    {
+      name: "a port moves to another gateway",
+      given,
+      change: (world) =>
+        world.change("icSb", { update: "Port_Binding", uuid: "lsp0", row: { gateway: "gw2" } }),
+      feeds: [],
+    },
+    {
+      name: "a load balancer gets other backends",
+      given,
+      change: (world) =>
+        world.change("nb", {
+          update: "Load_Balancer",
+          uuid: "lb",
+          row: { vips: { "10.96.0.1:443": "10.1.0.7:443" } },
+        }),
+      feeds: [],
+    },
+  ]);
+});
+
+it("a router with many load balancers learns no network that has an address of one", () => {
+  const names = Array.from({ length: 10 }, (_, n) => `lb${n}`);
+  const balancers = names.map((name, n) => ({ name, vips: { [`10.${n}.0.1:80`]: "" } }));
+  const given = rows(zones(OPTIONS), tenant(0, { load_balancer: names }), offered(0), {
+    nb: { Load_Balancer: balancers },
+  });
+  expect(outcomeOf(learnedRoutes, new World(given).view)).toMatchObject({
+    does: [],
+    says: ["explain: own-load-balancer-wins of Route r0, by Load_Balancer lb2"],
   });
 });
