@@ -17,6 +17,7 @@ export const GATEWAY_QUOTA = new Quota<Gateway>({
   option: "ic-max-gateways",
   countOf: (view, zone) => view.icSbIndexes.gatewayByZone.count(zone),
   rowsOf: (view, zone) => view.icSbIndexes.gatewayByZone.find(zone),
+  knownBy: ["name"],
   isHere: (view, { name }) => {
     const chassis = view.sbIndexes.chassisByName.get(name);
     return chassis !== undefined && isRemote(chassis);

@@ -7,7 +7,7 @@
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { Batch, Note, RowChange, Subject, View } from "../model/index.ts";
-import { fact, zoneNumber, zoneOption } from "../model/index.ts";
+import { fact, touched, zoneNumber, zoneOption } from "../model/index.ts";
 import type { Drop, Warns } from "./drops.ts";
 import { warnOfInvalidNumber } from "./drops.ts";
 
@@ -30,6 +30,8 @@ export interface Limited<R extends ZoneRow> {
   rowsOf(view: View, zone: Zone): readonly R[];
   /** Whether a row has become something here. */
   isHere(view: View, row: R): boolean;
+  /** The columns that decide whether it is, and whether it counts at all. */
+  readonly knownBy: readonly (keyof R)[];
 }
 
 /**
@@ -69,12 +71,15 @@ export class Quota<R extends ZoneRow> {
   }
 
   /**
-   * Lists of the rows that take the places of one that went: to be planned, since nothing about themselves
-   * has changed.
+   * Lists of the rows that take the places of one that went, or is another one now: to be planned, since
+   * nothing about themselves has changed.
    */
-  successors(view: View, { old, new: now }: RowChange<R>, { size }: Batch): (readonly R[])[] {
+  successors(view: View, change: RowChange<R>, { size }: Batch): (readonly R[])[] {
+    const { old, new: now } = change;
     const zone = old?.availability_zone;
-    if (zone === undefined || zone === now?.availability_zone) return [];
+    if (zone === undefined) return [];
+    if (zone === now?.availability_zone)
+      return this.#limited.knownBy.some((column) => touched(change, column)) ? [this.rivals(view, zone)] : [];
     // One that comes from another zone may be here already, and then takes somebody's place.
     const displaced = now === null ? [] : this.rivals(view, now.availability_zone);
     return [displaced, this.#nextIn(view, zone, size)];

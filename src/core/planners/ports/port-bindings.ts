@@ -88,7 +88,10 @@ export const portBindings: Planner = {
       Chassis: (change, view) => {
         // The latter is looked at to see what may be wrong with ports.
         if (!touched(change, "name") && !touched(change, "other_config")) return [];
-        return bothRows(change).flatMap((chassis) => portsBehindGateway(view, chassis.name));
+        return bothRows(change).flatMap((chassis) => [
+          ...portsBehindGateway(view, chassis.name),
+          ...view.sbIndexes.portByChassis.find(chassis._uuid).flatMap((port) => portsBehind(view, port)),
+        ]);
       },
     },
     icNb: {

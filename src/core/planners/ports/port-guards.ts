@@ -17,6 +17,7 @@ export const PORT_QUOTA = new Quota<PortBinding>({
     view.icSbIndexes.portByZone
       .find(zone)
       .filter((binding) => !isGloballyManaged(view, binding.logical_port, binding)),
+  knownBy: ["logical_port", "type"],
   isHere: (view, { logical_port: name }) => view.nbIndexes.remotePortByName.has(name),
 });
 

@@ -47,6 +47,7 @@ export const ROUTE_QUOTA = new Quota<Route>({
   option: "ic-max-routes",
   countOf: (view, zone) => view.icSbIndexes.routeByZone.count(zone),
   rowsOf: (view, zone) => view.icSbIndexes.routeByZone.find(zone),
+  knownBy: ["ip_prefix"],
   isHere: (view, route) =>
     view.nbIndexes.routeBySource
       .find(route._uuid)

@@ -85,6 +85,19 @@ describe("a port on a transit switch is planned again", () => {
       feeds: ["cr-lr1-ts1", "ts1-lr1"],
     },
     {
+      name: "when the chassis of the router's port is a gateway no more, before the global database knows it",
+      given: rows(zones(), joined, {
+        sb: {
+          Encap: [{ _uuid: "e1", type: "geneve" }],
+          Chassis: [{ name: "gw1", encaps: ["e1"], other_config: { "is-interconn": "true" } }],
+          Datapath_Binding: [{ _uuid: "lr1", tunnel_key: 1 }],
+          Port_Binding: [{ logical_port: "cr-lr1-ts1", datapath: "lr1", tunnel_key: 1, chassis: "gw1" }],
+        },
+      }),
+      change: (world) => world.change("sb", { update: "Chassis", uuid: "gw1", row: { other_config: {} } }),
+      feeds: ["cr-lr1-ts1", "ts1-lr1"],
+    },
+    {
       name: "when the router goes that the global database knows behind it",
       given: rows(zones(), known, { nb: { Logical_Router: [{ name: "lr1" }] } }),
       change: (world) => world.change("nb", { delete: "Logical_Router", uuid: "lr1" }),
@@ -393,6 +406,20 @@ describe("what waits for a place is planned again when one is free", () => {
           { update: "Transit_Switch", uuid: "ts1", row: { ports: ["p2"] } },
         ),
       feeds: ["p2", "p3"],
+    },
+    {
+      name: "a port, when the one that had it gets another name",
+      given: rows(limited, joined, {
+        icSb: {
+          Port_Binding: [
+            { logical_port: "p2", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 2 },
+            { logical_port: "p3", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 3 },
+          ],
+        },
+      }),
+      change: (world) =>
+        world.change("icSb", { update: "Port_Binding", uuid: "p2", row: { logical_port: "p4" } }),
+      feeds: ["p2", "p3", "p4"],
     },
     {
       name: "a port, when somebody has removed the one that had it",
