@@ -18,6 +18,7 @@ import {
   describeType,
   encodeDatum,
   encodeUuid,
+  isJsonOf,
 } from "../wire/datum.ts";
 
 /** A row whose columns are not known at compile time. */
@@ -28,9 +29,8 @@ interface LaidOutColumn {
   /** The server's own description, null when it lacks the column or has it with another type. */
   readonly server: ColumnSchema | null;
   readonly initial: Datum;
-  /** The value decoded last, and what it was made of. */
+  /** The value decoded last. */
   last: Datum;
-  lastJson: unknown;
 }
 
 /** The layout of one table's rows. */
@@ -60,7 +60,7 @@ export class Layout {
       const usable =
         theirs !== undefined && isReadableAs(theirs, column) && (wanted?.includes(column.name) ?? true);
       const initial = defaultDatum(column);
-      return { column, server: usable ? theirs : null, initial, last: initial, lastJson: undefined };
+      return { column, server: usable ? theirs : null, initial, last: initial };
     });
     for (const { column, initial } of this.columns) this.#blank[column.name] = initial;
     this.#byName = new Map(this.columns.map((laidOut) => [laidOut.column.name, laidOut]));
@@ -149,31 +149,19 @@ export class Layout {
 
   /**
    * In many columns one row has what the row before it had (the same zone, the same options): these share one
-   * value, which is decoded once, and takes a third off the memory of 100,000 routes.
+   * value, which takes a third off the memory of 100,000 routes.
    */
   #decodeColumn(uuid: Uuid, value: unknown, laidOut: LaidOutColumn): Datum {
-    if (isSameJson(value, laidOut.lastJson)) return laidOut.last;
+    if (isJsonOf(value, laidOut.last, laidOut.column)) return laidOut.last;
     try {
       const datum = decodeDatum(value, laidOut.column);
-      laidOut.last = datum;
-      laidOut.lastJson = Array.isArray(datum) && datum.length > LONG_SET ? undefined : value;
-      return datum;
+      if (!datumEquals(datum, laidOut.last)) laidOut.last = datum;
+      return laidOut.last;
     } catch (cause) {
       const text = cause instanceof Error ? cause.message : String(cause);
       throw new ProtocolError(`table ${this.table}, row ${uuid}: ${text}`, { cause });
     }
   }
-}
-
-/** Elements of a set whose JSON, which is several times as large, is not worth keeping. */
-const LONG_SET = 100;
-
-/** Of values of columns, in which there are no objects. */
-function isSameJson(a: unknown, b: unknown): boolean {
-  if (!Array.isArray(a)) return a === b;
-  if (!Array.isArray(b) || a.length !== b.length) return false;
-  for (let i = a.length - 1; i >= 0; i--) if (!isSameJson(a[i], b[i])) return false;
-  return true;
 }
 
 /** A member of a JSON object, unlike what every object inherits: a column may be called "constructor". */

@@ -2,9 +2,9 @@
  * Secondary indexes over the rows of a replica's table, kept current by the table.
  *
  * A key path has one level for each indexed column. A bucket is a Set of uuids only if there are several,
- * which saves a Set for each row of a unique index. A row that has one key, and has it alone, is the bucket
- * itself, and need not be looked up once more among 100,000. All others are there by uuid, so that a row
- * which changes in one of 100,000 keys costs the index no more than that one.
+ * which saves a Set for each row of a unique index. The first row under a plain key is the bucket itself, and
+ * need not be looked up once more among 100,000. Under paths and lists of keys rows are there by uuid, so
+ * that one which changes in one of 100,000 keys costs the index no more than that one.
  */
 import type { Atom, Datum, Uuid } from "../schema/atom.ts";
 

@@ -4,6 +4,8 @@
  * rows here. Of a large message new rows are decoded while it arrives, so that their JSON, which is
  * several times as large, is never there all at once.
  *
+ * The changes of one message are in no particular order, as the members of a JSON object are.
+ *
  * Invariant: decoding changes nothing. A batch that can't be decoded throws before any of it is applied.
  */
 import { ProtocolError } from "../errors.ts";

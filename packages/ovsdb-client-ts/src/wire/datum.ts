@@ -76,6 +76,25 @@ export function decodeDatum(json: unknown, column: ColumnSchema): Datum {
   throw unexpected(json, column);
 }
 
+/** Whether JSON is an atom or a map as servers write it, so that it need not be decoded. Never of sets. */
+export function isJsonOf(json: unknown, datum: Datum, { key, value }: ColumnSchema): boolean {
+  if (typeof datum !== "object") return isJsonOfAtom(json, datum, key);
+  const pairs = taggedList(json, "map");
+  if (!(datum instanceof Map) || value === null || pairs?.length !== datum.size) return false;
+  let at = 0;
+  for (const one of datum.keys()) {
+    const pair = pairs[at++];
+    if (!Array.isArray(pair) || pair.length !== 2) return false;
+    if (!isJsonOfAtom(pair[0], one, key) || !isJsonOfAtom(pair[1], datum.get(one), value)) return false;
+  }
+  return true;
+}
+
+function isJsonOfAtom(json: unknown, atom: Atom, base: BaseType): boolean {
+  if (base.type !== "uuid") return json === atom;
+  return Array.isArray(json) && json.length === 2 && json[0] === "uuid" && json[1] === atom;
+}
+
 function decodeMap(json: unknown, column: ColumnSchema): ReadonlyMap<Atom, Atom> {
   const { key, value } = column;
   const pairs = taggedList(json, "map");

@@ -81,3 +81,13 @@ test("who has messages logged gets a large one whole", async () => {
   await client.replica({ Cage: {} }).synced(within);
   expect(said.join().match(/"initial"/g)).toHaveLength(NUMBERS.length);
 });
+
+test("rows with the same long set share it", async () => {
+  const { client } = await start();
+  const txn = client.transaction();
+  for (const number of [1, 2]) txn.insert("Cage", { ...cage(number), strings: NUMBERS.map(String) });
+  await txn.commit();
+  const [first, second] = (await client.replica({ Cage: {} }).synced(within)).table("Cage");
+  expect(first?.strings).toHaveLength(NUMBERS.length);
+  expect(first?.strings).toBe(second?.strings);
+});
