@@ -22,19 +22,24 @@ export interface Holding<R> {
   /** Whether a router is among these, where there is a quicker way to tell. */
   has?(view: View, router: LogicalRouter, row: R): boolean;
   rowsOf(view: View, router: LogicalRouter): readonly R[];
-  /** About how many these are, without reading them. */
+  /** About how many keys these have. */
   countOf(view: View, router: LogicalRouter): number;
 }
 
-export class Held<R> {
+export class Held<R extends { readonly _uuid: Uuid }> {
   readonly #holding: Holding<R>;
 
   constructor(holding: Holding<R>) {
     this.#holding = holding;
   }
 
-  /** The rows that a router has with a key, in no particular order. */
+  /** The rows that a router has with a key, in the order of their uuids. */
   of(view: View, router: LogicalRouter, key: string): readonly R[] {
+    const rows = this.#find(view, router, key);
+    return rows.length < 2 ? rows : rows.toSorted((a, b) => (a._uuid < b._uuid ? -1 : 1));
+  }
+
+  #find(view: View, router: LogicalRouter, key: string): readonly R[] {
     const index = this.#holding.index(view);
     const count = index.count(key);
     if (count === 0) return [];
@@ -51,7 +56,7 @@ export class Held<R> {
     );
   }
 
-  /** The same of several routers, some of which may be gone. */
+  /** What several routers have with a key. Some of them may be gone. */
   among(view: View, routers: ReadonlySet<Uuid>, key: string): { router: LogicalRouter; row: R }[] {
     const index = this.#holding.index(view);
     const count = index.count(key);

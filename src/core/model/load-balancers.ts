@@ -7,7 +7,6 @@ import { parseVip } from "../net/vips.ts";
 import type { LoadBalancer, LoadBalancerGroup, LogicalRouter } from "../schema/nb.ts";
 import type { Batch, RowChange } from "./changes.ts";
 import { bothRows, changedElements, touched } from "./changes.ts";
-import { FEW } from "./held.ts";
 import { fact, trait } from "./memo.ts";
 import type { View } from "./view.ts";
 
@@ -46,11 +45,23 @@ export function balancerCovered(
   text: string,
 ): LoadBalancer | undefined {
   const balancers = balancersOfRouter(view, router);
-  if (balancers.length > FEW) return balancersByNetwork(view, balancers, length).get(text);
+  if (balancers.length === 0) return undefined;
+  // They are asked one by one, until that has cost as much in this round as a table of all addresses does.
+  const table = unpaid(view, balancers, length);
+  if (table.cost <= 0) return balancersByNetwork(view, balancers, length).get(text);
+  table.cost -= balancers.length;
   return balancers.find((balancer) => knownNetworks(balancer, length).has(text));
 }
 
 const balancersOfRouter = fact(balancersOf);
+
+export function countVips(balancers: readonly LoadBalancer[]): number {
+  return balancers.reduce((sum, { vips }) => sum + vips.size, 0);
+}
+
+const unpaid = fact((_: View, balancers: readonly LoadBalancer[], _length: number) => ({
+  cost: countVips(balancers),
+}));
 
 const balancersByNetwork = fact((_: View, balancers: readonly LoadBalancer[], length: number) => {
   const first = new Map<string, LoadBalancer>();

@@ -11,7 +11,7 @@ import type {
 import type { LearnedRoute } from "../schema/sb.ts";
 import { FEW, Held } from "./held.ts";
 import { isLearned, joinKey, networkKey, prefixKey } from "./keys.ts";
-import { balancersOf, routersOfBalancer } from "./load-balancers.ts";
+import { balancersOf, countVips, routersOfBalancer } from "./load-balancers.ts";
 import { dynamicRoutesOf, routerOfDatapath, transitSwitchesOfRouter } from "./topology.ts";
 import type { View } from "./view.ts";
 
@@ -63,7 +63,7 @@ export const BALANCERS_BY_VIP = new Held<LoadBalancer>({
   routersOf: routersOfBalancer,
   has: (view, router, { _uuid }) => withGroups(view, router).some((one) => setHas(one.load_balancer, _uuid)),
   rowsOf: balancersOf,
-  countOf: (view, router) => withGroups(view, router).reduce((sum, one) => sum + one.load_balancer.length, 0),
+  countOf: (view, router) => countVips(balancersOf(view, router)),
 });
 
 function withGroups(view: View, router: LogicalRouter): Pick<LogicalRouter, "load_balancer">[] {

@@ -240,3 +240,19 @@ it("a router with many load balancers learns no network that has an address of o
     says: ["explain: own-load-balancer-wins of Route r0, by Load_Balancer lb2"],
   });
 });
+
+it("which of two equal learned routes goes doesn't depend on other routers", () => {
+  const twice = (order: readonly string[]) => {
+    const external_ids = { "ic-learned-route": uuidOf("icSb", "Route", "r99") };
+    const routes = order.map((_uuid) => ({ ...ROUTE, _uuid, external_ids, options: { origin: "static" } }));
+    return rows(tenant(99, { static_routes: order }), offered(99), {
+      nb: { Logical_Router_Static_Route: routes },
+    });
+  };
+  const does = (order: readonly string[], others: number) =>
+    outcomeOf(learnedRoutes, new World(rows(zones(OPTIONS), twice(order), times(others, withLearned))).view)
+      .does;
+  expect(does(["a", "b"], 0)).toHaveLength(1);
+  expect(does(["a", "b"], 8)).toEqual(does(["a", "b"], 0));
+  expect(does(["b", "a"], 8)).toEqual(does(["b", "a"], 0));
+});
