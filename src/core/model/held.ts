@@ -5,6 +5,7 @@
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { LogicalRouter } from "../schema/nb.ts";
+import { grouped } from "./grouped.ts";
 import { fact } from "./memo.ts";
 import type { CountedIndex } from "./tables.ts";
 import type { View } from "./view.ts";
@@ -87,16 +88,4 @@ export class Held<R extends { readonly _uuid: Uuid }> {
   readonly #byRouter = fact((view: View, key: string) =>
     grouped(this.#holding.index(view).find(key), (row) => this.#holding.routersOf(view, row)),
   );
-}
-
-function grouped<R, K>(rows: readonly R[], keysOf: (row: R) => readonly K[]): ReadonlyMap<K, readonly R[]> {
-  const groups = new Map<K, R[]>();
-  for (const row of rows) {
-    for (const key of keysOf(row)) {
-      const group = groups.get(key);
-      if (group === undefined) groups.set(key, [row]);
-      else group.push(row);
-    }
-  }
-  return groups;
 }

@@ -8,6 +8,7 @@ export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./database
 export { DATABASE_NAMES, SCHEMAS, SET_UP_TABLES, TRAFFIC } from "./databases.ts";
 export { describeDerived, portGroupOf, setsOfPortGroup } from "./derived-sets.ts";
 export { missingFeatures } from "./features.ts";
+export { grouped } from "./grouped.ts";
 export { sameIdentity } from "./identity.ts";
 export { localAddresses } from "./indexes.ts";
 export type { Orphans } from "./interconnection.ts";

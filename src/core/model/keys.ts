@@ -1,6 +1,6 @@
 /** Keys of units and indexes. */
 import type { Uuid } from "ovsdb-client-ts";
-import { isUuid } from "ovsdb-client-ts";
+import { toUuid } from "ovsdb-client-ts";
 import { hostKey } from "../net/addresses.ts";
 import {
   canonicalPrefix,
@@ -66,9 +66,7 @@ export function addressKey(text: string): string {
  */
 export function learnedFrom(route: { readonly external_ids: ReadonlyMap<string, string> }): Uuid | undefined {
   const text = route.external_ids.get("ic-learned-route");
-  if (text === undefined || isUuid(text)) return text;
-  const uuid = text.toLowerCase();
-  return isUuid(uuid) ? uuid : undefined;
+  return text === undefined ? undefined : toUuid(text);
 }
 
 export function isLearned(route: { readonly external_ids: ReadonlyMap<string, string> }): boolean {

@@ -23,10 +23,15 @@ export function routersOfBalancer(view: View, balancer: LoadBalancer): LogicalRo
 /** A router or a switch, which have them in the same way. */
 type Balanced = Pick<LogicalRouter, "load_balancer" | "load_balancer_group">;
 
+/** What names load balancers for a router: itself, and its groups. */
+export function withGroups(view: View, router: Balanced): Pick<Balanced, "load_balancer">[] {
+  const groups = router.load_balancer_group.flatMap((uuid) => view.nb.Load_Balancer_Group.get(uuid) ?? []);
+  return [router, ...groups];
+}
+
 /** The uuids of a router's load balancers, those of its groups included. */
 export function balancersNamedBy(view: View, router: Balanced): Uuid[] {
-  const groups = router.load_balancer_group.flatMap((uuid) => view.nb.Load_Balancer_Group.get(uuid) ?? []);
-  return [...new Set([...router.load_balancer, ...groups.flatMap((group) => [...group.load_balancer])])];
+  return [...new Set(withGroups(view, router).flatMap((one) => one.load_balancer))];
 }
 
 /** The load balancers of a router, those of its groups included. */

@@ -11,7 +11,7 @@ import type {
 import type { LearnedRoute } from "../schema/sb.ts";
 import { FEW, Held } from "./held.ts";
 import { isLearned, joinKey, networkKey, prefixKey } from "./keys.ts";
-import { balancersOf, countVips, routersOfBalancer } from "./load-balancers.ts";
+import { balancersOf, countVips, routersOfBalancer, withGroups } from "./load-balancers.ts";
 import { dynamicRoutesOf, routerOfDatapath, transitSwitchesOfRouter } from "./topology.ts";
 import type { View } from "./view.ts";
 
@@ -65,13 +65,6 @@ export const BALANCERS_BY_VIP = new Held<LoadBalancer>({
   rowsOf: balancersOf,
   countOf: (view, router) => countVips(balancersOf(view, router)),
 });
-
-function withGroups(view: View, router: LogicalRouter): Pick<LogicalRouter, "load_balancer">[] {
-  return [
-    router,
-    ...router.load_balancer_group.flatMap((uuid) => view.nb.Load_Balancer_Group.get(uuid) ?? []),
-  ];
-}
 
 /** What northd has learned by a routing protocol. */
 export const DYNAMIC_ROUTES_BY_NETWORK = new Held<LearnedRoute>({

@@ -47,8 +47,7 @@ class Application {
   readonly #deleted: ReadonlySet<Uuid>;
   readonly #careful: boolean;
   readonly #gone = new Set<Uuid>();
-  /** The few rows that the present unit has inserted. */
-  #inserted: { readonly placeholder: string; readonly uuid: Uuid }[] = [];
+  readonly #inserted = new Map<string, Uuid>();
   /**
    * What each column that holds references gets and loses: written together, since there may be thousands for
    * one row.
@@ -63,7 +62,7 @@ class Application {
 
   /** Placeholders mean something within one unit only. */
   unit(operations: readonly Operation[]): void {
-    this.#inserted = [];
+    this.#inserted.clear();
     for (const operation of operations) this.#apply(operation);
   }
 
@@ -111,7 +110,7 @@ class Application {
     const { holder } = operation;
     if (holder !== null && this.#deleted.has(holder.uuid)) return;
     const uuid = this.#transaction.insert(operation.table, this.#resolveAll(operation.columns));
-    this.#inserted.push({ placeholder: operation.uuid, uuid });
+    this.#inserted.set(operation.uuid, uuid);
     if (holder !== null) this.#referencesOf(holder).gained.push(uuid);
   }
 
@@ -143,19 +142,16 @@ class Application {
 
   #resolveAll(columns: Columns): Columns {
     // Only an insert before it in its unit can be referred to.
-    if (this.#inserted.length === 0) return columns;
+    if (this.#inserted.size === 0) return columns;
     const resolved: Record<string, DatumInput> = {};
     for (const column in columns) resolved[column] = this.#resolve(columns[column] ?? null);
     return resolved;
   }
 
-  #uuidOf(placeholder: string): string {
-    return this.#inserted.findLast((row) => row.placeholder === placeholder)?.uuid ?? placeholder;
-  }
-
   #resolve(value: DatumInput): DatumInput {
-    if (isPlaceholder(value)) return this.#uuidOf(value);
-    if (Array.isArray(value)) return value.map((atom) => (isPlaceholder(atom) ? this.#uuidOf(atom) : atom));
+    if (isPlaceholder(value)) return this.#inserted.get(value) ?? value;
+    if (Array.isArray(value))
+      return value.map((atom) => (isPlaceholder(atom) ? (this.#inserted.get(atom) ?? atom) : atom));
     return value;
   }
 }

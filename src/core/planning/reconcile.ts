@@ -8,6 +8,7 @@
 import type { Datum, DatumInput, Insert } from "ovsdb-client-ts";
 import { datumEquals, makeMap, makeSet } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, Schemas, TableOf, View } from "../model/index.ts";
+import { grouped } from "../model/index.ts";
 import type { Columns, Holder, KeyChanges, UpdateOperation } from "./operations.ts";
 import { isPlaceholder } from "./operations.ts";
 import type { Plan } from "./plan.ts";
@@ -117,7 +118,7 @@ function pairUp<D extends DatabaseName, T extends TableOf<D>>(task: Reconciliati
   const missing = new Set(task.desired);
   const pairs: [RowOf<D, T>, Desired<D, T>][] = [];
   for (let level = 0; level < only.keys.length && left.length > 0 && missing.size > 0; level++) {
-    const open = byKey(missing, level);
+    const open = grouped(missing, ({ keys }) => [keys[level] ?? ""]);
     left = left.filter((row) => {
       const wanted = open.get(task.keysOf(row)[level] ?? "")?.shift();
       if (wanted === undefined) return true;
@@ -127,20 +128,6 @@ function pairUp<D extends DatabaseName, T extends TableOf<D>>(task: Reconciliati
     });
   }
   return { pairs, missing, left };
-}
-
-function byKey<W extends { readonly keys: readonly string[] }>(
-  wanted: Iterable<W>,
-  level: number,
-): Map<string, W[]> {
-  const groups = new Map<string, W[]>();
-  for (const one of wanted) {
-    const key = one.keys[level] ?? "";
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [one]);
-    else group.push(one);
-  }
-  return groups;
 }
 
 /** Leaves out what the server's schema lacks. */

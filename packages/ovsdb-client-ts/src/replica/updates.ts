@@ -79,11 +79,7 @@ export function decodeDump(
   const member = format === "update" ? "new" : "initial";
   const seen = new Map([...tables.keys()].map((table) => [table, new Set<Uuid>()]));
   const decodeRow: DecodeRow = (layout, uuid, old, update) =>
-    unlessSame(
-      layout,
-      old,
-      layout.decode(uuid, rowObject(update[member] ?? update.insert, layout.table, uuid)),
-    );
+    decodeWhole(layout, uuid, old, update[member] ?? update.insert);
   forEachRow(json, tables, decodeRow, (store, uuid, old, row) => {
     if (old !== null) seen.get(store.name)?.add(uuid);
     if (row !== old) changes.push(new AnyChange(store.name, uuid, old, row));
@@ -146,8 +142,7 @@ function decodeRowUpdate(layout: Layout, uuid: Uuid, old: AnyRow | null, update:
  */
 function decodeRowUpdate2(layout: Layout, uuid: Uuid, old: AnyRow | null, update: JsonObject): AnyRow | null {
   const whole = update.initial ?? update.insert;
-  if (whole !== undefined)
-    return unlessSame(layout, old, layout.decode(uuid, rowObject(whole, layout.table, uuid)));
+  if (whole !== undefined) return decodeWhole(layout, uuid, old, whole);
   if (update.modify !== undefined) {
     if (old === null)
       throw new ProtocolError(`table ${layout.table}: row ${uuid} was modified but is not known`);
@@ -157,6 +152,10 @@ function decodeRowUpdate2(layout: Layout, uuid: Uuid, old: AnyRow | null, update
   throw new ProtocolError(
     `table ${layout.table}, row ${uuid}: the update says neither insert, modify nor delete`,
   );
+}
+
+function decodeWhole(layout: Layout, uuid: Uuid, old: AnyRow | null, json: unknown): AnyRow {
+  return unlessSame(layout, old, layout.decode(uuid, rowObject(json, layout.table, uuid)));
 }
 
 function unlessSame(layout: Layout, old: AnyRow | null, row: AnyRow): AnyRow {

@@ -77,11 +77,12 @@ export const learnedRoutes: Planner = {
           const decides = leadsToTransitSwitch(view, port) || isGuarded(view, router, "connected");
           return decides ? [...behind, unitsOf(view, router._uuid)] : behind;
         }),
-      Logical_Router_Static_Route: (change, view) =>
-        bothRows(change).flatMap((route) => [
-          ...routersOfRoute(view, route).map((router) => unitOf(router._uuid, route.ip_prefix)),
-          ...unitsOfRoutes(view, successorsOfRoute(view, change)),
-        ]),
+      Logical_Router_Static_Route: (change, view) => [
+        ...bothRows(change).flatMap((route) =>
+          routersOfRoute(view, route).map((router) => unitOf(router._uuid, route.ip_prefix)),
+        ),
+        ...unitsOfRoutes(view, successorsOfRoute(view, change)),
+      ],
       Load_Balancer: (change, view) =>
         changedVips(change).flatMap((balancer) => {
           const prefixes = coveringPrefixes(balancer);

@@ -160,14 +160,16 @@ function other(last: Written | null, what: number, now: number): History {
   if (last === null) return NONE;
   const { history } = last;
   const before = [last.what, ...history.before.filter((one) => one !== what)].slice(0, THINGS);
-  const turns = history.before.includes(what) ? recent(history.turns, now, GREAT_PATIENCE) : history.turns;
+  const turns = history.before.includes(what)
+    ? [...recent(history.turns, now, GREAT_PATIENCE), now]
+    : history.turns;
   const until = turns.length > GREAT_PATIENCE ? tickAfter(now) : 0;
   return { ...NONE, until, before, turns };
 }
 
-/** Times within the window, the last ones, and now. */
+/** Times within the window, the last ones. */
 function recent(times: readonly number[], now: number, most: number): number[] {
-  return [...times.filter((time) => now - time <= WINDOW), now].slice(-most - 1);
+  return times.filter((time) => now - time <= WINDOW).slice(-most);
 }
 
 function tickAfter(now: number): number {
@@ -175,7 +177,7 @@ function tickAfter(now: number): number {
 }
 
 function again({ at, history }: Written, repeated: readonly Operation[], now: number): History {
-  const times = recent([...history.times, at], now, PATIENCE).slice(0, -1);
+  const times = recent([...history.times, at], now, PATIENCE);
   const isWar = history.pauses > 0 || times.length >= PATIENCE;
   const pauses = isWar ? history.pauses + 1 : 0;
   const pause = Math.min(TICK * 2 ** (pauses - 1), MAX_PAUSE);

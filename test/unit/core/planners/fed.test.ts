@@ -388,17 +388,18 @@ describe("what waits for a place is planned again when one is free", () => {
       feeds: ["gw2", "gw3"],
     },
   ]);
+  const twoPorts: Rows = {
+    icSb: {
+      Port_Binding: [
+        { logical_port: "p2", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 2 },
+        { logical_port: "p3", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 3 },
+      ],
+    },
+  };
   itFeeds(portBindings, [
     {
       name: "a port, when INB asks for the one that had it",
-      given: rows(limited, joined, {
-        icSb: {
-          Port_Binding: [
-            { logical_port: "p2", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 2 },
-            { logical_port: "p3", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 3 },
-          ],
-        },
-      }),
+      given: rows(limited, joined, twoPorts),
       change: (world) =>
         world.change(
           "icNb",
@@ -409,32 +410,24 @@ describe("what waits for a place is planned again when one is free", () => {
     },
     {
       name: "a port, when the one that had it gets another name",
-      given: rows(limited, joined, {
-        icSb: {
-          Port_Binding: [
-            { logical_port: "p2", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 2 },
-            { logical_port: "p3", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 3 },
-          ],
-        },
-      }),
+      given: rows(limited, joined, twoPorts),
       change: (world) =>
         world.change("icSb", { update: "Port_Binding", uuid: "p2", row: { logical_port: "p4" } }),
       feeds: ["p2", "p3", "p4"],
     },
     {
       name: "a port, when somebody has removed the one that had it",
-      given: rows(limited, joined, {
-        nb: {
-          Logical_Switch: [{ name: "ts2", other_config: { "interconn-ts": "ts2" }, ports: ["p3"] }],
-          Logical_Switch_Port: [{ name: "p3", type: "remote" }],
+      given: rows(
+        limited,
+        joined,
+        {
+          nb: {
+            Logical_Switch: [{ name: "ts2", other_config: { "interconn-ts": "ts2" }, ports: ["p3"] }],
+            Logical_Switch_Port: [{ name: "p3", type: "remote" }],
+          },
         },
-        icSb: {
-          Port_Binding: [
-            { logical_port: "p2", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 2 },
-            { logical_port: "p3", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 3 },
-          ],
-        },
-      }),
+        twoPorts,
+      ),
       change: (world) => world.change("nb", { update: "Logical_Switch", uuid: "ts2", row: { ports: [] } }),
       feeds: ["p2", "p3"],
     },
