@@ -43,8 +43,10 @@ export function unitsOfOptions(
 /** Entries that a list had before and hasn't now, or the other way round. */
 function entriesInOne(old: Options, now: Options): string[] {
   const entries = (options: Options, name: string) => (options.get(name) ?? "").split(",").sort();
+  const [before, after] = [entries(old, denylistIn(old)), entries(now, denylistIn(now))];
   return [
-    ...changedElements<string>(entries(old, denylistIn(old)), entries(now, denylistIn(now))),
+    // Under its other name it is another list: what is said of a route names the option.
+    ...(denylistIn(old) === denylistIn(now) ? changedElements<string>(before, after) : [...before, ...after]),
     ...changedElements<string>(entries(old, DENY_LEARN), entries(now, DENY_LEARN)),
   ];
 }

@@ -464,3 +464,21 @@ describe("what waits for a place is planned again when one is free", () => {
     },
   ]);
 });
+
+describe("a route that is denied is planned again", () => {
+  const former = { "ic-route-learn": "true", "ic-route-blacklist": "10.2.0.0/16" };
+  const options = { ...former, "ic-route-denylist": "10.2.0.0/16" };
+  itFeeds(learnedRoutes, [
+    {
+      name: "when the same list gets its newer name",
+      given: rows(zones(former), joined, known),
+      change: (world) =>
+        world.change("nb", {
+          update: "NB_Global",
+          uuid: world.view.nb.NB_Global.first()?._uuid ?? "",
+          row: { options },
+        }),
+      feeds: ["10.2.0.0/24 of router lr1"],
+    },
+  ]);
+});
