@@ -2,6 +2,7 @@
  * What is other in one world than in another, told by what follows from it: a zone withdraws routes, a
  * gateway moves.
  */
+import { grouped } from "../../model/index.ts";
 import type { World } from "../world.ts";
 import type { Kind, KindName, Thing } from "./things.ts";
 import { KINDS, placesOf } from "./things.ts";
@@ -53,33 +54,48 @@ function* thingsOf(kind: Kind, world: World, zones: ReadonlySet<string>): Genera
     if (zone === null || zones.has(zone.name)) for (const row of rows) yield* kind.things(row, world, zone);
 }
 
-/** Compares lists of things of one kind, zone by zone; each in the order of names. */
+/**
+ * Compares lists of things of one kind, zone by zone; each in the order of names. Several may have one name,
+ * as routers may.
+ */
 export function differencesOf(kind: KindName, before: readonly Thing[], now: readonly Thing[]): Difference[] {
-  const old = byZone(before);
-  const current = byZone(now);
-  const zones = [...new Set([...old.keys(), ...current.keys()])].sort((a, b) =>
-    (a ?? "") < (b ?? "") ? -1 : 1,
-  );
+  const old = grouped(before, ({ zone }) => [zone]);
+  const current = grouped(now, ({ zone }) => [zone]);
+  const zones = [...new Set([...old.keys(), ...current.keys()])].sort((a, b) => order(a ?? "", b ?? ""));
   return zones.flatMap((zone) => {
-    const [was, is] = [old.get(zone) ?? NOTHING, current.get(zone) ?? NOTHING];
-    const added = [...is.values()].flatMap((thing) =>
-      was.has(thing.name) ? [] : [changed(thing, null, thing)],
-    );
-    const removed = [...was.values()].flatMap((thing) =>
-      is.has(thing.name) ? [] : [changed(thing, thing, null)],
-    );
-    const other = [...is.values()].flatMap((thing) => {
-      const former = was.get(thing.name);
-      return former === undefined || former.value === thing.value ? [] : [changed(thing, former, thing)];
-    });
-    const all = { added, removed, changed: other };
+    const unequal = match(old.get(zone) ?? [], current.get(zone) ?? [], byNameAndValue);
+    const { gone, come, pairs } = match(unequal.gone, unequal.come, byName);
+    const all = {
+      added: come.map((thing) => changed(thing, null, thing)),
+      removed: gone.map((thing) => changed(thing, thing, null)),
+      changed: pairs.map(([former, thing]) => changed(thing, former, thing)),
+    };
     return (["added", "removed", "changed"] as const).flatMap((change): Difference[] =>
       all[change].length === 0 ? [] : [{ kind, zone, change, things: all[change] }],
     );
   });
 }
 
-const NOTHING: ReadonlyMap<string, Thing> = new Map();
+const order = (a: string, b: string) => (a === b ? 0 : a < b ? -1 : 1);
+const byName = (a: Thing, b: Thing) => order(a.name, b.name);
+const byNameAndValue = (a: Thing, b: Thing) => byName(a, b) || order(a.value, b.value);
+
+/** Pairs things that are equal by some order, and says which are left; all in that order. */
+function match(before: readonly Thing[], now: readonly Thing[], by: typeof byName) {
+  const [gone, come, pairs]: [Thing[], Thing[], [Thing, Thing][]] = [[], [], []];
+  const formers = before.toSorted(by);
+  let at = 0;
+  for (const thing of now.toSorted(by)) {
+    let former = formers[at];
+    for (; former !== undefined && by(former, thing) < 0; former = formers[++at]) gone.push(former);
+    if (former === undefined || by(former, thing) > 0) come.push(thing);
+    else {
+      pairs.push([former, thing]);
+      at++;
+    }
+  }
+  return { gone: gone.concat(formers.slice(at)), come, pairs };
+}
 
 function changed(
   { zone: _zone, value: _value, ...facts }: Thing,
@@ -91,15 +107,4 @@ function changed(
     ...(old === null ? {} : { old: old.value }),
     ...(now === null ? {} : { new: now.value }),
   };
-}
-
-/** By zone, and there by what things are known by; in the order of names. */
-function byZone(things: readonly Thing[]): Map<string | null, Map<string, Thing>> {
-  const zones = new Map<string | null, Map<string, Thing>>();
-  for (const thing of things.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
-    const known = zones.get(thing.zone);
-    if (known === undefined) zones.set(thing.zone, new Map([[thing.name, thing]]));
-    else known.set(thing.name, thing);
-  }
-  return zones;
 }

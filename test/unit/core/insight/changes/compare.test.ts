@@ -61,3 +61,18 @@ it("what could be read in one of them only is no difference, and is named", () =
   ).toEqual([]);
   expect(unknown).toContain("OVN_IC_Southbound");
 });
+
+it("a router doesn't hide what has changed in another one of its name", () => {
+  const having = (...values: string[]) => {
+    const routers = values.map((value) => ({
+      _uuid: ["uuid", uuid()],
+      name: "lr",
+      options: ["map", [["ic-route-learn-min-plen", value]]],
+    }));
+    return new World(world({ nb: { Logical_Router: routers } }));
+  };
+  const changed = (now: World) => compare(having("8", "8"), now).differences.flatMap(({ things }) => things);
+  const thing = { name: "lr ic-route-learn-min-plen", router: "lr", old: "8", new: "24" };
+  expect(changed(having("24", "8"))).toEqual([thing]);
+  expect(changed(having("8", "24"))).toEqual([thing]);
+});
