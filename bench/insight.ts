@@ -31,6 +31,8 @@ const template = await Template.make(
     attached: 200,
     routes: ROUTES,
     samePrefixes: false,
+    ipv6: false,
+    ownRoutes: 0,
     otherZones: 50,
     portsPerZone: 1,
     unrelated: 0,

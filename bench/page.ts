@@ -58,6 +58,8 @@ async function writePage(): Promise<void> {
       attached: 200,
       routes: 20_000,
       samePrefixes: false,
+      ipv6: false,
+      ownRoutes: 0,
       otherZones: 49,
       portsPerZone: 1,
       unrelated: 0,

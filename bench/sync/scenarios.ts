@@ -13,7 +13,7 @@ export interface Scenario {
   readonly bar: boolean;
 }
 
-const BARS = ["R=1000", "R=100000", "ten-of-1000"];
+const BARS = ["R=1000", "R=100000", "ten-of-1000", "unrelated"];
 const ROUTES_PER_ROUTER = 100;
 const EVERYTHING: readonly StepName[] = ["route", "network", "filter", "bursts", "warm"];
 
@@ -22,6 +22,8 @@ const PLAIN: World = {
   attached: 10,
   routes: 0,
   samePrefixes: false,
+  ipv6: false,
+  ownRoutes: 0,
   otherZones: 1,
   portsPerZone: 1,
   unrelated: 0,
@@ -52,6 +54,8 @@ export const SCENARIOS: readonly Scenario[] = [
   ),
   scenario("zones", { switches: 1, routes: 1000, otherZones: 50, portsPerZone: 100 }, ["route"], false),
   scenario("tenants", { switches: 1000, routes: 20_000, samePrefixes: true }, ["route", "warm"], true),
+  scenario("ipv6", { switches: 200, routes: 20_000, ipv6: true }, ["route", "warm"], true),
+  scenario("advertising", { switches: 200, ownRoutes: 100 }, ["network"], true),
   scenario("unrelated", { switches: 100, routes: 10_000, unrelated: 200_000 }, ["route"], true),
   scenario("ten-of-1000", { switches: 1000, attached: 10, routes: 100_000 }, ["route"], true),
   { ...routes(50_000), steps: ["route", "warm"] },

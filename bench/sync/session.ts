@@ -13,7 +13,7 @@ import { digest } from "./digest.ts";
 import type { Watches } from "./watch.ts";
 import { LimitError, watchAll } from "./watch.ts";
 import type { World } from "./world.ts";
-import { learnable } from "./world.ts";
+import { advertisable, learnable } from "./world.ts";
 
 /** One measured value. */
 export interface Sample {
@@ -110,7 +110,7 @@ async function coldStart(
   try {
     const reached = Promise.all([
       watches.learned.reaches(learnable(world), limit),
-      watches.advertised.reaches(attached, limit),
+      watches.advertised.reaches(advertisable(world), limit),
       watches.remotePorts.reaches(switches * otherZones * portsPerZone, limit),
       ...(world.remoteBindings
         ? [watches.bound.reaches(attached + switches * otherZones * portsPerZone, limit)]

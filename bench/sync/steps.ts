@@ -3,7 +3,7 @@ import type { Transaction } from "ovsdb-client-ts";
 import { commit } from "./databases.ts";
 import type { Session, Step } from "./session.ts";
 import type { World } from "./world.ts";
-import { learnable, routeRow, TENTH, uuidOf } from "./world.ts";
+import { advertisable, learnable, routeRow, TENTH, uuidOf } from "./world.ts";
 
 /** How many times a change is made: where one takes a C program seconds, fewer. */
 const repeats = ({ routes }: World) => (routes > 20_000 ? 5 : 10);
@@ -101,7 +101,7 @@ const oneNetwork: Step = async (session) => {
         transaction.mutate("Logical_Router", router, "ports", "insert", [port]);
         return commit(transaction);
       },
-      () => watches.advertised.reaches(world.attached + n + 1, limit),
+      () => watches.advertised.reaches(advertisable(world) + n + 1, limit),
     ),
   );
 };

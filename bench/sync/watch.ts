@@ -1,6 +1,7 @@
 /** Counts rows of a table as they come and go, by a monitor of the benchmark's own. */
 import type { OvsdbClient, Replica, Where } from "ovsdb-client-ts";
 import type { Clients } from "./databases.ts";
+import { OWN_ADDRESS, OWN_NEXTHOP } from "./world.ts";
 
 /** A step took longer than it may. */
 export class LimitError extends Error {}
@@ -45,7 +46,7 @@ export interface Watches {
   readonly learned: Watch;
   /** Ports of other zones on its transit switches. */
   readonly remotePorts: Watch;
-  /** Connected routes in the global database: only those that it advertises are. */
+  /** Routes that it advertises. */
   readonly advertised: Watch;
   /** Bindings that lead to a chassis: those of other zones' ports, and one of each router of this zone. */
   readonly bound: Watch;
@@ -55,9 +56,9 @@ export interface Watches {
 export async function watchAll({ nb, sb, icSb }: Clients): Promise<Watches> {
   const remote = ["type", "==", "remote"] as const;
   return {
-    learned: await new Watch(nb, "Logical_Router_Static_Route", true).ready(),
+    learned: await new Watch(nb, "Logical_Router_Static_Route", [["nexthop", "!=", OWN_NEXTHOP]]).ready(),
     remotePorts: await new Watch(nb, "Logical_Switch_Port", [remote]).ready(),
-    advertised: await new Watch(icSb, "Route", [["origin", "==", "connected"]]).ready(),
+    advertised: await new Watch(icSb, "Route", [["nexthop", "==", OWN_ADDRESS]]).ready(),
     bound: await new Watch(sb, "Port_Binding", [["chassis", "!=", null]]).ready(),
     remoteChassis: await new Watch(sb, "Chassis", [["name", "!=", "gateway"]]).ready(),
   };

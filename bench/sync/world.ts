@@ -15,6 +15,10 @@ export interface World {
   readonly routes: number;
   /** Whether all switches have the same prefixes, as the networks of tenants do. */
   readonly samePrefixes: boolean;
+  /** Whether these are of IPv6. */
+  readonly ipv6: boolean;
+  /** Static routes of each of this zone's routers, which it advertises. */
+  readonly ownRoutes: number;
   readonly otherZones: number;
   /** Ports of each other zone on each switch. */
   readonly portsPerZone: number;
@@ -63,6 +67,7 @@ const KINDS = [
   "unrelatedDp",
   "global",
   "addedPort",
+  "ownRoute",
 ] as const;
 
 /** The uuid of the n-th object of a kind. */
@@ -85,13 +90,24 @@ export function routeRow(world: World, n: number): Record<string, unknown> {
   const part = (m: number) => `${(m >> 8) & 255}.${m & 255}/32`;
   const net = world.samePrefixes ? Math.floor(n / world.switches) : n;
   const tenth = Math.floor(net / 10);
+  const ipv4 = net % 10 === 0 ? `172.${16 + (tenth >> 16)}.${part(tenth)}` : `10.${net >> 16}.${part(net)}`;
+  const ipv6 = `2001:db8:${(1 + (net >> 12)).toString(16)}:${(1 + (net & 0xfff)).toString(16)}::/64`;
   return {
     transit_switch: switchName(n % world.switches),
     availability_zone: uuidOf("zone", zone),
-    ip_prefix: net % 10 === 0 ? `172.${16 + (tenth >> 16)}.${part(tenth)}` : `10.${net >> 16}.${part(net)}`,
-    nexthop: otherAddress(zone * world.portsPerZone),
+    ip_prefix: world.ipv6 ? ipv6 : ipv4,
+    nexthop: world.ipv6 ? `fd00::1:${zone + 1}` : otherAddress(zone * world.portsPerZone),
     origin: "static",
   };
+}
+
+/** That of this zone's routers, on all transit switches. */
+export const OWN_ADDRESS = "169.254.0.1";
+/** That of their own static routes. */
+export const OWN_NEXTHOP = "192.168.0.0";
+
+function transitNetworks({ ipv6 }: World): string[] {
+  return [`${OWN_ADDRESS}/16`, ...(ipv6 ? ["fd00::1/64"] : [])];
 }
 
 function otherAddress(n: number): string {
@@ -173,23 +189,32 @@ function* northRows(world: World): Generator<Insertion> {
     const ports = attached ? [uuidOf("lsp", n)] : [];
     const row = { name, ports, other_config: { "interconn-ts": name } };
     yield { database, table: "Logical_Switch", uuid: uuidOf("ls", n), row };
-    if (attached) yield* routerRows(n);
+    if (attached) yield* routerRows(world, n);
   }
 }
 
 /** A router with a port on a transit switch, and one on a network of its own. */
-function* routerRows(n: number): Generator<Insertion> {
+function* routerRows(world: World, n: number): Generator<Insertion> {
   const database = "nb";
   const port = { name: `ts${n}-lr`, type: "router", addresses: ["router"] };
   const options = { "router-port": `lr${n}-ts` };
   yield { database, table: "Logical_Switch_Port", uuid: uuidOf("lsp", n), row: { ...port, options } };
-  const transit = { name: `lr${n}-ts`, mac: mac(0x1000000 + n), networks: ["169.254.0.1/16"] };
+  const transit = { name: `lr${n}-ts`, mac: mac(0x1000000 + n), networks: transitNetworks(world) };
   yield { database, table: "Logical_Router_Port", uuid: uuidOf("lrp", n), row: transit };
   const networks = [`192.168.${n >> 8}.${n & 255}/32`];
   const local = { name: `lr${n}-local`, mac: mac(0x2000000 + n), networks };
   yield { database, table: "Logical_Router_Port", uuid: uuidOf("localLrp", n), row: local };
   const ports = [uuidOf("lrp", n), uuidOf("localLrp", n)];
-  yield { database, table: "Logical_Router", uuid: uuidOf("lr", n), row: { name: `lr${n}`, ports } };
+  const own = numbers(world.ownRoutes).map((one) => n * world.ownRoutes + one);
+  for (const one of own) {
+    const row = {
+      ip_prefix: `100.${64 + (one >> 16)}.${(one >> 8) & 255}.${one & 255}/32`,
+      nexthop: OWN_NEXTHOP,
+    };
+    yield { database, table: "Logical_Router_Static_Route", uuid: uuidOf("ownRoute", one), row };
+  }
+  const router = { name: `lr${n}`, ports, static_routes: own.map((one) => uuidOf("ownRoute", one)) };
+  yield { database, table: "Logical_Router", uuid: uuidOf("lr", n), row: router };
 }
 
 function* southRows(world: World): Generator<Insertion> {
@@ -204,7 +229,7 @@ function* southRows(world: World): Generator<Insertion> {
     const external_ids = { "logical-switch": uuidOf("ls", n), name: switchName(n) };
     const datapath = { tunnel_key: 2 * n + 2, external_ids };
     yield { database, table: "Datapath_Binding", uuid: uuidOf("lsDatapath", n), row: datapath };
-    if (n < world.attached) yield* bindingRows(n);
+    if (n < world.attached) yield* bindingRows(world, n);
   }
   if (!world.remoteBindings) return;
   for (const { n, row } of otherPorts(world)) {
@@ -215,7 +240,7 @@ function* southRows(world: World): Generator<Insertion> {
   }
 }
 
-function* bindingRows(n: number): Generator<Insertion> {
+function* bindingRows(world: World, n: number): Generator<Insertion> {
   const database = "sb";
   const table = "Port_Binding";
   const external_ids = { "logical-router": uuidOf("lr", n), name: `lr${n}` };
@@ -226,7 +251,7 @@ function* bindingRows(n: number): Generator<Insertion> {
     uuid: router,
     row: { tunnel_key: 2 * n + 1, external_ids },
   };
-  const address = `${mac(0x1000000 + n)} 169.254.0.1/16`;
+  const address = [mac(0x1000000 + n), ...transitNetworks(world)].join(" ");
   const port = { type: "patch", logical_port: `ts${n}-lr`, tunnel_key: 1, mac: ["router"] };
   const row = { ...port, datapath: uuidOf("lsDatapath", n), options: { peer: `lr${n}-ts` } };
   yield { database, table, uuid: uuidOf("binding", n), row };
@@ -271,4 +296,9 @@ function* unrelatedRows(world: World): Generator<Insertion> {
 /** How many routes a zone learns of those that others advertise. */
 export function learnable({ routes, switches, attached }: World): number {
   return Math.floor(routes / switches) * attached + Math.min(routes % switches, attached);
+}
+
+/** How many routes it advertises: a network of each router, and its static routes. */
+export function advertisable({ attached, ownRoutes }: World): number {
+  return attached * (1 + ownRoutes);
 }
