@@ -101,7 +101,7 @@ function collect(): void {
   const now = system.clock();
   const due = [...timers].filter((timer) => timer.due <= now).sort((a, b) => a.due - b.due);
   for (const timer of due) tasks.push(() => timers.delete(timer) && timer.task());
-  tasks.push(...immediates.splice(0));
+  for (const task of immediates.splice(0)) tasks.push(task);
 }
 
 /** Milliseconds until the next timer is due; negative: there is none. */

@@ -114,7 +114,8 @@ export class Findings implements PlanObserver {
   }
 
   #nextDue(now: number): number {
-    const due = Math.min(...[...this.#unsaid].map((finding) => finding.due));
+    let due = Number.POSITIVE_INFINITY;
+    for (const finding of this.#unsaid) due = Math.min(due, finding.due);
     const [oldest = now] = this.#said.values();
     return this.#said.size >= MOST ? Math.max(due, oldest + MINUTE) : due;
   }

@@ -74,7 +74,7 @@ export function formatPlan(report: SyncReport, paint: Paint = PLAIN): string {
   const lines: string[] = [];
   for (const [database, tables] of grouped(report.rows)) {
     lines.push(paint.heading(database));
-    for (const row of [...tables.values()].flat()) lines.push(...formatRow(row, paint));
+    for (const row of [...tables.values()].flat()) for (const line of formatRow(row, paint)) lines.push(line);
   }
   lines.push(`${zone}: to do: ${formatCounts(total(report.rows))}`);
   return `${lines.join("\n")}\n`;

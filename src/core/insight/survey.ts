@@ -106,7 +106,7 @@ export async function survey(database: string, remotes: string, options: SurveyO
   const taken = new Date().toISOString();
   const looks = await Promise.all(names.map((remote) => look(database, remote, options)));
   const indexes = looks.flatMap(({ state }) => state()?.index ?? []);
-  const index = indexes.length === 0 ? null : Math.max(...indexes);
+  const index = indexes.length === 0 ? null : indexes.reduce((a, b) => Math.max(a, b));
   const servers = await Promise.all(
     looks.map(async ({ state, reached, close, ...rest }): Promise<SurveyedServer> => {
       if (index !== null && (state()?.index ?? index) < index) await reached(index);

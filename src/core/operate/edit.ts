@@ -57,7 +57,7 @@ export async function rehearse<D extends DatabaseName>(
   const made: Change[] = [];
   copy.subscribe((changes) => {
     // Whoever shows them takes tables as they come.
-    made.push(...(changes as unknown as readonly Change[]));
+    for (const change of changes as unknown as readonly Change[]) made.push(change);
   });
   const transaction = copy.transaction();
   fill(transaction);

@@ -43,7 +43,8 @@ export function formerZone(view: View): FormerZone | null {
     held.set(zone, known);
     return known;
   };
-  for (const [zone, names] of view.ownGateways()) if (zone !== view.zone) of(zone).gateways.push(...names);
+  for (const [zone, names] of view.ownGateways())
+    if (zone !== view.zone) for (const name of names) of(zone).gateways.push(name);
   for (const binding of view.icSb.Port_Binding) {
     if (binding.availability_zone !== view.zone && routerPortBehind(view, binding) !== undefined)
       of(binding.availability_zone).ports.push(binding.logical_port);

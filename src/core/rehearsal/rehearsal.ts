@@ -110,6 +110,6 @@ class Run {
 
   #note(transaction: PlannedTransaction): void {
     this.transactions.push(transaction);
-    this.rows.push(...describeRows([transaction], this.copy.made));
+    for (const row of describeRows([transaction], this.copy.made)) this.rows.push(row);
   }
 }

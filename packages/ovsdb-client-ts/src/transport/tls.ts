@@ -67,8 +67,9 @@ export function parseProtocols(text: string): { minVersion: ProtocolVersion; max
   const indexes = names.map((name) =>
     VERSIONS.findIndex((v) => v.toLowerCase() === name.trim().toLowerCase()),
   );
-  const minVersion = VERSIONS[Math.min(...indexes)];
-  const maxVersion = VERSIONS[Math.max(...indexes)];
+  indexes.sort((a, b) => a - b);
+  const minVersion = VERSIONS[indexes[0] ?? -1];
+  const maxVersion = VERSIONS[indexes.at(-1) ?? -1];
   if (minVersion === undefined || maxVersion === undefined) {
     throw new ConnectionError(
       `TLS protocols "${text}": expected names among ${VERSIONS.join(", ")}, as a list, a range "TLSv1.2-TLSv1.3" or "TLSv1.2+"`,

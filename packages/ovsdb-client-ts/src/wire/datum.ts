@@ -200,13 +200,15 @@ export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum 
  * with it.
  */
 const SPARSE = 16;
+/** And so many elements at most. */
+const FEW = 1000;
 
 /**
  * Both arrays are ascending, so a change to a set of 100,000 elements costs one pass and no sort, or even
  * only a copy.
  */
 function symmetricDifference(a: readonly Atom[], b: readonly Atom[]): readonly Atom[] {
-  return b.length * SPARSE < a.length ? toggle(a, b) : merge(a, b);
+  return b.length <= FEW && b.length * SPARSE < a.length ? toggle(a, b) : merge(a, b);
 }
 
 function toggle(set: readonly Atom[], elements: readonly Atom[]): readonly Atom[] {
@@ -219,6 +221,7 @@ function toggle(set: readonly Atom[], elements: readonly Atom[]): readonly Atom[
     if (!isThere) pieces.push([element]);
     from = isThere ? at + 1 : at;
   }
+  // biome-ignore lint/plugin: the pieces are few
   return ([] as Atom[]).concat(...pieces, set.slice(from));
 }
 

@@ -119,7 +119,10 @@ function widths(
   const last = head.length - 1;
   const taken = head
     .slice(0, last)
-    .map((title, i) => Math.max(title.length, ...rows.map((row) => printable(row[i] ?? "").length)) + 2);
+    .map(
+      (title, i) =>
+        rows.reduce((most, row) => Math.max(most, printable(row[i] ?? "").length), title.length) + 2,
+    );
   // A terminal that doesn't know how wide it is says 0.
   const left = (output.columns || 80) - taken.reduce((sum, width) => sum + width, 0);
   return [...taken, Math.max(left, 20)];

@@ -214,10 +214,8 @@ function followed(
     });
     if (timeout > 0) after(timeoutMs(timeout), timeUp);
     signal.addEventListener("abort", giveUp);
-    ends.push(
-      () => signal.removeEventListener("abort", giveUp),
-      ...goals.map((goal) => goal.subscribe(look)),
-    );
+    ends.push(() => signal.removeEventListener("abort", giveUp));
+    for (const goal of goals) ends.push(goal.subscribe(look));
     look();
   });
 }

@@ -51,7 +51,9 @@ export class Chronicle {
   touch({ database, zone }: Followed, touched: Touched): void {
     for (const [table, uuids] of touched) {
       const key = keyOf({ database, table }, zone);
-      this.#touched.set(key, new Set([...(this.#touched.get(key) ?? []), ...uuids]));
+      const all = this.#touched.get(key) ?? new Set();
+      for (const uuid of uuids) all.add(uuid);
+      this.#touched.set(key, all);
     }
   }
 
@@ -77,8 +79,8 @@ export class Chronicle {
       for (const uuid of new Set([...everything, ...this.#touchedOf(kind, key, index, world)])) {
         const row = rows.get(uuid);
         const things = row === undefined ? NOTHING : kind.things(row, world, zone);
-        before.push(...(known.get(uuid) ?? NOTHING));
-        now.push(...things);
+        for (const thing of known.get(uuid) ?? NOTHING) before.push(thing);
+        for (const thing of things) now.push(thing);
         if (things.length === 0) known.delete(uuid);
         else known.set(uuid, things);
       }

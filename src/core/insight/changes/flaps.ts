@@ -56,7 +56,7 @@ export class Flaps<T> {
     const ends = [...this.#charges.values()].flatMap(({ charge, at, flaps }) =>
       flaps ? [at + this.#halfLife * Math.log2(charge / RESTS)] : [],
     );
-    return ends.length === 0 ? null : Math.min(...ends);
+    return ends.length === 0 ? null : ends.reduce((a, b) => Math.min(a, b));
   }
 
   #chargeAt({ charge, at }: Pick<Charge<T>, "charge" | "at">, now: number): number {

@@ -27,7 +27,10 @@ export function walk(world: World, trail: Trail, row: Subject): Trail[] {
     else if (ended.length === MOST_WAYS) {
       const text = `there are more than ${MOST_WAYS} ways: the others were not followed`;
       return [...ended, obstruct(one.trail, { cause: "too-many-ways", text, certain: false })];
-    } else open.push(...(one.to === "switch" ? passSwitch(world, one) : passRouter(world, one)).reverse());
+    } else {
+      const ways = one.to === "switch" ? passSwitch(world, one) : passRouter(world, one);
+      for (const way of ways.reverse()) open.push(way);
+    }
   }
   return ended;
 }

@@ -34,22 +34,22 @@ const routersThere = fact(
 
 /** What has this prefix, the most wanted first. */
 export function candidates(view: View, transitSwitch: string, text: string): Candidate[] {
-  const found: Candidate[] = [];
+  const found: Candidate[][] = [];
   const here = routersThere(view, transitSwitch);
   const portsOf = (router: LogicalRouter) => transitPortsOn(view, router, transitSwitch);
   for (const { router, row } of OWN_ROUTES_BY_PREFIX.among(view, here, text))
-    for (const port of portsOf(router)) found.push(staticCandidate(view, row, port));
+    for (const port of portsOf(router)) found.push([staticCandidate(view, row, port)]);
   for (const { router, row } of PORTS_BY_PREFIX.among(view, here, text)) {
     if (isTransitPort(view, router, row)) continue;
-    for (const port of portsOf(router)) found.push(...connectedCandidates(view, row, port));
+    for (const port of portsOf(router)) found.push(connectedCandidates(view, row, port));
   }
   for (const { router, row } of BALANCERS_BY_VIP.among(view, here, text))
-    for (const port of portsOf(router)) found.push(...balancerCandidate(row, port));
+    for (const port of portsOf(router)) found.push(balancerCandidate(row, port));
   for (const { router, row } of DYNAMIC_ROUTES_BY_NETWORK.among(view, here, networkKey(text))) {
     if (prefixKey(row.ip_prefix) !== text) continue;
-    for (const port of portsOf(router)) found.push(...dynamicCandidates(view, row, port));
+    for (const port of portsOf(router)) found.push(dynamicCandidates(view, row, port));
   }
-  return found.sort((a, b) => RANKS[a.kind] - RANKS[b.kind] || compareSources(a, b));
+  return found.flat().sort((a, b) => RANKS[a.kind] - RANKS[b.kind] || compareSources(a, b));
 }
 
 /** Of several candidates with one place in the global database the first one gets it. */

@@ -76,7 +76,7 @@ export class Waiting {
     isHeld: (planner: Planner) => boolean,
   ): UnitState[] {
     const waiting: Group[] = [];
-    const taken: UnitState[] = [];
+    const taken: UnitState[][] = [];
     for (const group of this.#groups) {
       const units = group.units.filter((unit) => groupOf(unit) === group);
       if (units.length === 0) continue;
@@ -88,11 +88,11 @@ export class Waiting {
       const mayPlan = units.every((unit) => !isInFlight(unit) && !isHeld(unit.planner));
       const ready = mayPlan && [...writes].every((name) => isFree(name) && !reserved.has(name));
       for (const database of writes) reserved.add(database);
-      if (ready) taken.push(...units);
+      if (ready) taken.push(units);
       else waiting.push(group);
     }
     this.#groups = waiting;
-    return taken;
+    return taken.flat();
   }
 
   #isolate(unit: UnitState): void {

@@ -71,3 +71,10 @@ test("of many, each is said in the end, twenty a minute", () => {
   vi.advanceTimersByTime(60_000);
   expect([...said].sort()).toEqual([...found].sort());
 });
+
+test("there may be as much as another zone has routes", () => {
+  found = Array.from({ length: 600_000 }, (_, n) => String(n));
+  plan();
+  vi.advanceTimersByTime(66_000);
+  expect(said).toHaveLength(40);
+});

@@ -45,6 +45,6 @@ export class Troubles {
   /** When there may be more to say, in milliseconds since 1970. */
   get next(): number {
     const waiting = [...this.#away.values()].filter(({ said }) => !said);
-    return Math.min(...waiting.map(({ since }) => since + PATIENCE));
+    return waiting.reduce((first, { since }) => Math.min(first, since + PATIENCE), Number.POSITIVE_INFINITY);
   }
 }

@@ -86,9 +86,9 @@ async function apply(file: Interconnection, options: ApplyOptions): Promise<numb
     });
     // What only filters is in force before anything new can bring routes.
     const ordered = (await Promise.all(edits)).sort((a, b) => Number(a.joins) - Number(b.joins));
-    steps.push(...ordered.map(({ edit, rows }) => stepOf(edit, rows)));
+    for (const { edit, rows } of ordered) steps.push(stepOf(edit, rows));
     if (prune) {
-      steps.push(...ordered.map(({ edit, zone, rows }) => stepOf(groupPruning(edit, zone), rows)));
+      for (const { edit, zone, rows } of ordered) steps.push(stepOf(groupPruning(edit, zone), rows));
       const icSb = await openRows(clients, "icSb", places.icSb, USER_NEEDS, timeout);
       const described = new Set(zones.map(([name]) => name));
       const userOn = (transit: string): string | null => {
