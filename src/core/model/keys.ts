@@ -48,7 +48,9 @@ export function prefixKey(text: string): string {
 export function networkKey(text: string): string {
   if (isPlainIpv4Network(text)) return text;
   const prefix = parsePrefix(text);
-  return prefix === null ? text : formatPrefix(networkOf(prefix));
+  const key = prefix === null ? text : formatPrefix(networkOf(prefix));
+  // Indexes keep it: the row's own text takes no more memory.
+  return key === text ? text : key;
 }
 
 /**

@@ -24,12 +24,8 @@ export interface Prefix extends Address {
  * @example parseAddress("169.254.100.1")?.family; // 4
  */
 export function parseAddress(text: string): Address | null {
-  if (text.includes(":")) {
-    const words = parseIpv6(text);
-    return words && { family: 6, words };
-  }
-  const word = parseIpv4(text);
-  return word === null ? null : { family: 4, words: [word] };
+  const words = parseWords(text, text.length);
+  return words && { family: words.length === 1 ? 4 : 6, words };
 }
 
 /** Parses a next hop: an address; a length after it says nothing, and is ignored as in OVN. */
@@ -46,12 +42,13 @@ export function parseNexthop(text: string): Address | null {
  */
 export function parsePrefix(text: string): Prefix | null {
   const slash = text.indexOf("/");
-  const address = parseAddress(slash < 0 ? text : text.slice(0, slash));
-  if (address === null) return null;
-  const bits = address.family === 4 ? 32 : 128;
-  const length = slash < 0 ? bits : parseLength(text.slice(slash + 1), address.family);
-  if (length === null || length > bits) return null;
-  return { family: address.family, words: address.words, length };
+  const words = parseWords(text, slash < 0 ? text.length : slash);
+  if (words === null) return null;
+  const family = words.length === 1 ? 4 : 6;
+  const bits = 32 * words.length;
+  const length =
+    slash < 0 ? bits : (parseLength(text, slash + 1) ?? parseMask(text.slice(slash + 1), family));
+  return length === null || length > bits ? null : { family, words, length };
 }
 
 /** The text of an address; IPv6 as RFC 5952 and inet_ntop(3) write it. */
@@ -164,8 +161,9 @@ export function isLinkLocalNexthop(address: Address): boolean {
 
 /** IPv6 addresses in ::ffff:0:0/96 are another way to write IPv4 ones, and so are prefixes of them. */
 export function unmapped(address: Address | Prefix): Address | Prefix {
+  if (address.family === 4) return address;
   const [first, second, third, last = 0] = address.words;
-  const isMapped = address.family === 6 && first === 0 && second === 0 && third === 0xffff;
+  const isMapped = first === 0 && second === 0 && third === 0xffff;
   if (!isMapped || ("length" in address && address.length < 96)) return address;
   return { family: 4, words: [last], ...("length" in address ? { length: address.length - 96 } : {}) };
 }
@@ -211,22 +209,40 @@ const ZERO = 0x30;
 const DOT = 0x2e - ZERO;
 const SLASH = 0x2f - ZERO;
 
-function parseLength(text: string, family: 4 | 6): number | null {
-  if (/^[0-9]{1,3}$/.test(text)) return Number(text);
+// All of these go through a text by hand, and cut nothing out of it: a controller parses hundreds of
+// thousands, and regular expressions and `split` take several times as long.
+
+/** One to three digits, up to the end of the text. */
+function parseLength(text: string, from: number): number | null {
+  if (from === text.length || text.length - from > 3) return null;
+  let length = 0;
+  for (let i = from; i < text.length; i++) {
+    const digit = text.charCodeAt(i) - ZERO;
+    if (digit < 0 || digit > 9) return null;
+    length = length * 10 + digit;
+  }
+  return length;
+}
+
+function parseMask(text: string, family: 4 | 6): number | null {
   const mask = parseAddress(text);
   if (mask === null || mask.family !== family) return null;
   const bits = mask.words.map((word) => word.toString(2).padStart(32, "0")).join("");
   return /^1*0*$/.test(bits) ? bits.lastIndexOf("1") + 1 : null;
 }
 
-function parseIpv4(text: string): number | null {
-  // By hand, since a regular expression takes several times as long, and a controller parses hundreds of
-  // thousands of them.
+/** The address with which a text begins. */
+function parseWords(text: string, end: number): number[] | null {
+  const word = parseIpv4(text, 0, end);
+  return word === null ? parseIpv6(text, end) : [word];
+}
+
+function parseIpv4(text: string, from: number, end: number): number | null {
   let word = 0;
   let octet = 0;
   let digits = 0;
   let dots = 0;
-  for (let i = 0; i < text.length; i++) {
+  for (let i = from; i < end; i++) {
     const digit = text.charCodeAt(i) - ZERO;
     if (digit >= 0 && digit <= 9 && digits < 3) {
       octet = octet * 10 + digit;
@@ -240,33 +256,44 @@ function parseIpv4(text: string): number | null {
   return dots === 3 && digits > 0 && octet <= 255 ? word * 256 + octet : null;
 }
 
-function parseIpv6(text: string): number[] | null {
-  const halves = text.split("::");
-  if (halves.length > 2) return null;
-  const head = parseGroups(halves[0] ?? "", halves.length === 1);
-  const tail = halves.length === 2 ? parseGroups(halves[1] ?? "", true) : [];
-  if (head === null || tail === null) return null;
-  const missing = 8 - head.length - tail.length;
-  if (halves.length === 2 ? missing < 1 : missing !== 0) return null;
-  const groups = [...head, ...new Array<number>(missing).fill(0), ...tail];
-  return [0, 2, 4, 6].map((i) => (groups[i] ?? 0) * 65536 + (groups[i + 1] ?? 0));
+/** RFC 4291 §2.2. */
+function parseIpv6(text: string, end: number): number[] | null {
+  const groups: number[] = [];
+  // How many groups there are before `::`.
+  let gap = text.startsWith("::") ? 0 : -1;
+  for (let at = gap === 0 ? 2 : 0; at < end && groups.length <= 8; ) {
+    const from = at;
+    let group = 0;
+    for (; at < end && hexDigit(text, at) >= 0; at++) group = (group << 4) | hexDigit(text, at);
+    if (at < end && text[at] !== ":") {
+      const word = parseIpv4(text, from, end);
+      if (word === null) return null;
+      groups.push(word >>> 16, word & 0xffff);
+      break;
+    }
+    if (at === from || at - from > 4 || at + 1 === end) return null;
+    groups.push(group);
+    if (++at < end && text[at] === ":" && gap < 0) {
+      gap = groups.length;
+      at++;
+    }
+  }
+  const missing = 8 - groups.length;
+  if (gap < 0 ? missing !== 0 : missing < 1) return null;
+  const words = [0, 0, 0, 0];
+  groups.forEach((group, i) => {
+    const place = i < gap ? i : i + missing;
+    words[place >> 1] = (words[place >> 1] ?? 0) + (place % 2 === 0 ? group * 65536 : group);
+  });
+  return words;
 }
 
-/** 16-bit groups; the last one may be a dotted IPv4 address where the text ends the whole address. */
-function parseGroups(text: string, last: boolean): number[] | null {
-  if (text === "") return [];
-  const groups: number[] = [];
-  const parts = text.split(":");
-  for (const [i, part] of parts.entries()) {
-    if (/^[0-9a-fA-F]{1,4}$/.test(part)) {
-      groups.push(Number.parseInt(part, 16));
-      continue;
-    }
-    const word = last && i === parts.length - 1 ? parseIpv4(part) : null;
-    if (word === null) return null;
-    groups.push(word >>> 16, word & 0xffff);
-  }
-  return groups;
+/** −1 for what is none. */
+function hexDigit(text: string, at: number): number {
+  const code = text.charCodeAt(at);
+  if (code >= ZERO && code <= ZERO + 9) return code - ZERO;
+  const letter = (code | 0x20) - 0x61;
+  return letter >= 0 && letter < 6 ? 10 + letter : -1;
 }
 
 function formatIpv4(word: number): string {
@@ -274,13 +301,19 @@ function formatIpv4(word: number): string {
 }
 
 function formatIpv6(words: readonly number[]): string {
-  const groups = words.flatMap((word) => [word >>> 16, word & 0xffff]);
+  const groups: number[] = [];
+  for (const word of words) groups.push(word >>> 16, word & 0xffff);
   const zeros = longestZeroRun(groups);
   const embedded = zeros.start === 0 && (zeros.length === 6 || (zeros.length === 5 && groups[5] === 0xffff));
   if (embedded) return `${zeros.length === 6 ? "::" : "::ffff:"}${formatIpv4(words[3] ?? 0)}`;
-  const hex = groups.map((group) => group.toString(16));
-  if (zeros.length < 2) return hex.join(":");
-  return `${hex.slice(0, zeros.start).join(":")}::${hex.slice(zeros.start + zeros.length).join(":")}`;
+  if (zeros.length < 2) return formatGroups(groups, 0, 8);
+  return `${formatGroups(groups, 0, zeros.start)}::${formatGroups(groups, zeros.start + zeros.length, 8)}`;
+}
+
+function formatGroups(groups: readonly number[], from: number, to: number): string {
+  let text = "";
+  for (let i = from; i < to; i++) text += (i === from ? "" : ":") + (groups[i] ?? 0).toString(16);
+  return text;
 }
 
 function longestZeroRun(groups: readonly number[]): { start: number; length: number } {
