@@ -26,6 +26,14 @@ export function bothRows<R>({ old, new: now }: RowChange<R>): readonly R[] {
   return now === null ? [old] : [old, now];
 }
 
+/**
+ * The same, but none of a row that came or went. For tables that are no root: what holds the row has changed
+ * then, too, and its feed knows more.
+ */
+export function changedInPlace<R>({ old, new: now }: RowChange<R>): readonly R[] {
+  return old === null || now === null ? [] : [old, now];
+}
+
 /** The elements that are in one of two sets only. */
 export function changedElements<A extends Atom>(
   old: readonly A[] | undefined,

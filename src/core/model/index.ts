@@ -3,7 +3,7 @@
  * What others may use of it.
  */
 export type { Batch, RowChange } from "./changes.ts";
-export { bothRows, changedElements, optionChanged, touched } from "./changes.ts";
+export { bothRows, changedElements, changedInPlace, optionChanged, touched } from "./changes.ts";
 export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
 export { DATABASE_NAMES, SCHEMAS, SET_UP_TABLES, TRAFFIC } from "./databases.ts";
 export { describeDerived, portGroupOf, setsOfPortGroup } from "./derived-sets.ts";

@@ -11,6 +11,7 @@ import {
   bothRows,
   changedBalancers,
   changedElements,
+  changedInPlace,
   changedVips,
   concernsRoutes,
   dynamicRoutesOf,
@@ -60,6 +61,7 @@ export const advertisedRoutes: Planner = {
   name: "advertised-routes",
   writes: ["icSb"],
   leads: false,
+  independent: true,
   feeds: {
     nb: {
       NB_Global: (change, view) =>
@@ -80,7 +82,7 @@ export const advertisedRoutes: Planner = {
           ];
         }),
       Logical_Router_Static_Route: (change, view) =>
-        bothRows(change).flatMap((route) => {
+        changedInPlace(change).flatMap((route) => {
           // A learned route is nothing to be advertised, and there may be many more of these than others.
           if (isLearned(route)) return [];
           return unitsOfStaticRoute(view, route);

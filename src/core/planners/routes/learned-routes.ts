@@ -10,6 +10,7 @@ import {
   bothRows,
   changedBalancers,
   changedElements,
+  changedInPlace,
   changedVips,
   concernsRoutes,
   coveringPrefixes,
@@ -78,7 +79,7 @@ export const learnedRoutes: Planner = {
           return decides ? [...behind, unitsOf(view, router._uuid)] : behind;
         }),
       Logical_Router_Static_Route: (change, view) => [
-        ...bothRows(change).flatMap((route) =>
+        ...changedInPlace(change).flatMap((route) =>
           routersOfRoute(view, route).map((router) => unitOf(router._uuid, route.ip_prefix)),
         ),
         ...unitsOfRoutes(view, successorsOfRoute(view, change)),

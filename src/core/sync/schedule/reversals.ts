@@ -64,6 +64,7 @@ export interface Pause {
 export class Reversals {
   /** Until when nothing contested is written, since something just was. */
   #gate = 0;
+  #forgotten = Number.NEGATIVE_INFINITY;
   /** What was written last, by planner, database and unit, in the order of time. */
   readonly #written = new Map<Planner, Record<DatabaseName, Map<string, Written>>>();
 
@@ -75,7 +76,7 @@ export class Reversals {
    */
   committed(unit: Unit, database: DatabaseName, operations: readonly Operation[], now: number): boolean {
     const units = this.#writtenBy(unit, database);
-    forget(units, now);
+    this.#forget(now);
     const { key } = unit;
     const known = units.get(key);
     const what = fingerprint(operations);
@@ -146,6 +147,13 @@ export class Reversals {
       this.#written.set(planner, known);
     }
     return known[database];
+  }
+
+  /** Not for each unit: to find the first entry of a Map takes a look at all that were deleted before it. */
+  #forget(now: number): void {
+    if (now - this.#forgotten < TICK) return;
+    this.#forgotten = now;
+    for (const units of this.#all()) forget(units, now);
   }
 
   #all(): Map<string, Written>[] {

@@ -21,12 +21,12 @@ export class Round {
   readonly tunnelKeys: TunnelKeys;
   /** Databases that somebody waits for who comes first: for these nothing more may be planned. */
   readonly reserved = new Set<DatabaseName>();
-  operations = 0;
   planned = 0;
 
   readonly #view: View;
   readonly #options: Partial<Pick<PlanOptions, "warn" | "explain" | "finding">>;
   readonly #transactions = new Map<DatabaseName, Transaction>();
+  readonly #operations = { nb: 0, sb: 0, icNb: 0, icSb: 0 };
   /** One that nothing was put into: of many units few have anything to be done. */
   #unused: Plan | null = null;
 
@@ -56,7 +56,14 @@ export class Round {
     this.#transactions.set(database, transaction);
     transaction.parts.push({ unit, operations });
     sent(unit, transaction);
-    this.operations += operations.length;
+    this.#operations[database] += operations.length;
+  }
+
+  /** How many there are so far for some databases. */
+  operationsFor(databases: readonly DatabaseName[]): number {
+    let sum = 0;
+    for (const database of databases) sum += this.#operations[database];
+    return sum;
   }
 
   get transactions(): Transaction[] {

@@ -345,9 +345,11 @@ export class Engine {
     for (const planner of this.#units.planners) {
       if (!this.#mayPlan(round, planner)) continue;
       const most = this.#mostOperations(planner);
+      // Routes are learned while others are advertised.
+      const counted = planner.independent === true ? planner.writes : DATABASE_NAMES;
       for (const unit of this.#units.of(planner)) {
         // Who comes after an independent planner may have more, and must not wait until that one is done.
-        if (round.operations >= most) break;
+        if (round.operationsFor(counted) >= most) break;
         this.#interrupted = round.planned >= MAX_UNITS;
         if (this.#interrupted) return;
         if (isDue(unit, now)) this.#plan(round, unit, now);

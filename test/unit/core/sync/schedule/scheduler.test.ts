@@ -323,6 +323,19 @@ describe("a planner whose units are independent", () => {
     expect(keys(next(0))[0]).toContain("address set");
   });
 
+  it("doesn't wait for another such one that writes to another database", () => {
+    const second: Planner = {
+      ...other.planner,
+      independent: true,
+      writes: ["nb"],
+      units: () => ["route"],
+      plan: (name, _view, plan) => plan.insert("nb", "Logical_Switch", { name }, { why: name }),
+    };
+    useEngine([{ ...script.planner, independent: true }, second]);
+    start(...many);
+    expect(keys(next(0))).toContainEqual(["route"]);
+  });
+
   it("plans what was refused apart from all others, when nothing is under way", () => {
     start(...many);
     const committed = serve(new Set(["unit3"]));
