@@ -28,6 +28,8 @@ export interface PlannedTransaction {
 export interface Outcome {
   readonly status: "unchanged" | "committed" | "tryAgain" | "notLocked" | "unknown" | "unavailable" | "error";
   readonly text?: string;
+  /** Whether a server stays unavailable until somebody does something about it. */
+  readonly lasting?: boolean;
 }
 
 /** A unit that the server refuses, or that can't be planned. */

@@ -26,6 +26,21 @@ describe("ovn-ic sync", { timeout: 2 * PATIENCE }, () => {
     expect(transactionCounts(sandbox)).toEqual(before);
   });
 
+  it("with a server that is a backup it names one unit for all, and ends", async () => {
+    const sandbox = await twoQuietZones();
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2", "--", "ts-add", "ts3"]);
+    const control = sandbox.azs.get("az1")?.nb.replace(/^unix:(.*)\.sock$/, "$1.ctl") ?? "";
+    const tell = (...words: string[]) => sandbox.run("ovs-appctl", ["-t", control, ...words]);
+    await tell("ovsdb-server/set-active-ovsdb-server", "unix:nobody");
+    await tell("ovsdb-server/connect-active-ovsdb-server");
+    const { status, stderr } = await run(sandbox);
+    expect(status).toBe(1);
+    // When it happens, and in its last words.
+    expect(stderr.match(/read only mode/g)).toHaveLength(2);
+    await tell("ovsdb-server/disconnect-active-ovsdb-server");
+    expect(await run(sandbox)).toMatchObject({ status: 0 });
+  });
+
   it("renamed while no controller ran, says which row holds its gateways and ports, and keeps what it learned", async () => {
     const sandbox = await twoQuietZones();
     expect(await learnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);

@@ -10,6 +10,8 @@ export const ZONE_LOCK = "ovn_ic";
 
 /** Errors that say nothing of a transaction: the server's disk is full, or its cluster can't agree. */
 const UNAVAILABLE: ReadonlySet<string> = new Set(["I/O error", "cluster error"]);
+/** Nor does this one: the server is a backup, or the remote is read-only. */
+const READ_ONLY = "not allowed";
 
 /**
  * Commits a transaction, if the zone's lock is certain to be ours; never throws.
@@ -32,8 +34,9 @@ export async function commitPlanned(
     if (planned.database !== "sb" && !(await lease.holds())) return { status: "notLocked" };
     const result = await transaction.commit();
     if (result.status === "error") {
-      const status = UNAVAILABLE.has(result.error.error) ? "unavailable" : "error";
-      return { status, text: result.error.message };
+      const { error, message: text } = result.error;
+      if (error === READ_ONLY) return { status: "unavailable", text, lasting: true };
+      return { status: UNAVAILABLE.has(error) ? "unavailable" : "error", text };
     }
     if (result.status === "tryAgain") {
       // A relay has yet to tell what is otherwise than it was read.

@@ -8,7 +8,7 @@ import type { Problems } from "./problems.ts";
 import type { Reversals } from "./reversals.ts";
 import type { Part } from "./round.ts";
 import type { UnitState } from "./unit.ts";
-import { accepted, expectedToLast, MAX_COMMITS, refused } from "./unit.ts";
+import { accepted, expectedToLast, MAX_COMMITS, refused, turnedAway } from "./unit.ts";
 import type { Waiting } from "./waiting.ts";
 import { delayAfter } from "./waiting.ts";
 
@@ -111,7 +111,13 @@ export class Answers {
   /** No unit is to blame, and all can go on as soon as the server can. */
   #unavailable(database: DatabaseName, units: readonly UnitState[], outcome: Outcome, now: number): void {
     this.#counters.refused++;
-    for (const unit of units) this.#waiting.add(unit, now + UNAVAILABLE_DELAY);
+    const until = now + UNAVAILABLE_DELAY;
+    const { lasting = false } = outcome;
+    this.#waiting.addOutage(database, { until, lasting });
+    for (const unit of units) {
+      this.#waiting.add(unit, until);
+      turnedAway(unit, database, lasting);
+    }
     this.#options.problems.report(units.slice(0, 1), `${database}: ${outcome.text ?? outcome.status}`);
   }
 

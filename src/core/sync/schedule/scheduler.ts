@@ -121,7 +121,7 @@ export class Engine {
     this.#options = options;
     this.#observers = options.observers ?? [];
     this.#view = new View(options.sources, this.#circumstances);
-    this.#units = new Units(options.planners);
+    this.#units = new Units(options.planners, (planner) => this.#waiting.outageOf(planner)?.lasting === true);
     this.#passes = new Passes(this.#view, (planner, key) => this.#markUnit(planner, key));
     this.#rivals = new Rivals(this.#view);
     this.#madeAnew = new MadeAnew(this.#view, options.warn);
@@ -165,7 +165,8 @@ export class Engine {
    */
   setConfirmed(nbIcCfg: number | bigint | null): void {
     this.#circumstances.confirmed = nbIcCfg;
-    for (const unit of this.#units) if (unit.problem !== null) this.#waiting.end(unit);
+    this.#waiting.endOutages();
+    for (const unit of this.#units) if (unit.problem !== null || unit.lasting) this.#waiting.end(unit);
     for (const planner of this.#units.planners) if (planner.last === true) this.#mark(planner, ALL);
   }
 
@@ -381,8 +382,9 @@ export class Engine {
     return !planner.writes.some(isBusy) && !this.#held(planner);
   }
 
-  /** Whether a planner has to wait: for rows that it reads, or, being the last one, for all others. */
+  /** Whether a planner has to wait: for its server, for rows, or, being the last one, for all others. */
   #held(planner: Planner): boolean {
+    if (this.#waiting.outageOf(planner) !== undefined) return true;
     if (planner.last !== true) return this.#lacks(planner, planner.partial);
     return this.#view.incomplete.size > 0 || !this.#units.areDone;
   }

@@ -48,7 +48,7 @@ interface Record {
   readonly problem: Problem | null;
   /**
    * Whether the problem is one that more attempts don't solve: somebody keeps changing back what it writes,
-   * or the server denies a lock.
+   * or the server denies a lock, or is read-only.
    */
   readonly lasting: boolean;
 }
@@ -153,6 +153,12 @@ export function refused(unit: UnitState, database: DatabaseName): void {
   writable(unit).refusedBy = database;
 }
 
+/** A database could write nothing, whoever asked: that doesn't count against it. */
+export function turnedAway(unit: UnitState, database: DatabaseName, lasting: boolean): void {
+  writable(unit).refusedBy ??= database;
+  writable(unit).lasting = lasting;
+}
+
 /** It was the only one there, and not for the first time. */
 export function refusedAlone(unit: UnitState): void {
   writable(unit).alone++;
@@ -170,10 +176,11 @@ export function expectedToLast(unit: UnitState, lasting: boolean): void {
 
 /** Whether it waits with a problem that more attempts don't solve, unless something changes. */
 export function isGivenUp({ phase, problem, lasting, alone, commits }: UnitState): boolean {
-  if (problem === null || phase.name === "in flight" || phase.from === 0) return false;
-  return (
-    lasting || alone >= LASTING || commits >= MAX_COMMITS + LASTING || phase.from === Number.POSITIVE_INFINITY
-  );
+  if (phase.name === "in flight" || phase.from === 0) return false;
+  // What a server has against all units is the problem of one of them only.
+  if (lasting) return true;
+  if (problem === null) return false;
+  return alone >= LASTING || commits >= MAX_COMMITS + LASTING || phase.from === Number.POSITIVE_INFINITY;
 }
 
 function writable(unit: UnitState): { -readonly [F in keyof Record | "phase"]: UnitState[F] } {

@@ -6,9 +6,14 @@ import { isGivenUp, newUnit } from "./unit.ts";
 
 export class Units {
   readonly #units: ReadonlyMap<Planner, Map<string, UnitState>>;
+  readonly #isInVain: (planner: Planner) => boolean;
 
-  /** @param planners in the order in which they are planned */
-  constructor(planners: readonly Planner[]) {
+  /**
+   * @param planners in the order in which they are planned
+   * @param isInVain whether all units of one count as given up, tried or not
+   */
+  constructor(planners: readonly Planner[], isInVain: (planner: Planner) => boolean) {
+    this.#isInVain = isInVain;
     this.#units = new Map(planners.map((planner) => [planner, new Map<string, UnitState>()]));
   }
 
@@ -55,7 +60,7 @@ export class Units {
    */
   get areDone(): boolean {
     for (const [planner, units] of this.#units) {
-      if (planner.last === true) continue;
+      if (planner.last === true || this.#isInVain(planner)) continue;
       for (const unit of units.values()) if (!isGivenUp(unit)) return false;
     }
     return true;
@@ -63,7 +68,7 @@ export class Units {
 
   /** Whether something is left, and all of that is given up. */
   get areStuck(): boolean {
-    for (const unit of this) if (!isGivenUp(unit)) return false;
+    for (const unit of this) if (!isGivenUp(unit) && !this.#isInVain(unit.planner)) return false;
     return this.size > 0;
   }
 

@@ -13,6 +13,13 @@ export function delayAfter(failures: number): number {
   return Math.min(FIRST_DELAY * 2 ** (failures - 1), MAX_DELAY);
 }
 
+/** A server could write nothing, and is asked again at some time. */
+interface Outage {
+  readonly until: number;
+  /** Whether it is expected to say the same then. */
+  readonly lasting: boolean;
+}
+
 /**
  * Backoff, and quarantine. A group of units that was refused is halved, until the offender is alone. Whoever
  * was refused alone is planned alone until that database has accepted it.
@@ -21,6 +28,23 @@ export class Waiting {
   /** Whose time has not come. */
   readonly #timed = new Set<UnitState>();
   #groups: Group[] = [];
+  readonly #outages = new Map<DatabaseName, Outage>();
+
+  addOutage(database: DatabaseName, outage: Outage): void {
+    this.#outages.set(database, outage);
+  }
+
+  endOutages(): void {
+    this.#outages.clear();
+  }
+
+  /**
+   * What all units of a planner wait for, also those that were not sent: there may be 100,000. One that has
+   * other databases to write to goes on.
+   */
+  outageOf({ writes: [database, other] }: Planner): Outage | undefined {
+    return database === undefined || other !== undefined ? undefined : this.#outages.get(database);
+  }
 
   /** Lets a unit wait; for ever is until something that feeds it changes. */
   add(unit: UnitState, until: number): void {
@@ -38,12 +62,14 @@ export class Waiting {
   /** Ends the waits that are over. */
   expire(now: number): void {
     for (const unit of this.#timed) if (unit.phase.from <= now) this.end(unit);
+    for (const [database, { until }] of this.#outages) if (until <= now) this.#outages.delete(database);
   }
 
   /** When the first wait is over; null if none ends by itself. */
   get deadline(): number | null {
     let earliest = Number.POSITIVE_INFINITY;
     for (const unit of this.#timed) earliest = Math.min(earliest, unit.phase.from);
+    for (const { until } of this.#outages.values()) earliest = Math.min(earliest, until);
     return earliest === Number.POSITIVE_INFINITY ? null : earliest;
   }
 
@@ -78,6 +104,11 @@ export class Waiting {
     const waiting: Group[] = [];
     const taken: UnitState[][] = [];
     for (const group of this.#groups) {
+      // There may be a group for each route, and only one has its turn.
+      if (reserved.has(group.database)) {
+        waiting.push(group);
+        continue;
+      }
       const units = group.units.filter((unit) => groupOf(unit) === group);
       if (units.length === 0) continue;
       if (units.some(({ phase }) => phase.from > 0)) {

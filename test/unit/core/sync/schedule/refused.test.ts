@@ -55,6 +55,21 @@ it("a server that can write nothing is asked again every second, and no unit is 
   expect(engine.problems).toEqual([]);
 });
 
+it("a read-only server is asked once a second, however many units there are", () => {
+  const many = Array.from({ length: 2500 }, (_, n) => `unit${n}`);
+  start(...many);
+  for (const now of [0, 1000, 2000]) {
+    expect(next(now)).toHaveLength(1);
+    answer({ status: "unavailable", text: "not allowed", lasting: true }, now);
+    for (const key of many) feed(key);
+    expect(next(now)).toEqual([]);
+    expect(engine).toMatchObject({ stuck: true, deadline: now + 1000 });
+  }
+  expect(reported).toEqual(["unit0: icSb: not allowed"]);
+  expect(serve(new Set(), 3000)).toEqual(many);
+  expect(engine.counters.committed).toBe(3);
+});
+
 describe("a refused transaction", () => {
   it("is tried once more without a word: somebody was faster", () => {
     start("a", "b");
