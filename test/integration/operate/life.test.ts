@@ -59,6 +59,17 @@ test("a zone is drained, comes back, is drained and decommissioned; others have 
   });
 });
 
+test("a command that fails while it is connecting ends", async () => {
+  const { sandbox } = await twoZones();
+  const environment = { ...process.env, ...sandbox.env, OVN_IC_CONFIG: undefined };
+  const { nb, sb } = sandbox.azs.get("az1") ?? {};
+  const args = ["az", "rename", "az2", "rome", "--dry-run", `--az=az1,nb=${nb},sb=${sb}`];
+  expect(await runProgram([...OURS, ...args], environment)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("nobody said where the databases of zone az2 are"),
+  });
+});
+
 test("a zone is renamed, and what it had under its old name is its own again", async () => {
   const { sandbox, az2, nbctl } = await twoZones({}, { schemas: newestSchemas() });
   const az = (...args: string[]) => ovnIc(sandbox, "az", ...args);

@@ -41,6 +41,7 @@ declare const Bun: BunSockets;
  * @throws Error with the `code` of the system call, as `node:net` emits it; `signal.reason`.
  */
 export async function connectByBun(address: Address, signal?: AbortSignal): Promise<ByteStream> {
+  signal?.throwIfAborted();
   const stream = new BunStream();
   const where = "path" in address ? { unix: address.path } : { hostname: address.host, port: address.port };
   const connecting = Bun.connect({ ...where, socket: stream.handlers }).then((socket) => {
