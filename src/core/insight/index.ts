@@ -33,6 +33,7 @@ export type {
   Arrival,
   Explanation,
   ListedRoute,
+  Outline,
   Path,
   Place,
   RouterState,
@@ -41,7 +42,6 @@ export type {
   Stop,
 } from "./routes/index.ts";
 export {
-  departuresOf,
   explainRoute,
   forbiddenBy,
   hasRouteLimit,
@@ -49,6 +49,7 @@ export {
   listRoutes,
   needsOfNetwork,
   nextStopOf,
+  outlineRoutes,
   PREFIX_NEEDS,
   ROUTE_NEEDS,
   ROUTE_STATES,

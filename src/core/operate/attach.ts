@@ -3,7 +3,9 @@
  * the gateways that packets take. What nobody asks about stays as somebody has set it.
  */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
+import { setHas } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
+import { grouped, trait } from "../model/index.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import { Refusal } from "./edit.ts";
 import type { Gateway } from "./gateways.ts";
@@ -48,19 +50,53 @@ export interface JointPorts {
   readonly switch: LogicalSwitchPort;
 }
 
+/** What no index of a transaction finds. A file may have thousands of attachments. */
+interface Links {
+  /** The zone's ends of transit switches, by the names of these. */
+  readonly ends: Map<string, Uuid<"Logical_Switch">>;
+  /** Switch ports, by the name of the router port that they lead to. */
+  readonly peers: Map<string, Pick<LogicalSwitchPort, "_uuid">[]>;
+}
+
+/** Looked for once in a transaction; what makes such rows here adds them. */
+const linksOf = trait((txn: NbTransaction): Links => {
+  const ends: Links["ends"] = new Map();
+  for (const { _uuid, other_config } of txn.rows("Logical_Switch")) {
+    const name = other_config.get("interconn-ts");
+    if (name !== undefined && !ends.has(name)) ends.set(name, _uuid);
+  }
+  const peers = grouped(txn.rows("Logical_Switch_Port"), ({ options }) =>
+    [options.get("router-port") ?? []].flat(),
+  );
+  return { ends, peers };
+});
+
+function endOf(txn: NbTransaction, transitSwitch: string): LogicalSwitch | undefined {
+  return txn.get("Logical_Switch", linksOf(txn).ends.get(transitSwitch) ?? "");
+}
+
+/** Those ports of a switch that lead to a router, and perhaps others: either may have thousands. */
+function portsTowards(txn: NbTransaction, end: LogicalSwitch, router: LogicalRouter): LogicalSwitch["ports"] {
+  if (end.ports.length <= router.ports.length) return end.ports;
+  return router.ports
+    .flatMap((uuid) => linksOf(txn).peers.get(txn.get("Logical_Router_Port", uuid)?.name ?? "") ?? [])
+    .map(({ _uuid }) => _uuid)
+    .filter((uuid) => setHas(end.ports, uuid))
+    .sort();
+}
+
 /** @throws Refusal if there is no such router, or no such switch yet */
 export function findJoint(txn: NbTransaction, name: string, transitSwitch: string): Joint {
   const [router, other] = [...txn.find("Logical_Router", "name", name)];
   if (router === undefined)
     throw new Refusal(`there is no router ${name}: ovn-nbctl lr-add ${name} makes one`);
   if (other !== undefined) throw new Refusal(`there are several routers called ${name}`);
-  const ends = [...txn.rows("Logical_Switch")];
-  const end = ends.find(({ other_config }) => other_config.get("interconn-ts") === transitSwitch);
+  const end = endOf(txn, transitSwitch);
   if (end === undefined)
     throw new Refusal(
       `the zone has no end of transit switch ${transitSwitch}: its controller makes it, once ovn-ic-nbctl ts-add ${transitSwitch} has made the switch`,
     );
-  const ports = end.ports.flatMap((uuid): JointPorts[] => {
+  const ports = portsTowards(txn, end, router).flatMap((uuid): JointPorts[] => {
     const port = txn.get("Logical_Switch_Port", uuid);
     const [routerPort] = txn.find("Logical_Router_Port", "name", port?.options.get("router-port") ?? "");
     return port !== undefined && routerPort !== undefined && router.ports.includes(routerPort._uuid)
@@ -72,10 +108,9 @@ export function findJoint(txn: NbTransaction, name: string, transitSwitch: strin
 
 /** What a controller makes of a transit switch in its zone: here it is only done if none does. */
 export function makeEnd(txn: NbTransaction, name: string): void {
-  const isThere = [...txn.rows("Logical_Switch")].some(
-    ({ other_config }) => other_config.get("interconn-ts") === name,
-  );
-  if (!isThere) txn.insert("Logical_Switch", { name, other_config: { "interconn-ts": name } });
+  if (endOf(txn, name) !== undefined) return;
+  const made = txn.insert("Logical_Switch", { name, other_config: { "interconn-ts": name } });
+  linksOf(txn).ends.set(name, made);
 }
 
 export interface Attached {
@@ -110,9 +145,7 @@ function addRouterPort(txn: NbTransaction, { router }: Joint, wish: Attachment):
   const { routerPort: name, networks, mac } = wish;
   const [known] = txn.find("Logical_Router_Port", "name", name);
   // One of the two ports may have been deleted by hand.
-  const isFree = ![...txn.rows("Logical_Switch_Port")].some(
-    ({ options }) => options.get("router-port") === name,
-  );
+  const isFree = !linksOf(txn).peers.has(name);
   if (known !== undefined && isFree && router.ports.includes(known._uuid)) return known._uuid;
   const [first] = networks ?? [];
   if (networks === null || first === undefined)
@@ -137,6 +170,8 @@ function addSwitchPort(
     throw new Refusal(`there is a switch port ${name} already: give this one another name`);
   const options = { "router-port": routerPort };
   const port = txn.insert("Logical_Switch_Port", { name, type: "router", addresses: ["router"], options });
+  const { peers } = linksOf(txn);
+  peers.set(routerPort, [...(peers.get(routerPort) ?? []), { _uuid: port }]);
   txn.mutate("Logical_Switch", end._uuid, "ports", "insert", [port]);
   return port;
 }

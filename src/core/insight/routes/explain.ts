@@ -2,14 +2,14 @@
  * Why a route is, or is not, where somebody expects it: from the row that it comes from, through every rule
  * that could keep it back, to each router that could learn it.
  */
-import { joinKey } from "../../model/index.ts";
+import { grouped, joinKey, networkKey } from "../../model/index.ts";
 import { parseAddress } from "../../net/prefix.ts";
 import type { World } from "../world.ts";
 import type { Arrival, ArrivalState, Place } from "./arrivals.ts";
 import { arrivalsIn, isAt } from "./arrivals.ts";
 import type { Choice } from "./choice.ts";
 import { choiceOf } from "./choice.ts";
-import type { Departure } from "./departures.ts";
+import type { Departure, Offered } from "./departures.ts";
 import { departuresOf } from "./departures.ts";
 import type { Detour } from "./detours.ts";
 import { detoursOf, partsOf } from "./detours.ts";
@@ -76,7 +76,9 @@ export function explainRoute(world: World, question: Question, written?: Readonl
   return settled(world, () => {
     const networks = networksOf(world, written);
     const network = networkAskedFor(networks, text);
-    const paths = network === null ? [] : pathsOf(world, network, question);
+    const offers =
+      network === null ? [] : [...world.zones.values()].flatMap((zone) => departuresOf(world, zone, network));
+    const paths = pathsOf(world, offers, question);
     // The longest prefix that covers an address has no part that does.
     const parts =
       network === null || parseAddress(text) !== null
@@ -89,7 +91,6 @@ export function explainRoute(world: World, question: Question, written?: Readonl
       prefix: network,
       verdict: verdictOf(
         paths,
-        routers,
         unread.some(({ zone }) => zone === null || isAt(from, zone, null)),
       ),
       paths,
@@ -100,9 +101,31 @@ export function explainRoute(world: World, question: Question, written?: Readonl
   });
 }
 
-function pathsOf(world: World, network: string, { from, to, over }: Question): Path[] {
-  return [...world.zones.values()]
-    .flatMap((zone) => departuresOf(world, zone, network))
+/** How far a network gets, without what routers do with it. */
+export type Outline = Pick<Explanation, "asked" | "verdict" | "paths">;
+
+/**
+ * The outlines of all networks that a router has for a transit switch. To explain each would take a look at
+ * all the others.
+ */
+export function outlineRoutes(world: World, from: Place, over: string): Outline[] {
+  const zone = world.zones.get(from.zone);
+  if (zone === undefined) return [];
+  return settled(world, () => {
+    const own = departuresOf(world, zone, null).filter(({ departure }) => departure.router === from.router);
+    const networks = grouped(pathsOf(world, own, { from, to: null, over }), ({ prefix }) => [
+      networkKey(prefix),
+    ]);
+    return [...networks].map(([asked, paths]) => ({ asked, paths, verdict: verdictOf(paths, false) }));
+  });
+}
+
+function pathsOf(
+  world: World,
+  offers: readonly Offered[],
+  { from, to, over }: Omit<Question, "text">,
+): Path[] {
+  return offers
     .filter(
       ({ departure: { zone, router, transitSwitch } }) =>
         isAt(from, zone, router) && (over === undefined || transitSwitch === over),
@@ -120,12 +143,8 @@ function pathsOf(world: World, network: string, { from, to, over }: Question): P
 
 const BEST: readonly ArrivalState[] = ["learned", "undetermined", "stopped", "not-reached"];
 
-function routersOf(
-  { zones }: World,
-  network: string,
-  paths: readonly Path[],
-  parts: ReadonlySet<string>,
-): RouterState[] {
+/** One for each router. */
+function bestArrivals(paths: readonly Path[]): Arrival[] {
   const best = new Map<string, Arrival>();
   for (const arrival of paths.flatMap(({ arrivals }) => arrivals)) {
     const key = joinKey(arrival.zone, arrival.router ?? "");
@@ -133,7 +152,16 @@ function routersOf(
     if (known === undefined || BEST.indexOf(arrival.state) < BEST.indexOf(known.state))
       best.set(key, arrival);
   }
-  return [...best.values()].map(({ zone, router: name, state }): RouterState => {
+  return [...best.values()];
+}
+
+function routersOf(
+  { zones }: World,
+  network: string,
+  paths: readonly Path[],
+  parts: ReadonlySet<string>,
+): RouterState[] {
+  return bestArrivals(paths).map(({ zone, router: name, state }): RouterState => {
     const view = zones.get(zone)?.view ?? null;
     const router = [...(view?.nb.Logical_Router ?? [])].find((one) => one.name === name);
     const isKnown = view !== null && router !== undefined;
@@ -148,13 +176,9 @@ function routersOf(
   });
 }
 
-function verdictOf(
-  paths: readonly Path[],
-  routers: readonly RouterState[],
-  isPartlyUnread: boolean,
-): Verdict {
+function verdictOf(paths: readonly Path[], isPartlyUnread: boolean): Verdict {
   if (paths.length === 0) return isPartlyUnread ? "undetermined" : "not-seen";
-  const states = new Set(routers.map(({ state }) => state));
+  const states = new Set(bestArrivals(paths).map(({ state }) => state));
   if (states.has("stopped") || states.has("not-reached")) return "stopped";
   if (states.has("learned")) return "learned";
   if (states.has("undetermined")) return "undetermined";

@@ -17,7 +17,7 @@ export function forbiddenBy({ verdict, paths }: Explanation): Stop | null {
 export const TAKING_PART: readonly string[] = ["registered", "transit-port", "controller"];
 
 /** Whether it is only for controllers to do their part: then it is of use to wait. */
-export function isUnderWay({ paths }: Explanation): boolean {
+export function isUnderWay({ paths }: Pick<Explanation, "paths">): boolean {
   return paths.some(({ advertised, ladder, arrivals }) => {
     const ladders = advertised === null ? [ladder] : arrivals.map((arrival) => arrival.ladder);
     return ladders.some((one) => TAKING_PART.includes(stopsOf(one)[0]?.rule ?? ""));

@@ -1,11 +1,13 @@
 /** What planners read and name must not grow faster than the world, or the change. */
 import { describe, expect, it } from "vitest";
+import { outlineRoutes } from "../../../../src/core/insight/index.ts";
 import { gateways } from "../../../../src/core/planners/gateways.ts";
 import { portBindings } from "../../../../src/core/planners/ports/port-bindings.ts";
 import { advertisedRoutes } from "../../../../src/core/planners/routes/advertised-routes.ts";
 import { learnedRoutes } from "../../../../src/core/planners/routes/learned-routes.ts";
 import type { Planner } from "../../../../src/core/planning/index.ts";
 import { ChangeBatch, fedUnits } from "../../../../src/core/planning/index.ts";
+import { insightOf } from "../../../harness/memory/readings.ts";
 import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
 import { uuidOf, World } from "../../../harness/memory/rows.ts";
 import { itFeeds, rows, zones } from "./cases.ts";
@@ -175,6 +177,23 @@ describe("the cost grows no faster than the number of", () => {
         expect(taken).toHaveLength(count);
       },
     );
+  });
+
+  it("routes that are looked after when a router is attached", () => {
+    const read = (length: number) => {
+      const routes = Array.from({ length }, (_, n) => ({
+        ...ROUTE,
+        _uuid: `s${n}`,
+        ip_prefix: `10.2.${n}.0/24`,
+      }));
+      const router = tenant(0, { static_routes: routes.map(({ _uuid }) => _uuid) });
+      const world = insightOf(
+        new World(rows(zones(OPTIONS), router, { nb: { Logical_Router_Static_Route: routes } })),
+      );
+      expect(outlineRoutes(world, { zone: "az1", router: "lr0" }, "ts0")).toHaveLength(length);
+      return world.zones.get("az1")?.view?.reads.rows ?? 0;
+    };
+    expect(read(60)).toBeLessThan(2.1 * read(30));
   });
 
   it("chassis that come of a zone with too many gateways", () => {
