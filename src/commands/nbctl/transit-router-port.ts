@@ -20,7 +20,7 @@ const trpAdd: Behaviour = {
     const settings = settingsAt === -1 ? [] : rest.slice(settingsAt);
     const router = requireNamed(context, ROUTER, "router", routerId);
     if (parseMac(mac) === null) throw new CommandError(`${name}: invalid mac address ${mac}`);
-    const existing = [...txn.rows(PORT)].find((row) => row.name === name);
+    const [existing] = txn.find(PORT, "name", name);
     if (existing !== undefined) {
       if (!options.has("may-exist")) throw new CommandError(`${name}: a port with this name already exists`);
       checkExisting(existing, name, mac, networks);

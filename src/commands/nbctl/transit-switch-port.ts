@@ -19,7 +19,7 @@ const tspAdd: Behaviour = {
     const { args, options, schema, txn } = context;
     const [switchId = "", name = "", ...settings] = args;
     const transitSwitch = requireNamed(context, SWITCH, "switch", switchId);
-    const existing = [...txn.rows(PORT)].find((row) => row.name === name);
+    const [existing] = txn.find(PORT, "name", name);
     if (existing !== undefined && !options.has("may-exist")) {
       throw new CommandError(`${name}: a port with this name already exists`);
     }

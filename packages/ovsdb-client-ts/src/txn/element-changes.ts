@@ -12,7 +12,7 @@ import type { Atom, Datum } from "../schema/atom.ts";
 import { elementsOf, makeMap, makeSet, setHas } from "../schema/atom.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
-import { encodeDatum } from "../wire/datum.ts";
+import { encodeDatum, symmetricDifference } from "../wire/datum.ts";
 
 /** Elements of a set, with null, or pairs of a map. */
 export type Elements = ReadonlyMap<Atom, Atom | null>;
@@ -40,10 +40,13 @@ export class ElementChanges {
   #isVoid = false;
   /** Pairs that have to go only if they still are as they were read. */
   readonly #exact = new Map<Atom, Atom>();
+  /** The last result, and the keys that were named since: who reads after each write pays for that one. */
+  #result: Datum | undefined;
+  readonly #named = new Set<Atom>();
 
   constructor(column: ColumnSchema, base: Datum | undefined) {
     this.#column = column;
-    this.#base = base;
+    this.#base = this.#result = base;
   }
 
   /**
@@ -55,7 +58,7 @@ export class ElementChanges {
       const now = this.#state(key);
       if (replace) this.#overwrite(key);
       if (element === null) this.#addElement(key);
-      else if (replace || now === ABSENT) this.#wanted.set(key, element);
+      else if (replace || now === ABSENT) this.#want(key, element);
       else if (now === undefined) this.#addConditional("insert", key, element);
       else this.#isVoid = true;
     }
@@ -65,7 +68,7 @@ export class ElementChanges {
   remove(keys: Iterable<Atom>): void {
     for (const key of keys) {
       this.#overwrite(key);
-      this.#wanted.set(key, ABSENT);
+      this.#want(key, ABSENT);
     }
   }
 
@@ -75,7 +78,7 @@ export class ElementChanges {
       const now = this.#state(key);
       if (now === undefined) this.#addConditional("delete", key, value);
       else if (now === value) {
-        this.#wanted.set(key, ABSENT);
+        this.#want(key, ABSENT);
         // What the transaction itself has put in the place of the pair that was read is never there.
         if (!this.#overwritten.has(key) && !this.#exact.has(key)) this.#exact.set(key, value);
       } else this.#isVoid = true;
@@ -94,12 +97,22 @@ export class ElementChanges {
 
   /** The value after the changes; undefined if that depends on what was not seen. */
   get result(): Datum | undefined {
-    const base = this.#base;
-    if (base === undefined) return undefined;
-    const { added, removed } = this.net;
-    if (added.size + removed.size === 0) return base;
-    const elements = new Map([...elementsOf(base)].filter(([key]) => !removed.has(key)));
-    for (const [key, element] of added) elements.set(key, element);
+    if (this.#result !== undefined && this.#named.size > 0) this.#result = this.#withNamed(this.#result);
+    this.#named.clear();
+    return this.#result;
+  }
+
+  #withNamed(last: Datum): Datum {
+    if (Array.isArray(last)) {
+      const isOther = (key: Atom) => setHas(last, key) !== (this.#wanted.get(key) === null);
+      return symmetricDifference(last, makeSet([...this.#named].filter(isOther)));
+    }
+    const elements = new Map(elementsOf(last));
+    for (const key of this.#named) {
+      const wanted = this.#wanted.get(key) ?? null;
+      if (wanted === ABSENT) elements.delete(key);
+      else elements.set(key, wanted);
+    }
     return this.#datum(elements);
   }
 
@@ -138,6 +151,11 @@ export class ElementChanges {
     ];
   }
 
+  #want(key: Atom, wanted: Wanted): void {
+    this.#wanted.set(key, wanted);
+    this.#named.add(key);
+  }
+
   #overwrite(key: Atom): void {
     this.#overwritten.add(key);
     this.#exact.delete(key);
@@ -153,7 +171,7 @@ export class ElementChanges {
         );
       }
     }
-    this.#wanted.set(key, null);
+    this.#want(key, null);
   }
 
   #addConditional(mutator: Conditional["mutator"], key: Atom, value: Atom): void {

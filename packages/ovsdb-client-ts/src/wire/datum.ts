@@ -207,7 +207,7 @@ const FEW = 1000;
  * Both arrays are ascending, so a change to a set of 100,000 elements costs one pass and no sort, or even
  * only a copy.
  */
-function symmetricDifference(a: readonly Atom[], b: readonly Atom[]): readonly Atom[] {
+export function symmetricDifference(a: readonly Atom[], b: readonly Atom[]): readonly Atom[] {
   return b.length <= FEW && b.length * SPARSE < a.length ? toggle(a, b) : merge(a, b);
 }
 

@@ -29,11 +29,9 @@ export const remove: Behaviour = {
     if (row === undefined) return;
     keepColumns(context, table.name, row, [column.name]);
     const removed = values.flatMap((value) => parseRemoved(context, column, value));
-    const left = elementsOf(row[column.name] ?? null).filter(
-      ([key, value]) =>
-        !removed.some((gone) => gone[0] === key && (gone[1] === undefined || gone[1] === value)),
-    );
-    if (left.length < column.min) throw tooFew(table, column, left.length);
+    const left = new Map(elementsOf(row[column.name] ?? null).map(([key, value]) => [key, value]));
+    for (const [key, value] of removed) if (value === undefined || left.get(key) === value) left.delete(key);
+    if (left.size < column.min) throw tooFew(table, column, left.size);
     if (column.kind === "scalar") return;
     for (const [key, value] of removed) {
       const gone = value === undefined ? [key] : new Map([[key, value]]);
