@@ -1,8 +1,10 @@
 // Lines that run at the same time: each one either happens whole or says why not.
 
+import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
 import {
   startCluster,
+  startFilter,
   startStandalone,
   transact,
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
@@ -24,6 +26,23 @@ test("of several ts-add of one name at once, one succeeds and the others say tha
   const exists = "ovn-ic-nbctl: ts1: a transit switch with this name already exists\n";
   for (const { stderr } of all.filter(({ status }) => status !== 0)) expect(stderr).toBe(exists);
   expect((await nbctl(remote, "ts-list")).stdout.split("\n")).toHaveLength(2);
+});
+
+test.each([
+  { options: ["--may-exist"], stderr: "", switches: 120 },
+  { options: [], stderr: "ovn-ic-nbctl: ts7: a transit switch with this name already exists\n", switches: 1 },
+])("a long line that somebody comes before reads again: $options", async ({ options, stderr, switches }) => {
+  const { remote } = await startServer();
+  const toServer = (text: string) => {
+    if (text.includes('"transact"'))
+      execFileSync("/usr/bin/ovn-ic-nbctl", [`--db=${remote}`, "--may-exist", "ts-add", "ts7"]);
+    return text;
+  };
+  const filter = await startFilter({ target: remote, toServer });
+  onTestFinished(() => filter.stop());
+  const words = Array.from({ length: 120 }, (_, n) => ["--", ...options, "ts-add", `ts${n}`]).flat();
+  expect(await nbctl(filter.remote, ...words)).toMatchObject({ stderr });
+  expect((await nbctl(remote, "ts-list")).stdout.match(/\n/g)).toHaveLength(switches);
 });
 
 test("keys of one map that are set at once don't lose each other", async () => {

@@ -8,8 +8,9 @@ import type { OvsSchema } from "../schema/schema.ts";
 import { now } from "../support/clock.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { rest } from "../support/wait.ts";
+import type { CommitResult } from "./commit.ts";
 import { commit } from "./commit.ts";
-import type { Arrivals, CommitHost } from "./commit-host.ts";
+import type { Arrivals, CommitHost, CommitOptions, Work } from "./commit-host.ts";
 import type { TransactionHost } from "./transaction.ts";
 import { Transaction } from "./transaction.ts";
 
@@ -43,13 +44,16 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
    * A new transaction that sees this replica through its own writes. It can be committed only while the
    * replica is complete, since otherwise it would rest on what may be out of date.
    *
+   * With `last` the replica is closed when the transaction is committed, whatever becomes of that. Then the
+   * server doesn't tell what was written, which is a fifth of the time of a large one.
+   *
    * @throws OvsdbError if the replica was made `readOnly`.
    * @example
    * const txn = replica.transaction();
    * txn.insert("Transit_Switch", { name: "ts1" });
    * const result = await txn.commit();
    */
-  transaction(): Transaction<S> {
+  transaction({ last = false }: { readonly last?: boolean } = {}): Transaction<S> {
     if (this.#readOnly)
       throw new OvsdbError(
         "transaction",
@@ -73,6 +77,7 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
       table,
       rowSchema,
       commit: async (...work) => {
+        if (last) return this.#commitLast(...work);
         const began = now();
         const result = await commit(host, ...work);
         if (committed === undefined || result.status !== "committed") return result;
@@ -86,6 +91,18 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
       find: (table, column, value) => this.store(table)?.index([column]).find(value) ?? [],
       sees: (table, column) => this.store(table)?.has(column) === true,
     });
+  }
+
+  #commitLast(work: Work, options: CommitOptions): Promise<CommitResult> {
+    const { complete, ended } = this;
+    this.close();
+    const host: CommitHost = {
+      ...this.#link,
+      connection: () => (complete ? this.#link.connection() : null),
+      closed: () => ended ?? this.#link.closed(),
+      noteArrivals: () => this.#noteArrivals(),
+    };
+    return commit(host, work, options);
   }
 
   #noteArrivals(): Arrivals {

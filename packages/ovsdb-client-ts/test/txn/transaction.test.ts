@@ -2,7 +2,7 @@ import type { CommitResult, Replica, Uuid } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
-import { startProxy, startStandalone, transact } from "../fixtures/index.ts";
+import { startFilter, startProxy, startStandalone, transact } from "../fixtures/index.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
@@ -52,6 +52,15 @@ describe("writing", () => {
     const keeper = replica.table("Keeper").get(real(result, ann));
     expect(keeper?.favourite).toBe(real(result, gull));
     expect(keeper?.animals).toEqual([real(result, gull)]);
+  });
+
+  test("the last transaction of a replica is written, and the replica is not told", async () => {
+    const txn = replica.transaction({ last: true });
+    txn.insert("Keeper", { name: "ann" });
+    expect((await txn.commit()).status).toBe("committed");
+    expect(await client.select("Keeper")).toMatchObject([{ name: "ann" }]);
+    expect(replica.table("Keeper").size).toBe(0);
+    await expect(replica.synced()).rejects.toThrow(/is closed/);
   });
 
   test("a row gets the uuid that the program chose, unless it is taken", async () => {
@@ -370,6 +379,18 @@ describe("results", () => {
 });
 
 describe("a connection lost in flight", () => {
+  test("after the last transaction of a replica: found out without the replica", async () => {
+    const toClient = (text: string) => (text.includes('"result":[{"uuid"') ? "lost" : text);
+    const filter = await startFilter({ target: server.remote, toClient });
+    onTestFinished(() => filter.stop());
+    const copy = await (await connect(filter.remote)).replica({ Keeper: {} }).synced();
+    const txn = copy.transaction({ last: true });
+    txn.insert("Keeper", { name: "ann" });
+    const result = await txn.commit();
+    if (result.status !== "unknown") throw new Error(`the result is ${result.status}`);
+    expect(await result.resolve({ timeout: 10_000 })).toBe("applied");
+  });
+
   for (const { what, from, outcome } of [
     { what: "before the server got the transaction", from: "stall", outcome: "not applied" },
     { what: "before the answer came", from: "answer", outcome: "applied" },

@@ -14,6 +14,7 @@ export async function runLine(parsed: ParsedLine, print: Print): Promise<void> {
   const host: LineHost = {
     client,
     retry: false,
+    isOnly: true,
     use: (requests) => copyFor(client, requests),
     pause: (event) => event(),
   };

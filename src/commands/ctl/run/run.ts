@@ -22,6 +22,8 @@ export interface LineHost {
   readonly client: OvsdbClient;
   /** Whether a lost connection is waited for, rather than the end of the line. */
   readonly retry: boolean;
+  /** Whether no other line uses its copies. */
+  readonly isOnly?: boolean;
   /** A copy of at least what is requested, until the line is done with it. */
   use(requests: Requests): ReplicaInUse;
   /** Waits for something while other lines may run. */
@@ -39,15 +41,16 @@ export interface ReplicaInUse {
 /** Prints what a line prints, as soon as it is committed. */
 export type Print = (text: string) => void;
 
+/** Commands from which on it pays not to be told what they have written. */
+const MANY = 100;
+
 /** Runs a line. @throws CommandError with the text for the user. */
 export async function runOn(host: LineHost, line: Line, print: Print): Promise<void> {
   try {
-    const copy = host.use(collectNeeds(line, host.client.serverSchema));
-    try {
-      await runWith(copy.replica, host, line, print);
-    } finally {
-      copy.done();
-    }
+    const requests = collectNeeds(line, host.client.serverSchema);
+    const last = host.isOnly === true && line.commands.length >= MANY && !line.settings.wait;
+    if ((await runWith(host.use(requests), host, line, print, last)) === "again")
+      await runWith(host.use(requests), host, line, print, false);
   } catch (error) {
     if (error instanceof ConnectionError || error instanceof ProtocolError) {
       throw connectionFailed(line, error);
@@ -57,7 +60,14 @@ export async function runOn(host: LineHost, line: Line, print: Print): Promise<v
   }
 }
 
-async function runWith(replica: Replica<OvsSchema>, host: LineHost, line: Line, print: Print): Promise<void> {
+/** @param last whether the copy ends with the first commit: to go "again" then takes a new one */
+async function runWith(
+  { replica, done }: ReplicaInUse,
+  host: LineHost,
+  line: Line,
+  print: Print,
+  last: boolean,
+): Promise<"done" | "again"> {
   const { client, signal } = host;
   let changes = 0;
   const unsubscribe = replica.subscribe(() => {
@@ -68,7 +78,7 @@ async function runWith(replica: Replica<OvsSchema>, host: LineHost, line: Line, 
     for (;;) {
       await replica.synced({ signal });
       const seen = changes;
-      const attempt = new Attempt(line, client.serverSchema, replica.transaction());
+      const attempt = new Attempt(line, client.serverSchema, replica.transaction({ last }));
       if (attempt.execute() === "wait") {
         await change();
         continue;
@@ -76,15 +86,18 @@ async function runWith(replica: Replica<OvsSchema>, host: LineHost, line: Line, 
       // What was sent has an outcome: it is asked for also where a lost connection otherwise ends the line.
       client.session.setRetry(true);
       const result = await attempt.txn.commit({ dryRun: line.settings.dryRun });
-      const next = await verdict(line, result, attempt, changes !== seen);
+      const next = await verdict(line, result, attempt, last || changes !== seen);
       client.session.setRetry(host.retry);
+      if (next === "again" && last) return next;
       if (next === "again") continue;
       print(attempt.output(result.status === "committed" ? result.uuids : new Map()));
-      if (line.settings.dryRun || result.status !== "committed" || result.newValue === undefined) return;
-      return await caughtUp(replica, line.program.globalTable, result.newValue, change);
+      if (!line.settings.dryRun && result.status === "committed" && result.newValue !== undefined)
+        await caughtUp(replica, line.program.globalTable, result.newValue, change);
+      return next;
     }
   } finally {
     client.session.setRetry(host.retry);
     unsubscribe();
+    done();
   }
 }
