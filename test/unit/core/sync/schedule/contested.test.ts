@@ -1,5 +1,16 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { answer, engine, feed, keys, makeEngine, next, reported, script, start } from "./scripted-engine.ts";
+import {
+  answer,
+  engine,
+  feed,
+  keys,
+  makeEngine,
+  next,
+  reported,
+  script,
+  serve,
+  start,
+} from "./scripted-engine.ts";
 
 beforeEach(() => makeEngine());
 
@@ -38,6 +49,16 @@ describe("a unit whose row somebody else changes back", () => {
     const gaps = later.slice(1).map((time, i) => time - (later[i] ?? 0));
     expect(Math.min(...gaps)).toBeGreaterThanOrEqual(1000);
     expect(later.length).toBeLessThan(12);
+  });
+
+  it("is back within two seconds of its time, however many there are", () => {
+    const names = Array.from({ length: 3500 }, (_, i) => `u${i}`);
+    const changedBack = () => {
+      start(...names);
+      return serve(new Set(), 0).length;
+    };
+    expect(Array.from({ length: 5 }, changedBack)).toEqual([3500, 3500, 3500, 3500, 0]);
+    expect([1000, 2000].flatMap((now) => serve(new Set(), now))).toHaveLength(3500);
   });
 
   it("holds up nothing else", () => {
