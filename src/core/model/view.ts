@@ -32,7 +32,11 @@ export interface Circumstances {
   readonly confirmed: number | bigint | null;
   /** Tables that may lack rows which are needed. */
   readonly incomplete: ReadonlySet<TableKey>;
+  /** Names of ports of which switch ports or bindings may be missing besides. Default: none. */
+  readonly awaited?: ReadonlySet<string>;
 }
+
+const NO_NAMES: ReadonlySet<string> = new Set();
 
 /** Without an engine: nobody leads, and all rows are there. */
 const ALONE: Circumstances = { leader: false, confirmed: null, incomplete: new Set() };
@@ -92,11 +96,15 @@ export class View {
     return this.#circumstances.incomplete;
   }
 
+  get awaited(): ReadonlySet<string> {
+    return this.#circumstances.awaited ?? NO_NAMES;
+  }
+
   /** What planning would come to in other circumstances: they hold while `work` runs. */
   supposing<R>(changed: Partial<Circumstances>, work: () => R): R {
     const actual = this.#circumstances;
-    const { leader, confirmed, incomplete } = actual;
-    this.#circumstances = { leader, confirmed, incomplete, ...changed };
+    const { leader, confirmed, incomplete, awaited } = this;
+    this.#circumstances = { leader, confirmed, incomplete, awaited, ...changed };
     try {
       return work();
     } finally {

@@ -11,7 +11,7 @@
 import type { Condition } from "ovsdb-client-ts";
 import type { RowChange, RowOf, View } from "../model/index.ts";
 import { balancersNamedBy, fact, isTrue, portGroupOf, touched } from "../model/index.ts";
-import type { Need, NeedFeeds } from "../planning/index.ts";
+import type { NamedRow, Need, NeedFeeds } from "../planning/index.ts";
 
 /** Rows of a table that have one of some values in a column. */
 function among(column: string, values: Iterable<string>): Condition[] {
@@ -26,14 +26,13 @@ const identity: Pick<NeedFeeds, "nb" | "icSb"> = {
 
 /**
  * Ports of other zones are most of those on transit switches. All of them are asked for by their type, so
- * that one more or less changes no condition: a server that is given other conditions looks at all its rows.
+ * that they need no condition once they are made: a server that is given other ones looks at all its rows.
  */
-const remotePorts: Condition = ["type", "==", "remote"];
+const remotePorts: NamedRow = { column: "type", value: "remote", port: null };
 
 const switchPorts: Need = {
   database: "nb",
   table: "Logical_Switch_Port",
-  single: true,
   byUuid: true,
   feeds: {
     nb: {
@@ -50,11 +49,11 @@ const switchPorts: Need = {
       Transit_Router_Port: (change) => touched(change, "name"),
     },
   },
-  where: (view) => [
+  rows: (view) => [
     remotePorts,
-    ...among("_uuid", portsOfTransitSwitches(view)),
+    ...Array.from(portsOfTransitSwitches(view), (value) => ({ column: "_uuid", value, port: null })),
     // Ports of these names are in the way, wherever they are.
-    ...among("name", namesOfGlobalPorts(view)),
+    ...namesOfGlobalPorts(view).map((port) => ({ column: "name", value: port, port })),
   ],
 };
 
@@ -91,6 +90,9 @@ const staticRoutes: Need = {
   where: () => true,
 };
 
+/** With more, all are read from then on: each new one would have the server compare all with a long list. */
+const MOST_BALANCERS = 500;
+
 const loadBalancers: Need = {
   database: "nb",
   table: "Load_Balancer",
@@ -104,11 +106,10 @@ const loadBalancers: Need = {
     icSb: { Port_Binding: routerChanged, ...identity.icSb },
   },
   where: (view) => {
+    if (view.nb.Load_Balancer.size > MOST_BALANCERS) return true;
     const routers = transitRouterIds(view).flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? []);
-    return among(
-      "_uuid",
-      routers.flatMap((router) => balancersNamedBy(view, router)),
-    );
+    const uuids = new Set(routers.flatMap((router) => balancersNamedBy(view, router)));
+    return uuids.size > MOST_BALANCERS || among("_uuid", uuids);
   },
 };
 
@@ -169,7 +170,6 @@ function namesOfLearnable(view: View): string[] {
 const southBindings: Need = {
   database: "sb",
   table: "Port_Binding",
-  single: true,
   feeds: {
     nb: {
       Logical_Switch_Port: ({ old, new: now }) =>
@@ -192,24 +192,30 @@ const southBindings: Need = {
       Transit_Router_Port: (change) => touched(change, "name"),
     },
   },
-  where: (view) => [remotePorts, ...among("logical_port", namesOfBindings(view))],
+  rows: (view) => [
+    remotePorts,
+    ...bindingsOfOwnPorts(view),
+    ...Array.from(monitoredHere(view), (port) => binding(port, port)),
+    // What SB has by these names keeps such a port from being made.
+    ...namesOfGlobalPorts(view).map((port) => binding(port, port)),
+  ],
 };
+
+function binding(value: string, port: string): NamedRow {
+  return { column: "logical_port", value, port };
+}
 
 /**
  * This zone's ports of transit switches, and their peers by what both northd and the CMS say, which is not
  * always the same at once.
  */
-function* namesOfBindings(view: View): Generator<string, void, void> {
-  for (const port of ownPorts(view)) {
-    yield port.name;
-    const binding = view.sbIndexes.portByName.get(port.name);
-    for (const peer of [port.options.get("router-port"), binding?.options.get("peer")]) {
-      if (peer !== undefined) yield* [peer, `cr-${peer}`];
-    }
+function* bindingsOfOwnPorts(view: View): Generator<NamedRow, void, void> {
+  for (const { name, options } of ownPorts(view)) {
+    yield binding(name, name);
+    const southbound = view.sbIndexes.portByName.get(name);
+    for (const peer of new Set([options.get("router-port"), southbound?.options.get("peer")]))
+      if (peer !== undefined) yield* [binding(peer, name), binding(`cr-${peer}`, name)];
   }
-  yield* monitoredHere(view);
-  // What SB has by these names keeps such a port from being made.
-  yield* namesOfGlobalPorts(view);
 }
 
 function* ownPorts(view: View): Generator<RowOf<"nb", "Logical_Switch_Port">, void, void> {

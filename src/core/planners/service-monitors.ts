@@ -100,6 +100,8 @@ export const serviceMonitors: Planner = {
     const [direction, target = "", first = "", ...rest] = splitKey(unit);
     const key = joinKey(first, ...rest);
     if (direction === PUSH) planPush(view, plan, target, key, mac);
+    // Which monitors there is room for depends on the ports of all.
+    else if (view.awaited.size > 0) plan.wait();
     else planPull(view, plan, key, mac);
   },
 };

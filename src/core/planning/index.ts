@@ -5,7 +5,7 @@ export { countRows, describeRows } from "./describe.ts";
 export { ChangeBatch, fedUnits } from "./feeds.ts";
 export type { FullPassOptions } from "./full-pass.ts";
 export { planFullPass } from "./full-pass.ts";
-export type { Need, NeedFeeds } from "./need.ts";
+export type { NamedRow, Need, NeedFeeds } from "./need.ts";
 export { conditionedTables, keyOf } from "./need.ts";
 export type { PlanObserver } from "./observer.ts";
 export { observed } from "./observer.ts";

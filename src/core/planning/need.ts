@@ -3,14 +3,24 @@ import type { Where } from "ovsdb-client-ts";
 import type { DatabaseName, RowChange, RowOf, TableKey, TableOf, View } from "../model/index.ts";
 
 /** What is needed of one table. */
-export interface Need {
+export type Need = NeededTable &
+  (
+    | { readonly where: (view: View) => Where }
+    // Where nearly all conditions name single rows: they need no portions, and may stay for a while.
+    | { readonly rows: (view: View) => readonly NamedRow[] }
+  );
+
+/** The row, as a rule it is one, that has a value in a column. */
+export interface NamedRow {
+  readonly column: string;
+  readonly value: string;
+  /** The one port whose units look at it, and wait for it (`View.awaited`); null: all who read the table. */
+  readonly port: string | null;
+}
+
+interface NeededTable {
   readonly database: DatabaseName;
   readonly table: string;
-  /**
-   * Whether nearly all conditions name single rows: then they need no portions, and may stay for a while when
-   * they are not needed any more.
-   */
-  readonly single?: boolean;
   /**
    * Whether conditions name `_uuid`: then servers are asked for that column too, which for 100,000 rows is no
    * trifle.
@@ -18,7 +28,6 @@ export interface Need {
   readonly byUuid?: boolean;
   /** Changes after which other rows may be needed. */
   readonly feeds: NeedFeeds;
-  readonly where: (view: View) => Where;
 }
 
 type NeedFeed<R> = (change: RowChange<R>, view: View) => boolean;

@@ -66,8 +66,8 @@ export class Plan {
   }
 
   /**
-   * Asks that the unit is planned when all its planner's tables are known whole: until then it is left as it
-   * is.
+   * Asks that the unit is planned when all its planner's tables are known whole, and more rows have come:
+   * until then it is left as it is.
    */
   wait(): void {
     this.#waits = true;

@@ -80,6 +80,17 @@ describe("a controller", { timeout: 3 * PATIENCE }, () => {
     expect(transactionCounts(sandbox)).toEqual(before);
   });
 
+  it("reads all load balancers where its routers have hundreds", async () => {
+    const { sandbox, az1, settled } = await twoZones();
+    await write(nb, sandbox.azs.get("az1")?.nb ?? "", (transaction) => {
+      const [, ...load_balancer] = Array.from({ length: 600 }, () => transaction.insert("Load_Balancer", {}));
+      for (const { _uuid } of az1.view.nb.Logical_Router)
+        transaction.update("Logical_Router", _uuid, { load_balancer });
+    });
+    await settled();
+    expect(az1.view.nb.Load_Balancer.size).toBe(600);
+  });
+
   it("asks for what hundreds of names lead to, and writes nothing before it knows all", async () => {
     const world = await twoZones();
     const { sandbox, az1, settled } = world;
@@ -137,31 +148,28 @@ describe("a controller", { timeout: 3 * PATIENCE }, () => {
     expect(deleted(nbLog, "Logical_Router_Static_Route")).toHaveLength(1000);
   });
 
-  it("plans nothing for ports while a server has not said that all needed ones are there", async () => {
-    const { sandbox, az1, az2, settled, nbctl } = await twoZones();
+  it("lets a port wait until a server has said who has its name, and no other port", async () => {
+    const { sandbox, az1, az2 } = await twoZones();
     const server = sandbox.processes.get("az1/nb");
+    await sandbox.processes.get("az1/northd")?.stop();
     server?.kill("SIGSTOP");
-    const [planned, written] = [az1.engine.counters.planned, az1.written.length];
-    // A new port of the other zone: whether this zone has one of that name is what the silent server is
-    // asked.
-    const port = [
-      "lsp-set-type",
-      "second",
-      "router",
-      "--",
-      "lsp-set-options",
-      "second",
-      "router-port=lr1-second",
-    ];
-    await nbctl("az2", "lrp-add", "lr1", "lr1-second", "aa:aa:aa:aa:bb:02", "169.254.100.22/24");
-    await nbctl("az2", "--wait=sb", "lsp-add", "ts1", "second", "--", ...port);
+    // Whether this zone has a port of that name is what the silent server is asked.
+    await write(icSb, sandbox.icSb, (transaction) => {
+      const availability_zone = transaction.insert("Availability_Zone", { name: "az3" });
+      const port = { logical_port: "second", transit_switch: "ts1", tunnel_key: 1000 };
+      transaction.insert("Port_Binding", { ...port, availability_zone });
+    });
     const known = (zone: TestController) => zone.view.icSbIndexes.portByName.has("second");
     await az1.until(() => known(az1) && !az1.settled, AbortSignal.timeout(PATIENCE));
     await az2.until(() => known(az2) && az2.settled, AbortSignal.timeout(PATIENCE));
     expect(az1.connections.nb.replica.conditionsAcknowledged("Logical_Switch_Port")).toBe(false);
-    expect([az1.engine.counters.planned, az1.written.length]).toEqual([planned, written]);
+    // Had the new port been sent to the silent server, this would wait for the answer.
+    const address = "aa:aa:aa:aa:cc:01 169.254.100.1/24";
+    await sandbox.run("ovn-sbctl", ["set", "Port_Binding", "lr1-ts1", `mac="${address}"`], "az1");
+    const isTold = () => az2.view.icSbIndexes.portByName.get("ts1-az1")?.address === address;
+    await az2.until(isTold, AbortSignal.timeout(PATIENCE));
     server?.kill("SIGCONT");
-    await settled();
+    await az1.until(() => az1.settled, AbortSignal.timeout(PATIENCE));
     expect(az1.view.nbIndexes.switchPortByName.get("second")?.type).toBe("remote");
   });
 

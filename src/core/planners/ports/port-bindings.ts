@@ -134,6 +134,7 @@ export const portBindings: Planner = {
   },
   plan(name, view, plan) {
     if (view.zone === null) return;
+    if (view.awaited.has(name)) return plan.wait();
     const port = view.nbIndexes.switchPortByName.get(name);
     const binding = view.icSbIndexes.portByName.get(name);
     if (isGloballyManaged(view, name, binding)) return;

@@ -69,6 +69,7 @@ export const transitRouterPorts: Planner = {
   },
   plan(name, view, plan) {
     if (view.zone === null || !view.can("transit routers")) return;
+    if (view.awaited.has(name)) return plan.wait();
     const asked = view.icNbIndexes.transitRouterPortByName.get(name);
     const router = asked && view.icNbIndexes.transitRouterByPort.get(asked._uuid);
     const binding = view.icSbIndexes.portByName.get(name);

@@ -69,6 +69,7 @@ export const transitSwitchPorts: Planner = {
   },
   plan(name, view, plan) {
     if (view.zone === null || !view.can("transit switch ports")) return;
+    if (view.awaited.has(name)) return plan.wait();
     const asked = view.icNbIndexes.transitSwitchPortByName.get(name);
     const transitSwitch = asked && view.icNbIndexes.transitSwitchByPort.get(asked._uuid);
     if (asked === undefined || transitSwitch === undefined) {

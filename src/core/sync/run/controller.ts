@@ -18,7 +18,7 @@
 
 import type { Lock } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
-import type { DatabaseName, Note, Sources, TableKey, View } from "../../model/index.ts";
+import type { DatabaseName, Note, Sources, View } from "../../model/index.ts";
 import { DATABASE_NAMES, describeOrphans, missingFeatures } from "../../model/index.ts";
 import type { Outcome, PlannedTransaction, Problem, Rules } from "../../planning/index.ts";
 import { GLOBAL_LOCK } from "../../planning/index.ts";
@@ -384,12 +384,12 @@ export class Controller {
   #askForRows(): boolean {
     if (!this.#passed) this.view.refreshIdentity();
     this.#conditions.update();
-    const { incomplete } = this.#conditions;
-    this.engine.setIncomplete(incomplete);
+    const { incomplete, awaited } = this.#conditions;
+    this.engine.setIncomplete(incomplete, awaited);
     const began = this.#state !== "connecting" && this.#state !== "paused";
     // Who may write begins with a part. Who only looks gets to see everything.
-    const will = (table: TableKey) => this.#zoneLock.held && this.engine.canDoWithPart(table);
-    return began || [...incomplete].every(will);
+    if (!this.#zoneLock.held) return began || incomplete.size + awaited.size === 0;
+    return began || [...incomplete].every((table) => this.engine.canDoWithPart(table));
   }
 
   /** Everything that came in one turn of the event loop is planned together. */

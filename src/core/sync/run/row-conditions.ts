@@ -4,16 +4,17 @@
  * States of a need: known (its condition is what the rows now known ask for); in doubt (a row changed that
  * may ask for another one). `update` makes all known, and asks the servers for what has changed. A table is
  * incomplete while the server has not acknowledged its condition whole; what comes meanwhile may put further
- * needs in doubt.
+ * needs in doubt. For needs of single rows see `single-rows.ts`.
  *
  * Long conditions that bring many rows grow in portions: what a server sends for one is taken in in one turn
  * of the event loop.
  */
 import type { ChangeSet, Condition, OvsSchema, Where, WhereRequests } from "ovsdb-client-ts";
 import type { DatabaseName, RowChange, TableKey, View } from "../../model/index.ts";
-import type { Need } from "../../planning/index.ts";
+import type { NamedRow, Need } from "../../planning/index.ts";
 import { keyOf } from "../../planning/index.ts";
 import type { Connections } from "./connections.ts";
+import { SingleRows } from "./single-rows.ts";
 
 /**
  * Conditions that are added at once, or a part of all if there are very many: a server looks at all its rows
@@ -26,8 +27,8 @@ const MOST_PORTIONS = 5;
 interface Asked {
   readonly need: Need;
   readonly where: Where;
-  /** The same as text. */
-  readonly text: string;
+  /** To be called when a server has sent it, also if something else was asked for since. */
+  readonly acknowledged?: () => void;
   /**
    * On the way there: what a server has sent already, then also a first portion of what is new, and so on.
    */
@@ -46,6 +47,7 @@ export class RowConditions {
   /** What a server has acknowledged: the last portion, and what it belongs to if that was all of it. */
   readonly #known = new Map<Need, Where>();
   readonly #whole = new Map<Need, Asked>();
+  readonly #single = new Map<Need, SingleRows>();
 
   /** @param acknowledged called whenever a server has sent what was asked for */
   constructor(connections: Connections, needs: readonly Need[], view: View, acknowledged: () => void) {
@@ -83,27 +85,48 @@ export class RowConditions {
   #changedRequests(): Map<DatabaseName, Asked[]> {
     const requests = new Map<DatabaseName, Asked[]>();
     for (const need of this.#inDoubt) {
-      const where = need.where(this.#view);
-      const text = JSON.stringify(where);
-      const before = this.#asked.get(need);
-      if (before?.text === text || (before !== undefined && suffices(before, where))) continue;
-      const portions = need.single === true ? [where] : portionsOf(where, this.#known.get(need) ?? false);
-      const asked = { need, where, text, portions };
+      const asked =
+        "rows" in need
+          ? this.#askedOfRows(need, need.rows(this.#view))
+          : this.#askedOf(need, need.where(this.#view));
+      if (asked === null) continue;
       this.#asked.set(need, asked);
       requests.set(need.database, [...(requests.get(need.database) ?? []), asked]);
     }
     return requests;
   }
 
-  /** Tables that may lack rows which are needed. */
+  /** null: as before. */
+  #askedOf(need: Need, where: Where): Asked | null {
+    if (JSON.stringify(this.#asked.get(need)?.where) === JSON.stringify(where)) return null;
+    return { need, where, portions: portionsOf(where, this.#known.get(need) ?? false) };
+  }
+
+  #askedOfRows(need: Need, rows: readonly NamedRow[]): Asked | null {
+    const single = this.#single.get(need) ?? new SingleRows();
+    this.#single.set(need, single);
+    const request = single.want(rows);
+    if (request === null) return null;
+    const { where, number } = request;
+    return { need, where, portions: [where], acknowledged: () => single.acknowledge(number) };
+  }
+
+  /** Tables that may lack rows which are needed, besides those of `awaited`. */
   get incomplete(): Set<TableKey> {
-    const lacking = this.#needs.filter(
-      (need) =>
-        this.#inDoubt.has(need) ||
-        this.#whole.get(need) !== this.#asked.get(need) ||
-        !this.#connections[need.database].replica.conditionsAcknowledged(need.table as never),
+    const lacks = (need: Need) => this.#single.get(need)?.isIncomplete ?? !this.#isWhole(need);
+    return new Set(this.#needs.filter((need) => this.#inDoubt.has(need) || lacks(need)).map(keyOf));
+  }
+
+  /** The names of ports of which rows may be missing that no other one needs. */
+  get awaited(): Set<string> {
+    return new Set([...this.#single.values()].flatMap(({ awaited }) => awaited));
+  }
+
+  #isWhole(need: Need): boolean {
+    const { replica } = this.#connections[need.database];
+    return (
+      this.#whole.get(need) === this.#asked.get(need) && replica.conditionsAcknowledged(need.table as never)
     );
-    return new Set(lacking.map(keyOf));
   }
 
   async #ask(database: DatabaseName, all: readonly Asked[]): Promise<void> {
@@ -122,6 +145,7 @@ export class RowConditions {
       } catch {
         for (const { need } of current()) {
           this.#asked.delete(need);
+          this.#single.get(need)?.forget();
           this.#inDoubt.add(need);
         }
         return;
@@ -137,18 +161,12 @@ export class RowConditions {
     // A need names a table of its database, and columns of that table.
     await this.#connections[database].replica.setConditions(request as WhereRequests<never>);
     for (const [one, rows] of wheres) {
+      one.acknowledged?.();
       if (this.#asked.get(one.need) !== one) continue;
       this.#known.set(one.need, rows);
       if (rows === one.where || rows === true) this.#whole.set(one.need, one);
     }
   }
-}
-
-/** Whether what is asked for brings what is wanted, and little more: that goes with the next change. */
-function suffices({ need, where }: Asked, wanted: Where): boolean {
-  if (need.single !== true || typeof where === "boolean" || typeof wanted === "boolean") return false;
-  const texts = new Set(where.map((one) => JSON.stringify(one)));
-  return wanted.every((one) => texts.has(JSON.stringify(one)));
 }
 
 /** From what is known to what is wanted. What is known and still wanted stays all the time. */

@@ -104,7 +104,7 @@ export class Engine {
   readonly #withoutKey = new PutAside();
   /**
    * Units that asked to wait until all tables are known whole of which their planner can do with a part
-   * (`Planner.partial`).
+   * (`Planner.partial`), or for the rows of a port.
    */
   readonly #withoutRows = new PutAside();
   readonly #reversals = new Reversals();
@@ -146,10 +146,15 @@ export class Engine {
 
   /**
    * Says which tables may lack rows that planners need. Who reads one of them is not planned meanwhile,
-   * unless a part of it will do.
+   * unless a part of it will do. For the rows of ports that are `awaited` only their own units wait.
    */
-  setIncomplete(tables: ReadonlySet<TableKey>): void {
+  setIncomplete(tables: ReadonlySet<TableKey>, awaited: ReadonlySet<string> = new Set()): void {
+    const hasCome =
+      [...this.#view.incomplete].some((table) => !tables.has(table)) ||
+      [...this.#view.awaited].some((port) => !awaited.has(port));
     this.#circumstances.incomplete = tables;
+    this.#circumstances.awaited = awaited;
+    if (!hasCome) return;
     const waited = this.#withoutRows.take((planner) => !this.#lacks(planner));
     for (const [planner, keys] of waited) this.#mark(planner, keys);
   }
@@ -267,7 +272,7 @@ export class Engine {
   }
 
   get #allRows(): boolean {
-    return this.#open && this.#view.incomplete.size === 0;
+    return this.#open && this.#view.incomplete.size + this.#view.awaited.size === 0;
   }
 
   /** How many units are not clean. */
@@ -386,7 +391,7 @@ export class Engine {
   #held(planner: Planner): boolean {
     if (this.#waiting.outageOf(planner) !== undefined) return true;
     if (planner.last !== true) return this.#lacks(planner, planner.partial);
-    return this.#view.incomplete.size > 0 || !this.#units.areDone;
+    return !this.#allRows || !this.#units.areDone;
   }
 
   /** Whether tables that a planner reads may lack rows, besides some that don't matter. */
