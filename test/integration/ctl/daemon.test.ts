@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { Server } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { startStandalone } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { startFilter, startStandalone } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { ours } from "../../harness/programs/ours.ts";
 import { ended, isAlive } from "../../harness/programs/process.ts";
 import { until } from "../../harness/wait.ts";
@@ -409,3 +409,19 @@ test("--monitor starts a ctl daemon again when it dies of a mistake, and ends wi
   await ended(monitor);
   expect(existsSync(pidfile)).toBe(false);
 }, 120_000);
+
+test("a line sees what somebody else has committed before it", async () => {
+  const { remote } = await startServer();
+  // News are slow: they come with the next answer only.
+  const held: string[] = [];
+  const toClient = (text: string) => {
+    held.push(text);
+    return text.includes('"update3"') ? "" : held.splice(0).join("");
+  };
+  const filter = await startFilter({ target: remote, toClient });
+  onTestFinished(() => filter.stop());
+  const daemon = await startDaemon(filter.remote);
+  await daemon.run("ts-list");
+  await nbctl(remote, "ts-add", "ts1");
+  expect((await daemon.run("ts-list")).stdout).toContain("(ts1)");
+});

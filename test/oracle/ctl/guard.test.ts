@@ -81,11 +81,12 @@ test.each([
     for (let row = 0; row < ROWS; row++) {
       const insert = { op: "insert", table, row: { [name]: "U", external_ids: owner("B"), ...more } };
       await rpc.transact(database, [insert]);
-      const [{ stdout, stderr, status }, last] = await Promise.all([
-        run(words.split(" ")),
-        flip(rpc, database, table, name),
-      ]);
-      expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
+      // The writer would go on for ever after a line that has failed.
+      const printed = run(words.split(" ")).then(({ stdout, stderr, status }) => {
+        expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
+        return stdout;
+      });
+      const [stdout, last] = await Promise.all([printed, flip(rpc, database, table, name)]);
       if (stdout !== `U\n{o=${last}}\n`)
         wrong.push(`printed ${JSON.stringify(stdout)}, destroyed with o=${last}`);
     }

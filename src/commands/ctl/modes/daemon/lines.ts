@@ -1,5 +1,5 @@
 /** The lines that others have a daemon run: the command `run` of its control socket. */
-import { OvsdbClient } from "ovsdb-client-ts";
+import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
 import type { Environment } from "../../../../core/databases.ts";
 import type { Log } from "../../../../daemon/log.ts";
 import type { UnixctlCommand } from "../../../../daemon/unixctl-server.ts";
@@ -99,6 +99,7 @@ export class DaemonLines {
       return result;
     };
     try {
+      await this.#caughtUp(signal);
       const host = { client: this.#client, retry: true, use: this.#replica.use, pause, signal };
       await runOn(host, line, (printed) => {
         text += printed;
@@ -106,6 +107,16 @@ export class DaemonLines {
       return text;
     } finally {
       end();
+    }
+  }
+
+  /** The caller may have heard of a commit sooner than this process does. */
+  async #caughtUp(signal: AbortSignal): Promise<void> {
+    try {
+      await this.#client.sync({ signal });
+    } catch (error) {
+      // Then the copy is read anew before the line runs.
+      if (!(error instanceof ConnectionError)) throw error;
     }
   }
 
