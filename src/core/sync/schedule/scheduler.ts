@@ -170,8 +170,7 @@ export class Engine {
    */
   setConfirmed(nbIcCfg: number | bigint | null): void {
     this.#circumstances.confirmed = nbIcCfg;
-    this.#waiting.endOutages();
-    for (const unit of this.#units) if (unit.problem !== null || unit.lasting) this.#waiting.end(unit);
+    for (const unit of this.#units) if (unit.problem !== null) this.#waiting.end(unit);
     for (const planner of this.#units.planners) if (planner.last === true) this.#mark(planner, ALL);
   }
 

@@ -10,7 +10,7 @@ export class Units {
 
   /**
    * @param planners in the order in which they are planned
-   * @param isInVain whether all units of one count as given up, tried or not
+   * @param isInVain whether all units of one are stuck, tried or not
    */
   constructor(planners: readonly Planner[], isInVain: (planner: Planner) => boolean) {
     this.#isInVain = isInVain;
@@ -60,7 +60,7 @@ export class Units {
    */
   get areDone(): boolean {
     for (const [planner, units] of this.#units) {
-      if (planner.last === true || this.#isInVain(planner)) continue;
+      if (planner.last === true) continue;
       for (const unit of units.values()) if (!isGivenUp(unit)) return false;
     }
     return true;

@@ -34,15 +34,12 @@ export class Waiting {
     this.#outages.set(database, outage);
   }
 
-  endOutages(): void {
-    this.#outages.clear();
-  }
-
   /**
    * What all units of a planner wait for, also those that were not sent: there may be 100,000. One that has
-   * other databases to write to goes on.
+   * other databases to write to goes on. The last one waits for any: it would say that all is in place.
    */
-  outageOf({ writes: [database, other] }: Planner): Outage | undefined {
+  outageOf({ writes: [database, other], last }: Planner): Outage | undefined {
+    if (last === true) return [...this.#outages.values()][0];
     return database === undefined || other !== undefined ? undefined : this.#outages.get(database);
   }
 

@@ -11,6 +11,7 @@ import {
   script,
   serve,
   start,
+  useEngine,
 } from "./scripted-engine.ts";
 
 beforeEach(() => makeEngine());
@@ -68,6 +69,24 @@ it("a read-only server is asked once a second, however many units there are", ()
   expect(reported).toEqual(["unit0: icSb: not allowed"]);
   expect(serve(new Set(), 3000)).toEqual(many);
   expect(engine.counters.committed).toBe(3);
+});
+
+it("nobody is told that all is in place while a server is read-only", () => {
+  const told: string[] = [];
+  const plan = (key: string) => told.push(key);
+  useEngine([
+    script.planner,
+    { name: "last", writes: ["icNb"], leads: false, last: true, feeds: {}, units: () => ["all"], plan },
+  ]);
+  start("a");
+  for (const now of [0, 1000]) {
+    next(now);
+    answer({ status: "unavailable", text: "not allowed", lasting: true }, now);
+    next(now);
+    expect({ told, stuck: engine.stuck }).toEqual({ told: [], stuck: true });
+  }
+  serve(new Set(), 2000);
+  expect(told).toEqual(["all"]);
 });
 
 describe("a refused transaction", () => {
