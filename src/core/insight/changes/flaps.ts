@@ -31,7 +31,8 @@ export class Flaps<T> {
   note(thing: string, last: T, at: number): Steadiness {
     if (this.#halfLife === 0) return "steady";
     const known = this.#charges.get(thing) ?? { last, charge: 0, at, flaps: false };
-    const charge = this.#chargeAt(known, at) + 1;
+    // Several things may have one name, and change together.
+    const charge = known.at === at ? Math.max(known.charge, 1) : this.#chargeAt(known, at) + 1;
     const flaps = known.flaps || charge > FLAPS;
     this.#charges.set(thing, { last, charge, at, flaps });
     return !flaps ? "steady" : known.flaps ? "flaps" : "begins to flap";

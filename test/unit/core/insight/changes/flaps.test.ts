@@ -26,3 +26,8 @@ it("what changes once in a half-life never flaps, however often it is asked abou
   const never = new Flaps<null>(0);
   for (let n = 0; n < 100; n++) expect(never.note("ts1", null, n)).toBe("steady");
 });
+
+it("things of one name that change together have changed once", () => {
+  const flaps = new Flaps<null>(MINUTE);
+  for (const at of [0, 1000]) for (let n = 0; n < 10; n++) expect(flaps.note("lr", null, at)).toBe("steady");
+});
