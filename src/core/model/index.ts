@@ -46,6 +46,7 @@ export {
   changedVips,
   coveringPrefixes,
   routersOfBalancer,
+  routersOfChangedGroup,
 } from "./load-balancers.ts";
 export { fact, trait } from "./memo.ts";
 export type { Reason } from "./reasons.ts";

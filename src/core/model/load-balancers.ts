@@ -20,6 +20,15 @@ export function routersOfBalancer(view: View, balancer: LoadBalancer): LogicalRo
   ];
 }
 
+/** The routers that have a group of load balancers which has changed. */
+export function routersOfChangedGroup(
+  view: View,
+  change: RowChange<LoadBalancerGroup>,
+): readonly LogicalRouter[] {
+  const [group] = bothRows(change);
+  return group === undefined ? [] : view.nbIndexes.routerByBalancerGroup.find(group._uuid);
+}
+
 /** A router or a switch, which have them in the same way. */
 type Balanced = Pick<LogicalRouter, "load_balancer" | "load_balancer_group">;
 

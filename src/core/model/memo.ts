@@ -6,31 +6,20 @@
  * long as that very object is in use, for a changed row is another one: that is a `trait`.
  */
 type About = string | number | object;
+type Compute = (view: never, ...about: never[]) => unknown;
 
 /** What has facts: the view. */
 interface Factual {
   readonly facts: Facts;
 }
 
-/** What is known of one kind of fact. */
-interface Kept {
-  readonly all: Map<About, unknown>;
-  /** What was asked last, and the answer: the routes of a router come one after the other. */
-  a: About | undefined;
-  b: About | undefined;
-  value: unknown;
-}
-
-/** How many kinds of facts there are: each has a number. */
-let kinds = 0;
-
 /** The facts of one view. */
 export class Facts {
-  #kept: (Kept | undefined)[] | null = null;
+  #kept: Map<Compute | About, unknown> | null = null;
 
   /** Keeps what is computed while `work` runs. */
   during<R>(work: () => R): R {
-    this.#kept = new Array(kinds).fill(undefined);
+    this.#kept = new Map();
     try {
       return work();
     } finally {
@@ -39,14 +28,12 @@ export class Facts {
   }
 
   /** What was kept of one kind of fact; null outside of a round. */
-  of(kind: number): Kept | null {
-    if (this.#kept === null) return null;
-    this.#kept[kind] ??= { all: new Map(), a: undefined, b: undefined, value: undefined };
-    return this.#kept[kind];
+  of(compute: Compute): Map<About, unknown> | null {
+    return this.#kept === null ? null : level(this.#kept, compute);
   }
 }
 
-function level(map: Map<About, unknown>, key: About): Map<About, unknown> {
+function level<K>(map: Map<K, unknown>, key: K): Map<About, unknown> {
   const known = map.get(key);
   if (known instanceof Map) return known;
   const next = new Map<About, unknown>();
@@ -72,19 +59,16 @@ export function fact<S extends Factual, V, A extends About, B extends About>(
 export function fact<V>(
   compute: (view: Factual, a: About, b: About) => V,
 ): (view: Factual, a?: About, b?: About) => V {
-  const kind = kinds++;
   return (view, a = ALL, b) => {
-    const kept = view.facts.of(kind);
-    if (kept === null) return compute(view, a, b ?? ALL);
-    if (kept.a !== a || kept.b !== b) {
-      const facts = b === undefined ? kept.all : level(kept.all, a);
-      const key = b ?? a;
-      if (!facts.has(key)) facts.set(key, compute(view, a, b ?? ALL));
-      kept.a = a;
-      kept.b = b;
-      kept.value = facts.get(key);
-    }
-    return kept.value as V; // what this very `compute` returned
+    const all = view.facts.of(compute);
+    if (all === null) return compute(view, a, b ?? ALL);
+    const facts = b === undefined ? all : level(all, a);
+    const key = b ?? a;
+    const known = facts.get(key);
+    if (known !== undefined || facts.has(key)) return known as V; // what this very `compute` returned
+    const value = compute(view, a, b ?? ALL);
+    facts.set(key, value);
+    return value;
   };
 }
 

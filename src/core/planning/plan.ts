@@ -43,7 +43,7 @@ export class Plan {
   readonly tunnelKeys: TunnelKeys;
   readonly #columnOf: PlanOptions["columnOf"];
   /** What stands for rows that can't be made. */
-  readonly #impossible: string[] = [];
+  readonly #impossible = new Set<string>();
   #inserted = 0;
   #waits = false;
 
@@ -91,7 +91,7 @@ export class Plan {
   ): Uuid<T> {
     const uuid = placeholder<T>(this.#inserted++);
     if (!this.#isPossible(database, table, columns as Columns, {}, aspects, null)) {
-      this.#impossible.push(uuid);
+      this.#impossible.add(uuid);
       return uuid;
     }
     this.operations[database].push({
@@ -188,7 +188,7 @@ export class Plan {
   ): { readonly column: string; readonly text: string | null } | null {
     for (const column in columns) {
       const value = columns[column] ?? null;
-      if (this.#impossible.length > 0 && this.#refersToImpossible(value)) return { column, text: null };
+      if (this.#impossible.size > 0 && this.#refersToImpossible(value)) return { column, text: null };
       const schema = this.#columnOf(database, table, column);
       const text = schema === undefined ? null : whyImpossible(value, schema);
       if (text !== null) return { column, text };
@@ -206,10 +206,8 @@ export class Plan {
   }
 
   #refersToImpossible(value: DatumInput): boolean {
-    if (isPlaceholder(value)) return this.#impossible.includes(value);
-    return (
-      Array.isArray(value) && value.some((atom) => isPlaceholder(atom) && this.#impossible.includes(atom))
-    );
+    if (isPlaceholder(value)) return this.#impossible.has(value);
+    return Array.isArray(value) && value.some((atom) => isPlaceholder(atom) && this.#impossible.has(atom));
   }
 }
 

@@ -221,7 +221,7 @@ function toggle(set: readonly Atom[], elements: readonly Atom[]): readonly Atom[
     if (!isThere) pieces.push([element]);
     from = isThere ? at + 1 : at;
   }
-  // biome-ignore lint/plugin: the pieces are few
+  // biome-ignore lint/plugin: there are at most twice FEW pieces
   return ([] as Atom[]).concat(...pieces, set.slice(from));
 }
 

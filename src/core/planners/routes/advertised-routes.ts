@@ -27,6 +27,7 @@ import {
   routerOf,
   routersBehindPort,
   routersOfBalancer,
+  routersOfChangedGroup,
   routersOfChangedSwitch,
   routersOfDatapath,
   routersOfRoute,
@@ -94,10 +95,7 @@ export const advertisedRoutes: Planner = {
         }),
       Load_Balancer_Group: (change, view, batch) => {
         const prefixes = changedBalancers(change, view, batch).flatMap(vipPrefixes);
-        const routers = bothRows(change).flatMap((group) => [
-          ...view.nbIndexes.routerByBalancerGroup.find(group._uuid),
-        ]);
-        return routers.flatMap((router) => unitsOf(view, router._uuid, prefixes));
+        return routersOfChangedGroup(view, change).flatMap((router) => unitsOf(view, router._uuid, prefixes));
       },
       Logical_Switch: (change, view, batch) =>
         routersOfChangedSwitch(view, change, batch).map((uuid) => allUnitsOf(view, uuid)),

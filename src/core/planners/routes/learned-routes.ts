@@ -1,3 +1,8 @@
+/**
+ * Routes that this zone learns: what others advertise on a transit switch becomes static routes of the
+ * routers that have a port there. A unit is a network of a router: all routes to it decide about each other,
+ * whatever host bits their texts have.
+ */
 import type { Reason, TransitPort, View } from "../../model/index.ts";
 import {
   icRouteSubject,

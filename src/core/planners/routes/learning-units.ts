@@ -19,6 +19,7 @@ import {
   routerOf,
   routersBehindPort,
   routersOfBalancer,
+  routersOfChangedGroup,
   routersOfChangedSwitch,
   routersOfDatapath,
   routersOfRoute,
@@ -70,10 +71,9 @@ export const LEARNING_FEEDS: Planner["feeds"] = {
       }),
     Load_Balancer_Group: (change, view, batch) => {
       const prefixes = changedBalancers(change, view, batch).flatMap(coveringPrefixes);
-      const routers = bothRows(change).flatMap((group) => [
-        ...view.nbIndexes.routerByBalancerGroup.find(group._uuid),
-      ]);
-      return routers.flatMap((router) => unitsCovering(view, router._uuid, prefixes));
+      return routersOfChangedGroup(view, change).flatMap((router) =>
+        unitsCovering(view, router._uuid, prefixes),
+      );
     },
     Logical_Switch: (change, view, batch) =>
       routersOfChangedSwitch(view, change, batch).map((uuid) => unitsOf(view, uuid)),

@@ -65,7 +65,7 @@ export class Reversals {
   /** Until when nothing contested is written, since something just was. */
   #gate = 0;
   /** Who was told a time keeps it: more may wait for one than go into a transaction. */
-  readonly #turns = new WeakMap<Written, number>();
+  readonly #promised = new WeakMap<Written, number>();
   #forgotten = Number.NEGATIVE_INFINITY;
   /** What was written last, by planner, database and unit, in the order of time. */
   readonly #written = new Map<Planner, Record<DatabaseName, Map<string, Written>>>();
@@ -108,8 +108,8 @@ export class Reversals {
     const what = fingerprint(operations);
     if (pauses === 0) return before.includes(what) ? { until, isContested: false } : null;
     if (known.what !== what) return null;
-    const turn = this.#turns.get(known) ?? Math.max(until, this.#gate);
-    this.#turns.set(known, turn);
+    const turn = this.#promised.get(known) ?? Math.max(until, this.#gate);
+    this.#promised.set(known, turn);
     return { until: turn, isContested: true };
   }
 

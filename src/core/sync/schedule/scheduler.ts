@@ -121,7 +121,7 @@ export class Engine {
     this.#options = options;
     this.#observers = options.observers ?? [];
     this.#view = new View(options.sources, this.#circumstances);
-    this.#units = new Units(options.planners, (planner) => this.#waiting.outageOf(planner)?.lasting === true);
+    this.#units = new Units(options.planners);
     this.#passes = new Passes(this.#view, (planner, key) => this.#markUnit(planner, key));
     this.#rivals = new Rivals(this.#view);
     this.#madeAnew = new MadeAnew(this.#view, options.warn);
@@ -267,7 +267,8 @@ export class Engine {
 
   /** Whether nothing is left but what the servers refuse again and again, or what can't be planned. */
   get stuck(): boolean {
-    return this.#allRows && (this.isHeld || (!this.#passes.pending && this.#units.areStuck));
+    const isInVain = (planner: Planner) => this.#waiting.outageOf(planner)?.lasting === true;
+    return this.#allRows && (this.isHeld || (!this.#passes.pending && this.#units.areStuck(isInVain)));
   }
 
   get #allRows(): boolean {

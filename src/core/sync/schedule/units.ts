@@ -6,14 +6,9 @@ import { isGivenUp, newUnit } from "./unit.ts";
 
 export class Units {
   readonly #units: ReadonlyMap<Planner, Map<string, UnitState>>;
-  readonly #isInVain: (planner: Planner) => boolean;
 
-  /**
-   * @param planners in the order in which they are planned
-   * @param isInVain whether all units of one are stuck, tried or not
-   */
-  constructor(planners: readonly Planner[], isInVain: (planner: Planner) => boolean) {
-    this.#isInVain = isInVain;
+  /** @param planners in the order in which they are planned */
+  constructor(planners: readonly Planner[]) {
     this.#units = new Map(planners.map((planner) => [planner, new Map<string, UnitState>()]));
   }
 
@@ -66,9 +61,13 @@ export class Units {
     return true;
   }
 
-  /** Whether something is left, and all of that is given up. */
-  get areStuck(): boolean {
-    for (const unit of this) if (!isGivenUp(unit) && !this.#isInVain(unit.planner)) return false;
+  /**
+   * Whether something is left, and all of that is given up.
+   *
+   * @param isInVain whether all units of a planner count so, tried or not
+   */
+  areStuck(isInVain: (planner: Planner) => boolean): boolean {
+    for (const unit of this) if (!isGivenUp(unit) && !isInVain(unit.planner)) return false;
     return this.size > 0;
   }
 
