@@ -105,7 +105,7 @@ test("a line of several commands is one transaction, with the line as its commen
 });
 
 test("the leader of a cluster is found among its members, also after it is gone", async () => {
-  const cluster = await startCluster({ schema, electionTimer: 200 });
+  const cluster = await startCluster({ schema });
   onTestFinished(() => cluster.stop());
   expect(await nbctl(cluster.remotes, "ts-add", "ts1")).toMatchObject({ status: 0, stderr: "" });
   await (await cluster.leader()).kill("SIGKILL");

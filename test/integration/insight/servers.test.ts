@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import {
   makeCertificates,
+  NO_ELECTIONS,
   ovsdbClient,
   slowLink,
   startCluster,
@@ -34,7 +35,7 @@ test("a cluster that loses one server after the other, and certificates that end
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const tls = await makeCertificates(directory);
   const [cluster, north] = await Promise.all([
-    startCluster({ schema: icSb, electionTimer: 200, tls }),
+    startCluster({ schema: icSb, tls }),
     startStandalone({ schema: icNb }),
   ]);
   onTestFinished(() => cluster.stop());
@@ -71,7 +72,7 @@ test("a cluster that loses one server after the other, and certificates that end
 });
 
 test("a server that hangs holds up nobody who can ask another one", async () => {
-  const cluster = await startCluster({ schema: icSb, electionTimer: 200 });
+  const cluster = await startCluster({ schema: icSb, electionTimer: NO_ELECTIONS });
   onTestFinished(() => cluster.stop());
   const leader = await cluster.leader();
   const follower = cluster.members.find((member) => member !== leader);

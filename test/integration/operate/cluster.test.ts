@@ -1,7 +1,7 @@
 // The shared databases are clusters: what writes to them finds the leader, also one that has just come.
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { startCluster } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { NO_ELECTIONS, startCluster } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
 import { makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
@@ -10,7 +10,6 @@ test("snapshot restore writes to the leader, with followers named first and afte
   const [north, south] = await Promise.all([
     startCluster({
       schema: icNb,
-      electionTimer: 200,
       seed: (txn) => {
         // More than one message of RAFT would like to have.
         for (let i = 0; i < 2000; i++)
@@ -20,7 +19,7 @@ test("snapshot restore writes to the leader, with followers named first and afte
           });
       },
     }),
-    startCluster({ schema: icSb, electionTimer: 200 }),
+    startCluster({ schema: icSb, electionTimer: NO_ELECTIONS }),
   ]);
   onTestFinished(() => north.stop());
   onTestFinished(() => south.stop());

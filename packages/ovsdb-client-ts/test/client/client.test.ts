@@ -270,7 +270,7 @@ describe("a connection in use that has to be given up is followed by the next at
   });
 
   test("when its server loses the leadership", async () => {
-    const cluster = await startCluster({ schema: zoo, electionTimer: 200 });
+    const cluster = await startCluster({ schema: zoo });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
     const none = `unix:${directory()}/none`;

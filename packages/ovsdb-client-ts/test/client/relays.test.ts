@@ -10,6 +10,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Cluster, Server } from "../fixtures/index.ts";
 import {
   makeDirectory,
+  NO_ELECTIONS,
   ovsdbClient,
   slowLink,
   startCluster,
@@ -25,11 +26,11 @@ const WITHIN = { timeout: 20_000 };
 const KINDS = ["a server that stands alone", "a follower of a cluster"] as const;
 
 /** A source, and relays of it: of a cluster that follow a follower, which is behind most. */
-async function relayed(kind: (typeof KINDS)[number], count = 1) {
+async function relayed(kind: (typeof KINDS)[number], { count = 1, electionTimer = NO_ELECTIONS } = {}) {
   const source: Server | Cluster =
     kind === KINDS[0]
       ? await startStandalone({ schema: zoo })
-      : await startCluster({ schema: zoo, electionTimer: 200 });
+      : await startCluster({ schema: zoo, electionTimer });
   onTestFinished(() => source.stop());
   const leader = "members" in source ? await source.leader() : source;
   const fed = "members" in source ? source.members.find((member) => member !== leader) : source;
@@ -92,7 +93,7 @@ describe.each(KINDS)("relays of %s", (kind) => {
   });
 
   test("a relay that dies is followed by the next, the last one by the source, and that by a relay", async () => {
-    const { leader, relays, remotes } = await relayed(kind, 2);
+    const { leader, relays, remotes } = await relayed(kind, { count: 2 });
     const client = await connect(remotes, relays);
     const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
     let count = 0;
@@ -114,7 +115,7 @@ describe.each(KINDS)("relays of %s", (kind) => {
   });
 
   test("a relay that says nothing any more is left, though its connection stands", async () => {
-    const { relays, remotes } = await relayed(kind, 2);
+    const { relays, remotes } = await relayed(kind, { count: 2 });
     const client = await connect(remotes, relays);
     const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
     const [first, second] = relays;
@@ -155,7 +156,7 @@ describe.each(KINDS)("relays of %s", (kind) => {
   });
 
   test("without the source the replicas are not complete, and catch up with it", async () => {
-    const { source, leader, relays, remotes } = await relayed(kind);
+    const { source, leader, relays, remotes } = await relayed(kind, { electionTimer: 1000 });
     const client = await connect(remotes, relays);
     const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
     const all = "members" in source ? source.members : [leader];

@@ -9,6 +9,7 @@ import type { Certificates } from "../fixtures/index.ts";
 import {
   makeCertificates,
   makeDirectory,
+  NO_ELECTIONS,
   startCluster,
   startRelay,
   startStandalone,
@@ -235,7 +236,7 @@ const kinds: Readonly<
     return { remotes: complete(server.remotes), stop: () => server.stop() };
   },
   async cluster(tls) {
-    const cluster = await startCluster({ schema: zoo, electionTimer: 1000, tls });
+    const cluster = await startCluster({ schema: zoo, electionTimer: NO_ELECTIONS, tls });
     return {
       remotes: { unix: cluster.remotes, tcp: cluster.tcp, ssl: cluster.ssl },
       stop: () => cluster.stop(),

@@ -7,6 +7,7 @@ import type { OvsSchema, Replica, TableRequests } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import {
+  NO_ELECTIONS,
   ovsdbClient,
   startCluster,
   startProxy,
@@ -59,7 +60,7 @@ interface Farm {
 async function farm(kind: "standalone" | "cluster" | "relay"): Promise<Farm> {
   const source =
     kind === "cluster"
-      ? await startCluster({ schema: first, electionTimer: 500 })
+      ? await startCluster({ schema: first, electionTimer: NO_ELECTIONS })
       : await startStandalone({ schema: first });
   onTestFinished(() => source.stop());
   const [where, dir] =

@@ -3,14 +3,21 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { DatabaseStatus, Requirements } from "../../src/session/leader.ts";
 import { decodeStatus, judgeServer } from "../../src/session/leader.ts";
-import { ovsdbClient, startCluster, startRelay, startStandalone, transact } from "../fixtures/index.ts";
+import {
+  NO_ELECTIONS,
+  ovsdbClient,
+  startCluster,
+  startRelay,
+  startStandalone,
+  transact,
+} from "../fixtures/index.ts";
 import { directory, newSchema, schema, startSession, state, WITHIN, witness } from "./sessions.ts";
 
 const insert = (n: number) => ({ op: "insert", table: "T", row: { n } });
 
 describe("a cluster", () => {
   test("the leader is found from whichever member; when it is killed, the session is up on the next one", async () => {
-    const cluster = await startCluster({ schema, electionTimer: 200 });
+    const cluster = await startCluster({ schema });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
     for (const first of cluster.members) {
@@ -53,7 +60,7 @@ describe("a cluster", () => {
   });
 
   test("a follower will do without leaderOnly, and not with it", async () => {
-    const cluster = await startCluster({ schema });
+    const cluster = await startCluster({ schema, electionTimer: NO_ELECTIONS });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
     const follower = cluster.members.find((member) => member !== leader);
@@ -66,7 +73,7 @@ describe("a cluster", () => {
   });
 
   test("a member without a majority is left, and taken again when it has one", async () => {
-    const cluster = await startCluster({ schema, electionTimer: 200 });
+    const cluster = await startCluster({ schema });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
     const session = startSession({ remotes: leader.remote, leaderOnly: false });
@@ -128,7 +135,7 @@ describe("a cluster", () => {
   });
 
   test("a schema that is converted leads to one clean re-learn on each member", async () => {
-    const cluster = await startCluster({ schema });
+    const cluster = await startCluster({ schema, electionTimer: NO_ELECTIONS });
     onTestFinished(() => cluster.stop());
     const witnesses = [];
     for (const member of cluster.members) {
@@ -165,7 +172,7 @@ describe("a cluster", () => {
 
 describe("a relay", () => {
   const aRelay = async () => {
-    const cluster = await startCluster({ schema });
+    const cluster = await startCluster({ schema, electionTimer: NO_ELECTIONS });
     onTestFinished(() => cluster.stop());
     const relay = await startRelay({ of: cluster });
     onTestFinished(() => relay.stop());

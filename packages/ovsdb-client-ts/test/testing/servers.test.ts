@@ -14,7 +14,7 @@ import {
   startStandalone,
 } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { makeDirectory, ovsdbClient, runProgram, transact } from "../fixtures/index.ts";
+import { makeDirectory, NO_ELECTIONS, ovsdbClient, runProgram, transact } from "../fixtures/index.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
@@ -156,7 +156,6 @@ test("TLS: the server takes its own CA's client and refuses the other one's", as
 test("a cluster elects a new leader when the old one is killed, and the old one comes back", async () => {
   const cluster = await startCluster({
     schema,
-    electionTimer: 200,
     seed: (txn) => txn.insert("T", { n: 6 }),
   });
   onTestFinished(() => cluster.stop());
@@ -177,7 +176,7 @@ test("a cluster elects a new leader when the old one is killed, and the old one 
 test("relays of a server and of a cluster pass reads and writes on", async () => {
   const server = await startStandalone({ schema });
   onTestFinished(() => server.stop());
-  const cluster = await startCluster({ schema });
+  const cluster = await startCluster({ schema, electionTimer: NO_ELECTIONS });
   onTestFinished(() => cluster.stop());
   for (const of of [server, cluster]) {
     const relay = await startRelay({ of });
