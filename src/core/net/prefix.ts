@@ -191,12 +191,9 @@ export function sameAddress(a: Address, b: Address): boolean {
 
 /** For sorting: IPv4 first, and then as numbers. */
 export function compareAddresses(a: Address, b: Address): number {
-  const [left, right] = [
-    [a.family, ...a.words],
-    [b.family, ...b.words],
-  ];
-  const first = left.findIndex((word, i) => word !== right[i]);
-  return first === -1 ? 0 : (left[first] ?? 0) - (right[first] ?? 0);
+  let order = a.family - b.family;
+  for (let i = 0; order === 0 && i < a.words.length; i++) order = (a.words[i] ?? 0) - (b.words[i] ?? 0);
+  return order;
 }
 
 /** Whether one of two prefixes lies within the other, or both are the same network. */

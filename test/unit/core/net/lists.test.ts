@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parsePortAddresses } from "../../../../src/core/net/addresses.ts";
 import { parsePrefixList, prefixListMatches } from "../../../../src/core/net/filters.ts";
-import { formatPrefix, parsePrefix } from "../../../../src/core/net/prefix.ts";
+import { formatPrefix, parsePrefix, prefixContains } from "../../../../src/core/net/prefix.ts";
 import { vipPrefixes } from "../../../../src/core/net/vips.ts";
 
 describe("parsePortAddresses", () => {
@@ -47,6 +47,35 @@ describe("parsePrefixList", () => {
     expect(
       ["10.0.0.0/16", "10.0.3.1/24", "10.0.0.0/8", "10.1.0.0/16", "fd00::1", "fe00::/32"].map(verdict),
     ).toEqual([true, true, false, false, true, false]);
+  });
+
+  it("matches what any entry contains, however entries lie in each other, and in whatever order", () => {
+    const texts = [
+      "0.0.0.0/0",
+      "10.0.0.0/8",
+      "10.0.0.0/16",
+      "10.0.0.9/24",
+      "10.0.0.1",
+      "10.1.0.0/16",
+      "10.1.0.1/15",
+      "10.255.255.255",
+      "11.0.0.0/8",
+      "200.0.0.0/7",
+      "::/0",
+      "a00::/8",
+      "fd00::/64",
+      "fd00::1",
+      "fd00:0:0:1::/64",
+    ];
+    const { prefixes: all } = parsePrefixList(texts.join());
+    for (const text of texts.flatMap((a) => texts.flatMap((b) => texts.map((c) => `${a},${b},${c}`)))) {
+      const list = parsePrefixList(text);
+      const contained = all.map((one) => list.prefixes.some((entry) => prefixContains(entry, one)));
+      expect(
+        all.map((one) => prefixListMatches(list, one)),
+        text,
+      ).toEqual(contained);
+    }
   });
 });
 
