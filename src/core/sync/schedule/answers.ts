@@ -9,6 +9,7 @@ import type { Reversals } from "./reversals.ts";
 import type { Part } from "./round.ts";
 import type { UnitState } from "./unit.ts";
 import { accepted, expectedToLast, MAX_COMMITS, refused, turnedAway } from "./unit.ts";
+import type { Units } from "./units.ts";
 import type { Waiting } from "./waiting.ts";
 import { delayAfter } from "./waiting.ts";
 
@@ -32,6 +33,7 @@ export interface Counters {
 }
 
 export interface AnswersOptions {
+  readonly units: Units;
   readonly waiting: Waiting;
   readonly reversals: Reversals;
   readonly counters: Counters;
@@ -49,6 +51,8 @@ export class Answers {
   readonly #counters: Counters;
   /** How often a server said in a row that we don't hold its lock. */
   readonly #notLocked = new Map<DatabaseName, number>();
+  /** The unit that is named for all while a server can write nothing. */
+  readonly #named = new Map<DatabaseName, UnitState>();
 
   constructor(options: AnswersOptions) {
     this.#options = options;
@@ -70,6 +74,7 @@ export class Answers {
 
   #committed(database: DatabaseName, parts: readonly Part[], now: number): void {
     this.#counters.committed++;
+    this.#named.delete(database);
     if (parts.some(({ operations }) => needsLock(database, operations))) this.#notLocked.delete(database);
     const { reversals } = this.#options;
     const contested: UnitState[] = [];
@@ -118,7 +123,11 @@ export class Answers {
       this.#waiting.add(unit, until);
       turnedAway(unit, database, lasting);
     }
-    this.#options.problems.report(units.slice(0, 1), `${database}: ${outcome.text ?? outcome.status}`);
+    const before = this.#named.get(database);
+    const named = before !== undefined && this.#options.units.has(before) ? before : units[0];
+    if (named === undefined) return;
+    this.#named.set(database, named);
+    this.#options.problems.report([named], `${database}: ${outcome.text ?? outcome.status}`);
   }
 
   /**

@@ -122,11 +122,12 @@ export class Engine {
     this.#observers = options.observers ?? [];
     this.#view = new View(options.sources, this.#circumstances);
     this.#units = new Units(options.planners);
-    this.#passes = new Passes(this.#view, (planner, key) => this.#markUnit(planner, key));
+    this.#passes = new Passes(this.#view, (planner, key, isUrgent) => this.#markUnit(planner, key, isUrgent));
     this.#rivals = new Rivals(this.#view);
     this.#madeAnew = new MadeAnew(this.#view, options.warn);
     this.#problems = new Problems(this.#view, this.#rivals, this.#reversals, options.problem);
     this.#answers = new Answers({
+      units: this.#units,
       waiting: this.#waiting,
       reversals: this.#reversals,
       counters: this.counters,
@@ -333,8 +334,9 @@ export class Engine {
     else for (const key of keys) this.#markUnit(planner, key);
   }
 
-  #markUnit(planner: Planner, key: string): void {
+  #markUnit(planner: Planner, key: string, isUrgent = false): void {
     const unit = this.#units.find(planner, key);
+    if (isUrgent) this.#units.expedite(unit);
     this.#waiting.end(unit);
     this.#withoutRows.remove(unit);
     this.counters.fed++;

@@ -6,18 +6,28 @@ import { isGivenUp, newUnit } from "./unit.ts";
 
 export class Units {
   readonly #units: ReadonlyMap<Planner, Map<string, UnitState>>;
+  /** Those of them that come first. */
+  readonly #urgent: ReadonlyMap<Planner, Set<UnitState>>;
 
   /** @param planners in the order in which they are planned */
   constructor(planners: readonly Planner[]) {
     this.#units = new Map(planners.map((planner) => [planner, new Map<string, UnitState>()]));
+    this.#urgent = new Map(planners.map((planner) => [planner, new Set<UnitState>()]));
   }
 
   get planners(): Iterable<Planner> {
     return this.#units.keys();
   }
 
-  of(planner: Planner): Iterable<UnitState> {
-    return this.#units.get(planner)?.values() ?? [];
+  /** In the order in which they have come, but the urgent ones first: these may come once more. */
+  *of(planner: Planner): Generator<UnitState, void, void> {
+    yield* this.#urgent.get(planner) ?? [];
+    yield* this.#units.get(planner)?.values() ?? [];
+  }
+
+  /** Has a unit come first, until it is clean. */
+  expedite(unit: UnitState): void {
+    this.#urgent.get(unit.planner)?.add(unit);
   }
 
   some(planner: Planner, condition: (unit: UnitState) => boolean): boolean {
@@ -35,9 +45,14 @@ export class Units {
     return unit;
   }
 
+  has(unit: UnitState): boolean {
+    return this.#units.get(unit.planner)?.get(unit.key) === unit;
+  }
+
   /** A unit is clean. */
   remove(unit: UnitState): void {
     this.#units.get(unit.planner)?.delete(unit.key);
+    this.#urgent.get(unit.planner)?.delete(unit);
   }
 
   get size(): number {
@@ -76,18 +91,23 @@ export class Units {
   }
 }
 
+/** Units of one planner that a change may concern, and be a small one. */
+const FEW = 50;
+
+type Visit = (planner: Planner, key: string, isUrgent: boolean) => void;
+
 /**
  * Units that are to be planned, but have not been named yet: all of a planner (a full pass), or those that
  * changes concern. A few are named at a time, for there may be 100,000 of them.
  */
 export class Passes {
   readonly #view: View;
-  readonly #visit: (planner: Planner, key: string) => void;
+  readonly #visit: Visit;
   readonly #full = new Map<Planner, Iterator<string>>();
   readonly #leftovers = new Map<Planner, Iterator<string | null>>();
   readonly #fed = new Map<Planner, Iterator<string>>();
 
-  constructor(view: View, visit: (planner: Planner, key: string) => void) {
+  constructor(view: View, visit: Visit) {
     this.#view = view;
     this.#visit = visit;
   }
@@ -101,11 +121,19 @@ export class Passes {
   /**
    * Adds what a batch of changes concerns, and names so many at most. If some of an earlier batch have not
    * been named yet, all are: nothing is planned before, and who changes much without end must not keep it so.
+   *
+   * What a small change concerns is urgent: a withdrawal must not wait for 60,000 new routes of another zone.
    */
   add(fed: readonly (readonly [Planner, Iterable<string>])[], most: number): void {
     const now = this.#fed.size > 0 ? Number.POSITIVE_INFINITY : most;
     this.#take(this.#fed, now);
-    for (const [planner, keys] of fed) this.#fed.set(planner, keys[Symbol.iterator]());
+    for (const [planner, keys] of fed) {
+      const rest = keys[Symbol.iterator]();
+      const first = firstOf(rest, FEW + 1);
+      const isSmall = first.length <= FEW;
+      for (const key of first) this.#visit(planner, key, isSmall);
+      if (!isSmall) this.#fed.set(planner, rest);
+    }
     this.#take(this.#fed, now);
   }
 
@@ -135,9 +163,20 @@ export class Passes {
           passes.delete(planner);
           break;
         }
-        if (next.value !== null) this.#visit(planner, next.value);
+        if (next.value !== null) this.#visit(planner, next.value, false);
       }
     }
     return left;
   }
+}
+
+/** Takes so many at most, and leaves the iterator open. */
+function firstOf(keys: Iterator<string>, most: number): string[] {
+  const first: string[] = [];
+  while (first.length < most) {
+    const next = keys.next();
+    if (next.done === true) break;
+    first.push(next.value);
+  }
+  return first;
 }

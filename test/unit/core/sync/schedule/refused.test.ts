@@ -71,6 +71,20 @@ it("a read-only server is asked once a second, however many units there are", ()
   expect(engine.counters.committed).toBe(3);
 });
 
+it("one unit is named for a read-only server, whichever comes first, and another one when that is done", () => {
+  start("a", "b", "c");
+  const refuse = (now: number) => {
+    next(now);
+    answer({ status: "unavailable", text: "not allowed", lasting: true }, now);
+    return engine.problems.map(({ unit }) => unit.key);
+  };
+  expect(refuse(0)).toEqual(["a"]);
+  feed("c");
+  expect(refuse(1000)).toEqual(["a"]);
+  script.wanted.delete("a");
+  expect(refuse(2000)).toEqual(["c"]);
+});
+
 it("nobody is told that all is in place while a server is read-only", () => {
   const told: string[] = [];
   const plan = (key: string) => told.push(key);

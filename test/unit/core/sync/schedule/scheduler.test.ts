@@ -170,6 +170,34 @@ test("independent units that one batch feeds are written in the order of their k
   expect(serve(new Set())).toEqual(["lr1 a", "lr1 b", "lr2 a", "lr2 b"]);
 });
 
+describe("with thousands of units to be written", () => {
+  const many = Array.from({ length: 2500 }, (_, n) => `unit${n}`);
+
+  it.each(["late", "unit2499"])("what a small change concerns comes first, and once: %s", (key) => {
+    start(...many);
+    next(0);
+    answer({ status: "unknown" }, 0);
+    script.wanted.add(key);
+    feed(key);
+    expect(serve(new Set())).toEqual([key, ...many.filter((other) => other !== key)]);
+  });
+
+  it("what a large one concerns goes to the end, and not before a later small one", () => {
+    const more = many.map((key) => `more ${key}`);
+    const feeds: Planner["feeds"] = {
+      icSb: { Gateway: ({ new: row }) => (row?.name === "large" ? more : ["late"]) },
+    };
+    useEngine([{ ...script.planner, feeds }]);
+    start(...many);
+    next(0);
+    answer({ status: "unknown" }, 0);
+    for (const key of [...more, "late"]) script.wanted.add(key);
+    feed("large");
+    feed("small");
+    expect(serve(new Set())).toEqual(["late", ...many, ...more]);
+  });
+});
+
 describe("the last planner", () => {
   let last: string[];
 
