@@ -9,7 +9,7 @@ import type { PortBinding as IcPortBinding, Route as IcRoute } from "../schema/i
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { DatapathBinding, LearnedRoute } from "../schema/sb.ts";
 import type { Batch, RowChange } from "./changes.ts";
-import { bothRows, changedElements, touched } from "./changes.ts";
+import { bothRows, changedElements, optionChanged, touched } from "./changes.ts";
 import { joinKey } from "./keys.ts";
 import { fact, trait } from "./memo.ts";
 import type { Note, Subject } from "./subject.ts";
@@ -251,12 +251,22 @@ export function routerOf(view: View, binding: IcPortBinding): string[] {
 }
 
 /** The router (none or one) that the global database knows behind a switch port. */
-export function routerBehind(view: View, port: LogicalSwitchPort): string[] {
+function routerBehind(view: View, port: LogicalSwitchPort): string[] {
   const binding = view.icSbIndexes.portByName.get(port.name);
   return binding === undefined ? [] : routerOf(view, binding);
 }
 
-/** The same of ports that came to a transit switch or left it; of all, if it stands for another one now. */
+/** The same of a port that may lead to another router now: its key and state are nothing to routes. */
+export function routersOfChangedPort(view: View, change: RowChange<LogicalSwitchPort>): string[] {
+  return isRewired(change) ? bothRows(change).flatMap((port) => routerBehind(view, port)) : [];
+}
+
+/** Whether a switch port came, went, or has another name, type or peer. */
+export function isRewired(change: RowChange<LogicalSwitchPort>): boolean {
+  return touched(change, "name") || touched(change, "type") || optionChanged(change, "router-port");
+}
+
+/** The routers of ports that came to a transit switch or left it; of all, if it stands for another one now. */
 export function routersOfChangedSwitch(
   view: View,
   change: RowChange<LogicalSwitch>,

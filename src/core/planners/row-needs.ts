@@ -10,7 +10,7 @@
  */
 import type { Condition } from "ovsdb-client-ts";
 import type { RowChange, RowOf, View } from "../model/index.ts";
-import { balancersNamedBy, fact, isTrue, portGroupOf, touched } from "../model/index.ts";
+import { balancersNamedBy, fact, isRewired, isTrue, portGroupOf, touched } from "../model/index.ts";
 import type { NamedRow, Need, NeedFeeds } from "../planning/index.ts";
 
 /** Rows of a table that have one of some values in a column. */
@@ -29,6 +29,9 @@ const identity: Pick<NeedFeeds, "nb" | "icSb"> = {
  * that they need no condition once they are made: a server that is given other ones looks at all its rows.
  */
 const remotePorts: NamedRow = { column: "type", value: "remote", port: null };
+
+/** So are those to routers: one that is attached comes together with its switch, and nobody waits for it. */
+const routerPorts: NamedRow = { ...remotePorts, value: "router" };
 
 const switchPorts: Need = {
   database: "nb",
@@ -51,7 +54,8 @@ const switchPorts: Need = {
   },
   rows: (view) => [
     remotePorts,
-    ...Array.from(portsOfTransitSwitches(view), (value) => ({ column: "_uuid", value, port: null })),
+    routerPorts,
+    ...portsOfOtherTypes(view),
     // Ports of these names are in the way, wherever they are.
     ...namesOfGlobalPorts(view).map((port) => ({ column: "name", value: port, port })),
   ],
@@ -62,10 +66,15 @@ function transitSwitchTouched(change: RowChange<RowOf<"nb", "Logical_Switch">>):
   return isOne && (touched(change, "ports") || touched(change, "other_config"));
 }
 
-function* portsOfTransitSwitches(view: View): Generator<string, void, void> {
+/** Those of transit switches that no type brings, as far as it is known. */
+function* portsOfOtherTypes(view: View): Generator<NamedRow, void, void> {
   for (const name of view.nbIndexes.switchByTransitSwitch.keys())
     for (const row of view.nbIndexes.switchByTransitSwitch.find(name))
-      for (const uuid of row.ports) if (view.nb.Logical_Switch_Port.get(uuid)?.type !== "remote") yield uuid;
+      for (const uuid of row.ports) {
+        const type = view.nb.Logical_Switch_Port.get(uuid)?.type;
+        if (type !== remotePorts.value && type !== routerPorts.value)
+          yield { column: "_uuid", value: uuid, port: null };
+      }
 }
 
 /** Names that a port which is none of another zone's, and on no transit switch, may have taken. */
@@ -172,10 +181,8 @@ const southBindings: Need = {
   table: "Port_Binding",
   feeds: {
     nb: {
-      Logical_Switch_Port: ({ old, new: now }) =>
-        old?.name !== now?.name ||
-        old?.type !== now?.type ||
-        old?.options.get("router-port") !== now?.options.get("router-port"),
+      Logical_Switch_Port: isRewired,
+      Logical_Switch: transitSwitchTouched,
       ...identity.nb,
     },
     sb: { Port_Binding: ({ old, new: now }) => old?.options.get("peer") !== now?.options.get("peer") },
@@ -220,7 +227,14 @@ function* bindingsOfOwnPorts(view: View): Generator<NamedRow, void, void> {
 
 function* ownPorts(view: View): Generator<RowOf<"nb", "Logical_Switch_Port">, void, void> {
   const { switchPortByType } = view.nbIndexes;
-  for (const type of switchPortByType.keys()) if (type !== "remote") yield* switchPortByType.find(type);
+  for (const type of switchPortByType.keys())
+    if (type !== "remote")
+      yield* switchPortByType.find(type).filter((port) => homeOf(view, port) !== undefined);
+}
+
+/** The transit switch that the switch of a port claims to stand for. */
+function homeOf(view: View, port: RowOf<"nb", "Logical_Switch_Port">): string | undefined {
+  return view.nbIndexes.switchByPort.get(port._uuid)?.other_config.get("interconn-ts");
 }
 
 function* monitoredHere(view: View): Generator<string, void, void> {
@@ -301,7 +315,7 @@ function* attachedSwitches(view: View): Generator<string, void, void> {
   if (view.zone === null) return;
   for (const binding of view.icSbIndexes.portByZone.find(view.zone)) yield binding.transit_switch;
   for (const port of view.nbIndexes.switchPortByType.find("router")) {
-    const name = view.nbIndexes.switchByPort.get(port._uuid)?.other_config.get("interconn-ts");
+    const name = homeOf(view, port);
     if (name !== undefined) yield name;
   }
 }

@@ -97,14 +97,20 @@ export const serviceMonitors: Planner = {
   plan(unit, view, plan) {
     const mac = view.sb.SB_Global.first()?.options.get("svc_monitor_mac");
     if (view.zone === null || !view.can("service monitors") || mac === undefined) return;
-    const [direction, target = "", first = "", ...rest] = splitKey(unit);
-    const key = joinKey(first, ...rest);
+    const [direction, target = "", port = "", ...rest] = splitKey(unit);
+    const key = joinKey(port, ...rest);
     if (direction === PUSH) planPush(view, plan, target, key, mac);
-    // Which monitors there is room for depends on the ports of all.
-    else if (view.awaited.size > 0) plan.wait();
+    else if (lacksPorts(view, port)) plan.wait();
     else planPull(view, plan, key, mac);
   },
 };
+
+/** Whether the monitors of a port have to wait: for it, or for others that may take their room. */
+function lacksPorts(view: View, port: string): boolean {
+  if (view.awaited.size === 0) return false;
+  const isCrowded = (one: IcServiceMonitor) => isBeyondLimit(view, one.source_availability_zone, 0);
+  return view.awaited.has(port) || view.icSbIndexes.monitorByPort.find(port).some(isCrowded);
+}
 
 function unitOf(direction: string, target: string, key: string): string {
   return joinKey(direction, target, key);

@@ -59,6 +59,8 @@ function addRoutes({ sandbox }: World, transitSwitch: string, count: number): Pr
 }
 
 const ON_TS1 = ["ts1-az1", "ts1-az2"];
+/** Ports to routers are read wherever they are. */
+const READ = ["ls1-lr1", ...ON_TS1];
 
 describe("a controller", { timeout: 3 * PATIENCE }, () => {
   it("reads the ports of transit switches and their peers, not those of thousands of machines", async () => {
@@ -67,7 +69,7 @@ describe("a controller", { timeout: 3 * PATIENCE }, () => {
     const bindings = [...ON_TS1, "cr-lr1-ts1", "lr1-ts1"].filter((name) => names(az1, "sb").includes(name));
     await addUnrelated(world);
     await settled();
-    expect(names(az1, "nb")).toEqual(ON_TS1);
+    expect(names(az1, "nb")).toEqual(READ);
     expect(names(az1, "sb")).toEqual(bindings.sort());
     expect(bindings).toContain("lr1-ts1");
     expect([...az1.connections.nb.replica.table("Load_Balancer")]).toEqual([]);
@@ -107,7 +109,7 @@ describe("a controller", { timeout: 3 * PATIENCE }, () => {
         });
     });
     await settled();
-    expect(names(az1, "nb")).toEqual([...ON_TS1, ...ports].sort());
+    expect(names(az1, "nb")).toEqual([...READ, ...ports].sort());
     await az1.close();
     const before = transactionCounts(sandbox);
     expect(await syncOnce(sandbox, "az1")).toEqual([]);
@@ -173,6 +175,20 @@ describe("a controller", { timeout: 3 * PATIENCE }, () => {
     expect(az1.view.nbIndexes.switchPortByName.get("second")?.type).toBe("remote");
   });
 
+  it("holds nothing up for a router's new port on a transit switch", async () => {
+    const { sandbox, az1, settled } = await twoZones();
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+    await settled();
+    const lacking = new Set<string>();
+    const known = az1.until(() => {
+      for (const table of az1.view.incomplete) lacking.add(table);
+      return az1.view.icSbIndexes.portByName.has("ts2-az1");
+    }, AbortSignal.timeout(PATIENCE));
+    await joinSwitch(sandbox, "az1", 1, "ts2");
+    await known;
+    expect([...lacking].filter((table) => table !== "icSb.Route")).toEqual([]);
+  });
+
   it("sees that a port has taken the name of one that was a remote port", async () => {
     const { sandbox, az1, settled, nbctl } = await twoZones();
     // The port was asked for by its name before it was there. Whatever is asked for next, that is not any
@@ -189,7 +205,7 @@ describe("a controller", { timeout: 3 * PATIENCE }, () => {
       transaction.mutate("Logical_Switch", ls1?._uuid ?? "", "ports", "insert", ports);
     });
     await settled();
-    expect(names(az1, "nb")).toEqual(["extra", ...ON_TS1]);
+    expect(names(az1, "nb")).toEqual(["extra", ...READ]);
     expect(az1.view.nbIndexes.switchPortByName.get("ts1-az2")?.type).toBe("");
     expect(az1.engine.counters.refused).toBe(refused);
   });

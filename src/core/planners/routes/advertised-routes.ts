@@ -23,11 +23,11 @@ import {
   leadsToTransitSwitch,
   networkKey,
   prefixKey,
-  routerBehind,
   routerOf,
   routersBehindPort,
   routersOfBalancer,
   routersOfChangedGroup,
+  routersOfChangedPort,
   routersOfChangedSwitch,
   routersOfDatapath,
   routersOfRoute,
@@ -100,7 +100,7 @@ export const advertisedRoutes: Planner = {
       Logical_Switch: (change, view, batch) =>
         routersOfChangedSwitch(view, change, batch).map((uuid) => allUnitsOf(view, uuid)),
       Logical_Switch_Port: (change, view) =>
-        bothRows(change).flatMap((port) => routerBehind(view, port).map((uuid) => allUnitsOf(view, uuid))),
+        routersOfChangedPort(view, change).map((uuid) => allUnitsOf(view, uuid)),
     },
     sb: {
       Learned_Route: (change, view, batch) =>

@@ -15,11 +15,11 @@ import {
   leadsToTransitSwitch,
   learnedFrom,
   networkKey,
-  routerBehind,
   routerOf,
   routersBehindPort,
   routersOfBalancer,
   routersOfChangedGroup,
+  routersOfChangedPort,
   routersOfChangedSwitch,
   routersOfDatapath,
   routersOfRoute,
@@ -78,7 +78,7 @@ export const LEARNING_FEEDS: Planner["feeds"] = {
     Logical_Switch: (change, view, batch) =>
       routersOfChangedSwitch(view, change, batch).map((uuid) => unitsOf(view, uuid)),
     Logical_Switch_Port: (change, view) =>
-      bothRows(change).flatMap((port) => routerBehind(view, port).map((uuid) => unitsOf(view, uuid))),
+      routersOfChangedPort(view, change).map((uuid) => unitsOf(view, uuid)),
   },
   icSb: {
     Port_Binding: (change, view) =>

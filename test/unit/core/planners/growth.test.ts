@@ -235,6 +235,17 @@ describe.each([learnedRoutes, advertisedRoutes])("$name has nothing planned agai
       feeds: [],
     },
     {
+      name: "a port gets its tunnel key, and comes up",
+      given,
+      change: (world) =>
+        world.change("nb", {
+          update: "Logical_Switch_Port",
+          uuid: "lsp0",
+          row: { up: true, options: { "router-port": "lrp0", "requested-tnl-key": "1" } },
+        }),
+      feeds: [],
+    },
+    {
       name: "a load balancer gets other backends",
       given,
       change: (world) =>

@@ -1,7 +1,9 @@
-import { describe } from "vitest";
+import { describe, expect, it } from "vitest";
 import { serviceMonitors } from "../../../../src/core/planners/service-monitors.ts";
 import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
+import { World } from "../../../harness/memory/rows.ts";
 import { itPlans, rows, zones } from "./cases.ts";
+import { outcomeOf } from "./planned.ts";
 
 const mac: Rows = { sb: { SB_Global: [{ options: { svc_monitor_mac: "02:00:00:00:00:99" } }] } };
 const key = {
@@ -197,4 +199,16 @@ describe("a monitor that another zone asks for", () => {
       ],
     },
   ]);
+});
+
+it.each([
+  { port: "vm1", most: "1", waits: 1 },
+  { port: "another", most: "1", waits: 0 },
+  { port: "another", most: "0", waits: 1 },
+])("while $port is asked for, and $most may be run, $waits wait", ({ port, most, waits }) => {
+  const given = rows(zones({ "ic-max-svc-monitors": most }), mac, backend(), global("az2", "az1"));
+  const { view } = new World(given);
+  const outcome = view.supposing({ awaited: new Set([port]) }, () => outcomeOf(serviceMonitors, view));
+  expect(outcome.waits).toHaveLength(waits);
+  expect(outcome.does).toEqual(waits === 0 ? [pulled] : []);
 });
