@@ -16,6 +16,8 @@ const LARGE = 50_000;
 
 let mayBegin = true;
 let received = 0;
+/** Whether the log has said something. Who took over would repeat it, and that is not worth the speed. */
+let hasLogged = false;
 /** What the log has said before anything was waited for: who takes over says it again. */
 let held: Uint8Array[] | null = [];
 
@@ -47,7 +49,7 @@ export class Conversation {
 
   /** Hands over if that was much. */
   received(bytes: Uint8Array, descriptor: number): void {
-    if (!mayBegin) {
+    if (!mayBegin || hasLogged) {
       // Nobody will hear of it, and a line may wait for days.
       this.#turns.length = 0;
       return;
@@ -76,6 +78,7 @@ export function lacking(): never {
 export function print(descriptor: number, bytes: Uint8Array): number {
   if (descriptor === 1) stay();
   else if (held !== null) return held.push(bytes) && bytes.length;
+  else hasLogged = true;
   return system.write(descriptor, bytes);
 }
 
@@ -83,6 +86,7 @@ export function print(descriptor: number, bytes: Uint8Array): number {
 export function release(): void {
   const all = held ?? [];
   held = null;
+  hasLogged ||= all.length > 0;
   for (const bytes of all) writeWhole(2, bytes);
 }
 

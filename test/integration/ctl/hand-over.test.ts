@@ -70,5 +70,9 @@ test.runIf(IS_NATIVE)(
     expect(await both("set", "Transit_Switch", "ts1", "external_ids:a=short")).toMatchObject({ status: 0 });
     expect(await both("get", "Transit_Switch", "ts1", "external_ids:a")).toMatchObject({ stdout: "short\n" });
     expect(proxy.connections).toBe(3);
+
+    const warned = await both("create", "Connection", "target=x", "--", "list", "Transit_Switch");
+    expect(warned.stderr.match(/will have no effect/g)).toHaveLength(1);
+    expect(warned.stdout).toContain("x".repeat(100_000));
   },
 );
