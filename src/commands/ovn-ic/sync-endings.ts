@@ -2,7 +2,7 @@
 
 import { DATABASE_NAMES, describeOrphans, SCHEMAS } from "../../core/model/index.ts";
 import { describeFormerZone, describeNamelessZone, formerZone } from "../../core/planners/index.ts";
-import type { Problem } from "../../core/planning/index.ts";
+import { describeProblem } from "../../core/planning/index.ts";
 import type { Controller } from "../../core/sync/run/index.ts";
 import type { SyncReport } from "./sync-output.ts";
 
@@ -64,10 +64,6 @@ export function missing({ connections }: Controller, which = (_: AnyConnection) 
     const { failure } = connections[name];
     return failure === null ? SCHEMAS[name].name : `${SCHEMAS[name].name} (${failure})`;
   });
-}
-
-export function describeProblem({ unit, name, text }: Problem): string {
-  return `${unit.planner.name}: ${name}: ${text}`;
 }
 
 /** Milliseconds of silence after which a server that does not answer is named. */

@@ -2,7 +2,7 @@
 
 import { RULES } from "../../core/planners/index.ts";
 import type { PlannedTransaction } from "../../core/planning/index.ts";
-import { describeRows } from "../../core/planning/index.ts";
+import { describeProblem, describeRows } from "../../core/planning/index.ts";
 import { printable, printableJson } from "../../core/printable.ts";
 import type { ControllerState } from "../../core/sync/run/index.ts";
 import { Controller } from "../../core/sync/run/index.ts";
@@ -11,7 +11,7 @@ import { RateLimit } from "../../daemon/rate-limit.ts";
 import type { EndSignals } from "./end-signals.ts";
 import { Findings } from "./findings.ts";
 import type { ServedPage } from "./live/serve.ts";
-import { describeProblem, IMPATIENCE, sayWhoIsMissing } from "./sync-endings.ts";
+import { IMPATIENCE, sayWhoIsMissing } from "./sync-endings.ts";
 import type { Options } from "./sync-options.ts";
 import { connectOptions } from "./sync-options.ts";
 import type { SyncReport } from "./sync-output.ts";

@@ -6,13 +6,14 @@
 import type { Command } from "commander";
 import { ConnectionError } from "ovsdb-client-ts";
 import { RULES } from "../../core/planners/index.ts";
+import { describeProblem } from "../../core/planning/index.ts";
 import { rehearse } from "../../core/rehearsal/index.ts";
 import type { ControllerOptions } from "../../core/sync/run/index.ts";
 import { Controller } from "../../core/sync/run/index.ts";
 import { CommandError, keepCompiled } from "../cli/index.ts";
 import { checkRemotes } from "../cli/remotes.ts";
 import { EndSignals } from "./end-signals.ts";
-import { describeProblem, notTakingPart, refused } from "./sync-endings.ts";
+import { notTakingPart, refused } from "./sync-endings.ts";
 import { northdHasBound } from "./sync-northd.ts";
 import type { Options } from "./sync-options.ts";
 import { connectOptions, syncOptions } from "./sync-options.ts";

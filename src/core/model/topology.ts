@@ -256,7 +256,7 @@ function routerBehind(view: View, port: LogicalSwitchPort): string[] {
   return binding === undefined ? [] : routerOf(view, binding);
 }
 
-/** The same of a port that may lead to another router now: its key and state are nothing to routes. */
+/** The same of a port that may lead elsewhere now: its key and its state are nothing to routes. */
 export function routersOfChangedPort(view: View, change: RowChange<LogicalSwitchPort>): string[] {
   return isRewired(change) ? bothRows(change).flatMap((port) => routerBehind(view, port)) : [];
 }

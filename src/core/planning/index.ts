@@ -28,4 +28,4 @@ export {
   TunnelKeys,
   willBeFree,
 } from "./tunnel-keys.ts";
-export { unitName } from "./unit-name.ts";
+export { describeProblem, unitName } from "./unit-name.ts";

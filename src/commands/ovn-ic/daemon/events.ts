@@ -5,8 +5,8 @@
 import { subscribe } from "node:diagnostics_channel";
 import type { Log as ClientLog, TransactMessage } from "ovsdb-client-ts";
 import { stringifyJson } from "ovsdb-client-ts";
-import type { PlannedTransaction, Problem } from "../../../core/planning/index.ts";
-import { GLOBAL_LOCK } from "../../../core/planning/index.ts";
+import type { PlannedTransaction } from "../../../core/planning/index.ts";
+import { describeProblem, GLOBAL_LOCK } from "../../../core/planning/index.ts";
 import { printable } from "../../../core/printable.ts";
 import type { Controller, ControllerOptions } from "../../../core/sync/run/index.ts";
 import { ZONE_LOCK } from "../../../core/sync/run/index.ts";
@@ -95,8 +95,4 @@ function sayCommitted(log: Log, controller: Controller, { database, parts }: Pla
     "ovn_ic",
     () => `${database}: committed ${operations.length} operations of ${parts.length} objects`,
   );
-}
-
-function describeProblem({ unit, name, text }: Problem): string {
-  return `${unit.planner.name}: ${name}: ${text}`;
 }

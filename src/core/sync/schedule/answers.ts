@@ -136,9 +136,10 @@ export class Answers {
    */
   #refused(database: DatabaseName, units: readonly UnitState[], outcome: Outcome, now: number): void {
     this.#counters.refused++;
+    const isAgain = units.some(({ refusers }) => refusers.includes(database));
     for (const unit of units) refused(unit, database);
     const [first] = units;
-    if (first === undefined || units.every((unit) => unit.refusals === 1)) return;
+    if (first === undefined || !isAgain) return;
     if (units.length === 1) {
       this.#waiting.refusedAlone(first, now);
       this.#options.problems.report([first], `${database}: ${outcome.text ?? outcome.status}`);

@@ -39,8 +39,8 @@ export type Phase =
 
 /** What servers have said of a unit lately. */
 interface Record {
-  /** Refusals since the last success, those that it suffered alone, and by which database. */
-  readonly refusals: number;
+  /** Since the last success: who has refused it, how often it was alone then, and who was the last. */
+  readonly refusers: readonly DatabaseName[];
   readonly alone: number;
   readonly refusedBy: DatabaseName | null;
   /** Commits since the last empty plan. */
@@ -56,6 +56,7 @@ interface Record {
 export type UnitState = Unit & { readonly phase: Phase } & Record;
 
 const DUE_NOW: Phase = { name: "due", from: 0 };
+const NOBODY: readonly DatabaseName[] = [];
 
 /** Commits of a unit in a row, without an empty plan between them, after which it is slowed down. */
 export const MAX_COMMITS = 10;
@@ -68,7 +69,7 @@ export function newUnit({ planner, key }: Unit): UnitState {
     planner,
     key,
     phase: DUE_NOW,
-    refusals: 0,
+    refusers: NOBODY,
     alone: 0,
     refusedBy: null,
     commits: 0,
@@ -141,7 +142,7 @@ export function accepted(unit: UnitState, database: DatabaseName): void {
   record.lasting = false;
   // What another one has refused is refused still.
   if (unit.refusedBy !== null && unit.refusedBy !== database) return;
-  record.refusals = 0;
+  record.refusers = NOBODY;
   record.alone = 0;
   record.refusedBy = null;
   record.problem = null;
@@ -149,7 +150,7 @@ export function accepted(unit: UnitState, database: DatabaseName): void {
 
 /** A database has refused a transaction in which it was, alone or with others. */
 export function refused(unit: UnitState, database: DatabaseName): void {
-  writable(unit).refusals++;
+  if (!unit.refusers.includes(database)) writable(unit).refusers = [...unit.refusers, database];
   writable(unit).refusedBy = database;
 }
 

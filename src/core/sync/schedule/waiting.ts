@@ -90,8 +90,9 @@ export class Waiting {
   }
 
   /**
-   * The units of the groups whose turn it is: their time has come, their databases are free, and all of them
-   * may be planned. The databases of groups whose time has come are reserved until these had their turn.
+   * The units of the groups whose turn it is: those whose time has come and who may be planned, once their
+   * databases are free. Until then they reserve these. Who is held reserves nothing, for what it waits for
+   * may be a unit that writes there, and the rest of its group goes without it.
    */
   takeGroups(
     isFree: (database: DatabaseName) => boolean,
@@ -106,18 +107,16 @@ export class Waiting {
         waiting.push(group);
         continue;
       }
-      const units = group.units.filter((unit) => groupOf(unit) === group);
+      const members = group.units.filter((unit) => groupOf(unit) === group);
+      const units = members.filter(({ phase, planner }) => phase.from === 0 && !isHeld(planner));
+      // One that has had its turn is found empty the next time.
+      if (members.length > 0) waiting.push(group);
       if (units.length === 0) continue;
-      if (units.some(({ phase }) => phase.from > 0)) {
-        waiting.push(group);
-        continue;
-      }
       const writes = new Set(units.flatMap(({ planner }) => planner.writes)).add(group.database);
-      const mayPlan = units.every((unit) => !isInFlight(unit) && !isHeld(unit.planner));
-      const ready = mayPlan && [...writes].every((name) => isFree(name) && !reserved.has(name));
+      const ready =
+        !units.some(isInFlight) && [...writes].every((name) => isFree(name) && !reserved.has(name));
       for (const database of writes) reserved.add(database);
       if (ready) taken.push(units);
-      else waiting.push(group);
     }
     this.#groups = waiting;
     return taken.flat();

@@ -8,6 +8,7 @@ import {
   makeEngine,
   next,
   reported,
+  Script,
   script,
   serve,
   start,
@@ -101,6 +102,40 @@ it("nobody is told that all is in place while a server is read-only", () => {
   }
   serve(new Set(), 2000);
   expect(told).toEqual(["all"]);
+});
+
+describe("who was refused again and again keeps nobody from the server while it waits", () => {
+  it.each(["for all others", "for rows"])("%s", (what) => {
+    const other = new Script();
+    const feeds = { icSb: { Route: () => [] } };
+    useEngine([script.planner, { ...other.planner, feeds, last: what === "for all others" }]);
+    other.wanted.add("refused");
+    start();
+    expect(serve(new Set(["refused"]))).toEqual([]);
+    if (what === "for rows") engine.setIncomplete(new Set(["icSb.Route"]));
+    script.wanted.add("gateway");
+    feed("gateway");
+    expect(keys(next(1000))).toEqual([["gateway"]]);
+    script.wanted.clear();
+    answer({ status: "committed" }, 1000);
+    engine.setIncomplete(new Set());
+    expect(keys(next(1000))).toEqual([["refused"]]);
+  });
+});
+
+it("a race that is lost at two servers is one race", () => {
+  const plan: Planner["plan"] = (name, view, plan) => {
+    script.planner.plan(name, view, plan);
+    plan.insert("icNb", "Transit_Switch", { name }, { why: name });
+  };
+  useEngine([{ ...script.planner, writes: ["icNb", "icSb"], plan }]);
+  start("a");
+  for (const problems of [0, 2]) {
+    expect(next(0)).toHaveLength(2);
+    answer({ status: "tryAgain" }, 0);
+    answer({ status: "tryAgain" }, 0);
+    expect(reported).toHaveLength(problems);
+  }
 });
 
 describe("a refused transaction", () => {
