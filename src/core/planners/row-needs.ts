@@ -288,6 +288,7 @@ const southAddressSets: Need = {
 const globalRoutes: Need = {
   database: "icSb",
   table: "Route",
+  inTurn: true,
   feeds: {
     nb: {
       Logical_Switch: transitSwitchTouched,
@@ -301,10 +302,11 @@ const globalRoutes: Need = {
       ...identity.icSb,
     },
   },
-  where: (view) => [
-    ...among("availability_zone", ourRows(view)),
-    ...among("transit_switch", attachedSwitches(view)),
-  ],
+  where: (view) =>
+    ourRows(view).length > 0 && [
+      ...among("availability_zone", ourRows(view)),
+      ...among("transit_switch", attachedSwitches(view)),
+    ],
 };
 
 /**

@@ -26,6 +26,8 @@ interface NeededTable {
    * trifle.
    */
   readonly byUuid?: boolean;
+  /** Whether all zones ask the global server for much of it when they start, and should take turns. */
+  readonly inTurn?: boolean;
   /** Changes after which other rows may be needed. */
   readonly feeds: NeedFeeds;
 }

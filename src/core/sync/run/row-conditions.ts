@@ -15,6 +15,7 @@ import type { NamedRow, Need } from "../../planning/index.ts";
 import { keyOf } from "../../planning/index.ts";
 import type { Connections } from "./connections.ts";
 import { SingleRows } from "./single-rows.ts";
+import type { Turns } from "./turns.ts";
 
 /**
  * Conditions that are added at once, or a part of all if there are very many: a server looks at all its rows
@@ -41,6 +42,7 @@ export class RowConditions {
   readonly #connections: Connections;
   readonly #needs: readonly Need[];
   readonly #view: View;
+  readonly #turns: Turns | null;
   readonly #acknowledged: () => void;
   readonly #inDoubt: Set<Need>;
   readonly #asked = new Map<Need, Asked>();
@@ -49,12 +51,22 @@ export class RowConditions {
   readonly #whole = new Map<Need, Asked>();
   readonly #single = new Map<Need, SingleRows>();
 
-  /** @param acknowledged called whenever a server has sent what was asked for */
-  constructor(connections: Connections, needs: readonly Need[], view: View, acknowledged: () => void) {
+  /**
+   * @param turns for the needs that are `inTurn`; null: these are asked for at once, too
+   * @param acknowledged called whenever a server has sent what was asked for
+   */
+  constructor(
+    connections: Connections,
+    needs: readonly Need[],
+    view: View,
+    turns: Turns | null,
+    acknowledged: () => void,
+  ) {
     this.#connections = connections;
     this.#needs = needs;
     this.#inDoubt = new Set(needs);
     this.#view = view;
+    this.#turns = turns;
     this.#acknowledged = acknowledged;
   }
 
@@ -78,7 +90,13 @@ export class RowConditions {
     if (this.#inDoubt.size === 0) return;
     const requests = this.#view.facts.during(() => this.#changedRequests());
     this.#inDoubt.clear();
-    for (const [database, asked] of requests) void this.#ask(database, asked);
+    for (const [database, asked] of requests) {
+      const waits = ({ need, where }: Asked) =>
+        this.#turns !== null && need.inTurn === true && where !== false;
+      const [now, later] = [asked.filter((one) => !waits(one)), asked.filter(waits)];
+      if (now.length > 0) void this.#ask(database, now);
+      if (later.length > 0) void this.#turns?.take(() => this.#ask(database, later));
+    }
   }
 
   /** What is asked for now and wasn't before. */
