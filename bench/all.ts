@@ -8,16 +8,14 @@
  * (scripts/install-ovn.sh), and our own as one executable, if that was built (npm run build:native).
  */
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { directoriesOfC } from "./foreign.ts";
 import type { FullRun } from "./results/report.ts";
 import { document, latencyPlot } from "./results/report.ts";
 
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");
-const sid = join(process.env.OVN_SID_ROOT ?? join(root, ".cache/ovn-sid"), "usr/bin");
-const hasSid = existsSync(join(sid, "ovn-ic"));
-if (!hasSid) process.stderr.write(`bench: there is no ${sid}: only the system's C programs are measured\n`);
 
 /**
  * What a benchmark prints with --json; what it is at, it says on stderr. It exits with 1 where the programs
@@ -36,7 +34,7 @@ function run(part: string, name: string, ...options: readonly string[]): unknown
 }
 
 const saved = process.argv[2];
-const against = ["/usr/bin", ...(hasSid ? [sid] : [])];
+const against = directoriesOfC();
 const measured: unknown =
   saved === undefined
     ? {

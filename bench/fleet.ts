@@ -4,11 +4,19 @@
  *
  *     npm run bench -- fleet [--zones=N,N] [--routes=N] [--runs=N] [--relays=N] [--against=PATH]...
  *       [--alone] [--json]
+ *
+ * With --full: 4, 16 and 50 zones, written to bench/FLEET.md. That takes some 25 minutes.
  */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { runFleet } from "./fleet/session.ts";
+import { directoriesOfC } from "./foreign.ts";
+import type { FleetResult } from "./results/fleet.ts";
+import { fleetDocument, fleetPlot, fleetTable } from "./results/fleet.ts";
+import type { Contender } from "./sync/contender.ts";
 import { contenderAt, fromRelays, natives, ours } from "./sync/contender.ts";
-import { describeMachine, formatTable, summarize } from "./sync/report.ts";
+import { describeMachine, summarize } from "./sync/report.ts";
 import type { SessionResult } from "./sync/session.ts";
 
 const { values } = parseArgs({
@@ -20,37 +28,51 @@ const { values } = parseArgs({
     limit: { type: "string", default: "300" },
     against: { type: "string", multiple: true, default: ["/usr/bin/ovn-ic"] },
     alone: { type: "boolean", default: false },
+    full: { type: "boolean", default: false },
     json: { type: "boolean", default: false },
   },
 });
 
-const relays = Number(values.relays);
-const contenders = [
-  ours(),
-  ...(relays > 0 ? [fromRelays(ours(), relays)] : []),
-  ...natives(),
-  ...(values.alone ? [] : values.against.map(contenderAt)),
-];
-const names = contenders.map(({ name }) => name);
 const machine = describeMachine();
-const results: { readonly zones: number; readonly rows: ReturnType<typeof summarize> }[] = [];
-for (const zones of values.zones.split(",").map(Number)) {
-  const runs: SessionResult[][] = contenders.map(() => []);
-  for (let run = 0; run < Number(values.runs); run++)
-    for (const [i, contender] of contenders.entries()) {
-      process.stderr.write(`${zones} zones, run ${run + 1}: ${contender.name}\n`);
-      const size = { zones, routes: Number(values.routes), limit: Number(values.limit) * 1000 };
-      const result = await runFleet(contender, size);
-      runs[i]?.push(result);
-      if (result.failure === null) continue;
-      process.stderr.write(`FAULT ${contender.name}: ${result.failure}\n`);
-      process.exitCode = 1;
-    }
-  const rows = summarize(runs);
-  results.push({ zones, rows });
-  if (!values.json)
-    console.log(`\n### ${zones} zones, ${values.routes} routes each\n\n${formatTable(names, rows)}`);
+const mine = [ours(), ...natives()];
+const results: FleetResult[] = [];
+if (values.full) {
+  const all = [...mine, ...directoriesOfC().map((directory) => contenderAt(join(directory, "ovn-ic")))];
+  await measure(4, all, 3);
+  await measure(16, all, 3);
+  await measure(50, [...mine, ...relayed(5)], 1);
+  // The bundle that runs this lies in dist/run.
+  const directory = join(import.meta.dirname, "../../bench");
+  writeFileSync(join(directory, "FLEET.md"), fleetDocument(results, machine));
+  writeFileSync(join(directory, "fleet.svg"), fleetPlot(results));
+} else {
+  const all = [
+    ...mine,
+    ...relayed(Number(values.relays)),
+    ...(values.alone ? [] : values.against.map(contenderAt)),
+  ];
+  for (const zones of values.zones.split(",")) await measure(Number(zones), all, Number(values.runs));
 }
-console.log(
-  values.json ? JSON.stringify({ machine, names, routes: Number(values.routes), results }) : `\n${machine}`,
-);
+console.log(values.json ? JSON.stringify({ machine, results }) : `\n${machine}`);
+
+/** The executable, if that was built, reading from so many relays. */
+function relayed(relays: number): Contender[] {
+  return relays > 0 ? mine.slice(-1).map((one) => fromRelays(one, relays)) : [];
+}
+
+async function measure(zones: number, contenders: readonly Contender[], times: number): Promise<void> {
+  const routes = Number(values.routes);
+  const runs: SessionResult[][] = contenders.map(() => []);
+  const faults: string[] = [];
+  for (let run = 1; run <= times; run++)
+    for (const [i, contender] of contenders.entries()) {
+      process.stderr.write(`${zones} zones, run ${run}: ${contender.name}\n`);
+      const one = await runFleet(contender, { zones, routes, limit: Number(values.limit) * 1000 });
+      runs[i]?.push(one);
+      if (one.failure !== null) faults.push(`${contender.name}: ${one.failure}`);
+    }
+  if (faults.length > 0) process.exitCode = 1;
+  const result = { zones, routes, names: contenders.map(({ name }) => name), rows: summarize(runs), faults };
+  results.push(result);
+  if (!values.json) console.log(`\n${fleetTable(result)}`);
+}

@@ -23,3 +23,12 @@ export function programAt(path: string): Program {
     schemas: join(tree, "usr/share/ovn"),
   };
 }
+
+/** Where the system's C programs are, and those of Debian sid if they have been installed. */
+export function directoriesOfC(): string[] {
+  // The bundle that runs this lies in dist/run.
+  const sid = join(process.env.OVN_SID_ROOT ?? join(import.meta.dirname, "../../.cache/ovn-sid"), "usr/bin");
+  if (existsSync(join(sid, "ovn-ic"))) return ["/usr/bin", sid];
+  process.stderr.write(`bench: there is no ${sid}: only the system's C programs are measured\n`);
+  return ["/usr/bin"];
+}

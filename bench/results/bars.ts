@@ -106,7 +106,7 @@ function short(metric: string): string {
   return metric.replace(", CPU", "").replace("cold start, peak ", "");
 }
 
-function bar(what: string, limit: number, readings: readonly Reading[]): Bar {
+export function bar(what: string, limit: number, readings: readonly Reading[]): Bar {
   const text = ({ beside, value }: Reading) => `${format(value)}${beside === "" ? "" : ` (${beside})`}`;
   return {
     what,
@@ -114,6 +114,14 @@ function bar(what: string, limit: number, readings: readonly Reading[]): Bar {
     measured: readings.length === 0 ? ["not measured"] : readings.map(text),
     met: readings.length === 0 ? null : readings.every(({ value }) => value <= limit),
   };
+}
+
+export function barTable(all: readonly Bar[]): string {
+  const lines = all.map(
+    ({ what, bar, measured, met }) =>
+      `| ${what} | ${bar} | ${measured.join("; ")} | ${met === null ? "" : met ? "yes" : "**no**"} |`,
+  );
+  return ["| what | bar | measured | met |", "|---|---|---|---|", ...lines].join("\n");
 }
 
 function format(value: number): string {

@@ -3,7 +3,7 @@ import type { Result } from "../ctl/scenarios.ts";
 import type { Row } from "../sync/report.ts";
 import { formatTable, NATIVE, OURS } from "../sync/report.ts";
 import type { Measured } from "./bars.ts";
-import { bars } from "./bars.ts";
+import { bars, barTable } from "./bars.ts";
 import { plot } from "./plot.ts";
 
 /** What the benchmarks have printed with --json. */
@@ -34,7 +34,7 @@ export function document(run: FullRun): string {
     "![Milliseconds until a new route is learned, over the routes that are there](latency.svg)",
     "## What is to be reached",
     "What our programs take, in parts of what the C program takes, unless it says otherwise; those in one executable, where they were measured.",
-    barTable(run),
+    barTable(bars(run)),
     "## The controller",
     ...sync.results.flatMap(({ title, rows, faults }) => [
       `### ${title}`,
@@ -113,14 +113,6 @@ export function latencyPlot({ sync }: Measured): string {
     curves.filter(({ points }) => points.length > 0),
     { x: "routes that are there", y: "ms until a new one is learned" },
   );
-}
-
-function barTable(run: Measured): string {
-  const lines = bars(run).map(
-    ({ what, bar, measured, met }) =>
-      `| ${what} | ${bar} | ${measured.join("; ")} | ${met === null ? "" : met ? "yes" : "**no**"} |`,
-  );
-  return ["| what | bar | measured | met |", "|---|---|---|---|", ...lines].join("\n");
 }
 
 function ctlTable(results: readonly Result[]): string {
