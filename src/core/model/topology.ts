@@ -250,6 +250,11 @@ export function routerOf(view: View, binding: IcPortBinding): string[] {
   return isOurs ? [id] : [];
 }
 
+/** Whether a switch port came, went, or has another name, type or peer. */
+export function isRewired(change: RowChange<LogicalSwitchPort>): boolean {
+  return touched(change, "name") || touched(change, "type") || optionChanged(change, "router-port");
+}
+
 /** The router (none or one) that the global database knows behind a switch port. */
 function routerBehind(view: View, port: LogicalSwitchPort): string[] {
   const binding = view.icSbIndexes.portByName.get(port.name);
@@ -261,12 +266,7 @@ export function routersOfChangedPort(view: View, change: RowChange<LogicalSwitch
   return isRewired(change) ? bothRows(change).flatMap((port) => routerBehind(view, port)) : [];
 }
 
-/** Whether a switch port came, went, or has another name, type or peer. */
-export function isRewired(change: RowChange<LogicalSwitchPort>): boolean {
-  return touched(change, "name") || touched(change, "type") || optionChanged(change, "router-port");
-}
-
-/** The routers of ports that came to a transit switch or left it; of all, if it stands for another one now. */
+/** The same of ports that came to a transit switch or left it; of all, if it stands for another one now. */
 export function routersOfChangedSwitch(
   view: View,
   change: RowChange<LogicalSwitch>,

@@ -8,10 +8,12 @@
  * What a planner makes of a unit must be the same without the rows that are not needed: when they leave, that
  * looks like their deletion.
  */
-import type { Condition } from "ovsdb-client-ts";
+import type { Condition, Uuid } from "ovsdb-client-ts";
 import type { RowChange, RowOf, View } from "../model/index.ts";
-import { balancersNamedBy, fact, isRewired, isTrue, portGroupOf, touched } from "../model/index.ts";
+import { balancersNamedBy, bothRows, fact, isRewired, isTrue, portGroupOf, touched } from "../model/index.ts";
 import type { NamedRow, Need, NeedFeeds } from "../planning/index.ts";
+
+type SwitchPort = RowOf<"nb", "Logical_Switch_Port">;
 
 /** Rows of a table that have one of some values in a column. */
 function among(column: string, values: Iterable<string>): Condition[] {
@@ -39,7 +41,7 @@ const switchPorts: Need = {
   byUuid: true,
   feeds: {
     nb: {
-      Logical_Switch_Port: (change) => touched(change, "type") || touched(change, "name"),
+      Logical_Switch_Port: portTouched,
       Logical_Switch: transitSwitchTouched,
       ...identity.nb,
     },
@@ -55,7 +57,9 @@ const switchPorts: Need = {
   rows: (view) => [
     remotePorts,
     routerPorts,
-    ...portsOfOtherTypes(view),
+    ...ownPorts(view)
+      .filter(({ row }) => row?.type !== "router")
+      .map(({ uuid }) => ({ column: "_uuid", value: uuid, port: null })),
     // Ports of these names are in the way, wherever they are.
     ...namesOfGlobalPorts(view).map((port) => ({ column: "name", value: port, port })),
   ],
@@ -66,16 +70,31 @@ function transitSwitchTouched(change: RowChange<RowOf<"nb", "Logical_Switch">>):
   return isOne && (touched(change, "ports") || touched(change, "other_config"));
 }
 
-/** Those of transit switches that no type brings, as far as it is known. */
-function* portsOfOtherTypes(view: View): Generator<NamedRow, void, void> {
-  for (const name of view.nbIndexes.switchByTransitSwitch.keys())
-    for (const row of view.nbIndexes.switchByTransitSwitch.find(name))
-      for (const uuid of row.ports) {
-        const type = view.nb.Logical_Switch_Port.get(uuid)?.type;
-        if (type !== remotePorts.value && type !== routerPorts.value)
-          yield { column: "_uuid", value: uuid, port: null };
-      }
+/** Ports to routers come and go with each tenant, and few are on transit switches. */
+function portTouched(change: RowChange<SwitchPort>, view: View): boolean {
+  const counts = ({ type, _uuid }: SwitchPort) => type !== "router" || view.nbIndexes.switchByPort.has(_uuid);
+  return isRewired(change) && bothRows(change).some(counts);
 }
+
+interface OwnPort {
+  readonly transitSwitch: string;
+  readonly uuid: Uuid;
+  /** undefined: it has yet to come. */
+  readonly row: SwitchPort | undefined;
+}
+
+/** The ports of transit switches that are not known to be another zone's. */
+const ownPorts = fact((view: View): readonly OwnPort[] => {
+  const ports: OwnPort[] = [];
+  const { switchByTransitSwitch } = view.nbIndexes;
+  for (const name of switchByTransitSwitch.keys())
+    for (const home of switchByTransitSwitch.find(name))
+      for (const uuid of home.ports) {
+        const row = view.nb.Logical_Switch_Port.get(uuid);
+        if (row?.type !== "remote") ports.push({ transitSwitch: String(name), uuid, row });
+      }
+  return ports;
+});
 
 /** Names that a port which is none of another zone's, and on no transit switch, may have taken. */
 const namesOfGlobalPorts = fact((view: View): readonly string[] => [...portsToBeMade(view)]);
@@ -181,7 +200,7 @@ const southBindings: Need = {
   table: "Port_Binding",
   feeds: {
     nb: {
-      Logical_Switch_Port: isRewired,
+      Logical_Switch_Port: portTouched,
       Logical_Switch: transitSwitchTouched,
       ...identity.nb,
     },
@@ -217,24 +236,12 @@ function binding(value: string, port: string): NamedRow {
  * always the same at once.
  */
 function* bindingsOfOwnPorts(view: View): Generator<NamedRow, void, void> {
-  for (const { name, options } of ownPorts(view)) {
+  for (const { name, options } of ownPorts(view).flatMap(({ row }) => row ?? [])) {
     yield binding(name, name);
     const southbound = view.sbIndexes.portByName.get(name);
     for (const peer of new Set([options.get("router-port"), southbound?.options.get("peer")]))
       if (peer !== undefined) yield* [binding(peer, name), binding(`cr-${peer}`, name)];
   }
-}
-
-function* ownPorts(view: View): Generator<RowOf<"nb", "Logical_Switch_Port">, void, void> {
-  const { switchPortByType } = view.nbIndexes;
-  for (const type of switchPortByType.keys())
-    if (type !== "remote")
-      yield* switchPortByType.find(type).filter((port) => homeOf(view, port) !== undefined);
-}
-
-/** The transit switch that the switch of a port claims to stand for. */
-function homeOf(view: View, port: RowOf<"nb", "Logical_Switch_Port">): string | undefined {
-  return view.nbIndexes.switchByPort.get(port._uuid)?.other_config.get("interconn-ts");
 }
 
 function* monitoredHere(view: View): Generator<string, void, void> {
@@ -292,7 +299,7 @@ const globalRoutes: Need = {
   feeds: {
     nb: {
       Logical_Switch: transitSwitchTouched,
-      Logical_Switch_Port: (change) => touched(change, "type") || touched(change, "name"),
+      Logical_Switch_Port: portTouched,
       ...identity.nb,
     },
     icSb: {
@@ -316,10 +323,7 @@ const globalRoutes: Need = {
 function* attachedSwitches(view: View): Generator<string, void, void> {
   if (view.zone === null) return;
   for (const binding of view.icSbIndexes.portByZone.find(view.zone)) yield binding.transit_switch;
-  for (const port of view.nbIndexes.switchPortByType.find("router")) {
-    const name = homeOf(view, port);
-    if (name !== undefined) yield name;
-  }
+  for (const { transitSwitch, row } of ownPorts(view)) if (row?.type === "router") yield transitSwitch;
 }
 
 /** Our row in ISB; also when it is about to be taken away, with all that hangs on it. */

@@ -5,6 +5,7 @@ import { gateways } from "../../../../src/core/planners/gateways.ts";
 import { portBindings } from "../../../../src/core/planners/ports/port-bindings.ts";
 import { advertisedRoutes } from "../../../../src/core/planners/routes/advertised-routes.ts";
 import { learnedRoutes } from "../../../../src/core/planners/routes/learned-routes.ts";
+import { ROW_NEEDS } from "../../../../src/core/planners/row-needs.ts";
 import type { Planner } from "../../../../src/core/planning/index.ts";
 import { ChangeBatch, fedUnits } from "../../../../src/core/planning/index.ts";
 import { insightOf } from "../../../harness/memory/readings.ts";
@@ -257,6 +258,25 @@ describe.each([learnedRoutes, advertisedRoutes])("$name has nothing planned agai
       feeds: [],
     },
   ]);
+});
+
+it("ports to routers that are on no transit switch are nothing to what servers are asked for", () => {
+  const elsewhere = (n: number): Rows => ({
+    nb: {
+      Logical_Switch: [{ name: `ls${n}`, ports: [`up${n}`] }],
+      Logical_Switch_Port: [{ name: `up${n}`, type: "router" }],
+    },
+  });
+  const asked = (count: number) => {
+    const { view } = new World(rows(zones(), tenant(0), times(count, elsewhere)));
+    const wanted = ROW_NEEDS.map((need) => ("rows" in need ? need.rows(view) : need.where(view)));
+    const read = view.reads.rows;
+    const doubted = [...view.nb.Logical_Switch_Port].filter((row) =>
+      ROW_NEEDS.some(({ feeds }) => feeds.nb?.Logical_Switch_Port?.({ old: null, new: row }, view)),
+    );
+    return { wanted, read, doubted };
+  };
+  expect(asked(20)).toEqual(asked(0));
 });
 
 it("a router with many load balancers learns no network that has an address of one", () => {
