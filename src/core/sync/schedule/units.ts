@@ -6,7 +6,7 @@ import { isGivenUp, newUnit } from "./unit.ts";
 
 export class Units {
   readonly #units: ReadonlyMap<Planner, Map<string, UnitState>>;
-  /** Those of them that come first. */
+  /** Those of them that are urgent. */
   readonly #urgent: ReadonlyMap<Planner, Set<UnitState>>;
 
   /** @param planners in the order in which they are planned */
@@ -19,13 +19,21 @@ export class Units {
     return this.#units.keys();
   }
 
-  /** In the order in which they have come, but the urgent ones first: these may come once more. */
+  /**
+   * The urgent ones and the oldest ones by turns, so that neither kind waits for the end of the other. The
+   * former may come twice.
+   */
   *of(planner: Planner): Generator<UnitState, void, void> {
-    yield* this.#urgent.get(planner) ?? [];
-    yield* this.#units.get(planner)?.values() ?? [];
+    const oldest = this.#units.get(planner)?.values();
+    for (const unit of this.#urgent.get(planner) ?? []) {
+      yield unit;
+      const next = oldest?.next().value;
+      if (next !== undefined) yield next;
+    }
+    yield* oldest ?? [];
   }
 
-  /** Has a unit come first, until it is clean. */
+  /** Makes a unit urgent, until it is clean. */
   expedite(unit: UnitState): void {
     this.#urgent.get(unit.planner)?.add(unit);
   }

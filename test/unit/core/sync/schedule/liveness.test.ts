@@ -1,4 +1,4 @@
-/** Whatever has happened before, and whatever stays wrong: all is written that can be, and the engine rests. */
+/** Whatever has happened, and whatever stays wrong: all is written that can be, and the engine rests. */
 import { expect, it } from "vitest";
 import type { DatabaseName, TableKey } from "../../../../../src/core/model/index.ts";
 import type { Outcome, PlannedTransaction, Planner } from "../../../../../src/core/planning/index.ts";

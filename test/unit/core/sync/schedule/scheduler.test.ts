@@ -182,6 +182,17 @@ describe("with thousands of units to be written", () => {
     expect(serve(new Set())).toEqual([key, ...many.filter((other) => other !== key)]);
   });
 
+  it("small changes without end leave room for these", () => {
+    start(...many);
+    next(0);
+    answer({ status: "unknown" }, 0);
+    for (const key of many) {
+      script.wanted.add(`more ${key}`);
+      feed(`more ${key}`);
+    }
+    expect(keys(next(0))[0]?.slice(0, 4)).toEqual(["more unit0", "unit0", "more unit1", "unit1"]);
+  });
+
   it("what a large one concerns goes to the end, and not before a later small one", () => {
     const more = many.map((key) => `more ${key}`);
     const feeds: Planner["feeds"] = {
