@@ -20,7 +20,7 @@ it.each(["the first is done", "its patience has ended"])("the second begins when
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   try {
     const work = vi.fn(async () => {});
-    const done = new Turns(second.lock(TURN_LOCK)).take(work);
+    const done = new Turns(second.session).take(work);
     await second.sync();
     expect(work).not.toHaveBeenCalled();
     if (when === "the first is done") await first.lock(TURN_LOCK).release();
@@ -30,6 +30,26 @@ it.each(["the first is done", "its patience has ended"])("the second begins when
   } finally {
     vi.useRealTimers();
   }
+});
+
+it("a turn lasts until all is done that has shared it", async () => {
+  await using server = await startStandalone({ schema: icSb });
+  const client = await connect(server.remote);
+  const turns = new Turns(client.session);
+  await turns.take(async () => {
+    await turns.take(() => client.sync());
+    expect(client.lock(TURN_LOCK).held).toBe(true);
+  });
+  expect(client.lock(TURN_LOCK).held).toBe(false);
+});
+
+it("a backup, which has no locks, is read without", async () => {
+  await using server = await startStandalone({ schema: icSb, extraArgs: ["--sync-from=unix:nobody"] });
+  const client = await connect(server.remote);
+  await new Turns(client.session).take(async () => {
+    const replica = await client.replica({ Route: {} }).synced({ timeout: PATIENCE });
+    expect(replica.complete).toBe(true);
+  });
 });
 
 it("a controller stands in line, deletes nothing meanwhile, and goes on if its turn never comes", async () => {

@@ -31,7 +31,7 @@ import { makeConnections, relaysCaughtUp } from "./connections.ts";
 import { Lease } from "./lease.ts";
 import { Probes } from "./probes.ts";
 import { RowConditions } from "./row-conditions.ts";
-import { TURN_LOCK, Turns } from "./turns.ts";
+import { Turns } from "./turns.ts";
 
 /**
  * Milliseconds for which an instance that can't write may keep the global lock: a server that is restarted is
@@ -120,7 +120,7 @@ export class Controller {
       this.#pump();
     });
     this.#probes = new Probes(this.connections);
-    const turns = options.readOnly === true || icSb.relayed ? null : new Turns(icSb.client.lock(TURN_LOCK));
+    const turns = options.readOnly === true || icSb.relayed ? null : new Turns(icSb.client.session);
     this.#conditions = new RowConditions(this.connections, options.rules.needs, this.view, turns, () =>
       this.#updateState(),
     );
