@@ -2,7 +2,8 @@
 
 import { existsSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { OvsdbClient } from "ovsdb-client-ts";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
 import { startSandbox } from "../../../src/sandbox/index.ts";
 import { Background, OURS } from "../../harness/programs/ic-daemon.ts";
@@ -101,6 +102,10 @@ test("paused, the daemon gives up both locks and writes nothing until it is resu
 });
 
 test("the control socket tells the engine's counts: full passes, incremental runs, times", async () => {
+  // Routes come late, and with them a part of the first pass.
+  const ahead = await OvsdbClient.connect({ remotes: sandbox.icSb, database: "OVN_IC_Southbound" });
+  onTestFinished(() => ahead.close());
+  await ahead.lock("ovn_ic_dump").acquire();
   const daemon = await start();
   await says(daemon, ACTIVE);
   const stat = async (kind: string) =>

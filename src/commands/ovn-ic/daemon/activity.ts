@@ -2,7 +2,8 @@
  * What a controller does, counted: for the control socket and for metrics.
  *
  * The stages of a pass are the planners. One turn plans some units of some stages; if a full pass was asked
- * for since the turn before, it counts as a recomputation of these stages, else as an incremental run.
+ * for since the turn before, it counts as a recomputation of these stages, else as an incremental run. A
+ * stage that waits for rows has its recomputation later.
  */
 import type { Outcome, Planner, PlanObserver, Unit } from "../../../core/planning/index.ts";
 import type { Controller, ControllerOptions } from "../../../core/sync/run/index.ts";
@@ -37,6 +38,8 @@ export class Activity implements PlanObserver {
   readonly #listeners: TurnListener[] = [];
   #began = 0;
   #full = 0;
+  /** The stages that have not had their part of the last full pass. */
+  #behind = new Set<Stage>();
 
   constructor(planners: readonly Planner[]) {
     this.stages = planners.map(({ name }) => ({
@@ -78,17 +81,19 @@ export class Activity implements PlanObserver {
    */
   turnEnded({ engine }: Controller): void {
     if (engine.interrupted) return;
-    const full = engine.counters.full > this.#full;
+    if (engine.counters.full > this.#full) this.#behind = new Set(this.stages);
     this.#full = engine.counters.full;
     for (const stage of this.stages) {
       const { units, milliseconds } = stage.turn;
       if (units === 0) continue;
       stage.turn = { units: 0, milliseconds: 0 };
       stage.units += units;
+      const full = this.#behind.delete(stage);
       if (full) stage.recomputed++;
       else stage.computed++;
       for (const listener of this.#listeners) listener(stage, milliseconds, full);
     }
+    if (engine.view.incomplete.size === 0) this.#behind.clear();
   }
 
   clearStages(): void {
