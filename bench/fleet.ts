@@ -5,7 +5,7 @@
  *     npm run bench -- fleet [--zones=N,N] [--routes=N] [--runs=N] [--relays=N] [--against=PATH]...
  *       [--alone] [--json]
  *
- * With --full: 4, 16 and 50 zones, written to bench/FLEET.md. That takes some 25 minutes.
+ * With --full: 4, 16 and 50 zones, written to bench/FLEET.md. That takes some 20 minutes a run.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -38,9 +38,9 @@ const mine = [ours(), ...natives()];
 const results: FleetResult[] = [];
 if (values.full) {
   const all = [...mine, ...directoriesOfC().map((directory) => contenderAt(join(directory, "ovn-ic")))];
-  await measure(4, all, 3);
-  await measure(16, all, 3);
-  await measure(50, [...mine, ...relayed(5)], 1);
+  await measure(4, all);
+  await measure(16, all);
+  await measure(50, [...mine, ...relayed(5)]);
   // The bundle that runs this lies in dist/run.
   const directory = join(import.meta.dirname, "../../bench");
   writeFileSync(join(directory, "FLEET.md"), fleetDocument(results, machine));
@@ -51,7 +51,7 @@ if (values.full) {
     ...relayed(Number(values.relays)),
     ...(values.alone ? [] : values.against.map(contenderAt)),
   ];
-  for (const zones of values.zones.split(",")) await measure(Number(zones), all, Number(values.runs));
+  for (const zones of values.zones.split(",")) await measure(Number(zones), all);
 }
 console.log(values.json ? JSON.stringify({ machine, results }) : `\n${machine}`);
 
@@ -60,11 +60,11 @@ function relayed(relays: number): Contender[] {
   return relays > 0 ? mine.slice(-1).map((one) => fromRelays(one, relays)) : [];
 }
 
-async function measure(zones: number, contenders: readonly Contender[], times: number): Promise<void> {
+async function measure(zones: number, contenders: readonly Contender[]): Promise<void> {
   const routes = Number(values.routes);
   const runs: SessionResult[][] = contenders.map(() => []);
   const faults: string[] = [];
-  for (let run = 1; run <= times; run++)
+  for (let run = 1; run <= Number(values.runs); run++)
     for (const [i, contender] of contenders.entries()) {
       process.stderr.write(`${zones} zones, run ${run}: ${contender.name}\n`);
       const one = await runFleet(contender, { zones, routes, limit: Number(values.limit) * 1000 });
