@@ -1,7 +1,7 @@
 /** What the benchmarks have to show: each bar, and whether it was met. */
 import type { Result } from "../ctl/scenarios.ts";
 import type { Row } from "../sync/report.ts";
-import { NATIVE, OURS } from "../sync/report.ts";
+import { isOurs, NATIVE } from "../sync/report.ts";
 
 /** What a full run has measured. */
 export interface Measured {
@@ -46,7 +46,7 @@ function syncBars(sync: Measured["sync"]): Bar[] {
   const ratios = (scenario: string, ...metrics: readonly string[]): Reading[] =>
     metrics.flatMap((metric) =>
       sync.names.flatMap((name, i) => {
-        if (name === OURS || name === NATIVE) return [];
+        if (isOurs(name)) return [];
         const value = median(scenario, metric) / median(scenario, metric, i);
         return [{ beside: metrics.length === 1 ? name : `${short(metric)}, ${name}`, value }];
       }),

@@ -1,6 +1,6 @@
 /** What fleets of several sizes have cost, as a document and a picture. */
 import type { Row } from "../sync/report.ts";
-import { formatTable, NATIVE, OURS } from "../sync/report.ts";
+import { formatTable, isOurs, NATIVE, OURS } from "../sync/report.ts";
 import type { Bar } from "./bars.ts";
 import { bar, barTable } from "./bars.ts";
 import { plot } from "./plot.ts";
@@ -50,7 +50,7 @@ function fleetBars(results: readonly FleetResult[]): Bar[] {
   const [some, many] = [16, 50].map((size) => results.find(({ zones }) => zones === size));
   if (some === undefined || many === undefined) return [];
   const mine = some.names.includes(NATIVE) ? NATIVE : OURS;
-  const others = ({ names }: FleetResult) => names.filter((name) => name !== OURS && name !== NATIVE);
+  const others = ({ names }: FleetResult) => names.filter((name) => !isOurs(name));
   const toC = (metric: string) =>
     others(some).map((beside) => ({
       beside,

@@ -1,7 +1,7 @@
 /** A full run as a document. */
 import type { Result } from "../ctl/scenarios.ts";
 import type { Row } from "../sync/report.ts";
-import { formatTable, NATIVE, OURS } from "../sync/report.ts";
+import { formatTable, isOurs, NATIVE, OURS } from "../sync/report.ts";
 import type { Measured } from "./bars.ts";
 import { bars, barTable } from "./bars.ts";
 import { plot } from "./plot.ts";
@@ -80,7 +80,7 @@ function shortTable({ sync, ctl }: Measured): string {
           ],
         ];
   });
-  const ours = sync.names.filter((name) => name === OURS || name === NATIVE);
+  const ours = sync.names.filter(isOurs);
   const commands = COMMANDS.map(([what, words]) => {
     const found = ctl.map(({ results }) => results.find((one) => one.what === what && one.unit === "ms"));
     const [first] = found;

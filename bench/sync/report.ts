@@ -52,9 +52,12 @@ function ratio({ cells }: Row, one: number, other: number): number | null {
 /** What our programs are called in results: on Node.js, and as one executable. */
 export const [OURS, NATIVE] = ["ours", "native"];
 
+export function isOurs(name: string): boolean {
+  return name === OURS || name === NATIVE;
+}
+
 /** A table in Markdown: of each contender what was measured, and of ours how much that is of the others'. */
 export function formatTable(names: readonly string[], rows: readonly Row[]): string {
-  const isOurs = (name: string) => name === OURS || name === NATIVE;
   const pairs = names.flatMap((mine, i) =>
     isOurs(mine)
       ? names.flatMap((name, j) => (isOurs(name) ? [] : [{ name: `${mine} : ${name}`, i, j }]))

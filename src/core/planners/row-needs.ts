@@ -10,10 +10,18 @@
  */
 import type { Condition, Uuid } from "ovsdb-client-ts";
 import type { RowChange, RowOf, View } from "../model/index.ts";
-import { balancersNamedBy, bothRows, fact, isRewired, isTrue, portGroupOf, touched } from "../model/index.ts";
+import {
+  balancersNamedBy,
+  bothRows,
+  fact,
+  isRewired,
+  isTrue,
+  optionChanged,
+  portGroupOf,
+  touched,
+} from "../model/index.ts";
 import type { NamedRow, Need, NeedFeeds } from "../planning/index.ts";
-
-type SwitchPort = RowOf<"nb", "Logical_Switch_Port">;
+import type { LogicalSwitchPort } from "../schema/nb.ts";
 
 /** Rows of a table that have one of some values in a column. */
 function among(column: string, values: Iterable<string>): Condition[] {
@@ -71,8 +79,9 @@ function transitSwitchTouched(change: RowChange<RowOf<"nb", "Logical_Switch">>):
 }
 
 /** Ports to routers come and go with each tenant, and few are on transit switches. */
-function portTouched(change: RowChange<SwitchPort>, view: View): boolean {
-  const counts = ({ type, _uuid }: SwitchPort) => type !== "router" || view.nbIndexes.switchByPort.has(_uuid);
+function portTouched(change: RowChange<LogicalSwitchPort>, view: View): boolean {
+  const counts = ({ type, _uuid }: LogicalSwitchPort) =>
+    type !== "router" || view.nbIndexes.switchByPort.has(_uuid);
   return isRewired(change) && bothRows(change).some(counts);
 }
 
@@ -80,7 +89,7 @@ interface OwnPort {
   readonly transitSwitch: string;
   readonly uuid: Uuid;
   /** undefined: it has yet to come. */
-  readonly row: SwitchPort | undefined;
+  readonly row: LogicalSwitchPort | undefined;
 }
 
 /** The ports of transit switches that are not known to be another zone's. */
@@ -204,7 +213,7 @@ const southBindings: Need = {
       Logical_Switch: transitSwitchTouched,
       ...identity.nb,
     },
-    sb: { Port_Binding: ({ old, new: now }) => old?.options.get("peer") !== now?.options.get("peer") },
+    sb: { Port_Binding: (change) => optionChanged(change, "peer") },
     icSb: {
       Service_Monitor: () => true,
       Port_Binding: ({ new: now }, view) =>

@@ -1,6 +1,6 @@
 /** Addresses of ports of other zones: what may be one, and whose it is here already. */
 import type { RowChange, View } from "../../model/index.ts";
-import { fact, icPortSubject, isTrue, localAddresses, touched } from "../../model/index.ts";
+import { fact, icPortSubject, isTrue, localAddresses, optionChanged, touched } from "../../model/index.ts";
 import { hostKeys, parseWholePortAddresses } from "../../net/addresses.ts";
 import type { Plan } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
@@ -98,10 +98,5 @@ export function portsLike(view: View, ports: readonly LogicalSwitchPort[]): stri
 
 /** Whether a change of a switch port may be one of its addresses. */
 export function mayHaveOtherAddresses(change: RowChange<LogicalSwitchPort>): boolean {
-  const { old, new: now } = change;
-  return (
-    touched(change, "addresses") ||
-    touched(change, "type") ||
-    old?.options.get("router-port") !== now?.options.get("router-port")
-  );
+  return touched(change, "addresses") || touched(change, "type") || optionChanged(change, "router-port");
 }
