@@ -22,6 +22,7 @@ export {
   datapathKey,
   datapathKeysInUse,
   datapathsOfSwitch,
+  hasLostKey,
   inOrder,
   sharingKeys,
   sharingKeysOf,

@@ -9,6 +9,7 @@
 import type { View } from "../model/index.ts";
 import { sortedByKey } from "../model/index.ts";
 import type { DatapathBinding } from "../schema/ic-sb.ts";
+import type { Operation } from "./operations.ts";
 
 interface Range {
   readonly min: number;
@@ -74,6 +75,14 @@ export class TunnelKeys {
   get shortages(): number {
     return this.#shortages;
   }
+}
+
+/** Whether an operation makes a port with a key that was free when it was planned, and is another's now. */
+export function hasLostKey(view: View, operation: Operation): boolean {
+  if (operation.kind !== "insert" || operation.table !== "Port_Binding") return false;
+  const { transit_switch: name, tunnel_key: key } = operation.columns;
+  if (typeof name !== "string" || typeof key !== "number") return false;
+  return view.icSbIndexes.portBySwitchAndKey.has(name, key);
 }
 
 /**

@@ -2,7 +2,10 @@
  * Several controllers at once on one global database: every key has one owner, always, and nobody has to be
  * asked twice.
  */
-import { describe, expect, it } from "vitest";
+import { execFileSync } from "node:child_process";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { startRelay } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import type { PlannedTransaction, Problem } from "../../../src/core/planning/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
@@ -10,7 +13,15 @@ import type { LoggedTransaction } from "../../harness/databases/log.ts";
 import { followLog } from "../../harness/databases/log.ts";
 import { newestSchemas } from "../../harness/schemas/newest.ts";
 import { PATIENCE } from "../../harness/wait.ts";
-import { addRouter, controller, joinSwitch, settle, write, zones } from "../../harness/zones/zones.ts";
+import {
+  addRouter,
+  controller,
+  joinSwitch,
+  settle,
+  syncOnce,
+  write,
+  zones,
+} from "../../harness/zones/zones.ts";
 
 const ZONES = ["az1", "az2", "az3", "az4", "az5"];
 const SWITCHES = Array.from({ length: 10 }, (_, i) => `ts${i + 1}`);
@@ -82,6 +93,41 @@ describe.each(schemas)("controllers that start at once, with %s", (_, options) =
     for (const one of others) expect(one.engine.problems).toEqual([]);
   });
 });
+
+it.each(["the server", "a relay"])(
+  "a zone that reads from %s loses one key after the other, and neither complains nor gives up",
+  async (feed) => {
+    const sandbox = await zones({ azs: ["az1"] });
+    await Promise.all([addSwitches(sandbox, ["ts1"]), addRouter(sandbox, "az1", 1)]);
+    await syncOnce(sandbox, "az1");
+    await joinSwitch(sandbox, "az1", 1);
+    const other = (await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", "name=az2"])).trim();
+    const relay = await startRelay({ of: { database: icSb.name, remote: sandbox.icSb } });
+    onTestFinished(() => relay.stop());
+    let taken = 0;
+    /** Takes the lowest key while the transaction is about to be sent: this process hears nothing of it. */
+    const beFaster = ({ parts }: PlannedTransaction) => {
+      const isPort = parts.some(({ operations }) => operations.some(({ table }) => table === "Port_Binding"));
+      if (!isPort || taken === 20) return null;
+      const port = { logical_port: `other${++taken}`, transit_switch: "ts1", tunnel_key: taken };
+      const row = { ...port, availability_zone: ["uuid", other] };
+      const insert = JSON.stringify([icSb.name, { op: "insert", table: "Port_Binding", row }]);
+      execFileSync("ovsdb-client", ["transact", sandbox.icSb, insert]);
+      return null;
+    };
+    const problems: Problem[] = [];
+    const az1 = controller(sandbox, "az1", {
+      forbid: (transaction) => (transaction.database === "icSb" ? beFaster(transaction) : null),
+      problem: (problem) => problems.push(problem),
+      readFrom: feed === "a relay" ? { icSb: relay.remote } : {},
+    });
+    az1.start();
+    // As `ovn-ic sync` does.
+    await az1.until(() => az1.settled || az1.stuck, AbortSignal.timeout(PATIENCE));
+    expect(problems.map(({ text }) => text)).toEqual([]);
+    expect(az1.view.icSbIndexes.portByName.get("ts1-az1")?.tunnel_key).toBe(21);
+  },
+);
 
 it("what an older controller wrote without asking is put in order", { timeout: 2 * PATIENCE }, async () => {
   const sandbox = await zones({ azs: ["az1", "az2"], schemas: newestSchemas() });

@@ -36,15 +36,13 @@ export async function commitPlanned(
     if (result.status === "error") {
       const { error, message: text } = result.error;
       if (error === READ_ONLY) return { status: "unavailable", text, lasting: true };
-      return { status: UNAVAILABLE.has(error) ? "unavailable" : "error", text };
-    }
-    if (result.status === "tryAgain") {
-      // A relay has yet to tell what is otherwise than it was read.
-      if (connection.relayed) await connection.client.sync().catch(() => undefined);
-      return { status: "tryAgain", text: result.reason };
+      if (UNAVAILABLE.has(error)) return { status: "unavailable", text };
     }
     if (result.status === "notLocked") return { status: "notLocked", text: "not owner" };
-    return { status: result.status };
+    if (result.status !== "error" && result.status !== "tryAgain") return { status: result.status };
+    // A relay has yet to tell what is otherwise than it was read.
+    if (connection.relayed) await connection.client.sync().catch(() => undefined);
+    return { status: result.status, text: result.status === "error" ? result.error.message : result.reason };
   } catch (error) {
     // The controller is being closed.
     if (error instanceof ConnectionError) return { status: "tryAgain", text: error.message };

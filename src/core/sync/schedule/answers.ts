@@ -2,8 +2,9 @@
  * What servers' answers mean for the units of a transaction: which are done, which are tried again, when, and
  * with whom.
  */
-import type { DatabaseName } from "../../model/index.ts";
+import type { DatabaseName, View } from "../../model/index.ts";
 import type { Operation, Outcome, PlannedTransaction } from "../../planning/index.ts";
+import { hasLostKey } from "../../planning/index.ts";
 import type { Problems } from "./problems.ts";
 import type { Reversals } from "./reversals.ts";
 import type { Part } from "./round.ts";
@@ -33,6 +34,7 @@ export interface Counters {
 }
 
 export interface AnswersOptions {
+  readonly view: View;
   readonly units: Units;
   readonly waiting: Waiting;
   readonly reversals: Reversals;
@@ -68,7 +70,7 @@ export class Answers {
     if (status === "committed" || status === "unchanged") this.#committed(database, parts, now);
     else if (status === "notLocked") this.#withoutLock(database, parts, outcome, now);
     else if (status === "unavailable") this.#unavailable(database, units, outcome, now);
-    else if (status !== "unknown") this.#refused(database, units, outcome, now);
+    else if (status !== "unknown") this.#refused(database, parts, outcome, now);
     for (const unit of units) this.#waiting.land(unit, transaction);
   }
 
@@ -133,9 +135,15 @@ export class Answers {
   /**
    * Once is normal: somebody was faster. Everything is planned anew then. What is refused again is split, and
    * what is refused alone has to wait.
+   *
+   * A lost race for a key doesn't count, however often: all zones that join a switch together want the same
+   * one, and each time one of them gets it.
    */
-  #refused(database: DatabaseName, units: readonly UnitState[], outcome: Outcome, now: number): void {
+  #refused(database: DatabaseName, parts: readonly Part[], outcome: Outcome, now: number): void {
     this.#counters.refused++;
+    const { view } = this.#options;
+    if (parts.some(({ operations }) => operations.some((one) => hasLostKey(view, one)))) return;
+    const units = parts.map(({ unit }) => unit);
     const isAgain = units.some(({ refusers }) => refusers.includes(database));
     for (const unit of units) refused(unit, database);
     const [first] = units;

@@ -127,6 +127,7 @@ export class Engine {
     this.#madeAnew = new MadeAnew(this.#view, options.warn);
     this.#problems = new Problems(this.#view, this.#rivals, this.#reversals, options.problem);
     this.#answers = new Answers({
+      view: this.#view,
       units: this.#units,
       waiting: this.#waiting,
       reversals: this.#reversals,
