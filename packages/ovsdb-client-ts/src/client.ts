@@ -216,13 +216,23 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Sets the probe interval in milliseconds (`Session.setProbeInterval`), with `readFrom` to relays as well.
+   * Sets the probe interval in milliseconds (`Session.setProbeInterval`), with `readFrom` to relays as well:
+   * they may be as far behind.
    *
    * @example client.setProbeInterval(10_000);
    */
   setProbeInterval(milliseconds: number): void {
     this.session.setProbeInterval(milliseconds);
-    this.#reader?.client.setProbeInterval(milliseconds);
+    this.#reader?.relays.setProbeInterval(milliseconds);
+  }
+
+  /**
+   * The session by which replicas are fed: `session`, unless there is `readFrom`.
+   *
+   * @example client.feedSession.onStateChange((state) => console.log(client.feedSession.remote, state));
+   */
+  get feedSession(): Session {
+    return (this.#reader?.client ?? this).session;
   }
 
   /** With `readFrom`: who feeds the replicas now. Otherwise null: whom `session` is connected to. */
@@ -331,6 +341,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
           return this.#current && client.#current && from !== null && to !== null ? { from, to } : null;
         },
         loading: () => client.#admitted && [...client.#replicas].some(({ complete }) => !complete),
+        changing: () => [...client.#replicas].some(({ changing }) => changing),
         admit: (admitted) => client.#admit(admitted),
       }),
     };
@@ -345,7 +356,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     if (!this.#current || this.#connection === null || this.#schema === null) return;
     for (const replica of [...this.#replicas]) {
       if (admitted) replica.up(this.#connection, this.#schema);
-      else replica.down();
+      else replica.suspend();
     }
   }
 

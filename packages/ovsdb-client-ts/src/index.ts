@@ -30,6 +30,7 @@ export type { Index, IndexKey } from "./replica/row-index.ts";
 export type { Snapshot } from "./replica/snapshot.ts";
 export type { ReplicaTable } from "./replica/table.ts";
 export type {
+  Reload,
   ReplicaOptions,
   TableRequest,
   TableRequests,

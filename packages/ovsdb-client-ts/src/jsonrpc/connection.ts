@@ -82,6 +82,7 @@ export class Connection {
   readonly #cancelled = new Set<number>();
   readonly #partReaders = new Set<PartReader>();
   #lastId = 0;
+  #received = 0;
   /** Length of the answers that have not left yet. */
   #unread = 0;
   #closed = false;
@@ -113,6 +114,11 @@ export class Connection {
   /** Bytes that were handed to the stream and have not left yet. */
   get backlog(): number {
     return this.#stream.writableLength;
+  }
+
+  /** Bytes that have arrived so far. */
+  get received(): number {
+    return this.#received;
   }
 
   /**
@@ -190,6 +196,7 @@ export class Connection {
 
   #data(chunk: Buffer): void {
     if (this.#closed) return;
+    this.#received += chunk.length;
     try {
       this.#handlers.received?.();
       this.#framer.push(chunk);

@@ -6,10 +6,9 @@
  * alone number nothing. Their relays pass on transactions that could write, one that writes nothing too, and
  * give the answer after the changes that came before it.
  */
-import { ProtocolError } from "../errors.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
-import type { JsonValue } from "../jsonrpc/json.ts";
-import { isJsonArray, stringifyJson } from "../jsonrpc/json.ts";
+import { stringifyJson } from "../jsonrpc/json.ts";
+import { lookAt, monitorOfNothing } from "../replica/history.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
 import type { Session } from "../session/session.ts";
@@ -89,32 +88,4 @@ export async function areSame(
  */
 export async function hearOfConversions(source: Session, schema: DatabaseSchema): Promise<void> {
   await source.request("monitor_cond", monitorOfNothing(schema, "conversions"));
-}
-
-function monitorOfNothing({ name, tables }: DatabaseSchema, monitor: string): JsonValue[] {
-  const [table] = tables.values();
-  const [column] = table?.columns.keys() ?? [];
-  const nothing = { columns: [column ?? "_uuid"], where: [false], select: { initial: false } };
-  return [name, monitor, { [table?.name ?? ""]: [nothing] }];
-}
-
-let count = 0;
-
-/**
- * Asks a server for its last transaction, and whether it has another one, by a monitor of no rows
- * (ovsdb-server(7) §4.1.15).
- */
-async function lookAt(
-  session: Session,
-  schema: DatabaseSchema,
-  since: string,
-  options: WaitOptions,
-): Promise<{ readonly found: boolean; readonly last: string }> {
-  const monitor = `look ${++count}`;
-  const params = [...monitorOfNothing(schema, monitor), since];
-  const reply = await session.request("monitor_cond_since", params, options);
-  session.request("monitor_cancel", [monitor]).catch(() => undefined);
-  if (!isJsonArray(reply) || typeof reply[1] !== "string")
-    throw new ProtocolError("monitor_cond_since: the reply must be [found, last transaction id, updates]");
-  return { found: reply[0] === true, last: reply[1] };
 }

@@ -19,8 +19,10 @@ import { after, now } from "../support/clock.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { areSame, caughtUp, hearOfConversions } from "./catch-up.ts";
 
-/** Milliseconds that a relay may be behind its source, unless the probe interval says something else. */
-const BEHIND = 5000;
+/** Milliseconds that a relay may be behind its source: a probe interval, if there are probes. */
+function limitOf(probeInterval = 0): number {
+  return probeInterval > 0 ? Math.max(probeInterval, 1000) : 5000;
+}
 
 /** After how many of the longest pauses between attempts relays are tried again, and how long those are. */
 const [PAUSES, PAUSE] = [8, 8000];
@@ -51,6 +53,8 @@ export interface RelaysOptions {
   readonly ready: () => { readonly from: DatabaseSchema; readonly to: DatabaseSchema } | null;
   /** Whether replicas that follow it have yet to get their first contents. */
   readonly loading: () => boolean;
+  /** Whether they have asked for other rows, and not got all of them. */
+  readonly changing: () => boolean;
   /** Has the replicas follow the feeding server, or keeps them from it. */
   readonly admit: (admitted: boolean) => void;
 }
@@ -58,7 +62,7 @@ export interface RelaysOptions {
 export class Relays {
   readonly #options: RelaysOptions;
   /** Milliseconds that a relay may be behind, and between two looks at how far it is. */
-  readonly #limit: number;
+  #limit: number;
   readonly #again: number;
   #relayed = true;
   /** When `#relayed` got its value, by `now`. */
@@ -74,7 +78,7 @@ export class Relays {
   constructor(options: RelaysOptions) {
     this.#options = options;
     const { to, from, timing } = options;
-    this.#limit = timing.probeInterval || BEHIND;
+    this.#limit = limitOf(timing.probeInterval);
     this.#again = PAUSES * (timing.backoff?.max ?? PAUSE);
     to.onStateChange(() => this.look());
     from.onStateChange((state) => {
@@ -85,6 +89,12 @@ export class Relays {
 
   get feed(): Feed {
     return { remote: this.#options.from.remote, relayed: this.#relayed, behind: this.#behind };
+  }
+
+  /** As `Session.setProbeInterval`; from the next look on a relay may be as far behind. */
+  setProbeInterval(milliseconds: number): void {
+    this.#options.from.setProbeInterval(milliseconds);
+    this.#limit = limitOf(milliseconds);
   }
 
   /**
@@ -120,22 +130,30 @@ export class Relays {
 
   /**
    * Calls a function when the feeding server has had its time to catch up. It is no fault of its own if the
-   * source says nothing, to us neither, or if replicas have yet to get their first contents.
+   * source says nothing, to us neither, if replicas have yet to get their first contents, or while rows
+   * arrive that they have asked for since.
    *
    * @returns what ends that
    */
   #judge(late: () => void): () => void {
+    const { to, from, loading, changing } = this.#options;
+    let received = from.connection?.received;
+    const isExcused = () => {
+      const before = received;
+      received = from.connection?.received;
+      return loading() || (changing() && received !== before);
+    };
     let over = false;
     let cancel: () => void;
     const wait = () => {
       cancel = after(this.#limit / 2, async () => {
-        const answered = await this.#options.to.request("echo", []).then(
+        const answered = await to.request("echo", []).then(
           () => true,
           () => false,
         );
         if (over || !answered) return;
-        if (this.#options.loading()) wait();
-        else cancel = after(this.#limit / 2, late);
+        if (isExcused()) wait();
+        else cancel = after(this.#limit / 2, () => (isExcused() ? wait() : late()));
       });
     };
     wait();
@@ -196,7 +214,7 @@ export class Relays {
           // The connection is lost.
         }
       },
-      Math.min(this.#limit, this.#again),
+      Math.min(this.#limit, this.#again, PAUSES * PAUSE),
     );
     this.#timer.unref();
   }

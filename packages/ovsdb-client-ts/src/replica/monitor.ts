@@ -4,7 +4,7 @@
  *
  * States, and what leaves each:
  *   idle      nothing runs                   `up` → loading
- *   loading   monitor request sent           reply → live; refused → idle, and the host is told
+ *   loading   request sent, or put off       reply → live; refused → idle, and the host is told
  *   live      the copy follows the server    `down` → idle; a condition names a new column → live, and another
  *                                            monitor is loaded, which takes this one's place when it answers
  * `down` leads to idle from anywhere. A batch that can't be decoded asks the host for a new connection, with
@@ -27,7 +27,9 @@ import { conditionColumn } from "../wire/condition.ts";
 import type { AnyChange } from "./changes.ts";
 import type { ConditionSet, Sent } from "./conditions.ts";
 import { encodeWhere, namedColumns } from "./conditions.ts";
+import { lookAt } from "./history.ts";
 import type { TableStore } from "./table.ts";
+import type { Reload } from "./types.ts";
 import type { UpdateFormat } from "./updates.ts";
 import { decodeAhead, decodeDump, decodeUpdates } from "./updates.ts";
 
@@ -44,6 +46,8 @@ export interface MonitorHost {
   describedTable(table: string): TableSchema | undefined;
   /** The columns that conditions of a table may name later. */
   conditionColumns(table: string): readonly string[];
+  /** `ReplicaOptions.onReload`. */
+  readonly onReload: ((reload: Reload) => void) | undefined;
   apply(changes: AnyChange[]): void;
   /** The first dump, or what it takes to catch up after a reconnect: with it the copy is complete. */
   load(changes: AnyChange[]): void;
@@ -86,6 +90,11 @@ export class Monitor {
     return this.#method;
   }
 
+  /** Whether a change of conditions is in flight. */
+  get changing(): boolean {
+    return this.#run?.changing === true;
+  }
+
   /** The last transaction that the copy holds; null if the server doesn't tell. */
   get lastTransaction(): string | null {
     return this.#lastTransaction === ZERO_UUID ? null : this.#lastTransaction;
@@ -99,10 +108,28 @@ export class Monitor {
     this.#run = run;
     this.#stopReading?.();
     this.#stopReading = connection.readParts((part) => this.#readPart(part));
-    if (!resume || !this.#host.conditions.stillReflected) this.#lastTransaction = ZERO_UUID;
-    this.#load(run).catch((error: unknown) => {
-      if (this.#run === run) this.#fail(error);
-    });
+    if (!resume) this.#lastTransaction = ZERO_UUID;
+    const ask = () => {
+      if (this.#run !== run || run.request !== undefined) return;
+      this.#lastTransaction = this.#since;
+      this.#load(run).catch((error: unknown) => {
+        if (this.#run === run) this.#fail(error);
+      });
+    };
+    const { onReload } = this.#host;
+    if (onReload === undefined || this.#method === null) ask();
+    else onReload({ ask, needsDump: () => this.#needsDump(run) });
+  }
+
+  /** The transaction from which on changes would do. */
+  get #since(): string {
+    return this.#host.conditions.stillReflected ? this.#lastTransaction : ZERO_UUID;
+  }
+
+  async #needsDump({ connection, schema }: Run): Promise<boolean> {
+    if (this.#since === ZERO_UUID) return true;
+    const history = await lookAt(connection, schema, this.#since).catch(() => null);
+    return history?.found !== true;
   }
 
   down(): void {
@@ -264,7 +291,8 @@ export class Monitor {
     const run = this.#run;
     const store = this.#host.tables.get(keys[1] ?? "");
     if (run === null || store === undefined || keys.length !== 2) return false;
-    const isOurs = run.live ? isJsonArray(params) && params[0] === run.id : id === run.request;
+    const isAnswer = run.request !== undefined && id === run.request;
+    const isOurs = run.live ? isJsonArray(params) && params[0] === run.id : isAnswer;
     return isOurs && decodeAhead(store.layout, of, members);
   }
 

@@ -80,6 +80,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
         conditions: this.#conditions,
         describedTable: (table) => host.describedTable(table),
         conditionColumns: (table) => this.#requests.get(table)?.conditionColumns ?? [],
+        onReload: options.onReload,
         apply: (changes) => this.#apply(changes),
         load: (changes) => this.#load(changes),
         failed: (error) => {
@@ -331,6 +332,17 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   down(): void {
     this.#monitor.down();
     this.#setComplete(false);
+  }
+
+  /** @internal */
+  suspend(): void {
+    this.#monitor.cancel();
+    this.#setComplete(false);
+  }
+
+  /** @internal */
+  get changing(): boolean {
+    return this.#monitor.changing;
   }
 
   /** @internal */

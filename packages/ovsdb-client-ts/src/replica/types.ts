@@ -32,6 +32,22 @@ export interface ReplicaOptions {
   readonly monitorMethod?: MonitorMethod;
   /** The program promises only to read: `transaction` throws. */
   readonly readOnly?: boolean;
+  /**
+   * Decides when the contents are asked for again after a reconnect; by default at once. Many clients that
+   * all ask for a dump at once can keep a server from answering probes. Until it has asked, the replica is
+   * not complete, and `client.sync()` says nothing of it.
+   *
+   * @example onReload: async ({ ask, needsDump }) => setTimeout(ask, (await needsDump()) ? Math.random() * 5000 : 0)
+   */
+  readonly onReload?: (reload: Reload) => void;
+}
+
+/** A replica has a connection again. */
+export interface Reload {
+  /** Sends the request. Does nothing the second time, or if that connection is of no more use. */
+  readonly ask: () => void;
+  /** Whether the server would send all rows, not only what has changed. Never rejects. */
+  readonly needsDump: () => Promise<boolean>;
 }
 
 /** What a replica needs of the client that it belongs to. */
@@ -54,9 +70,13 @@ export interface ReplicaHost {
 /** What a client tells its replicas. */
 export interface ReplicaLink {
   readonly complete: boolean;
+  /** Whether the server has yet to answer a change of conditions. */
+  readonly changing: boolean;
   readonly tables: Iterable<{ readonly name: string; readonly size: number }>;
   up(connection: Connection, schema: DatabaseSchema): void;
   down(): void;
+  /** As `down`, while the connection stands: the server is to send no more. */
+  suspend(): void;
   notification(method: string, params: readonly JsonValue[]): void;
   /** No connection will ever come again. */
   end(error: OvsdbError): void;

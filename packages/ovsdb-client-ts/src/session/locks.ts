@@ -265,11 +265,12 @@ export class Locks {
     for (const lock of this.#locks.values()) lock.closed(error);
   }
 
-  /** Takes `locked` and `stolen`; returns whether it was one of them. */
+  /** Takes `locked` and `stolen` of these locks; returns whether it was one of them. */
   notification(method: string, params: readonly JsonValue[]): boolean {
     if (method !== "locked" && method !== "stolen") return false;
     const [name] = params;
-    if (typeof name === "string") this.#locks.get(name)?.notified(method === "locked");
-    return true;
+    const lock = typeof name === "string" ? this.#locks.get(name) : undefined;
+    lock?.notified(method === "locked");
+    return lock !== undefined;
   }
 }

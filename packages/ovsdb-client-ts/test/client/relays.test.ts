@@ -216,21 +216,52 @@ describe("a relay", () => {
     expect(client.feed).toMatchObject({ remote: relays[0]?.remote, relayed: true });
   });
 
-  test("may take its time for the first contents", async () => {
+  test("sends each change once, though the source was lost in between", async () => {
     const { leader, relays, remotes } = await relayed(KINDS[0]);
-    const writer = await OvsdbClient.connect({ schema: zoo, remotes: leader.remote });
-    const txn = writer.transaction();
-    for (let i = 0; i < 400; i++) txn.insert("Keeper", { name: `${i}`.padEnd(10_000, "x") });
-    expect((await txn.commit()).status).toBe("committed");
-    await writer.close();
-    const remote = await slowLink(relays[0]?.remote ?? "", { rate: 1500 });
-    const client = await connect(remotes, [{ remote }]);
-    const replica = client.replica({ Keeper: {} });
-    await vi.waitFor(() => expect(client.feed?.behind).not.toBeNull(), WITHIN);
-    await client.sync();
+    const proxy = await startProxy({ target: relays[0]?.remote ?? "" });
+    onTestFinished(() => proxy.stop());
+    const client = await connect(remotes, [proxy], { probeInterval: 600_000 });
+    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
+    client.session.forceReconnect("test");
     await replica.synced(WITHIN);
-    expect(client.feed).toMatchObject({ remote, relayed: true });
+    const told: string[] = [];
+    proxy.onMessage(({ text }) => void (text.includes("newcomer") && told.push(text)));
+    await transact(leader.remote, "Zoo", { op: "insert", table: "Keeper", row: { name: "newcomer" } });
+    await client.sync();
+    expect(told).toHaveLength(1);
+    expect(proxy.connections).toBe(1);
   });
+
+  test("may be as far behind as the probe interval is now", async () => {
+    const { relays, remotes } = await relayed(KINDS[0]);
+    const client = await connect(remotes, relays, { probeInterval: 600_000 });
+    await client.replica({ Keeper: {} }).synced(WITHIN);
+    client.setProbeInterval(1000);
+    await relays[0]?.kill("SIGSTOP");
+    onTestFinished(() => relays[0]?.kill("SIGCONT"));
+    await expect(client.sync(WITHIN)).rejects.toThrow("more than 1 s behind its source");
+  });
+
+  test.each(["the first contents", "rows that are asked for later"])(
+    "may take its time for %s",
+    async (what) => {
+      const { leader, relays, remotes } = await relayed(KINDS[0]);
+      const writer = await OvsdbClient.connect({ schema: zoo, remotes: leader.remote });
+      const txn = writer.transaction();
+      for (let i = 0; i < 400; i++) txn.insert("Keeper", { name: `${i}`.padEnd(10_000, "x") });
+      expect((await txn.commit()).status).toBe("committed");
+      await writer.close();
+      const remote = await slowLink(relays[0]?.remote ?? "", { rate: 1500 });
+      const client = await connect(remotes, [{ remote }]);
+      const replica = client.replica({ Keeper: { where: what === "the first contents" } });
+      await vi.waitFor(() => expect(client.feed?.behind).not.toBeNull(), WITHIN);
+      if (what !== "the first contents") await replica.synced(WITHIN);
+      await Promise.all([replica.setConditions({ Keeper: true }), client.sync()]);
+      await replica.synced(WITHIN);
+      expect(replica.table("Keeper").size).toBe(400);
+      expect(client.feed).toMatchObject({ remote, relayed: true });
+    },
+  );
 
   test("of another database doesn't feed", async () => {
     const one = { columns: { name: { type: "string" } }, isRoot: true, maxRows: 1 } as const;

@@ -1,0 +1,68 @@
+// `onReload`: the program says when a replica asks for its contents again.
+
+import type { Reload } from "ovsdb-client-ts";
+import { OvsdbClient } from "ovsdb-client-ts";
+import { expect, onTestFinished, test } from "vitest";
+import { startCluster, startStandalone, transact } from "../fixtures/index.ts";
+import { zoo } from "../fixtures/zoo.ts";
+
+const within = { timeout: 25_000 };
+
+async function start(kind: "alone" | "cluster" = "alone") {
+  const server =
+    kind === "alone" ? await startStandalone({ schema: zoo }) : await startCluster({ schema: zoo, size: 1 });
+  onTestFinished(() => server.stop());
+  const remotes = "members" in server ? server.remotes : server.remote;
+  const add = (name: string) => transact(remotes, "Zoo", { op: "insert", table: "Keeper", row: { name } });
+  await add("first");
+  const client = await OvsdbClient.connect({ remotes, schema: zoo, backoff: { min: 20, max: 100 } });
+  onTestFinished(() => client.close());
+  let tell: (reload: Reload) => void = () => expect.unreachable("the first contents are asked for at once");
+  const replica = await client.replica({ Keeper: {} }, { onReload: (reload) => tell(reload) }).synced(within);
+  const reconnect = () =>
+    new Promise<Reload>((resolve) => {
+      tell = resolve;
+      client.session.forceReconnect("test");
+    });
+  const names = () => [...replica.table("Keeper")].map(({ name }) => name).sort();
+  return { client, replica, add, reconnect, names };
+}
+
+test("a replica keeps what it has until it may ask, and asks once", async () => {
+  const { client, replica, add, reconnect, names } = await start();
+  const [earlier, { ask }] = [await reconnect(), await reconnect()];
+  await add("second");
+  earlier.ask();
+  await client.sync();
+  expect([replica.complete, names()]).toEqual([false, ["first"]]);
+  const before = client.session.connection?.lastId ?? 0;
+  ask();
+  ask();
+  expect(client.session.connection?.lastId).toBe(before + 1);
+  await replica.synced(within);
+  expect(names()).toEqual(["first", "second"]);
+});
+
+test("a server that stands alone always sends all rows", async () => {
+  const { reconnect } = await start();
+  expect(await (await reconnect()).needsDump()).toBe(true);
+});
+
+test("a cluster sends all rows only for other conditions, or if it has forgotten too much", async () => {
+  const { client, replica, add, reconnect, names } = await start("cluster");
+  const first = await reconnect();
+  expect(await first.needsDump()).toBe(false);
+  const changed = replica.setConditions({ Keeper: [["name", "==", "second"]] });
+  expect(await first.needsDump()).toBe(true);
+  await add("second");
+  first.ask();
+  await changed;
+  expect(names()).toEqual(["second"]);
+  const second = await reconnect();
+  for (let n = 0; n < 110; n++) {
+    const txn = client.transaction();
+    txn.insert("Keeper", { name: `${n}` });
+    await txn.commit();
+  }
+  await expect.poll(second.needsDump, within).toBe(true);
+});
