@@ -1,67 +1,147 @@
-/** Controllers that start together read their routes in turn, and none can keep another from it. */
+/** Controllers that read all their routes together do it in turn, and none can keep another from it. */
 import { OvsdbClient } from "ovsdb-client-ts";
-import { expect, it, onTestFinished, vi } from "vitest";
-import { startStandalone } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import {
+  startProxy,
+  startRelay,
+  startStandalone,
+} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
 import { TURN_LOCK, Turns } from "../../../src/core/sync/run/turns.ts";
+import type { Sandbox } from "../../../src/sandbox/index.ts";
+import { remotesIn, remotesOf } from "../../harness/databases/names.ts";
 import { PATIENCE } from "../../harness/wait.ts";
-import { controller, twoQuietZones } from "../../harness/zones/zones.ts";
+import { controller, twoQuietZones, write } from "../../harness/zones/zones.ts";
 
 async function connect(remotes: string) {
-  const client = await OvsdbClient.connect({ schema: icSb, remotes, probeInterval: 0 });
+  const client = await OvsdbClient.connect({ schema: icSb, remotes, probeInterval: 0, relays: true });
   onTestFinished(() => client.close());
   return client;
 }
 
-it.each(["the first is done", "its patience has ended"])("the second begins when %s", async (when) => {
-  await using server = await startStandalone({ schema: icSb });
+/** One who has the turn, and one who stands in line while the clock stands still. */
+async function line() {
+  const server = await startStandalone({ schema: icSb });
+  onTestFinished(() => server.stop());
   const [first, second] = [await connect(server.remote), await connect(server.remote)];
   await first.lock(TURN_LOCK).acquire();
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  try {
-    const work = vi.fn(async () => {});
-    const done = new Turns(second.session).take(work);
-    await second.sync();
+  onTestFinished(() => void vi.useRealTimers());
+  const work = vi.fn();
+  const done = new Turns(second.session).take(work);
+  await second.sync();
+  return { server, first, second, work, done };
+}
+
+it.each(["the first is done", "its patience has ended", "its connection has ended"])(
+  "the second begins when %s",
+  async (when) => {
+    const { first, second, work, done } = await line();
     expect(work).not.toHaveBeenCalled();
     if (when === "the first is done") await first.lock(TURN_LOCK).release();
-    else vi.advanceTimersByTime(5000);
+    else if (when === "its connection has ended") second.session.forceReconnect("test");
+    else
+      for (let waited = 0; waited < 5000; waited += 100) {
+        await vi.advanceTimersByTimeAsync(100);
+        await second.sync();
+      }
     await done;
     expect(work).toHaveBeenCalledOnce();
-  } finally {
-    vi.useRealTimers();
-  }
+  },
+);
+
+it("patience lasts while the server answers nobody", async () => {
+  const { server, work } = await line();
+  await server.kill("SIGSTOP");
+  onTestFinished(() => server.kill("SIGCONT"));
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect(work).not.toHaveBeenCalled();
 });
 
 it("a turn lasts until all is done that has shared it", async () => {
   await using server = await startStandalone({ schema: icSb });
-  const client = await connect(server.remote);
+  const [client, next] = [await connect(server.remote), await connect(server.remote)];
   const turns = new Turns(client.session);
   await turns.take(async () => {
+    next.lock(TURN_LOCK).request();
     await turns.take(() => client.sync());
-    expect(client.lock(TURN_LOCK).held).toBe(true);
+    await client.sync();
+    await next.sync();
+    expect(next.lock(TURN_LOCK).held).toBe(false);
   });
-  expect(client.lock(TURN_LOCK).held).toBe(false);
+  await next.lock(TURN_LOCK).acquire({ timeout: PATIENCE });
 });
 
-it("a backup, which has no locks, is read without", async () => {
+it("a backup, which has no locks, is read without, on the same connection", async () => {
   await using server = await startStandalone({ schema: icSb, extraArgs: ["--sync-from=unix:nobody"] });
   const client = await connect(server.remote);
+  const { connection } = client.session;
   await new Turns(client.session).take(async () => {
-    const replica = await client.replica({ Route: {} }).synced({ timeout: PATIENCE });
-    expect(replica.complete).toBe(true);
+    await client.replica({ Route: {} }).synced({ timeout: PATIENCE });
   });
+  await client.sync();
+  expect(client.session.connection).toBe(connection);
 });
 
-it("a controller stands in line, deletes nothing meanwhile, and goes on if its turn never comes", async () => {
-  const sandbox = await twoQuietZones();
-  await (await connect(sandbox.icSb)).lock(TURN_LOCK).acquire();
-  const az1 = controller(sandbox, "az1");
-  const lock = az1.connections.icSb.client.lock(TURN_LOCK);
-  const signal = AbortSignal.timeout(PATIENCE);
-  az1.start();
-  await az1.until(() => lock.requested, signal);
-  await az1.until(() => az1.settled, signal);
-  expect(az1.view.icSb.Route.size).toBeGreaterThan(0);
-  expect(az1.written).toEqual([]);
-  expect(lock.requested).toBe(false);
+describe.each(["the server", "a relay"])("a controller that reads from %s", (feed) => {
+  /** Whose turn never comes. `asked` has what it has said there about turns and routes. */
+  async function behindOthers(sandbox: Sandbox) {
+    const relay = await startRelay({ of: { database: icSb.name, remote: sandbox.icSb } });
+    onTestFinished(() => relay.stop());
+    const target = feed === "a relay" ? relay.remote : sandbox.icSb;
+    await (await connect(target)).lock(TURN_LOCK).acquire();
+    const proxy = await startProxy({ target });
+    onTestFinished(() => proxy.stop());
+    const asked: string[] = [];
+    proxy.onMessage(({ from, text }) => {
+      const [, method = ""] = /"method":"(\w+)"/.exec(text) ?? [];
+      if (from === "client" && /ovn_ic_dump|"transit_switch","=="/.test(text)) asked.push(method);
+    });
+    const remotes = remotesOf("az1", (name) => remotesIn(sandbox).get(name) ?? "");
+    const az1 = controller(
+      sandbox,
+      "az1",
+      feed === "a relay"
+        ? { readFrom: { icSb: proxy.remote } }
+        : { remotes: { ...remotes, icSb: proxy.remote } },
+    );
+    const settled = async () => {
+      await az1.until(() => az1.settled, AbortSignal.timeout(PATIENCE));
+      await az1.connections.icSb.client.sync();
+      return asked.splice(0);
+    };
+    az1.start();
+    return { az1, settled };
+  }
+
+  it("stands in line when it starts, deletes nothing meanwhile, and goes on without its turn", async () => {
+    const { az1, settled } = await behindOthers(await twoQuietZones());
+    expect(await settled()).toEqual(["lock", "monitor_cond_change", "unlock"]);
+    expect(az1.view.icSb.Route.size).toBeGreaterThan(0);
+    expect(az1.written).toEqual([]);
+  });
+
+  it("stands in line when it connects again, if it has many routes to read", async () => {
+    const sandbox = await twoQuietZones();
+    const { az1, settled } = await behindOthers(sandbox);
+    await settled();
+    const again = () => {
+      az1.connections.icSb.client.session.forceReconnect("test");
+      return settled();
+    };
+    expect(await again()).toEqual(["monitor_cond_since"]);
+    await write(icSb, sandbox.icSb, (transaction, replica) => {
+      const [route] = [...replica.table("Route")].filter((row) => row.availability_zone !== az1.view.zone);
+      if (route === undefined) throw new Error("az2 advertises nothing");
+      const { availability_zone, transit_switch, nexthop, origin } = route;
+      const columns = { availability_zone, transit_switch, nexthop, origin };
+      for (let n = 0; n < 2000; n++)
+        transaction.insert("Route", { ...columns, ip_prefix: `172.16.${n >> 8}.${n & 255}/32` });
+    });
+    await az1.until(() => az1.view.icSb.Route.size > 2000, AbortSignal.timeout(PATIENCE));
+    await settled();
+    az1.written.length = 0;
+    expect(await again()).toEqual(["lock", "monitor_cond_since", "unlock"]);
+    expect(az1.written).toEqual([]);
+  });
 });

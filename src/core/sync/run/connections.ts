@@ -5,6 +5,7 @@ import type {
   Log,
   OvsdbError,
   OvsSchema,
+  Reload,
   Replica,
   TableName,
   TableRequests,
@@ -20,6 +21,7 @@ import { icNb } from "../../schema/ic-nb.ts";
 import { icSb } from "../../schema/ic-sb.ts";
 import { nb } from "../../schema/nb.ts";
 import { sb } from "../../schema/sb.ts";
+import { Turns } from "./turns.ts";
 
 export interface ConnectOptions {
   readonly remotes: { readonly [D in DatabaseName]: string };
@@ -34,6 +36,8 @@ export interface ConnectOptions {
   readonly log?: Log;
   /** Greatest size of what a server sends at once, in bytes. Default 128 MiB: a table of 400,000 routes. */
   readonly maxMessageSize?: number;
+  /** Connects and reads only: no lock is asked for and nothing is written. */
+  readonly readOnly?: boolean;
 }
 
 /**
@@ -47,6 +51,9 @@ export const MAX_MESSAGE_SIZE = 128 * 1024 * 1024;
  * long; in the end as rarely as C, for a server may be one that never will do (a follower's local socket).
  */
 const BACKOFF = { min: 250, max: 8000 };
+
+/** Fewer rows take a server less time than it takes to pass a turn on. */
+const WORTH_A_TURN = 2000;
 
 /**
  * Whether what a peer said shows that it never will do: it speaks no OVSDB, or is a relay, which has no locks
@@ -63,6 +70,8 @@ export class Connection<S extends OvsSchema> {
   readonly replica: Replica<S>;
   /** Whether the replica may be some time behind the server that transactions go to. */
   readonly relayed: boolean;
+  /** null: everything is asked for at once. */
+  readonly turns: Turns | null;
   /** Remotes where something listens that is no server to work with. */
   readonly #strangers = new Set<string>();
   readonly #remotes: number;
@@ -70,16 +79,19 @@ export class Connection<S extends OvsSchema> {
   /** The tables and columns that there were when `schemaChanged` was asked last. */
   #columns = "";
 
+  /** @param inTurn tables of which all zones read much */
   constructor(
     schema: S,
     remotes: string,
     options: Omit<ConnectOptions, "remotes" | "readFrom"> & { readonly readFrom?: string },
     tables: TableRequests<S>,
+    inTurn: readonly string[],
   ) {
     const { maxMessageSize = MAX_MESSAGE_SIZE } = options;
     this.client = new OvsdbClient<S>({ remotes, schema, backoff: BACKOFF, ...options, maxMessageSize });
     this.relayed = options.readFrom !== undefined;
-    this.replica = this.client.replica(tables);
+    this.turns = inTurn.length === 0 || options.readOnly === true ? null : new Turns(this.client.feedSession);
+    this.replica = this.client.replica(tables, { onReload: (reload) => void this.#reload(reload, inTurn) });
     this.#remotes = parseRemotes(remotes).length;
     this.client.session.onStateChange((state) => {
       const { remote, lastError } = this.client.session;
@@ -142,6 +154,15 @@ export class Connection<S extends OvsSchema> {
     return changed;
   }
 
+  async #reload({ ask, needsDump }: Reload, inTurn: readonly string[]): Promise<void> {
+    const { turns, replica } = this;
+    // A need names a table of its database.
+    const isLarge = inTurn.some((table) => replica.table(table as TableName<S>).size >= WORTH_A_TURN);
+    // Still busy: the connection was lost before the rows had come for the first time.
+    if (turns !== null && (isLarge || turns.busy) && (await needsDump())) await turns.take(ask);
+    else ask();
+  }
+
   get #serverSchema(): DatabaseSchema | null {
     if (this.client.connected) this.#schema = this.client.serverSchema;
     return this.#schema;
@@ -156,7 +177,8 @@ export function makeConnections(options: ConnectOptions, needs: readonly Need[])
   const make = <S extends OvsSchema>(name: DatabaseName, schema: S) => {
     const relays = readFrom[name];
     const more = relays === undefined ? rest : { ...rest, readFrom: relays };
-    return new Connection(schema, remotes[name], more, tablesOf(needs, name, schema));
+    const inTurn = needs.filter((need) => need.database === name && need.inTurn).map(({ table }) => table);
+    return new Connection(schema, remotes[name], more, tablesOf(needs, name, schema), inTurn);
   };
   return { nb: make("nb", nb), sb: make("sb", sb), icNb: make("icNb", icNb), icSb: make("icSb", icSb) };
 }

@@ -31,7 +31,6 @@ import { makeConnections, relaysCaughtUp } from "./connections.ts";
 import { Lease } from "./lease.ts";
 import { Probes } from "./probes.ts";
 import { RowConditions } from "./row-conditions.ts";
-import { Turns } from "./turns.ts";
 
 /**
  * Milliseconds for which an instance that can't write may keep the global lock: a server that is restarted is
@@ -66,8 +65,6 @@ export interface ControllerOptions
    * as they were when they were looked at.
    */
   readonly forbid?: (transaction: PlannedTransaction) => string | null;
-  /** Connects and reads only: no lock is asked for and nothing is written. */
-  readonly readOnly?: boolean;
 }
 
 /** What a controller is and has to do, at one moment. */
@@ -120,8 +117,7 @@ export class Controller {
       this.#pump();
     });
     this.#probes = new Probes(this.connections);
-    const turns = options.readOnly === true || icSb.relayed ? null : new Turns(icSb.client.session);
-    this.#conditions = new RowConditions(this.connections, options.rules.needs, this.view, turns, () =>
+    this.#conditions = new RowConditions(this.connections, options.rules.needs, this.view, () =>
       this.#updateState(),
     );
     this.#lease = new Lease(sb.client.session, this.#zoneLock);

@@ -15,7 +15,6 @@ import type { NamedRow, Need } from "../../planning/index.ts";
 import { keyOf } from "../../planning/index.ts";
 import type { Connections } from "./connections.ts";
 import { SingleRows } from "./single-rows.ts";
-import type { Turns } from "./turns.ts";
 
 /**
  * Conditions that are added at once, or a part of all if there are very many: a server looks at all its rows
@@ -42,7 +41,6 @@ export class RowConditions {
   readonly #connections: Connections;
   readonly #needs: readonly Need[];
   readonly #view: View;
-  readonly #turns: Turns | null;
   readonly #acknowledged: () => void;
   readonly #inDoubt: Set<Need>;
   readonly #asked = new Map<Need, Asked>();
@@ -51,22 +49,12 @@ export class RowConditions {
   readonly #whole = new Map<Need, Asked>();
   readonly #single = new Map<Need, SingleRows>();
 
-  /**
-   * @param turns for the needs that are `inTurn`; null: these are asked for at once, too
-   * @param acknowledged called whenever a server has sent what was asked for
-   */
-  constructor(
-    connections: Connections,
-    needs: readonly Need[],
-    view: View,
-    turns: Turns | null,
-    acknowledged: () => void,
-  ) {
+  /** @param acknowledged called whenever a server has sent what was asked for */
+  constructor(connections: Connections, needs: readonly Need[], view: View, acknowledged: () => void) {
     this.#connections = connections;
     this.#needs = needs;
     this.#inDoubt = new Set(needs);
     this.#view = view;
-    this.#turns = turns;
     this.#acknowledged = acknowledged;
   }
 
@@ -91,11 +79,13 @@ export class RowConditions {
     const requests = this.#view.facts.during(() => this.#changedRequests());
     this.#inDoubt.clear();
     for (const [database, asked] of requests) {
+      const { turns } = this.#connections[database];
+      // Only for its first rows: what a zone needs later on, it needs alone.
       const waits = ({ need, where }: Asked) =>
-        this.#turns !== null && need.inTurn === true && where !== false;
+        turns !== null && need.inTurn === true && where !== false && !this.#known.get(need);
       const [now, later] = [asked.filter((one) => !waits(one)), asked.filter(waits)];
       if (now.length > 0) void this.#ask(database, now);
-      if (later.length > 0) void this.#turns?.take(() => this.#ask(database, later));
+      if (later.length > 0) void turns?.take(() => this.#ask(database, later));
     }
   }
 
