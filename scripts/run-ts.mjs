@@ -22,8 +22,8 @@ await build({
   format: "esm",
   conditions: ["source"],
   define: builtIn(),
-  // Finds files of its own beside its modules.
-  external: ["playwright-core"],
+  // These find files of their own beside their modules.
+  external: ["playwright-core", "koffi"],
   sourcemap: "inline",
   logLevel: "warning",
   // What is bundled may contain CommonJS that requires built-in modules.

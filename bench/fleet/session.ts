@@ -5,7 +5,8 @@
  */
 import { Questions } from "../sync/answers.ts";
 import type { Contender } from "../sync/contender.ts";
-import { cpuOf, Running } from "../sync/contender.ts";
+import { Running } from "../sync/contender.ts";
+import { cpuOf } from "../sync/cpu.ts";
 import type { Sample, SessionResult } from "../sync/session.ts";
 import { LimitError, Watch } from "../sync/watch.ts";
 import type { FleetZone } from "./zones.ts";
@@ -86,6 +87,7 @@ class Session {
       () => restoreGateway(first),
     );
     await this.#restart(zones);
+    await this.#restartServer(first, others);
   }
 
   async stop(): Promise<void> {
@@ -107,6 +109,18 @@ class Session {
     );
     const sizes = [...this.#running.values()].map(({ memory }) => memory.peak);
     this.#sample("memory of each, peak", Math.max(...sizes), "MiB");
+  }
+
+  /** All connect anew, and read all again. With probes, as over a network: who hears nothing gives up. */
+  async #restartServer(first: FleetZone, others: readonly FleetZone[]): Promise<void> {
+    const prefix = "172.29.0.0/24";
+    await this.#fleet.setProbeInterval(5000);
+    await this.#fleet.icSb.server.restart();
+    await this.#measure(
+      "the global server starts again",
+      () => this.#seen(others, ROUTES, ["ip_prefix", "==", prefix], 1),
+      () => addRoute(first, prefix),
+    );
   }
 
   #start(zone: FleetZone): void {

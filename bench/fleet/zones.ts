@@ -35,16 +35,18 @@ export interface FleetZone {
 export class Fleet {
   readonly icSb: Served;
   readonly zones: readonly FleetZone[];
+  readonly #icNb: Served;
   readonly #all: readonly Served[];
-
   readonly #relays: readonly Server[];
 
   private constructor(
+    icNb: Served,
     icSb: Served,
     zones: readonly FleetZone[],
     all: readonly Served[],
     relays: readonly Server[],
   ) {
+    this.#icNb = icNb;
     this.icSb = icSb;
     this.zones = zones;
     this.#all = all;
@@ -59,7 +61,13 @@ export class Fleet {
     const all: Served[] = [];
     const serve = async (name: DatabaseName): Promise<Served> => {
       const server = await startStandalone({ schema: `${schemas}/${SCHEMA_FILES[name]}.ovsschema` });
-      const client = await OvsdbClient.connect({ remotes: server.remote, database: SCHEMAS[name].name });
+      // Back before the controllers are, when the server starts again.
+      const backoff = { min: 20, max: 20 };
+      const client = await OvsdbClient.connect({
+        remotes: server.remote,
+        database: SCHEMAS[name].name,
+        backoff,
+      });
       all.push({ server, client });
       return { server, client };
     };
@@ -81,7 +89,14 @@ export class Fleet {
       await write(sb, (txn) => rows.south(txn));
       zones.push({ n, servers, nb: nb.client, sb: sb.client, router: rows.router, gateway: rows.gateway });
     }
-    return new Fleet(icSb, zones, all, relays);
+    return new Fleet(icNb, icSb, zones, all, relays);
+  }
+
+  /** Of all controllers, to the global databases. C 23.03.1 doesn't know the option. */
+  async setProbeInterval(milliseconds: number): Promise<void> {
+    const options = new Map([["ic_probe_interval", `${milliseconds}`]]);
+    for (const { _uuid } of await this.#icNb.client.select("IC_NB_Global"))
+      await write(this.#icNb, (txn) => txn.update("IC_NB_Global", _uuid, { options }));
   }
 
   async stop(): Promise<void> {

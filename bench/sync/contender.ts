@@ -1,10 +1,11 @@
 /** A controller as a process: ours, or the C program. What it costs is read from the kernel's accounting. */
 import type { ChildProcess } from "node:child_process";
 import { execFileSync, spawn } from "node:child_process";
-import { closeSync, existsSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { programAt } from "../foreign.ts";
+import { cpuOf } from "./cpu.ts";
 import type { Servers } from "./databases.ts";
 import { Probe } from "./probe.ts";
 import { NATIVE, OURS } from "./report.ts";
@@ -113,16 +114,6 @@ function remotes(servers: Servers): string[] {
     `--ic-nb-db=${servers.icNb.remote}`,
     `--ic-sb-db=${servers.icSb.remote}`,
   ];
-}
-
-/** Milliseconds of CPU time of a process so far, of all its threads. */
-export function cpuOf(pid: number): number {
-  let nanoseconds = 0;
-  for (const task of readdirSync(`/proc/${pid}/task`)) {
-    const text = readFileSync(`/proc/${pid}/task/${task}/schedstat`, "latin1");
-    nanoseconds += Number(text.split(" ")[0]);
-  }
-  return nanoseconds / 1e6;
 }
 
 const ENDS_WITHIN_MS = 10_000;

@@ -6,7 +6,8 @@
 import { callUnixctl } from "../../src/daemon/unixctl-client.ts";
 import { Questions } from "./answers.ts";
 import type { Contender } from "./contender.ts";
-import { cpuOf, Running } from "./contender.ts";
+import { Running } from "./contender.ts";
+import { cpuOf } from "./cpu.ts";
 import type { Clients, Servers, Template } from "./databases.ts";
 import { closeAll, connectAll, stopAll } from "./databases.ts";
 import { digest } from "./digest.ts";
