@@ -40,7 +40,7 @@ export const layers = [
   },
   {
     path: `${client}/relays`,
-    imports: below("errors", "support", "jsonrpc", "schema", "session"),
+    imports: below("errors", "support", "jsonrpc", "schema", "session", "replica"),
   },
   { path: `${client}/activity`, imports: ["node:", ...below("errors", "session", "replica", "txn")] },
   {

@@ -23,14 +23,13 @@ export type { Change, ChangeSet } from "./replica/changes.ts";
 export type { Where } from "./replica/conditions.ts";
 export type { AnyRow } from "./replica/layout.ts";
 export type { LiveTable, RowHandlers, RowInterest } from "./replica/live-table.ts";
-export type { MonitorMethod } from "./replica/monitor.ts";
+export type { MonitorMethod, Reload } from "./replica/monitor.ts";
 export type { OrderedIndex, Range } from "./replica/ordered-rows.ts";
 export type { RefRows } from "./replica/references.ts";
 export type { Index, IndexKey } from "./replica/row-index.ts";
 export type { Snapshot } from "./replica/snapshot.ts";
 export type { ReplicaTable } from "./replica/table.ts";
 export type {
-  Reload,
   ReplicaOptions,
   TableRequest,
   TableRequests,

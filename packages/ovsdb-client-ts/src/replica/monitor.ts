@@ -29,7 +29,6 @@ import type { ConditionSet, Sent } from "./conditions.ts";
 import { encodeWhere, namedColumns } from "./conditions.ts";
 import { lookAt } from "./history.ts";
 import type { TableStore } from "./table.ts";
-import type { Reload } from "./types.ts";
 import type { UpdateFormat } from "./updates.ts";
 import { decodeAhead, decodeDump, decodeUpdates } from "./updates.ts";
 
@@ -37,6 +36,14 @@ import { decodeAhead, decodeDump, decodeUpdates } from "./updates.ts";
 export type MonitorMethod = "monitor_cond_since" | "monitor_cond" | "monitor";
 
 const METHODS: readonly MonitorMethod[] = ["monitor_cond_since", "monitor_cond", "monitor"];
+
+/** A replica has a connection again. */
+export interface Reload {
+  /** Sends the request. Does nothing the second time, or if that connection is of no more use. */
+  readonly ask: () => void;
+  /** Whether the server would send all rows, not only what has changed. Never rejects. */
+  readonly needsDump: () => Promise<boolean>;
+}
 
 export interface MonitorHost {
   readonly database: string;

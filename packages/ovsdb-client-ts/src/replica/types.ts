@@ -6,7 +6,7 @@ import type { ColumnName, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
 import type { ChangeSet } from "./changes.ts";
 import type { Where } from "./conditions.ts";
-import type { MonitorMethod } from "./monitor.ts";
+import type { MonitorMethod, Reload } from "./monitor.ts";
 
 /** What a replica holds of one table: all described columns and all rows, unless said otherwise. */
 export interface TableRequest<C extends string = string> {
@@ -40,14 +40,6 @@ export interface ReplicaOptions {
    * @example onReload: async ({ ask, needsDump }) => setTimeout(ask, (await needsDump()) ? Math.random() * 5000 : 0)
    */
   readonly onReload?: (reload: Reload) => void;
-}
-
-/** A replica has a connection again. */
-export interface Reload {
-  /** Sends the request. Does nothing the second time, or if that connection is of no more use. */
-  readonly ask: () => void;
-  /** Whether the server would send all rows, not only what has changed. Never rejects. */
-  readonly needsDump: () => Promise<boolean>;
 }
 
 /** What a replica needs of the client that it belongs to. */
