@@ -6,8 +6,8 @@ const clockOf = libc.func("int clock_getcpuclockid(int pid, _Out_ int *clock)");
 const readClock = libc.func("int clock_gettime(int clock, _Out_ long *time)");
 
 /**
- * Milliseconds so far, of all threads. Those that have ended count too, which a sum over /proc/PID/task leaves
- * out: Bun's compilers and collectors end when they are idle.
+ * Milliseconds so far, of all threads. Those that have ended count too, which a sum over /proc/PID/task
+ * leaves out: Bun's compilers and collectors end when they are idle.
  *
  * @throws Error if there is no such process.
  */
