@@ -38,6 +38,15 @@ async function tune(): Promise<void> {
   for (const name of names) delete env[name];
 }
 
+/** As far as it is used here (https://bun.sh/docs/bundler/executables, "JIT policy"). */
+declare const Bun: { readonly unsafe: { setJITPolicy(scale: number): void } };
+
+/** Most commands have ended before a compiler pays: for their first moment compilers come 16 times as late. */
+function compileLater(): void {
+  Bun.unsafe.setJITPolicy(16);
+  setTimeout(() => Bun.unsafe.setJITPolicy(1), 250).unref();
+}
+
 // As with Node.js, where the loader does it: C's daemon survives it, too.
 process.on("SIGUSR1", () => undefined);
 
@@ -49,11 +58,12 @@ if (handed !== undefined) {
 }
 
 const name = basename(process.argv0);
+const isCtl = name === "ovn-ic-nbctl" || name === "ovn-ic-sbctl";
+const [first = "-", ...others] = process.argv.slice(2);
+// The controller, and what watches. To start twice takes 10 ms, and wins a short command nothing.
+if (!isCtl && (first.startsWith("-") || others.includes("--watch"))) await tune();
+else compileLater();
+
 if (name === "ovn-ic-nbctl") void import("./nbctl/main.ts");
 else if (name === "ovn-ic-sbctl") void import("./sbctl/main.ts");
-else {
-  const [first = "-", ...others] = process.argv.slice(2);
-  // The controller, and what watches. To start twice takes 10 ms, and wins a short command nothing.
-  if (first.startsWith("-") || others.includes("--watch")) await tune();
-  void import("./ovn-ic/main.ts");
-}
+else void import("./ovn-ic/main.ts");

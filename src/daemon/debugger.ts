@@ -10,6 +10,8 @@ import { close, url } from "node:inspector";
 
 /** Closes the port for debuggers, unless whoever started this process has asked for it. */
 export function closeDebugger(): void {
+  // Bun opens none, and takes 8 ms to say so.
+  if (process.versions.bun !== undefined) return;
   const asked = [...process.execArgv, ...(process.env.NODE_OPTIONS ?? "").split(" ")];
   if (asked.some((word) => /^--inspect(-brk|-wait)?(=|$)/.test(word))) return;
   const closeIt = () => {
