@@ -340,8 +340,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
           const [from, to] = [client.#schema, this.#schema];
           return this.#current && client.#current && from !== null && to !== null ? { from, to } : null;
         },
-        loading: () => client.#admitted && [...client.#replicas].some(({ complete }) => !complete),
-        changing: () => [...client.#replicas].some(({ changing }) => changing),
+        awaits: (what) => [...client.#replicas].some(({ outstanding }) => outstanding === what),
         admit: (admitted) => client.#admit(admitted),
       }),
     };

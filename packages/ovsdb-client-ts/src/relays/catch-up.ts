@@ -8,7 +8,7 @@
  */
 import type { Connection } from "../jsonrpc/connection.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
-import { lookAt, monitorOfNothing } from "../replica/history.ts";
+import { lookAt } from "../replica/rowless.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
 import type { Session } from "../session/session.ts";
@@ -80,12 +80,4 @@ export async function areSame(
     [source, relay].map((session) => session.request("transact", params, options)),
   );
   return stringifyJson(ours ?? null) === stringifyJson(theirs ?? null);
-}
-
-/**
- * Has a server say when its database is converted: it tells that to who has a monitor (as
- * `monitor_canceled`), which at the source of relays nobody needs otherwise.
- */
-export async function hearOfConversions(source: Session, schema: DatabaseSchema): Promise<void> {
-  await source.request("monitor_cond", monitorOfNothing(schema, "conversions"));
 }

@@ -11,18 +11,23 @@
  * interval is left for the next one.
  */
 import { ConnectionError, ProtocolError, RequestError } from "../errors.ts";
+import type { Outstanding } from "../replica/monitor.ts";
+import { hearOfConversions } from "../replica/rowless.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
 import { parseSchema } from "../schema/schema.ts";
 import type { Session } from "../session/session.ts";
 import type { SessionOptions, SessionState } from "../session/types.ts";
 import { after, now } from "../support/clock.ts";
 import type { WaitOptions } from "../support/wait.ts";
-import { areSame, caughtUp, hearOfConversions } from "./catch-up.ts";
+import { areSame, caughtUp } from "./catch-up.ts";
 
 /** Milliseconds that a relay may be behind its source: a probe interval, if there are probes. */
 function limitOf(probeInterval = 0): number {
   return probeInterval > 0 ? Math.max(probeInterval, 1000) : 5000;
 }
+
+/** Bytes that are more than short answers, which a relay without a source gives as well. */
+const MANY_ROWS = 256 * 1024;
 
 /** After how many of the longest pauses between attempts relays are tried again, and how long those are. */
 const [PAUSES, PAUSE] = [8, 8000];
@@ -51,10 +56,8 @@ export interface RelaysOptions {
   readonly probe: () => Session;
   /** What each of the two servers has, if both can be used now; else null. */
   readonly ready: () => { readonly from: DatabaseSchema; readonly to: DatabaseSchema } | null;
-  /** Whether replicas that follow it have yet to get their first contents. */
-  readonly loading: () => boolean;
-  /** Whether they have asked for other rows, and not got all of them. */
-  readonly changing: () => boolean;
+  /** Whether one of the replicas has asked the feeding server for something, and has no answer yet. */
+  readonly awaits: (what: Outstanding) => boolean;
   /** Has the replicas follow the feeding server, or keeps them from it. */
   readonly admit: (admitted: boolean) => void;
 }
@@ -130,18 +133,18 @@ export class Relays {
 
   /**
    * Calls a function when the feeding server has had its time to catch up. It is no fault of its own if the
-   * source says nothing, to us neither, if replicas have yet to get their first contents, or while rows
-   * arrive that they have asked for since.
+   * source says nothing, to us neither, if replicas have yet to get their first contents, or while many
+   * rows arrive that they have asked for since.
    *
    * @returns what ends that
    */
   #judge(late: () => void): () => void {
-    const { to, from, loading, changing } = this.#options;
-    let received = from.connection?.received;
+    const { to, from, awaits } = this.#options;
+    let received = from.connection?.received ?? 0;
     const isExcused = () => {
       const before = received;
-      received = from.connection?.received;
-      return loading() || (changing() && received !== before);
+      received = from.connection?.received ?? 0;
+      return awaits("contents") || (awaits("change") && received - before >= MANY_ROWS);
     };
     let over = false;
     let cancel: () => void;
@@ -185,8 +188,7 @@ export class Relays {
   /** @param source what the source has now */
   async #follow(source: DatabaseSchema, signal: AbortSignal): Promise<void> {
     try {
-      // Again on the same connection, if only that to the relay is another one: then it is known there.
-      await hearOfConversions(this.#options.to, source).catch(() => undefined);
+      await hearOfConversions(this.#options.to, source);
       await this.caughtUp({ signal });
       const { to, from } = this.#options;
       if (!(await areSame(to, from, source, { signal }))) {

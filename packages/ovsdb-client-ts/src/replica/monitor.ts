@@ -27,7 +27,7 @@ import { conditionColumn } from "../wire/condition.ts";
 import type { AnyChange } from "./changes.ts";
 import type { ConditionSet, Sent } from "./conditions.ts";
 import { encodeWhere, namedColumns } from "./conditions.ts";
-import { lookAt } from "./history.ts";
+import { hearOfConversions, lookAt } from "./rowless.ts";
 import type { TableStore } from "./table.ts";
 import type { UpdateFormat } from "./updates.ts";
 import { decodeAhead, decodeDump, decodeUpdates } from "./updates.ts";
@@ -36,6 +36,8 @@ import { decodeAhead, decodeDump, decodeUpdates } from "./updates.ts";
 export type MonitorMethod = "monitor_cond_since" | "monitor_cond" | "monitor";
 
 const METHODS: readonly MonitorMethod[] = ["monitor_cond_since", "monitor_cond", "monitor"];
+
+export type Outstanding = "contents" | "change" | null;
 
 /** A replica has a connection again. */
 export interface Reload {
@@ -97,9 +99,11 @@ export class Monitor {
     return this.#method;
   }
 
-  /** Whether a change of conditions is in flight. */
-  get changing(): boolean {
-    return this.#run?.changing === true;
+  /** What was asked for, and has not been answered: all rows, or those of other conditions. */
+  get outstanding(): Outstanding {
+    const run = this.#run;
+    if (run?.live === true) return run.changing ? "change" : null;
+    return run?.request === undefined ? null : "contents";
   }
 
   /** The last transaction that the copy holds; null if the server doesn't tell. */
@@ -126,6 +130,7 @@ export class Monitor {
     const { onReload } = this.#host;
     if (onReload === undefined || this.#method === null) ask();
     else onReload({ ask, needsDump: () => this.#needsDump(run) });
+    if (run.request === undefined) void hearOfConversions(connection, schema);
   }
 
   /** The transaction from which on changes would do. */

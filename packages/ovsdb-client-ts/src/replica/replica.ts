@@ -20,7 +20,7 @@ import { ConditionSet, checkWhere, encodeWhere } from "./conditions.ts";
 import { Layout } from "./layout.ts";
 import type { LiveTable } from "./live-table.ts";
 import { LiveStore } from "./live-table.ts";
-import type { MonitorMethod } from "./monitor.ts";
+import type { MonitorMethod, Outstanding } from "./monitor.ts";
 import { Monitor } from "./monitor.ts";
 import type { RefRows } from "./references.ts";
 import { references, referredTable, rowsBefore } from "./references.ts";
@@ -341,8 +341,8 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /** @internal */
-  get changing(): boolean {
-    return this.#monitor.changing;
+  get outstanding(): Outstanding {
+    return this.#monitor.outstanding;
   }
 
   /** @internal */

@@ -6,7 +6,7 @@ import type { ColumnName, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
 import type { ChangeSet } from "./changes.ts";
 import type { Where } from "./conditions.ts";
-import type { MonitorMethod, Reload } from "./monitor.ts";
+import type { MonitorMethod, Outstanding, Reload } from "./monitor.ts";
 
 /** What a replica holds of one table: all described columns and all rows, unless said otherwise. */
 export interface TableRequest<C extends string = string> {
@@ -62,8 +62,7 @@ export interface ReplicaHost {
 /** What a client tells its replicas. */
 export interface ReplicaLink {
   readonly complete: boolean;
-  /** Whether the server has yet to answer a change of conditions. */
-  readonly changing: boolean;
+  readonly outstanding: Outstanding;
   readonly tables: Iterable<{ readonly name: string; readonly size: number }>;
   up(connection: Connection, schema: DatabaseSchema): void;
   down(): void;

@@ -263,6 +263,32 @@ describe("a relay", () => {
     },
   );
 
+  test.each(["asks for other rows on and on", "waits to ask for its contents"])(
+    "without a source is left, though another replica %s",
+    async (what) => {
+      const source = await startStandalone({ schema: zoo });
+      onTestFinished(() => source.stop());
+      const proxy = await startProxy({ target: source.remote });
+      onTestFinished(() => proxy.stop());
+      const relay = await startRelay({ of: { database: "Zoo", remote: proxy.remote } });
+      onTestFinished(() => relay.stop());
+      const client = await connect(source.remote, [relay], { backoff: { min: 20, max: 8000 } });
+      const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
+      const other = await client.replica({ Keeper: {} }, { onReload: () => {} }).synced(WITHIN);
+      if (what === "waits to ask for its contents") client.session.forceReconnect("test");
+      await replica.synced(WITHIN);
+      expect(client.feed?.relayed).toBe(true);
+      proxy.stall();
+      const ask = (n: number): Promise<void> =>
+        other.setConditions({ Keeper: [["name", "==", `${n}`]] }).then(
+          () => ask(n + 1),
+          () => {},
+        );
+      void ask(0);
+      await expect(client.sync(WITHIN)).rejects.toThrow("more than 1 s behind its source");
+    },
+  );
+
   test("of another database doesn't feed", async () => {
     const one = { columns: { name: { type: "string" } }, isRoot: true, maxRows: 1 } as const;
     const schema = { ...zoo, tables: { ...zoo.tables, Owner: one } };

@@ -1,9 +1,11 @@
 // `onReload`: the program says when a replica asks for its contents again.
 
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { Reload } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
-import { startCluster, startStandalone, transact } from "../fixtures/index.ts";
+import { makeDirectory, ovsdbClient, startCluster, startStandalone, transact } from "../fixtures/index.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
 const within = { timeout: 25_000 };
@@ -25,7 +27,7 @@ async function start(kind: "alone" | "cluster" = "alone") {
       client.session.forceReconnect("test");
     });
   const names = () => [...replica.table("Keeper")].map(({ name }) => name).sort();
-  return { client, replica, add, reconnect, names };
+  return { remotes, client, replica, add, reconnect, names };
 }
 
 test("a replica keeps what it has until it may ask, and asks once", async () => {
@@ -65,4 +67,16 @@ test("a cluster sends all rows only for other conditions, or if it has forgotten
     await txn.commit();
   }
   await expect.poll(second.needsDump, within).toBe(true);
+});
+
+test("a conversion is noticed while a replica waits", async () => {
+  const { remotes, client, reconnect } = await start();
+  const directory = makeDirectory();
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const path = join(directory, "zoo.ovsschema");
+  writeFileSync(path, JSON.stringify({ ...zoo, version: "1.1.0" }));
+  await reconnect();
+  await client.sync();
+  await ovsdbClient("convert", remotes, path);
+  await expect.poll(() => client.serverSchema.version, within).toBe("1.1.0");
 });
