@@ -95,20 +95,23 @@ describe.each(schemas)("controllers that start at once, with %s", (_, options) =
 });
 
 it.each(["the server", "a relay"])(
-  "a zone that reads from %s loses one key after the other, and neither complains nor gives up",
+  "a zone that reads from %s loses one key after the other: it doesn't give up, and all else goes on",
   async (feed) => {
     const sandbox = await zones({ azs: ["az1"] });
-    await Promise.all([addSwitches(sandbox, ["ts1"]), addRouter(sandbox, "az1", 1)]);
+    await Promise.all([addSwitches(sandbox, ["ts1", "ts2"]), addRouter(sandbox, "az1", 1)]);
     await syncOnce(sandbox, "az1");
-    await joinSwitch(sandbox, "az1", 1);
+    for (const name of ["ts1", "ts2"]) await joinSwitch(sandbox, "az1", 1, name);
     const other = (await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", "name=az2"])).trim();
     const relay = await startRelay({ of: { database: icSb.name, remote: sandbox.icSb } });
     onTestFinished(() => relay.stop());
     let taken = 0;
-    /** Takes the lowest key while the transaction is about to be sent: this process hears nothing of it. */
-    const beFaster = ({ parts }: PlannedTransaction) => {
-      const isPort = parts.some(({ operations }) => operations.some(({ table }) => table === "Port_Binding"));
-      if (!isPort || taken === 20) return null;
+    /**
+     * Takes the lowest key of ts1 while the transaction is about to be sent, so that this process hears
+     * nothing of it: ten times, and until the port on ts2 is there.
+     */
+    const beFaster = ({ database, parts }: PlannedTransaction) => {
+      const isRace = database === "icSb" && parts.some(({ unit }) => unit.key === "ts1-az1");
+      if (!isRace || (taken >= 10 && az1.view.icSbIndexes.portByName.has("ts2-az1"))) return null;
       const port = { logical_port: `other${++taken}`, transit_switch: "ts1", tunnel_key: taken };
       const row = { ...port, availability_zone: ["uuid", other] };
       const insert = JSON.stringify([icSb.name, { op: "insert", table: "Port_Binding", row }]);
@@ -117,7 +120,7 @@ it.each(["the server", "a relay"])(
     };
     const problems: Problem[] = [];
     const az1 = controller(sandbox, "az1", {
-      forbid: (transaction) => (transaction.database === "icSb" ? beFaster(transaction) : null),
+      forbid: beFaster,
       problem: (problem) => problems.push(problem),
       readFrom: feed === "a relay" ? { icSb: relay.remote } : {},
     });
@@ -125,7 +128,8 @@ it.each(["the server", "a relay"])(
     // As `ovn-ic sync` does.
     await az1.until(() => az1.settled || az1.stuck, AbortSignal.timeout(PATIENCE));
     expect(problems.map(({ text }) => text)).toEqual([]);
-    expect(az1.view.icSbIndexes.portByName.get("ts1-az1")?.tunnel_key).toBe(21);
+    expect(taken).toBeGreaterThanOrEqual(10);
+    expect(az1.view.icSbIndexes.portByName.get("ts1-az1")?.tunnel_key).toBe(taken + 1);
   },
 );
 

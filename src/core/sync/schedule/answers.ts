@@ -136,18 +136,23 @@ export class Answers {
    * Once is normal: somebody was faster. Everything is planned anew then. What is refused again is split, and
    * what is refused alone has to wait.
    *
-   * A lost race for a key doesn't count, however often: all zones that join a switch together want the same
-   * one, and each time one of them gets it.
+   * A lost race for a key is nobody's fault, however often: all zones that join a switch together want the
+   * same one, and each time one of them gets it.
    */
   #refused(database: DatabaseName, parts: readonly Part[], outcome: Outcome, now: number): void {
     this.#counters.refused++;
-    const { view } = this.#options;
-    if (parts.some(({ operations }) => operations.some((one) => hasLostKey(view, one)))) return;
     const units = parts.map(({ unit }) => unit);
     const isAgain = units.some(({ refusers }) => refusers.includes(database));
     for (const unit of units) refused(unit, database);
     const [first] = units;
     if (first === undefined || !isAgain) return;
+    const losers = parts
+      .filter(({ operations }) => operations.some((one) => hasLostKey(this.#options.view, one)))
+      .map(({ unit }) => unit);
+    if (losers.length > 0) {
+      this.#waiting.overtaken(database, losers, now);
+      return;
+    }
     if (units.length === 1) {
       this.#waiting.refusedAlone(first, now);
       this.#options.problems.report([first], `${database}: ${outcome.text ?? outcome.status}`);

@@ -83,6 +83,12 @@ export class Waiting {
     this.#quarantine(database, units.slice(half));
   }
 
+  /** Units have lost races: they go on by themselves after a moment, in which all others have their turn. */
+  overtaken(database: DatabaseName, units: readonly UnitState[], now: number): void {
+    this.#quarantine(database, units);
+    for (const unit of units) this.add(unit, now + FIRST_DELAY);
+  }
+
   /** A unit was refused with nobody else around: it waits, longer each time. */
   refusedAlone(unit: UnitState, now: number): void {
     refusedAlone(unit);
