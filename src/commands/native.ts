@@ -41,7 +41,7 @@ async function tune(): Promise<void> {
 /** As far as it is used here (https://bun.sh/docs/bundler/executables, "JIT policy"). */
 declare const Bun: { readonly unsafe: { setJITPolicy(scale: number): void } };
 
-/** Most commands have ended before a compiler pays: for their first moment compilers come 16 times as late. */
+/** Most commands have ended before a compiler pays: at first compilers come 16 times as late. */
 function compileLater(): void {
   Bun.unsafe.setJITPolicy(16);
   setTimeout(() => Bun.unsafe.setJITPolicy(1), 250).unref();

@@ -72,6 +72,17 @@ it("a turn lasts until all is done that has shared it", async () => {
   await next.lock(TURN_LOCK).acquire({ timeout: PATIENCE });
 });
 
+it("a turn ends though its work doesn't", async () => {
+  const { first, second, done } = await line();
+  await first.lock(TURN_LOCK).release();
+  await done;
+  const turns = new Turns(second.session);
+  await new Promise<void>((begun) => void turns.take(() => new Promise(() => begun())));
+  await vi.advanceTimersByTimeAsync(5000);
+  await first.lock(TURN_LOCK).acquire();
+  expect(turns.busy).toBe(true);
+});
+
 it("a backup, which has no locks, is read without, on the same connection", async () => {
   await using server = await startStandalone({ schema: icSb, extraArgs: ["--sync-from=unix:nobody"] });
   const client = await connect(server.remote);

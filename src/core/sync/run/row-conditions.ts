@@ -80,7 +80,7 @@ export class RowConditions {
     this.#inDoubt.clear();
     for (const [database, asked] of requests) {
       const { turns } = this.#connections[database];
-      // Only for its first rows: what a zone needs later on, it needs alone.
+      // Only for its first rows: a zone that is at work must not wait for others.
       const waits = ({ need, where }: Asked) =>
         turns !== null && need.inTurn === true && where !== false && !this.#known.get(need);
       const [now, later] = [asked.filter((one) => !waits(one)), asked.filter(waits)];

@@ -20,6 +20,9 @@ const ROUND = 100;
 const LEAST = 10;
 const MOST = 50;
 
+/** Milliseconds that a turn lasts at most: rows that a relay is to send may wait for its source. */
+const LONGEST = MOST * ROUND;
+
 interface Turn {
   readonly connection: Connection;
   readonly come: Promise<void>;
@@ -44,14 +47,11 @@ export class Turns {
   async take(work: () => Promise<void> | void): Promise<void> {
     const turn = this.#join();
     this.#takers++;
-    try {
-      await turn?.come;
-      await work();
-    } finally {
-      this.#takers--;
-      if (turn !== null && --turn.takers === 0)
-        turn.connection.request("unlock", [TURN_LOCK]).catch(() => {});
-    }
+    await turn?.come;
+    const done = (async () => work())().finally(() => this.#takers--);
+    await within(done, LONGEST);
+    if (turn !== null && --turn.takers === 0) turn.connection.request("unlock", [TURN_LOCK]).catch(() => {});
+    await done;
   }
 
   #join(): Turn | null {
@@ -90,6 +90,18 @@ export class Turns {
       round(connection.request("lock", [TURN_LOCK]).then((reply) => isInLine(reply) || end()));
     });
   }
+}
+
+/** Resolves when something has ended, however it did, or after so many milliseconds. */
+function within(done: Promise<void>, milliseconds: number): Promise<void> {
+  return new Promise((resolve) => {
+    const end = () => {
+      clearTimeout(timer);
+      resolve();
+    };
+    const timer = setTimeout(end, milliseconds).unref();
+    done.then(end, end);
+  });
 }
 
 function isInLine(reply: JsonValue): boolean {
