@@ -18,6 +18,8 @@ const RUNTIME_OPTIONS = {
   // The first is for machines with 16 GiB or more, the second for all others.
   BUN_JSC_heapGrowthMaxIncrease: "0.7",
   BUN_JSC_smallHeapGrowthFactor: "1.7",
+  // Milliseconds. By default each second in which anything has happened ends with a collection.
+  BUN_GC_TIMER_INTERVAL: "10000",
 };
 
 /** Starts this program once more in the place of this process, with those options, unless it has them. */
