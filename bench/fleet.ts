@@ -3,7 +3,10 @@
  * beside the C programs, in turns.
  *
  *     npm run bench -- fleet [--zones=N,N] [--routes=N] [--runs=N] [--relays=N] [--against=PATH]...
- *       [--alone] [--json]
+ *       [--alone] [--nice] [--json]
+ *
+ * With --nice all that belongs to zones has the lowest priority: as if the global server and its relays had
+ * processors of their own.
  *
  * With --full: 4, 16 and 50 zones, written to bench/FLEET.md. That takes some 20 minutes a run.
  */
@@ -28,6 +31,7 @@ const { values } = parseArgs({
     limit: { type: "string", default: "300" },
     against: { type: "string", multiple: true, default: ["/usr/bin/ovn-ic"] },
     alone: { type: "boolean", default: false },
+    nice: { type: "boolean", default: false },
     full: { type: "boolean", default: false },
     json: { type: "boolean", default: false },
   },
@@ -67,7 +71,8 @@ async function measure(zones: number, contenders: readonly Contender[]): Promise
   for (let run = 1; run <= Number(values.runs); run++)
     for (const [i, contender] of contenders.entries()) {
       process.stderr.write(`${zones} zones, run ${run}: ${contender.name}\n`);
-      const one = await runFleet(contender, { zones, routes, limit: Number(values.limit) * 1000 });
+      const limit = Number(values.limit) * 1000;
+      const one = await runFleet(contender, { zones, routes, limit, nice: values.nice });
       runs[i]?.push(one);
       if (one.failure !== null) faults.push(`${contender.name}: ${one.failure}`);
     }

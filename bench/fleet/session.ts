@@ -3,6 +3,7 @@
  * has it; what it costs is the CPU time of all controllers, and of the server of the global southbound
  * database.
  */
+import { setPriority } from "node:os";
 import { Questions } from "../sync/answers.ts";
 import type { Contender } from "../sync/contender.ts";
 import { Running } from "../sync/contender.ts";
@@ -19,11 +20,16 @@ export interface FleetSize {
   readonly routes: number;
   /** Milliseconds that a step may take. */
   readonly limit: number;
+  /** Whether the controllers and servers of zones have the lowest priority. */
+  readonly nice: boolean;
 }
 
 export async function runFleet(contender: Contender, size: FleetSize): Promise<SessionResult> {
   const fleet = await Fleet.start(size.zones, size.routes, contender.schemas, contender.relays);
-  const session = new Session(contender, fleet, size);
+  if (size.nice)
+    for (const { servers } of fleet.zones)
+      for (const { pid } of [servers.nb, servers.sb]) setPriority(pid, 19);
+  const session = new Session(size.nice ? nice(contender) : contender, fleet, size);
   try {
     await session.run();
     return { samples: session.samples, digest: "", failure: null };
@@ -34,6 +40,16 @@ export async function runFleet(contender: Contender, size: FleetSize): Promise<S
     await session.stop();
     await fleet.stop();
   }
+}
+
+function nice(contender: Contender): Contender {
+  return {
+    ...contender,
+    command(servers, directory) {
+      const { program, args, ...rest } = contender.command(servers, directory);
+      return { ...rest, program: "nice", args: ["-n", "19", program, ...args] };
+    },
+  };
 }
 
 class Session {
