@@ -232,16 +232,6 @@ describe("a relay", () => {
     expect(proxy.connections).toBe(1);
   });
 
-  test("may be as far behind as the probe interval is now", async () => {
-    const { relays, remotes } = await relayed(KINDS[0]);
-    const client = await connect(remotes, relays, { probeInterval: 600_000 });
-    await client.replica({ Keeper: {} }).synced(WITHIN);
-    client.setProbeInterval(1000);
-    await relays[0]?.kill("SIGSTOP");
-    onTestFinished(() => relays[0]?.kill("SIGCONT"));
-    await expect(client.sync(WITHIN)).rejects.toThrow("more than 1 s behind its source");
-  });
-
   test.each(["the first contents", "rows that are asked for later"])(
     "may take its time for %s",
     async (what) => {
@@ -264,7 +254,7 @@ describe("a relay", () => {
   );
 
   test.each(["asks for other rows on and on", "waits to ask for its contents"])(
-    "without a source is left, though another replica %s",
+    "without a source is left after the probe interval of now, though another replica %s",
     async (what) => {
       const source = await startStandalone({ schema: zoo });
       onTestFinished(() => source.stop());
@@ -272,13 +262,14 @@ describe("a relay", () => {
       onTestFinished(() => proxy.stop());
       const relay = await startRelay({ of: { database: "Zoo", remote: proxy.remote } });
       onTestFinished(() => relay.stop());
-      const client = await connect(source.remote, [relay], { backoff: { min: 20, max: 8000 } });
+      const client = await connect(source.remote, [relay], { probeInterval: 600_000 });
       const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
       const other = await client.replica({ Keeper: {} }, { onReload: () => {} }).synced(WITHIN);
       if (what === "waits to ask for its contents") client.session.forceReconnect("test");
       await replica.synced(WITHIN);
       expect(client.feed?.relayed).toBe(true);
       proxy.stall();
+      client.setProbeInterval(1000);
       const ask = (n: number): Promise<void> =>
         other.setConditions({ Keeper: [["name", "==", `${n}`]] }).then(
           () => ask(n + 1),
