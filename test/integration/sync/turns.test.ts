@@ -140,7 +140,7 @@ describe.each(["the server", "a relay"])("a controller that reads from %s", (fee
       az1.connections.icSb.client.session.forceReconnect("test");
       return settled();
     };
-    expect(await again()).toEqual(["monitor_cond_since"]);
+    expect(await again()).toEqual(["monitor_cond_change"]);
     await write(icSb, sandbox.icSb, (transaction, replica) => {
       const [route] = [...replica.table("Route")].filter((row) => row.availability_zone !== az1.view.zone);
       if (route === undefined) throw new Error("az2 advertises nothing");
@@ -152,7 +152,7 @@ describe.each(["the server", "a relay"])("a controller that reads from %s", (fee
     await az1.until(() => az1.view.icSb.Route.size > 2000, AbortSignal.timeout(PATIENCE));
     await settled();
     az1.written.length = 0;
-    expect(await again()).toEqual(["lock", "monitor_cond_since", "unlock"]);
+    expect(await again()).toEqual(["lock", "monitor_cond_change", "unlock"]);
     expect(az1.written).toEqual([]);
   });
 });

@@ -27,6 +27,7 @@ import { conditionColumn } from "../wire/condition.ts";
 import type { AnyChange } from "./changes.ts";
 import type { ConditionSet, Sent } from "./conditions.ts";
 import { encodeWhere, namedColumns } from "./conditions.ts";
+import { Dump } from "./dump.ts";
 import { hearOfConversions, lookAt } from "./rowless.ts";
 import type { TableStore } from "./table.ts";
 import type { UpdateFormat } from "./updates.ts";
@@ -73,6 +74,8 @@ interface Run {
   readonly hidden: ReadonlyMap<string, ReadonlySet<string>>;
   /** The id of the request for the first dump. */
   request?: number;
+  /** That dump, while it is asked for as a change of conditions. */
+  dump?: Dump;
   live: boolean;
   /** A change of conditions is in flight. */
   changing: boolean;
@@ -155,9 +158,10 @@ export class Monitor {
   /** A notification of the current connection; those of other monitors are ignored. */
   notification(method: string, params: readonly JsonValue[]): void {
     const run = this.#run;
-    if (run === null || !run.live || params[0] !== run.id) return;
+    if (run === null || params[0] !== run.id) return;
     try {
-      this.#host.apply(this.#decodeNotification(method, params));
+      if (run.live) this.#host.apply(this.#decodeNotification(method, params));
+      else run.dump?.notification(method, params);
     } catch (error) {
       this.#fail(error);
     }
@@ -209,22 +213,39 @@ export class Monitor {
 
   async #load(run: Run): Promise<void> {
     for (const method of this.#methods) {
-      const sent = this.#host.conditions.sendAll();
-      const onResult = (reply: JsonValue) => {
-        if (this.#run === run) this.#loaded(run, method, reply, sent);
-        else cancelAtServer(run);
-      };
       try {
-        const params = this.#monitorParams(run, method, this.#lastTransaction);
-        const reply = run.connection.request(method, params, { onResult });
-        run.request = run.connection.lastId;
-        await reply;
+        await this.#loadBy(run, method);
         return;
       } catch (error) {
         if (this.#run !== run) return;
         if (!isUnknownMethod(error) || method === "monitor") throw error;
       }
     }
+  }
+
+  async #loadBy(run: Run, method: MonitorMethod, mayChange = true): Promise<void> {
+    const { connection, id: monitor } = run;
+    const sent = this.#host.conditions.sendAll();
+    const onReply = (reply: JsonValue) => {
+      if (this.#run === run) this.#loaded(run, method, reply, sent);
+      else cancelAtServer(run);
+    };
+    const since = this.#lastTransaction;
+    const isDump = since === ZERO_UUID && sent.conditions.some(([, where]) => where !== false);
+    if (!isDump || !mayChange || method === "monitor") {
+      const params = this.#monitorParams(run, method, since);
+      const reply = connection.request(method, params, { onResult: onReply });
+      run.request = connection.lastId;
+      await reply;
+      return;
+    }
+    const params = this.#monitorParams(run, method, since, false);
+    const conditions = Object.fromEntries(this.#conditionRequests(run, sent));
+    run.dump = new Dump(connection, { monitor, method, params, conditions, onReply });
+    run.request = connection.lastId;
+    if (await run.dump.done) return;
+    cancelAtServer(run);
+    if (this.#run === run) await this.#loadBy(run, method, false);
   }
 
   /**
@@ -304,7 +325,7 @@ export class Monitor {
     const store = this.#host.tables.get(keys[1] ?? "");
     if (run === null || store === undefined || keys.length !== 2) return false;
     const isAnswer = run.request !== undefined && id === run.request;
-    const isOurs = run.live ? isJsonArray(params) && params[0] === run.id : isAnswer;
+    const isOurs = isJsonArray(params) ? params[0] === run.id : isAnswer && !run.live;
     return isOurs && decodeAhead(store.layout, of, members);
   }
 
@@ -341,12 +362,13 @@ export class Monitor {
     return changes;
   }
 
-  #monitorParams(run: Run, method: MonitorMethod, since: string): JsonValue[] {
+  /** @param where of all tables, instead of what is wanted of each */
+  #monitorParams(run: Run, method: MonitorMethod, since: string, where?: false): JsonValue[] {
     const requests: Record<string, JsonValue> = {};
     for (const store of this.#host.tables.values()) {
       const server = run.schema.tables.get(store.name);
       if (server === undefined) continue;
-      const wanted = this.#host.conditions.desired(store.name);
+      const wanted = where ?? this.#host.conditions.desired(store.name);
       const hidden = method === "monitor" ? [] : (run.hidden.get(store.name) ?? []);
       const columns = [...store.layout.monitored, ...hidden];
       requests[store.name] =

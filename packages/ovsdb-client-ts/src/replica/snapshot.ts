@@ -9,7 +9,8 @@ import type { ReplicaTable, TableStore } from "./table.ts";
 export class Snapshot<S extends OvsSchema = OvsSchema> {
   /**
    * The last transaction that is in it, by its id, which is the same at all members of a cluster. Null with
-   * servers that tell none: standalone ones, and those before Open vSwitch 2.12.
+   * servers that tell none: standalone ones, and those before Open vSwitch 2.12. It may be null, too,
+   * as long as there has never been a row.
    */
   readonly transaction: Uuid | null;
   readonly #database: string;

@@ -93,8 +93,12 @@ const REQUESTS: Readonly<Record<string, Request>> = {
       { is: (method, params) => method === monitor && params[0] === "Test", monitor },
     ]),
   ),
-  monitor_cond_change: {
+  "monitor_cond_change for the first rows": {
     is: (method) => method === "monitor_cond_change",
+    goesOn: ERRORS,
+  },
+  monitor_cond_change: {
+    is: (method, params) => method === "monitor_cond_change" && JSON.stringify(params).includes("=="),
     send: ({ replica }) => replica.setConditions({ T: [["n", "==", 1]] }),
     goesOn: ERRORS,
     reported: isRefused,

@@ -292,7 +292,7 @@ describe("a connection in use that has to be given up is followed by the next at
   test("but one whose first dump can't be read waits, for the next one can't either", async () => {
     const filter = await startFilter({
       target: server.remote,
-      toClient: (text) => text.replaceAll('"initial"', '"modify"'),
+      toClient: (text) => text.replaceAll('"insert"', '"modify"'),
     });
     onTestFinished(() => filter.stop());
     await transact(server.remote, "Zoo", { op: "insert", table: "Cage", row: { few: "f", label: "there" } });

@@ -118,7 +118,6 @@ describe("acknowledged", () => {
     await asked;
     await replica.synced();
     expect(replica.table("Cage").size).toBe(5);
-    expect(requests.at(-1)).not.toContain("initial");
   });
 
   test("several replicas of one client have conditions of their own", async () => {

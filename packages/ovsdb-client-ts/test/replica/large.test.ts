@@ -79,7 +79,7 @@ test("who has messages logged gets a large one whole", async () => {
   await fill();
   said.length = 0;
   await client.replica({ Cage: {} }).synced(within);
-  expect(said.join().match(/"initial"/g)).toHaveLength(NUMBERS.length);
+  expect(said.join().match(/"insert"/g)).toHaveLength(NUMBERS.length);
 });
 
 test("rows with the same long set share it", async () => {

@@ -37,10 +37,10 @@ test("a replica keeps what it has until it may ask, and asks once", async () => 
   earlier.ask();
   await client.sync();
   expect([replica.complete, names()]).toEqual([false, ["first"]]);
-  const before = client.session.connection?.lastId ?? 0;
   ask();
+  const last = client.session.connection?.lastId;
   ask();
-  expect(client.session.connection?.lastId).toBe(before + 1);
+  expect(client.session.connection?.lastId).toBe(last);
   await replica.synced(within);
   expect(names()).toEqual(["first", "second"]);
 });
