@@ -1,5 +1,5 @@
 /** What a line's commands need of the database: asked of each one, once the schema is known. */
-import type { ColumnSchema, DatabaseSchema, Where } from "ovsdb-client-ts";
+import type { ColumnSchema, Condition, DatabaseSchema } from "ovsdb-client-ts";
 import { CommandError } from "../../cli/index.ts";
 import type { NeedsContext } from "../command/index.ts";
 import type { Line } from "./line.ts";
@@ -8,7 +8,7 @@ import { atCommand } from "./line.ts";
 /** What is needed of a table. */
 export interface Request {
   readonly columns: Set<string>;
-  where: Where;
+  where: Condition[] | boolean;
 }
 
 /** What is needed, by table. */
@@ -35,7 +35,8 @@ export function collectNeeds(
   const need: NeedsContext["need"] = (table, columns = [], where = true) => {
     const request = requests.get(table.name) ?? { columns: new Set(), where: false };
     for (const column of columns) request.columns.add(column.name);
-    request.where = either(request.where, where);
+    if (where === true || request.where === true) request.where = true;
+    else if (where !== false) request.where = appended(request.where, where);
     requests.set(table.name, request);
   };
   const warn: NeedsContext["warn"] = (message, module = logModule) => log.warn(module, message);
@@ -51,9 +52,11 @@ export function collectNeeds(
   return requests;
 }
 
-function either(a: Where, b: Where): Where {
-  if (a === true || b === true) return true;
-  return [...(a === false ? [] : a), ...(b === false ? [] : b)];
+/** Not a new list each time: a line may name 10,000 rows. */
+function appended(known: Condition[] | false, more: readonly Condition[]): Condition[] {
+  const all = known || [];
+  for (const condition of more) all.push(condition);
+  return all;
 }
 
 /** By these columns changes are counted, for `--wait=sb`. */
