@@ -76,6 +76,7 @@ export class Relays {
   #behind: number | null = null;
   /** Aborted when one of the two servers can't be used any more; null while that is so. */
   #run: AbortController | null = null;
+  /** Of the next look; undefined during one. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: RelaysOptions) {
@@ -97,7 +98,9 @@ export class Relays {
   /** As `Session.setProbeInterval`; from the next look on a relay may be as far behind. */
   setProbeInterval(milliseconds: number): void {
     this.#options.from.setProbeInterval(milliseconds);
+    const isSooner = limitOf(milliseconds) < this.#limit;
     this.#limit = limitOf(milliseconds);
+    if (isSooner && this.#run !== null && this.#timer !== undefined) this.#watch(this.#run.signal);
   }
 
   /**
@@ -175,6 +178,7 @@ export class Relays {
       this.#run = null;
       this.#behind = null;
       clearTimeout(this.#timer);
+      this.#timer = undefined;
       this.#options.admit(false);
     } else if (schemas.from.version !== schemas.to.version) {
       // A relay keeps the schema that its source had when it connected there.
@@ -206,8 +210,10 @@ export class Relays {
 
   /** Looks now and then how far the relay is, or whether there is one again. */
   #watch(signal: AbortSignal): void {
+    clearTimeout(this.#timer);
     this.#timer = setTimeout(
       async () => {
+        this.#timer = undefined;
         try {
           if (this.#relayed) await this.caughtUp({ signal });
           else if (now() - this.#since >= this.#again) await this.#tryRelays(signal);

@@ -322,7 +322,10 @@ describe("a relay", () => {
     expect((await txn.commit({ timeout: 500 })).status).toBe("committed");
   });
 
-  test("is probed as often as its source", async () => {
+  test.each([
+    ["is probed as often as its source", '"echo"'],
+    ["is asked how far it is as soon as a shorter probe interval says", '"commit"'],
+  ])("%s", async (_, question) => {
     const { relays, remotes } = await relayed(KINDS[0]);
     const proxy = await startProxy({ target: relays[0]?.remote ?? "" });
     onTestFinished(() => proxy.stop());
@@ -332,7 +335,7 @@ describe("a relay", () => {
     await client.replica({ Keeper: {} }).synced(WITHIN);
     const probed = new Promise<void>((resolve) => {
       proxy.onMessage(({ from, text }) => {
-        if (from === "client" && text.includes('"echo"')) resolve();
+        if (from === "client" && text.includes(question)) resolve();
       });
     });
     client.setProbeInterval(1000);
