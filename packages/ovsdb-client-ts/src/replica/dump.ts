@@ -2,9 +2,9 @@
  * All rows of a new monitor, in the way that costs a server least: the monitor is one of no rows, and its
  * conditions are changed at once. Both requests leave together, so that it takes no round trip more.
  *
- * For the rows in the reply to a monitor request ovsdb-server (3.1 to 4.0) first copies all rows of the
- * tables, wanted or not, and serves nobody else meanwhile. For a change of conditions it reads them where
- * they are.
+ * For the rows in the reply to a monitor request ovsdb-server first copies all rows of the tables, wanted or
+ * not, and serves nobody else meanwhile. For a change of conditions it reads them where they are
+ * (findings/monitor-copies-rows.sh).
  */
 import { ProtocolError, RequestError } from "../errors.ts";
 import { checkDone } from "../jsonrpc/answers.ts";
