@@ -34,7 +34,9 @@ export function textOf(row: AnyRow, column: string): string {
   return typeof value === "string" ? value : "";
 }
 
-/** Rows in the order of a column of type string. */
+/** Rows in the order of a column of type string, and then of their uuids: servers tell them in none. */
 export function sortedBy(column: string, rows: Iterable<AnyRow>): AnyRow[] {
-  return [...rows].sort((a, b) => compareAtoms(textOf(a, column), textOf(b, column)));
+  return [...rows].sort(
+    (a, b) => compareAtoms(textOf(a, column), textOf(b, column)) || compareAtoms(a._uuid, b._uuid),
+  );
 }

@@ -3,7 +3,7 @@
  * by the value of a column that names such records.
  */
 import type { ColumnSchema, Condition, TableSchema, Uuid } from "ovsdb-client-ts";
-import { isUuid } from "ovsdb-client-ts";
+import { compareAtoms, isUuid } from "ovsdb-client-ts";
 import { CommandError } from "../../cli/index.ts";
 import type { AnyRow, CommandContext, NeedsContext } from "../command/index.ts";
 
@@ -87,7 +87,8 @@ function findByName(
 }
 
 function findByPartialUuid(context: CommandContext, table: TableSchema, part: string): AnyRow | undefined {
-  const [first, second] = [...rowsOf(context, table)].filter((row) => row._uuid.startsWith(part));
+  const rows = [...rowsOf(context, table)].filter((row) => row._uuid.startsWith(part));
+  const [first, second] = rows.sort((a, b) => compareAtoms(a._uuid, b._uuid));
   if (first === undefined || second === undefined) return first;
   throw new CommandError(
     `${table.name} contains 2 or more rows whose UUIDs begin with ${part}: ` +
