@@ -11,6 +11,12 @@ import { system, WRITABLE } from "./system.ts";
 /** Requests that change nothing. */
 const HARMLESS = /^\{"method":"(?:echo|get_schema|monitor\w*|set_db_change_aware)"/;
 
+/**
+ * What a program that begins anew would not say: a probe, which the clock has asked for, and the name of a
+ * monitor that followed another one.
+ */
+const UNREPEATABLE = /"method":"echo"|"monitor (?!1")/;
+
 /** Bytes from which on a compiler pays, which the large program has, though it takes longer to start. */
 const LARGE = 50_000;
 
@@ -35,6 +41,7 @@ export function stay(): void {
 export class Conversation {
   readonly #address: string;
   readonly #turns: { readonly sent: Uint8Array[]; readonly received: Uint8Array[] }[] = [];
+  #isRepeatable = true;
 
   constructor(address: string) {
     this.#address = address;
@@ -42,6 +49,7 @@ export class Conversation {
 
   sent(bytes: Uint8Array): void {
     if (!mayBegin) return;
+    this.#isRepeatable &&= !UNREPEATABLE.test(system.decode(bytes));
     const last = this.#turns.at(-1);
     if (last === undefined || last.received.length > 0) this.#turns.push({ sent: [bytes], received: [] });
     else last.sent.push(bytes);
@@ -57,6 +65,7 @@ export class Conversation {
     this.#turns.at(-1)?.received.push(bytes);
     received += bytes.length;
     if (received <= LARGE) return;
+    if (!this.#isRepeatable) system.handOver();
     system.handOver(__OVN_IC_TOOLS_VERSION__, descriptor, this.#text(), this.#address);
   }
 

@@ -96,6 +96,16 @@ class Resumed implements Socket {
     let at = 0;
     for (let turn = this.#turns[0]; turn !== undefined && at < bytes.length; turn = this.#turns[0]) {
       const length = Math.min(bytes.length - at, turn.sent.length - this.#asked);
+      // The answers would be to another question: better none.
+      if (
+        Buffer.compare(
+          bytes.subarray(at, at + length),
+          turn.sent.subarray(this.#asked, this.#asked + length),
+        ) !== 0
+      ) {
+        this.terminate();
+        return -1;
+      }
       this.#asked += length;
       at += length;
       if (this.#asked < turn.sent.length) break;

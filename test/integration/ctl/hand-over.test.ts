@@ -1,8 +1,12 @@
 // In packages `ovn-ic-nbctl` is a small program that starts quickly, and hands over to the large one beside
 // it what it can't do, or not quickly. Here it lies alone, so that one sees what it hands over.
 
+import { once } from "node:events";
 import { copyFileSync } from "node:fs";
+import type { AddressInfo } from "node:net";
+import { connect, createServer } from "node:net";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
 import { expect, onTestFinished, test } from "vitest";
 import {
   makeDirectory,
@@ -76,3 +80,35 @@ test.runIf(IS_NATIVE)(
     expect(warned.stdout).toContain("x".repeat(100_000));
   },
 );
+
+test.runIf(IS_NATIVE).for([
+  ["its second connection", "cut"],
+  ["a connection on which it has probed a silent server", "probed"],
+] as const)("a long answer on %s is asked for anew", async ([, what]) => {
+  const long = "x".repeat(100_000);
+  const server = await startStandalone({
+    schema: icNb,
+    seed: (txn) => txn.insert("Transit_Switch", { name: "ts1", external_ids: { a: long } }),
+  });
+  onTestFinished(() => server.stop());
+  const proxy = await startProxy({ target: server.remote });
+  onTestFinished(() => proxy.stop());
+  let remotes = `${proxy.remote},${proxy.remote}`;
+  if (what === "cut") void proxy.cutBefore(({ text }) => text.includes("monitor_cond_since"));
+  else {
+    // Only over TCP there are probes. Nothing passes until one has come.
+    proxy.stall();
+    const listener = createServer((socket) => {
+      const onward = connect(proxy.remote.slice("unix:".length));
+      socket.on("data", (bytes) => bytes.includes('"echo"') && proxy.pass());
+      pipeline(socket, onward, socket, () => {});
+    });
+    onTestFinished(() => void listener.close());
+    await once(listener.listen(0, "127.0.0.1"), "listening");
+    remotes = `tcp:127.0.0.1:${(listener.address() as AddressInfo).port}`;
+  }
+  const words = [`--db=${remotes}`, "get", "Transit_Switch", "ts1", "external_ids:a"];
+  const { stdout, stderr } = await runProgram([join(BIN, "ovn-ic-nbctl"), ...words], {});
+  expect({ stderr, isRight: stdout === `${long}\n` }).toEqual({ stderr: "", isRight: true });
+  expect(proxy.connections).toBe(what === "cut" ? 3 : 2);
+});
