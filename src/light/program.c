@@ -30,6 +30,7 @@
 #define LENGTH(array) (sizeof(array) / sizeof((array)[0]))
 
 static char **words;
+static double began;
 /* What was blocked, and ignored, when the program started: whatever it starts shall find that again. */
 static sigset_t blocked;
 static void (*on_pipe)(int);
@@ -201,11 +202,13 @@ FUNCTION(system_kill) {
 }
 
 /* Milliseconds of the clock that only goes forward. */
-FUNCTION(system_clock) {
+static double milliseconds(void) {
   struct timespec time;
   clock_gettime(CLOCK_MONOTONIC, &time);
-  return JS_NewFloat64(ctx, time.tv_sec * 1e3 + time.tv_nsec / 1e6);
+  return time.tv_sec * 1e3 + time.tv_nsec / 1e6;
 }
+
+FUNCTION(system_clock) { return JS_NewFloat64(ctx, milliseconds()); }
 
 /* From 0 to 1. That of QuickJS begins with the time, and two programs may start in the same microsecond. */
 FUNCTION(system_random) {
@@ -251,6 +254,9 @@ FUNCTION(system_hand_over) {
   ssize_t length = readlink("/proc/self/exe", path, PATH_MAX);
   while (length > 0 && path[length - 1] != '/') length--;
   strcpy(path + (length < 0 ? 0 : length), "ovn-ic");
+  char spent[32];
+  snprintf(spent, sizeof spent, "%.3f", milliseconds() - began);
+  setenv("OVN_IC_TOOLS_SPENT", spent, 1);
   if (argc == 4) leave_connection(ctx, argv);
   sigprocmask(SIG_SETMASK, &blocked, NULL);
   signal(SIGPIPE, on_pipe);
@@ -361,6 +367,7 @@ static void on_rejection(JSContext *ctx, JSValueConst promise, JSValueConst reas
 
 int main(int argc, char **argv) {
   words = argv;
+  began = milliseconds();
   sigprocmask(SIG_BLOCK, NULL, &blocked);
   on_pipe = signal(SIGPIPE, SIG_IGN);
   JSRuntime *runtime = JS_NewRuntime2(&memory, NULL);

@@ -2,7 +2,7 @@
 // it what it can't do, or not quickly. Here it lies alone, so that one sees what it hands over.
 
 import { once } from "node:events";
-import { copyFileSync } from "node:fs";
+import { copyFileSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
@@ -111,4 +111,23 @@ test.runIf(IS_NATIVE).for([
   const { stdout, stderr } = await runProgram([join(BIN, "ovn-ic-nbctl"), ...words], {});
   expect({ stderr, isRight: stdout === `${long}\n` }).toEqual({ stderr: "", isRight: true });
   expect(proxy.connections).toBe(what === "cut" ? 3 : 2);
+});
+
+test.runIf(IS_NATIVE)("--timeout counts the time before it was handed over", async () => {
+  const server = await startStandalone({
+    schema: icNb,
+    seed: (txn) => txn.insert("Transit_Switch", { name: "ts1", external_ids: { a: "x".repeat(100_000) } }),
+  });
+  onTestFinished(() => server.stop());
+  // In between, the milliseconds that were spent become days.
+  const directory = makeDirectory();
+  copyFileSync(join(BIN, "ovn-ic-nbctl"), join(directory, "ovn-ic-nbctl"));
+  const later = `OVN_IC_TOOLS_SPENT=\${OVN_IC_TOOLS_SPENT}e10 exec ${join(BIN, "ovn-ic")} nbctl "$@"`;
+  writeFileSync(join(directory, "ovn-ic"), `#!/bin/sh\n${later}\n`, { mode: 0o755 });
+  const words = ["--timeout=3600", "wait-until", "Transit_Switch", "ts1", "external_ids:never=true"];
+  const { stderr } = await runProgram(
+    [join(directory, "ovn-ic-nbctl"), `--db=${server.remote}`, ...words],
+    {},
+  );
+  expect(stderr).toContain("terminating with signal 14");
 });
