@@ -96,13 +96,9 @@ class Resumed implements Socket {
     let at = 0;
     for (let turn = this.#turns[0]; turn !== undefined && at < bytes.length; turn = this.#turns[0]) {
       const length = Math.min(bytes.length - at, turn.sent.length - this.#asked);
+      const before = turn.sent.subarray(this.#asked, this.#asked + length);
       // The answers would be to another question: better none.
-      if (
-        Buffer.compare(
-          bytes.subarray(at, at + length),
-          turn.sent.subarray(this.#asked, this.#asked + length),
-        ) !== 0
-      ) {
+      if (Buffer.compare(bytes.subarray(at, at + length), before) !== 0) {
         this.terminate();
         return -1;
       }
