@@ -41,7 +41,6 @@ export function stay(): void {
 export class Conversation {
   readonly #address: string;
   readonly #turns: { readonly sent: Uint8Array[]; readonly received: Uint8Array[] }[] = [];
-  #isRepeatable = true;
 
   constructor(address: string) {
     this.#address = address;
@@ -49,7 +48,6 @@ export class Conversation {
 
   sent(bytes: Uint8Array): void {
     if (!mayBegin) return;
-    this.#isRepeatable &&= !UNREPEATABLE.test(system.decode(bytes));
     const last = this.#turns.at(-1);
     if (last === undefined || last.received.length > 0) this.#turns.push({ sent: [bytes], received: [] });
     else last.sent.push(bytes);
@@ -65,7 +63,8 @@ export class Conversation {
     this.#turns.at(-1)?.received.push(bytes);
     received += bytes.length;
     if (received <= LARGE) return;
-    if (!this.#isRepeatable) system.handOver();
+    const said = system.decode(Buffer.concat(this.#turns.flatMap(({ sent }) => sent)));
+    if (UNREPEATABLE.test(said)) system.handOver();
     system.handOver(__OVN_IC_TOOLS_VERSION__, descriptor, this.#text(), this.#address);
   }
 
