@@ -1,12 +1,8 @@
 // In packages `ovn-ic-nbctl` is a small program that starts quickly, and hands over to the large one beside
 // it what it can't do, or not quickly. Here it lies alone, so that one sees what it hands over.
 
-import { once } from "node:events";
 import { copyFileSync, writeFileSync } from "node:fs";
-import type { AddressInfo } from "node:net";
-import { connect, createServer } from "node:net";
 import { join } from "node:path";
-import { pipeline } from "node:stream";
 import { expect, onTestFinished, test } from "vitest";
 import {
   makeDirectory,
@@ -98,14 +94,10 @@ test.runIf(IS_NATIVE).for([
   else {
     // Only over TCP there are probes. Nothing passes until one has come.
     proxy.stall();
-    const listener = createServer((socket) => {
-      const onward = connect(proxy.remote.slice("unix:".length));
-      socket.on("data", (bytes) => bytes.includes('"echo"') && proxy.pass());
-      pipeline(socket, onward, socket, () => {});
-    });
-    onTestFinished(() => void listener.close());
-    await once(listener.listen(0, "127.0.0.1"), "listening");
-    remotes = `tcp:127.0.0.1:${(listener.address() as AddressInfo).port}`;
+    const front = await startProxy({ target: proxy.remote, tcp: true });
+    onTestFinished(() => front.stop());
+    front.onMessage(({ text }) => text.includes('"echo"') && proxy.pass());
+    remotes = front.remote;
   }
   const words = [`--db=${remotes}`, "get", "Transit_Switch", "ts1", "external_ids:a"];
   const { stdout, stderr } = await runProgram([join(BIN, "ovn-ic-nbctl"), ...words], {});
