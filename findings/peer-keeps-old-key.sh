@@ -1,0 +1,44 @@
+#!/usr/bin/env bash
+# When the tunnel key of a switch's port of type "router" changes, ovn-controller keeps the old key in the flow that takes packets from the router to
+# that switch, until something has it compute all flows anew. That is what happens to a port on a transit switch: northd gives it a key, and then
+# ovn-ic asks for the one that all zones know. The old key is then often another zone's port. All databases are right, and packets get lost.
+#
+# Seen: OVN 23.03.1, Open vSwitch 3.1.0 (Debian 12).
+source "$(dirname "$0")/packages.bash"
+fetch "openvswitch-common=$OVS" "openvswitch-switch=$OVS" "ovn-common=$OVN" "ovn-central=$OVN" "ovn-host=$OVN"
+start_zone
+
+# A chassis that sends no packets, and so needs no rights.
+serve db "$work/root/usr/share/openvswitch/vswitch.ovsschema"
+ovs-vsctl --no-wait init -- set Open_vSwitch . external_ids:system-id=hv1 "external_ids:ovn-remote=$OVN_SB_DB" \
+  external_ids:ovn-encap-type=geneve external_ids:ovn-encap-ip=192.0.2.1
+"$work/root/usr/lib/openvswitch-switch/ovs-vswitchd" --enable-dummy=override --disable-system-route -vconsole:off >/dev/null 2>&1 &
+pids+=($!)
+ovs-vsctl add-br br-int -- set Bridge br-int fail_mode=secure -- add-port br-int vm1 -- set Interface vm1 external_ids:iface-id=vm1
+ovn-controller --pidfile -vconsole:off >/dev/null 2>&1 &
+pids+=($!)
+
+ovn-nbctl lr-add lr1 -- lrp-add lr1 lr1-ts1 aa:aa:aa:aa:aa:01 169.254.100.1/24 -- ls-add ts1 -- lsp-add ts1 vm1 \
+  -- lsp-add ts1 ts1-lr1 -- lsp-set-type ts1-lr1 router -- lsp-set-addresses ts1-lr1 router \
+  -- lsp-set-options ts1-lr1 router-port=lr1-ts1 requested-tnl-key=5
+ovn-nbctl --timeout=60 wait-until Logical_Switch_Port vm1 up=true
+installed() { ovn-nbctl --timeout=60 --wait=hv sync; }
+
+# The port's key in SB, and the one that packets from the router's port enter the switch with (register 14).
+keys() {
+  local cookie flow
+  installed
+  cookie=$(ovn-sbctl get Port_Binding lr1-ts1 _uuid | cut -c 1-8)
+  flow=$(ovs-ofctl -O OpenFlow15 dump-flows br-int "table=65,cookie=0x$cookie/-1" | grep -o '0x[0-9a-f]*->reg14')
+  echo "$1: SB $(ovn-sbctl get Port_Binding ts1-lr1 tunnel_key), flow $((${flow%->*}))"
+}
+
+{
+  keys "at first"
+  ovn-nbctl set Logical_Switch_Port ts1-lr1 options:requested-tnl-key=7
+  keys "changed"
+  ovn-appctl -t ovn-controller inc-engine/recompute
+  keys "computed anew"
+} | expect 'at first: SB 5, flow 5
+changed: SB 7, flow 5
+computed anew: SB 7, flow 7'
