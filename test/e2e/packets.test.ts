@@ -9,7 +9,7 @@ import { until } from "../harness/wait.ts";
 import type { Namespace } from "./network.ts";
 import { requireNetworking } from "./network.ts";
 import type { CleanUp } from "./zones.ts";
-import { addTopology, answers, installed, PATIENCE, ping, startZones } from "./zones.ts";
+import { addTopology, answers, installed, PATIENCE, ping, startControllers, startZones } from "./zones.ts";
 
 /** What is removed when the test ends, the last first. */
 const cleanUp: CleanUp = (remove) => onTestFinished(async () => void (await remove()), PATIENCE);
@@ -73,7 +73,7 @@ it(
     await installed(sandbox, chassis.values());
     await pings(vm1, "10.0.2.10", unanswered);
 
-    await Promise.all(["az1", "az2"].map((zone) => sandbox.startController(zone, "ours")));
+    await startControllers(sandbox);
     await converged(
       "both zones learn routes",
       async () => (await learned(sandbox, "az1")) && learned(sandbox, "az2"),

@@ -12,7 +12,7 @@ import { splitWords } from "../harness/words.ts";
 import type { Namespace } from "./network.ts";
 import { requireNetworking } from "./network.ts";
 import type { Zones } from "./zones.ts";
-import { addTopology, installed, PATIENCE, ping, startZones } from "./zones.ts";
+import { addTopology, installed, PATIENCE, ping, startControllers, startZones } from "./zones.ts";
 
 type Side = "vm1" | "vm2";
 const ADDRESSES: Readonly<Record<Side, string>> = { vm1: "10.0.1.10", vm2: "10.0.2.10" };
@@ -40,7 +40,7 @@ beforeAll(async () => {
     toRemove.unshift(() => machine.remove());
     machines.set(name, machine);
   }
-  await Promise.all(["az1", "az2"].map((zone) => sandbox.startController(zone, "ours")));
+  await startControllers(sandbox);
 }, PATIENCE);
 
 afterAll(async () => {

@@ -5,12 +5,15 @@ import { join } from "node:path";
 import type { Sandbox } from "../../src/sandbox/index.ts";
 import { startSandbox } from "../../src/sandbox/index.ts";
 import { ours } from "../harness/programs/ours.ts";
+import { until } from "../harness/wait.ts";
 import { commands } from "../harness/words.ts";
 import { Chassis } from "./chassis.ts";
 import { Namespace } from "./network.ts";
 
 /** Milliseconds: packets take a while longer than rows. */
 export const PATIENCE = 90_000;
+
+const ZONES = ["az1", "az2"];
 
 /** Where a chassis is, and whether it takes packets to other zones. */
 export type Place = readonly [name: string, zone: string, gateway: boolean];
@@ -26,7 +29,7 @@ export interface Zones {
 /** Zones az1 and az2, their chassis on one network; nothing logical, and no controllers. */
 export async function startZones(places: readonly Place[], cleanUp: CleanUp): Promise<Zones> {
   const sandbox = await startSandbox({
-    azs: ["az1", "az2"],
+    azs: ZONES,
     routes: true,
     ovnIc: ours("ovn-ic"),
   });
@@ -85,6 +88,25 @@ export async function addTopology(sandbox: Sandbox, n: number, gateways: readonl
   }
 }
 
+/**
+ * Starts the controllers of both zones, and waits until ts1 and its ports have the tunnel keys of IC-SB in
+ * both. Till then they have those that northd has chosen, and {@link installed} would come too early.
+ */
+export async function startControllers(sandbox: Sandbox): Promise<void> {
+  await Promise.all(ZONES.map((zone) => sandbox.startController(zone, "ours")));
+  await keyAgreed(sandbox, "Datapath_Binding", "transit_switch", "ts1");
+  for (const zone of ZONES) await keyAgreed(sandbox, "Port_Binding", "logical_port", `ts1-${zone}`);
+}
+
+/** Waits until a row has a tunnel key in IC-SB, where `column` has its name, and the same in each SB. */
+async function keyAgreed(sandbox: Sandbox, table: string, column: string, name: string): Promise<void> {
+  const find = ["--bare", "--columns=tunnel_key", "find", table, `${column}=${name}`];
+  const key = async () => (await sandbox.run("ovn-ic-sbctl", find)).trim();
+  await until(async () => (await key()) !== "", `${name} has a tunnel key`);
+  const wait = ["--timeout=60", "wait-until", table, name, `tunnel_key=${await key()}`];
+  await Promise.all(ZONES.map((zone) => sandbox.run("ovn-sbctl", wait, zone)));
+}
+
 /** What `ping` says. */
 export async function ping(machine: Namespace, address: string, count: number): Promise<string> {
   const command = ["ping", "-n", "-c", String(count), "-i", "0.2", "-W", "1", address];
@@ -99,7 +121,7 @@ export async function answers(machine: Namespace, address: string): Promise<bool
 /** Waits until every hypervisor has installed what NB says. */
 export async function installed(sandbox: Sandbox, chassis: Iterable<Chassis>): Promise<void> {
   const sync = ["--wait=hv", "--timeout=60", "sync"];
-  await Promise.all(["az1", "az2"].map((zone) => sandbox.run("ovn-nbctl", sync, zone)));
-  // 23.03 keeps a stale key for ports whose tunnel key changes after they were made.
+  await Promise.all(ZONES.map((zone) => sandbox.run("ovn-nbctl", sync, zone)));
+  // 23.03 keeps the old key of a port whose tunnel key has changed (findings/peer-keeps-old-key.sh).
   await Promise.all([...chassis].map((one) => one.recompute()));
 }
