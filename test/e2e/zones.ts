@@ -101,9 +101,12 @@ export async function startControllers(sandbox: Sandbox): Promise<void> {
 /** Waits until a row has a tunnel key in IC-SB, where `column` has its name, and the same in each SB. */
 async function keyAgreed(sandbox: Sandbox, table: string, column: string, name: string): Promise<void> {
   const find = ["--bare", "--columns=tunnel_key", "find", table, `${column}=${name}`];
-  const key = async () => (await sandbox.run("ovn-ic-sbctl", find)).trim();
-  await until(async () => (await key()) !== "", `${name} has a tunnel key`);
-  const wait = ["--timeout=60", "wait-until", table, name, `tunnel_key=${await key()}`];
+  let key = "";
+  await until(async () => {
+    key = (await sandbox.run("ovn-ic-sbctl", find)).trim();
+    return key !== "";
+  }, `${name} has a tunnel key`);
+  const wait = ["--timeout=60", "wait-until", table, name, `tunnel_key=${key}`];
   await Promise.all(ZONES.map((zone) => sandbox.run("ovn-sbctl", wait, zone)));
 }
 

@@ -77,16 +77,23 @@ test.runIf(IS_NATIVE)(
   },
 );
 
+const LONG = "x".repeat(100_000);
+
+/** A server whose ts1 is more than the small program reads: its `external_ids:a` is {@link LONG}. */
+async function startWithLongAnswer() {
+  const server = await startStandalone({
+    schema: icNb,
+    seed: (txn) => txn.insert("Transit_Switch", { name: "ts1", external_ids: { a: LONG } }),
+  });
+  onTestFinished(() => server.stop());
+  return server;
+}
+
 test.runIf(IS_NATIVE).for([
   ["its second connection", "cut"],
   ["a connection on which it has probed a silent server", "probed"],
 ] as const)("a long answer on %s is asked for anew", async ([, what]) => {
-  const long = "x".repeat(100_000);
-  const server = await startStandalone({
-    schema: icNb,
-    seed: (txn) => txn.insert("Transit_Switch", { name: "ts1", external_ids: { a: long } }),
-  });
-  onTestFinished(() => server.stop());
+  const server = await startWithLongAnswer();
   const proxy = await startProxy({ target: server.remote });
   onTestFinished(() => proxy.stop());
   let remotes = `${proxy.remote},${proxy.remote}`;
@@ -101,16 +108,12 @@ test.runIf(IS_NATIVE).for([
   }
   const words = [`--db=${remotes}`, "get", "Transit_Switch", "ts1", "external_ids:a"];
   const { stdout, stderr } = await runProgram([join(BIN, "ovn-ic-nbctl"), ...words], {});
-  expect({ stderr, isRight: stdout === `${long}\n` }).toEqual({ stderr: "", isRight: true });
+  expect({ stderr, isRight: stdout === `${LONG}\n` }).toEqual({ stderr: "", isRight: true });
   expect(proxy.connections).toBe(what === "cut" ? 3 : 2);
 });
 
 test.runIf(IS_NATIVE)("--timeout counts the time before it was handed over", async () => {
-  const server = await startStandalone({
-    schema: icNb,
-    seed: (txn) => txn.insert("Transit_Switch", { name: "ts1", external_ids: { a: "x".repeat(100_000) } }),
-  });
-  onTestFinished(() => server.stop());
+  const server = await startWithLongAnswer();
   // In between, the milliseconds that were spent become days.
   const directory = makeDirectory();
   copyFileSync(join(BIN, "ovn-ic-nbctl"), join(directory, "ovn-ic-nbctl"));
