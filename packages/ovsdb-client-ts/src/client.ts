@@ -46,6 +46,13 @@ export type ClientOptions<S extends OvsSchema> = Omit<SessionOptions, "database"
    * `commit` resolves, as without relays. While none of them can be used, `remotes` feed the replicas.
    */
   readonly readFrom?: string | readonly string[];
+  /**
+   * Milliseconds between attempts to return to the relays after all of them have failed. Returning reloads
+   * the replicas.
+   *
+   * @default 64000
+   */
+  readonly relayRetryInterval?: number;
 } & (
     | { readonly schema: S; readonly database?: string }
     | { readonly schema?: undefined; readonly database: string }

@@ -29,8 +29,8 @@ function limitOf(probeInterval = 0): number {
 /** Bytes that are more than short answers, which a relay without a source gives as well. */
 const MANY_ROWS = 256 * 1024;
 
-/** After how many of the longest pauses between attempts relays are tried again, and how long those are. */
-const [PAUSES, PAUSE] = [8, 8000];
+/** Default for `ClientOptions.relayRetryInterval`. */
+const RETRY_INTERVAL_MS = 64_000;
 
 /** Who feeds replicas, and how far that is behind. */
 export interface Feed {
@@ -47,7 +47,7 @@ export interface Feed {
 export interface RelaysOptions {
   readonly relays: readonly string[];
   readonly source: readonly string[];
-  readonly timing: Pick<SessionOptions, "probeInterval" | "backoff">;
+  readonly timing: Pick<SessionOptions, "probeInterval"> & { readonly relayRetryInterval?: number };
   /** The session that transactions go to. */
   readonly to: Session;
   /** The session that feeds the replicas: on relays, to begin with. */
@@ -83,7 +83,7 @@ export class Relays {
     this.#options = options;
     const { to, from, timing } = options;
     this.#limit = limitOf(timing.probeInterval);
-    this.#again = PAUSES * (timing.backoff?.max ?? PAUSE);
+    this.#again = timing.relayRetryInterval ?? RETRY_INTERVAL_MS;
     to.onStateChange(() => this.look());
     from.onStateChange((state) => {
       this.#count(state);
@@ -222,7 +222,7 @@ export class Relays {
           // The connection is lost.
         }
       },
-      Math.min(this.#limit, this.#again, PAUSES * PAUSE),
+      Math.min(this.#limit, this.#again, RETRY_INTERVAL_MS),
     );
     this.#timer.unref();
   }

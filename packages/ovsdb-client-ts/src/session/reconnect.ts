@@ -39,15 +39,15 @@ export type ReconnectState =
 export type ReconnectAction = "connect" | "probe" | "disconnect";
 
 export interface ReconnectOptions {
-  /** Pauses in milliseconds. Default 1000 … 8000. */
-  backoff?: { readonly min: number; readonly max: number };
+  /** See `SessionOptions.backoff`. */
+  backoff?: { readonly min: number; readonly max: number; readonly jitter?: number };
   /** Milliseconds of silence until a probe, 0 for never. Default 5000. */
   probeInterval?: number;
   /** Number of different servers that are tried in turn. Default 1. */
   remotes?: number;
   /** Number of tries until it gives up for good. Default: it never does. */
   maxTries?: number | null;
-  /** Milliseconds for one try. Default: as long as the last pause, at least 1000. */
+  /** See `SessionOptions.connectTimeout`. */
   connectTimeout?: number | null;
   /** Servers connect to us, so that there is nothing to pause for. */
   passive?: boolean;
@@ -58,6 +58,9 @@ const LEAST_PROBE_INTERVAL = 1000;
 
 /** As in C: two hosts that swallow packets must leave a caller with little time enough for the third. */
 const LEAST_CONNECT_TIMEOUT = 1000;
+
+/** The default connection timeout grows to this value even if the backoff does not, for slow TLS handshakes. */
+const MAX_CONNECT_TIMEOUT_MS = 8000;
 
 /**
  * How often within the longest pause a connection in use may be given up without a pause: a server whose
@@ -76,6 +79,7 @@ const RELIEFS = 3;
 export class Reconnect {
   readonly #min: number;
   readonly #max: number;
+  readonly #jitter: number;
   #remotes: number;
   readonly #connectTimeout: number | null;
   #passive: boolean;
@@ -88,8 +92,8 @@ export class Reconnect {
   #connectedAt: number | null = null;
   /** The pause of the current backoff state. */
   #pause = 0;
-  /** The pause that was made last, or min before the first. */
-  #longPause = 0;
+  /** Doubles with each pause; 0 before the first. Determines the pause and the default connection timeout. */
+  #backoffLevel = 0;
   /** Tries that may yet be made without a pause. */
   #freeTries: number;
   #triesLeft: number | null;
@@ -105,6 +109,7 @@ export class Reconnect {
   constructor(options: ReconnectOptions = {}) {
     this.#min = options.backoff?.min ?? 1000;
     this.#max = Math.max(this.#min, options.backoff?.max ?? 8000);
+    this.#jitter = options.backoff?.jitter ?? 0;
     this.#remotes = options.remotes ?? 1;
     this.#freeTries = this.#remotes - 1;
     this.#triesLeft = options.maxTries ?? null;
@@ -146,7 +151,7 @@ export class Reconnect {
     this.#remotes = remotes;
     this.#passive = passive;
     this.#freeTries = remotes;
-    this.#longPause = 0;
+    this.#backoffLevel = 0;
     if (this.#state !== "backoff" && this.#state !== "listening") return;
     this.#pause = 0;
     this.#enter("backoff", now);
@@ -243,7 +248,7 @@ export class Reconnect {
       connectedAt !== null &&
       this.#lastActivity - connectedAt >= Math.max(this.#longPause, this.#min);
     if (useful || relieved) {
-      this.#longPause = 0;
+      this.#backoffLevel = 0;
       this.#freeTries = this.#remotes - 1;
     }
     this.#pause = relieved || (this.#passive && connectedAt !== null) ? 0 : this.#nextPause();
@@ -260,7 +265,7 @@ export class Reconnect {
       case "backoff":
         return this.#since + this.#pause;
       case "connecting":
-        return this.#since + (this.#connectTimeout ?? Math.max(LEAST_CONNECT_TIMEOUT, this.#longPause));
+        return this.#since + (this.#connectTimeout ?? Math.max(LEAST_CONNECT_TIMEOUT, this.#backoffLevel));
       case "active":
         return this.#probeInterval === 0
           ? null
@@ -305,7 +310,13 @@ export class Reconnect {
       return 0;
     }
     this.#freeTries = this.#remotes - 1;
-    this.#longPause = this.#longPause === 0 ? this.#min : Math.min(this.#longPause * 2, this.#max);
-    return this.#longPause;
+    const limit = Math.max(this.#max, MAX_CONNECT_TIMEOUT_MS);
+    this.#backoffLevel = this.#backoffLevel === 0 ? this.#min : Math.min(this.#backoffLevel * 2, limit);
+    return Math.round(this.#longPause * (1 - this.#jitter * Math.random()));
+  }
+
+  /** The latest pause in milliseconds, without jitter; 0 before the first. */
+  get #longPause(): number {
+    return Math.min(this.#backoffLevel, this.#max);
   }
 }

@@ -33,9 +33,14 @@ export interface SessionOptions {
    * 1000.
    */
   probeInterval?: number;
-  /** Milliseconds between attempts. Default 1000 … 8000. */
-  backoff?: { min: number; max: number };
-  /** Milliseconds for one attempt to connect. Default: as long as the last pause, at least 1000. */
+  /**
+   * Milliseconds between connection attempts. The pause doubles from `min` to `max`. `jitter` (0 to 1) is the
+   * largest fraction by which each pause is randomly shortened.
+   *
+   * @default { min: 1000, max: 8000, jitter: 0 }
+   */
+  backoff?: { min: number; max: number; jitter?: number };
+  /** Milliseconds for one connection attempt. By default it grows from 1000 to 8000 while attempts fail. */
   connectTimeout?: number;
   tls?: TlsOptions;
   /**

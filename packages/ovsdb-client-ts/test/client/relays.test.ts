@@ -56,6 +56,7 @@ async function connect(
     readFrom: readFrom.map(({ remote }) => remote),
     shuffle: false,
     backoff: { min: 20, max: 100 },
+    relayRetryInterval: 800,
     probeInterval: 1000,
     ...more,
   });
@@ -330,7 +331,7 @@ describe("a relay", () => {
     const proxy = await startProxy({ target: relays[0]?.remote ?? "" });
     onTestFinished(() => proxy.stop());
     // Looks at how far it is behind come rarely then.
-    const rarely = { probeInterval: 600_000, backoff: { min: 20, max: 600_000 } };
+    const rarely = { probeInterval: 600_000, relayRetryInterval: 600_000 };
     const client = await connect(remotes, [proxy], rarely);
     await client.replica({ Keeper: {} }).synced(WITHIN);
     const probed = new Promise<void>((resolve) => {

@@ -87,6 +87,20 @@ describe("backoff", () => {
     ]);
   });
 
+  test("jitter of 0.25 shortens each pause by a varying amount of up to a quarter", () => {
+    const tries = new Script({ backoff: { min: 1000, max: 1000, jitter: 0.25 } }).do("enable").failing(50);
+    const pauses = tries.slice(1).map((time, index) => time - (tries[index] ?? 0));
+    expect(pauses.filter((pause) => pause < 750 || pause > 1000)).toEqual([]);
+    expect(new Set(pauses).size).toBeGreaterThan(1);
+  });
+
+  test("a maximum pause of 1 s still lets the connection timeout grow to 8 s", () => {
+    const script = new Script({ backoff: { min: 250, max: 1000 } }).do("enable");
+    script.failing(7);
+    script.pass(1000).do("connecting");
+    expect(script.machine.deadline()).toBe(script.now + 8000);
+  });
+
   test("is reset by a connection that was of use for as long as the pause, not by a shorter one", () => {
     const script = new Script({ probeInterval: 0 }).do("enable");
     script.failing(4);
