@@ -87,7 +87,8 @@ async function once(
   const controller = new Controller({
     ...connectOptions(options),
     ...more,
-    rules: RULES,
+    // A single pass needs all four databases, and must write exactly the rows of a saved plan.
+    rules: { ...RULES, failover: undefined },
     observers: [findings],
     finding: findings.finding,
     committed: (transaction) => record.transactions.push(transaction),

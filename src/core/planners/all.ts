@@ -5,6 +5,7 @@ import { addressSets } from "./address-sets.ts";
 import { availabilityZone } from "./availability-zone.ts";
 import { gateways } from "./gateways.ts";
 import { northbound, southbound } from "./interconnection.ts";
+import { gatewayMoves, newGateways } from "./ports/gateway-moves.ts";
 import { portBindings } from "./ports/port-bindings.ts";
 import { transitRouterPorts } from "./ports/transit-router-ports.ts";
 import { transitSwitchPorts } from "./ports/transit-switch-ports.ts";
@@ -33,4 +34,8 @@ export const PLANNERS: readonly Planner[] = [
 ];
 
 /** For controllers of ours, which note something for themselves, too. */
-export const RULES: Rules = { planners: [...PLANNERS, northbound, southbound], needs: ROW_NEEDS };
+export const RULES: Rules = {
+  planners: [...PLANNERS, northbound, southbound],
+  needs: ROW_NEEDS,
+  failover: { moves: gatewayMoves, gateways: newGateways },
+};

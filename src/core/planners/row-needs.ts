@@ -229,10 +229,13 @@ const southBindings: Need = {
   },
   rows: (view) => [
     remotePorts,
-    ...bindingsOfOwnPorts(view),
+    ...ownPorts(view).flatMap(({ row }) =>
+      row === undefined ? [] : bindingsOfPort(view, row.name, row.options.get("router-port")),
+    ),
     ...Array.from(monitoredHere(view), (port) => binding(port, port)),
     // What SB has by these names keeps such a port from being made.
-    ...namesOfGlobalPorts(view).map((port) => binding(port, port)),
+    // While NB has not been read, these names include the zone's own ports, and failover needs their peers.
+    ...namesOfGlobalPorts(view).flatMap((port) => bindingsOfPort(view, port)),
   ],
 };
 
@@ -241,16 +244,13 @@ function binding(value: string, port: string): NamedRow {
 }
 
 /**
- * This zone's ports of transit switches, and their peers by what both northd and the CMS say, which is not
- * always the same at once.
+ * Names the bindings of a switch port, its peer and the peer's `cr-` port. The peer in SB can differ from
+ * `routerPort` in NB until northd has caught up.
  */
-function* bindingsOfOwnPorts(view: View): Generator<NamedRow, void, void> {
-  for (const { name, options } of ownPorts(view).flatMap(({ row }) => row ?? [])) {
-    yield binding(name, name);
-    const southbound = view.sbIndexes.portByName.get(name);
-    for (const peer of new Set([options.get("router-port"), southbound?.options.get("peer")]))
-      if (peer !== undefined) yield* [binding(peer, name), binding(`cr-${peer}`, name)];
-  }
+function bindingsOfPort(view: View, name: string, routerPort?: string): NamedRow[] {
+  const peers = new Set([routerPort, view.sbIndexes.portByName.get(name)?.options.get("peer")]);
+  const names = [...peers].flatMap((peer) => (peer === undefined ? [] : [peer, `cr-${peer}`]));
+  return [name, ...names].map((value) => binding(value, name));
 }
 
 function* monitoredHere(view: View): Generator<string, void, void> {

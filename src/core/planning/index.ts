@@ -13,7 +13,7 @@ export type { Holder, Operation } from "./operations.ts";
 export { isPlaceholder, nameOf } from "./operations.ts";
 export type { PlanOptions } from "./plan.ts";
 export { Plan } from "./plan.ts";
-export type { Fed, Feed, Planner, Rules } from "./planner.ts";
+export type { FailoverPlanner, Fed, Feed, Planner, Rules } from "./planner.ts";
 export { ALL, later, tablesOf } from "./planner.ts";
 export type { Desired } from "./reconcile.ts";
 export { isAsAsked, reconcile, updateRow } from "./reconcile.ts";

@@ -88,12 +88,28 @@ export function allUnits(planner: Planner, view: View): Set<string> {
   return keys;
 }
 
+/** A reconciler for the failover path, which needs only SB and IC-SB and runs ahead of the scheduler. */
+export interface FailoverPlanner extends Planner {
+  /**
+   * Returns the database that determines a key's desired state, and a value that changes whenever that state
+   * does; null if the key has no desired state.
+   */
+  target(key: string, view: View): { readonly source: DatabaseName; readonly value: string } | null;
+}
+
 /** What a controller goes by: what should exist, and which rows that takes. */
 export interface Rules {
   /** In the order in which they are planned. */
   readonly planners: readonly Planner[];
   /** Of all tables that are not read whole, or not at once, in the order in which one leads to another. */
   readonly needs: readonly Need[];
+  /** Reconcilers for gateway failover. Without them, moves wait for the scheduler and all four databases. */
+  readonly failover?: {
+    /** Runs on every instance that is not paused. */
+    readonly moves: FailoverPlanner;
+    /** Runs on the lock holder while the scheduler waits for a northbound database. */
+    readonly gateways: FailoverPlanner;
+  };
 }
 
 /** The tables that a planner reads: those that feed it. */

@@ -19,6 +19,7 @@ export interface DaemonOptions {
 let started = 0;
 
 export class DaemonForm extends Daemon implements Instance {
+  readonly logFile: string;
   readonly #socket: string;
 
   /** @param directory of the sandbox, for its control socket and log */
@@ -30,6 +31,7 @@ export class DaemonForm extends Daemon implements Instance {
     if (tls !== undefined)
       words.push("-p", `${tls.privateKey}`, "-c", `${tls.certificate}`, "-C", `${tls.caCert}`);
     super([...command, ...words, "-vsyslog:off"], `${base}.log`);
+    this.logFile = `${base}.log`;
     this.#socket = `${base}.ctl`;
   }
 

@@ -5,6 +5,7 @@
 import { subscribe } from "node:diagnostics_channel";
 import type { Log as ClientLog, TransactMessage } from "ovsdb-client-ts";
 import { stringifyJson } from "ovsdb-client-ts";
+import { RULES } from "../../../core/planners/index.ts";
 import type { PlannedTransaction } from "../../../core/planning/index.ts";
 import { describeProblem, GLOBAL_LOCK } from "../../../core/planning/index.ts";
 import { printable } from "../../../core/printable.ts";
@@ -91,6 +92,13 @@ function sayCommitted(log: Log, controller: Controller, { database, parts }: Pla
   const registers = operations.some(({ kind, table }) => kind === "insert" && table === "Availability_Zone");
   const zone = printable(controller.status.zone);
   if (registers) log.info("ovn_ic", `Register AZ ${zone} to interconnection DB.`);
+  if (!controller.status.locked && parts[0]?.unit.planner === RULES.failover?.moves) {
+    const moves = printable(operations.map(({ why }) => why).join("; "));
+    log.warn(
+      "ovn_ic",
+      `the active instance did not write a gateway move, so this standby wrote it: ${moves}`,
+    );
+  }
   log.debug(
     "ovn_ic",
     () => `${database}: committed ${operations.length} operations of ${parts.length} objects`,

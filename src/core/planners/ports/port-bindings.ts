@@ -3,7 +3,6 @@
  * and the ports of other zones become `remote` ports here. A unit is a port's name, which is unique in each
  * of the databases.
  */
-import type { Uuid } from "ovsdb-client-ts";
 import type { Batch, Reason, RowChange, Subject, View } from "../../model/index.ts";
 import {
   bothRows,
@@ -22,9 +21,16 @@ import type { Desired, Plan, Planner } from "../../planning/index.ts";
 import { ALL, reconcile, updateRow } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
-import type { Chassis, PortBinding } from "../../schema/sb.ts";
+import type { PortBinding } from "../../schema/sb.ts";
 import { unitLists } from "../quotas.ts";
 import { refuseTheft } from "../theft.ts";
+import {
+  gatewayColumns,
+  portsOnGateway,
+  routerIdOf,
+  switchPortsOfBinding,
+  withoutRedirectPrefix,
+} from "./gateway-moves.ts";
 import { ADDRESS_CHECK, mayHaveOtherAddresses, portsLike, portsWithAddress } from "./port-addresses.ts";
 import { PORT_QUOTA } from "./port-guards.ts";
 import { findPortMistake } from "./port-mistakes.ts";
@@ -77,7 +83,7 @@ export const portBindings: Planner = {
     sb: {
       Encap: (change, view) =>
         bothRows(change).flatMap((encap) => [
-          ...portsBehindGateway(view, encap.chassis_name),
+          ...portsOnGateway(view, encap.chassis_name),
           ...view.sbIndexes.portByEncap.find(encap._uuid).flatMap((port) => portsBehind(view, port)),
         ]),
       Port_Binding: (change, view) => bothRows(change).flatMap((port) => portsBehind(view, port)),
@@ -89,7 +95,7 @@ export const portBindings: Planner = {
         // The latter is looked at to see what may be wrong with ports.
         if (!touched(change, "name") && !touched(change, "other_config")) return [];
         return bothRows(change).flatMap((chassis) => [
-          ...portsBehindGateway(view, chassis.name),
+          ...portsOnGateway(view, chassis.name),
           ...view.sbIndexes.portByChassis.find(chassis._uuid).flatMap((port) => portsBehind(view, port)),
         ]);
       },
@@ -110,17 +116,17 @@ export const portBindings: Planner = {
       // Whatever gateway another zone says that it is of.
       Encap: (change, view) =>
         bothRows(change).flatMap((encap) => [
-          ...portsBehindGateway(view, encap.gateway_name),
+          ...portsOnGateway(view, encap.gateway_name),
           ...view.icSbIndexes.gatewayByEncap
             .find(encap._uuid)
-            .flatMap(({ name }) => portsBehindGateway(view, name)),
+            .flatMap(({ name }) => portsOnGateway(view, name)),
           ...view.icSbIndexes.portByEncap.find(encap._uuid).map((port) => port.logical_port),
         ]),
       // A port counts only with a gateway of its own zone, and is reached by an encapsulation of that
       // gateway.
       Gateway: (change, view) =>
         (["name", "availability_zone", "encaps"] as const).some((column) => touched(change, column))
-          ? bothRows(change).flatMap(({ name }) => portsBehindGateway(view, name))
+          ? bothRows(change).flatMap(({ name }) => portsOnGateway(view, name))
           : [],
       Port_Binding: (change, view, batch) => [
         ...bothRows(change).map((port) => port.logical_port),
@@ -193,9 +199,7 @@ function portsOfChangedSwitch(change: RowChange<LogicalSwitch>, view: View, batc
  * the gateway of.
  */
 function portsBehind(view: View, port: PortBinding): string[] {
-  const router = port.logical_port.startsWith("cr-") ? port.logical_port.slice(3) : port.logical_port;
-  const peers = view.sbIndexes.portByPeer.find(router).map((peer) => peer.logical_port);
-  return [port.logical_port, ...peers, ...portsTo(view, router)];
+  return [...switchPortsOfBinding(view, port), ...portsTo(view, withoutRedirectPrefix(port))];
 }
 
 /** The switch ports that lead to a router's port, as the CMS says: northd may not have said so yet. */
@@ -211,10 +215,6 @@ function isOnTransitSwitch(view: View, routerPort: string): boolean {
   return view.nbIndexes.switchPortByRouterPort
     .find(routerPort)
     .some((port) => transitSwitchOf(view, port) !== undefined);
-}
-
-function portsBehindGateway(view: View, gateway: string): string[] {
-  return [...view.icSbIndexes.portByGateway.find(gateway)].map((port) => port.logical_port);
 }
 
 function localPorts(view: View, transitSwitch: string): string[] {
@@ -311,38 +311,15 @@ function localColumns(view: View, port: LogicalSwitchPort, southbound: PortBindi
   const bound = isRouter
     ? view.sbIndexes.portByName.get(`cr-${peerName ?? port.options.get("router-port")}`)
     : southbound;
-  const chassis = bound?.chassis == null ? undefined : view.sb.Chassis.get(bound.chassis);
   return {
     logical_port: port.name,
     transit_switch: transitSwitch,
     availability_zone: view.zone ?? "",
     address: isRouter ? (peer?.mac[0] ?? "") : "unknown",
-    gateway: chassis?.name ?? "",
-    ...(view.can("encapsulations of ports") ? { encap: encapOf(view, bound, chassis) } : {}),
+    ...gatewayColumns(view, bound),
     type: "transit-switch-port",
     nb_ic_uuid: view.icNbIndexes.transitSwitchByName.get(transitSwitch)?._uuid ?? null,
   } as const;
-}
-
-/** Which of its gateway's encapsulations a port is reached by, if that was chosen here. */
-function encapOf(
-  view: View,
-  bound: PortBinding | undefined,
-  chassis: Chassis | undefined,
-): Uuid<"Encap"> | null {
-  const chosen = bound?.encap == null ? undefined : view.sb.Encap.get(bound.encap);
-  if (chosen === undefined || chassis === undefined) return null;
-  const gateway = view.icSbIndexes.gatewayByName.get(chassis.name);
-  const encaps = (gateway?.encaps ?? []).flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []);
-  return encaps.find(({ type, ip }) => type === chosen.type && ip === chosen.ip)?._uuid ?? null;
-}
-
-/** The router behind a switch port; undefined if that can't be told now, and then what was known stays. */
-function routerIdOf(view: View, southbound: PortBinding): string | undefined {
-  const peerName = southbound.options.get("peer");
-  const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
-  const datapath = peer === undefined ? undefined : view.sb.Datapath_Binding.get(peer.datapath);
-  return datapath?.nb_uuid ?? datapath?.external_ids.get("logical-router");
 }
 
 function deleteBinding(plan: Plan, binding: IcPortBinding | undefined, why: string): void {

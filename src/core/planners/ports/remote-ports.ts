@@ -5,8 +5,7 @@ import type { Desired, Plan } from "../../planning/index.ts";
 import { reconcile, updateRow } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
-import type { Chassis } from "../../schema/sb.ts";
-import { isRemote } from "../gateway-guards.ts";
+import { remoteChassisOf } from "./gateway-moves.ts";
 import { mayHaveAddress, remoteAddresses } from "./port-addresses.ts";
 import { isNameFree, PORT_QUOTA } from "./port-guards.ts";
 
@@ -110,7 +109,8 @@ function planChassis(view: View, plan: Plan, port: LogicalSwitchPort, binding: I
   const southbound = view.sbIndexes.portByName.get(port.name);
   // Before northd has made it one of this type it is none of ours.
   if (southbound?.type !== "remote" || port.options.has("requested-chassis")) return;
-  const chassis = gatewayOf(view, plan, binding);
+  const chassis = remoteChassisOf(view, binding);
+  if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);
   if (chassis === undefined) return;
   const why = `port-bindings: ISB Port_Binding ${port.name} has gateway ${binding.gateway}`;
   updateRow(view, plan, "sb", "Port_Binding", southbound, {
@@ -119,26 +119,18 @@ function planChassis(view: View, plan: Plan, port: LogicalSwitchPort, binding: I
   });
 }
 
-/**
- * The chassis that stands for a port's gateway: null if it has none that counts, undefined if that can't be
- * told yet.
- */
-function gatewayOf(view: View, plan: Plan, binding: IcPortBinding): Chassis | null | undefined {
+function reportMissingGateway(plan: Plan, binding: IcPortBinding, isForeign: boolean): void {
   const { gateway: name, logical_port: port } = binding;
-  if (name === "") return null;
   const subject = icPortSubject(binding);
-  const gateway = view.icSbIndexes.gatewayByName.get(name);
-  const chassis = gateway && view.sbIndexes.chassisByName.get(name);
-  if (chassis === undefined)
+  if (!isForeign) {
     plan.explain?.({ reason: "gateway-unknown", text: `no chassis ${name} for port ${port}`, subject });
-  const isTheirs = gateway === undefined || gateway.availability_zone === binding.availability_zone;
-  if (isTheirs && (chassis === undefined || isRemote(chassis))) return chassis;
+    return;
+  }
   plan.refuse({
     reason: "gateway-not-of-zone",
     text: `port ${port} of another zone has gateway ${name}, which is not that zone's here: it gets none`,
     subject,
   });
-  return null;
 }
 
 export function warnTaken(plan: Plan, subject: Subject, text: string): void {

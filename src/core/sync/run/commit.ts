@@ -14,24 +14,25 @@ const UNAVAILABLE: ReadonlySet<string> = new Set(["I/O error", "cluster error"])
 const READ_ONLY = "not allowed";
 
 /**
- * Commits a transaction, if the zone's lock is certain to be ours; never throws.
+ * Commits a transaction while this instance holds the zone lock. Never throws.
  *
+ * @param lease null for a standby's failover write, which does not require the lock
  * @param careful whether rows that are written to must be as they are known here; so it is with relays,
  *   whatever this says
  */
 export async function commitPlanned(
   connections: Connections,
-  lease: Lease,
+  lease: Lease | null,
   planned: PlannedTransaction,
   careful: boolean,
 ): Promise<Outcome> {
   try {
     const connection = connections[planned.database];
     const transaction = connection.transaction();
-    if (planned.database === "sb") transaction.assertLock(ZONE_LOCK);
+    if (lease !== null && planned.database === "sb") transaction.assertLock(ZONE_LOCK);
     transaction.comment("ovn-ic");
     applyOperations(transaction, planned.parts, careful || connection.relayed);
-    if (planned.database !== "sb" && !(await lease.holds())) return { status: "notLocked" };
+    if (lease !== null && planned.database !== "sb" && !(await lease.holds())) return { status: "notLocked" };
     const result = await transaction.commit();
     if (result.status === "error") {
       const { error, message: text } = result.error;

@@ -47,10 +47,10 @@ export interface ConnectOptions {
 export const MAX_MESSAGE_SIZE = 128 * 1024 * 1024;
 
 /**
- * Milliseconds between attempts to connect: soon at first, for a zone whose server is back must not wait for
- * long; in the end as rarely as C, for a server may be one that never will do (a follower's local socket).
+ * Milliseconds between connection attempts. A pending gateway move waits for the next attempt, so the limit
+ * is lower than OVN's 8 seconds. Jitter keeps the controllers of all zones from reconnecting together.
  */
-const BACKOFF = { min: 250, max: 8000 };
+const BACKOFF = { min: 250, max: 1000, jitter: 0.25 };
 
 /** Fewer rows take a server less time than it takes to pass a turn on. */
 const WORTH_A_TURN = 2000;

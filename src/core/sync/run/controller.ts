@@ -10,6 +10,8 @@
  * - paused, from any of these by `pause`: both locks are given up, replicas stay current, nothing is written.
  *   `resume` → what is the case then.
  *
+ * Gateway moves do not depend on these states: see `failover-queue.ts`.
+ *
  * The zone's lock is `ovn_ic` at SB; the global one, `ovn_ic_sb` at ISB, gives the right to write rows that
  * belong to no zone. Both are asked for at once, so that the answers are known before the first dump is. Who
  * doesn't get the zone's lock gives the global one back: a standby that keeps it would leave these rows to
@@ -18,9 +20,9 @@
 
 import type { Lock } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
-import type { DatabaseName, Note, Sources, View } from "../../model/index.ts";
+import type { DatabaseName, Note, Sources, TableKey, View } from "../../model/index.ts";
 import { DATABASE_NAMES, describeOrphans, missingFeatures } from "../../model/index.ts";
-import type { Outcome, PlannedTransaction, Problem, Rules } from "../../planning/index.ts";
+import type { FailoverPlanner, Outcome, PlannedTransaction, Problem, Rules } from "../../planning/index.ts";
 import { GLOBAL_LOCK } from "../../planning/index.ts";
 import type { EngineOptions } from "../schedule/index.ts";
 import { Engine } from "../schedule/index.ts";
@@ -28,6 +30,8 @@ import { CatchUp } from "./catch-up.ts";
 import { commitPlanned, ZONE_LOCK } from "./commit.ts";
 import type { Connections, ConnectOptions } from "./connections.ts";
 import { makeConnections, relaysCaughtUp } from "./connections.ts";
+import type { FailoverRole } from "./failover-queue.ts";
+import { FailoverQueue } from "./failover-queue.ts";
 import { Lease } from "./lease.ts";
 import { Probes } from "./probes.ts";
 import { RowConditions } from "./row-conditions.ts";
@@ -37,6 +41,12 @@ import { RowConditions } from "./row-conditions.ts";
  * back by then.
  */
 const GRACE = 3000;
+
+/**
+ * Time after the start until the controller requests the rows for failover without NB or IC-NB. Requesting
+ * them earlier would cost every normal start an additional scan of the server's Port_Binding table.
+ */
+const NORTHBOUND_WAIT_MS = 1000;
 
 export type ControllerState = "connecting" | "standby" | "active" | "paused";
 
@@ -91,6 +101,7 @@ export class Controller {
   readonly #probes: Probes;
   readonly #conditions: RowConditions;
   readonly #lease: Lease;
+  readonly #failoverQueues: readonly FailoverQueue[];
   readonly #listeners = new Set<() => void>();
   #state: ControllerState = "connecting";
   #passed = false;
@@ -102,6 +113,7 @@ export class Controller {
   #timer: NodeJS.Timeout | null = null;
   /** Runs from when the global lock is of no use to us. */
   #grace: NodeJS.Timeout | null = null;
+  #northboundWaitOver = false;
   #paused = false;
   #closed = false;
 
@@ -121,6 +133,18 @@ export class Controller {
       this.#updateState(),
     );
     this.#lease = new Lease(sb.client.session, this.#zoneLock);
+    const failover = options.readOnly === true ? undefined : options.rules.failover;
+    this.#failoverQueues =
+      failover === undefined
+        ? []
+        : [
+            this.#createFailoverQueue(failover.gateways, () =>
+              this.#state === "connecting" && this.#failoverRole() === "active" && !this.#areRowsComplete()
+                ? "active"
+                : "off",
+            ),
+            this.#createFailoverQueue(failover.moves, () => this.#failoverRole()),
+          ];
     this.#follow("nb");
     this.#follow("sb");
     this.#follow("icNb");
@@ -188,6 +212,10 @@ export class Controller {
   start(): void {
     this.#requestLocks();
     for (const name of DATABASE_NAMES) this.connections[name].client.start();
+    setTimeout(() => {
+      this.#northboundWaitOver = true;
+      this.#pump();
+    }, NORTHBOUND_WAIT_MS).unref();
   }
 
   /** Gives up both locks and writes nothing more. What is in flight is committed whole or not at all. */
@@ -272,6 +300,7 @@ export class Controller {
     const { replica, client } = this.connections[name];
     this.connections[name].onChanges((changes) => {
       if (this.#passed) this.engine.changed(name, changes, performance.now());
+      for (const queue of this.#failoverQueues) queue.changed(name, changes);
       this.#conditions.changed(name, changes);
       if (changes.some(({ table }) => table === "NB_Global" || table === "IC_NB_Global"))
         this.#probes.update(this.view);
@@ -383,11 +412,41 @@ export class Controller {
     if (!this.#passed) this.view.refreshIdentity();
     this.#conditions.update();
     const { incomplete, awaited } = this.#conditions;
-    this.engine.setIncomplete(incomplete, awaited);
+    this.#setIncomplete(incomplete, awaited);
     const began = this.#state !== "connecting" && this.#state !== "paused";
     // Who may write begins with a part. Who only looks gets to see everything.
     if (!this.#zoneLock.held) return began || incomplete.size + awaited.size === 0;
     return began || [...incomplete].every((table) => this.engine.canDoWithPart(table));
+  }
+
+  /** The scheduler also waits for the ports that a failover queue is working on. */
+  #setIncomplete(tables: ReadonlySet<TableKey>, ports: ReadonlySet<string>): void {
+    const busy = this.#failoverQueues.flatMap((queue) => [...queue.busy]);
+    this.engine.setIncomplete(tables, busy.length === 0 ? ports : new Set([...ports, ...busy]));
+  }
+
+  #createFailoverQueue(planner: FailoverPlanner, role: () => FailoverRole): FailoverQueue {
+    return new FailoverQueue(planner, {
+      view: this.view,
+      role,
+      sync: (database) => this.connections[database].client.sync(),
+      commit: (planned, role) => this.#commit(planned, role === "active" ? this.#lease : null, true),
+      wake: () => this.#pump(),
+    });
+  }
+
+  #failoverRole(): FailoverRole {
+    const { sb, icSb } = this.connections;
+    if (this.#closed || this.#paused || !sb.replica.complete || !icSb.replica.complete) return "off";
+    return this.#zoneLock.held && this.#succeeded ? "active" : "standby";
+  }
+
+  #runFailover(): void {
+    if (this.#failoverQueues.length === 0) return;
+    if (this.#northboundWaitOver && this.#failoverRole() !== "off" && !this.#areRowsComplete())
+      this.#askForRows();
+    for (const queue of this.#failoverQueues) queue.run();
+    this.#setIncomplete(this.view.incomplete, this.view.awaited);
   }
 
   /** Everything that came in one turn of the event loop is planned together. */
@@ -398,6 +457,7 @@ export class Controller {
       this.#pumping = false;
       if (this.#closed) return;
       this.#refreshState();
+      this.#runFailover();
       this.#askForConfirmation();
       this.#plan();
       this.#setTimer();
@@ -410,7 +470,7 @@ export class Controller {
     const { planned } = this.engine.counters;
     const transactions = this.engine.next(began);
     if (this.engine.counters.planned > planned) this.#options.planned?.(performance.now() - began);
-    for (const transaction of transactions) void this.#commit(transaction);
+    for (const transaction of transactions) void this.#commitScheduled(transaction);
     // There may be more that needn't wait for these to be answered. What has arrived meanwhile comes first.
     if (transactions.length > 0 || this.engine.interrupted) this.#pump();
   }
@@ -432,20 +492,23 @@ export class Controller {
     for (const listener of [...this.#listeners]) listener();
   }
 
-  async #carryOut(planned: PlannedTransaction): Promise<Outcome> {
-    const { forbid } = this.#options;
-    const text = forbid?.(planned) ?? null;
-    if (text !== null) return { status: "error", text };
-    return commitPlanned(this.connections, this.#lease, planned, forbid !== undefined);
+  async #commitScheduled(planned: PlannedTransaction): Promise<void> {
+    const outcome = await this.#commit(planned, this.#lease, this.#options.forbid !== undefined);
+    this.engine.finished(planned, outcome, performance.now());
+    this.#pump();
   }
 
-  async #commit(planned: PlannedTransaction): Promise<void> {
+  /** Commits a transaction and reports its outcome. The parameters are those of `commitPlanned`. */
+  async #commit(planned: PlannedTransaction, lease: Lease | null, careful: boolean): Promise<Outcome> {
     const began = performance.now();
-    const outcome = await this.#carryOut(planned);
+    const text = this.#options.forbid?.(planned) ?? null;
+    const outcome: Outcome =
+      text === null
+        ? await commitPlanned(this.connections, lease, planned, careful)
+        : { status: "error", text };
     this.#options.answered?.(planned, outcome, performance.now() - began);
     if (outcome.status === "committed") this.#options.committed?.(planned);
     else if (outcome.status !== "unchanged") this.#options.refused?.(planned, outcome);
-    this.engine.finished(planned, outcome, performance.now());
-    this.#pump();
+    return outcome;
   }
 }
