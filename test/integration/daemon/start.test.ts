@@ -42,7 +42,7 @@ test("without databases `exit` ends the daemon at once", async () => {
   expect([existsSync(daemon.pidfile), existsSync(socket)]).toEqual([false, false]);
 });
 
-test("the daemon tries to connect again and again, ever more rarely; and says so until it is as rarely as C", async () => {
+test("the daemon logs its reconnect backoff until it reaches the limit of 1 s", async () => {
   const daemon = await start({ args: ["-vconsole:off"] });
   const pauses = () =>
     daemon.log.flatMap((line) => {
@@ -51,7 +51,8 @@ test("the daemon tries to connect again and again, ever more rarely; and says so
     });
   const last = "ovnsb_db.sock: continuing to reconnect in the background but suppressing further logging";
   await until(() => daemon.log.some((line) => line.endsWith(last)), "it has tried several times");
-  expect(pauses()).toEqual([0.25, 0.5, 1, 2, 4]);
+  // Jitter shortens each pause by up to a quarter.
+  expect(pauses().map((seconds) => Math.ceil(seconds * 4) / 4)).toEqual([0.25, 0.5]);
 });
 
 test("a locked pidfile keeps other daemons from starting; what a dead one left is replaced", async () => {

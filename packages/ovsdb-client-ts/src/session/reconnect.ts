@@ -59,7 +59,7 @@ const LEAST_PROBE_INTERVAL = 1000;
 /** As in C: two hosts that swallow packets must leave a caller with little time enough for the third. */
 const LEAST_CONNECT_TIMEOUT = 1000;
 
-/** The default connection timeout grows to this value even if the backoff does not, for slow TLS handshakes. */
+/** Upper limit of the default connection timeout, whatever the backoff: TLS handshakes can be slow. */
 const MAX_CONNECT_TIMEOUT_MS = 8000;
 
 /**
