@@ -3,6 +3,7 @@
  * planners ask.
  */
 import type { Uuid } from "ovsdb-client-ts";
+import { parsePortAddresses } from "../net/addresses.ts";
 import type { Prefix } from "../net/prefix.ts";
 import { parsePrefix } from "../net/prefix.ts";
 import type { PortBinding as IcPortBinding, Route as IcRoute } from "../schema/ic-sb.ts";
@@ -209,12 +210,36 @@ export const transitPortsOn = fact(
   },
 );
 
-/** Whether a router port is a port of this router on some transit switch. */
+/**
+ * Checks whether a router port connects its router to a transit switch. A port also counts while it is waiting
+ * for its IC-SB Port_Binding; otherwise its networks would be advertised on the router's other transit
+ * switches and withdrawn a moment later.
+ */
 export function isTransitPort(view: View, router: LogicalRouter, port: LogicalRouterPort): boolean {
   return [...view.nbIndexes.switchPortByRouterPort.find(port.name)].some((switchPort) => {
     const binding = view.icSbIndexes.portByName.get(switchPort.name);
-    return binding !== undefined && transitPort(view, binding)?.router === router;
+    if (binding !== undefined && transitPort(view, binding)?.router === router) return true;
+    return isRegistrationPending(view, switchPort, port, binding);
   });
+}
+
+/**
+ * Checks whether IC-SB is going to link a switch port to its router. OVN advertises the networks of a router
+ * port that is never linked, so those cases must return false here to end in the same routes.
+ */
+function isRegistrationPending(
+  view: View,
+  switchPort: LogicalSwitchPort,
+  routerPort: LogicalRouterPort,
+  binding: IcPortBinding | undefined,
+): boolean {
+  if (switchPort.type !== "router" || switchPort.options.has("interconn-tsp")) return false;
+  if (transitSwitchOf(view, switchPort) === undefined) return false;
+  // northd ignores a router port with an invalid MAC address.
+  if (parsePortAddresses(routerPort.mac) === null) return false;
+  if (binding === undefined) return true;
+  // A switch port that is older than its router port is registered without a peer at first.
+  return view.isOurs(binding) && binding.address === "" && !binding.external_ids.has("router-id");
 }
 
 /**

@@ -15,9 +15,48 @@ import { NEWER } from "./scenario.ts";
 const PORT = "Logical_Router_Port";
 const OWN_ROUTE = '{az1 Logical_Router_Static_Route nexthop="10.0.1.9"}';
 
+const SECOND_PORT = "az1 lrp-add lr1 lr1-ts2 aa:aa:aa:aa:12:01 192.168.2.1/24";
+
+/** Returns the commands that add the peer of `SECOND_PORT` to a switch. */
+const secondPeer = (name: string) => [
+  `az1 lsp-add ${name} ts2-lr1`,
+  "az1 set Logical_Switch_Port ts2-lr1 type=router addresses=router options:router-port=lr1-ts2",
+];
+
 const advertise: Omit<Scenario, "rule">[] = [
   { name: "static and connected, IPv4 and IPv6", steps: routed },
   { name: "static ones go", steps: [...routed, ["az1 lr-route-del lr1 172.16.0.0/16"]] },
+  {
+    name: "a router port is a transit port only if a router-type switch port names it",
+    steps: [
+      ...joined,
+      ["ic ts-add ts2"],
+      [SECOND_PORT, "az1 lsp-add ts2 ts2-lr1", "az1 lsp-set-type ts2-lr1 router"],
+      ["az1 lsp-set-options ts2-lr1 router-port=lr1-ts2"],
+      ['az1 set Logical_Switch_Port ts2-lr1 type=""'],
+    ],
+  },
+  {
+    name: "a router port with an invalid MAC address is not a transit port",
+    steps: [
+      ...joined,
+      ["ic ts-add ts2"],
+      [SECOND_PORT, ...secondPeer("ts2"), `az1 set ${PORT} lr1-ts2 mac=invalid`],
+      [`az1 set ${PORT} lr1-ts2 'mac="aa:aa:aa:aa:12:01"'`],
+    ],
+  },
+  {
+    name: "a router port that is added after its switch port is a transit port",
+    steps: [...joined, ["ic ts-add ts2"], secondPeer("ts2"), [SECOND_PORT]],
+  },
+  {
+    name: "a router port on a marked switch that IC-NB lacks is not a transit port",
+    steps: [
+      ...joined,
+      ["az1 ls-add ts9", SECOND_PORT, ...secondPeer("ts9")],
+      ["az1 set Logical_Switch ts9 other_config:interconn-ts=ts9"],
+    ],
+  },
   {
     name: "not without ic-route-adv",
     steps: [...routed, [option("az1", "ic-route-adv=false")], [option("az1", "ic-route-adv=TRUE")]],

@@ -14,14 +14,17 @@ import {
   changedInPlace,
   changedVips,
   concernsRoutes,
+  contendedSwitch,
   dynamicRoutesOf,
   fact,
   isLearned,
+  isRewired,
   isTransitPort,
   isTrue,
   joinKey,
   leadsToTransitSwitch,
   networkKey,
+  optionChanged,
   prefixKey,
   routerOf,
   routersBehindPort,
@@ -43,8 +46,8 @@ import { parsePrefix } from "../../net/prefix.ts";
 import { vipPrefixes } from "../../net/vips.ts";
 import type { Desired, Fed, Plan, Planner } from "../../planning/index.ts";
 import { later, reconcile } from "../../planning/index.ts";
-import type { Route } from "../../schema/ic-sb.ts";
-import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../../schema/nb.ts";
+import type { PortBinding, Route } from "../../schema/ic-sb.ts";
+import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute, LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
 import type { Candidate, Source } from "./advertising-rules.ts";
 import { nexthopOf, passes } from "./advertising-rules.ts";
 import { unitsOfOptions } from "./option-changes.ts";
@@ -97,10 +100,17 @@ export const advertisedRoutes: Planner = {
         const prefixes = changedBalancers(change, view, batch).flatMap(vipPrefixes);
         return routersOfChangedGroup(view, change).flatMap((router) => unitsOf(view, router._uuid, prefixes));
       },
-      Logical_Switch: (change, view, batch) =>
-        routersOfChangedSwitch(view, change, batch).map((uuid) => allUnitsOf(view, uuid)),
-      Logical_Switch_Port: (change, view) =>
-        routersOfChangedPort(view, change).map((uuid) => allUnitsOf(view, uuid)),
+      Logical_Switch: (change, view, batch) => [
+        ...routersOfChangedSwitch(view, change, batch).map((uuid) => allUnitsOf(view, uuid)),
+        ...peerNetworkKeys(view, portsOfChangedSwitch(view, change, batch)),
+      ],
+      Logical_Switch_Port: (change, view) => [
+        ...routersOfChangedPort(view, change).map((uuid) => allUnitsOf(view, uuid)),
+        ...peerNetworkKeys(view, [
+          ...(isRewired(change) || optionChanged(change, "interconn-tsp") ? bothRows(change) : []),
+          ...contendedSwitch(view, change).flatMap((name) => portsOnSwitch(view, name)),
+        ]),
+      ],
     },
     sb: {
       Learned_Route: (change, view, batch) =>
@@ -119,14 +129,8 @@ export const advertisedRoutes: Planner = {
         touched(change, "name") ? bothRows(change).flatMap(({ name }) => unitsOnSwitch(view, name)) : [],
     },
     icSb: {
-      // One that somebody has given to another zone counts as long as its router is here.
       Port_Binding: (change, view) =>
-        (concernsRoutes(change) ? bothRows(change) : [])
-          .filter((row) => row.availability_zone === view.zone || routerOf(view, row).length > 0)
-          .flatMap((row) => [
-            existingUnits(view, row.transit_switch),
-            ...routerOf(view, row).map((uuid) => allUnitsOf(view, uuid)),
-          ]),
+        (concernsRoutes(change) ? bothRows(change) : []).flatMap((row) => keysOfBinding(view, row)),
       Route: (change, view) =>
         bothRows(change).flatMap((route) => (route.availability_zone === view.zone ? [unitOf(route)] : [])),
     },
@@ -227,7 +231,69 @@ const existingUnits = fact((view: View, transitSwitch: string) =>
 
 function unitsOnSwitch(view: View, transitSwitch: string): Iterable<string>[] {
   const routers = routersOnSwitch(view, transitSwitch);
-  return [existingUnits(view, transitSwitch), ...routers.map((uuid) => allUnitsOf(view, uuid))];
+  return [
+    existingUnits(view, transitSwitch),
+    ...routers.map((uuid) => allUnitsOf(view, uuid)),
+    peerNetworkKeys(view, portsOnSwitch(view, transitSwitch)),
+  ];
+}
+
+/** Returns the work keys that depend on an IC-SB Port_Binding. */
+function keysOfBinding(view: View, binding: PortBinding): Iterable<string>[] {
+  const peerKeys = peerNetworkKeys(view, view.nbIndexes.switchPortByName.find(binding.logical_port));
+  // A row that another writer has moved to another zone counts as long as its router is in this zone.
+  const routers = routerOf(view, binding);
+  if (binding.availability_zone !== view.zone && routers.length === 0) return [peerKeys];
+  return [
+    existingUnits(view, binding.transit_switch),
+    ...routers.map((uuid) => allUnitsOf(view, uuid)),
+    peerKeys,
+  ];
+}
+
+/**
+ * Returns the work keys for the networks of the router ports behind `switchPorts`, which may have become
+ * transit ports or stopped being transit ports.
+ */
+function peerNetworkKeys(view: View, switchPorts: readonly LogicalSwitchPort[]): string[] {
+  return switchPorts.flatMap(({ options }) => {
+    const name = options.get("router-port");
+    const port = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
+    const router = port && view.nbIndexes.routerByPort.get(port._uuid);
+    if (port === undefined || router === undefined) return [];
+    const prefixes = port.networks.map(prefixKey);
+    if (!isTransitPort(view, router, port)) return unitsOf(view, router._uuid, prefixes);
+    // Only existing routes can change, and the router may be on hundreds of transit switches.
+    return prefixes
+      .flatMap((prefix) => view.icSbIndexes.routeByNetwork.find(networkKey(prefix)))
+      .flatMap((route) => (route.availability_zone === view.zone ? [unitOf(route)] : []));
+  });
+}
+
+/** Returns the ports of all logical switches that are marked as `transitSwitch`. */
+function portsOnSwitch(view: View, transitSwitch: string): LogicalSwitchPort[] {
+  return view.nbIndexes.switchByTransitSwitch
+    .find(transitSwitch)
+    .flatMap(({ ports }) => ports.flatMap((uuid) => view.nb.Logical_Switch_Port.get(uuid) ?? []));
+}
+
+/** Returns the ports that a change of a logical switch may have put on a transit switch or taken off it. */
+function portsOfChangedSwitch(
+  view: View,
+  change: RowChange<LogicalSwitch>,
+  batch: Batch,
+): LogicalSwitchPort[] {
+  const [before, after] = [change.old, change.new].map((row) => row?.other_config.get("interconn-ts"));
+  if (before === undefined && after === undefined) return [];
+  const lookUp = (uuid: Uuid) =>
+    view.nb.Logical_Switch_Port.get(uuid) ?? batch.before("nb", "Logical_Switch_Port", uuid) ?? [];
+  if (before === after && view.nbIndexes.switchByTransitSwitch.count(after ?? "") === 1)
+    return changedElements(change.old?.ports, change.new?.ports).flatMap(lookUp);
+  // Another logical switch with the same mark may represent the transit switch now.
+  return [
+    ...bothRows(change).flatMap(({ ports }) => ports.flatMap(lookUp)),
+    ...[before, after].flatMap((name) => (name === undefined ? [] : portsOnSwitch(view, name))),
+  ];
 }
 
 function unitsOfChangedRouter(change: RowChange<LogicalRouter>, view: View, batch: Batch): Fed {
