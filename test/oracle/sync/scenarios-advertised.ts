@@ -27,13 +27,12 @@ const advertise: Omit<Scenario, "rule">[] = [
   { name: "static and connected, IPv4 and IPv6", steps: routed },
   { name: "static ones go", steps: [...routed, ["az1 lr-route-del lr1 172.16.0.0/16"]] },
   {
-    name: "a router port is a transit port only if a router-type switch port names it",
+    name: "a router port is a transit port only if a switch port names it",
     steps: [
       ...joined,
       ["ic ts-add ts2"],
-      [SECOND_PORT, "az1 lsp-add ts2 ts2-lr1", "az1 lsp-set-type ts2-lr1 router"],
+      [SECOND_PORT, ...secondPeer("ts2"), "az1 lsp-set-options ts2-lr1 router-port=missing"],
       ["az1 lsp-set-options ts2-lr1 router-port=lr1-ts2"],
-      ['az1 set Logical_Switch_Port ts2-lr1 type=""'],
     ],
   },
   {
