@@ -99,6 +99,7 @@ export const REASONS = {
   "monitor-not-supported": "Service monitors of this kind can't reach across zones.",
   "too-many-monitors": "The other zone asks for more service monitors than this one takes.",
   "address-sets-not-advertised": "The zone makes no address sets known.",
+  "address-sets-not-learned": "The zone does not learn address sets.",
   "own-address-set-wins": "The zone has an address set of its own of this name.",
   "address-set-name-taken": "northd has an address set of this name.",
   "address-set-element": "An element of an address set can be none.",

@@ -3,12 +3,21 @@
  * other zones say there under one name becomes one set of NB. A unit is a set's name.
  */
 import type { Subject, View } from "../model/index.ts";
-import { bothRows, describeDerived, isTrue, optionChanged, setsOfPortGroup } from "../model/index.ts";
+import {
+  bothRows,
+  describeDerived,
+  isTrue,
+  optionChanged,
+  setsOfPortGroup,
+  zoneOption,
+} from "../model/index.ts";
 import { isSetElement } from "../net/addresses.ts";
 import type { Desired, Plan, Planner } from "../planning/index.ts";
 import { ALL, reconcile } from "../planning/index.ts";
 import type { AddressSet as IcAddressSet } from "../schema/ic-sb.ts";
 import type { AddressSet } from "../schema/nb.ts";
+import type { Drop } from "./drops.ts";
+import { describeDrop } from "./drops.ts";
 
 export const addressSets: Planner = {
   name: "address-sets",
@@ -87,7 +96,12 @@ function planAdvertised(view: View, plan: Plan, name: string, existing: readonly
             },
           ]
         : [],
-    whyNot: () => `address-sets: no SB Address_Set ${name} is to be made known`,
+    whyNot: () => {
+      if (!wanted) return `address-sets: no SB Address_Set ${name} with options:ic-adv=true`;
+      if (allowed) return `address-sets: duplicate ISB Address_Set ${name}`;
+      const drop: Drop = { reason: "address-sets-not-advertised", decidedBy: zoneOption(view, "ic-as-adv") };
+      return `address-sets: SB Address_Set ${name} is ${describeDrop(drop)}`;
+    },
   });
 }
 
@@ -118,8 +132,20 @@ function planLearnt(view: View, plan: Plan, name: string, sources: readonly IcAd
     existing: set !== undefined && isLearnt(set) ? [set] : [],
     keysOf: () => [""],
     desired,
-    whyNot: () => `address-sets: no address set ${name} is to be learnt from another zone`,
+    whyNot: () => `address-sets: ${describeRemoval(view, name, sources)}`,
   });
+}
+
+/** Explains why a learned address set is removed. */
+function describeRemoval(view: View, name: string, sources: readonly IcAddressSet[]): string {
+  // Sets of other zones are not replicated while learning is off, so the option is checked first.
+  if (!isTrue(view.options.get("ic-as-learn"))) {
+    const drop: Drop = { reason: "address-sets-not-learned", decidedBy: zoneOption(view, "ic-as-learn") };
+    return `Address_Set ${name} is ${describeDrop(drop)}`;
+  }
+  if (sources.length === 0) return `no other zone advertises Address_Set ${name}`;
+  const verdict = describeDrop({ reason: "address-set-name-taken" });
+  return `ISB Address_Set ${name} is ${verdict} (${describeDerived(view, name)})`;
 }
 
 /**

@@ -9,8 +9,28 @@ export interface Drop {
   readonly decidedBy?: Decision;
 }
 
+/** Longest option value that a deletion reason quotes: a prefix list may have thousands of entries. */
+const MAX_VALUE_LENGTH = 80;
+
+/**
+ * Formats a drop as the reason for a deletion: the reason code, then the row and the option that decided.
+ *
+ * @example "rejected: deny-list (Logical_Router lr1 options:ic-route-deny-learn=10.0.0.0/8)"
+ */
+export function describeDrop({ reason, decidedBy }: Drop): string {
+  if (decidedBy === undefined) return `rejected: ${reason}`;
+  const { table, name, option, value = "" } = decidedBy;
+  const row = table === "NB_Global" ? table : `${table} ${name}`;
+  if (option === undefined) return `rejected: ${reason} (${row})`;
+  const shown = value.length > MAX_VALUE_LENGTH ? `${value.slice(0, MAX_VALUE_LENGTH)}…` : value;
+  return `rejected: ${reason} (${row} options:${option}${value === "" ? " is not set" : `=${shown}`})`;
+}
+
 /** Whoever wants to know of bad data: a plan, as a rule. */
 export type Warns = Pick<Plan, "warn">;
+
+/** Discards warnings, for callers that need only the result of a rule. */
+export const SILENT: Warns = { warn: () => {} };
 
 /**
  * Bad entries of one option that are named: there may be as many as fit into it, and every route asks again.

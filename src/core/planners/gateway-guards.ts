@@ -7,6 +7,7 @@ import { isUnicast, parseAddress, unmapped } from "../net/prefix.ts";
 import type { Plan } from "../planning/index.ts";
 import type { Gateway, Encap as IcEncap } from "../schema/ic-sb.ts";
 import type { Chassis } from "../schema/sb.ts";
+import type { Drop } from "./drops.ts";
 import { warnOfInvalid } from "./drops.ts";
 import { Quota } from "./quotas.ts";
 
@@ -32,13 +33,14 @@ export function isRemote({ other_config: config }: Pick<Chassis, "other_config">
   return isTrue(config.get("is-remote")) && !isTrue(config.get("is-interconn"));
 }
 
-/** Whether a tunnel may lead to an address that another zone names. */
-export function isTunnelAllowed(view: View, plan: Plan, encap: TunnelEnd, subject: Subject): boolean {
+/** Checks a tunnel address of another zone's gateway. Returns null if it is allowed. */
+export function dropByTunnelAddress(view: View, plan: Plan, encap: TunnelEnd, subject: Subject): Drop | null {
   const address = parseAddress(encap.ip);
   const refuse = (reason: Reason, what: string, decidedBy?: Subject) => {
     const text = `Gateway ${subject.name} of another zone: tunnel address ${encap.ip} (${encap.type}) ${what}, it is left out`;
-    plan.refuse({ reason, text, subject, ...(decidedBy === undefined ? {} : { decidedBy }) });
-    return false;
+    const note = { reason, text, subject, ...(decidedBy === undefined ? {} : { decidedBy }) };
+    plan.refuse(note);
+    return note;
   };
   if (address === null || !isUnicast(address)) return refuse("encap-ip-invalid", "can be no host's");
   const owner = ownTunnelEnds(view).get(addressKey(encap.ip));
@@ -57,9 +59,11 @@ export function isTunnelAllowed(view: View, plan: Plan, encap: TunnelEnd, subjec
       uuid: rival._uuid,
       name: rival.ip,
     });
-  return (
-    isInFilter(view, plan, address) ||
-    refuse("encap-filter", `is not in NB_Global.options:${ENCAP_FILTER}`, zoneOption(view, ENCAP_FILTER))
+  if (isInFilter(view, plan, address)) return null;
+  return refuse(
+    "encap-filter",
+    `is not in NB_Global.options:${ENCAP_FILTER}`,
+    zoneOption(view, ENCAP_FILTER),
   );
 }
 

@@ -8,15 +8,16 @@ import type { Plan, Planner } from "../planning/index.ts";
 import { ALL, reconcile, updateRow } from "../planning/index.ts";
 import type { Gateway, Encap as IcEncap } from "../schema/ic-sb.ts";
 import type { Chassis, Encap } from "../schema/sb.ts";
+import { describeDrop } from "./drops.ts";
 import {
   chassisAt,
   chassisAtGateway,
+  dropByTunnelAddress,
   ENCAP_FILTER,
   GATEWAY_QUOTA,
   gatewaysAt,
   gatewaysAtChassis,
   isRemote,
-  isTunnelAllowed,
   isTunnelEndFree,
 } from "./gateway-guards.ts";
 import { unitLists } from "./quotas.ts";
@@ -180,9 +181,11 @@ function planRemote(view: View, plan: Plan, gateway: Gateway, chassis: Chassis |
   const drop = GATEWAY_QUOTA.drop(view, plan, gateway);
   if (drop !== null)
     plan.explain?.({ ...drop, text: `gateway ${gateway.name} of another zone is not used`, subject });
-  const allowed = drop === null ? encaps.filter((encap) => isTunnelAllowed(view, plan, encap, subject)) : [];
+  const drops = encaps.map((encap) => drop ?? dropByTunnelAddress(view, plan, encap, subject));
+  const allowed = encaps.filter((_, i) => drops[i] === null);
   if (allowed.length === 0) {
-    if (chassis !== undefined) plan.delete("sb", "Chassis", chassis, { why: `${why}, which is refused` });
+    const reasons = [...new Set(drops.flatMap((one) => one ?? []).map(describeDrop))].join(" and ");
+    if (chassis !== undefined) plan.delete("sb", "Chassis", chassis, { why: `${why} is ${reasons}` });
     return;
   }
   const usable = usableEncaps(view, plan, "sb", allowed, subject);

@@ -2,12 +2,13 @@
  * Which service monitors of other zones are run here: whoever can write to the global database can ask for
  * any.
  */
-import type { Note, Reason, Subject, View } from "../model/index.ts";
-import { fact, monitorHostKey, monitorKey, zoneNumber } from "../model/index.ts";
+import type { Note, Subject, View } from "../model/index.ts";
+import { fact, monitorHostKey, monitorKey, zoneNumber, zoneOption } from "../model/index.ts";
 import { hostKeys, isMacKey } from "../net/addresses.ts";
 import type { Plan } from "../planning/index.ts";
 import type { ServiceMonitor } from "../schema/ic-sb.ts";
 import type { PortBinding } from "../schema/sb.ts";
+import type { Drop } from "./drops.ts";
 import { warnOfInvalidNumber } from "./drops.ts";
 
 const LEARN = "ic-svc-monitor-learn";
@@ -40,19 +41,29 @@ export function acceptedMonitors(
   });
 }
 
-interface Refusal {
-  readonly reason: Reason;
+interface Refusal extends Drop {
   readonly text: string;
   /** Whether it is what the administrator wants, and worth no warning. */
   readonly quiet: boolean;
 }
 
-function whyNotWanted({ options }: View, { source_availability_zone: zone }: ServiceMonitor): Refusal | null {
+function whyNotWanted(view: View, { source_availability_zone: zone }: ServiceMonitor): Refusal | null {
+  const { options } = view;
   if (options.get(LEARN)?.toLowerCase() === "false")
-    return { reason: "monitors-not-learned", text: `NB_Global.options:${LEARN} is false`, quiet: true };
+    return {
+      reason: "monitors-not-learned",
+      text: `NB_Global.options:${LEARN} is false`,
+      quiet: true,
+      decidedBy: zoneOption(view, LEARN),
+    };
   const denied = options.get(DENY)?.split(",") ?? [];
   if (denied.some((name) => name.trim() === zone))
-    return { reason: "monitor-zone-denied", text: `NB_Global.options:${DENY} has ${zone}`, quiet: true };
+    return {
+      reason: "monitor-zone-denied",
+      text: `NB_Global.options:${DENY} has ${zone}`,
+      quiet: true,
+      decidedBy: zoneOption(view, DENY),
+    };
   return null;
 }
 
@@ -88,12 +99,16 @@ export function isBeyondLimit(view: View, zone: string, gone: number): boolean {
 
 /** Whether a monitor that another zone asks for would be run here. */
 export function isAccepted(view: View, monitor: ServiceMonitor): boolean {
-  if (monitor.target_availability_zone !== view.zoneName || !isSupported(monitor)) return false;
-  return (
-    whyNotWanted(view, monitor) === null &&
-    whyUnfit(view, monitor) === null &&
-    placeBeyond(view, monitor) === null
-  );
+  return monitor.target_availability_zone === view.zoneName && dropByMonitorGuards(view, monitor) === null;
+}
+
+/** Returns the first guard that rejects a monitor requested by another zone, or null. Logs nothing. */
+export function dropByMonitorGuards(view: View, monitor: ServiceMonitor): Drop | null {
+  if (!isSupported(monitor)) return { reason: "monitor-not-supported" };
+  const refusal = whyNotWanted(view, monitor) ?? whyUnfit(view, monitor);
+  if (refusal !== null) return refusal;
+  if (placeBeyond(view, monitor) === null) return null;
+  return { reason: "too-many-monitors", decidedBy: zoneOption(view, MOST) };
 }
 
 /** The place of a monitor in what its zone asks for, if that is beyond what it may have. */

@@ -22,8 +22,10 @@ import type { Desired, Plan, Planner } from "../planning/index.ts";
 import { ALL, reconcile, updateRow } from "../planning/index.ts";
 import type { AvailabilityZone, ServiceMonitor as IcServiceMonitor } from "../schema/ic-sb.ts";
 import type { ServiceMonitor } from "../schema/sb.ts";
+import { describeDrop } from "./drops.ts";
 import {
   acceptedMonitors,
+  dropByMonitorGuards,
   isAccepted,
   isBeyondLimit,
   isSupported,
@@ -192,7 +194,12 @@ function planPush(view: View, plan: Plan, target: string, key: string, mac: stri
     existing,
     keysOf: () => [""],
     desired,
-    whyNot: (row) => `service-monitors: nothing here asks for ${row.logical_port} in zone ${target}`,
+    whyNot: ({ logical_port: port }) => {
+      if (monitor === undefined)
+        return `service-monitors: no SB Service_Monitor of ${port} for zone ${target}`;
+      if (wanted !== undefined) return `service-monitors: duplicate ISB Service_Monitor of ${port}`;
+      return `service-monitors: SB Service_Monitor of ${port} is ${describeDrop({ reason: "monitor-not-supported" })}`;
+    },
   });
   const [answer] = existing;
   // northd begins with "offline", and takes a monitor without a status for one of a backend that is
@@ -238,7 +245,7 @@ function planPull(view: View, plan: Plan, key: string, mac: string): void {
     existing: learned,
     keysOf: () => [""],
     desired,
-    whyNot: (row) => `service-monitors: no other zone asks for ${row.logical_port}, or it is not up`,
+    whyNot: (row) => `service-monitors: ${describeRemoval(view, row, first ?? all[0])}`,
   });
   const found = own ?? learned[0] ?? other?.row;
   if (found === undefined || !usable) return;
@@ -246,6 +253,20 @@ function planPull(view: View, plan: Plan, key: string, mac: string): void {
     const why = `service-monitors: SB Service_Monitor of ${monitor.logical_port}`;
     updateRow(view, plan, "icSb", "Service_Monitor", monitor, { columns: { status: found.status }, why });
   }
+}
+
+/** Explains why a monitor that was created for another zone's `request` is removed from SB. */
+function describeRemoval(
+  view: View,
+  { logical_port: port }: ServiceMonitor,
+  request: IcServiceMonitor | undefined,
+): string {
+  if (request === undefined) return `no other zone requests this monitor of ${port}`;
+  const name = `ISB Service_Monitor of ${port} from zone ${request.source_availability_zone}`;
+  const drop = dropByMonitorGuards(view, request);
+  if (drop !== null) return `${name} is ${describeDrop(drop)}`;
+  if (!isUp(view.sbIndexes.portByName.get(port))) return `port ${port} is missing from SB or is not up`;
+  return `${name} is served by another SB Service_Monitor`;
 }
 
 /**

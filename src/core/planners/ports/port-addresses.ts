@@ -1,10 +1,19 @@
 /** Addresses of ports of other zones: what may be one, and whose it is here already. */
 import type { RowChange, View } from "../../model/index.ts";
-import { fact, icPortSubject, isTrue, localAddresses, optionChanged, touched } from "../../model/index.ts";
+import {
+  fact,
+  icPortSubject,
+  isTrue,
+  localAddresses,
+  optionChanged,
+  touched,
+  zoneOption,
+} from "../../model/index.ts";
 import { hostKeys, parseWholePortAddresses } from "../../net/addresses.ts";
 import type { Plan } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
+import type { Drop } from "../drops.ts";
 
 /** Characters of an address that are taken: some hundred IP addresses. */
 const MOST = 4096;
@@ -31,10 +40,15 @@ export function remoteAddresses(plan: Plan, binding: IcPortBinding): string[] {
   return ["unknown"];
 }
 
-/** Whether a port of another zone may be made on a switch, which may have a port with its address. */
-export function mayHaveAddress(view: View, plan: Plan, binding: IcPortBinding, on: LogicalSwitch): boolean {
+/** Checks another zone's port for an address conflict on a switch. Returns null if the port is allowed. */
+export function dropByPortAddress(
+  view: View,
+  plan: Plan,
+  binding: IcPortBinding,
+  on: LogicalSwitch,
+): Drop | null {
   const taken = findTaken(view, binding, on);
-  if (taken === null) return true;
+  if (taken === null) return null;
   const refused = isTrue(view.options.get(ADDRESS_CHECK));
   const { port, address } = taken;
   const note = {
@@ -49,7 +63,7 @@ export function mayHaveAddress(view: View, plan: Plan, binding: IcPortBinding, o
   } as const;
   if (refused) plan.refuse(note);
   else plan.warn(note);
-  return !refused;
+  return refused ? { reason: note.reason, decidedBy: zoneOption(view, ADDRESS_CHECK) } : null;
 }
 
 /** The first port here with an address, by its switch: all transit switches may have the same subnet. */

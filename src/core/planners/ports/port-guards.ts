@@ -6,6 +6,7 @@ import type { Subject, View } from "../../model/index.ts";
 import { isGloballyManaged, routerPortSubject, switchPortSubject } from "../../model/index.ts";
 import type { Plan } from "../../planning/index.ts";
 import type { PortBinding } from "../../schema/ic-sb.ts";
+import type { Drop } from "../drops.ts";
 import { Quota } from "../quotas.ts";
 
 /** Ports of a zone on transit switches, but for those that IC-NB asks for. */
@@ -37,17 +38,17 @@ export interface Newcomer {
 
 /**
  * Refuses a port whose name is in use here: by a port of the other sort, since northd has one name space for
- * both, or by one that northd makes itself.
+ * both, or by one that northd makes itself. Returns null if the name is free.
  */
-export function isNameFree(view: View, plan: Plan, port: Newcomer): boolean {
+export function dropByPortName(view: View, plan: Plan, port: Newcomer): Drop | null {
   const holder = holderOf(view, port);
-  if (holder === null) return true;
+  if (holder === null) return null;
   plan.refuse({
     reason: "port-name-taken",
     text: `${port.asked} can't be made: ${holder.text}`,
     subject: holder.subject,
   });
-  return false;
+  return { reason: "port-name-taken", decidedBy: holder.subject };
 }
 
 function holderOf(

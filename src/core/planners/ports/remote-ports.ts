@@ -5,9 +5,11 @@ import type { Desired, Plan } from "../../planning/index.ts";
 import { reconcile, updateRow } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
+import type { Drop } from "../drops.ts";
+import { describeDrop } from "../drops.ts";
 import { remoteChassisOf } from "./gateway-moves.ts";
-import { mayHaveAddress, remoteAddresses } from "./port-addresses.ts";
-import { isNameFree, PORT_QUOTA } from "./port-guards.ts";
+import { dropByPortAddress, remoteAddresses } from "./port-addresses.ts";
+import { dropByPortName, PORT_QUOTA } from "./port-guards.ts";
 
 /** Where a switch port is. */
 export interface Place {
@@ -35,8 +37,8 @@ export function planRemote(view: View, plan: Plan, place: Place, binding: IcPort
     );
     return;
   }
-  const wanted =
-    asked !== undefined && isAdmitted(view, plan, asked, home, remote !== undefined) ? asked : undefined;
+  const drop = asked === undefined ? null : dropByGuards(view, plan, asked, home, remote !== undefined);
+  const wanted = drop === null ? asked : undefined;
   const encap = encapKeys(view, remote, binding);
   const desired: Desired<"nb", "Logical_Switch_Port">[] = [];
   if (wanted !== undefined && (remote === undefined || wanted.transit_switch === transitSwitch)) {
@@ -58,8 +60,7 @@ export function planRemote(view: View, plan: Plan, place: Place, binding: IcPort
     existing: remote === undefined ? [] : [remote],
     keysOf: () => [""],
     desired,
-    whyNot: (row) =>
-      `port-bindings: no other zone has a port ${row.name} on ${transitSwitch ?? "this switch"}, or it is refused`,
+    whyNot: (row) => `port-bindings: ${describeRemoval(view, row, binding, drop)}`,
     holder: () =>
       holding === undefined ? null : { table: "Logical_Switch", uuid: holding._uuid, column: "ports" },
   });
@@ -67,22 +68,39 @@ export function planRemote(view: View, plan: Plan, place: Place, binding: IcPort
     planChassis(view, plan, remote, wanted);
 }
 
-/** Whether another zone's port may be here. */
-function isAdmitted(
+/** Explains why a remote port is removed from its switch. */
+function describeRemoval(
+  view: View,
+  port: LogicalSwitchPort,
+  binding: IcPortBinding | undefined,
+  drop: Drop | null,
+): string {
+  if (binding === undefined) return `no other zone has a port ${port.name}`;
+  const { transit_switch: transitSwitch } = binding;
+  if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
+    return `no INB Transit_Switch ${transitSwitch}`;
+  const verdict = drop === null ? "on a different logical switch" : describeDrop(drop);
+  return `ISB Port_Binding ${port.name} on ${transitSwitch} is ${verdict}`;
+}
+
+/** Applies the guards and the quota to another zone's port. Returns null if the port is allowed. */
+function dropByGuards(
   view: View,
   plan: Plan,
   binding: IcPortBinding,
   home: LogicalSwitch | undefined,
   exists: boolean,
-): boolean {
+): Drop | null {
   const { logical_port: name, transit_switch: transitSwitch } = binding;
   const asked = `port ${name} of another zone on ${transitSwitch}`;
-  if (!isNameFree(view, plan, { name, table: "Logical_Switch_Port", exists, asked })) return false;
-  if (home !== undefined && !mayHaveAddress(view, plan, binding, home)) return false;
+  const conflict =
+    dropByPortName(view, plan, { name, table: "Logical_Switch_Port", exists, asked }) ??
+    (home === undefined ? null : dropByPortAddress(view, plan, binding, home));
+  if (conflict !== null) return conflict;
   const drop = PORT_QUOTA.drop(view, plan, binding);
   if (drop !== null)
     plan.explain?.({ ...drop, text: `${asked} is left out`, subject: icPortSubject(binding) });
-  return drop === null;
+  return drop;
 }
 
 const REQUESTED_ENCAP = "requested-encap-ip";

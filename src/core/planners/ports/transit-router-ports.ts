@@ -18,9 +18,10 @@ import { reconcile } from "../../planning/index.ts";
 import type { TransitRouter, TransitRouterPort } from "../../schema/ic-nb.ts";
 import type { PortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
+import { describeDrop } from "../drops.ts";
 import type { GlobalPort } from "./global-ports.ts";
 import { planBinding, portsOfChangedHolder, portsOnChangedChassis, usableBinding } from "./global-ports.ts";
-import { isNameFree } from "./port-guards.ts";
+import { dropByPortName } from "./port-guards.ts";
 
 export const transitRouterPorts: Planner = {
   name: "transit-router-ports",
@@ -139,7 +140,8 @@ function planRouterPort(view: View, plan: Plan, name: string, requested: Wanted 
     exists: existing.length > 0,
     asked: `Transit_Router_Port ${name}`,
   } as const;
-  const wanted = requested !== undefined && isNameFree(view, plan, newcomer) ? requested : undefined;
+  const drop = requested === undefined ? null : dropByPortName(view, plan, newcomer);
+  const wanted = drop === null ? requested : undefined;
   const home = wanted && routerOfTransitRouter(view, wanted.router.name);
   const namesake = view.nbIndexes.routerPortByName.get(name);
   if (wanted !== undefined && namesake !== undefined && !existing.includes(namesake)) {
@@ -174,10 +176,13 @@ function planRouterPort(view: View, plan: Plan, name: string, requested: Wanted 
     existing,
     keysOf: (row) => [joinKey(holding(row._uuid) ?? "", row.name)],
     desired,
-    whyNot: () =>
-      wanted === undefined
-        ? `transit-router-ports: INB and ISB have no port ${name}`
-        : `transit-router-ports: ${name} is not on that router any more`,
+    whyNot: () => {
+      if (drop !== null)
+        return `transit-router-ports: INB Transit_Router_Port ${name} is ${describeDrop(drop)}`;
+      return wanted === undefined
+        ? `transit-router-ports: port ${name} is missing from INB or ISB`
+        : `transit-router-ports: ${name} is not on that router any more`;
+    },
     holder: (row) => {
       const uuid = row === null ? home?._uuid : holding(row._uuid);
       return uuid === undefined ? null : { table: "Logical_Router", uuid, column: "ports" };

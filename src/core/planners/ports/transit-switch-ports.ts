@@ -19,9 +19,10 @@ import { reconcile } from "../../planning/index.ts";
 import type { TransitSwitch, TransitSwitchPort } from "../../schema/ic-nb.ts";
 import type { PortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
+import { describeDrop } from "../drops.ts";
 import type { GlobalPort } from "./global-ports.ts";
 import { planBinding, portsOfChangedHolder, portsOnChangedChassis, usableBinding } from "./global-ports.ts";
-import { isNameFree } from "./port-guards.ts";
+import { dropByPortName } from "./port-guards.ts";
 
 export const transitSwitchPorts: Planner = {
   name: "transit-switch-ports",
@@ -144,7 +145,8 @@ function planSwitchPort(view: View, plan: Plan, name: string, asked: Wanted | un
     exists: existing.length > 0,
     asked: `Transit_Switch_Port ${name}`,
   } as const;
-  const wanted = asked !== undefined && isNameFree(view, plan, newcomer) ? asked : undefined;
+  const drop = asked === undefined ? null : dropByPortName(view, plan, newcomer);
+  const wanted = drop === null ? asked : undefined;
   const home = wanted && switchOf(view, wanted.transitSwitch.name);
   const namesake = view.nbIndexes.switchPortByName.get(name);
   if (wanted !== undefined && namesake !== undefined && !existing.includes(namesake)) {
@@ -166,10 +168,13 @@ function planSwitchPort(view: View, plan: Plan, name: string, asked: Wanted | un
     existing,
     keysOf: (row) => [joinKey(holding(row) ?? "", row.name)],
     desired: wanted !== undefined && home !== undefined ? [desiredPort(view, name, home, wanted)] : [],
-    whyNot: () =>
-      wanted === undefined
-        ? `transit-switch-ports: INB and ISB have no port ${name}`
-        : `transit-switch-ports: ${name} is not on that switch any more`,
+    whyNot: () => {
+      if (drop !== null)
+        return `transit-switch-ports: INB Transit_Switch_Port ${name} is ${describeDrop(drop)}`;
+      return wanted === undefined
+        ? `transit-switch-ports: port ${name} is missing from INB or ISB`
+        : `transit-switch-ports: ${name} is not on that switch any more`;
+    },
     holder: (row) => {
       const uuid = row === null ? home?._uuid : holding(row);
       return uuid === undefined ? null : { table: "Logical_Switch", uuid, column: "ports" };

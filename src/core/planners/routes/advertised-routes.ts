@@ -47,9 +47,17 @@ import { vipPrefixes } from "../../net/vips.ts";
 import type { Desired, Fed, Plan, Planner } from "../../planning/index.ts";
 import { later, reconcile } from "../../planning/index.ts";
 import type { PortBinding, Route } from "../../schema/ic-sb.ts";
-import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute, LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
+import type {
+  LogicalRouter,
+  LogicalRouterPort,
+  LogicalRouterStaticRoute,
+  LogicalSwitch,
+  LogicalSwitchPort,
+} from "../../schema/nb.ts";
+import { describeDrop, SILENT } from "../drops.ts";
+import { firstDrop } from "../rules.ts";
 import type { Candidate, Source } from "./advertising-rules.ts";
-import { nexthopOf, passes } from "./advertising-rules.ts";
+import { ADVERTISING_RULES, dropByAdvertisingOption, nexthopOf, passes } from "./advertising-rules.ts";
 import { unitsOfOptions } from "./option-changes.ts";
 import { advertisement, candidates, placeOf } from "./route-candidates.ts";
 
@@ -154,7 +162,9 @@ export const advertisedRoutes: Planner = {
     const [transitSwitch = "", text = ""] = splitKey(key);
     const prefix = parsePrefix(text);
     const exists = view.icNbIndexes.transitSwitchByName.has(transitSwitch);
-    const desired = exists ? desiredRoutes(view, plan, transitSwitch, text, prefix) : [];
+    const isNeeded = exists && (isTrue(view.options.get("ic-route-adv")) || plan.explain !== null);
+    const found = isNeeded ? candidates(view, transitSwitch, text) : [];
+    const desired = desiredRoutes(view, plan, found, text, prefix);
     reconcile(view, plan, {
       database: "icSb",
       table: "Route",
@@ -162,10 +172,43 @@ export const advertisedRoutes: Planner = {
       keysOf: (route) => [joinKey(route.route_table, route.nexthop)],
       desired,
       whyNot: (route) =>
-        `advertised-routes: nothing advertises ${route.ip_prefix} via ${route.nexthop} on ${transitSwitch}`,
+        exists
+          ? `advertised-routes: ${describeWithdrawal(view, route, found, text, prefix)}`
+          : `advertised-routes: no INB Transit_Switch ${transitSwitch}`,
     });
   },
 };
+
+/** Explains why a route of this zone is withdrawn, given the candidates for its prefix. */
+function describeWithdrawal(
+  view: View,
+  route: Route,
+  found: readonly Candidate[],
+  text: string,
+  prefix: Prefix | null,
+): string {
+  const name = `${route.ip_prefix} via ${route.nexthop} on ${route.transit_switch}`;
+  const off = dropByAdvertisingOption(view);
+  if (off !== null) return `${name} is ${describeDrop(off)}`;
+  const ids = route.external_ids;
+  // Several routers may have the prefix, and one router may have several ports on the switch.
+  const ofRouter = found.filter(
+    ({ routeTable, source, port }) =>
+      routeTable === route.route_table &&
+      (ids.get("lr-id") ?? port.router._uuid) === port.router._uuid &&
+      (ids.get("nb-id") ?? source.uuid) === source.uuid,
+  );
+  const candidate =
+    ofRouter.find(({ port }) => prefix !== null && nexthopOf(port, prefix) === route.nexthop) ?? ofRouter[0];
+  if (candidate === undefined) {
+    const table = route.route_table === "" ? "" : ` in route table ${route.route_table}`;
+    return `the source of ${name}${table} is gone, has become a transit port, or its router is detached`;
+  }
+  const { source, port, kind } = candidate;
+  const drop = firstDrop(ADVERTISING_RULES[kind], { view, plan: SILENT, port, candidate, text, prefix });
+  const verdict = drop === null ? "advertised by another ISB Route" : describeDrop(drop);
+  return `${source.table} ${source.name} of router ${port.router.name} on ${port.transitSwitch} is ${verdict}`;
+}
 
 function unitOf(route: Route): string {
   return joinKey(route.transit_switch, prefixKey(route.ip_prefix));
@@ -335,13 +378,12 @@ function unitsOfPort(
 function desiredRoutes(
   view: View,
   plan: Plan,
-  transitSwitch: string,
+  found: readonly Candidate[],
   text: string,
   prefix: Prefix | null,
 ): Desired<"icSb", "Route">[] {
-  if (!isTrue(view.options.get("ic-route-adv")) && plan.explain === null) return [];
   const winners = new Map<string, { candidate: Candidate; nexthop: string }>();
-  for (const candidate of candidates(view, transitSwitch, text)) {
+  for (const candidate of found) {
     if (!passes(plan, { view, plan, port: candidate.port, candidate, text, prefix })) continue;
     const nexthop = prefix === null ? null : nexthopOf(candidate.port, prefix);
     if (nexthop === null) continue;

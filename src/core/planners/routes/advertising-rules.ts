@@ -1,5 +1,5 @@
 /** The rules that keep something of a router from being advertised on a transit switch. */
-import type { Subject, TransitPort } from "../../model/index.ts";
+import type { Subject, TransitPort, View } from "../../model/index.ts";
 import { isTrue, routerPortSubject, routerSubject, trait, zoneOption } from "../../model/index.ts";
 import { parsePortAddresses } from "../../net/addresses.ts";
 import type { Prefix } from "../../net/prefix.ts";
@@ -35,13 +35,7 @@ export interface Proposal extends Passage {
 
 /** The rules of all kinds of sources, in their order. */
 const COMMON_RULES: readonly Rule<Proposal>[] = [
-  {
-    name: "advertising-on",
-    drop: ({ view }) =>
-      isTrue(view.options.get("ic-route-adv"))
-        ? null
-        : { reason: "advertising-off", decidedBy: zoneOption(view, "ic-route-adv") },
-  },
+  { name: "advertising-on", drop: ({ view }) => dropByAdvertisingOption(view) },
   { name: "prefix", drop: dropUnreadable },
   ...prefixRules("adv"),
   { name: "port-address", drop: dropByAddress },
@@ -92,6 +86,12 @@ export function passes(plan: Plan, proposal: Proposal): boolean {
     subject: candidate.source,
   });
   return false;
+}
+
+/** Rejects every route unless the zone has enabled advertising. */
+export function dropByAdvertisingOption(view: View): Drop | null {
+  if (isTrue(view.options.get("ic-route-adv"))) return null;
+  return { reason: "advertising-off", decidedBy: zoneOption(view, "ic-route-adv") };
 }
 
 const addressesOf = trait(

@@ -8,7 +8,8 @@ import { joinKey, networkKey, prefixKey, routesOnSwitch } from "../../model/inde
 import { parsePrefix } from "../../net/prefix.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
-import type { Drop, Warns } from "../drops.ts";
+import type { Drop } from "../drops.ts";
+import { SILENT } from "../drops.ts";
 import type { Ruling } from "../rules.ts";
 import { judge } from "../rules.ts";
 import type { Candidate } from "./advertising-rules.ts";
@@ -32,9 +33,6 @@ export interface JudgedOffer {
   readonly port: TransitPort;
   readonly rulings: readonly Ruling[];
 }
-
-/** Only the verdicts are wanted. */
-const SILENT: Warns = { warn: () => {} };
 
 /** Judges all that a zone could advertise under a prefix (canonical text) on a transit switch. */
 export function judgeCandidates(view: View, transitSwitch: string, text: string): JudgedCandidate[] {

@@ -10,6 +10,7 @@ import {
   isTrue,
   joinKey,
   learnedFrom,
+  networkKey,
   routerPortSubject,
   routersOfRoute,
   routesAround,
@@ -22,6 +23,7 @@ import { reconcile } from "../../planning/index.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "../../schema/nb.ts";
 import type { Drop } from "../drops.ts";
+import { describeDrop, SILENT } from "../drops.ts";
 import { formerPortsOn } from "../former-zone.ts";
 import { inZone } from "../ports/port-mistakes.ts";
 import { whyNotLearned } from "./learning-rules.ts";
@@ -71,12 +73,35 @@ export const learnedRoutes: Planner = {
       // The same route under another uuid is taken over, not replaced: that costs the data path nothing.
       keysOf: (route) => keysOfLearned(view, route, accepted),
       desired: accepted.map(({ port, route }) => desiredRoute(view, port, route)),
-      whyNot: (route) =>
-        `learned-routes: no ISB Route ${route.ip_prefix} via ${route.nexthop} for router ${router.name}`,
+      whyNot: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
       holder: () => ({ table: "Logical_Router", uuid: router._uuid, column: "static_routes" }),
     });
   },
 };
+
+/** Explains why a learned route is removed from a router. */
+function describeRemoval(
+  view: View,
+  router: LogicalRouter,
+  row: LogicalRouterStaticRoute,
+  own: readonly LogicalRouterStaticRoute[],
+): string {
+  const name = `ISB Route ${row.ip_prefix} via ${row.nexthop}`;
+  const offers = routesAround(view, router, networkKey(row.ip_prefix))
+    .filter(
+      ({ ip_prefix, nexthop, route_table }) =>
+        ip_prefix === row.ip_prefix && nexthop === row.nexthop && route_table === row.route_table,
+    )
+    .flatMap((route) => learningPorts(view, router, route).map((port) => ({ port, route })));
+  const offer = offers.find(({ route }) => route._uuid === learnedFrom(row)) ?? offers[0];
+  if (offer === undefined) {
+    const table = row.route_table === "" ? "" : ` in route table ${row.route_table}`;
+    return `no ${name}${table} on a transit switch that router ${router.name} is attached to`;
+  }
+  const drop = whyNotLearned({ view, plan: SILENT, ...offer, own });
+  const verdict = drop === null ? "represented by another static route" : describeDrop(drop);
+  return `${name} on ${offer.route.transit_switch} for router ${router.name} is ${verdict}`;
+}
 
 /** What a router has to a network: what it has learned, and what wins over that. */
 export function routesTo(view: View, router: LogicalRouter, network: string) {
