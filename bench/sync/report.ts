@@ -29,9 +29,13 @@ export function summarize(results: readonly (readonly SessionResult[])[]): Row[]
 }
 
 function cellOf(samples: readonly Sample[], metric: string): Cell | null {
-  const values = samples.filter((sample) => sample.metric === metric).map(({ value }) => value);
+  return summarizeValues(samples.filter((sample) => sample.metric === metric).map(({ value }) => value));
+}
+
+/** Returns the median and the range of `values`, or null if there are none. */
+export function summarizeValues(values: readonly number[]): Cell | null {
   if (values.length === 0) return null;
-  const sorted = values.sort((a, b) => a - b);
+  const sorted = [...values].sort((a, b) => a - b);
   const middle = sorted.length / 2;
   const low = sorted[Math.ceil(middle) - 1] ?? Number.NaN;
   const high = sorted[Math.floor(middle)] ?? Number.NaN;

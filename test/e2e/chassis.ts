@@ -92,6 +92,16 @@ export class Chassis {
     return run(["ovs-vsctl", `--db=unix:${this.#socket}`, "--timeout=30", ...args]);
   }
 
+  /** Returns the state and the negotiated intervals of each BFD session, as `bfd/show` prints them. */
+  showBfd(): Promise<string> {
+    return run(["ovs-appctl", "-t", join(this.#directory, `${VSWITCHD}.ctl`), "bfd/show"]);
+  }
+
+  /** Signals all daemons. To its peers, a chassis stopped by SIGSTOP looks like one without power. */
+  signal(signal: NodeJS.Signals): void {
+    for (const daemon of this.#daemons) daemon.signal(signal);
+  }
+
   /** A power cut: nothing here runs any more. */
   async kill(): Promise<void> {
     await Promise.all(this.#daemons.map((daemon) => daemon.kill()));

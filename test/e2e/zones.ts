@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Sandbox } from "../../src/sandbox/index.ts";
+import type { Sandbox, SandboxOptions } from "../../src/sandbox/index.ts";
 import { startSandbox } from "../../src/sandbox/index.ts";
 import { ours } from "../harness/programs/ours.ts";
 import { until } from "../harness/wait.ts";
@@ -26,9 +26,18 @@ export interface Zones {
   readonly chassis: Map<string, Chassis>;
 }
 
-/** Zones az1 and az2, their chassis on one network; nothing logical, and no controllers. */
-export async function startZones(places: readonly Place[], cleanUp: CleanUp): Promise<Zones> {
+/**
+ * Starts zones az1 and az2 with their chassis on one network, without logical topology or IC controllers.
+ *
+ * @param options additional options of the sandbox
+ */
+export async function startZones(
+  places: readonly Place[],
+  cleanUp: CleanUp,
+  options: SandboxOptions = {},
+): Promise<Zones> {
   const sandbox = await startSandbox({
+    ...options,
     azs: ZONES,
     routes: true,
     ovnIc: ours("ovn-ic"),
@@ -94,6 +103,11 @@ export async function addTopology(sandbox: Sandbox, n: number, gateways: readonl
  */
 export async function startControllers(sandbox: Sandbox): Promise<void> {
   await Promise.all(ZONES.map((zone) => sandbox.startController(zone, "ours")));
+  await waitForTunnelKeys(sandbox);
+}
+
+/** Waits until ts1 and its ports have the tunnel keys of IC-SB in both zones. */
+export async function waitForTunnelKeys(sandbox: Sandbox): Promise<void> {
   await keyAgreed(sandbox, "Datapath_Binding", "transit_switch", "ts1");
   for (const zone of ZONES) await keyAgreed(sandbox, "Port_Binding", "logical_port", `ts1-${zone}`);
 }

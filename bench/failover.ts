@@ -1,0 +1,152 @@
+/**
+ * Measures the packet outage of a gateway failover with this controller and with OVN's ovn-ic. Needs root.
+ *
+ *     npm run bench -- failover [--runs N] [--case NAME]... [--controller NAME]...
+ *
+ * Each controller gets an identical deployment, and the controllers take turns. Only ovn-ic differs:
+ * ovsdb-server, ovn-northd, ovn-controller and ovs-vswitchd are the system's, and the schemas are those of
+ * OVN 26.03. The table goes to stdout and each run to stderr.
+ */
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { constants, tmpdir } from "node:os";
+import { join } from "node:path";
+import { parseArgs } from "node:util";
+import { requireNetworking } from "../test/e2e/network.ts";
+import { ours, ROOT } from "../test/harness/programs/ours.ts";
+import type { FailoverCase } from "./failover/cases.ts";
+import { CASES } from "./failover/cases.ts";
+import { Deployment } from "./failover/deployment.ts";
+import { programAt } from "./foreign.ts";
+import { describeMachine, summarizeValues } from "./sync/report.ts";
+
+/** How often a run is tried. On a busy machine BFD flaps, and the preconditions of a run fail. */
+const MAX_ATTEMPTS = 4;
+
+const sid = programAt(join(process.env.OVN_SID_ROOT ?? join(ROOT, ".cache/ovn-sid"), "usr/bin/ovn-ic"));
+const [SUBJECT, BASELINE] = ["ovn-ic-tools", "ovn-26.03"];
+const CONTROLLERS = [
+  { name: SUBJECT, command: ours("ovn-ic") },
+  { name: "ovn-23.03", command: ["/usr/bin/ovn-ic"] },
+  { name: BASELINE, command: sid.words },
+];
+
+const { values } = parseArgs({
+  options: {
+    runs: { type: "string", default: "5" },
+    case: { type: "string", multiple: true, default: [] },
+    controller: { type: "string", multiple: true, default: [] },
+  },
+});
+const runs = Number(values.runs);
+if (!Number.isInteger(runs) || runs < 1) exitWithError("--runs: expected a positive integer");
+const cases = selectByName("case", CASES, values.case);
+const controllers = selectByName("controller", CONTROLLERS, values.controller);
+
+function exitWithError(message: string): never {
+  console.error(`bench: ${message}`);
+  process.exit(1);
+}
+
+/** Returns the items with the given names, or all items if there are no names. */
+function selectByName<T extends { name: string }>(kind: string, all: readonly T[], names: string[]): T[] {
+  const known = all.map(({ name }) => name);
+  for (const name of names)
+    if (!known.includes(name))
+      exitWithError(`unknown ${kind} "${name}": expected one of ${known.join(", ")}`);
+  return all.filter(({ name }) => names.length === 0 || names.includes(name));
+}
+
+/** Measures one run. Returns the outage in milliseconds, or undefined if all attempts were invalid. */
+async function measureRun(fault: FailoverCase, run: number, name: string, deployment: Deployment) {
+  const label = `${fault.name}, run ${run + 1}, ${name}`;
+  const { timeoutMs } = fault;
+  for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+    try {
+      const controller = await deployment.beginRun();
+      const outage = await fault.measure({ deployment, controller, phase: (run + 0.5) / runs, timeoutMs });
+      console.error(`${label}: ${formatSeconds(outage, timeoutMs)} s`);
+      return outage;
+    } catch (error) {
+      console.error(
+        `${label}: attempt ${attempt} is invalid: ${error instanceof Error ? error.message : error}`,
+      );
+    } finally {
+      await deployment.endRun();
+    }
+  }
+  process.exitCode = 1;
+  return undefined;
+}
+
+/** Measures all runs of a case, and returns the cells of its table row. */
+async function measureCase(fault: FailoverCase, deployments: Map<string, Deployment>): Promise<string[]> {
+  const outages = new Map([...deployments.keys()].map((name): [string, number[]] => [name, []]));
+  for (let run = 0; run < runs; run++) {
+    const tasks = [...deployments].map(([name, deployment]) => async () => {
+      const outage = await measureRun(fault, run, name, deployment);
+      if (outage !== undefined) outages.get(name)?.push(outage);
+    });
+    if (fault.concurrent) await Promise.all(tasks.map((task) => task()));
+    else for (const task of tasks) await task();
+  }
+  const median = (name: string) => summarizeValues(outages.get(name) ?? [])?.median;
+  const cells = [...outages.values()].map((samples) => formatOutages(samples, fault.timeoutMs));
+  return [fault.title, ...cells, formatRatio(median(SUBJECT), median(BASELINE), fault.timeoutMs)];
+}
+
+function formatSeconds(outage: number, timeoutMs: number): string {
+  return Number.isFinite(outage) ? (outage / 1000).toFixed(2) : `> ${timeoutMs / 1000}`;
+}
+
+function formatOutages(outages: readonly number[], timeoutMs: number): string {
+  const summary = summarizeValues(outages);
+  if (summary === null) return "no valid run";
+  const format = (outage: number) => formatSeconds(outage, timeoutMs);
+  const { median, least, greatest, count } = summary;
+  const range = least === greatest ? "" : ` (${format(least)} to ${format(greatest)})`;
+  return `${format(median)}${range}${count < runs ? `, ${count} of ${runs} runs` : ""}`;
+}
+
+/** Formats the ratio of two outages. It is a bound if one of them reached the timeout. */
+function formatRatio(outage: number | undefined, baseline: number | undefined, timeoutMs: number): string {
+  if (outage === undefined || baseline === undefined || Math.min(outage, baseline) === Infinity) return "";
+  if (outage === Infinity) return `> ${(timeoutMs / baseline).toFixed(2)}`;
+  if (baseline === Infinity) return `< ${(outage / timeoutMs).toFixed(2)}`;
+  return (outage / baseline).toFixed(2);
+}
+
+function readVersion([program = "", ...args]: readonly string[]): string {
+  return execFileSync(program, [...args, "--version"], { encoding: "utf8" }).split("\n")[0] ?? "";
+}
+
+await requireNetworking();
+const versions = controllers.map(({ name, command }) => `${name}: ${readVersion(command)}`);
+const dataPlane = ["ovsdb-server", "ovn-northd", "ovn-controller", "ovs-vswitchd"].map((name) =>
+  readVersion([name]),
+);
+
+// The kernel ends all child processes, and with them the namespaces, when this process exits. Only files
+// would remain after a signal, so they all go into one directory.
+const directory = mkdtempSync(join(tmpdir(), "failover-"));
+process.env.TMPDIR = directory;
+process.once("exit", () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 }));
+for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
+  process.on(signal, () => process.exit(128 + constants.signals[signal]));
+
+const cleanUps: (() => unknown)[] = [];
+try {
+  const deployments = new Map<string, Deployment>();
+  for (const { name, command } of controllers)
+    deployments.set(name, await Deployment.start(command, sid.schemas, (task) => cleanUps.unshift(task)));
+  const header = ["case", ...deployments.keys(), `${SUBJECT} / ${BASELINE}`];
+  const rows = [header, header.map((_, column) => (column === 0 ? "---" : "---:"))];
+  for (const fault of cases) rows.push(await measureCase(fault, deployments));
+  console.log(`Longest outage in either direction, in seconds: median (range) of ${runs} run(s).\n`);
+  for (const row of rows) console.log(`| ${row.join(" | ")} |`);
+  console.log(`\nControllers: ${versions.join("; ")}.`);
+  console.log(`All deployments: ${dataPlane.join("; ")}; schemas of OVN 26.03; BFD at 100 ms × 3.`);
+  console.log(`Machine: ${describeMachine()}.`);
+} finally {
+  for (const cleanUp of cleanUps) await cleanUp();
+}

@@ -1,0 +1,258 @@
+/**
+ * Two zones with real packets, reused for all runs of one controller. Gateway gw1a fails over to gw1b.
+ *
+ *     vm1 -- hv1 == gw1a, gw1b ==(ts1)== gw2 -- vm2
+ */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Sandbox, SandboxProcess } from "../../src/sandbox/index.ts";
+import type { Chassis } from "../../test/e2e/chassis.ts";
+import type { CleanUp, Zones } from "../../test/e2e/zones.ts";
+import { addTopology, installed, startZones, waitForTunnelKeys } from "../../test/e2e/zones.ts";
+import { Databases } from "../../test/harness/databases/databases.ts";
+import { remotesIn } from "../../test/harness/databases/names.ts";
+import { rowsOf } from "../../test/harness/databases/transact.ts";
+import { Daemon } from "../../test/harness/programs/process.ts";
+import { until } from "../../test/harness/wait.ts";
+import { commands } from "../../test/harness/words.ts";
+import type { TrafficEndpoint } from "./traffic.ts";
+import { Traffic } from "./traffic.ts";
+
+export const ZONES = ["az1", "az2"] as const;
+type ZoneName = (typeof ZONES)[number];
+
+/** The time limit of each precondition of a run. */
+const PRECONDITION_TIMEOUT_MS = 20_000;
+/** BFD at 100 ms × 3 needs at least 200 ms. A shorter outage means that gw1a did not carry the traffic. */
+const MIN_DETECTION_MS = 180;
+/** The port binding that names the active gateway of az1, in the SB of each zone. */
+const GATEWAY_PORT = { az1: "cr-lr1-ts1", az2: "ts1-az1" };
+/** Controllers connect to these servers over TCP, because ovsdb-server does not probe unix sockets. */
+const TCP_SERVERS = ["az1/sb", "az2/sb", "ic-sb"];
+
+export class Deployment {
+  readonly sandbox: Sandbox;
+  readonly databases: Databases;
+  readonly #chassis: ReadonlyMap<string, Chassis>;
+  readonly #command: readonly string[];
+  readonly #tcpPorts = new Map<string, string>();
+  readonly #vms: TrafficEndpoint[] = [];
+  #controllers: Daemon[] = [];
+  #traffic: Traffic | undefined;
+  #flapCountBeforeFault = "";
+
+  private constructor({ sandbox, chassis }: Zones, command: readonly string[]) {
+    this.sandbox = sandbox;
+    this.databases = new Databases(remotesIn(sandbox));
+    this.#chassis = chassis;
+    this.#command = command;
+  }
+
+  /**
+   * Starts both zones, and runs the controllers once so that the zones are interconnected.
+   *
+   * @param command starts the controller under test
+   * @param schemas the directory of the database schemas
+   */
+  static async start(command: readonly string[], schemas: string, cleanUp: CleanUp): Promise<Deployment> {
+    const places = [
+      ["hv1", "az1", false],
+      ["gw1a", "az1", true],
+      ["gw1b", "az1", true],
+      ["gw2", "az2", true],
+    ] as const;
+    const zones = await startZones(places, cleanUp, { schemas });
+    const deployment = new Deployment(zones, command);
+    cleanUp(() => deployment.databases.close());
+    cleanUp(() => deployment.endRun());
+    await deployment.#configure(cleanUp);
+    for (const zone of ZONES) await deployment.startController(zone, "active");
+    await waitForTunnelKeys(zones.sandbox);
+    await installed(zones.sandbox, zones.chassis.values());
+    await deployment.endRun();
+    return deployment;
+  }
+
+  async #configure(cleanUp: CleanUp): Promise<void> {
+    for (const name of TCP_SERVERS) await this.#listenOnTcp(name);
+    await this.sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+    await this.nbctl(
+      "az1",
+      "set NB_Global . options:bfd-min-rx=100 options:bfd-min-tx=100 options:bfd-mult=3",
+    );
+    await Promise.all([
+      addTopology(this.sandbox, 1, ["gw1a", "gw1b"]),
+      addTopology(this.sandbox, 2, ["gw2"]),
+    ]);
+    for (const [index, host] of ["hv1", "gw2"].entries()) {
+      const n = index + 1;
+      const address = `10.0.${n}.10`;
+      const mac = `aa:aa:aa:aa:0${n}:10`;
+      const namespace = await this.#host(host).addMachine(`vm${n}`, mac, address, `10.0.${n}.1`);
+      cleanUp(() => namespace.remove());
+      this.#vms.push({ namespace, address });
+    }
+  }
+
+  /**
+   * Starts new controllers, so that no backoff or dampening carries over from the previous run. Then brings
+   * gw1a back, which proves that they pass on a move, and starts the traffic.
+   *
+   * @returns the active controller of az1
+   */
+  async beginRun(): Promise<Daemon> {
+    for (const { name, up } of this.sandbox.processes.values()) if (!up) await this.restart(name);
+    const controller = await this.startController("az1", "active");
+    await this.startController("az2", "active");
+    await this.waitForGateway("az2", "gw1b");
+    this.#host("gw1a").signal("SIGCONT");
+    await until(() => this.#isBfdUp(), "BFD is up at 100 ms", PRECONDITION_TIMEOUT_MS);
+    const [vm1, vm2] = this.#vms;
+    if (vm1 !== undefined && vm2 !== undefined) this.#traffic = new Traffic(vm1, vm2);
+    await this.waitForSteadyTraffic();
+    return controller;
+  }
+
+  /** Stops the traffic and the controllers. Gateway gw1a stays down until the next run. */
+  async endRun(): Promise<void> {
+    this.#traffic?.stop();
+    this.#traffic = undefined;
+    this.#host("gw1a").signal("SIGSTOP");
+    await Promise.all(this.#controllers.map((controller) => controller.kill()));
+    this.#controllers = [];
+  }
+
+  /** Starts a controller, and waits until it reports `status`. */
+  async startController(zone: ZoneName, status: "active" | "standby"): Promise<Daemon> {
+    const base = join(this.sandbox.dir, `controller-${this.#controllers.length}`);
+    const tcp = (server: string) => `tcp:127.0.0.1:${this.#tcpPorts.get(server)}`;
+    const options = [
+      `--ovnnb-db=${this.databases.remote(`${zone}.nb`)}`,
+      `--ovnsb-db=${tcp(`${zone}/sb`)}`,
+      `--ic-nb-db=${this.sandbox.icNb}`,
+      `--ic-sb-db=${tcp("ic-sb")}`,
+      `--unixctl=${base}.ctl`,
+      "-vsyslog:off",
+    ];
+    const controller = new Daemon([...this.#command, ...options], `${base}.log`);
+    this.#controllers.push(controller);
+    const hasStatus = async () => {
+      if (!controller.running)
+        throw new Error(`the controller exited:\n${readFileSync(`${base}.log`, "utf8")}`);
+      const output = await this.sandbox.run("ovn-appctl", ["-t", `${base}.ctl`, "status"]).catch(() => "");
+      return output.includes(`Status: ${status}`);
+    };
+    await until(hasStatus, `the controller of ${zone} is ${status}`, PRECONDITION_TIMEOUT_MS);
+    return controller;
+  }
+
+  /** Waits until both zones use gw1a and packets flow without a gap. */
+  async waitForSteadyTraffic(): Promise<void> {
+    for (const zone of ZONES) await this.waitForGateway(zone, "gw1a");
+    const outage = await this.#traffic?.measureOutage(performance.now(), PRECONDITION_TIMEOUT_MS);
+    if (!Number.isFinite(outage)) throw new Error("no steady traffic before the fault");
+    this.#flapCountBeforeFault = await this.#readFlapCount();
+  }
+
+  /** Stops gw1a without closing any connection, and returns the time at which that happened. */
+  cutPower(): number {
+    this.#host("gw1a").signal("SIGSTOP");
+    return performance.now();
+  }
+
+  /**
+   * Returns the longest outage after `since` in milliseconds, or Infinity if traffic has not recovered after
+   * `timeoutMs`.
+   *
+   * @throws Error if the run is invalid: az1 did not fail over, the traffic did not move, or BFD flapped.
+   */
+  async measureOutage(since: number, timeoutMs: number): Promise<number> {
+    const outage = (await this.#traffic?.measureOutage(since, timeoutMs)) ?? Infinity;
+    await this.waitForGateway("az1", "gw1b", 0);
+    if (Number.isFinite(outage)) await this.waitForGateway("az2", "gw1b", 0);
+    if ((await this.#readFlapCount()) !== this.#flapCountBeforeFault) throw new Error("BFD to gw1b flapped");
+    return outage;
+  }
+
+  /** Cuts the power of gw1a, and measures the outage as {@link measureOutage} does. */
+  async measureFailover(timeoutMs: number): Promise<number> {
+    const outage = await this.measureOutage(this.cutPower(), timeoutMs);
+    if (outage < MIN_DETECTION_MS) throw new Error("the outage was shorter than BFD's detection time");
+    return outage;
+  }
+
+  /** Waits until the SB of `zone` binds the transit port of az1 to `gateway`. */
+  async waitForGateway(zone: ZoneName, gateway: string, timeout = PRECONDITION_TIMEOUT_MS): Promise<void> {
+    const select = { op: "select", table: "Chassis", where: [["name", "==", gateway]], columns: ["_uuid"] };
+    const [result] = await this.databases.transact(`${zone}.sb`, [select]);
+    const rows = rowsOf(result).map((row) => ({ chassis: row._uuid ?? null }));
+    const where = [["logical_port", "==", GATEWAY_PORT[zone]]];
+    const wait = {
+      op: "wait",
+      table: "Port_Binding",
+      where,
+      columns: ["chassis"],
+      until: "==",
+      rows,
+      timeout,
+    };
+    await this.databases.transact(`${zone}.sb`, [wait]).catch((cause: unknown) => {
+      throw new Error(`${GATEWAY_PORT[zone]} is not bound to ${gateway} in ${zone}`, { cause });
+    });
+  }
+
+  /** Runs commands of ovn-nbctl in one transaction. */
+  nbctl(zone: ZoneName, ...lines: string[]): Promise<string> {
+    return this.sandbox.run("ovn-nbctl", commands(...lines), zone);
+  }
+
+  /** Kills a process of the sandbox, such as `ic-nb` or `az1/northd`. The next run restarts it. */
+  async kill(name: string): Promise<void> {
+    this.#process(name).kill("SIGKILL");
+    await this.#process(name).ended;
+  }
+
+  /** Restarts a process of the sandbox, and resolves when it accepts connections. */
+  async restart(name: string): Promise<void> {
+    await this.#process(name).start();
+    if (TCP_SERVERS.includes(name)) await this.#listenOnTcp(name);
+  }
+
+  /** Adds a TCP remote with the default inactivity probe. A restarted server gets its previous port. */
+  async #listenOnTcp(name: string): Promise<void> {
+    const { log } = this.#process(name);
+    const remote = `ptcp:${this.#tcpPorts.get(name) ?? 0}:127.0.0.1`;
+    await this.sandbox.run("ovs-appctl", [
+      "-t",
+      log.replace(/log$/, "ctl"),
+      "ovsdb-server/add-remote",
+      remote,
+    ]);
+    const findPort = () => /listening on port (\d+)/.exec(readFileSync(log, "utf8"))?.[1] ?? "";
+    await until(() => findPort() !== "", `${name} listens on TCP`);
+    this.#tcpPorts.set(name, findPort());
+  }
+
+  /** Checks the two sessions of each chassis in az1. A session that has just come up still sends slowly. */
+  async #isBfdUp(): Promise<boolean> {
+    const expected = [/Local Session State: up/g, /TX Interval: Approx 100ms/g, /RX Interval: Approx 100ms/g];
+    const outputs = await Promise.all(["hv1", "gw1a", "gw1b"].map((name) => this.#host(name).showBfd()));
+    return outputs.every((output) => expected.every((pattern) => output.match(pattern)?.length === 2));
+  }
+
+  #readFlapCount(): Promise<string> {
+    return this.#host("hv1").vsctl("get", "Interface", "ovn-gw1b-0", "bfd_status:flap_count");
+  }
+
+  #host(name: string): Chassis {
+    const chassis = this.#chassis.get(name);
+    if (chassis === undefined) throw new Error(`unknown chassis "${name}"`);
+    return chassis;
+  }
+
+  #process(name: string): SandboxProcess {
+    const found = this.sandbox.processes.get(name);
+    if (found === undefined) throw new Error(`unknown process "${name}"`);
+    return found;
+  }
+}

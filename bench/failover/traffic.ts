@@ -1,0 +1,99 @@
+/** One-way UDP streams between two VMs. This process owns both sockets, so all times come from one clock. */
+import type { Socket } from "node:dgram";
+import { createSocket } from "node:dgram";
+import { closeSync, openSync } from "node:fs";
+import { setTimeout as delay } from "node:timers/promises";
+import koffi from "koffi";
+import type { Namespace } from "../../test/e2e/network.ts";
+
+const SEND_INTERVAL_MS = 10;
+const UDP_PORT = 5001;
+/** Traffic is steady when packets have arrived for this long without a gap. */
+const STEADY_MS = 500;
+/** The longest pause between two packets that is attributed to scheduling and not to an outage. */
+const MAX_JITTER_MS = 100;
+
+const libc = koffi.load(null);
+const setns = libc.func("int setns(int fd, int nstype)");
+const socket = libc.func("int socket(int domain, int type, int protocol)");
+const bind = libc.func("int bind(int fd, void *address, uint32_t length)");
+const setsockopt = libc.func("int setsockopt(int fd, int level, int name, int *value, uint32_t length)");
+const [AF_INET, SOCK_DGRAM, SOCK_CLOEXEC, SOL_SOCKET, SO_NO_CHECK] = [2, 2, 0x80000, 1, 11];
+
+/** A VM and its IPv4 address. */
+export interface TrafficEndpoint {
+  readonly namespace: Namespace;
+  readonly address: string;
+}
+
+/** Opens a UDP socket in another network namespace. A socket stays in the namespace that it was opened in. */
+function openSocket(namespace: Namespace): Socket {
+  const original = openSync("/proc/self/ns/net", "r");
+  const target = openSync(`/proc/${namespace.pid}/ns/net`, "r");
+  const fd: number = setns(target, 0) === 0 ? socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0) : -1;
+  const restored = setns(original, 0) === 0;
+  closeSync(target);
+  closeSync(original);
+  // A veth offloads UDP checksums and the userspace datapath does not complete them, so send none.
+  const configured = setsockopt(fd, SOL_SOCKET, SO_NO_CHECK, [1], 4) === 0;
+  // A struct sockaddr_in for 0.0.0.0.
+  const address = Buffer.alloc(16);
+  address.writeUInt16LE(AF_INET, 0);
+  address.writeUInt16BE(UDP_PORT, 2);
+  if (!restored || !configured || bind(fd, address, address.length) !== 0)
+    throw new Error(
+      `cannot open a socket in the namespace of process ${namespace.pid}: errno ${koffi.errno()}`,
+    );
+  return createSocket("udp4").bind({ fd });
+}
+
+/** Sends 100 packets per second in each direction until it is stopped. Times are `performance.now()`. */
+export class Traffic {
+  readonly #sockets: Socket[] = [];
+  /** Arrival times for each direction. */
+  readonly #arrivals: number[][] = [];
+  readonly #timer: NodeJS.Timeout;
+
+  constructor(first: TrafficEndpoint, second: TrafficEndpoint) {
+    for (const { namespace } of [first, second]) {
+      const arrivals: number[] = [];
+      this.#arrivals.push(arrivals);
+      this.#sockets.push(openSocket(namespace).on("message", () => arrivals.push(performance.now())));
+    }
+    this.#timer = setInterval(() => {
+      this.#sockets[0]?.send("x", UDP_PORT, second.address);
+      this.#sockets[1]?.send("x", UDP_PORT, first.address);
+    }, SEND_INTERVAL_MS);
+  }
+
+  /**
+   * Waits until traffic is steady in both directions, and returns the longest time in milliseconds after
+   * `since` in which one direction received nothing. Returns Infinity if that takes longer than `timeoutMs`.
+   */
+  async measureOutage(since: number, timeoutMs: number): Promise<number> {
+    for (;;) {
+      await delay(5 * SEND_INTERVAL_MS);
+      const steadySince = performance.now() - STEADY_MS;
+      if (steadySince < since) continue;
+      if (this.#longestGap(steadySince) <= MAX_JITTER_MS) return this.#longestGap(since);
+      if (steadySince > since + timeoutMs) return Infinity;
+    }
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    for (const udp of this.#sockets) udp.close();
+  }
+
+  #longestGap(since: number): number {
+    let longest = 0;
+    for (const arrivals of this.#arrivals) {
+      let previous = since;
+      for (const time of [...arrivals.filter((arrival) => arrival > since), performance.now()]) {
+        longest = Math.max(longest, time - previous);
+        previous = time;
+      }
+    }
+    return longest;
+  }
+}
