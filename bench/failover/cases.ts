@@ -14,7 +14,7 @@ const INACTIVITY_PROBE_MS = 5_000;
 const MAX_RECONNECT_BACKOFF_MS = 8_000;
 const IC_SB_DOWNTIME_MS = 30_000;
 const ROUTE_COUNT = 50_000;
-/** The transit switches of these routes. OVN needs over 30 s to learn all of them on a single router. */
+/** The transit switches that these routes are spread over. Each has its own router in each zone. */
 const BULK_SWITCHES = Array.from({ length: 50 }, (_, n) => `bulk${n}`);
 const BULK_NEXTHOP = "169.254.200.3";
 
@@ -151,6 +151,8 @@ async function measureWhileLearning({ deployment, phase, timeoutMs }: FailoverRu
     for (const zone of ZONES) await deployment.kill(`${zone}/northd`);
     await deployment.waitForSteadyTraffic();
     await advertiseRoutes(deployment);
+    // The server is still serializing the update for its clients, which delays every controller alike.
+    await deployment.databases.answer(["ic.sb"]);
     await delay(phase * 1000);
     if ((await countRoutes()).includes(ROUTE_COUNT)) throw new Error("routes were learned before the fault");
     const outage = await deployment.measureFailover(timeoutMs);

@@ -32,7 +32,7 @@ function cellOf(samples: readonly Sample[], metric: string): Cell | null {
   return summarizeValues(samples.filter((sample) => sample.metric === metric).map(({ value }) => value));
 }
 
-/** Returns the median and the range of `values`, or null if there are none. */
+/** Returns the median and the range of `values`, or null for an empty list. */
 export function summarizeValues(values: readonly number[]): Cell | null {
   if (values.length === 0) return null;
   const sorted = [...values].sort((a, b) => a - b);
