@@ -125,7 +125,7 @@ async function measureIcSbReturn({ deployment, phase, timeoutMs }: FailoverRun):
 }
 
 /** The return of gw1a is the first move, and 48 more follow from changes of the gateway priority. */
-async function measureFiftiethMove({ deployment, phase, timeoutMs }: FailoverRun): Promise<number> {
+async function measureFiftiethMove({ deployment, timeoutMs }: FailoverRun): Promise<number> {
   const setPriority = (priority: number) =>
     deployment.nbctl("az1", `lrp-set-gateway-chassis lr1-ts1 gw1b ${priority}`);
   const start = performance.now();
@@ -134,7 +134,7 @@ async function measureFiftiethMove({ deployment, phase, timeoutMs }: FailoverRun
     await deployment.waitForGateway("az2", "gw1b").finally(() => setPriority(10));
     await deployment.waitForGateway("az2", "gw1a");
   }
-  await delay(phase * 1000);
+  // Wait no longer than this: a rate limit that counts from the previous move would expire unnoticed.
   await deployment.waitForSteadyTraffic();
   if (performance.now() - start > 58_000) throw new Error("49 moves took about a minute or longer");
   return deployment.measureFailover(timeoutMs);
