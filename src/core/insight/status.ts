@@ -14,7 +14,7 @@ import {
   isTrue,
   orphans,
 } from "../model/index.ts";
-import { isUnicast, parseAddress } from "../net/prefix.ts";
+import { isLoopback, isUnicast, parseAddress } from "../net/prefix.ts";
 import { formerZone } from "../planners/index.ts";
 import type { Gateway } from "../schema/ic-sb.ts";
 import { behind } from "./behind.ts";
@@ -310,7 +310,7 @@ function gateways(world: World, { row, view }: Registered): Answer {
 
 function isHosts(text: string): boolean {
   const address = parseAddress(text);
-  return address !== null && isUnicast(address);
+  return address !== null && (isUnicast(address) || isLoopback(address));
 }
 
 function ports(world: World, zone: Registered): Answer {

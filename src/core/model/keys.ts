@@ -10,7 +10,7 @@ import {
   isPlainIpv4Prefix,
   networkOf,
   parseAddress,
-  parsePrefix,
+  parseRoutePrefix,
   unmapped,
 } from "../net/prefix.ts";
 
@@ -47,7 +47,7 @@ export function prefixKey(text: string): string {
  */
 export function networkKey(text: string): string {
   if (isPlainIpv4Network(text)) return text;
-  const prefix = parsePrefix(text);
+  const prefix = parseRoutePrefix(text);
   const key = prefix === null ? text : formatPrefix(networkOf(prefix));
   // Indexes keep it: the row's own text takes no more memory.
   return key === text ? text : key;

@@ -3,6 +3,7 @@
 import type { PrefixList } from "../net/filters.ts";
 import type { Decision, Subject } from "./subject.ts";
 import type { View } from "./view.ts";
+import { isTrue } from "./view.ts";
 
 /** A list of prefixes by which routes are dropped, and where it is written. */
 export interface FilterList {
@@ -37,6 +38,14 @@ export const BEFORE_DRAINED = "ovn-ic-drained";
 
 export function isDrained(options: ReadonlyMap<string, string>): boolean {
   return options.has(BEFORE_DRAINED);
+}
+
+/** The NB_Global option that enables validation beyond OVN's; see GUARDS in ovn-ic(8). */
+export const STRICT_OPTION = "ic-strict";
+
+/** Returns whether the zone has `NB_Global.options:ic-strict=true`. */
+export function isStrict(view: View): boolean {
+  return isTrue(view.options.get(STRICT_OPTION));
 }
 
 /** external_ids of a transit switch: `ovn-ic-address:169.254.100.3/24=az1/lr1`. */

@@ -3,7 +3,7 @@
  * their like (ovn-nb(5)).
  */
 import type { Prefix } from "./prefix.ts";
-import { compareAddresses, networkOf, parsePrefix, prefixContains } from "./prefix.ts";
+import { compareAddresses, networkOf, parseRoutePrefix, prefixContains } from "./prefix.ts";
 
 export interface PrefixList {
   readonly prefixes: readonly Prefix[];
@@ -30,7 +30,7 @@ export function parsePrefixList(text: string | undefined): PrefixList {
   for (const part of text.split(",")) {
     if (part === "") continue;
     const entry = part.trimStart();
-    const prefix = parsePrefix(entry);
+    const prefix = parseRoutePrefix(entry);
     if (prefix === null) invalid.push(entry);
     else prefixes.push(prefix);
   }

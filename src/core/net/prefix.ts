@@ -30,7 +30,32 @@ export function parseAddress(text: string): Address | null {
 
 /** Parses a next hop: an address; a length after it says nothing, and is ignored as in OVN. */
 export function parseNexthop(text: string): Address | null {
-  return parsePrefix(text);
+  return parseRoutePrefix(text);
+}
+
+const LAX_NUMBER = String.raw`[ \t\n\v\f\r]*([+-]?[0-9]{1,15})`;
+const LAX_IPV4 = new RegExp(`^${Array(4).fill(LAX_NUMBER).join("\\.")}$`);
+const LAX_LENGTH = new RegExp(`^${LAX_NUMBER}$`);
+
+/**
+ * Parses the prefix of a route or of a route filter as OVN does. In addition to the syntax of `parsePrefix`,
+ * a number may be preceded by white space and a sign, and IPv4 octets are taken modulo 256.
+ *
+ * @returns null if OVN rejects the text too.
+ * @example formatPrefix(parseRoutePrefix(" 10.300.0.0/+16")); // "10.44.0.0/16"
+ */
+export function parseRoutePrefix(text: string): Prefix | null {
+  return parsePrefix(text) ?? parsePrefix(normalizeNumbers(text));
+}
+
+function normalizeNumbers(text: string): string {
+  const parts = text.split("/").map((part, i) => {
+    const octets = LAX_IPV4.exec(part)?.slice(1);
+    if (octets !== undefined) return octets.map((octet) => Number(octet) & 255).join(".");
+    if (i === 0) return part.replace(/^[ \t\n\v\f\r]+/, "");
+    return LAX_LENGTH.test(part) ? String(Number(part)) : part;
+  });
+  return parts.join("/");
 }
 
 /**
@@ -68,7 +93,7 @@ export function formatPrefix(prefix: Prefix): string {
 
 /** The canonical text of a prefix, null if it can't be parsed. */
 export function canonicalPrefix(text: string): string | null {
-  const prefix = parsePrefix(text);
+  const prefix = parseRoutePrefix(text);
   return prefix && formatPrefix(prefix);
 }
 

@@ -3,7 +3,15 @@
  * other zones say there under one name becomes one set of NB. A unit is a set's name.
  */
 import type { Subject, View } from "../model/index.ts";
-import { bothRows, describeDerived, isTrue, optionChanged, setsOfPortGroup } from "../model/index.ts";
+import {
+  bothRows,
+  describeDerived,
+  isStrict,
+  isTrue,
+  optionChanged,
+  STRICT_OPTION,
+  setsOfPortGroup,
+} from "../model/index.ts";
 import { isSetElement } from "../net/addresses.ts";
 import type { Desired, Plan, Planner } from "../planning/index.ts";
 import { ALL, reconcile } from "../planning/index.ts";
@@ -17,7 +25,7 @@ export const addressSets: Planner = {
   feeds: {
     nb: {
       NB_Global: (change) =>
-        ["ic-as-adv", "ic-as-learn"].some((key) => optionChanged(change, key)) ? ALL : [],
+        [STRICT_OPTION, "ic-as-adv", "ic-as-learn"].some((key) => optionChanged(change, key)) ? ALL : [],
       Address_Set: (change, view) =>
         bothRows(change).flatMap((set) =>
           isLearnt(set) || view.icSbIndexes.addressSetByName.has(set.name) ? [set.name] : [],
@@ -154,12 +162,13 @@ function isNorthds(view: View, plan: Plan, name: string, sources: readonly IcAdd
 /** Elements that are shown in a warning. */
 const SHOWN = 3;
 
-/** The addresses of another zone's set that can be in one. */
+/** Returns the elements to learn from another zone's set. Strict mode removes invalid elements. */
 function elementsOf(
   view: View,
   plan: Plan,
   { _uuid: uuid, name, availability_zone, addresses }: IcAddressSet,
-): string[] {
+): readonly string[] {
+  if (!isStrict(view)) return addresses;
   const good = addresses.filter(isSetElement);
   if (good.length === addresses.length) return good;
   const bad = addresses.filter((one) => !isSetElement(one));

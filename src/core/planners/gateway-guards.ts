@@ -1,9 +1,18 @@
 /** Which tunnel addresses another zone's gateway may have here, and how many gateways a zone. */
-import type { Reason, RowChange, Subject, View } from "../model/index.ts";
-import { addressKey, bothRows, fact, isTrue, touched, zoneFilter, zoneOption } from "../model/index.ts";
+import type { Note, RowChange, Subject, View } from "../model/index.ts";
+import {
+  addressKey,
+  bothRows,
+  fact,
+  isStrict,
+  isTrue,
+  touched,
+  zoneFilter,
+  zoneOption,
+} from "../model/index.ts";
 import { prefixListMatches } from "../net/filters.ts";
 import type { Address } from "../net/prefix.ts";
-import { isUnicast, parseAddress, unmapped } from "../net/prefix.ts";
+import { isLoopback, isUnicast, parseAddress, unmapped } from "../net/prefix.ts";
 import type { Plan } from "../planning/index.ts";
 import type { Gateway, Encap as IcEncap } from "../schema/ic-sb.ts";
 import type { Chassis } from "../schema/sb.ts";
@@ -32,35 +41,64 @@ export function isRemote({ other_config: config }: Pick<Chassis, "other_config">
   return isTrue(config.get("is-remote")) && !isTrue(config.get("is-interconn"));
 }
 
-/** Whether a tunnel may lead to an address that another zone names. */
+/**
+ * Returns whether the zone accepts an encap of a remote gateway, and reports any problem with its IP. Outside
+ * strict mode an invalid or duplicate IP is accepted with a warning, unless SB would reject the row.
+ */
 export function isTunnelAllowed(view: View, plan: Plan, encap: TunnelEnd, subject: Subject): boolean {
+  const describe = ({ reason, text, decidedBy }: EncapProblem, outcome: string): Note => ({
+    reason,
+    text: `Gateway ${subject.name} of another zone: tunnel address ${encap.ip} (${encap.type}) ${text}${outcome}`,
+    subject,
+    ...(decidedBy === undefined ? {} : { decidedBy }),
+  });
+  const problem = findEncapProblem(view, encap);
+  const isRejected = problem !== null && (isStrict(view) || collidesWithLocalEncap(view, encap));
+  const rejection = isRejected ? problem : findFilterProblem(view, plan, encap);
+  if (rejection !== null) plan.refuse(describe(rejection, ", it is left out"));
+  else if (problem !== null) plan.warn(describe(problem, ""));
+  return rejection === null;
+}
+
+/** A problem with an encap IP. `text` completes the sentence "tunnel address IP (TYPE) ...". */
+type EncapProblem = Pick<Note, "reason" | "text" | "decidedBy">;
+
+function findEncapProblem(view: View, encap: TunnelEnd): EncapProblem | null {
   const address = parseAddress(encap.ip);
-  const refuse = (reason: Reason, what: string, decidedBy?: Subject) => {
-    const text = `Gateway ${subject.name} of another zone: tunnel address ${encap.ip} (${encap.type}) ${what}, it is left out`;
-    plan.refuse({ reason, text, subject, ...(decidedBy === undefined ? {} : { decidedBy }) });
-    return false;
-  };
-  if (address === null || !isUnicast(address)) return refuse("encap-ip-invalid", "can be no host's");
+  // Single-host labs run their tunnels over loopback addresses.
+  if (address === null || !(isUnicast(address) || (isLoopback(address) && !isStrict(view))))
+    return { reason: "encap-ip-invalid", text: "can be no host's" };
   const owner = ownTunnelEnds(view).get(addressKey(encap.ip));
   if (owner !== undefined)
-    return refuse("encap-ip-taken", `is that of this zone's chassis ${owner.name}`, {
-      database: "sb",
-      table: "Chassis",
-      uuid: owner._uuid,
-      name: owner.name,
-    });
-  const rival = inPlainWords(view, encap);
-  if (rival !== undefined)
-    return refuse("encap-ip-taken", `is that of gateway ${rival.gateway_name}, written in another way`, {
-      database: "icSb",
-      table: "Encap",
-      uuid: rival._uuid,
-      name: rival.ip,
-    });
-  return (
-    isInFilter(view, plan, address) ||
-    refuse("encap-filter", `is not in NB_Global.options:${ENCAP_FILTER}`, zoneOption(view, ENCAP_FILTER))
-  );
+    return {
+      reason: "encap-ip-taken",
+      text: `is that of this zone's chassis ${owner.name}`,
+      decidedBy: { database: "sb", table: "Chassis", uuid: owner._uuid, name: owner.name },
+    };
+  const other = inPlainWords(view, encap);
+  if (other === undefined) return null;
+  return {
+    reason: "encap-ip-taken",
+    text: `is that of gateway ${other.gateway_name}, written in another way`,
+    decidedBy: { database: "icSb", table: "Encap", uuid: other._uuid, name: other.ip },
+  };
+}
+
+/** Returns whether a local chassis has the same type and IP, which violates the unique index of SB Encap. */
+function collidesWithLocalEncap(view: View, { type, ip }: TunnelEnd): boolean {
+  return view.sbIndexes.encapByAddress
+    .find(addressKey(ip))
+    .filter((encap) => encap.type === type && encap.ip === ip)
+    .some((encap) => view.sbIndexes.chassisByEncap.find(encap._uuid).some((chassis) => !isRemote(chassis)));
+}
+
+function findFilterProblem(view: View, plan: Plan, { ip }: TunnelEnd): EncapProblem | null {
+  if (isInFilter(view, plan, parseAddress(ip))) return null;
+  return {
+    reason: "encap-filter",
+    text: `is not in NB_Global.options:${ENCAP_FILTER}`,
+    decidedBy: zoneOption(view, ENCAP_FILTER),
+  };
 }
 
 /**
@@ -81,10 +119,11 @@ function writtenAs(view: View, { type, ip }: TunnelEnd): IcEncap[] {
   );
 }
 
-function isInFilter(view: View, plan: Plan, address: Address): boolean {
+function isInFilter(view: View, plan: Plan, address: Address | null): boolean {
   const filter = zoneFilter(view, ENCAP_FILTER);
   warnOfInvalid(plan, filter);
   if (!filter.list.exists) return true;
+  if (address === null) return false;
   const plain = unmapped(address);
   return prefixListMatches(filter.list, { ...plain, length: plain.family === 4 ? 32 : 128 });
 }

@@ -3,7 +3,7 @@
  * gateways become chassis with is-remote here. A unit is a name, of a chassis, a gateway or both.
  */
 import type { Subject, View } from "../model/index.ts";
-import { bothRows, isTrue, optionChanged } from "../model/index.ts";
+import { bothRows, isTrue, optionChanged, STRICT_OPTION } from "../model/index.ts";
 import type { Plan, Planner } from "../planning/index.ts";
 import { ALL, reconcile, updateRow } from "../planning/index.ts";
 import type { Gateway, Encap as IcEncap } from "../schema/ic-sb.ts";
@@ -31,7 +31,9 @@ export const gateways: Planner = {
   feeds: {
     nb: {
       NB_Global: (change) =>
-        [ENCAP_FILTER, GATEWAY_QUOTA.option].some((key) => optionChanged(change, key)) ? ALL : [],
+        [STRICT_OPTION, ENCAP_FILTER, GATEWAY_QUOTA.option].some((key) => optionChanged(change, key))
+          ? ALL
+          : [],
     },
     sb: {
       Chassis: (change, view) => [

@@ -3,7 +3,7 @@
  * any.
  */
 import type { Note, Reason, Subject, View } from "../model/index.ts";
-import { fact, monitorHostKey, monitorKey, zoneNumber } from "../model/index.ts";
+import { fact, isStrict, monitorHostKey, monitorKey, STRICT_OPTION, zoneNumber } from "../model/index.ts";
 import { hostKeys, isMacKey } from "../net/addresses.ts";
 import type { Plan } from "../planning/index.ts";
 import type { ServiceMonitor } from "../schema/ic-sb.ts";
@@ -18,7 +18,7 @@ const MOST = "ic-max-svc-monitors";
 export const ONLY_TYPE = "load-balancer";
 
 /** What decides for all monitors at once. */
-export const MONITOR_OPTIONS = [LEARN, DENY, MOST] as const;
+export const MONITOR_OPTIONS = [STRICT_OPTION, LEARN, DENY, MOST] as const;
 
 /** Service_Monitor.options of ovn-sb(5). */
 const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
@@ -56,8 +56,9 @@ function whyNotWanted({ options }: View, { source_availability_zone: zone }: Ser
   return null;
 }
 
-/** Whether it is something that may be asked of the port. What the rows don't tell is not held against it. */
+/** Validates the addresses of a monitor in strict mode. A port with unknown addresses accepts any `ip`. */
 function whyUnfit(view: View, { ip, src_ip, logical_port: name }: ServiceMonitor): Refusal | null {
+  if (!isStrict(view)) return null;
   const port = view.sbIndexes.portByName.get(name);
   const addresses = port === undefined ? [] : addressesOf(port);
   const target = monitorHostKey(ip);
@@ -155,9 +156,14 @@ export function isUp(port: PortBinding | undefined): boolean {
   return port !== undefined && port.up !== null;
 }
 
-/** The options of a monitor that are passed on to northd and controllers here. */
-export function knownOptions(plan: Plan, monitor: ServiceMonitor): ReadonlyMap<string, string> {
+/** Returns the options of a monitor to copy to SB. Strict mode removes unknown options. */
+export function acceptedOptions(
+  view: View,
+  plan: Plan,
+  monitor: ServiceMonitor,
+): ReadonlyMap<string, string> {
   const { options, target_availability_zone: zone } = monitor;
+  if (!isStrict(view)) return options;
   const isKnown = ([name, value]: readonly [string, string]) =>
     KNOWN_OPTIONS.includes(name) || (name === ZONE_OPTION && value === zone);
   const kept = [...options].filter(isKnown);

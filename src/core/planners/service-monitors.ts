@@ -11,6 +11,7 @@ import {
   backendKey,
   bothRows,
   fact,
+  isStrict,
   joinKey,
   monitorKey,
   optionChanged,
@@ -24,11 +25,11 @@ import type { AvailabilityZone, ServiceMonitor as IcServiceMonitor } from "../sc
 import type { ServiceMonitor } from "../schema/sb.ts";
 import {
   acceptedMonitors,
+  acceptedOptions,
   isAccepted,
   isBeyondLimit,
   isSupported,
   isUp,
-  knownOptions,
   MONITOR_OPTIONS,
   ONLY_TYPE,
 } from "./monitor-guards.ts";
@@ -195,9 +196,9 @@ function planPush(view: View, plan: Plan, target: string, key: string, mac: stri
     whyNot: (row) => `service-monitors: nothing here asks for ${row.logical_port} in zone ${target}`,
   });
   const [answer] = existing;
-  // northd begins with "offline", and takes a monitor without a status for one of a backend that is
-  // available.
-  if (wanted === undefined || answer === undefined || answer.status === null) return;
+  if (wanted === undefined || answer === undefined) return;
+  // northd treats an empty status as available, so strict mode keeps "offline" until the first result.
+  if (answer.status === null && isStrict(view)) return;
   const why = `service-monitors: ISB Service_Monitor of ${answer.logical_port} in zone ${target}`;
   updateRow(view, plan, "sb", "Service_Monitor", wanted, { columns: { status: answer.status }, why });
 }
@@ -222,7 +223,7 @@ function planPull(view: View, plan: Plan, key: string, mac: string): void {
       keys: [""],
       columns: {
         ...common(first),
-        options: knownOptions(plan, first),
+        options: acceptedOptions(view, plan, first),
         src_mac: mac,
         chassis_name: chassis?.name ?? "",
         ic_learned: true,

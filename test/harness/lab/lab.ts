@@ -10,6 +10,7 @@ import { capture, ROUTE_NEEDS, World } from "../../../src/core/insight/index.ts"
 import type { DatabaseName } from "../../../src/core/model/databases.ts";
 import { RULES } from "../../../src/core/planners/all.ts";
 import type { PlannedTransaction } from "../../../src/core/planning/transactions.ts";
+import { rehearse } from "../../../src/core/rehearsal/index.ts";
 import { Controller } from "../../../src/core/sync/run/controller.ts";
 import { zoneEnvironment } from "../../../src/sandbox/environment.ts";
 import type { Sandbox, SandboxOptions, Zone } from "../../../src/sandbox/index.ts";
@@ -280,6 +281,27 @@ export class Lab {
   /** What a full pass of our controllers would still do. */
   leftToDo(): string[] {
     return this.#ours.flatMap((one) => leftToDo(one));
+  }
+
+  /** Returns the operations that `ovn-ic sync --dry-run` plans in each active zone, and any errors. */
+  async dryRun(): Promise<string[]> {
+    const plans = this.#active.map(async (zone) => {
+      const controller = new Controller({
+        remotes: remotesOf(zone, (database) => this.#databases.remote(database)),
+        rules: { ...RULES, needs: [] },
+        readOnly: true,
+      });
+      controller.start();
+      try {
+        const isLoaded = () => controller.state !== "connecting" && controller.caughtUp;
+        await controller.until(isLoaded, AbortSignal.timeout(PATIENCE));
+        const { transactions, problems } = await rehearse(controller.sources, RULES.planners);
+        return [...describePlan(transactions), ...problems.map(({ text }) => text)];
+      } finally {
+        await controller.close();
+      }
+    });
+    return (await Promise.all(plans)).flat();
   }
 
   /** The databases that take part. */

@@ -171,12 +171,15 @@ describe("address sets of other zones", { timeout: 2 * PATIENCE }, () => {
     expect([...az2.view.nb.Address_Set].map(({ name }) => name)).toEqual(["own"]);
   });
 
-  it("hold addresses and prefixes, and nothing else", async () => {
+  it("lose invalid elements when ic-strict is set", async () => {
     const warned: Note[] = [];
-    const { settled, learnt, offer } = await withOffers(warned, new Dropped());
+    const { sandbox, settled, learnt, offer } = await withOffers(warned, new Dropped());
     const good = ["10.0.0.0/8", "10.0.0.1", "aa:aa:aa:aa:aa:01", "fd00::/64", "fd00::1"];
     await offer("as1", ...good, "10.0.0", "$other", "all of it");
     await offer("as2", "nothing");
+    await settled();
+    expect(await learnt("az2")).toContainEqual(["as2", ["nothing"]]);
+    await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-strict=true"], "az2");
     await settled();
     expect(await learnt("az2")).toEqual([
       ["as1", good],

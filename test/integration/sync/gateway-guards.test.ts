@@ -21,8 +21,24 @@ async function chassis(
 const AS_EVER = { gw1: ["10.255.0.1"], gw2: ["10.255.0.2"] };
 
 describe("gateways of other zones", { timeout: 2 * PATIENCE }, () => {
-  it("get no tunnel to what can be no gateway's address, or is this zone's own", async () => {
+  it("with a loopback encap IP have a chassis unless ic-strict is set", async () => {
     const zones = await twoZones();
+    const az9 = await stranger(zones.sandbox);
+    await az9.gateway("gw9", ["geneve", "127.0.0.9"]);
+    await zones.settled();
+    expect(await chassis(zones, "az1")).toEqual({ ...AS_EVER, gw9: ["127.0.0.9"] });
+    expect(warnings(zones.az1)).toEqual([]);
+    await zones.nbctl("az1", "set", "NB_Global", ".", "options:ic-strict=true");
+    await zones.settled();
+    expect(await chassis(zones, "az1")).toEqual(AS_EVER);
+    await zones.nbctl("az1", "remove", "NB_Global", ".", "options", "ic-strict");
+    await zones.settled();
+    expect(await chassis(zones, "az1")).toEqual({ ...AS_EVER, gw9: ["127.0.0.9"] });
+  });
+
+  it("get no tunnel to an invalid or local address in strict mode", async () => {
+    const zones = await twoZones();
+    await zones.nbctl("az1", "set", "NB_Global", ".", "options:ic-strict=true");
     const az9 = await stranger(zones.sandbox);
     for (const [ip, reason] of [
       ["127.0.0.1", "encap-ip-invalid"],
@@ -55,8 +71,9 @@ describe("gateways of other zones", { timeout: 2 * PATIENCE }, () => {
     }
   });
 
-  it("can't take another one's tunnel address by writing it in another way", async () => {
+  it("can't take another one's tunnel address by writing it in another way, in strict mode", async () => {
     const zones = await twoZones();
+    await zones.nbctl("az1", "set", "NB_Global", ".", "options:ic-strict=true");
     const az9 = await stranger(zones.sandbox);
     await az9.gateway("gw9", ["geneve", "::ffff:10.255.0.2"]);
     await zones.settled();
@@ -67,8 +84,9 @@ describe("gateways of other zones", { timeout: 2 * PATIENCE }, () => {
     expect(await chassis(zones, "az1")).toEqual(AS_EVER);
   });
 
-  it("lose theirs to one of this zone's chassis, and get it back", async () => {
+  it("lose their tunnel in strict mode while a local chassis has its IP with another type", async () => {
     const zones = await twoZones();
+    await zones.nbctl("az1", "set", "NB_Global", ".", "options:ic-strict=true");
     const az9 = await stranger(zones.sandbox);
     await az9.gateway("gw9", ["geneve", "10.255.0.9"]);
     await zones.settled();

@@ -5,9 +5,10 @@ import { monitoredZone } from "../../harness/zones/monitored-zone.ts";
 import { syncOnce } from "../../harness/zones/zones.ts";
 
 describe("service monitors that other zones ask for", { timeout: 2 * PATIENCE }, () => {
-  it("watch an address of the port, from an address that is none of ours", async () => {
+  it("must probe an address of the port from a remote address in strict mode", async () => {
     const { sandbox, az2, southbound, ask, monitored, settled, nbctl, warnings, dropped } =
       await monitoredZone();
+    await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
     await ask("az1", {}, { port: 81, ip: "10.0.2.9" }, { port: 82, ip: "fd00:2:0::5", src_ip: "fd00:1::1" });
     await ask(
       "az1",
@@ -54,11 +55,14 @@ describe("service monitors that other zones ask for", { timeout: 2 * PATIENCE },
     expect(await syncOnce(sandbox, "az2")).toEqual([]);
   });
 
-  it("hand on the options that are known, and no others", async () => {
-    const { az2, ask, settled, warnings } = await monitoredZone();
+  it("lose unknown options when ic-strict is set", async () => {
+    const { az2, ask, settled, nbctl, warnings } = await monitoredZone();
     const known = { interval: "5", timeout: "2", success_count: "3", failure_count: "4", "az-name": "az2" };
     await ask("az1", { options: new Map(Object.entries({ ...known, run: "me" })) });
     await ask("az1", { port: 81, options: new Map([["az-name", "az7"]]) });
+    await settled();
+    expect([...az2.view.sb.Service_Monitor].some(({ options }) => options.has("run"))).toBe(true);
+    await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
     await settled();
     expect(
       [...az2.view.sb.Service_Monitor].map(({ port, options }) => [port, Object.fromEntries(options)]).sort(),

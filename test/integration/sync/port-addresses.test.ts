@@ -36,8 +36,19 @@ async function oneZone() {
 }
 
 describe("addresses of ports of other zones", { timeout: 2 * PATIENCE }, () => {
-  it("are taken as they are, or for unknown", async () => {
-    const { settled, say, remote, warned, warnings, dropped } = await oneZone();
+  it("are copied unchanged until ic-strict is set", async () => {
+    const { settled, say, remote, nbctl } = await oneZone();
+    await say("nonsense");
+    await settled();
+    expect(await remote()).toBe("nonsense");
+    await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
+    await settled();
+    expect(await remote()).toBe("unknown");
+  });
+
+  it("are replaced with unknown in strict mode if they are invalid", async () => {
+    const { settled, say, remote, nbctl, warned, warnings, dropped } = await oneZone();
+    await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
     expect(await remote()).toBe(ADDRESS);
     for (const address of [
       "unknown",

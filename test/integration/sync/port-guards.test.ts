@@ -19,26 +19,26 @@ describe("ports of other zones", { timeout: 2 * PATIENCE }, () => {
     const az9 = await stranger(zones.sandbox);
     await zones.nbctl("az1", "lrp-add", "lr1", "lr1-taken", "aa:aa:aa:aa:01:55", "10.55.0.1/24");
     // What northd would make when a gateway chassis is set, and what it has made.
-    for (const [n, name] of ["lr1-taken", "cr-lr1-ts1", "cr-new", "fine"].entries())
+    for (const [n, name] of ["lr1-taken", "cr-lr1-ts1", "cr-lr1-taken", "cr-new", "fine"].entries())
       await az9.port(name, 20 + n);
     await zones.settled();
-    expect(await remotePorts(zones)).toEqual(["fine", "ts1-az2"]);
+    expect(await remotePorts(zones)).toEqual(["cr-new", "fine", "ts1-az2"]);
     expect(reasons(zones.az1).filter((reason) => reason === "port-name-taken")).toHaveLength(3);
     expect(warnings(zones.az1)).toEqual(
       expect.arrayContaining([
         "port lr1-taken of another zone on ts1 can't be made: a router port has this name",
         expect.stringContaining(
-          "port cr-new of another zone on ts1 can't be made: names that begin with cr-",
+          "port cr-lr1-taken of another zone on ts1 can't be made: the name is reserved for the chassisredirect port",
         ),
       ]),
     );
     await zones.nbctl("az1", "lrp-del", "lr1-taken");
     await zones.settled();
-    expect(await remotePorts(zones)).toEqual(["fine", "lr1-taken", "ts1-az2"]);
+    expect(await remotePorts(zones)).toEqual(["cr-lr1-taken", "cr-new", "fine", "lr1-taken", "ts1-az2"]);
     // The name is taken afterwards: the router's port is the one that counts.
     await zones.nbctl("az1", "lrp-add", "lr1", "fine", "aa:aa:aa:aa:01:56", "10.56.0.1/24");
     await zones.settled();
-    expect(await remotePorts(zones)).toEqual(["lr1-taken", "ts1-az2"]);
+    expect(await remotePorts(zones)).toEqual(["cr-lr1-taken", "cr-new", "lr1-taken", "ts1-az2"]);
   });
 
   it("that SB has another port for wait until that is gone", async () => {
@@ -124,11 +124,11 @@ describe("ports that IC-NB asks for", { timeout: 2 * PATIENCE }, () => {
     // The installed ovn-ic-nbctl does not know these tables.
     await write(icNb, zones.sandbox.icNb, (transaction, replica) => {
       const transitSwitch = replica.table("Transit_Switch").index(["name"]).get("ts1");
-      for (const name of ["lr1-ls1", "cr-x", "tsp-fine"]) {
+      for (const name of ["lr1-ls1", "cr-lr1-ls1", "tsp-fine"]) {
         const port = transaction.insert("Transit_Switch_Port", { name, type: "router" });
         transaction.mutate("Transit_Switch", transitSwitch?._uuid ?? "", "ports", "insert", [port]);
       }
-      const ports = ["ls1-lr1", "cr-y", "trp-fine"].map((name) =>
+      const ports = ["ls1-lr1", "cr-lr1-ts1", "trp-fine"].map((name) =>
         transaction.insert("Transit_Router_Port", {
           name,
           mac: "aa:aa:aa:aa:07:01",
@@ -146,9 +146,9 @@ describe("ports that IC-NB asks for", { timeout: 2 * PATIENCE }, () => {
     expect(warnings(zones.az1)).toEqual(
       expect.arrayContaining([
         "Transit_Switch_Port lr1-ls1 can't be made: a router port has this name",
-        expect.stringContaining("Transit_Switch_Port cr-x can't be made: names that begin with cr-"),
+        expect.stringContaining("Transit_Switch_Port cr-lr1-ls1 can't be made: the name is reserved"),
         "Transit_Router_Port ls1-lr1 can't be made: a switch port has this name",
-        expect.stringContaining("Transit_Router_Port cr-y can't be made: names that begin with cr-"),
+        expect.stringContaining("Transit_Router_Port cr-lr1-ts1 can't be made: the name is reserved"),
       ]),
     );
   });

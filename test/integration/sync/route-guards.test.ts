@@ -8,44 +8,67 @@ import { controller, learnedRoutes, rows, settle, twoZones, write } from "../../
 /** What az1 has learned of az2, in all of these tests. */
 const FROM_AZ2 = "10.0.2.1/24 169.254.100.2";
 
+const STRICT_ON = ["set", "NB_Global", ".", "options:ic-strict=true"];
+const STRICT_OFF = ["remove", "NB_Global", ".", "options", "ic-strict"];
+
 /**
  * A route of another zone; what the administrator of az1 has done to it, in which options; and why it is not
  * learned.
  */
 const guarded: [string, { route: string[]; steps: string[][]; reason: string; undo?: string[][] }][] = [
-  ["loopback", { route: ["127.0.0.0/8"], steps: [], reason: "loopback-prefix" }],
-  ["a part of it", { route: ["127.5.0.0/16"], steps: [], reason: "loopback-prefix" }],
-  ["groups", { route: ["224.0.0.0/4"], steps: [], reason: "multicast-prefix" }],
-  ["a group", { route: ["239.1.0.0/16"], steps: [], reason: "multicast-prefix" }],
+  ["loopback", { route: ["127.0.0.0/8"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "loopback-prefix" }],
+  [
+    "a part of it",
+    { route: ["127.5.0.0/16"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "loopback-prefix" },
+  ],
+  ["groups", { route: ["224.0.0.0/4"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "multicast-prefix" }],
+  [
+    "a group",
+    { route: ["239.1.0.0/16"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "multicast-prefix" },
+  ],
   [
     "what is sent to the router itself",
-    { route: ["10.9.0.0/16", "169.254.100.1"], steps: [], reason: "nexthop-is-own-address" },
+    {
+      route: ["10.9.0.0/16", "169.254.100.1"],
+      steps: [STRICT_ON],
+      undo: [STRICT_OFF],
+      reason: "nexthop-is-own-address",
+    },
   ],
   [
     "an own route, written otherwise",
     {
       route: ["10.050.0.0/16"],
-      steps: [["lr-route-add", "lr1", "10.50.0.0/16", "10.0.1.9"]],
+      steps: [["--may-exist", "lr-route-add", "lr1", "10.50.0.0/16", "10.0.1.9"], STRICT_ON],
       reason: "own-static-route-wins",
-      undo: [["lr-route-del", "lr1", "10.50.0.0/16"]],
+      undo: [STRICT_OFF],
     },
   ],
   [
     "an own route, with bits of a host",
     {
       route: ["10.50.3.1/16"],
-      steps: [["lr-route-add", "lr1", "10.50.0.0/16", "10.0.1.9"]],
+      steps: [["--may-exist", "lr-route-add", "lr1", "10.50.0.0/16", "10.0.1.9"], STRICT_ON],
       reason: "own-static-route-wins",
-      undo: [["lr-route-del", "lr1", "10.50.0.0/16"]],
+      undo: [STRICT_OFF],
     },
   ],
   [
     "an own route, with a dotted mask",
     {
       route: ["10.50.0.0/255.255.0.0"],
-      steps: [["lr-route-add", "lr1", "10.50.0.0/16", "10.0.1.9"]],
+      steps: [["--may-exist", "lr-route-add", "lr1", "10.50.0.0/16", "10.0.1.9"], STRICT_ON],
       reason: "own-static-route-wins",
-      undo: [["lr-route-del", "lr1", "10.50.0.0/16"]],
+      undo: [STRICT_OFF],
+    },
+  ],
+  [
+    "a static route with the same prefix string",
+    {
+      route: ["10.51.0.0/16"],
+      steps: [["--ecmp", "lr-route-add", "lr1", "10.51.0.0/16", "10.0.1.9"]],
+      reason: "own-static-route-wins",
+      undo: [["lr-route-del", "lr1", "10.51.0.0/16"]],
     },
   ],
   [

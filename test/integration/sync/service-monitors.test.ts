@@ -111,13 +111,18 @@ describe("service monitors", { timeout: 2 * PATIENCE }, () => {
     expect([...(await syncOnce(sandbox, "az1")), ...(await syncOnce(sandbox, "az2"))]).toEqual([]);
   });
 
-  it("stay as northd began them while the other zone has found nothing out", async () => {
-    const { az1, az2, settled, southbound } = await withMonitor();
+  it("copy an empty status unless ic-strict is set", async () => {
+    const { sandbox, az1, az2, settled, southbound } = await withMonitor();
     const status = (zone: string, value: "offline" | "online" | null) =>
       southbound(zone, (transaction, replica) => {
         for (const row of replica.table("Service_Monitor"))
           transaction.update("Service_Monitor", row._uuid, { status: value });
       });
+    await status("az1", "offline");
+    await settled();
+    expect(local(az1)[0]?.[4]).toBeNull();
+    await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-strict=true"], "az1");
+    await settled();
     await status("az1", "offline");
     await settled();
     expect(global(az1)[0]?.[3]).toBeNull();
@@ -130,6 +135,9 @@ describe("service monitors", { timeout: 2 * PATIENCE }, () => {
     await settled();
     expect(local(az2)[0]?.[4]).toBeNull();
     expect(local(az1)[0]?.[4]).toBe("online");
+    await sandbox.run("ovn-nbctl", ["remove", "NB_Global", ".", "options", "ic-strict"], "az1");
+    await settled();
+    expect(local(az1)[0]?.[4]).toBeNull();
   });
 
   it("go away with the port, and with who asked", async () => {

@@ -48,3 +48,12 @@ export async function expectNothingToWrite(lab: Lab): Promise<void> {
   await lab.settle();
   expect(lab.written).toEqual([]);
 }
+
+/** The only change that this controller may plan after OVN's: recording the UUIDs of the IC databases. */
+const MARKER_UPDATE = /^nb update NB_Global: interconnection:/;
+
+/** Asserts that a dry run plans nothing but the NB_Global marker in any zone of a lab run by OVN. */
+export async function expectDropIn(lab: Lab, commands: readonly string[]): Promise<void> {
+  const planned = (await lab.dryRun()).filter((operation) => !MARKER_UPDATE.test(operation));
+  expect(planned, `dry run after:\n${commands.join("\n")}`).toEqual([]);
+}

@@ -1,20 +1,31 @@
 /**
- * Where ours differs from the C controllers: on purpose, or because a rule is newer than the release.
- * Scenarios refer to these by name, and then the rows must really differ. Those that come up everywhere can
- * be forgiven: what C left behind is taken out of its rows.
+ * Intended differences between this controller's defaults and OVN's ovn-ic. A scenario that names an entry
+ * must produce different rows. Entries that occur in many scenarios have a `forgive` function instead.
  */
-import { networkKey } from "../../../src/core/model/index.ts";
 import type { Contents } from "../../harness/databases/comparable.ts";
 import type { Database } from "../../harness/databases/names.ts";
 import type { JsonRow } from "../../harness/databases/transact.ts";
 import { uuidOf } from "../../harness/databases/transact.ts";
 import type { Release } from "../../harness/programs/ovn-sid.ts";
 
+/**
+ * The only reasons for which a default may differ from OVN. Other behaviour belongs behind `ic-strict`.
+ *
+ * - `newer-release`: a later OVN release behaves like this controller.
+ * - `loop`: OVN never stops writing.
+ * - `stuck`: OVN retries a transaction that the server always rejects.
+ * - `stale-rows`: OVN leaves obsolete rows or values behind.
+ * - `takeover`: OVN lets one zone take over or delete another zone's rows.
+ */
+type DifferenceReason = "newer-release" | "loop" | "stuck" | "stale-rows" | "takeover";
+
+/** A difference from one or more OVN releases. */
 export interface Difference {
   readonly releases: readonly Release[];
-  /** What the C controller does, and what ours does instead. */
-  readonly what: string;
-  /** Takes it out of what C holds. */
+  readonly reason: DifferenceReason;
+  /** OVN's behaviour, followed by this controller's. */
+  readonly description: string;
+  /** Removes the difference from the contents of OVN's databases. */
   readonly forgive?: (contents: Contents) => void;
 }
 
@@ -23,38 +34,48 @@ const BOTH: readonly Release[] = ["23.03.1", "26.03.1"];
 export const DIFFERENCES = {
   rename: {
     releases: ["23.03.1"],
-    what: "C tries to delete the zone's row when the zone is renamed, which references forbid; ours renames it, as C since 24.03",
+    reason: "newer-release",
+    description:
+      "When a zone is renamed, OVN tries to delete its row and fails on the references. This controller renames the row, as OVN 24.03 does.",
   },
   "renamed-by-others": {
     releases: BOTH,
-    what: "C leaves a row of its own to the name that somebody else gives it; ours gives it the zone's name back, as long as that has not changed",
+    reason: "takeover",
+    description:
+      "OVN lets another IC-SB client rename the zone's Availability_Zone row. This controller restores the name from NB_Global.",
   },
   "monitors-of-renamed": {
     releases: ["26.03.1"],
-    what: "C leaves the zone's old name in the global rows of its service monitors when the zone is renamed; ours writes the new one",
-  },
-  "port-address": {
-    releases: BOTH,
-    what: "C hands the address of another zone's port on to northd, whatever it is; ours takes what is none for unknown",
+    reason: "stale-rows",
+    description:
+      "After a zone is renamed, OVN leaves the old name in its IC-SB service monitors. This controller updates them.",
   },
   "un-name": {
     releases: BOTH,
-    what: "C deletes the row of a zone without a name alone, which references forbid; ours deletes what hangs on it too",
+    reason: "stuck",
+    description:
+      "When a zone's name is cleared, OVN tries to delete only its Availability_Zone row and fails on the references. This controller also deletes the referring rows.",
   },
   forgotten: {
     releases: BOTH,
-    what: "C leaves the routes that a router learned when its last port on transit switches goes, or loses its address, as northd takes it from the port of a disabled router: whether C has deleted them before is a race; ours deletes them",
+    reason: "stale-rows",
+    description:
+      "OVN leaves learned routes on a router whose last transit port is deleted or loses its address. For a disabled router this depends on a race with northd. This controller deletes the routes.",
     forgive: forgiveForgotten,
   },
   "no-ipv6": {
     releases: BOTH,
-    what: "C advertises IPv6 prefixes of a port without IPv6 address with a link-local next hop that nobody accepts; ours doesn't",
+    reason: "loop",
+    description:
+      "If a transit port has no IPv6 address, OVN advertises IPv6 prefixes with a link-local next hop, then deletes and reinserts them forever. This controller does not advertise them.",
     forgive: (contents) =>
       keep(contents, "ic.sb", "Route", ({ nexthop }) => !String(nexthop).startsWith("fe80:")),
   },
   "transit-router-port": {
     releases: ["26.03.1"],
-    what: "C leaves the global row of a transit router port that is gone while its router lives; ours deletes it",
+    reason: "stale-rows",
+    description:
+      "OVN leaves the IC-SB Port_Binding of a deleted transit router port while the router exists. This controller deletes it.",
     forgive: (contents) => {
       const names = new Set(rows(contents, "ic.nb", "Transit_Router_Port").map(({ name }) => name));
       keep(
@@ -65,89 +86,96 @@ export const DIFFERENCES = {
       );
     },
   },
-  "router-port-chassis": {
-    releases: ["26.03.1"],
-    what: "C deletes the router port of a transit router in the zone that lost its chassis, and leaves the global row; ours keeps both",
-  },
   "router-port-address": {
     releases: ["26.03.1"],
-    what: "C writes the address of a transit router port to the global row when that is made, and never again; ours lets it follow",
+    reason: "stale-rows",
+    description:
+      "OVN never updates the address in the IC-SB Port_Binding of a transit router port. This controller keeps it equal to the port's MAC.",
   },
   "router-port-moves": {
     releases: ["26.03.1"],
-    what: "C leaves the global row of a transit router port to the zone that had its chassis, and the zone that has it gives its router port another key; ours lets the row go with the chassis",
+    reason: "stale-rows",
+    description:
+      "When a transit router port moves to another zone's chassis, OVN leaves its IC-SB Port_Binding with the old zone, and the zones disagree on the tunnel key. This controller moves the binding.",
   },
   "stale-identity": {
     releases: ["26.03.1"],
-    what: "C leaves the uuid of the old transit switch in nb_ic_uuid when it is made anew at once; ours writes the new one",
+    reason: "stale-rows",
+    description:
+      "When a transit switch is deleted and recreated at once, OVN leaves the old UUID in nb_ic_uuid. This controller updates it.",
     forgive: forgiveStaleIdentity,
   },
   "no-router-port": {
     releases: ["26.03.1"],
-    what: "C removes the global row of a router port that doesn't name its peer; ours keeps it where rows have a type",
+    reason: "newer-release",
+    description:
+      "OVN deletes the IC-SB Port_Binding of a router-type port without options:router-port. This controller keeps it if the table has a type column, as OVN does after 26.03.",
   },
   retyped: {
     releases: ["26.03.1"],
-    what: "C leaves the routes of a switch port that is no router port any more, as long as the router port is there; ours deletes them",
+    reason: "stale-rows",
+    description:
+      "OVN leaves the routes of a transit switch port whose type is no longer router, while the router port exists. This controller deletes them.",
   },
   disabled: {
     releases: ["23.03.1"],
-    what: "C inserts what a disabled router has learned again and again, without end, as releases before 24.03.8 and 26.03.0 do; ours deletes it, as C after 26.03",
+    reason: "loop",
+    description:
+      "OVN before 24.03.8 and 26.03.0 inserts the learned routes of a disabled router forever. This controller deletes them, as OVN does after 26.03.",
   },
   "ipv6-blacklist": {
     releases: ["23.03.1"],
-    what: "C takes an IPv6 entry of the deny list for every IPv6 prefix that is no shorter; ours compares the bits",
+    reason: "newer-release",
+    description:
+      "OVN matches an IPv6 deny list entry with every IPv6 prefix of at least its length. This controller compares the address bits, as OVN 26.03 does.",
   },
   orphans: {
     releases: ["23.03.1"],
-    what: "C leaves routes of ports that are gone; ours deletes them, as C since 25.09",
+    reason: "newer-release",
+    description:
+      "OVN leaves the advertised routes of deleted ports. This controller deletes them, as OVN 25.09 does.",
   },
   "foreign-nexthop": {
     releases: ["23.03.1"],
-    what: "C learns routes whose next hop is on no network of the port; ours doesn't, as C since 25.09",
-  },
-  "lax-numbers": {
-    releases: BOTH,
-    what: "C reads numbers with white space or a sign before them, as scanf does; ours says that this is no prefix",
+    reason: "newer-release",
+    description:
+      "OVN learns routes whose next hop is outside the port's networks. This controller skips them, as OVN 25.09 does.",
   },
   mapped: {
     releases: BOTH,
-    what: "C takes IPv6 addresses in ::ffff:0:0/96 for IPv4 with a length of up to 128, which nobody accepts, itself included; ours lets them be IPv6",
+    reason: "loop",
+    description:
+      "OVN advertises a prefix in ::ffff:0:0/96 as an invalid IPv4 prefix such as 10.4.0.0/104, then deletes and reinserts it forever. This controller advertises it as IPv6.",
   },
   blocked: {
     releases: ["26.03.1"],
-    what: "C inserts one route for the port and one for the load balancer that have the same address, which the unique index forbids, and from then on nothing of the zone is written; ours writes the first of them",
-  },
-  "keys-of-others": {
-    releases: BOTH,
-    what: "C makes a learned route anew when its origin was changed, without what others had written there; ours puts the origin right",
+    reason: "stuck",
+    description:
+      "If a router port and a VIP have the same address, OVN inserts a route for each. The unique index rejects this and every later IC-SB transaction of the zone. This controller advertises the port's route.",
   },
   "learned-twice": {
     releases: BOTH,
-    what: "C keeps a learned route that a router has twice; ours deletes one of them",
+    reason: "stale-rows",
+    description:
+      "OVN never removes a second copy of a learned route, such as those left by the two-ports loop. This controller deletes the copy.",
   },
   "two-ports": {
     releases: BOTH,
-    what: "of two ports that one router has on one switch, C learns every route once for each, and 23.03.1 advertises over one of them only; ours learns each once, and advertises over both",
-  },
-  "other-words": {
-    releases: BOTH,
-    what: "C compares a router's own routes with those to be learned by their texts, so that 172.16.0.1/16 does not keep 172.16.0.0/16 from being learned; ours compares networks",
-    forgive: forgiveOtherWords,
-  },
-  "own-nexthop": {
-    releases: BOTH,
-    what: "C learns a route by an address of the learning router itself, which then sends to itself; ours doesn't",
+    reason: "loop",
+    description:
+      "If a router has two ports on one transit switch, OVN 26.03.1 inserts copies of each learned route forever, and 23.03.1 advertises through one port only. This controller learns each route once and advertises through both ports.",
   },
   "same-zone": {
     releases: ["23.03.1"],
-    what: "C doesn't learn between routers of one zone; ours does, as C since 23.09",
+    reason: "newer-release",
+    description:
+      "OVN does not exchange routes between routers of the same zone. This controller does, as OVN 23.09 does.",
   },
 } as const satisfies Readonly<Record<string, Difference>>;
 
 export type DifferenceName = keyof typeof DIFFERENCES;
 
-/** Takes what can be forgiven out of what C holds. */
+/** Applies every `forgive` function to the contents of OVN's databases. */
 export function forgive(contents: Contents): void {
   const all: readonly Difference[] = Object.values(DIFFERENCES);
   for (const difference of all) difference.forgive?.(contents);
@@ -205,30 +233,6 @@ function forgiveForgotten(contents: Contents): void {
       .flatMap((router) => references(router.static_routes).filter((uuid) => learned.has(uuid)));
     removeRoutes(contents, database, new Set(forgotten));
   }
-}
-
-/** Learned routes to a network that the router has a route of its own to, in other words. */
-function forgiveOtherWords(contents: Contents): void {
-  for (const database of contents.keys()) {
-    if (!database.endsWith(".nb") || database === "ic.nb") continue;
-    const routes = new Map(
-      rows(contents, database, "Logical_Router_Static_Route").map((row) => [uuidOf(row), row]),
-    );
-    const learned = learnedRoutes(contents, database);
-    const known = rows(contents, database, "Logical_Router").flatMap((router) => {
-      const all = references(router.static_routes);
-      const networks = new Set(
-        all.filter((uuid) => !learned.has(uuid)).map((uuid) => network(routes.get(uuid))),
-      );
-      return all.filter((uuid) => learned.has(uuid) && networks.has(network(routes.get(uuid))));
-    });
-    removeRoutes(contents, database, new Set(known));
-  }
-}
-
-/** What a route leads to, however it is written, in its table. */
-function network(route: JsonRow | undefined): string {
-  return `${networkKey(String(route?.ip_prefix))} ${route?.route_table}`;
 }
 
 function learnedRoutes(contents: Contents, database: Database): ReadonlySet<string> {

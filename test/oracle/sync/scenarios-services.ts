@@ -26,6 +26,22 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
       ["az1 set Load_Balancer_Health_Check {az1 Load_Balancer_Health_Check vip!=x} options:interval=7"],
     ],
   },
+  {
+    name: "copy an empty status over offline",
+    steps: [
+      ...balanced,
+      ["az2.sb set Service_Monitor {az2.sb Service_Monitor ic_learned=true} status=offline"],
+      ["az2.sb clear Service_Monitor {az2.sb Service_Monitor ic_learned=true} status"],
+    ],
+  },
+  {
+    name: "run with a source address of the backend's zone and an address that the port lacks",
+    steps: [
+      ...balanced,
+      ["az2 lr-add lr2", "az2 lrp-add lr2 lr2-ls aa:aa:aa:aa:02:01 10.0.1.1/24"],
+      ["az2 lsp-set-addresses vm2 'aa:aa:aa:aa:02:05 10.0.2.6'"],
+    ],
+  },
   { name: "go with the load balancer", steps: [...balanced, ["az1 lb-del lb1"]] },
   { name: "go with the backend", steps: [...balanced, ["az2 lsp-del vm2"]] },
   { name: "come back when they are deleted", steps: [...balanced, ["ic.sb --all destroy Service_Monitor"]] },

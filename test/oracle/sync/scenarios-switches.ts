@@ -202,7 +202,6 @@ export const transitRouters: readonly Scenario[] = [
       ["az1.sb chassis-del gw1"],
       gateway("az1", "gw1", "10.255.0.1"),
     ],
-    differs: { "26.03.1": "router-port-chassis" },
   },
   {
     rule: "§7 transit router ports",

@@ -53,9 +53,27 @@ const advertised: Omit<Scenario, "rule">[] = [
     name: "prefixes with white space and signs",
     steps: [
       ...joined,
-      rawRoutes("az1", "lr1", `'ip_prefix=" 10.33.0.0/16"' ${NEAR}`, `ip_prefix="10.35.0.0/+16" ${NEAR}`),
+      rawRoutes(
+        "az1",
+        "lr1",
+        ...[
+          " 10.33.0.0/16",
+          "10.35.0.0/+16",
+          "10. 36.+0.0/ 16",
+          "10.300.0.0/16",
+          "10.-1.0.0/16",
+          "10.0038.0.0/0016",
+          "10.39.0.0/ 255.255.0.0",
+        ].map((prefix) => `'ip_prefix="${prefix}"' ${NEAR}`),
+        ...[" fd33::/32", "fd34::/+32", "fd35::/ 32", "fd36::/ ffff::"].map(
+          (prefix) => `'ip_prefix="${prefix}"' ${NEAR6}`,
+        ),
+        `ip_prefix=10.40.0.0/16 'nexthop=" 10.0.1.9"'`,
+      ),
+      foreignZone,
+      [foreignRoute(`'ip_prefix=" 10.98.0.0/+16"' 'nexthop=" 169.254.100.9"' origin=static`)],
+      [zoneList("10.33.0.0/+16,10. 35.0.0/16")],
     ],
-    differs: { "23.03.1": "lax-numbers", "26.03.1": "lax-numbers" },
   },
   {
     name: "IPv4 in IPv6",
@@ -101,7 +119,6 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "two texts of one prefix",
-    differs: { "23.03.1": "other-words", "26.03.1": "other-words" },
     steps: [
       ...joined,
       rawRoutes("az1", "lr1", `ip_prefix="10.5.5.5" ${NEAR}`, `ip_prefix="10.5.5.5/32" nexthop=10.0.1.8`),
@@ -351,17 +368,32 @@ const learned: Omit<Scenario, "rule">[] = [
       foreignZone,
       [foreignRoute('ip_prefix="10.101.0.0/16" nexthop="169.254.100.2" origin=connected')],
     ],
-    differs: { "23.03.1": "own-nexthop", "26.03.1": "own-nexthop" },
   },
   {
-    name: "next hops that only C reads",
+    name: "loopback and multicast prefixes",
+    steps: [
+      ...joined,
+      foreignZone,
+      ["127.0.0.0/8", "224.0.0.0/4"].map((prefix) => foreignRoute(`ip_prefix=${prefix} ${FAR}`)),
+    ],
+  },
+  {
+    name: "a connected network for which the router has a static route",
+    steps: [...joined, rawRoutes("az2", "lr2", "ip_prefix=10.0.1.0/24 nexthop=10.0.2.9")],
+  },
+  {
+    name: "a connected network for which the router has a dynamic route",
+    releases: NEWER,
+    steps: [...joined, dynamicRoutes("az2", 2, "ip_prefix=10.0.1.0/24 nexthop=10.0.2.77")],
+  },
+  {
+    name: "an IPv4-mapped next hop",
     releases: NEWER,
     steps: [
       ...joined,
       foreignZone,
       [foreignRoute(`ip_prefix="10.98.0.0/16" nexthop="::ffff:169.254.100.9" origin=static`)],
     ],
-    differs: { "26.03.1": "mapped" },
   },
   {
     name: "router ids and tags in every form",
@@ -407,7 +439,6 @@ const learned: Omit<Scenario, "rule">[] = [
   },
   {
     name: "own routes in other words",
-    differs: { "23.03.1": "other-words", "26.03.1": "other-words" },
     steps: [
       ...routed,
       rawRoutes(
@@ -440,7 +471,6 @@ const learned: Omit<Scenario, "rule">[] = [
       [`az2 set Logical_Router_Static_Route ${LEARNED} external_ids:x=y`],
       [`az2 set Logical_Router_Static_Route ${LEARNED} options:origin=connected`],
     ],
-    differs: { "23.03.1": "keys-of-others", "26.03.1": "keys-of-others" },
   },
   {
     name: "a learned route that is there twice",

@@ -86,18 +86,27 @@ export const zones: readonly Scenario[] = [
   },
   {
     rule: "§1 zones",
-    name: "say nonsense of their port's address",
+    name: "publish ports with an invalid address or a name that starts with cr-",
     steps: [
       ...joined,
       foreignZone,
       [foreign("Port_Binding", "logical_port=p9 transit_switch=ts1 tunnel_key=900 address=nonsense")],
+      [foreign("Port_Binding", "logical_port=cr-east transit_switch=ts1 tunnel_key=901")],
     ],
-    differs: { "23.03.1": "port-address", "26.03.1": "port-address" },
   },
 ];
 
 export const gateways: readonly Scenario[] = [
   { rule: "§2 gateways", name: "are known on both sides", steps: [gateway("az1", "gw1", "10.255.0.1")] },
+  {
+    rule: "§2 gateways",
+    name: "with a loopback, multicast or duplicate encap IP become remote chassis",
+    steps: [
+      [...gateway("az1", "gw1", "127.0.0.1"), ...gateway("az2", "gw2", "127.0.0.2")],
+      gateway("az2", "gw3", "224.0.0.9"),
+      ["az1.sb chassis-add hv1 geneve 10.255.1.1", ...gateway("az2", "gw4", "10.255.1.1", "vxlan")],
+    ],
+  },
   {
     rule: "§2 gateways",
     name: "of several zones",

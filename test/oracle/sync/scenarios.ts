@@ -5,7 +5,7 @@ import type { Release } from "../../harness/programs/ovn-sid.ts";
 import { INSTALLATION_PATIENCE } from "../../harness/programs/ovn-sid.ts";
 import { PATIENCE } from "../../harness/wait.ts";
 import type { Labs } from "./compare.ts";
-import { begin, expectNothingToWrite, play, unlike } from "./compare.ts";
+import { begin, expectDropIn, expectNothingToWrite, play, unlike } from "./compare.ts";
 import { DIFFERENCES } from "./differences.ts";
 import type { Scenario } from "./scenario.ts";
 import { advertisedRoutes } from "./scenarios-advertised.ts";
@@ -52,9 +52,12 @@ export function compareWith(release: Release): void {
       for (const commands of steps) {
         const { ours, theirs, forgiven } = await play(labs, commands);
         if (expected === undefined) expect(unlike(ours, forgiven), commands.join("\n")).toEqual([]);
+        // OVN's state has rows to delete wherever an entry with a `forgive` function applies.
+        if (release === "26.03.1" && expected === undefined && unlike(theirs, forgiven).length === 0)
+          await expectDropIn(labs.theirs, commands);
         differences += unlike(ours, theirs).length;
       }
-      if (expected !== undefined) expect(differences, DIFFERENCES[expected].what).toBeGreaterThan(0);
+      if (expected !== undefined) expect(differences, DIFFERENCES[expected].description).toBeGreaterThan(0);
       await expectNothingToWrite(labs.ours);
     });
   });

@@ -1,5 +1,5 @@
 /** Options about routes that are misspelt: in their names, or in what they are set to. */
-import { globalSubject, isTrue, routerPortSubject, routerSubject } from "../../model/index.ts";
+import { globalSubject, isTrue, routerPortSubject, routerSubject, STRICT_OPTION } from "../../model/index.ts";
 import { nearestTo } from "../../nearest.ts";
 import type { Finding, ReadZone } from "./check.ts";
 import { removeOption, setOption } from "./remedies.ts";
@@ -28,6 +28,8 @@ const ROUTE_OPTIONS = [
   "ic-route-tag",
 ];
 
+const KNOWN_OPTIONS = [...ROUTE_OPTIONS, STRICT_OPTION];
+
 export function* findUnknown({ name: zone, view }: ReadZone): Generator<Finding> {
   const { nb } = view;
   const rows = [
@@ -39,8 +41,8 @@ export function* findUnknown({ name: zone, view }: ReadZone): Generator<Finding>
     for (const [option, value] of options) {
       // Other programs write theirs with other dashes.
       const plain = option.toLowerCase().replaceAll("_", "-");
-      if (!plain.startsWith("ic-route-") || ROUTE_OPTIONS.includes(option)) continue;
-      const meant = ROUTE_OPTIONS.includes(plain) ? plain : nearestTo(plain, ROUTE_OPTIONS);
+      if (!/^ic-(route-|strict)/.test(plain) || KNOWN_OPTIONS.includes(option)) continue;
+      const meant = KNOWN_OPTIONS.includes(plain) ? plain : nearestTo(plain, KNOWN_OPTIONS);
       yield {
         zone,
         text: `${subject.table} ${subject.name} has ${option}=${value}, and there is no such option`,
@@ -57,7 +59,10 @@ export function* findUnknown({ name: zone, view }: ReadZone): Generator<Finding>
 }
 
 /** Those of a zone that are off unless they are true. */
-const SWITCHES = ROUTE_OPTIONS.filter((option) => /^ic-route-(adv|learn)(-default|-lb)?$/.test(option));
+const SWITCHES = [
+  ...ROUTE_OPTIONS.filter((option) => /^ic-route-(adv|learn)(-default|-lb)?$/.test(option)),
+  STRICT_OPTION,
+];
 
 /** What nobody writes who wants them on. */
 const OFF = /^(false|no|off|0|)$/i;

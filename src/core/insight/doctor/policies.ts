@@ -1,7 +1,7 @@
 /** IC0616: routers' policies that decide in the place of learned routes. */
 import type { View } from "../../model/index.ts";
 import { isLearned, networkKey, routerSubject } from "../../model/index.ts";
-import { parsePrefix } from "../../net/prefix.ts";
+import { parseRoutePrefix } from "../../net/prefix.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
 import type { Ruled } from "../routes/index.ts";
 import { describeAction, policyBefore, rulesOf } from "../routes/index.ts";
@@ -49,7 +49,7 @@ function takenBy(view: View, router: LogicalRouter, rules: readonly Ruled[]): It
   const taken = new Map<Ruled, Taken>();
   for (const uuid of router.static_routes) {
     const route = view.nb.Logical_Router_Static_Route.get(uuid);
-    const prefix = route === undefined || !isLearned(route) ? null : parsePrefix(route.ip_prefix);
+    const prefix = route === undefined || !isLearned(route) ? null : parseRoutePrefix(route.ip_prefix);
     if (route === undefined || prefix === null) continue;
     const rule = policyBefore(rules, prefix, route.nexthop);
     if (rule === undefined) continue;

@@ -1,7 +1,7 @@
 /** Prefixes that zones advertise, beside each other. */
 import { icRouteSubject, networkKey } from "../../model/index.ts";
 import type { Prefix } from "../../net/prefix.ts";
-import { isDefaultRoute, networkOf, parsePrefix, prefixContains } from "../../net/prefix.ts";
+import { isDefaultRoute, networkOf, parseRoutePrefix, prefixContains } from "../../net/prefix.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { World } from "../world.ts";
 import type { Finding } from "./check.ts";
@@ -33,7 +33,7 @@ function findNetworks({ global }: World): ReadonlyMap<string, Advertised> {
       if (!known.routes.has(route.availability_zone)) known.routes.set(route.availability_zone, route);
       continue;
     }
-    const prefix = parsePrefix(route.ip_prefix);
+    const prefix = parseRoutePrefix(route.ip_prefix);
     if (prefix === null || isDefaultRoute(prefix)) continue;
     networks.set(key, { prefix: networkOf(prefix), routes: new Map([[route.availability_zone, route]]) });
   }

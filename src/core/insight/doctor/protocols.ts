@@ -1,22 +1,38 @@
 /** IC06: routes that come by a routing protocol, as BGP, in this zone or in another one. */
-import { isLearned, routerOfDatapath, routerSubject } from "../../model/index.ts";
+import {
+  dynamicRoutesOf,
+  isLearned,
+  isStrict,
+  learnedFrom,
+  networkKey,
+  routerOfDatapath,
+  routerSubject,
+  STATIC_ROUTES_BY_NETWORK,
+} from "../../model/index.ts";
 import { northdOf } from "../routes/index.ts";
 import { count } from "../status.ts";
 import type { Check, Finding, ReadZone, Remedy } from "./check.ts";
 import { leftOut } from "./left-out.ts";
-import type { Dropped } from "./planned.ts";
 import { denyRoute } from "./remedies.ts";
 
+const SUPPRESSED_DUPLICATES = leftOut({
+  code: "IC0614",
+  name: "route-by-two-protocols",
+  severity: "warning",
+  title: "a prefix comes by interconnection and by a routing protocol, as BGP",
+  reasons: ["dynamic-route-wins"],
+  because: () => "the router has it by a routing protocol already",
+  remedy: ({ example, decidedBy }, zone) => denyTwice(zone, example.subject.uuid, decidedBy?.uuid),
+});
+
 export const PROTOCOL_CHECKS: readonly Check[] = [
-  leftOut({
-    code: "IC0614",
-    name: "route-by-two-protocols",
-    severity: "warning",
-    title: "a prefix comes by interconnection and by a routing protocol, as BGP",
-    reasons: ["dynamic-route-wins"],
-    because: () => "the router has it by a routing protocol already",
-    remedy: denyTwice,
-  }),
+  {
+    ...SUPPRESSED_DUPLICATES,
+    *findIn(zone, planned, world) {
+      yield* SUPPRESSED_DUPLICATES.findIn(zone, planned, world);
+      yield* findLearnedDuplicates(zone);
+    },
+  },
   {
     code: "IC0615",
     name: "origin-unknown",
@@ -26,12 +42,34 @@ export const PROTOCOL_CHECKS: readonly Check[] = [
   },
 ];
 
-/** Leaves a prefix to the routing protocol. */
-function denyTwice({ example, decidedBy }: Dropped, { name, view }: ReadZone): Remedy[] {
-  const dynamic = view.sb.Learned_Route.get(decidedBy?.uuid ?? "");
+/** Finds networks that a router has learned both ways because the two prefixes differ as strings. */
+function* findLearnedDuplicates(zone: ReadZone): Generator<Finding> {
+  const { name, view } = zone;
+  // In strict mode the controller suppresses these routes.
+  if (isStrict(view)) return;
+  for (const router of view.nb.Logical_Router) {
+    const byPrefix = new Map(dynamicRoutesOf(view, router).map((route) => [route.ip_prefix, route]));
+    for (const [prefix, dynamic] of byPrefix) {
+      const learned = STATIC_ROUTES_BY_NETWORK.of(view, router, networkKey(prefix)).find(
+        (route) => isLearned(route) && !byPrefix.has(route.ip_prefix),
+      );
+      if (learned === undefined) continue;
+      yield {
+        zone: name,
+        text: `router ${router.name} has learned ${learned.ip_prefix} from another zone and ${prefix} from a routing protocol`,
+        rows: [{ database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: prefix }],
+        remedy: denyTwice(zone, learnedFrom(learned), dynamic._uuid),
+      };
+    }
+  }
+}
+
+/** Suggests a filter that leaves a prefix to the routing protocol. */
+function denyTwice({ name, view }: ReadZone, icRoute: string | undefined, dynamicRoute = ""): Remedy[] {
+  const dynamic = view.sb.Learned_Route.get(dynamicRoute);
   const router = view.nb.Logical_Router.get(routerOfDatapath(view, dynamic?.datapath ?? "") ?? "");
   if (dynamic === undefined || router === undefined) return [];
-  return denyRoute("learn", name, view, router, example.subject.uuid, dynamic.ip_prefix).map((command) => ({
+  return denyRoute("learn", name, view, router, icRoute, dynamic.ip_prefix).map((command) => ({
     ...command,
     when: "the routing protocol's way is the right one",
   }));

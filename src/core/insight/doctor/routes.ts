@@ -11,7 +11,13 @@ import {
   routerSubject,
 } from "../../model/index.ts";
 import type { Prefix } from "../../net/prefix.ts";
-import { isDefaultRoute, isLinkLocalNexthop, parsePrefix, prefixContains } from "../../net/prefix.ts";
+import {
+  isDefaultRoute,
+  isLinkLocalNexthop,
+  parsePrefix,
+  parseRoutePrefix,
+  prefixContains,
+} from "../../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "../../schema/nb.ts";
 import { choiceOf, northdOf } from "../routes/index.ts";
 import { count } from "../status.ts";
@@ -186,7 +192,7 @@ function* findHijacked({ name, view }: ReadZone): Generator<Finding> {
     for (const uuid of router.static_routes) {
       const route = view.nb.Logical_Router_Static_Route.get(uuid);
       if (route === undefined || !isLearned(route)) continue;
-      const prefix = parsePrefix(route.ip_prefix);
+      const prefix = parseRoutePrefix(route.ip_prefix);
       const hit = prefix && connected.find(({ network }) => covers(network, prefix));
       // To one and the same network northd mostly takes the connected port: then the route does no harm.
       if (prefix === null || !hit || !isTaken(view, router, route)) continue;

@@ -1,6 +1,14 @@
 /** Addresses of ports of other zones: what may be one, and whose it is here already. */
 import type { RowChange, View } from "../../model/index.ts";
-import { fact, icPortSubject, isTrue, localAddresses, optionChanged, touched } from "../../model/index.ts";
+import {
+  fact,
+  icPortSubject,
+  isStrict,
+  isTrue,
+  localAddresses,
+  optionChanged,
+  touched,
+} from "../../model/index.ts";
 import { hostKeys, parseWholePortAddresses } from "../../net/addresses.ts";
 import type { Plan } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
@@ -14,13 +22,13 @@ const SHOWN = 80;
 export const ADDRESS_CHECK = "ic-port-address-check";
 
 /**
- * What northd may be told of the address of a port of another zone: nothing that would have it choose one, or
- * look for one at a router.
+ * Returns the `addresses` of the switch port for a remote port. Strict mode replaces anything but a MAC
+ * followed by IP addresses with `unknown`, so that northd does not act on keywords such as `dynamic`.
  */
-export function remoteAddresses(plan: Plan, binding: IcPortBinding): string[] {
+export function remoteAddresses(view: View, plan: Plan, binding: IcPortBinding): string[] {
   const { address, logical_port: name, transit_switch: on } = binding;
   if (address === "") return [];
-  if (address === "unknown") return [address];
+  if (address === "unknown" || !isStrict(view)) return [address];
   if (address.length <= MOST && parseWholePortAddresses(address) !== null) return [address];
   const shown = address.length > SHOWN ? `${address.slice(0, SHOWN)}…` : address;
   plan.refuse({

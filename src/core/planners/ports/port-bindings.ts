@@ -13,6 +13,7 @@ import {
   isGloballyManaged,
   optionChanged,
   routerOf,
+  STRICT_OPTION,
   switchPortSubject,
   touched,
   transitSwitchOf,
@@ -26,7 +27,7 @@ import type { Chassis, PortBinding } from "../../schema/sb.ts";
 import { unitLists } from "../quotas.ts";
 import { refuseTheft } from "../theft.ts";
 import { ADDRESS_CHECK, mayHaveOtherAddresses, portsLike, portsWithAddress } from "./port-addresses.ts";
-import { PORT_QUOTA } from "./port-guards.ts";
+import { namesReservedBy, PORT_QUOTA } from "./port-guards.ts";
 import { findPortMistake } from "./port-mistakes.ts";
 import { planRemote, warnTaken } from "./remote-ports.ts";
 
@@ -39,7 +40,9 @@ export const portBindings: Planner = {
   feeds: {
     nb: {
       NB_Global: (change) =>
-        [ADDRESS_CHECK, PORT_QUOTA.option].some((key) => optionChanged(change, key)) ? ALL : [],
+        [STRICT_OPTION, ADDRESS_CHECK, PORT_QUOTA.option].some((key) => optionChanged(change, key))
+          ? ALL
+          : [],
       Logical_Router_Port: (change, view) => [
         ...(touched(change, "mac") || touched(change, "networks") || touched(change, "name")
           ? portsWithAddress(
@@ -54,7 +57,7 @@ export const portBindings: Planner = {
         ...(change.old?.name === change.new?.name
           ? []
           : bothRows(change).flatMap(({ name }) => [
-              ...(view.icSbIndexes.portByName.has(name) ? [name] : []),
+              ...namesReservedBy(name).filter((reserved) => view.icSbIndexes.portByName.has(reserved)),
               ...portsTo(view, name),
             ])),
       ],

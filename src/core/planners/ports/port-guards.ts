@@ -24,6 +24,11 @@ export const PORT_QUOTA = new Quota<PortBinding>({
 /** What northd calls the port by which a router port is bound to its gateway. */
 const GATEWAY_PORT = "cr-";
 
+/** Returns the names that a router port occupies in SB: its own and that of its chassisredirect port. */
+export function namesReservedBy(routerPort: string): string[] {
+  return [routerPort, GATEWAY_PORT + routerPort];
+}
+
 /** A port that is to be made here. */
 export interface Newcomer {
   readonly name: string;
@@ -61,10 +66,11 @@ function holderOf(
     const own = view.nbIndexes.switchPortByName.get(name);
     if (own !== undefined) return { subject: switchPortSubject(own), text: "a switch port has this name" };
   }
-  if (name.startsWith(GATEWAY_PORT))
+  const routerPort = name.slice(GATEWAY_PORT.length);
+  if (name.startsWith(GATEWAY_PORT) && view.nbIndexes.routerPortByName.has(routerPort))
     return {
       subject: { database: "nb", table, uuid: "", name },
-      text: `names that begin with ${GATEWAY_PORT} are northd's, for ports bound to a gateway`,
+      text: `the name is reserved for the chassisredirect port of router port ${routerPort}`,
     };
   const south = view.sbIndexes.portByName.get(name);
   if (exists || south === undefined || south.type === "remote") return null;

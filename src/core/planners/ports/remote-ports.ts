@@ -43,7 +43,7 @@ export function planRemote(view: View, plan: Plan, place: Place, binding: IcPort
   if (wanted !== undefined && (remote === undefined || wanted.transit_switch === transitSwitch)) {
     desired.push({
       keys: [""],
-      columns: { addresses: remoteAddresses(plan, wanted) },
+      columns: { addresses: remoteAddresses(view, plan, wanted) },
       mapKeys: {
         options: { "requested-tnl-key": String(wanted.tunnel_key), ...encap.options },
         external_ids: encap.external_ids,

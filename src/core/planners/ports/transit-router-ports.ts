@@ -20,7 +20,7 @@ import type { PortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
 import type { GlobalPort } from "./global-ports.ts";
 import { planBinding, portsOfChangedHolder, portsOnChangedChassis, usableBinding } from "./global-ports.ts";
-import { isNameFree } from "./port-guards.ts";
+import { isNameFree, namesReservedBy } from "./port-guards.ts";
 
 export const transitRouterPorts: Planner = {
   name: "transit-router-ports",
@@ -54,7 +54,7 @@ export const transitRouterPorts: Planner = {
       Logical_Router_Port: (change, view) => [
         ...bothRows(change).flatMap(({ name, options }) => [
           ...(options.has("interconn-tr") ? [options.get("interconn-tr") ?? ""] : []),
-          ...(view.icNbIndexes.transitRouterPortByName.has(name) ? [name] : []),
+          ...askedNames(view, namesReservedBy(name)),
         ]),
         ...contendedRouter(view, change).flatMap((name) => askedPorts(view, name)),
       ],
@@ -82,7 +82,10 @@ export const transitRouterPorts: Planner = {
     }
     const port = globalPort(asked, router);
     if (isLocalChassis(view, asked.chassis)) planBinding(view, plan, port, binding, { leader: false });
-    const usable = usableBinding(binding, port);
+    // As in OVN, the zone that owns the binding has the router port only while the chassis exists.
+    const hasLostChassis =
+      binding?.availability_zone === view.zone && !view.sbIndexes.chassisByName.has(asked.chassis);
+    const usable = hasLostChassis ? undefined : usableBinding(binding, port);
     planRouterPort(view, plan, name, usable && { asked, router, binding: usable });
   },
 };

@@ -21,7 +21,7 @@ import type { PortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
 import type { GlobalPort } from "./global-ports.ts";
 import { planBinding, portsOfChangedHolder, portsOnChangedChassis, usableBinding } from "./global-ports.ts";
-import { isNameFree } from "./port-guards.ts";
+import { isNameFree, namesReservedBy } from "./port-guards.ts";
 
 export const transitSwitchPorts: Planner = {
   name: "transit-switch-ports",
@@ -51,7 +51,7 @@ export const transitSwitchPorts: Planner = {
       Logical_Router_Port: (change, view) =>
         askedNames(
           view,
-          bothRows(change).map((row) => row.name),
+          bothRows(change).flatMap((row) => namesReservedBy(row.name)),
         ),
       Logical_Switch_Port: (change, view) => [
         ...bothRows(change).flatMap(({ name, options }) => [

@@ -3,7 +3,7 @@ import type { Subject, TransitPort } from "../../model/index.ts";
 import { isTrue, routerPortSubject, routerSubject, trait, zoneOption } from "../../model/index.ts";
 import { parsePortAddresses } from "../../net/addresses.ts";
 import type { Prefix } from "../../net/prefix.ts";
-import { formatAddress, isLinkLocalNexthop, parseNexthop } from "../../net/prefix.ts";
+import { formatAddress, isLinkLocalNexthop, parseNexthop, parsePrefix } from "../../net/prefix.ts";
 import type { Plan } from "../../planning/index.ts";
 import type { LogicalRouterStaticRoute } from "../../schema/nb.ts";
 import type { Drop, Warns } from "../drops.ts";
@@ -118,9 +118,22 @@ function dropByAddress({ prefix, candidate: { port } }: Proposal): Drop | null {
 }
 
 function dropUnreadable({ plan, candidate, text, prefix }: Proposal): Drop | null {
-  if (prefix !== null) return null;
+  if (prefix !== null) {
+    warnIfMalformed(plan, candidate, text);
+    return null;
+  }
   warnInvalid(plan, candidate, "prefix", text);
   return { reason: "invalid-prefix" };
+}
+
+/** Reports a static route whose prefix is probably a typo, such as 10.0.300.0/24, which OVN accepts. */
+function warnIfMalformed(plan: Warns, { route, source, port }: Candidate, canonical: string): void {
+  if (route === undefined || route.ip_prefix === canonical || parsePrefix(route.ip_prefix) !== null) return;
+  plan.warn({
+    reason: "invalid-prefix",
+    text: `${source.table} ${source.uuid} of router ${port.router.name} has the malformed prefix "${route.ip_prefix}", which OVN reads as ${canonical}`,
+    subject: source,
+  });
 }
 
 function dropByTable({ candidate: { port, route } }: Proposal): Drop | null {

@@ -17,6 +17,7 @@ import {
   splitKey,
   transitPortsOn,
 } from "../../model/index.ts";
+import { parseNexthop, unmapped } from "../../net/prefix.ts";
 import type { Desired, Plan, Planner } from "../../planning/index.ts";
 import { reconcile } from "../../planning/index.ts";
 import type { Route } from "../../schema/ic-sb.ts";
@@ -26,7 +27,7 @@ import { formerPortsOn } from "../former-zone.ts";
 import { inZone } from "../ports/port-mistakes.ts";
 import { whyNotLearned } from "./learning-rules.ts";
 import { LEARNING_FEEDS, leftoversOf, offeredTo } from "./learning-units.ts";
-import { overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
+import { dropByOwnAddress, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
 
 export const learnedRoutes: Planner = {
   name: "learned-routes",
@@ -90,11 +91,13 @@ export function routesTo(view: View, router: LogicalRouter, network: string) {
   return { learned, own };
 }
 
+/** Returns the keys that match a row with an advertised route. As in OVN, a new origin replaces the row. */
 function routeKeys(
   route: { readonly ip_prefix: string; readonly nexthop: string; readonly route_table: string },
+  origin: string,
   icRoute: string,
 ): string[] {
-  const key = joinKey(route.ip_prefix, route.nexthop, route.route_table);
+  const key = joinKey(route.ip_prefix, route.nexthop, route.route_table, origin);
   return [joinKey(key, icRoute), key];
 }
 
@@ -124,6 +127,7 @@ function acceptedRoutes(
       }
       accepted.push({ port, route });
       wrong = null;
+      warnOfOwnNexthop(view, plan, port, route);
       break;
     }
     if (wrong !== null) findMistake(view, plan, wrong.port, wrong.reason, route);
@@ -159,7 +163,7 @@ function isInOrder(
 
 /** A row that somebody has given to several routers is not changed for one of them: that gets its own. */
 function keysOfLearned(view: View, row: LogicalRouterStaticRoute, accepted: readonly Accepted[]): string[] {
-  const keys = routeKeys(row, learnedFrom(row) ?? "");
+  const keys = routeKeys(row, row.options.get("origin") ?? "", learnedFrom(row) ?? "");
   if (routersOfRoute(view, row).length === 1) return keys;
   return accepted.some((one) => isAsWanted(view, row, one)) ? keys.slice(0, 1) : [];
 }
@@ -183,7 +187,7 @@ function desiredRoute(
 ): Desired<"nb", "Logical_Router_Static_Route"> {
   const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
   return {
-    keys: routeKeys(route, route._uuid),
+    keys: routeKeys(route, route.origin, route._uuid),
     columns: { ip_prefix: route.ip_prefix, nexthop: route.nexthop, route_table: route.route_table },
     mapKeys: {
       external_ids: { "ic-learned-route": route._uuid },
@@ -210,9 +214,16 @@ const MISTAKES: ReadonlyMap<string, (port: TransitPort, nexthop: string) => stri
   ],
 ]);
 
-function findMistake(view: View, plan: Plan, port: TransitPort, reason: Reason, route: Route): void {
+function findMistake(
+  view: View,
+  plan: Plan,
+  port: TransitPort,
+  reason: Reason,
+  route: Route,
+  outcome: "learns" | "does not learn" = "does not learn",
+): void {
   const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
-  const where = `router ${port.router.name} does not learn ${route.ip_prefix} of zone ${zone} on ${port.transitSwitch}`;
+  const where = `router ${port.router.name} ${outcome} ${route.ip_prefix} of zone ${zone} on ${port.transitSwitch}`;
   plan.finding?.(
     inZone(view, {
       reason,
@@ -221,6 +232,13 @@ function findMistake(view: View, plan: Plan, port: TransitPort, reason: Reason, 
       decidedBy: routerPortSubject(port.routerPort),
     }),
   );
+}
+
+/** Reports a route that is learned, as in OVN, although its next hop is the learning router itself. */
+function warnOfOwnNexthop(view: View, plan: Plan, port: TransitPort, route: Route): void {
+  const nexthop = plan.finding === null ? null : parseNexthop(route.nexthop);
+  const drop = nexthop && dropByOwnAddress(view, port, unmapped(nexthop));
+  if (drop !== null) findMistake(view, plan, port, drop.reason, route, "learns");
 }
 
 function explainDrop(plan: Plan, port: TransitPort, route: Route, drop: Drop): void {

@@ -5,6 +5,7 @@ import {
   balancerCovered,
   DYNAMIC_ROUTES_BY_NETWORK,
   icRouteSubject,
+  isStrict,
   isTrue,
   networkKey,
   networksOfPort,
@@ -13,7 +14,13 @@ import {
   zoneOption,
 } from "../../model/index.ts";
 import type { Address, Prefix } from "../../net/prefix.ts";
-import { isLinkLocalNexthop, parseNexthop, parsePrefix, sameNetwork } from "../../net/prefix.ts";
+import {
+  isLinkLocalNexthop,
+  parseNexthop,
+  parseRoutePrefix,
+  sameNetwork,
+  unmapped,
+} from "../../net/prefix.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouterStaticRoute } from "../../schema/nb.ts";
 import type { Drop, Warns } from "../drops.ts";
@@ -59,7 +66,10 @@ const LEARNING_RULES: readonly Rule<ReadableOffer>[] = [
   ...prefixRules("learn"),
   { name: "own-static-route", drop: dropByOwn },
   { name: "nexthop-network", drop: dropByNetwork },
-  { name: "nexthop-own-address", drop: ({ view, port, nexthop }) => dropByOwnAddress(view, port, nexthop) },
+  {
+    name: "nexthop-own-address",
+    drop: ({ view, port, nexthop }) => (isStrict(view) ? dropByOwnAddress(view, port, nexthop) : null),
+  },
   { name: "prefix-length", drop: ({ view, plan, port, prefix }) => dropByLength(view, plan, port, prefix) },
   { name: "connected-networks", drop: ({ view, port, prefix }) => dropByConnected(view, port, prefix) },
   {
@@ -99,10 +109,10 @@ function dropByOption({ view }: Offer): Drop | null {
 }
 
 function readOffer({ view, plan, port, route, own }: Offer): ReadableOffer | Drop {
-  const prefix = parsePrefix(route.ip_prefix);
+  const prefix = parseRoutePrefix(route.ip_prefix);
   const nexthop = parseNexthop(route.nexthop);
   if (prefix !== null && nexthop !== null && !isLinkLocalNexthop(nexthop))
-    return { view, plan, port, route, own, prefix, nexthop };
+    return { view, plan, port, route, own, prefix, nexthop: unmapped(nexthop) };
   const reason =
     prefix === null ? "invalid-prefix" : nexthop === null ? "invalid-nexthop" : "link-local-nexthop";
   const subject = icRouteSubject(route);
@@ -151,8 +161,18 @@ function dropByKind({ view, route }: Offer): Drop | null {
   return { reason: "load-balancer-not-allowed", decidedBy: zoneOption(view, "ic-route-learn-lb") };
 }
 
-function dropByOwn({ port, route, own }: Offer): Drop | null {
-  const winner = own.find((candidate) => candidate.route_table === route.route_table);
+/**
+ * Returns whether a local route suppresses an advertised route to the same network. OVN compares the prefixes
+ * as strings, so 10.0.1.0/24 suppresses 10.0.1.1/24 in strict mode only.
+ */
+function suppresses(view: View, local: { readonly ip_prefix: string }, advertised: Route): boolean {
+  return local.ip_prefix === advertised.ip_prefix || isStrict(view);
+}
+
+function dropByOwn({ view, port, route, own }: Offer): Drop | null {
+  const winner = own.find(
+    (local) => local.route_table === route.route_table && suppresses(view, local, route),
+  );
   if (winner === undefined) return null;
   const name = `${winner.ip_prefix} of ${port.router.name}`;
   return {
@@ -177,7 +197,9 @@ function dropByBalancer({ view, port, route, prefix }: ReadableOffer): Drop | nu
 
 function dropByDynamic({ view, port, route }: Offer): Drop | null {
   if (!view.sb.Learned_Route.exists) return null;
-  const [dynamic] = DYNAMIC_ROUTES_BY_NETWORK.of(view, port.router, networkKey(route.ip_prefix));
+  const dynamic = DYNAMIC_ROUTES_BY_NETWORK.of(view, port.router, networkKey(route.ip_prefix)).find((local) =>
+    suppresses(view, local, route),
+  );
   if (dynamic === undefined) return null;
   return {
     reason: "dynamic-route-wins",

@@ -5,7 +5,7 @@
 import type { RowChange } from "../../model/index.ts";
 import { changedElements, optionChanged } from "../../model/index.ts";
 import { parsePrefixList, prefixListMatches } from "../../net/filters.ts";
-import { parsePrefix } from "../../net/prefix.ts";
+import { parseRoutePrefix } from "../../net/prefix.ts";
 import type { Fed } from "../../planning/index.ts";
 import { ALL } from "../../planning/index.ts";
 import type { NBGlobal } from "../../schema/nb.ts";
@@ -35,7 +35,7 @@ export function unitsOfOptions(
   // Whoever is planned says that an entry is none.
   if (entries.invalid.length > 0) return ALL;
   return unitsOf((text) => {
-    const prefix = parsePrefix(text);
+    const prefix = parseRoutePrefix(text);
     return prefix !== null && prefixListMatches(entries, prefix);
   });
 }

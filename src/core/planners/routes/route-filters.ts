@@ -6,6 +6,7 @@ import type { FilterList, Reason, TransitPort, View } from "../../model/index.ts
 import {
   fact,
   filterList,
+  isStrict,
   isTrue,
   routerPortSubject,
   routerSubject,
@@ -46,10 +47,9 @@ export function prefixRules(direction: Direction): readonly Rule<Passage>[] {
           : null,
     },
     dropWhen("link-local-prefix", isLinkLocal),
-    // To send a host's own traffic, or a group's, to another zone is never right; what is advertised is left
-    // to the administrator.
+    // Strict mode validates input from other zones only.
     ...(direction === "learn"
-      ? [dropWhen("loopback-prefix", isLoopback), dropWhen("multicast-prefix", isMulticast)]
+      ? [dropWhenStrict("loopback-prefix", isLoopback), dropWhenStrict("multicast-prefix", isMulticast)]
       : []),
     { name: "deny-list", drop: (passage) => denials(passage)[0] ?? null, drops: denials },
     { name: "allow-list", drop: (passage) => dropByAllowList(passage, direction) },
@@ -58,6 +58,11 @@ export function prefixRules(direction: Direction): readonly Rule<Passage>[] {
 
 function dropWhen(reason: Reason, holds: (prefix: Prefix) => boolean): Rule<Passage> {
   return { name: reason, drop: ({ prefix }) => (prefix !== null && holds(prefix) ? { reason } : null) };
+}
+
+function dropWhenStrict(reason: Reason, holds: (prefix: Prefix) => boolean): Rule<Passage> {
+  const { name, drop } = dropWhen(reason, holds);
+  return { name, drop: (passage) => (isStrict(passage.view) ? drop(passage) : null) };
 }
 
 const NONE: readonly Drop[] = [];

@@ -1,7 +1,7 @@
 import { describe } from "vitest";
 import { addressSets } from "../../../../src/core/planners/address-sets.ts";
 import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
-import { itPlans, rows, zones } from "./cases.ts";
+import { itPlans, rows, STRICT, zones } from "./cases.ts";
 
 const both = { "ic-as-adv": "true", "ic-as-learn": "true" };
 
@@ -112,8 +112,13 @@ describe("an address set of other zones", () => {
       ],
     },
     {
-      name: "is learnt without what can't be in one",
-      given: rows(zones(both), advertised("az2", ["10.2.0.1", "nonsense"])),
+      name: "is learned with invalid elements",
+      given: rows(zones(both), advertised("az2", ["nonsense"])),
+      does: [made.replace("10.2.0.1", "nonsense")],
+    },
+    {
+      name: "is learned without invalid elements in strict mode",
+      given: rows(zones({ ...both, ...STRICT }), advertised("az2", ["10.2.0.1", "nonsense"])),
       does: [made],
       says: [
         "warn: address-set-element of Address_Set as1 of az2",

@@ -71,6 +71,9 @@ export function rows(...fixtures: readonly Rows[]): Rows {
   return all as unknown as Rows;
 }
 
+/** The NB_Global options of a zone in strict mode. */
+export const STRICT = { "ic-strict": "true" };
+
 /** This zone, az1, another one, az2, and the options of this one. */
 export function zones(options: Readonly<Record<string, string>> = {}): Rows {
   return {

@@ -1,7 +1,7 @@
 import { describe } from "vitest";
 import { gateways } from "../../../../src/core/planners/gateways.ts";
 import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
-import { itPlans, rows, zones } from "./cases.ts";
+import { itPlans, rows, STRICT, zones } from "./cases.ts";
 
 function chassis(more: GivenRow<"sb", "Chassis"> = {}, ip = "10.0.0.1"): Rows {
   return {
@@ -29,12 +29,13 @@ function gateway(
 }
 
 /** The chassis that stands for gateway gw2. */
-const remote: Rows = {
+const remoteAt = (ip: string): Rows => ({
   sb: {
-    Encap: [{ _uuid: "f2", type: "geneve", ip: "10.0.0.2", chassis_name: "gw2" }],
+    Encap: [{ _uuid: "f2", type: "geneve", ip, chassis_name: "gw2" }],
     Chassis: [{ name: "gw2", hostname: "h2", encaps: ["f2"], other_config: { "is-remote": "true" } }],
   },
-};
+});
+const remote = remoteAt("10.0.0.2");
 
 const made = "sb + Chassis name=gw2, hostname=h2, encaps=[(new)], other_config={is-remote=true}";
 const tunnel = "sb + Encap type=geneve, ip=10.0.0.2, options={}, chassis_name=gw2";
@@ -182,14 +183,23 @@ describe("a gateway of another zone", () => {
       says: ["warn: encap-type-unknown of Gateway gw2"],
     },
     {
-      name: "is left out, and goes, where its tunnel would lead to no host",
-      given: rows(zones(), gateway("az2", {}, "127.0.0.1"), remote),
+      name: "loses its chassis in strict mode if its encap IP is a loopback address",
+      given: rows(zones(STRICT), gateway("az2", {}, "127.0.0.1"), remote),
       does: ["sb - Chassis gw2"],
       says: ["warn: encap-ip-invalid of Gateway gw2", "explain: encap-ip-invalid of Gateway gw2"],
     },
     {
-      name: "is left out where its tunnel address is none",
-      given: rows(zones(), gateway("az2", {}, "nonsense")),
+      name: "keeps its chassis without a warning if its encap IP is a loopback address",
+      given: rows(zones(), gateway("az2", {}, "127.0.0.2"), remoteAt("127.0.0.2")),
+    },
+    {
+      name: "keeps its chassis with a warning if its encap IP is invalid",
+      given: rows(zones(), gateway("az2", {}, "nonsense"), remoteAt("nonsense")),
+      says: ["warn: encap-ip-invalid of Gateway gw2"],
+    },
+    {
+      name: "is refused in strict mode if its encap IP is invalid",
+      given: rows(zones(STRICT), gateway("az2", {}, "nonsense")),
       says: ["warn: encap-ip-invalid of Gateway gw2", "explain: encap-ip-invalid of Gateway gw2"],
     },
     {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { learnedRoutes } from "../../../../src/core/planners/routes/learned-routes.ts";
 import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
 import { uuidOf, view } from "../../../harness/memory/rows.ts";
-import { itPlans, rows, zones } from "./cases.ts";
+import { itPlans, rows, STRICT, zones } from "./cases.ts";
 import { isExplained } from "./explained.ts";
 import { outcomeOf, planUnit } from "./planned.ts";
 
@@ -73,6 +73,14 @@ function having(more: GivenRow<"nb", "Logical_Router_Static_Route"> = {}, given:
     nb: { Logical_Router_Static_Route: [{ ...learned, ...more }] },
   });
 }
+
+const dynamicRoute: Rows = {
+  sb: {
+    Datapath_Binding: [{ _uuid: "d1", tunnel_key: 1, nb_uuid: id("lr1") }],
+    Port_Binding: [{ logical_port: "x", datapath: "d1", tunnel_key: 1 }],
+    Learned_Route: [{ _uuid: "l1", datapath: "d1", logical_port: "x", ip_prefix: "10.2.0.0/24" }],
+  },
+};
 
 const sharing: Rows = { nb: { Logical_Router: [{ name: "lr0", static_routes: ["s1"] }] } };
 
@@ -225,13 +233,13 @@ describe("a route is not learned", () => {
         says: [dropped("link-local-prefix")],
       },
       {
-        name: "to a loopback address",
-        given: rows(router(), route({ ip_prefix: "127.0.0.0/8" })),
+        name: "to a loopback address, in strict mode",
+        given: rows(router({ options: STRICT }), route({ ip_prefix: "127.0.0.0/8" })),
         says: [dropped("loopback-prefix")],
       },
       {
-        name: "to a multicast group",
-        given: rows(router(), route({ ip_prefix: "224.0.0.0/8" })),
+        name: "to a multicast group, in strict mode",
+        given: rows(router({ options: STRICT }), route({ ip_prefix: "224.0.0.0/8" })),
         says: [dropped("multicast-prefix")],
       },
       {
@@ -263,8 +271,16 @@ describe("a route is not learned", () => {
         ],
       },
       {
-        name: "to a network to which the router has a route of its own, however that is written",
-        given: rows(having({ ip_prefix: "10.2.0.9/24", nexthop: "10.0.0.9", external_ids: {} }), route()),
+        name: "whose prefix string equals that of a static route",
+        given: rows(having({ nexthop: "10.0.0.9", external_ids: {} }), route()),
+        says: [dropped("own-static-route-wins", ", by Logical_Router_Static_Route s1")],
+      },
+      {
+        name: "to the network of a static route with other host bits, in strict mode",
+        given: rows(
+          having({ ip_prefix: "10.2.0.9/24", nexthop: "10.0.0.9", external_ids: {} }, { options: STRICT }),
+          route(),
+        ),
         says: [dropped("own-static-route-wins", ", by Logical_Router_Static_Route s1")],
       },
       {
@@ -273,8 +289,8 @@ describe("a route is not learned", () => {
         says: [dropped("nexthop-not-on-network", lrp), `finding: nexthop-not-on-network of Route r1${lrp}`],
       },
       {
-        name: "whose next hop is the router's own address",
-        given: rows(router(), route({ nexthop: "169.254.1.1" })),
+        name: "whose next hop is the router's own address, in strict mode",
+        given: rows(router({ options: STRICT }), route({ nexthop: "169.254.1.1" })),
         says: [dropped("nexthop-is-own-address", lrp), `finding: nexthop-is-own-address of Route r1${lrp}`],
       },
       {
@@ -312,13 +328,12 @@ describe("a route is not learned", () => {
       },
       {
         name: "to a network to which northd has learned one",
-        given: rows(router(), route(), {
-          sb: {
-            Datapath_Binding: [{ _uuid: "d1", tunnel_key: 1, nb_uuid: id("lr1") }],
-            Port_Binding: [{ logical_port: "x", datapath: "d1", tunnel_key: 1 }],
-            Learned_Route: [{ _uuid: "l1", datapath: "d1", logical_port: "x", ip_prefix: "10.2.0.0/24" }],
-          },
-        }),
+        given: rows(router(), route(), dynamicRoute),
+        says: [dropped("dynamic-route-wins", ", by Learned_Route l1")],
+      },
+      {
+        name: "to the network of a Learned_Route with other host bits, in strict mode",
+        given: rows(router({ options: STRICT }), route({ ip_prefix: "10.2.0.1/24" }), dynamicRoute),
         says: [dropped("dynamic-route-wins", ", by Learned_Route l1")],
       },
       {
@@ -354,6 +369,38 @@ describe("a route is learned all the same", () => {
           },
         }),
         does: [made],
+      },
+      {
+        name: "to the network of a static route with other host bits",
+        given: rows(having({ ip_prefix: "10.2.0.9/24", nexthop: "10.0.0.9", external_ids: {} }), route()),
+        does: [made],
+      },
+      {
+        name: "to the network of a static route in a route table, with override-connected",
+        given: rows(
+          having(
+            { nexthop: "10.0.0.9", route_table: "red", external_ids: {} },
+            { port: { options: { route_table: "red" } } },
+          ),
+          route({ ip_prefix: "10.2.0.1/24", route_table: "red", options: { "override-connected": "true" } }),
+        ),
+        does: [
+          made
+            .replace("10.2.0.0", "10.2.0.1")
+            .replace('""', "red")
+            .replace("static", "static, override-connected=true"),
+        ],
+      },
+      {
+        name: "to the network of a Learned_Route with other host bits",
+        given: rows(router(), route({ ip_prefix: "10.2.0.1/24" }), dynamicRoute),
+        does: [made.replace("10.2.0.0", "10.2.0.1")],
+      },
+      {
+        name: "with a warning, if its next hop is the router's own address",
+        given: rows(router(), route({ nexthop: "169.254.1.1" })),
+        does: [made.replace("169.254.1.2", "169.254.1.1")],
+        says: ["finding: nexthop-is-own-address of Route r1, by Logical_Router_Port lrp1"],
       },
       {
         name: "whatever nonsense the least length is",

@@ -2,7 +2,7 @@ import { describe } from "vitest";
 import { portBindings } from "../../../../src/core/planners/ports/port-bindings.ts";
 import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
 import { uuidOf } from "../../../harness/memory/rows.ts";
-import { itPlans, rows, zones } from "./cases.ts";
+import { itPlans, rows, STRICT, zones } from "./cases.ts";
 
 const id = uuidOf("nb", "Logical_Router", "lr1");
 
@@ -320,7 +320,9 @@ describe("a port of another zone on a transit switch", () => {
     },
     {
       name: "is not made under a name that northd uses",
-      given: rows(zones(), home, theirs({ logical_port: "cr-p2" })),
+      given: rows(zones(), home, theirs({ logical_port: "cr-p2" }), {
+        nb: { Logical_Router: [{ name: "lr9", ports: ["p2"] }], Logical_Router_Port: [{ name: "p2" }] },
+      }),
       says: refused("port-name-taken", "Logical_Switch_Port cr-p2"),
     },
     {
@@ -330,8 +332,8 @@ describe("a port of another zone on a transit switch", () => {
       says: refused("port-name-taken", "Port_Binding p2"),
     },
     {
-      name: "is made with an unknown address, where its address is none",
-      given: rows(zones(), home, theirs({ address: "02:00:00:00:00:02 nonsense" })),
+      name: "gets the address unknown in strict mode if its address is invalid",
+      given: rows(zones(STRICT), home, theirs({ address: "02:00:00:00:00:02 nonsense" })),
       does: [asked.replace("02:00:00:00:00:02 169.254.1.2/24", "unknown")],
       says: refused("port-address-invalid", "Port_Binding p2"),
     },

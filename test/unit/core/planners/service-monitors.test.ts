@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { serviceMonitors } from "../../../../src/core/planners/service-monitors.ts";
 import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
 import { World } from "../../../harness/memory/rows.ts";
-import { itPlans, rows, zones } from "./cases.ts";
+import { itPlans, rows, STRICT, zones } from "./cases.ts";
 import { outcomeOf } from "./planned.ts";
 
 const mac: Rows = { sb: { SB_Global: [{ options: { svc_monitor_mac: "02:00:00:00:00:99" } }] } };
@@ -165,18 +165,18 @@ describe("a monitor that another zone asks for", () => {
       says: ["explain: monitor-zone-denied of Service_Monitor g1"],
     },
     {
-      name: "is not run at an address that the port doesn't have",
-      given: rows(zones(), mac, global("az2", "az1"), backend({ mac: ["02:00:00:00:00:05 10.1.0.6"] })),
+      name: "is not run at an address that the port doesn't have, in strict mode",
+      given: rows(zones(STRICT), mac, global("az2", "az1"), backend({ mac: ["02:00:00:00:00:05 10.1.0.6"] })),
       says: refused("monitor-ip-not-of-port"),
     },
     {
-      name: "is run at any address of a port that may have others",
-      given: rows(zones(), mac, global("az2", "az1"), backend({ mac: ["unknown"] })),
+      name: "is run at any address of a port that may have others, in strict mode",
+      given: rows(zones(STRICT), mac, global("az2", "az1"), backend({ mac: ["unknown"] })),
       does: [pulled],
     },
     {
-      name: "is not run from an address of this zone",
-      given: rows(zones(), mac, global("az2", "az1"), backend(), {
+      name: "is not run from an address of this zone, in strict mode",
+      given: rows(zones(STRICT), mac, global("az2", "az1"), backend(), {
         nb: {
           Logical_Router: [{ name: "lr1", ports: ["lrp1"] }],
           Logical_Router_Port: [{ name: "lrp1", networks: ["10.9.0.1/24"] }],
@@ -185,8 +185,13 @@ describe("a monitor that another zone asks for", () => {
       says: refused("monitor-source-not-remote"),
     },
     {
-      name: "is run without the options that are not known",
+      name: "keeps unknown options",
       given: rows(zones(), mac, global("az2", "az1", { options: { odd: "1" } }), backend()),
+      does: [pulled.replace("options={}", "options={odd=1}")],
+    },
+    {
+      name: "loses unknown options in strict mode",
+      given: rows(zones(STRICT), mac, global("az2", "az1", { options: { odd: "1" } }), backend()),
       does: [pulled],
       says: refused("monitor-option-unknown"),
     },

@@ -76,7 +76,7 @@ const PORTS = [
   "trp1",
   "lr1-ts1",
   "lr1-net",
-  "cr-x",
+  "cr-lr1-net",
   "vm1",
 ];
 const LRPS = ["lr1-ts1", "lr1-ts2", "lr2-ts1", "lr1-net", "lr2-net", "trp1", "tsp1", "p22", "none"];
@@ -101,6 +101,7 @@ const ROUTE_LISTS = {
   "ic-route-deny-learn": FILTERS,
 };
 const ROUTE_OPTIONS = {
+  "ic-strict": BOOLEANS,
   ...GUARDS,
   "ic-route-adv": MOSTLY_TRUE,
   "ic-route-learn": MOSTLY_TRUE,

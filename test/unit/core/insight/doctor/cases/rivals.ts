@@ -117,6 +117,12 @@ export const RIVAL_CASES: readonly Case[] = [
     byBgp("10.0.2.0/25"),
   ],
   [
+    "IC0614",
+    all(options({ "ic-strict": "true" }), byBgp("10.0.2.0/24")),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
+    all(options({ "ic-strict": "true" }), byBgp("10.0.2.0/25")),
+  ],
+  [
     "IC0615",
     all(northd("26.03.1"), learnedAs("connected-dynamic")),
     [],

@@ -159,7 +159,13 @@ export const ROUTE_CASES: readonly Case[] = [
   ],
   [
     "IC0606",
+    ownRoute("10.0.2.1/24"),
+    [`az1: ovn-nbctl remove Logical_Router lr1 static_routes ${id("Logical_Router_Static_Route", "own")} ?`],
     ownRoute("10.0.2.0/24"),
+  ],
+  [
+    "IC0606",
+    (rooms) => ownRoute("10.0.2.0/24")(options({ "ic-strict": "true" })(rooms)),
     [`az1: ovn-nbctl remove Logical_Router lr1 static_routes ${id("Logical_Router_Static_Route", "own")} ?`],
     ownRoute("10.0.2.0/25"),
   ],
