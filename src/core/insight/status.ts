@@ -11,6 +11,7 @@ import {
   isDrained,
   isLearned,
   isLocalChassis,
+  isStrict,
   isTrue,
   orphans,
 } from "../model/index.ts";
@@ -296,7 +297,13 @@ function gateways(world: World, { row, view }: Registered): Answer {
       remedy: ["ovs-vsctl", "set", "open_vswitch", ".", "external_ids:ovn-is-interconn=true"],
     });
   const addressesOf = ({ encaps }: Gateway) => encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.ip ?? []);
-  const bare = rows.find((gateway) => !addressesOf(gateway).some(isHosts));
+  // Only a zone in strict mode rejects the loopback addresses of other zones' gateways.
+  const acceptsLoopback = [...world.zones.values()].every(
+    (other) => other.row?._uuid === row._uuid || other.view === null || !isStrict(other.view),
+  );
+  const bare = rows.find(
+    (gateway) => !addressesOf(gateway).some((ip) => isUsableEncapIp(ip, acceptsLoopback)),
+  );
   if (bare !== undefined) {
     const [address] = addressesOf(bare);
     const why =
@@ -308,9 +315,9 @@ function gateways(world: World, { row, view }: Registered): Answer {
   return ok(count(rows.length, "gateway"));
 }
 
-function isHosts(text: string): boolean {
+function isUsableEncapIp(text: string, acceptsLoopback: boolean): boolean {
   const address = parseAddress(text);
-  return address !== null && (isUnicast(address) || isLoopback(address));
+  return address !== null && (isUnicast(address) || (acceptsLoopback && isLoopback(address)));
 }
 
 function ports(world: World, zone: Registered): Answer {

@@ -178,7 +178,7 @@ describe("address sets of other zones", { timeout: 2 * PATIENCE }, () => {
     await offer("as1", ...good, "10.0.0", "$other", "all of it");
     await offer("as2", "nothing");
     await settled();
-    expect(await learnt("az2")).toContainEqual(["as2", ["nothing"]]);
+    expect(await learnt("az2")).toContainEqual(["as2", "nothing"]);
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-strict=true"], "az2");
     await settled();
     expect(await learnt("az2")).toEqual([

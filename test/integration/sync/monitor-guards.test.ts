@@ -107,6 +107,8 @@ describe("service monitors that other zones ask for", { timeout: 2 * PATIENCE },
   it("are no more of each zone than is allowed, and those that are run stay", async () => {
     const { sandbox, az2, global, southbound, ask, monitored, settled, nbctl, warnings, dropped } =
       await monitoredZone();
+    // Strict mode rejects a monitor below, which must not count towards the limit.
+    await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
     await nbctl("set", "NB_Global", ".", "options:ic-max-svc-monitors=2");
     await ask("az1", { port: 90 }, { port: 91 });
     // What can't be run takes nobody's place.

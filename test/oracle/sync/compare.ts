@@ -54,6 +54,9 @@ const MARKER_UPDATE = /^nb update NB_Global: interconnection:/;
 
 /** Asserts that a dry run plans nothing but the NB_Global marker in any zone of a lab run by OVN. */
 export async function expectDropIn(lab: Lab, commands: readonly string[]): Promise<void> {
-  const planned = (await lab.dryRun()).filter((operation) => !MARKER_UPDATE.test(operation));
-  expect(planned, `dry run after:\n${commands.join("\n")}`).toEqual([]);
+  const planned = await lab.dryRun();
+  const others = planned.filter((operation) => !MARKER_UPDATE.test(operation));
+  expect(others, `dry run after:\n${commands.join("\n")}`).toEqual([]);
+  // OVN never writes the marker, so an empty plan means that the planners did not run.
+  expect(planned).not.toEqual([]);
 }

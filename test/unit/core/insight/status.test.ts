@@ -244,6 +244,7 @@ describe("a port through which nothing gets, though all steps are done", () => {
 test("a tunnel address that can be no host's, a switch that is misspelt, and zones that keep their routes", () => {
   const rooms = new Rooms()
     .set("ic.sb", "Encap", "gw1", { ip: "127.0.0.1" })
+    .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-learn": "true", "ic-strict": "true" } })
     .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-adv": "ture" } })
     .drop("ic.sb", "Route")
     .drop("az2.nb", "Logical_Router_Static_Route")
@@ -258,6 +259,11 @@ test("a tunnel address that can be no host's, a switch that is misspelt, and zon
     state: "failed",
     text: "no other zone advertises a route",
   });
+});
+
+test("a loopback encap IP is healthy if no other zone sets ic-strict", () => {
+  const { readings } = new Rooms().set("ic.sb", "Encap", "gw1", { ip: "127.0.0.1" });
+  expect(steps(narrowed(readings, STATUS_NEEDS))["gateways"]).toMatchObject({ text: "1 gateway" });
 });
 
 test("a gateway that nobody has registered is not said to be none", () => {
