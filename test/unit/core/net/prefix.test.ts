@@ -15,6 +15,7 @@ import {
   networkOf,
   parseAddress,
   parsePrefix,
+  parseRoutePrefix,
   prefixContains,
 } from "../../../../src/core/net/prefix.ts";
 
@@ -218,4 +219,18 @@ it("sorts addresses as numbers, IPv4 first", () => {
     "fd00::",
     "fd00::1",
   ]);
+});
+
+describe("parseRoutePrefix", () => {
+  it.each([
+    [" 10. 36.+0.0/ +16", "10.36.0.0/16"],
+    ["10.300.-1.0/0024", "10.44.255.0/24"],
+    [" fd33::/ 32", "fd33::/32"],
+    ["10.34.0.0/16 ", null],
+    ["10.34.0.0/-16", null],
+    ["fd36::/ ffff::", null],
+  ])("reads %j as %j", (text, expected) => {
+    const parsed = parseRoutePrefix(text);
+    expect(parsed && formatPrefix(parsed)).toBe(expected);
+  });
 });
