@@ -16,6 +16,7 @@ import { isLoopback, isUnicast, parseAddress, unmapped } from "../net/prefix.ts"
 import type { Plan } from "../planning/index.ts";
 import type { Gateway, Encap as IcEncap } from "../schema/ic-sb.ts";
 import type { Chassis } from "../schema/sb.ts";
+import type { Drop } from "./drops.ts";
 import { warnOfInvalid } from "./drops.ts";
 import { Quota } from "./quotas.ts";
 
@@ -42,10 +43,10 @@ export function isRemote({ other_config: config }: Pick<Chassis, "other_config">
 }
 
 /**
- * Returns whether the zone accepts an encap of a remote gateway, and reports any problem with its IP. Outside
+ * Checks an encap of a remote gateway and reports any problem with its IP. Returns null if allowed. Outside
  * strict mode an invalid or duplicate IP is accepted with a warning, unless SB would reject the row.
  */
-export function isTunnelAllowed(view: View, plan: Plan, encap: TunnelEnd, subject: Subject): boolean {
+export function dropByTunnelAddress(view: View, plan: Plan, encap: TunnelEnd, subject: Subject): Drop | null {
   const describe = ({ reason, text, decidedBy }: EncapProblem, outcome: string): Note => ({
     reason,
     text: `Gateway ${subject.name} of another zone: tunnel address ${encap.ip} (${encap.type}) ${text}${outcome}`,
@@ -55,9 +56,13 @@ export function isTunnelAllowed(view: View, plan: Plan, encap: TunnelEnd, subjec
   const problem = findEncapProblem(view, encap);
   const isRejected = problem !== null && (isStrict(view) || collidesWithLocalEncap(view, encap));
   const rejection = isRejected ? problem : findFilterProblem(view, plan, encap);
-  if (rejection !== null) plan.refuse(describe(rejection, ", it is left out"));
-  else if (problem !== null) plan.warn(describe(problem, ""));
-  return rejection === null;
+  if (rejection === null) {
+    if (problem !== null) plan.warn(describe(problem, ""));
+    return null;
+  }
+  const note = describe(rejection, ", it is left out");
+  plan.refuse(note);
+  return note;
 }
 
 /** A problem with an encap IP. `text` completes the sentence "tunnel address IP (TYPE) ...". */

@@ -5,10 +5,11 @@ import type { Desired, Plan } from "../../planning/index.ts";
 import { reconcile, updateRow } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
-import type { Chassis } from "../../schema/sb.ts";
-import { isRemote } from "../gateway-guards.ts";
-import { mayHaveAddress, remoteAddresses } from "./port-addresses.ts";
-import { isNameFree, PORT_QUOTA } from "./port-guards.ts";
+import type { Drop } from "../drops.ts";
+import { describeDrop } from "../drops.ts";
+import { remoteChassisOf } from "./gateway-moves.ts";
+import { dropByPortAddress, remoteAddresses } from "./port-addresses.ts";
+import { dropByPortName, PORT_QUOTA } from "./port-guards.ts";
 
 /** Where a switch port is. */
 export interface Place {
@@ -36,8 +37,8 @@ export function planRemote(view: View, plan: Plan, place: Place, binding: IcPort
     );
     return;
   }
-  const wanted =
-    asked !== undefined && isAdmitted(view, plan, asked, home, remote !== undefined) ? asked : undefined;
+  const drop = asked === undefined ? null : dropByGuards(view, plan, asked, home, remote !== undefined);
+  const wanted = drop === null ? asked : undefined;
   const encap = encapKeys(view, remote, binding);
   const desired: Desired<"nb", "Logical_Switch_Port">[] = [];
   if (wanted !== undefined && (remote === undefined || wanted.transit_switch === transitSwitch)) {
@@ -59,8 +60,7 @@ export function planRemote(view: View, plan: Plan, place: Place, binding: IcPort
     existing: remote === undefined ? [] : [remote],
     keysOf: () => [""],
     desired,
-    whyNot: (row) =>
-      `port-bindings: no other zone has a port ${row.name} on ${transitSwitch ?? "this switch"}, or it is refused`,
+    whyNot: (row) => `port-bindings: ${describeRemoval(view, row, binding, drop)}`,
     holder: () =>
       holding === undefined ? null : { table: "Logical_Switch", uuid: holding._uuid, column: "ports" },
   });
@@ -68,22 +68,39 @@ export function planRemote(view: View, plan: Plan, place: Place, binding: IcPort
     planChassis(view, plan, remote, wanted);
 }
 
-/** Whether another zone's port may be here. */
-function isAdmitted(
+/** Explains why a remote port is removed from its switch. */
+function describeRemoval(
+  view: View,
+  port: LogicalSwitchPort,
+  binding: IcPortBinding | undefined,
+  drop: Drop | null,
+): string {
+  if (binding === undefined) return `no other zone has a port ${port.name}`;
+  const { transit_switch: transitSwitch } = binding;
+  if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
+    return `no INB Transit_Switch ${transitSwitch}`;
+  const verdict = drop === null ? "on a different logical switch" : describeDrop(drop);
+  return `ISB Port_Binding ${port.name} on ${transitSwitch} is ${verdict}`;
+}
+
+/** Applies the guards and the quota to another zone's port. Returns null if the port is allowed. */
+function dropByGuards(
   view: View,
   plan: Plan,
   binding: IcPortBinding,
   home: LogicalSwitch | undefined,
   exists: boolean,
-): boolean {
+): Drop | null {
   const { logical_port: name, transit_switch: transitSwitch } = binding;
   const asked = `port ${name} of another zone on ${transitSwitch}`;
-  if (!isNameFree(view, plan, { name, table: "Logical_Switch_Port", exists, asked })) return false;
-  if (home !== undefined && !mayHaveAddress(view, plan, binding, home)) return false;
+  const conflict =
+    dropByPortName(view, plan, { name, table: "Logical_Switch_Port", exists, asked }) ??
+    (home === undefined ? null : dropByPortAddress(view, plan, binding, home));
+  if (conflict !== null) return conflict;
   const drop = PORT_QUOTA.drop(view, plan, binding);
   if (drop !== null)
     plan.explain?.({ ...drop, text: `${asked} is left out`, subject: icPortSubject(binding) });
-  return drop === null;
+  return drop;
 }
 
 const REQUESTED_ENCAP = "requested-encap-ip";
@@ -110,7 +127,8 @@ function planChassis(view: View, plan: Plan, port: LogicalSwitchPort, binding: I
   const southbound = view.sbIndexes.portByName.get(port.name);
   // Before northd has made it one of this type it is none of ours.
   if (southbound?.type !== "remote" || port.options.has("requested-chassis")) return;
-  const chassis = gatewayOf(view, plan, binding);
+  const chassis = remoteChassisOf(view, binding);
+  if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);
   if (chassis === undefined) return;
   const why = `port-bindings: ISB Port_Binding ${port.name} has gateway ${binding.gateway}`;
   updateRow(view, plan, "sb", "Port_Binding", southbound, {
@@ -119,26 +137,18 @@ function planChassis(view: View, plan: Plan, port: LogicalSwitchPort, binding: I
   });
 }
 
-/**
- * The chassis that stands for a port's gateway: null if it has none that counts, undefined if that can't be
- * told yet.
- */
-function gatewayOf(view: View, plan: Plan, binding: IcPortBinding): Chassis | null | undefined {
+function reportMissingGateway(plan: Plan, binding: IcPortBinding, isForeign: boolean): void {
   const { gateway: name, logical_port: port } = binding;
-  if (name === "") return null;
   const subject = icPortSubject(binding);
-  const gateway = view.icSbIndexes.gatewayByName.get(name);
-  const chassis = gateway && view.sbIndexes.chassisByName.get(name);
-  if (chassis === undefined)
+  if (!isForeign) {
     plan.explain?.({ reason: "gateway-unknown", text: `no chassis ${name} for port ${port}`, subject });
-  const isTheirs = gateway === undefined || gateway.availability_zone === binding.availability_zone;
-  if (isTheirs && (chassis === undefined || isRemote(chassis))) return chassis;
+    return;
+  }
   plan.refuse({
     reason: "gateway-not-of-zone",
     text: `port ${port} of another zone has gateway ${name}, which is not that zone's here: it gets none`,
     subject,
   });
-  return null;
 }
 
 export function warnTaken(plan: Plan, subject: Subject, text: string): void {
