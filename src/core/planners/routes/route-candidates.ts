@@ -15,6 +15,7 @@ import {
   routerPortSubject,
   routerSubject,
   routersOnSwitch,
+  routesOnSwitch,
   transitPortsOn,
 } from "../../model/index.ts";
 import type {
@@ -49,7 +50,19 @@ export function candidates(view: View, transitSwitch: string, text: string): Can
     if (prefixKey(row.ip_prefix) !== text) continue;
     for (const port of portsOf(router)) found.push(dynamicCandidates(view, row, port));
   }
-  return found.flat().sort((a, b) => RANKS[a.kind] - RANKS[b.kind] || compareSources(a, b));
+  // Load balancers with the same VIP yield the same route. Keeping the one that the row names avoids a write
+  // after taking over from OVN, which may have chosen either.
+  const isCurrent = ({ kind, source }: Candidate) =>
+    kind === "loadbalancer" &&
+    routesOnSwitch(view, transitSwitch, networkKey(text)).some(
+      (route) => route.availability_zone === view.zone && route.external_ids.get("nb-id") === source.uuid,
+    );
+  return found
+    .flat()
+    .sort(
+      (a, b) =>
+        RANKS[a.kind] - RANKS[b.kind] || Number(isCurrent(b)) - Number(isCurrent(a)) || compareSources(a, b),
+    );
 }
 
 /** Of several candidates with one place in the global database the first one gets it. */
