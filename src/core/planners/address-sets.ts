@@ -6,8 +6,10 @@ import type { Subject, View } from "../model/index.ts";
 import {
   bothRows,
   describeDerived,
+  isStrict,
   isTrue,
   optionChanged,
+  STRICT_OPTION,
   setsOfPortGroup,
   zoneOption,
 } from "../model/index.ts";
@@ -26,7 +28,7 @@ export const addressSets: Planner = {
   feeds: {
     nb: {
       NB_Global: (change) =>
-        ["ic-as-adv", "ic-as-learn"].some((key) => optionChanged(change, key)) ? ALL : [],
+        [STRICT_OPTION, "ic-as-adv", "ic-as-learn"].some((key) => optionChanged(change, key)) ? ALL : [],
       Address_Set: (change, view) =>
         bothRows(change).flatMap((set) =>
           isLearnt(set) || view.icSbIndexes.addressSetByName.has(set.name) ? [set.name] : [],
@@ -180,12 +182,13 @@ function isNorthds(view: View, plan: Plan, name: string, sources: readonly IcAdd
 /** Elements that are shown in a warning. */
 const SHOWN = 3;
 
-/** The addresses of another zone's set that can be in one. */
+/** Returns the elements to learn from another zone's set. Strict mode removes invalid elements. */
 function elementsOf(
   view: View,
   plan: Plan,
   { _uuid: uuid, name, availability_zone, addresses }: IcAddressSet,
-): string[] {
+): readonly string[] {
+  if (!isStrict(view)) return addresses;
   const good = addresses.filter(isSetElement);
   if (good.length === addresses.length) return good;
   const bad = addresses.filter((one) => !isSetElement(one));

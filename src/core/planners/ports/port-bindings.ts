@@ -12,6 +12,7 @@ import {
   isGloballyManaged,
   optionChanged,
   routerOf,
+  STRICT_OPTION,
   switchPortSubject,
   touched,
   transitSwitchOf,
@@ -32,7 +33,7 @@ import {
   withoutRedirectPrefix,
 } from "./gateway-moves.ts";
 import { ADDRESS_CHECK, mayHaveOtherAddresses, portsLike, portsWithAddress } from "./port-addresses.ts";
-import { PORT_QUOTA } from "./port-guards.ts";
+import { namesReservedBy, PORT_QUOTA } from "./port-guards.ts";
 import { findPortMistake } from "./port-mistakes.ts";
 import { planRemote, warnTaken } from "./remote-ports.ts";
 
@@ -45,7 +46,9 @@ export const portBindings: Planner = {
   feeds: {
     nb: {
       NB_Global: (change) =>
-        [ADDRESS_CHECK, PORT_QUOTA.option].some((key) => optionChanged(change, key)) ? ALL : [],
+        [STRICT_OPTION, ADDRESS_CHECK, PORT_QUOTA.option].some((key) => optionChanged(change, key))
+          ? ALL
+          : [],
       Logical_Router_Port: (change, view) => [
         ...(touched(change, "mac") || touched(change, "networks") || touched(change, "name")
           ? portsWithAddress(
@@ -60,7 +63,7 @@ export const portBindings: Planner = {
         ...(change.old?.name === change.new?.name
           ? []
           : bothRows(change).flatMap(({ name }) => [
-              ...(view.icSbIndexes.portByName.has(name) ? [name] : []),
+              ...namesReservedBy(name).filter((reserved) => view.icSbIndexes.portByName.has(reserved)),
               ...portsTo(view, name),
             ])),
       ],

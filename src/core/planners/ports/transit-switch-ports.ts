@@ -22,7 +22,7 @@ import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
 import { describeDrop } from "../drops.ts";
 import type { GlobalPort } from "./global-ports.ts";
 import { planBinding, portsOfChangedHolder, portsOnChangedChassis, usableBinding } from "./global-ports.ts";
-import { dropByPortName } from "./port-guards.ts";
+import { dropByPortName, namesReservedBy } from "./port-guards.ts";
 
 export const transitSwitchPorts: Planner = {
   name: "transit-switch-ports",
@@ -52,7 +52,7 @@ export const transitSwitchPorts: Planner = {
       Logical_Router_Port: (change, view) =>
         askedNames(
           view,
-          bothRows(change).map((row) => row.name),
+          bothRows(change).flatMap((row) => namesReservedBy(row.name)),
         ),
       Logical_Switch_Port: (change, view) => [
         ...bothRows(change).flatMap(({ name, options }) => [
