@@ -108,9 +108,9 @@ function portsOfChangedSwitch(change: RowChange<LogicalSwitch>, view: View): str
   if (names.length === 0) return [];
   const decides = (name: string) =>
     touched(change, "other_config") || view.nbIndexes.switchByTransitSwitch.find(name).length > 1;
-  const moved = changedElements(change.old?.ports, change.new?.ports).flatMap(
-    (uuid) => view.nb.Logical_Switch_Port.get(uuid)?.options.get("interconn-tsp") ?? [],
-  );
+  const moved = changedElements(change.old?.ports, change.new?.ports)
+    .flatMap((uuid) => view.nb.Logical_Switch_Port.get(uuid) ?? [])
+    .flatMap(({ name, options }) => options.get("interconn-tsp") ?? askedNames(view, [name]));
   return [...moved, ...names.filter(decides).flatMap((name) => askedPorts(view, name))];
 }
 

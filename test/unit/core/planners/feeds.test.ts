@@ -14,7 +14,7 @@ import { walk } from "./random/walk.ts";
 
 /** Worlds in which each feed is needed; where planners have changed, a test names those to be added. */
 const CHOSEN = [
-  5, 755, 530, 635, 388, 176, 790, 404, 321, 464, 219, 697, 8, 191, 10, 13, 11, 12, 19, 31, 46, 569, 978,
+  5, 755, 530, 635, 388, 176, 790, 404, 321, 464, 219, 697, 8, 191, 10, 13, 11, 12, 19, 31, 46, 569, 978, 931, 1002, 4,
 ];
 /** How many others are tried for that. */
 const MOST = 1000;
