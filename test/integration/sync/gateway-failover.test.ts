@@ -1,5 +1,5 @@
 /** Gateway moves reach the other zone during database outages, under load, and when the active instance dies. */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { DATABASE_NAMES } from "../../../src/core/model/databases.ts";
 import type { Sandbox, SandboxProcess } from "../../../src/sandbox/index.ts";
@@ -47,6 +47,12 @@ function processOf(sandbox: Sandbox, name: string): SandboxProcess {
   const found = sandbox.processes.get(name);
   if (found === undefined) throw new Error(`the sandbox has no process ${name}`);
   return found;
+}
+
+/** Returns the path of the IC-SB server's database file or control socket. */
+function icSbPath(sandbox: Sandbox, extension: "db" | "ctl"): string {
+  const remote = remotesIn(sandbox).get("ic.sb") ?? "";
+  return remote.replace(/^unix:(.*)\.sock$/, `$1.${extension}`);
 }
 
 /** Returns the names of the reconcilers whose operations a controller has committed, one per work item. */
@@ -143,6 +149,39 @@ describe("while a northbound database is down", () => {
     await icNb.start();
     await settled();
     expect(await rows(sandbox, "az2.sb", "Chassis", "name")).not.toContainEqual(["gw1"]);
+  });
+
+  it("a move is published again if IC-SB restarts without it", async () => {
+    const { sandbox, az1 } = await zonesWithBackupGateways();
+    await processOf(sandbox, "ic-nb").stop();
+    await az1.until(() => az1.state === "connecting", deadline());
+    const beforeMove = readFileSync(icSbPath(sandbox, "db"));
+    await moveTo(sandbox, "gw1b");
+    await appliedInAz2(sandbox, "gw1b");
+
+    await processOf(sandbox, "ic-sb").stop();
+    writeFileSync(icSbPath(sandbox, "db"), beforeMove);
+    await processOf(sandbox, "ic-sb").start();
+    await eventually(() => publishedGateway(sandbox), "gw1b");
+    await appliedInAz2(sandbox, "gw1b");
+  });
+
+  it("a move that a read-only IC-SB refuses is retried steadily until IC-SB accepts it", async () => {
+    const { sandbox, az1 } = await zonesWithBackupGateways();
+    await az1.close();
+    await processOf(sandbox, "ic-nb").stop();
+    const appctl = (...words: string[]) =>
+      sandbox.run("ovs-appctl", ["-t", icSbPath(sandbox, "ctl"), ...words]);
+    await appctl("ovsdb-server/set-active-ovsdb-server", "unix:missing");
+    await appctl("ovsdb-server/connect-active-ovsdb-server");
+    await moveTo(sandbox, "gw1b");
+    let refusals = 0;
+    const instance = controller(sandbox, "az1", { refused: () => refusals++ });
+    instance.start();
+    // With the scheduler's backoff, this many attempts would outlast the deadline.
+    await instance.until(() => refusals >= 11, deadline());
+    await appctl("ovsdb-server/disconnect-active-ovsdb-server");
+    await appliedInAz2(sandbox, "gw1b");
   });
 
   it("a remote port with requested-chassis keeps its chassis", async () => {

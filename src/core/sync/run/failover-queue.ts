@@ -10,6 +10,7 @@
  * 1. Each instance commits at most one write per change of the source (the SB binding for a local port, the
  *    IC-SB row for a remote port). A write to the target column is not such a change, so the writes of one
  *    instance never cause writes by another. This also holds if the active instance is OVN's controller.
+ *    A reconnect or a change of role allows one more write; no write causes either.
  * 2. Only the lock holder writes a change as soon as it arrives. In every other case the instance first
  *    completes a round trip to the source database, so an instance with a stalled connection writes nothing.
  *    The scheduler waits for the same round trip before it overwrites another writer's value.
@@ -26,6 +27,9 @@ import { delayAfter } from "../schedule/index.ts";
 
 /** Time that a standby gives the active instance to pass on a move. */
 const STANDBY_DELAY_MS = 500;
+
+/** A backup server that is promoted keeps its connections, so only a retry detects that it accepts writes. */
+const MAX_RETRY_DELAY_MS = 1000;
 
 /** Limits the time spent in one turn of the event loop when a gateway with many ports fails. */
 const MAX_KEYS_PER_RUN = 1000;
@@ -50,7 +54,7 @@ interface TrackedKey {
   source: DatabaseName;
   /** The latest target value. */
   value: string;
-  /** Whether this instance has committed a write for `value`. */
+  /** Whether this instance has committed a write for `value` in its current role. */
   written: boolean;
   failures: number;
   /** The standby delay or the retry backoff: running, `"elapsed"`, or not started. */
@@ -110,7 +114,11 @@ export class FailoverQueue {
     this.#role = role;
     this.#zone = view.zone;
     this.#dirty.clear();
-    for (const item of this.#tracked.values()) cancelDelay(item);
+    for (const item of this.#tracked.values()) {
+      cancelDelay(item);
+      // A server can return without its latest commits, for example after a failover to a backup.
+      item.written = false;
+    }
     if (role === "off") return;
     for (const key of [...this.#tracked.keys(), ...this.#planner.units(view)]) this.#dirty.add(key);
   }
@@ -207,7 +215,8 @@ export class FailoverQueue {
   }
 
   #retry(items: readonly TrackedKey[]): void {
-    for (const item of items) this.#startDelay(item, delayAfter(++item.failures));
+    for (const item of items)
+      this.#startDelay(item, Math.min(delayAfter(++item.failures), MAX_RETRY_DELAY_MS));
   }
 }
 
