@@ -42,7 +42,7 @@ test("a database that is away is one warning, which says what is stopped by it; 
     warnings(daemon)[0] ?? "",
   );
   expect(said?.[1]).toContain(`(unix:${socket}: No such file or directory)`);
-  expect(said?.[2]).toBe("until it is, nothing is advertised, learned or made");
+  expect(said?.[2]).toBe("synchronization and gateway failover are suspended");
   const { stdout } = await daemon.appctl("status");
   expect(stdout).toMatch(
     /^Status: active\nnot connected: OVN_IC_Southbound \(unix:.*: No such file or directory\)\n$/,

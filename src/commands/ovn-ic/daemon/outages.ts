@@ -68,7 +68,11 @@ export class Outages {
     const pause = PAUSES[outage.said] ?? PAUSES[PAUSES.length - 1];
     outage.timer = setTimeout(() => this.#say(name), pause).unref();
     const what = `${SCHEMAS[name].name} is not connected for ${seconds(outage)} s (${this.#failure(name)})`;
-    this.#listener.warn(`${what}: until it is, nothing is advertised, learned or made`);
+    const effect =
+      name === "nb" || name === "icNb"
+        ? "synchronization is suspended, except for gateway failover"
+        : "synchronization and gateway failover are suspended";
+    this.#listener.warn(`${what}: ${effect}`);
     if (outage.said === 1) this.#listener.changed();
   }
 

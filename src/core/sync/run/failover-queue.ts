@@ -14,7 +14,8 @@
  * 2. Only the lock holder writes a change as soon as it arrives. In every other case the instance first
  *    completes a round trip to the source database, so an instance with a stalled connection writes nothing.
  *    The scheduler waits for the same round trip before it overwrites another writer's value.
- * 3. Every write asserts the column's previous value, so a delayed write cannot replace a newer one.
+ * 3. Every write asserts the column's previous value, so a write that is delayed in the network cannot
+ *    replace a newer one.
  *
  * If another writer changes the column after this instance has written it, the scheduler repairs it, with
  * dampening.
