@@ -12,7 +12,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { directoriesOfC } from "./foreign.ts";
 import type { FullRun } from "./results/report.ts";
-import { document, latencyPlot } from "./results/report.ts";
+import { formatReport, renderLatencyPlot } from "./results/report.ts";
 
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");
@@ -21,7 +21,7 @@ const root = join(import.meta.dirname, "../..");
  * What a benchmark prints with --json; what it is at, it says on stderr. It exits with 1 where the programs
  * did different things: that is a result too. Each is kept as it comes, lest a later one lose an hour's work.
  */
-function run(part: string, name: string, ...options: readonly string[]): unknown {
+function runBenchmark(part: string, name: string, ...options: readonly string[]): unknown {
   const script = [join(root, "scripts/run-ts.mjs"), join(root, `bench/${name}.ts`)];
   const { stdout, status } = spawnSync(process.execPath, [...script, "--json", ...options], {
     encoding: "utf8",
@@ -39,17 +39,17 @@ const measured: unknown =
   saved === undefined
     ? {
         date: new Date().toISOString().slice(0, 10),
-        sync: run(
+        sync: runBenchmark(
           "sync",
           "sync",
           "--full",
           ...against.map((directory) => `--against=${join(directory, "ovn-ic")}`),
         ),
-        ctl: against.map((directory, i) => run(`ctl-${i + 1}`, "ctl", `--against=${directory}`)),
+        ctl: against.map((directory, i) => runBenchmark(`ctl-${i + 1}`, "ctl", `--against=${directory}`)),
       }
     : JSON.parse(readFileSync(saved, "utf8"));
 writeFileSync(join(root, "dist/bench.json"), JSON.stringify(measured));
 // What the two benchmarks have just printed, or did in an earlier run.
 const full = measured as FullRun;
-writeFileSync(join(root, "bench/RESULTS.md"), document(full));
-writeFileSync(join(root, "bench/latency.svg"), latencyPlot(full));
+writeFileSync(join(root, "bench/RESULTS.md"), formatReport(full));
+writeFileSync(join(root, "bench/latency.svg"), renderLatencyPlot(full));

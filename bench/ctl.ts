@@ -6,19 +6,26 @@
  * `--against`: where the C programs are; they may lie in the tree of another Debian release. Medians of runs
  * that take turns, and between what half of the runs lie. Start and single commands; thousands of commands in
  * one line, as a batch, through a daemon by a loop of ovs-appctl, and by a loop of C processes; large
- * databases: `find` by name, `list` in each format, `show` with time and peak memory (the kernel's high-water
+ * databases: `find` by name, `list` in each format, `benchShow` with time and peak memory (the kernel's high-water
  * mark).
  */
 import { execFileSync } from "node:child_process";
 import type { Server } from "ovsdb-client-ts/testing";
-import { SHOWN, startLarge, startManySwitches, startSmall } from "./ctl/databases.ts";
-import type { Summary } from "./ctl/measure.ts";
-import type { Result } from "./ctl/scenarios.ts";
-import { large, many, manySwitches, show, single, theirs } from "./ctl/scenarios.ts";
+import { SHOW_SIZES, startLarge, startManySwitches, startSmall } from "./ctl/databases.ts";
+import type { SampleSummary } from "./ctl/measure.ts";
+import type { CtlBenchResult } from "./ctl/scenarios.ts";
+import {
+  benchLargeDatabase,
+  benchManyCommands,
+  benchManySwitches,
+  benchShow,
+  benchSingleCommands,
+  findUpstreamProgram,
+} from "./ctl/scenarios.ts";
 
-const { words, schemas } = theirs("ovn-ic-nbctl");
+const { words, schemas } = findUpstreamProgram("ovn-ic-nbctl");
 
-async function on<R>(
+async function withServer<R>(
   start: (schemas: string) => Promise<Server>,
   work: (remote: string) => R,
 ): Promise<Awaited<R>> {
@@ -30,10 +37,11 @@ async function on<R>(
   }
 }
 
-function print(results: readonly Result[]): void {
+function printResults(results: readonly CtlBenchResult[]): void {
   const text = (value: number | undefined) => value?.toFixed(1) ?? "";
-  const spread = ({ from, to }: Summary) => `${text(from)}…${text(to)}`;
-  const ratio = (a: Summary, b: Summary | null) => (b === null ? "" : (a.median / b.median).toFixed(2));
+  const spread = ({ from, to }: SampleSummary) => `${text(from)}…${text(to)}`;
+  const ratio = (a: SampleSummary, b: SampleSummary | null) =>
+    b === null ? "" : (a.median / b.median).toFixed(2);
   const widths = [10, 18, 10, 10, 18, 10, 8, 10, 10];
   const line = (what: string, cells: readonly string[]) =>
     console.log(what.padEnd(72) + cells.map((cell, i) => cell.padStart(widths[i] ?? 0)).join(""));
@@ -64,18 +72,19 @@ function print(results: readonly Result[]): void {
 }
 
 const results = [
-  ...(await on(startSmall, single)),
-  ...(await on(startSmall, many)),
-  ...(await on(startManySwitches, manySwitches)),
+  ...(await withServer(startSmall, benchSingleCommands)),
+  ...(await withServer(startSmall, benchManyCommands)),
+  ...(await withServer(startManySwitches, benchManySwitches)),
 ];
-for (const shown of SHOWN) {
+for (const shown of SHOW_SIZES) {
   const start = () => startLarge(schemas, shown);
-  results.push(...(await on(start, (remote) => show(remote, shown))));
+  results.push(...(await withServer(start, (remote) => benchShow(remote, shown))));
 }
-const [usual] = SHOWN;
-if (usual !== undefined) results.push(...(await on(() => startLarge(schemas, usual), large)));
+const [usual] = SHOW_SIZES;
+if (usual !== undefined)
+  results.push(...(await withServer(() => startLarge(schemas, usual), benchLargeDatabase)));
 
 const [program = "", ...rest] = words;
 const version = execFileSync(program, [...rest, "--version"], { encoding: "utf8" }).split("\n")[0] ?? "";
 if (process.argv.includes("--json")) console.log(JSON.stringify({ version, results }));
-else print(results);
+else printResults(results);

@@ -12,46 +12,46 @@ import type { OvsSchema } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { nb } from "../src/core/schema/nb.ts";
 import { startSandbox } from "../src/sandbox/index.ts";
-import type { Remotes } from "../test/harness/databases/names.ts";
-import { remotesIn } from "../test/harness/databases/names.ts";
-import { DaemonForm } from "../test/harness/faults/daemons.ts";
-import { openGates } from "../test/harness/faults/gates.ts";
-import { SCHEMAS } from "../test/harness/faults/release.ts";
+import type { ZoneRemotes } from "../test/harness/databases/names.ts";
+import { getSandboxRemotes } from "../test/harness/databases/names.ts";
+import { DaemonInstance } from "../test/harness/faults/daemons.ts";
+import { startZoneProxies } from "../test/harness/faults/gates.ts";
+import { SCHEMA_DIRECTORY } from "../test/harness/faults/release.ts";
 
-const argument = (name: string, otherwise: number) =>
+const readOption = (name: string, otherwise: number) =>
   Number(process.argv.find((word) => word.startsWith(`--${name}=`))?.split("=")[1] ?? otherwise);
-const SECONDS = argument("seconds", 30);
-const CHANGES = argument("changes", 1_000_000);
+const SECONDS = readOption("seconds", 30);
+const CHANGES = readOption("changes", 1_000_000);
 /** That are simulated. */
-const HOURS = argument("hours", 24);
+const HOURS = readOption("hours", 24);
 /** Changes in one transaction. */
-const BATCH = 1000;
+const BATCH_SIZE = 1000;
 /** How often a server asks a silent client for a sign of life, and how often all connections are lost. */
 const PROBES_PER_HOUR = 720;
 const CUTS_PER_HOUR = 6;
 const TICKS_PER_SECOND = 100;
 
-let witness: OvsdbClient<OvsSchema> | null = null;
-const sandbox = await startSandbox({ azs: ["az1"], routes: true, schemas: SCHEMAS });
+let observer: OvsdbClient<OvsSchema> | null = null;
+const sandbox = await startSandbox({ azs: ["az1"], routes: true, schemas: SCHEMA_DIRECTORY });
 const zone = sandbox.azs.get("az1");
 if (zone === undefined) throw new Error("no zone");
-const remotes: Remotes = { nb: zone.nb, sb: zone.sb, icNb: sandbox.icNb, icSb: sandbox.icSb };
-const active = new DaemonForm(remotes, sandbox.dir);
+const remotes: ZoneRemotes = { nb: zone.nb, sb: zone.sb, icNb: sandbox.icNb, icSb: sandbox.icSb };
+const active = new DaemonInstance(remotes, sandbox.dir);
 await active.active;
-const standby = new DaemonForm(remotes, sandbox.dir);
-await standby.reaches("standby");
+const standby = new DaemonInstance(remotes, sandbox.dir);
+await standby.waitForState("standby");
 try {
   await connectRouter();
-  if (SECONDS > 0) await costOfNothing();
-  if (CHANGES > 0) await costOfChanges();
+  if (SECONDS > 0) await measureIdleCost();
+  if (CHANGES > 0) await measureChangeCost();
   await Promise.all([active.stop(), standby.stop()]);
-  if (HOURS > 0) await costOfHours();
+  if (HOURS > 0) await measureUptimeCost();
 } finally {
   await stop();
 }
 
 async function stop(): Promise<void> {
-  await Promise.all([active.stop(), standby.stop(), witness?.close()]);
+  await Promise.all([active.stop(), standby.stop(), observer?.close()]);
   await sandbox.stop();
 }
 
@@ -77,31 +77,31 @@ async function connectRouter(): Promise<void> {
   await nbctl("lsp-add", "ts1", "ts1-lr1", "--", "lsp-set-type", "ts1-lr1", "router");
   await nbctl("lsp-set-addresses", "ts1-lr1", "router");
   await nbctl("--wait=sb", "lsp-set-options", "ts1-lr1", "router-port=lr1-ts1");
-  await advertised("10.0.1.1/24", true);
+  await waitForAdvertisement("10.0.1.1/24", true);
 }
 
-async function costOfNothing(): Promise<void> {
+async function measureIdleCost(): Promise<void> {
   const server = sandbox.processes.get("ic-sb");
   if (server === undefined) throw new Error("no server");
-  await idle("idle: active", "idle: standby");
+  await sampleIdle("idle: active", "idle: standby");
   await standby.pause();
-  await idle("idle: active", "idle: paused");
+  await sampleIdle("idle: active", "idle: paused");
   await standby.resume();
   server.kill("SIGSTOP");
-  await idle("a server stopped: active", "a server stopped: standby");
+  await sampleIdle("a server stopped: active", "a server stopped: standby");
   server.kill("SIGCONT");
   server.kill("SIGKILL");
   await server.ended;
-  await idle("a server away: active", "a server away: standby");
+  await sampleIdle("a server away: active", "a server away: standby");
   await server.start();
 }
 
 /** Measures both instances for a while. */
-async function idle(ofActive: string, ofStandby: string): Promise<void> {
+async function sampleIdle(ofActive: string, ofStandby: string): Promise<void> {
   await delay(2000);
-  const before = [active, standby].map(({ child }) => ticks(child.pid));
+  const before = [active, standby].map(({ child }) => readCpuTicks(child.pid));
   await delay(SECONDS * 1000);
-  const spent = [active, standby].map(({ child }, i) => ticks(child.pid) - (before[i] ?? 0));
+  const spent = [active, standby].map(({ child }, i) => readCpuTicks(child.pid) - (before[i] ?? 0));
   for (const [i, name] of [ofActive, ofStandby].entries()) {
     const percent = ((spent[i] ?? 0) / TICKS_PER_SECOND / SECONDS) * 100;
     console.log(`${name.padEnd(40)} ${percent.toFixed(2)} % of a core over ${SECONDS} s`);
@@ -109,7 +109,7 @@ async function idle(ofActive: string, ofStandby: string): Promise<void> {
 }
 
 /** Routes come and go, each of which the controller advertises and withdraws. */
-async function costOfChanges(): Promise<void> {
+async function measureChangeCost(): Promise<void> {
   // Which would have more to do than we have, and is not what is measured.
   sandbox.processes.get("az1/northd")?.kill("SIGSTOP");
   const client = await OvsdbClient.connect({ remotes: remotes.nb, schema: nb });
@@ -119,21 +119,21 @@ async function costOfChanges(): Promise<void> {
   for (let done = 0, i = 0; done < CHANGES; i++) {
     const route = (n: number) => `172.${16 + (i % 8)}.${n >> 8}.${n & 255}/32`;
     const add = replica.transaction();
-    for (let n = 0; n < BATCH; n++) {
+    for (let n = 0; n < BATCH_SIZE; n++) {
       const made = add.insert("Logical_Router_Static_Route", { ip_prefix: route(n), nexthop: "10.0.1.9" });
       add.mutate("Logical_Router", router, "static_routes", "insert", [made]);
     }
     await add.commit();
-    await advertised(route(BATCH - 1), true);
+    await waitForAdvertisement(route(BATCH_SIZE - 1), true);
     const remove = replica.transaction();
     for (const row of replica.table("Logical_Router_Static_Route"))
       remove.mutate("Logical_Router", router, "static_routes", "delete", [row._uuid]);
     await remove.commit();
-    await advertised(route(BATCH - 1), false);
+    await waitForAdvertisement(route(BATCH_SIZE - 1), false);
     const before = done;
-    done += 2 * BATCH;
+    done += 2 * BATCH_SIZE;
     for (const mark of [10_000, 100_000, 300_000, 1_000_000])
-      if (before < mark && done >= mark) await say(done, began);
+      if (before < mark && done >= mark) await printProgress(done, began);
   }
   await client.close();
   sandbox.processes.get("az1/northd")?.kill("SIGCONT");
@@ -143,15 +143,15 @@ async function costOfChanges(): Promise<void> {
  * What happens to a controller that is left alone, in minutes instead of hours. After each loss of its
  * connections a route must still reach the others.
  */
-async function costOfHours(): Promise<void> {
-  const all = remotesIn(sandbox);
-  const gates = await openGates("az1", (database) => all.get(database) ?? "", true);
+async function measureUptimeCost(): Promise<void> {
+  const all = getSandboxRemotes(sandbox);
+  const gates = await startZoneProxies("az1", (database) => all.get(database) ?? "", true);
   const ways = Object.values(gates.proxies);
-  const controller = new DaemonForm(gates.remotes, sandbox.dir);
+  const controller = new DaemonInstance(gates.remotes, sandbox.dir);
   try {
     await controller.active;
     const print = (hour: number) =>
-      console.log(`${String(hour).padStart(7)} h: RSS ${(rss(controller.pid) / 1024).toFixed(0)} MiB`);
+      console.log(`${String(hour).padStart(7)} h: RSS ${(readRss(controller.pid) / 1024).toFixed(0)} MiB`);
     for (let hour = 0; hour < HOURS; hour++) {
       if (hour % 4 === 0) print(hour);
       for (let cut = 0; cut < CUTS_PER_HOUR; cut++) {
@@ -160,9 +160,9 @@ async function costOfHours(): Promise<void> {
         for (const way of ways) way.cut();
         const prefix = `172.16.${hour}.${cut}/32`;
         await nbctl("lr-route-add", "lr1", prefix, "10.0.1.9");
-        await advertised(prefix, true);
+        await waitForAdvertisement(prefix, true);
         await nbctl("lr-route-del", "lr1", prefix);
-        await advertised(prefix, false);
+        await waitForAdvertisement(prefix, false);
       }
     }
     print(HOURS);
@@ -172,34 +172,34 @@ async function costOfHours(): Promise<void> {
   }
 }
 
-async function advertised(prefix: string, there: boolean): Promise<void> {
-  const until = there ? "==" : "!=";
+async function waitForAdvertisement(prefix: string, isPresent: boolean): Promise<void> {
+  const until = isPresent ? "==" : "!=";
   const rows = [{ ip_prefix: prefix }];
   const where = [["ip_prefix", "==", prefix]];
   const wait = { op: "wait", table: "Route", where, columns: ["ip_prefix"], until, rows, timeout: 60_000 };
-  witness ??= await OvsdbClient.connect({ remotes: remotes.icSb, database: "OVN_IC_Southbound" });
+  observer ??= await OvsdbClient.connect({ remotes: remotes.icSb, database: "OVN_IC_Southbound" });
   const reply = JSON.stringify(
-    await witness.session.request("transact", [witness.database, wait], { wait: true }),
+    await observer.session.request("transact", [observer.database, wait], { wait: true }),
   );
   if (reply.includes("error")) throw new Error(reply);
 }
 
-async function say(done: number, began: number): Promise<void> {
+async function printProgress(done: number, began: number): Promise<void> {
   const seconds = (performance.now() - began) / 1000;
-  const sizes = [active, standby].map(({ child }) => `${(rss(child.pid) / 1024).toFixed(0)} MiB`);
+  const sizes = [active, standby].map(({ child }) => `${(readRss(child.pid) / 1024).toFixed(0)} MiB`);
   console.log(
     `${String(done).padStart(9)} changes, ${seconds.toFixed(0)} s: RSS ${sizes.join(", standby ")}`,
   );
 }
 
 /** CPU time of a process, in clock ticks (proc(5), /proc/PID/stat, fields 14 and 15). */
-function ticks(pid = 0): number {
+function readCpuTicks(pid = 0): number {
   const stat = readFileSync(`/proc/${pid}/stat`, "latin1");
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return Number(fields[11]) + Number(fields[12]);
 }
 
 /** Memory of a process in KiB. */
-function rss(pid = 0): number {
+function readRss(pid = 0): number {
   return Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "latin1"))?.[1]);
 }

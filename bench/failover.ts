@@ -13,7 +13,7 @@ import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { requireNetworking } from "../test/e2e/network.ts";
-import { ours, ROOT } from "../test/harness/programs/ours.ts";
+import { programCommand, ROOT } from "../test/harness/programs/ours.ts";
 import type { FailoverCase } from "./failover/cases.ts";
 import { CASES } from "./failover/cases.ts";
 import { Deployment } from "./failover/deployment.ts";
@@ -26,7 +26,7 @@ const MAX_ATTEMPTS = 4;
 const sid = programAt(join(process.env.OVN_SID_ROOT ?? join(ROOT, ".cache/ovn-sid"), "usr/bin/ovn-ic"));
 const [SUBJECT, BASELINE] = ["ovn-ic-tools", "ovn-26.03"];
 const CONTROLLERS = [
-  { name: SUBJECT, command: ours("ovn-ic") },
+  { name: SUBJECT, command: programCommand("ovn-ic") },
   { name: "ovn-23.03", command: ["/usr/bin/ovn-ic"] },
   { name: BASELINE, command: sid.words },
 ];

@@ -16,9 +16,9 @@ import { parseArgs } from "node:util";
 import { runFleet } from "./fleet/session.ts";
 import { directoriesOfC } from "./foreign.ts";
 import type { FleetResult } from "./results/fleet.ts";
-import { fleetDocument, fleetPlot, fleetTable } from "./results/fleet.ts";
-import type { Contender } from "./sync/contender.ts";
-import { contenderAt, fromRelays, natives, ours } from "./sync/contender.ts";
+import { formatFleetReport, formatFleetTable, renderFleetPlot } from "./results/fleet.ts";
+import type { ControllerVariant } from "./sync/contender.ts";
+import { findNativeVariants, nodeVariant, variantFromPath, withRelays } from "./sync/contender.ts";
 import { describeMachine, summarize } from "./sync/report.ts";
 import type { SessionResult } from "./sync/session.ts";
 
@@ -38,46 +38,49 @@ const { values } = parseArgs({
 });
 
 const machine = describeMachine();
-const mine = [ours(), ...natives()];
+const ownControllers = [nodeVariant(), ...findNativeVariants()];
 const results: FleetResult[] = [];
 if (values.full) {
-  const all = [...mine, ...directoriesOfC().map((directory) => contenderAt(join(directory, "ovn-ic")))];
+  const all = [
+    ...ownControllers,
+    ...directoriesOfC().map((directory) => variantFromPath(join(directory, "ovn-ic"))),
+  ];
   await measure(4, all);
   await measure(16, all);
-  await measure(50, [...mine, ...relayed(5)]);
+  await measure(50, [...ownControllers, ...withRelayVariants(5)]);
   // The bundle that runs this lies in dist/run.
   const directory = join(import.meta.dirname, "../../bench");
-  writeFileSync(join(directory, "FLEET.md"), fleetDocument(results, machine));
-  writeFileSync(join(directory, "fleet.svg"), fleetPlot(results));
+  writeFileSync(join(directory, "FLEET.md"), formatFleetReport(results, machine));
+  writeFileSync(join(directory, "fleet.svg"), renderFleetPlot(results));
 } else {
   const all = [
-    ...mine,
-    ...relayed(Number(values.relays)),
-    ...(values.alone ? [] : values.against.map(contenderAt)),
+    ...ownControllers,
+    ...withRelayVariants(Number(values.relays)),
+    ...(values.alone ? [] : values.against.map(variantFromPath)),
   ];
   for (const zones of values.zones.split(",")) await measure(Number(zones), all);
 }
 console.log(values.json ? JSON.stringify({ machine, results }) : `\n${machine}`);
 
 /** The executable, if that was built, reading from so many relays. */
-function relayed(relays: number): Contender[] {
-  return relays > 0 ? mine.slice(-1).map((one) => fromRelays(one, relays)) : [];
+function withRelayVariants(relays: number): ControllerVariant[] {
+  return relays > 0 ? ownControllers.slice(-1).map((one) => withRelays(one, relays)) : [];
 }
 
-async function measure(zones: number, contenders: readonly Contender[]): Promise<void> {
+async function measure(zones: number, variants: readonly ControllerVariant[]): Promise<void> {
   const routes = Number(values.routes);
-  const runs: SessionResult[][] = contenders.map(() => []);
+  const runs: SessionResult[][] = variants.map(() => []);
   const faults: string[] = [];
   for (let run = 1; run <= Number(values.runs); run++)
-    for (const [i, contender] of contenders.entries()) {
-      process.stderr.write(`${zones} zones, run ${run}: ${contender.name}\n`);
+    for (const [i, variant] of variants.entries()) {
+      process.stderr.write(`${zones} zones, run ${run}: ${variant.name}\n`);
       const limit = Number(values.limit) * 1000;
-      const one = await runFleet(contender, { zones, routes, limit, nice: values.nice });
+      const one = await runFleet(variant, { zones, routes, limit, nice: values.nice });
       runs[i]?.push(one);
-      if (one.failure !== null) faults.push(`${contender.name}: ${one.failure}`);
+      if (one.failure !== null) faults.push(`${variant.name}: ${one.failure}`);
     }
   if (faults.length > 0) process.exitCode = 1;
-  const result = { zones, routes, names: contenders.map(({ name }) => name), rows: summarize(runs), faults };
+  const result = { zones, routes, names: variants.map(({ name }) => name), rows: summarize(runs), faults };
   results.push(result);
-  if (!values.json) console.log(`\n${fleetTable(result)}`);
+  if (!values.json) console.log(`\n${formatFleetTable(result)}`);
 }

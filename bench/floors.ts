@@ -15,15 +15,15 @@ import type { Server } from "ovsdb-client-ts/testing";
 import { startRelay, startStandalone } from "ovsdb-client-ts/testing";
 import { startLarge, startSmall } from "./ctl/databases.ts";
 import { summarize } from "./ctl/measure.ts";
-import { theirs } from "./ctl/scenarios.ts";
+import { findUpstreamProgram } from "./ctl/scenarios.ts";
 import type { Bar } from "./results/bars.ts";
 import { bar, barTable } from "./results/bars.ts";
-import { cpuOf } from "./sync/cpu.ts";
+import { readCpuTimeMs } from "./sync/cpu.ts";
 
 const RUNS = 7;
 const [NB, SB] = ["OVN_IC_Northbound", "OVN_IC_Southbound"];
 const ROUTE = ["availability_zone", "transit_switch", "ip_prefix", "nexthop", "origin", "route_table"];
-const { schemas } = theirs("ovn-ic-sbctl");
+const { schemas } = findUpstreamProgram("ovn-ic-sbctl");
 
 /** A client that parses nothing. */
 class Deaf implements Disposable {
@@ -81,7 +81,7 @@ async function timed(work: () => unknown): Promise<number> {
 }
 
 function runC(program: "ovn-ic-nbctl" | "ovn-ic-sbctl", { remote }: Server, words: readonly string[]): void {
-  const [file = "", ...first] = theirs(program).words;
+  const [file = "", ...first] = findUpstreamProgram(program).words;
   execFileSync(file, [...first, `--db=${remote}`, ...words], { stdio: "ignore" });
 }
 
@@ -159,13 +159,13 @@ let added = 2 ** 20;
 async function changes(server: Server, told: readonly Deaf[]): Promise<number> {
   using writer = new Deaf(server);
   await writer.ask("echo");
-  const before = cpuOf(server.pid);
+  const before = readCpuTimeMs(server.pid);
   for (let n = 0; n < 100; n++) {
     await Promise.all([writer.ask("transact", SB, insertRoute(added++)), ...told.map((zone) => zone.told())]);
     // Changes are rare: a server that is still busy with one does the next one cheaper.
     await delay(10);
   }
-  return cpuOf(server.pid) - before;
+  return readCpuTimeMs(server.pid) - before;
 }
 
 /** @param connected zones that have a connection to the source, for locks and transactions */

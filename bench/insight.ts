@@ -11,21 +11,21 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { measure, peakMemory } from "./ctl/measure.ts";
-import { theirs } from "./ctl/scenarios.ts";
-import { stopAll, Template } from "./sync/databases.ts";
+import { measureCommands, measurePeakMemory } from "./ctl/measure.ts";
+import { findUpstreamProgram } from "./ctl/scenarios.ts";
+import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");
 const words = process.argv.slice(2);
-const number = (name: string, otherwise: number) =>
+const readNumberOption = (name: string, otherwise: number) =>
   Number(words.find((word) => word.startsWith(`--${name}=`))?.split("=")[1] ?? otherwise);
-const ROUTES = number("routes", 100_000);
-const RUNS = number("runs", 3);
+const ROUTES = readNumberOption("routes", 100_000);
+const RUNS = readNumberOption("runs", 3);
 const COMMANDS = ["status", "status -v", "wait --all", "route explain 10.0.0.9", "route list"];
-const named = words.filter((word) => !word.startsWith("--"));
+const selectedCommands = words.filter((word) => !word.startsWith("--"));
 
-const template = await Template.make(
+const template = await DatabaseTemplate.make(
   {
     switches: 200,
     attached: 200,
@@ -59,23 +59,23 @@ try {
   const file = join(directory, "a.snap");
   const save = { name: "snapshot save", command: [...ours, "snapshot", "save", "--force", file] };
   run("snapshot", "save", file);
-  const contenders = [
-    { name: "C: ovn-ic-sbctl show", command: [...theirs("ovn-ic-sbctl").words, "show"] },
-    ...(named.length === 0 ? [save] : []),
-    ...(named.length === 0 ? COMMANDS : named).flatMap((line) => {
+  const variants = [
+    { name: "C: ovn-ic-sbctl show", command: [...findUpstreamProgram("ovn-ic-sbctl").words, "show"] },
+    ...(selectedCommands.length === 0 ? [save] : []),
+    ...(selectedCommands.length === 0 ? COMMANDS : selectedCommands).flatMap((line) => {
       const args = [...line.split(" "), ...(line.startsWith("wait") ? [] : ["--fail-on=never"])];
       const live = { name: line, command: [...ours, ...args] };
       const stored = { name: `${line} --from FILE`, command: [...ours, ...args, "--from", file] };
       return line.startsWith("wait") ? [live] : [live, stored];
     }),
   ];
-  const all = contenders.map((contender) => ({ ...contender, environment }));
-  const times = measure(all, RUNS);
-  for (const contender of all) {
-    const milliseconds = times.get(contender.name)?.median ?? Number.NaN;
-    const memory = await peakMemory(contender);
+  const all = variants.map((variant) => ({ ...variant, environment }));
+  const times = measureCommands(all, RUNS);
+  for (const variant of all) {
+    const milliseconds = times.get(variant.name)?.median ?? Number.NaN;
+    const memory = await measurePeakMemory(variant);
     console.log(
-      `${contender.name.padEnd(36)} ${milliseconds.toFixed(0).padStart(6)} ms ${memory.toFixed(0).padStart(5)} MB`,
+      `${variant.name.padEnd(36)} ${milliseconds.toFixed(0).padStart(6)} ms ${memory.toFixed(0).padStart(5)} MB`,
     );
   }
 } finally {

@@ -10,22 +10,22 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { availableParallelism, loadavg } from "node:os";
-import { ours } from "./sync/contender.ts";
-import { Template } from "./sync/databases.ts";
-import { routes } from "./sync/scenarios.ts";
-import type { Step } from "./sync/session.ts";
+import { nodeVariant } from "./sync/contender.ts";
+import { DatabaseTemplate } from "./sync/databases.ts";
+import { createRouteScenario } from "./sync/scenarios.ts";
+import type { BenchStep } from "./sync/session.ts";
 import { runSession } from "./sync/session.ts";
 import { STEPS } from "./sync/steps.ts";
 
-const number = (name: string, otherwise: number) =>
+const readNumberOption = (name: string, otherwise: number) =>
   Number(process.argv.find((word) => word.startsWith(`--${name}=`))?.split("=")[1] ?? otherwise);
-const ROUTES = number("routes", 1000);
-const ROUNDS = number("rounds", 5);
-const CLIENTS = number("clients", 50);
+const ROUTES = readNumberOption("routes", 1000);
+const ROUNDS = readNumberOption("rounds", 5);
+const CLIENTS = readNumberOption("clients", 50);
 
-const port = await freePort();
-const base = ours();
-const contender: typeof base = {
+const port = await findFreePort();
+const base = nodeVariant();
+const variant: typeof base = {
   ...base,
   command: (servers, directory) => {
     const command = base.command(servers, directory);
@@ -34,7 +34,7 @@ const contender: typeof base = {
 };
 
 /** Each opens the page, and then reads whatever comes; a line is said when all have. */
-const READERS = `
+const SSE_CLIENTS_SCRIPT = `
   const at = "http://127.0.0.1:${port}/";
   const follow = async () => {
     const page = await (await fetch(at)).text();
@@ -49,7 +49,7 @@ const READERS = `
 
 const samples = new Map<string, number[]>();
 const measured =
-  (who: string): Step =>
+  (who: string): BenchStep =>
   (session) => {
     return STEPS.route({
       ...session,
@@ -59,8 +59,8 @@ const measured =
       },
     });
   };
-const watched: Step = async (session) => {
-  const readers = spawn("nice", ["-n", "10", process.execPath, "-e", READERS], {
+const measureWithClients: BenchStep = async (session) => {
+  const readers = spawn("nice", ["-n", "10", process.execPath, "-e", SSE_CLIENTS_SCRIPT], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   try {
@@ -71,16 +71,16 @@ const watched: Step = async (session) => {
   }
 };
 
-const scenario = routes(ROUTES);
-const template = await Template.make(scenario.world, contender.schemas);
+const scenario = createRouteScenario(ROUTES);
+const template = await DatabaseTemplate.make(scenario.dataset, variant.schemas);
 try {
   const rounds = Array.from({ length: ROUNDS }, (_, n) => [
     [`alone ${n}`, measured("alone")] as const,
-    [`watched ${n}`, watched] as const,
+    [`watched ${n}`, measureWithClients] as const,
   ]);
   // The first changes are slower, whoever looks.
   const steps = Object.fromEntries([["warm", measured("warm")] as const, ...rounds.flat()]);
-  const { failure } = await runSession(contender, template, scenario.world, steps, 60_000);
+  const { failure } = await runSession(variant, template, scenario.dataset, steps, 60_000);
   if (failure !== null) throw new Error(failure);
 } finally {
   template.remove();
@@ -100,7 +100,7 @@ function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 }
 
-async function freePort(): Promise<number> {
+async function findFreePort(): Promise<number> {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const address = server.address();

@@ -16,14 +16,14 @@ import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { openTopology, startBrowser } from "../test/harness/programs/browser.ts";
-import { stopAll, Template } from "./sync/databases.ts";
+import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");
-const option = (name: string) =>
+const readOption = (name: string) =>
   process.argv.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
-const RUNS = Number(option("runs") ?? 5);
-const given = option("page");
+const RUNS = Number(readOption("runs") ?? 5);
+const given = readOption("page");
 
 const directory = mkdtempSync(join(tmpdir(), "ov-bench-page-"));
 const file = given ?? join(directory, "topology.html");
@@ -33,11 +33,11 @@ try {
   console.log(`load of the machine: ${loadavg()[0]?.toFixed(1)} on ${availableParallelism()} processors\n`);
   const browser = await startBrowser();
   try {
-    const looks: Look[] = [];
-    for (let run = 0; run < RUNS; run++) looks.push(await look(browser));
+    const looks: PageTimings[] = [];
+    for (let run = 0; run < RUNS; run++) looks.push(await measurePage(browser));
     console.log(`${"".padEnd(34)}elapsed  processor  (ms, median of ${RUNS})`);
     for (const name of Object.keys(looks[0] ?? {})) {
-      const median = (which: keyof Time) => {
+      const median = (which: keyof Timing) => {
         const times = looks.map((one) => one[name]?.[which] ?? Number.NaN).sort((a, b) => a - b);
         return times[times.length >> 1]?.toFixed(0) ?? "";
       };
@@ -52,7 +52,7 @@ try {
 
 /** Real databases, a zone's own ones among them, as the command reads them. */
 async function writePage(): Promise<void> {
-  const template = await Template.make(
+  const template = await DatabaseTemplate.make(
     {
       switches: 200,
       attached: 200,
@@ -86,41 +86,41 @@ async function writePage(): Promise<void> {
 }
 
 /** Milliseconds. */
-interface Time {
+interface Timing {
   readonly elapsed: number;
   readonly processor: number;
 }
 
-type Look = Readonly<Record<string, Time>>;
+type PageTimings = Readonly<Record<string, Timing>>;
 
 /** One visit. */
-async function look(browser: Browser): Promise<Look> {
+async function measurePage(browser: Browser): Promise<PageTimings> {
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
   try {
-    const opening = await tasksOf(browser, page, () => openTopology(page, file));
-    const matrix = await tasksOf(browser, page, async () => {
+    const opening = await traceTasks(browser, page, () => openTopology(page, file));
+    const matrix = await traceTasks(browser, page, async () => {
       await page.mouse.move(700, 500);
       for (let i = 0; i < 40; i++) await page.mouse.wheel(i % 2 === 0 ? 40 : 0, 120);
     });
-    const search = await tasksOf(browser, page, () =>
+    const search = await traceTasks(browser, page, () =>
       page.getByRole("combobox").pressSequentially("10.0.9.9"),
     );
     await page.keyboard.press("Escape");
-    const open = await tasksOf(browser, page, () =>
+    const open = await traceTasks(browser, page, () =>
       page.getByRole("link", { name: "ts7", exact: true }).click(),
     );
-    const picture = await tasksOf(browser, page, async () => {
+    const picture = await traceTasks(browser, page, async () => {
       await page.mouse.move(640, 300);
       await page.mouse.down();
       for (let i = 0; i < 60; i++) await page.mouse.move(640, 300 + ((i * 20) % 300));
       await page.mouse.up();
     });
     return {
-      "until it answers": all(opening),
-      "longest task: matrix moves": longest(matrix),
-      "longest task: search": longest(search),
-      "longest task: a switch opens": longest(open),
-      "longest task: its picture moves": longest(picture),
+      "until it answers": totalTiming(opening),
+      "longest task: matrix moves": longestTask(matrix),
+      "longest task: search": longestTask(search),
+      "longest task: a switch opens": longestTask(open),
+      "longest task: its picture moves": longestTask(picture),
     };
   } finally {
     await page.close();
@@ -128,7 +128,7 @@ async function look(browser: Browser): Promise<Look> {
 }
 
 /** From the beginning of the first task to the end of the last one that is long enough to be felt. */
-function all(tasks: readonly Task[]): Time {
+function totalTiming(tasks: readonly Task[]): Timing {
   const felt = tasks.filter(({ elapsed }) => elapsed >= 50);
   const [first, last] = [tasks[0], felt.at(-1)];
   if (first === undefined || last === undefined) return { elapsed: 0, processor: 0 };
@@ -140,14 +140,14 @@ function all(tasks: readonly Task[]): Time {
   };
 }
 
-function longest(tasks: readonly Task[]): Time {
+function longestTask(tasks: readonly Task[]): Timing {
   return {
     elapsed: Math.max(0, ...tasks.map(({ elapsed }) => elapsed)),
     processor: Math.max(0, ...tasks.map(({ processor }) => processor)),
   };
 }
 
-interface Task extends Time {
+interface Task extends Timing {
   readonly start: number;
 }
 
@@ -163,7 +163,7 @@ interface TraceEvent {
 }
 
 /** What the page's own thread does meanwhile: while it is at one task, it answers nobody. */
-async function tasksOf(browser: Browser, page: Page, work: () => Promise<unknown>): Promise<Task[]> {
+async function traceTasks(browser: Browser, page: Page, work: () => Promise<unknown>): Promise<Task[]> {
   await browser.startTracing(page, { categories: ["toplevel", "disabled-by-default-devtools.timeline"] });
   await work();
   await page.evaluate(() => new Promise((resolve) => requestIdleCallback(resolve)));

@@ -16,16 +16,16 @@ import { setTimeout as delay } from "node:timers/promises";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { nb } from "../src/core/schema/nb.ts";
 import { startSandbox } from "../src/sandbox/index.ts";
-import { commands } from "../test/harness/words.ts";
+import { joinCtlCommands } from "../test/harness/words.ts";
 
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");
-const argument = (name: string, otherwise: string) =>
+const readOption = (name: string, otherwise: string) =>
   process.argv.find((word) => word.startsWith(`--${name}=`))?.split("=")[1] ?? otherwise;
-const CLIENTS = argument("clients", "500");
-const SECONDS = Number(argument("seconds", "60"));
-const ROUNDS = Number(argument("rounds", "2"));
-const DIST = argument("dist", join(root, "dist"));
+const CLIENTS = readOption("clients", "500");
+const SECONDS = Number(readOption("seconds", "60"));
+const ROUNDS = Number(readOption("rounds", "2"));
+const DIST = readOption("dist", join(root, "dist"));
 const withRoutes = !process.argv.includes("--port-only");
 
 const sandbox = await startSandbox({ azs: ["az1"], routes: true });
@@ -40,7 +40,7 @@ const other = startDaemon(otherLog, {
   ...env,
   ...Object.fromEntries(variables.map((name) => [name, "unix:none"])),
 });
-const witness = await OvsdbClient.connect({ remotes: sandbox.icSb, database: "OVN_IC_Southbound" });
+const observer = await OvsdbClient.connect({ remotes: sandbox.icSb, database: "OVN_IC_Southbound" });
 
 /** What is seen in one phase. */
 interface Phase {
@@ -51,29 +51,29 @@ interface Phase {
   cpu: number;
 }
 
-const KINDS = ["quiet", "elsewhere", "rude"] as const;
-type Kind = (typeof KINDS)[number];
+const PHASE_KINDS = ["quiet", "elsewhere", "rude"] as const;
+type PhaseKind = (typeof PHASE_KINDS)[number];
 
 try {
-  const port = await portOf(log);
-  const otherPort = await portOf(otherLog);
+  const port = await readMetricsPort(log);
+  const otherPort = await readMetricsPort(otherLog);
   if (withRoutes) await connectRouter();
   await probe(port);
-  const phases: Record<Kind, Phase[]> = { quiet: [], elsewhere: [], rude: [] };
-  const start = rss();
+  const phases: Record<PhaseKind, Phase[]> = { quiet: [], elsewhere: [], rude: [] };
+  const start = readRss();
   console.log(`${CLIENTS} rude clients, ${ROUNDS} times ${SECONDS} s; RSS before ${start.toFixed(0)} MiB`);
   for (let round = 0; round < ROUNDS; round++) {
-    for (const kind of KINDS) {
-      const clients = kind === "quiet" ? null : rudeClients(kind === "rude" ? port : otherPort);
+    for (const kind of PHASE_KINDS) {
+      const clients = kind === "quiet" ? null : startAbusiveClients(kind === "rude" ? port : otherPort);
       // The first seconds of both are alike: nobody is measured while a process starts.
       await delay(2000);
       const phase = await measure(port);
       phases[kind].push(phase);
-      const came = clients === null ? "" : `, ${await gone(clients)} connections`;
-      console.log(`${kind}: ${describe(phase)}, RSS up to +${(phase.peak - start).toFixed(0)} MiB${came}`);
+      const came = clients === null ? "" : `, ${await stopClients(clients)} connections`;
+      console.log(`${kind}: ${formatPhase(phase)}, RSS up to +${(phase.peak - start).toFixed(0)} MiB${came}`);
     }
   }
-  const routes = (kind: Kind) => median(phases[kind].flatMap((phase) => phase.routes));
+  const routes = (kind: PhaseKind) => median(phases[kind].flatMap((phase) => phase.routes));
   if (withRoutes) {
     for (const kind of ["quiet", "elsewhere"] as const)
       console.log(`route, rude / ${kind}: ${(routes("rude") / routes(kind)).toFixed(2)}`);
@@ -81,16 +81,16 @@ try {
 } finally {
   daemon.kill("SIGTERM");
   other.kill("SIGTERM");
-  await witness.close();
+  await observer.close();
   await sandbox.stop();
 }
 
 async function measure(port: number): Promise<Phase> {
   const phase: Phase = { probes: [], unanswered: 0, routes: [], peak: 0, cpu: 0 };
   const end = performance.now() + SECONDS * 1000;
-  const cpu = ticks();
+  const cpu = readCpuTicks();
   const watch = setInterval(() => {
-    phase.peak = Math.max(phase.peak, rss());
+    phase.peak = Math.max(phase.peak, readRss());
   }, 100);
   const probing = (async () => {
     const under: Promise<void>[] = [];
@@ -108,11 +108,11 @@ async function measure(port: number): Promise<Phase> {
   if (withRoutes) await makeRoutes(end, phase.routes);
   await probing;
   clearInterval(watch);
-  phase.cpu = (ticks() - cpu) / SECONDS;
+  phase.cpu = (readCpuTicks() - cpu) / SECONDS;
   return phase;
 }
 
-function describe({ probes, unanswered, routes, cpu }: Phase): string {
+function formatPhase({ probes, unanswered, routes, cpu }: Phase): string {
   const ms = (values: readonly number[], part: number) => `${quantile(values, part).toFixed(1)} ms`;
   const parts = [
     `${probes.length} probes answered, median ${ms(probes, 0.5)}, worst ${ms(probes, 1)}, ${unanswered} not within 2 s`,
@@ -133,13 +133,13 @@ async function probe(port: number): Promise<number> {
   return performance.now() - began;
 }
 
-function rudeClients(port: number): ChildProcess {
+function startAbusiveClients(port: number): ChildProcess {
   const script = [join(root, "scripts/run-ts.mjs"), join(root, "bench/rude/clients.ts")];
   return spawn(process.execPath, [...script, String(port), CLIENTS], { stdio: ["pipe", "pipe", "inherit"] });
 }
 
 /** Ends them; gives how many connections they made. */
-async function gone(clients: ChildProcess): Promise<string> {
+async function stopClients(clients: ChildProcess): Promise<string> {
   let said = "";
   clients.stdout?.on("data", (chunk: Buffer) => {
     said += chunk.toString();
@@ -155,7 +155,7 @@ function startDaemon(file: string, environment: NodeJS.ProcessEnv): ChildProcess
   return spawn(process.execPath, [join(DIST, "ovn-ic.cjs"), ...words], { env: environment, stdio: "ignore" });
 }
 
-async function portOf(file: string): Promise<number> {
+async function readMetricsPort(file: string): Promise<number> {
   for (;;) {
     const [, port] = /metrics at http:\/\/127\.0\.0\.1:(\d+)\//.exec(read(file)) ?? [];
     if (port !== undefined) return Number(port);
@@ -168,7 +168,7 @@ async function connectRouter(): Promise<void> {
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
   await nbctl("--timeout=60", "wait-until", "Logical_Switch", "ts1");
   await nbctl(
-    ...commands(
+    ...joinCtlCommands(
       "lr-add lr1",
       "lrp-add lr1 lr1-net aa:aa:aa:aa:aa:01 10.0.1.1/24",
       "lrp-add lr1 lr1-ts1 aa:aa:aa:aa:aa:02 169.254.100.1/24",
@@ -178,7 +178,7 @@ async function connectRouter(): Promise<void> {
       "lsp-set-options ts1-lr1 router-port=lr1-ts1",
     ),
   );
-  await advertised("10.0.1.1/24");
+  await waitForAdvertisement("10.0.1.1/24");
   // Which would have more to do than the controller, and is not what is measured.
   sandbox.processes.get("az1/northd")?.kill("SIGSTOP");
 }
@@ -197,7 +197,7 @@ async function makeRoutes(end: number, times: number[]): Promise<void> {
     const made = add.insert("Logical_Router_Static_Route", { ip_prefix: prefix, nexthop: "10.0.1.9" });
     add.mutate("Logical_Router", router, "static_routes", "insert", [made]);
     const began = performance.now();
-    const [result] = await Promise.all([add.commit(), advertised(prefix)]);
+    const [result] = await Promise.all([add.commit(), waitForAdvertisement(prefix)]);
     times.push(performance.now() - began);
     if (result.status !== "committed") throw new Error(`a route was not made: ${result.status}`);
     const remove = replica.transaction();
@@ -210,7 +210,7 @@ async function makeRoutes(end: number, times: number[]): Promise<void> {
 }
 
 /** Waits until a route is in the global database. */
-async function advertised(prefix: string): Promise<void> {
+async function waitForAdvertisement(prefix: string): Promise<void> {
   const rows = [{ ip_prefix: prefix }];
   const where = [["ip_prefix", "==", prefix]];
   const wait = {
@@ -223,7 +223,7 @@ async function advertised(prefix: string): Promise<void> {
     timeout: 60_000,
   };
   const reply = JSON.stringify(
-    await witness.session.request("transact", [witness.database, wait], { wait: true }),
+    await observer.session.request("transact", [observer.database, wait], { wait: true }),
   );
   if (reply.includes("error")) throw new Error(reply);
 }
@@ -237,14 +237,14 @@ function read(path: string): string {
 }
 
 /** CPU time of the controller, in hundredths of a second (proc(5), /proc/PID/stat, fields 14 and 15). */
-function ticks(): number {
+function readCpuTicks(): number {
   const stat = read(`/proc/${daemon.pid}/stat`);
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   return Number(fields[11]) + Number(fields[12]);
 }
 
 /** Memory of the controller in MiB. */
-function rss(): number {
+function readRss(): number {
   return Number(/^VmRSS:\s+(\d+)/m.exec(read(`/proc/${daemon.pid}/status`))?.[1]) / 1024;
 }
 

@@ -14,13 +14,13 @@
  */
 import { execFileSync } from "node:child_process";
 import { parseArgs } from "node:util";
-import type { Contender } from "./sync/contender.ts";
-import { contenderAt, natives, ours } from "./sync/contender.ts";
-import { Template } from "./sync/databases.ts";
-import type { Row } from "./sync/report.ts";
+import type { ControllerVariant } from "./sync/contender.ts";
+import { findNativeVariants, nodeVariant, variantFromPath } from "./sync/contender.ts";
+import { DatabaseTemplate } from "./sync/databases.ts";
+import type { MetricRow } from "./sync/report.ts";
 import { describeMachine, formatTable, summarize } from "./sync/report.ts";
-import type { Scenario } from "./sync/scenarios.ts";
-import { routes, SCENARIOS } from "./sync/scenarios.ts";
+import type { SyncScenario } from "./sync/scenarios.ts";
+import { createRouteScenario, SCENARIOS } from "./sync/scenarios.ts";
 import type { SessionResult } from "./sync/session.ts";
 import { runSession } from "./sync/session.ts";
 import { STEPS } from "./sync/steps.ts";
@@ -47,48 +47,54 @@ interface ScenarioResult {
   readonly scenario: string;
   /** In words. */
   readonly title: string;
-  readonly rows: readonly Row[];
+  readonly rows: readonly MetricRow[];
   /** What went wrong, for people. */
   readonly faults: readonly string[];
 }
 
-function chosen(): Scenario[] {
+function selectScenarios(): SyncScenario[] {
   const named = scenarioNames.map((name) => {
     const found = SCENARIOS.find((one) => one.name === name);
     if (found !== undefined) return found;
     throw new Error(`no scenario ${name}; there are ${SCENARIOS.map((one) => one.name).join(", ")}`);
   });
-  const counted = values.routes.flatMap((text) => text.split(",")).map((text) => routes(Number(text)));
+  const counted = values.routes
+    .flatMap((text) => text.split(","))
+    .map((text) => createRouteScenario(Number(text)));
   const some = [...named, ...counted];
   return some.length > 0 ? some : SCENARIOS.filter(({ large }) => values.full || !large);
 }
 
 /** Whether it was asked for by name. */
-function isNamed(scenario: Scenario): boolean {
+function isSelected(scenario: SyncScenario): boolean {
   return scenarioNames.includes(scenario.name) || values.routes.length > 0;
 }
 
-async function measure(scenario: Scenario, contenders: readonly Contender[]): Promise<ScenarioResult> {
-  const results: SessionResult[][] = contenders.map(() => []);
+async function measure(
+  scenario: SyncScenario,
+  variants: readonly ControllerVariant[],
+): Promise<ScenarioResult> {
+  const results: SessionResult[][] = variants.map(() => []);
   const wanted = values.steps?.split(",");
   const names = scenario.steps.filter((name) => wanted?.includes(name) !== false);
   const steps = Object.fromEntries(names.map((name) => [name, STEPS[name]]));
-  const templates = new Map<string, Template>();
+  const templates = new Map<string, DatabaseTemplate>();
   try {
-    for (const { schemas } of contenders) {
-      if (!templates.has(schemas)) templates.set(schemas, await Template.make(scenario.world, schemas));
+    for (const { schemas } of variants) {
+      if (!templates.has(schemas))
+        templates.set(schemas, await DatabaseTemplate.make(scenario.dataset, schemas));
     }
     // The first C program, which is measured everywhere.
-    const first = contenders.length - values.against.length;
+    const first = variants.length - values.against.length;
     const runs = Number(values.runs ?? (scenario.large ? (scenario.bar ? 2 : 1) : 3));
     for (let run = 0; run < runs; run++) {
-      for (const [i, contender] of contenders.entries()) {
-        if (i > first && !scenario.bar && !isNamed(scenario)) continue;
-        const template = templates.get(contender.schemas);
+      for (const [i, variant] of variants.entries()) {
+        if (i > first && !scenario.bar && !isSelected(scenario)) continue;
+        const template = templates.get(variant.schemas);
         if (template === undefined) continue;
         const limit = Number(values.limit) * 1000;
-        process.stderr.write(`${scenario.name}, run ${run + 1}: ${contender.name}\n`);
-        results[i]?.push(await runSession(contender, template, scenario.world, steps, limit));
+        process.stderr.write(`${scenario.name}, run ${run + 1}: ${variant.name}\n`);
+        results[i]?.push(await runSession(variant, template, scenario.dataset, steps, limit));
       }
     }
   } finally {
@@ -96,13 +102,17 @@ async function measure(scenario: Scenario, contenders: readonly Contender[]): Pr
   }
   return {
     scenario: scenario.name,
-    title: describe(scenario),
+    title: describeScenario(scenario),
     rows: summarize(results),
-    faults: contenders.flatMap(({ name }, i) => faultsOf(name, results[i] ?? [], results[0] ?? [])),
+    faults: variants.flatMap(({ name }, i) => listRunErrors(name, results[i] ?? [], results[0] ?? [])),
   };
 }
 
-function faultsOf(name: string, runs: readonly SessionResult[], first: readonly SessionResult[]): string[] {
+function listRunErrors(
+  name: string,
+  runs: readonly SessionResult[],
+  first: readonly SessionResult[],
+): string[] {
   const expected = first.find(({ failure }) => failure === null)?.digest ?? "";
   return runs.flatMap(({ failure, digest }) => {
     if (failure !== null) return [`${name}: ${failure}`];
@@ -112,8 +122,8 @@ function faultsOf(name: string, runs: readonly SessionResult[], first: readonly 
   });
 }
 
-function describe({ name, world }: Scenario): string {
-  const { switches, attached, otherZones, portsPerZone, unrelated } = world;
+function describeScenario({ name, dataset }: SyncScenario): string {
+  const { switches, attached, otherZones, portsPerZone, unrelated } = dataset;
   const zones =
     otherZones > 1 || portsPerZone > 1
       ? [`${otherZones} other zones with ${portsPerZone} ports on each`]
@@ -121,25 +131,25 @@ function describe({ name, world }: Scenario): string {
   const beside = unrelated > 0 ? [`${unrelated} ports and as many bindings beside`] : [];
   const own =
     attached === switches ? `${switches} switches` : `${switches} switches, attached to ${attached}`;
-  return [`${name}: ${world.routes} routes on ${own}`, ...zones, ...beside].join("; ");
+  return [`${name}: ${dataset.routes} routes on ${own}`, ...zones, ...beside].join("; ");
 }
 
-const contenders = [
-  ours(undefined, undefined, values.profile),
-  ...natives(),
-  ...(values.alone ? [] : values.against.map(contenderAt)),
+const variants = [
+  nodeVariant(undefined, undefined, values.profile),
+  ...findNativeVariants(),
+  ...(values.alone ? [] : values.against.map(variantFromPath)),
 ];
-const names = contenders.map(({ name }) => name);
+const names = variants.map(({ name }) => name);
 const results: ScenarioResult[] = [];
-for (const scenario of chosen()) {
-  const result = await measure(scenario, contenders);
+for (const scenario of selectScenarios()) {
+  const result = await measure(scenario, variants);
   results.push(result);
   if (values.json) continue;
   console.log(`\n### ${result.title}\n`);
   console.log(formatTable(names, result.rows));
   for (const fault of result.faults) console.log(`\nFAULT ${fault}`);
 }
-const versions = contenders.map((one) => one.version());
+const versions = variants.map((one) => one.version());
 const machine = describeMachine();
 const server = execFileSync("ovsdb-server", ["--version"], { encoding: "utf8" }).split("\n")[0];
 if (values.json) console.log(JSON.stringify({ machine, names, versions, server, results }));

@@ -5,19 +5,19 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openTopology, startBrowser } from "../test/harness/programs/browser.ts";
-import { startCities } from "../test/harness/zones/cities.ts";
+import { startDemoFleet } from "../test/harness/zones/cities.ts";
 
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");
 
-const PICTURES = [
+const SCREENSHOTS = [
   { name: "overview", hash: "", colorScheme: "light" },
   { name: "route", hash: "#/route/10.6.16.0%2F24", colorScheme: "light" },
   { name: "zone", hash: "#/zone/mad1", colorScheme: "dark" },
 ] as const;
 
 const directory = mkdtempSync(join(tmpdir(), "ic-screenshots-"));
-const sandbox = await startCities(root);
+const sandbox = await startDemoFleet(root);
 try {
   const page = execFileSync(join(root, "bin/ovn-ic"), ["topology", "--format=html"], {
     env: { ...process.env, ...sandbox.env },
@@ -27,7 +27,7 @@ try {
   writeFileSync(file, page);
   const browser = await startBrowser();
   try {
-    for (const { name, hash, colorScheme } of PICTURES) {
+    for (const { name, hash, colorScheme } of SCREENSHOTS) {
       const viewport = { width: 1280, height: 800 };
       const view = await browser.newPage({ viewport, colorScheme, deviceScaleFactor: 1.5 });
       await openTopology(view, file, hash);

@@ -7,17 +7,17 @@ import { startStandalone } from "ovsdb-client-ts/testing";
 export const SIZES = { routes: 100_000, switches: 100_000 } as const;
 
 /** What `show` prints of an interconnection, of ten zones each. */
-export interface Shown {
+export interface ShowSize {
   readonly gatewaysPerZone: number;
   readonly portsPerZone: number;
 }
 
-export const SHOWN: readonly Shown[] = [
+export const SHOW_SIZES: readonly ShowSize[] = [
   { gatewaysPerZone: 4, portsPerZone: 200 },
   { gatewaysPerZone: 40, portsPerZone: 2000 },
 ];
 
-const ZONES = 10;
+const ZONE_COUNT = 10;
 
 const ROWS_PER_TRANSACTION = 5000;
 
@@ -28,7 +28,7 @@ const ROWS_PER_TRANSACTION = 5000;
  */
 export async function startSmall(schemas: string) {
   const server = await startStandalone({ schema: `${schemas}/ovn-ic-nb.ovsschema` });
-  await fill(server.remote, "OVN_IC_Northbound", function* () {
+  await populateDatabase(server.remote, "OVN_IC_Northbound", function* () {
     for (let n = 0; n < 5; n++) yield (txn) => txn.insert("Transit_Switch", { name: `ts${n}` });
   });
   return server;
@@ -37,30 +37,33 @@ export async function startSmall(schemas: string) {
 /** A server with many transit switches. */
 export async function startManySwitches(schemas: string) {
   const server = await startStandalone({ schema: `${schemas}/ovn-ic-nb.ovsschema` });
-  await fill(server.remote, "OVN_IC_Northbound", function* () {
+  await populateDatabase(server.remote, "OVN_IC_Northbound", function* () {
     for (let n = 0; n < SIZES.switches; n++) yield (txn) => txn.insert("Transit_Switch", { name: `ts${n}` });
   });
   return server;
 }
 
 /** A server as of a large interconnection: routes beside what is shown. */
-export async function startLarge(schemas: string, shown: Shown) {
+export async function startLarge(schemas: string, size: ShowSize) {
   const server = await startStandalone({ schema: `${schemas}/ovn-ic-sb.ovsschema` });
-  const zones = Array.from({ length: ZONES }, (_, zone) => `az${zone}`);
-  await fill(server.remote, "OVN_IC_Southbound", function* () {
+  const zones = Array.from({ length: ZONE_COUNT }, (_, zone) => `az${zone}`);
+  await populateDatabase(server.remote, "OVN_IC_Southbound", function* () {
     for (const name of zones) yield (txn) => txn.insert("Availability_Zone", { name });
   });
   const client = await OvsdbClient.connect({ remotes: server.remote, database: "OVN_IC_Southbound" });
   const rows = await client.select("Availability_Zone", { columns: ["name"] });
   await client.close();
   const uuids = zones.map((name) => rows.find((row) => row.name === name)?._uuid ?? "");
-  await fill(server.remote, "OVN_IC_Southbound", () => southbound(uuids, shown));
+  await populateDatabase(server.remote, "OVN_IC_Southbound", () => generateSouthboundWrites(uuids, size));
   return server;
 }
 
 type Write = (txn: Transaction<OvsSchema>) => unknown;
 
-function* southbound(zones: readonly string[], { gatewaysPerZone, portsPerZone }: Shown): Generator<Write> {
+function* generateSouthboundWrites(
+  zones: readonly string[],
+  { gatewaysPerZone, portsPerZone }: ShowSize,
+): Generator<Write> {
   for (const [zone, availability_zone] of zones.entries()) {
     for (let n = 0; n < gatewaysPerZone; n++) {
       yield (txn) => {
@@ -88,7 +91,11 @@ function* southbound(zones: readonly string[], { gatewaysPerZone, portsPerZone }
   }
 }
 
-async function fill(remotes: string, database: string, writes: () => Iterable<Write>): Promise<void> {
+async function populateDatabase(
+  remotes: string,
+  database: string,
+  writes: () => Iterable<Write>,
+): Promise<void> {
   const client = await OvsdbClient.connect({ remotes, database });
   let txn = client.transaction();
   let rows = 0;

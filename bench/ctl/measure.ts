@@ -4,7 +4,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
 /** A program with its arguments, and what it reads from stdin. */
-export interface Contender {
+export interface CommandUnderTest {
   readonly name: string;
   readonly command: readonly string[];
   readonly input?: string;
@@ -12,7 +12,7 @@ export interface Contender {
 }
 
 /** What several measurements of one thing say. */
-export interface Summary {
+export interface SampleSummary {
   readonly median: number;
   /** Half of the measurements lie between these. */
   readonly from: number;
@@ -24,7 +24,7 @@ const environment = { ...process.env };
 delete environment.NODE_EXTRA_CA_CERTS;
 
 /** Milliseconds from start to end. @throws Error if the program fails. */
-function time({ name, command, input, environment: more }: Contender): number {
+function timeCommand({ name, command, input, environment: more }: CommandUnderTest): number {
   const [program = "", ...args] = command;
   const begin = performance.now();
   const { status, stderr } = spawnSync(program, args, {
@@ -38,30 +38,30 @@ function time({ name, command, input, environment: more }: Contender): number {
 }
 
 /** Milliseconds, by name: the contenders take turns, so that all of them have the same noise. */
-export function measure(
-  contenders: readonly Contender[],
+export function measureCommands(
+  variants: readonly CommandUnderTest[],
   runs: number,
   before: () => void = () => {},
-): ReadonlyMap<string, Summary> {
-  const samples = new Map(contenders.map(({ name }) => [name, [] as number[]]));
+): ReadonlyMap<string, SampleSummary> {
+  const samples = new Map(variants.map(({ name }) => [name, [] as number[]]));
   for (let run = 0; run < runs; run++) {
-    for (const contender of contenders) {
+    for (const variant of variants) {
       before();
-      samples.get(contender.name)?.push(time(contender));
+      samples.get(variant.name)?.push(timeCommand(variant));
     }
   }
   return new Map([...samples].map(([name, values]) => [name, summarize(values)]));
 }
 
 /** @param values at least one */
-export function summarize(values: readonly number[]): Summary {
+export function summarize(values: readonly number[]): SampleSummary {
   const sorted = values.toSorted((a, b) => a - b);
   const at = (part: number) => sorted[Math.floor(sorted.length * part)] ?? Number.NaN;
   return { median: at(0.5), from: at(0.25), to: at(0.75) };
 }
 
 /** Peak resident memory in MB: the high-water mark that the kernel keeps, read until the program ends. */
-export function peakMemory({ name, command, environment: more }: Contender): Promise<number> {
+export function measurePeakMemory({ name, command, environment: more }: CommandUnderTest): Promise<number> {
   const [program = "", ...args] = command;
   const child = spawn(program, args, {
     env: { ...environment, ...more },

@@ -6,33 +6,33 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Program as CProgram } from "../foreign.ts";
 import { programAt } from "../foreign.ts";
-import type { Shown } from "./databases.ts";
+import type { ShowSize } from "./databases.ts";
 import { SIZES } from "./databases.ts";
-import type { Contender, Summary } from "./measure.ts";
-import { measure, peakMemory, summarize } from "./measure.ts";
+import type { CommandUnderTest, SampleSummary } from "./measure.ts";
+import { measureCommands, measurePeakMemory, summarize } from "./measure.ts";
 
 const RUNS = 21;
-const FEW_RUNS = 3;
+const SLOW_SCENARIO_RUNS = 3;
 /** Of a program by a shell, one after the other. */
 const CALLS = 200;
 
-export interface Result {
+export interface CtlBenchResult {
   readonly what: string;
   readonly unit: "ms" | "MB";
-  readonly ours: Summary;
+  readonly ours: SampleSummary;
   /** Our programs as one executable, where that was built and measured. */
-  readonly native: Summary | null;
-  readonly c: Summary;
+  readonly native: SampleSummary | null;
+  readonly c: SampleSummary;
   /** `node -e 0`, where it was measured alongside. */
-  readonly node: Summary | null;
+  readonly node: SampleSummary | null;
 }
 
 /** The same thing done by ours and by the C program. */
-interface Scenario {
+interface CtlScenario {
   readonly what: string;
-  readonly ours: Omit<Contender, "name">;
-  readonly native: Omit<Contender, "name"> | null;
-  readonly c: Omit<Contender, "name">;
+  readonly ours: Omit<CommandUnderTest, "name">;
+  readonly native: Omit<CommandUnderTest, "name"> | null;
+  readonly c: Omit<CommandUnderTest, "name">;
 }
 
 type Program = "ovn-ic-nbctl" | "ovn-ic-sbctl";
@@ -40,14 +40,16 @@ type Program = "ovn-ic-nbctl" | "ovn-ic-sbctl";
 const node = process.execPath;
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");
-const ours = (program: Program) => [node, join(root, `bin/${program}`)];
-const natives = join(root, "dist/native");
-const native = (program: Program, rest: Omit<Contender, "name">) =>
-  existsSync(natives) ? { ...rest, command: [join(natives, program), ...rest.command] } : null;
+const nodeCommand = (program: Program) => [node, join(root, `bin/${program}`)];
+const nativeDirectory = join(root, "dist/native");
+const nativeCommand = (program: Program, rest: Omit<CommandUnderTest, "name">) =>
+  existsSync(nativeDirectory)
+    ? { ...rest, command: [join(nativeDirectory, program), ...rest.command] }
+    : null;
 const against = process.argv.find((word) => word.startsWith("--against="))?.replace("--against=", "");
 
 /** A C program, and the schemas of its release. */
-export function theirs(program: Program): CProgram {
+export function findUpstreamProgram(program: Program): CProgram {
   const found = (against === undefined ? ["/usr/bin", "/usr/local/bin"] : [against])
     .map((dir) => join(dir, program))
     .find((path) => existsSync(path));
@@ -56,27 +58,27 @@ export function theirs(program: Program): CProgram {
 }
 
 /** Both programs with the same words. */
-function both(what: string, program: Program, words: readonly string[]): Scenario {
+function createScenario(what: string, program: Program, words: readonly string[]): CtlScenario {
   return {
     what,
-    ours: { command: [...ours(program), ...words] },
-    native: native(program, { command: words }),
-    c: { command: [...theirs(program).words, ...words] },
+    ours: { command: [...nodeCommand(program), ...words] },
+    native: nativeCommand(program, { command: words }),
+    c: { command: [...findUpstreamProgram(program).words, ...words] },
   };
 }
 
-function compare(
-  scenarios: readonly Scenario[],
+function runScenario(
+  scenarios: readonly CtlScenario[],
   runs: number,
   options: { before?: () => void; withNode?: boolean } = {},
-): Result[] {
-  const contenders: Contender[] = scenarios.flatMap((scenario) => [
+): CtlBenchResult[] {
+  const variants: CommandUnderTest[] = scenarios.flatMap((scenario) => [
     { name: `ours ${scenario.what}`, ...scenario.ours },
     ...(scenario.native === null ? [] : [{ name: `native ${scenario.what}`, ...scenario.native }]),
     { name: `c ${scenario.what}`, ...scenario.c },
   ]);
-  if (options.withNode === true) contenders.unshift({ name: "node", command: [node, "-e", "0"] });
-  const times = measure(contenders, runs, options.before);
+  if (options.withNode === true) variants.unshift({ name: "node", command: [node, "-e", "0"] });
+  const times = measureCommands(variants, runs, options.before);
   const of = (name: string) => times.get(name) ?? summarize([]);
   return scenarios.map(({ what }) => ({
     what,
@@ -89,36 +91,43 @@ function compare(
 }
 
 /** Start and single commands. */
-export async function single(remote: string): Promise<Result[]> {
+export async function benchSingleCommands(remote: string): Promise<CtlBenchResult[]> {
   const db = `--db=${remote}`;
-  const list = both("ts-list", "ovn-ic-nbctl", [db, "ts-list"]);
+  const list = createScenario("ts-list", "ovn-ic-nbctl", [db, "ts-list"]);
   const scenarios = [
-    both("--version", "ovn-ic-nbctl", ["--version"]),
-    both("--help", "ovn-ic-nbctl", ["--help"]),
+    createScenario("--version", "ovn-ic-nbctl", ["--version"]),
+    createScenario("--help", "ovn-ic-nbctl", ["--help"]),
     list,
-    both("show", "ovn-ic-nbctl", [db, "show"]),
-    both("find", "ovn-ic-nbctl", [db, "--bare", "--columns=_uuid", "find", "Transit_Switch", "name=ts1"]),
+    createScenario("show", "ovn-ic-nbctl", [db, "show"]),
+    createScenario("find", "ovn-ic-nbctl", [
+      db,
+      "--bare",
+      "--columns=_uuid",
+      "find",
+      "Transit_Switch",
+      "name=ts1",
+    ]),
   ];
-  return [...compare(scenarios, RUNS, { withNode: true }), await peak(list)];
+  return [...runScenario(scenarios, RUNS, { withNode: true }), await benchPeakMemory(list)];
 }
 
-const commandsOf = (count: number) => Array.from({ length: count }, (_, n) => ["ts-add", `many${n}`]);
+const buildAddCommands = (count: number) => Array.from({ length: count }, (_, n) => ["ts-add", `many${n}`]);
 
 /** Many commands at once. */
-export function many(remote: string): Result[] {
+export function benchManyCommands(remote: string): CtlBenchResult[] {
   const db = `--db=${remote}`;
-  const [mine, c] = [ours("ovn-ic-nbctl"), theirs("ovn-ic-nbctl").words];
+  const [mine, c] = [nodeCommand("ovn-ic-nbctl"), findUpstreamProgram("ovn-ic-nbctl").words];
   const [program = "", ...script] = mine;
   const line = (count: number, ...options: string[]) => {
-    const words = commandsOf(count).flatMap((command) => ["--", ...command]);
+    const words = buildAddCommands(count).flatMap((command) => ["--", ...command]);
     const what = [`${count} ts-add, one line`, ...options].join(", ");
-    return both(what, "ovn-ic-nbctl", [db, ...options, ...words.slice(1)]);
+    return createScenario(what, "ovn-ic-nbctl", [db, ...options, ...words.slice(1)]);
   };
   const batch = (count: number, ...options: string[]) => {
     const command = [db, "--batch=-", ...options];
-    const input = commandsOf(count).map((words) => `${words.join(" ")}\n`);
+    const input = buildAddCommands(count).map((words) => `${words.join(" ")}\n`);
     const rest = { command, input: input.join("") };
-    return { ours: { ...rest, command: [...mine, ...command] }, native: native("ovn-ic-nbctl", rest) };
+    return { ours: { ...rest, command: [...mine, ...command] }, native: nativeCommand("ovn-ic-nbctl", rest) };
   };
   const loop = (count: number, command: string) => ({
     command: ["bash", "-c", `set -e; for n in {1..${count}}; do ${command} ts-add many$n >/dev/null; done`],
@@ -135,7 +144,7 @@ export function many(remote: string): Result[] {
   const throughDaemon = loop(CALLS, `ovs-appctl -t ${daemon} run`);
   const inOneLine = line(10_000);
   try {
-    return compare(
+    return runScenario(
       [
         line(1000),
         inOneLine,
@@ -156,11 +165,13 @@ export function many(remote: string): Result[] {
         {
           what: `${CALLS} ts-add, loop`,
           ours: loop(CALLS, `${mine.join(" ")} ${db}`),
-          native: existsSync(natives) ? loop(CALLS, `${join(natives, "ovn-ic-nbctl")} ${db}`) : null,
+          native: existsSync(nativeDirectory)
+            ? loop(CALLS, `${join(nativeDirectory, "ovn-ic-nbctl")} ${db}`)
+            : null,
           c: calls,
         },
       ],
-      FEW_RUNS,
+      SLOW_SCENARIO_RUNS,
       { before },
     );
   } finally {
@@ -169,40 +180,51 @@ export function many(remote: string): Result[] {
 }
 
 /** A row by its name among many. */
-export function manySwitches(remote: string): Result[] {
+export function benchManySwitches(remote: string): CtlBenchResult[] {
   const words = [`--db=${remote}`, "find", "Transit_Switch", `name=ts${SIZES.switches / 2}`];
-  return compare([both(`find name=, ${SIZES.switches} switches`, "ovn-ic-nbctl", words)], FEW_RUNS);
+  return runScenario(
+    [createScenario(`find name=, ${SIZES.switches} switches`, "ovn-ic-nbctl", words)],
+    SLOW_SCENARIO_RUNS,
+  );
 }
 
 /** A large interconnection, as it is shown. */
-export async function show(remote: string, { gatewaysPerZone, portsPerZone }: Shown): Promise<Result[]> {
+export async function benchShow(
+  remote: string,
+  { gatewaysPerZone, portsPerZone }: ShowSize,
+): Promise<CtlBenchResult[]> {
   const what = `show, 10 zones × ${gatewaysPerZone} gateways × ${portsPerZone / gatewaysPerZone} ports, ${SIZES.routes} routes beside`;
-  const scenario = both(what, "ovn-ic-sbctl", [`--db=${remote}`, "show"]);
-  return [...compare([scenario], FEW_RUNS), await peak(scenario)];
+  const scenario = createScenario(what, "ovn-ic-sbctl", [`--db=${remote}`, "show"]);
+  return [...runScenario([scenario], SLOW_SCENARIO_RUNS), await benchPeakMemory(scenario)];
 }
 
 /** Many routes. */
-export async function large(remote: string): Promise<Result[]> {
+export async function benchLargeDatabase(remote: string): Promise<CtlBenchResult[]> {
   const db = `--db=${remote}`;
   const routes = `${SIZES.routes} routes`;
-  const find = both(`find ip_prefix=, ${routes}`, "ovn-ic-sbctl", [
+  const find = createScenario(`find ip_prefix=, ${routes}`, "ovn-ic-sbctl", [
     db,
     "find",
     "Route",
     "ip_prefix=10.0.1.1/32",
   ]);
   const list = (format: string) =>
-    both(`list Route, ${routes}, ${format}`, "ovn-ic-sbctl", [db, `--format=${format}`, "list", "Route"]);
+    createScenario(`list Route, ${routes}, ${format}`, "ovn-ic-sbctl", [
+      db,
+      `--format=${format}`,
+      "list",
+      "Route",
+    ]);
   const csv = list("csv");
   return [
-    ...compare([find, list("table"), list("list"), list("html"), csv, list("json")], FEW_RUNS),
-    await peak(csv),
+    ...runScenario([find, list("table"), list("list"), list("html"), csv, list("json")], SLOW_SCENARIO_RUNS),
+    await benchPeakMemory(csv),
   ];
 }
 
-async function peak({ what, ours: mine, native: one, c }: Scenario): Promise<Result> {
-  const of = async (contender: Omit<Contender, "name">) =>
-    summarize([await peakMemory({ name: what, ...contender })]);
+async function benchPeakMemory({ what, ours: mine, native: one, c }: CtlScenario): Promise<CtlBenchResult> {
+  const of = async (variant: Omit<CommandUnderTest, "name">) =>
+    summarize([await measurePeakMemory({ name: what, ...variant })]);
   return {
     what: `${what}, peak`,
     unit: "MB",

@@ -1,9 +1,9 @@
 /** The faults that the failover benchmark measures. */
 import { setTimeout as delay } from "node:timers/promises";
-import { insert, named, rowsOf } from "../../test/harness/databases/transact.ts";
-import type { Daemon } from "../../test/harness/programs/process.ts";
-import { until } from "../../test/harness/wait.ts";
-import { commands } from "../../test/harness/words.ts";
+import { getSelectedRows, insert, namedUuid } from "../../test/harness/databases/transact.ts";
+import type { ChildDaemon } from "../../test/harness/programs/process.ts";
+import { waitUntil } from "../../test/harness/wait.ts";
+import { joinCtlCommands } from "../../test/harness/words.ts";
 import type { Deployment } from "./deployment.ts";
 import { ZONES } from "./deployment.ts";
 
@@ -22,7 +22,7 @@ const BULK_NEXTHOP = "169.254.200.3";
 interface FailoverRun {
   readonly deployment: Deployment;
   /** The active controller of az1. */
-  readonly controller: Daemon;
+  readonly controller: ChildDaemon;
   /**
    * A number between 0 and 1, evenly spaced over the runs. If the outage depends on a periodic timer, a case
    * uses it to spread the fault over one period. A fixed delay would always hit the same point.
@@ -152,11 +152,11 @@ async function measureWhileLearning({ deployment, phase, timeoutMs }: FailoverRu
     await deployment.waitForSteadyTraffic();
     await advertiseRoutes(deployment);
     // The server is still serializing the update for its clients, which delays every controller alike.
-    await deployment.databases.answer(["ic.sb"]);
+    await deployment.databases.ping(["ic.sb"]);
     await delay(phase * 1000);
     if ((await countRoutes()).includes(ROUTE_COUNT)) throw new Error("routes were learned before the fault");
     const outage = await deployment.measureFailover(timeoutMs);
-    await until(async () => !(await countRoutes()).includes(0), "both zones learn the routes");
+    await waitUntil(async () => !(await countRoutes()).includes(0), "both zones learn the routes");
     return outage;
   } finally {
     await deployment.endRun();
@@ -172,7 +172,7 @@ async function measureWhileLearning({ deployment, phase, timeoutMs }: FailoverRu
 /** Attaches a router to each of the additional transit switches, unless an earlier run has done so. */
 async function attachRouters(deployment: Deployment): Promise<void> {
   const run = (program: "ovn-ic-nbctl" | "ovn-ic-sbctl", line: (name: string) => string) =>
-    deployment.sandbox.run(program, commands(...BULK_SWITCHES.map(line)));
+    deployment.sandbox.run(program, joinCtlCommands(...BULK_SWITCHES.map(line)));
   await run("ovn-ic-nbctl", (name) => `--may-exist ts-add ${name}`);
   for (const [index, zone] of ZONES.entries()) {
     await deployment.nbctl(zone, ...BULK_SWITCHES.map((name) => `wait-until Logical_Switch ${name}`));
@@ -192,7 +192,7 @@ async function advertiseRoutes(deployment: Deployment): Promise<void> {
     op: "insert",
     table: "Route",
     row: {
-      availability_zone: named("az3"),
+      availability_zone: namedUuid("az3"),
       transit_switch: `bulk${n % BULK_SWITCHES.length}`,
       ip_prefix: `172.16.${n >> 8}.${n & 255}/32`,
       nexthop: BULK_NEXTHOP,
@@ -209,5 +209,5 @@ async function countLearnedRoutes(deployment: Deployment, zone: string): Promise
   const where = [["nexthop", "==", BULK_NEXTHOP]];
   const select = { op: "select", table: "Logical_Router_Static_Route", where, columns: ["_uuid"] };
   const [result] = await deployment.databases.transact(`${zone}.nb`, [select]);
-  return rowsOf(result).length;
+  return getSelectedRows(result).length;
 }

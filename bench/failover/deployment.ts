@@ -7,14 +7,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Sandbox, SandboxProcess } from "../../src/sandbox/index.ts";
 import type { Chassis } from "../../test/e2e/chassis.ts";
-import type { CleanUp, Zones } from "../../test/e2e/zones.ts";
-import { addTopology, installed, startZones, waitForTunnelKeys } from "../../test/e2e/zones.ts";
-import { Databases } from "../../test/harness/databases/databases.ts";
-import { remotesIn } from "../../test/harness/databases/names.ts";
-import { rowsOf } from "../../test/harness/databases/transact.ts";
-import { Daemon } from "../../test/harness/programs/process.ts";
-import { until } from "../../test/harness/wait.ts";
-import { commands } from "../../test/harness/words.ts";
+import type { CleanUp, DataplaneZones } from "../../test/e2e/zones.ts";
+import { addTopology, startDataplaneZones, waitForFlows, waitForTunnelKeys } from "../../test/e2e/zones.ts";
+import { DatabaseClients } from "../../test/harness/databases/databases.ts";
+import { getSandboxRemotes } from "../../test/harness/databases/names.ts";
+import { getSelectedRows } from "../../test/harness/databases/transact.ts";
+import { ChildDaemon } from "../../test/harness/programs/process.ts";
+import { waitUntil } from "../../test/harness/wait.ts";
+import { joinCtlCommands } from "../../test/harness/words.ts";
 import type { TrafficEndpoint } from "./traffic.ts";
 import { Traffic } from "./traffic.ts";
 
@@ -32,18 +32,18 @@ const TCP_SERVERS = ["az1/sb", "az2/sb", "ic-sb"];
 
 export class Deployment {
   readonly sandbox: Sandbox;
-  readonly databases: Databases;
+  readonly databases: DatabaseClients;
   readonly #chassis: ReadonlyMap<string, Chassis>;
   readonly #command: readonly string[];
   readonly #tcpPorts = new Map<string, string>();
   readonly #vms: TrafficEndpoint[] = [];
-  #controllers: Daemon[] = [];
+  #controllers: ChildDaemon[] = [];
   #traffic: Traffic | undefined;
   #flapCountBeforeFault = "";
 
-  private constructor({ sandbox, chassis }: Zones, command: readonly string[]) {
+  private constructor({ sandbox, chassis }: DataplaneZones, command: readonly string[]) {
     this.sandbox = sandbox;
-    this.databases = new Databases(remotesIn(sandbox));
+    this.databases = new DatabaseClients(getSandboxRemotes(sandbox));
     this.#chassis = chassis;
     this.#command = command;
   }
@@ -61,14 +61,14 @@ export class Deployment {
       ["gw1b", "az1", true],
       ["gw2", "az2", true],
     ] as const;
-    const zones = await startZones(places, cleanUp, { schemas });
+    const zones = await startDataplaneZones(places, cleanUp, { schemas });
     const deployment = new Deployment(zones, command);
     cleanUp(() => deployment.databases.close());
     cleanUp(() => deployment.endRun());
     await deployment.#configure(cleanUp);
     for (const zone of ZONES) await deployment.startController(zone, "active");
     await waitForTunnelKeys(zones.sandbox);
-    await installed(zones.sandbox, zones.chassis.values());
+    await waitForFlows(zones.sandbox, zones.chassis.values());
     await deployment.endRun();
     return deployment;
   }
@@ -88,7 +88,7 @@ export class Deployment {
       const n = index + 1;
       const address = `10.0.${n}.10`;
       const mac = `aa:aa:aa:aa:0${n}:10`;
-      const namespace = await this.#host(host).addMachine(`vm${n}`, mac, address, `10.0.${n}.1`);
+      const namespace = await this.#host(host).addVm(`vm${n}`, mac, address, `10.0.${n}.1`);
       cleanUp(() => namespace.remove());
       this.#vms.push({ namespace, address });
     }
@@ -100,13 +100,13 @@ export class Deployment {
    *
    * @returns the active controller of az1
    */
-  async beginRun(): Promise<Daemon> {
+  async beginRun(): Promise<ChildDaemon> {
     for (const { name, up } of this.sandbox.processes.values()) if (!up) await this.restart(name);
     const controller = await this.startController("az1", "active");
     await this.startController("az2", "active");
     await this.waitForGateway("az2", "gw1b");
     this.#host("gw1a").signal("SIGCONT");
-    await until(() => this.#isBfdUp(), "BFD is up at 100 ms", PRECONDITION_TIMEOUT_MS);
+    await waitUntil(() => this.#isBfdUp(), "BFD is up at 100 ms", PRECONDITION_TIMEOUT_MS);
     const [vm1, vm2] = this.#vms;
     if (vm1 !== undefined && vm2 !== undefined) this.#traffic = new Traffic(vm1, vm2);
     await this.waitForSteadyTraffic();
@@ -123,7 +123,7 @@ export class Deployment {
   }
 
   /** Starts a controller, and waits until it reports `status`. */
-  async startController(zone: ZoneName, status: "active" | "standby"): Promise<Daemon> {
+  async startController(zone: ZoneName, status: "active" | "standby"): Promise<ChildDaemon> {
     const base = join(this.sandbox.dir, `controller-${this.#controllers.length}`);
     const tcp = (server: string) => `tcp:127.0.0.1:${this.#tcpPorts.get(server)}`;
     const options = [
@@ -134,7 +134,7 @@ export class Deployment {
       `--unixctl=${base}.ctl`,
       "-vsyslog:off",
     ];
-    const controller = new Daemon([...this.#command, ...options], `${base}.log`);
+    const controller = new ChildDaemon([...this.#command, ...options], `${base}.log`);
     this.#controllers.push(controller);
     const hasStatus = async () => {
       if (!controller.running)
@@ -142,7 +142,7 @@ export class Deployment {
       const output = await this.sandbox.run("ovn-appctl", ["-t", `${base}.ctl`, "status"]).catch(() => "");
       return output.includes(`Status: ${status}`);
     };
-    await until(hasStatus, `the controller of ${zone} is ${status}`, PRECONDITION_TIMEOUT_MS);
+    await waitUntil(hasStatus, `the controller of ${zone} is ${status}`, PRECONDITION_TIMEOUT_MS);
     return controller;
   }
 
@@ -185,7 +185,7 @@ export class Deployment {
   async waitForGateway(zone: ZoneName, gateway: string, timeout = PRECONDITION_TIMEOUT_MS): Promise<void> {
     const select = { op: "select", table: "Chassis", where: [["name", "==", gateway]], columns: ["_uuid"] };
     const [result] = await this.databases.transact(`${zone}.sb`, [select]);
-    const rows = rowsOf(result).map((row) => ({ chassis: row._uuid ?? null }));
+    const rows = getSelectedRows(result).map((row) => ({ chassis: row._uuid ?? null }));
     const where = [["logical_port", "==", GATEWAY_PORT[zone]]];
     const wait = {
       op: "wait",
@@ -203,7 +203,7 @@ export class Deployment {
 
   /** Runs commands of ovn-nbctl in one transaction. */
   nbctl(zone: ZoneName, ...lines: string[]): Promise<string> {
-    return this.sandbox.run("ovn-nbctl", commands(...lines), zone);
+    return this.sandbox.run("ovn-nbctl", joinCtlCommands(...lines), zone);
   }
 
   /** Kills a process of the sandbox, such as `ic-nb` or `az1/northd`. The next run restarts it. */
@@ -229,7 +229,7 @@ export class Deployment {
       remote,
     ]);
     const findPort = () => /listening on port (\d+)/.exec(readFileSync(log, "utf8"))?.[1] ?? "";
-    await until(() => findPort() !== "", `${name} listens on TCP`);
+    await waitUntil(() => findPort() !== "", `${name} listens on TCP`);
     this.#tcpPorts.set(name, findPort());
   }
 

@@ -4,16 +4,16 @@
  * database.
  */
 import { setPriority } from "node:os";
-import { Questions } from "../sync/answers.ts";
-import type { Contender } from "../sync/contender.ts";
-import { Running } from "../sync/contender.ts";
-import { cpuOf } from "../sync/cpu.ts";
+import { ResponsivenessProbe } from "../sync/answers.ts";
+import type { ControllerVariant } from "../sync/contender.ts";
+import { ControllerProcess } from "../sync/contender.ts";
+import { readCpuTimeMs } from "../sync/cpu.ts";
 import type { Sample, SessionResult } from "../sync/session.ts";
-import { LimitError, Watch } from "../sync/watch.ts";
+import { RowCounter, StepTimeoutError } from "../sync/watch.ts";
 import type { FleetZone } from "./zones.ts";
-import { addRoute, deleteGateway, Fleet, gatewayOf, restoreGateway } from "./zones.ts";
+import { addRoute, BenchFleet, deleteGateway, getGatewayName, restoreGateway } from "./zones.ts";
 
-const ROUTES = "Logical_Router_Static_Route";
+const ROUTE_TABLE = "Logical_Router_Static_Route";
 
 export interface FleetSize {
   readonly zones: number;
@@ -24,17 +24,17 @@ export interface FleetSize {
   readonly nice: boolean;
 }
 
-export async function runFleet(contender: Contender, size: FleetSize): Promise<SessionResult> {
-  const fleet = await Fleet.start(size.zones, size.routes, contender.schemas, contender.relays);
+export async function runFleet(variant: ControllerVariant, size: FleetSize): Promise<SessionResult> {
+  const fleet = await BenchFleet.start(size.zones, size.routes, variant.schemas, variant.relays);
   if (size.nice)
     for (const { servers } of fleet.zones)
       for (const { pid } of [servers.nb, servers.sb]) setPriority(pid, 19);
-  const session = new Session(size.nice ? nice(contender) : contender, fleet, size);
+  const session = new FleetSession(size.nice ? withLowPriority(variant) : variant, fleet, size);
   try {
     await session.run();
     return { samples: session.samples, digest: "", failure: null };
   } catch (error) {
-    if (!(error instanceof LimitError)) throw error;
+    if (!(error instanceof StepTimeoutError)) throw error;
     return { samples: session.samples, digest: "", failure: error.message };
   } finally {
     await session.stop();
@@ -42,25 +42,25 @@ export async function runFleet(contender: Contender, size: FleetSize): Promise<S
   }
 }
 
-function nice(contender: Contender): Contender {
+function withLowPriority(variant: ControllerVariant): ControllerVariant {
   return {
-    ...contender,
+    ...variant,
     command(servers, directory) {
-      const { program, args, ...rest } = contender.command(servers, directory);
+      const { program, args, ...rest } = variant.command(servers, directory);
       return { ...rest, program: "nice", args: ["-n", "19", program, ...args] };
     },
   };
 }
 
-class Session {
+class FleetSession {
   readonly samples: Sample[] = [];
-  readonly #contender: Contender;
-  readonly #fleet: Fleet;
+  readonly #variant: ControllerVariant;
+  readonly #fleet: BenchFleet;
   readonly #size: FleetSize;
-  readonly #running = new Map<FleetZone, Running>();
+  readonly #running = new Map<FleetZone, ControllerProcess>();
 
-  constructor(contender: Contender, fleet: Fleet, size: FleetSize) {
-    this.#contender = contender;
+  constructor(variant: ControllerVariant, fleet: BenchFleet, size: FleetSize) {
+    this.#variant = variant;
     this.#fleet = fleet;
     this.#size = size;
   }
@@ -87,11 +87,11 @@ class Session {
       const prefix = `172.31.${n}.0/24`;
       await this.#measure(
         "a route is added",
-        () => this.#seen(others, ROUTES, ["ip_prefix", "==", prefix], 1),
+        () => this.#seen(others, ROUTE_TABLE, ["ip_prefix", "==", prefix], 1),
         () => addRoute(first, prefix),
       );
     }
-    const gateway = ["name", "==", gatewayOf(first)] as const;
+    const gateway = ["name", "==", getGatewayName(first)] as const;
     await this.#measure(
       "a gateway is lost",
       () => this.#seen(others, "Chassis", gateway, 0),
@@ -134,13 +134,13 @@ class Session {
     await this.#fleet.icSb.server.restart();
     await this.#measure(
       "the global server starts again",
-      () => this.#seen(others, ROUTES, ["ip_prefix", "==", prefix], 1),
+      () => this.#seen(others, ROUTE_TABLE, ["ip_prefix", "==", prefix], 1),
       () => addRoute(first, prefix),
     );
   }
 
   #start(zone: FleetZone): void {
-    this.#running.set(zone, new Running(this.#contender, zone.servers));
+    this.#running.set(zone, new ControllerProcess(this.#variant, zone.servers));
   }
 
   #sample(metric: string, value: number, unit: Sample["unit"] = "ms"): void {
@@ -155,22 +155,22 @@ class Session {
   async #everywhere(zones: readonly FleetZone[], count: number, more = 0): Promise<() => Promise<number>> {
     // Each advertises the network of its router, too.
     const expected = count * (this.#size.routes + 1) - 1 + more;
-    const watches = await Promise.all(zones.map(({ nb }) => new Watch(nb, ROUTES, true).ready()));
-    return () => lastOf(watches, expected, this.#size.limit);
+    const watches = await Promise.all(zones.map(({ nb }) => new RowCounter(nb, ROUTE_TABLE, true).ready()));
+    return () => waitForAllZones(watches, expected, this.#size.limit);
   }
 
   /** Waits until each of some zones has so many rows of a kind. */
   async #seen(
     zones: readonly FleetZone[],
-    table: "Chassis" | typeof ROUTES,
+    table: "Chassis" | typeof ROUTE_TABLE,
     condition: readonly [string, "==", string],
     count: number,
   ): Promise<() => Promise<number>> {
     const clientOf = ({ nb, sb }: FleetZone) => (table === "Chassis" ? sb : nb);
     const watches = await Promise.all(
-      zones.map((zone) => new Watch(clientOf(zone), table, [condition]).ready()),
+      zones.map((zone) => new RowCounter(clientOf(zone), table, [condition]).ready()),
     );
-    return () => lastOf(watches, count, this.#size.limit);
+    return () => waitForAllZones(watches, count, this.#size.limit);
   }
 
   /** @param effect gets ready to see it, and then waits for it. */
@@ -181,9 +181,9 @@ class Session {
   ): Promise<void> {
     const { server, client } = this.#fleet.icSb;
     const reached = await effect();
-    const questions = new Questions(() => client.session.request("list_dbs", []));
+    const questions = new ResponsivenessProbe(() => client.session.request("list_dbs", []));
     const before = this.#cpu;
-    const ofServer = cpuOf(server.pid);
+    const ofServer = readCpuTimeMs(server.pid);
     const begin = performance.now();
     await change();
     const ended = [...this.#running.values()].map((one) => one.ended);
@@ -192,9 +192,9 @@ class Session {
     } finally {
       this.#sample(`${metric}: longest wait for the global server`, await questions.end());
     }
-    await Promise.all([...this.#running.values()].map((one) => one.quiet()));
+    await Promise.all([...this.#running.values()].map((one) => one.waitUntilIdle()));
     this.#sample(`${metric}: CPU of all controllers`, this.#cpu - before);
-    this.#sample(`${metric}: CPU of the global server`, cpuOf(server.pid) - ofServer);
+    this.#sample(`${metric}: CPU of the global server`, readCpuTimeMs(server.pid) - ofServer);
   }
 
   get #cpu(): number {
@@ -202,8 +202,12 @@ class Session {
   }
 }
 
-async function lastOf(watches: readonly Watch[], count: number, limit: number): Promise<number> {
-  const times = await Promise.all(watches.map((watch) => watch.reaches(count, limit)));
+async function waitForAllZones(
+  watches: readonly RowCounter[],
+  count: number,
+  limit: number,
+): Promise<number> {
+  const times = await Promise.all(watches.map((watch) => watch.waitForCount(count, limit)));
   for (const watch of watches) watch.close();
   return Math.max(...times);
 }

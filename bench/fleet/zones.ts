@@ -13,10 +13,10 @@ import type { Servers } from "../sync/databases.ts";
 import { commit } from "../sync/databases.ts";
 
 /** The transit switch on which all zones have a router. */
-const TRANSIT = "ts1";
+const TRANSIT_SWITCH = "ts1";
 
 /** A database with a client that writes what others would, and watches. */
-export interface Served {
+export interface ServedDatabase {
   readonly server: Server;
   readonly client: OvsdbClient<OvsSchema>;
 }
@@ -32,18 +32,18 @@ export interface FleetZone {
   readonly gateway: string;
 }
 
-export class Fleet {
-  readonly icSb: Served;
+export class BenchFleet {
+  readonly icSb: ServedDatabase;
   readonly zones: readonly FleetZone[];
-  readonly #icNb: Served;
-  readonly #all: readonly Served[];
+  readonly #icNb: ServedDatabase;
+  readonly #all: readonly ServedDatabase[];
   readonly #relays: readonly Server[];
 
   private constructor(
-    icNb: Served,
-    icSb: Served,
+    icNb: ServedDatabase,
+    icSb: ServedDatabase,
     zones: readonly FleetZone[],
-    all: readonly Served[],
+    all: readonly ServedDatabase[],
     relays: readonly Server[],
   ) {
     this.#icNb = icNb;
@@ -57,9 +57,9 @@ export class Fleet {
    * @param schemas the directory of the schemas, which are those of the program to be measured
    * @param relayCount relays of the global southbound database, which zones have in turns
    */
-  static async start(count: number, routes: number, schemas: string, relayCount = 0): Promise<Fleet> {
-    const all: Served[] = [];
-    const serve = async (name: DatabaseName): Promise<Served> => {
+  static async start(count: number, routes: number, schemas: string, relayCount = 0): Promise<BenchFleet> {
+    const all: ServedDatabase[] = [];
+    const serve = async (name: DatabaseName): Promise<ServedDatabase> => {
       const server = await startStandalone({ schema: `${schemas}/${SCHEMA_FILES[name]}.ovsschema` });
       // Back before the controllers are, when the server starts again.
       const backoff = { min: 20, max: 20 };
@@ -74,7 +74,7 @@ export class Fleet {
     const [icNb, icSb] = [await serve("icNb"), await serve("icSb")];
     await write(icNb, (txn) => {
       txn.insert("IC_NB_Global", {});
-      txn.insert("Transit_Switch", { name: TRANSIT });
+      txn.insert("Transit_Switch", { name: TRANSIT_SWITCH });
     });
     await write(icSb, (txn) => txn.insert("IC_SB_Global", {}));
     const relays: Server[] = [];
@@ -89,7 +89,7 @@ export class Fleet {
       await write(sb, (txn) => rows.south(txn));
       zones.push({ n, servers, nb: nb.client, sb: sb.client, router: rows.router, gateway: rows.gateway });
     }
-    return new Fleet(icNb, icSb, zones, all, relays);
+    return new BenchFleet(icNb, icSb, zones, all, relays);
   }
 
   /** Of all controllers, to the global databases. C 23.03.1 doesn't know the option. */
@@ -105,7 +105,10 @@ export class Fleet {
   }
 }
 
-async function write({ client }: Served, fill: (txn: Transaction<OvsSchema>) => unknown): Promise<void> {
+async function write(
+  { client }: ServedDatabase,
+  fill: (txn: Transaction<OvsSchema>) => unknown,
+): Promise<void> {
   const txn = client.transaction();
   fill(txn);
   await commit(txn);
@@ -124,7 +127,7 @@ function staticRoute(n: number, prefix: string) {
 }
 
 /** The name of a zone's gateway. */
-export function gatewayOf({ n }: Pick<FleetZone, "n">): string {
+export function getGatewayName({ n }: Pick<FleetZone, "n">): string {
   return `gateway${n}`;
 }
 
@@ -141,7 +144,7 @@ export async function restoreGateway({ n, sb, gateway }: FleetZone): Promise<voi
 }
 
 function insertGateway(txn: Transaction<OvsSchema>, n: number, uuid: string): void {
-  const name = gatewayOf({ n });
+  const name = getGatewayName({ n });
   const encap = txn.insert("Encap", { chassis_name: name, type: "geneve", ip: `10.255.0.${n + 1}` });
   const row = { name, hostname: name, encaps: [encap], other_config: new Map([["is-interconn", "true"]]) };
   txn.insert("Chassis", row, { uuid });
@@ -171,15 +174,15 @@ class ZoneRows {
     txn.insert("NB_Global", { name: `az${this.#n}`, options: new Map(on) });
     const options = new Map([["router-port", "lr-ts"]]);
     const port = txn.insert("Logical_Switch_Port", {
-      name: `${TRANSIT}-lr${this.#n}`,
+      name: `${TRANSIT_SWITCH}-lr${this.#n}`,
       type: "router",
       addresses: ["router"],
       options,
     });
-    const config = new Map([["interconn-ts", TRANSIT]]);
+    const config = new Map([["interconn-ts", TRANSIT_SWITCH]]);
     txn.insert(
       "Logical_Switch",
-      { name: TRANSIT, ports: [port], other_config: config },
+      { name: TRANSIT_SWITCH, ports: [port], other_config: config },
       { uuid: this.#switch },
     );
     const networks = { "lr-ts": this.#address, "lr-net": `192.168.${this.#n}.1/24` };
@@ -202,7 +205,7 @@ class ZoneRows {
       datapath(1, "logical-switch", this.#switch),
       datapath(2, "logical-router", this.router),
     ];
-    const name = `${TRANSIT}-lr${this.#n}`;
+    const name = `${TRANSIT_SWITCH}-lr${this.#n}`;
     const bind = (logical_port: string, type: string, tunnel_key: number, row: Record<string, unknown>) =>
       txn.insert("Port_Binding", { logical_port, type, tunnel_key, ...row } as never);
     const mac = [`${this.#mac} ${this.#address}`];

@@ -1,17 +1,17 @@
 /** What the benchmarks have to show: each bar, and whether it was met. */
-import type { Result } from "../ctl/scenarios.ts";
-import type { Row } from "../sync/report.ts";
-import { isOurs, NATIVE } from "../sync/report.ts";
+import type { CtlBenchResult } from "../ctl/scenarios.ts";
+import type { MetricRow } from "../sync/report.ts";
+import { isOwnVariant, NATIVE_VARIANT_NAME } from "../sync/report.ts";
 
 /** What a full run has measured. */
 export interface Measured {
   readonly sync: {
     /** The names of what was measured; ours is the first. */
     readonly names: readonly string[];
-    readonly results: readonly { readonly scenario: string; readonly rows: readonly Row[] }[];
+    readonly results: readonly { readonly scenario: string; readonly rows: readonly MetricRow[] }[];
   };
   /** Of each C release. */
-  readonly ctl: readonly { readonly version: string; readonly results: readonly Result[] }[];
+  readonly ctl: readonly { readonly version: string; readonly results: readonly CtlBenchResult[] }[];
 }
 
 export interface Bar {
@@ -37,7 +37,7 @@ export function bars(measured: Measured): Bar[] {
 }
 
 function syncBars(sync: Measured["sync"]): Bar[] {
-  const mine = Math.max(0, sync.names.indexOf(NATIVE));
+  const mine = Math.max(0, sync.names.indexOf(NATIVE_VARIANT_NAME));
   const median = (scenario: string, metric: string, contender = mine) =>
     sync.results.find((one) => one.scenario === scenario)?.rows.find((row) => row.metric === metric)?.cells[
       contender
@@ -46,7 +46,7 @@ function syncBars(sync: Measured["sync"]): Bar[] {
   const ratios = (scenario: string, ...metrics: readonly string[]): Reading[] =>
     metrics.flatMap((metric) =>
       sync.names.flatMap((name, i) => {
-        if (isOurs(name)) return [];
+        if (isOwnVariant(name)) return [];
         const value = median(scenario, metric) / median(scenario, metric, i);
         return [{ beside: metrics.length === 1 ? name : `${short(metric)}, ${name}`, value }];
       }),
@@ -79,13 +79,13 @@ function syncBars(sync: Measured["sync"]): Bar[] {
 }
 
 function ctlBars({ ctl }: Measured): Bar[] {
-  const readings = (what: RegExp, of: (result: Result) => number = toC): Reading[] =>
+  const readings = (what: RegExp, of: (result: CtlBenchResult) => number = toC): Reading[] =>
     ctl.flatMap(({ version, results }) => {
       const found = results.find((result) => what.test(`${result.what}, ${result.unit}`));
       return found === undefined ? [] : [{ beside: version.replace("ovn-ic-nbctl", "C"), value: of(found) }];
     });
-  const medianOf = ({ ours, native }: Result) => (native ?? ours).median;
-  const toC = (result: Result) => medianOf(result) / result.c.median;
+  const medianOf = ({ ours, native }: CtlBenchResult) => (native ?? ours).median;
+  const toC = (result: CtlBenchResult) => medianOf(result) / result.c.median;
   const shown = "show, 10 zones × 4 gateways × 50 ports";
   return [
     bar("ovn-ic-nbctl --version", 1.6, readings(/^--version/)),

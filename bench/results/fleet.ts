@@ -1,9 +1,9 @@
 /** What fleets of several sizes have cost, as a document and a picture. */
-import type { Row } from "../sync/report.ts";
-import { formatTable, isOurs, NATIVE, OURS } from "../sync/report.ts";
+import type { MetricRow } from "../sync/report.ts";
+import { formatTable, isOwnVariant, NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "../sync/report.ts";
 import type { Bar } from "./bars.ts";
 import { bar, barTable } from "./bars.ts";
-import { plot } from "./plot.ts";
+import { renderPlot } from "./plot.ts";
 
 /** Of one size. */
 export interface FleetResult {
@@ -11,19 +11,19 @@ export interface FleetResult {
   /** Of each zone. */
   readonly routes: number;
   readonly names: readonly string[];
-  readonly rows: readonly Row[];
+  readonly rows: readonly MetricRow[];
   readonly faults: readonly string[];
 }
 
 const [CHANGE, START] = ["a route is added", "all start again"];
 const CPU = "CPU of all controllers";
 
-export function fleetTable({ zones, routes, names, rows, faults }: FleetResult): string {
+export function formatFleetTable({ zones, routes, names, rows, faults }: FleetResult): string {
   const title = `## ${zones} zones, ${routes} routes each`;
   return [title, formatTable(names, rows), ...faults.map((fault) => `**FAULT** ${fault}`)].join("\n\n");
 }
 
-export function fleetDocument(results: readonly FleetResult[], machine: string): string {
+export function formatFleetReport(results: readonly FleetResult[], machine: string): string {
   return [
     "# Results with fleets of zones",
     `Written by \`npm run bench -- fleet --full\` on ${new Date().toISOString().slice(0, 10)}: ${machine}.`,
@@ -31,26 +31,26 @@ export function fleetDocument(results: readonly FleetResult[], machine: string):
     "![Milliseconds until all zones have a new route, over the number of zones](fleet.svg)",
     "## What is to be reached",
     barTable(fleetBars(results)),
-    ...results.map(fleetTable),
+    ...results.map(formatFleetTable),
   ]
     .join("\n\n")
     .concat("\n");
 }
 
 /** How long a new route takes, over the zones: an SVG. */
-export function fleetPlot(results: readonly FleetResult[]): string {
+export function renderFleetPlot(results: readonly FleetResult[]): string {
   const curves = (results[0]?.names ?? []).map((name) => ({
     name,
     points: results.map((one) => [one.zones, median(one, name, CHANGE)] as const).filter(([, y]) => y > 0),
   }));
-  return plot(curves, { x: "zones", y: "ms until all have a new route" });
+  return renderPlot(curves, { x: "zones", y: "ms until all have a new route" });
 }
 
 function fleetBars(results: readonly FleetResult[]): Bar[] {
   const [some, many] = [16, 50].map((size) => results.find(({ zones }) => zones === size));
   if (some === undefined || many === undefined) return [];
-  const mine = some.names.includes(NATIVE) ? NATIVE : OURS;
-  const others = ({ names }: FleetResult) => names.filter((name) => !isOurs(name));
+  const mine = some.names.includes(NATIVE_VARIANT_NAME) ? NATIVE_VARIANT_NAME : NODE_VARIANT_NAME;
+  const others = ({ names }: FleetResult) => names.filter((name) => !isOwnVariant(name));
   const toC = (metric: string) =>
     others(some).map((beside) => ({
       beside,

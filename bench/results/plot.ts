@@ -7,32 +7,35 @@ export interface Curve {
 }
 
 const [WIDTH, HEIGHT] = [720, 360];
-const LINE = 16;
-const EDGE = { left: 70, right: 130, top: 20, bottom: 50 };
+const LINE_HEIGHT_PX = 16;
+const MARGINS_PX = { left: 70, right: 130, top: 20, bottom: 50 };
 /** Seen by people who can't tell red from green, on white and on black. */
 const COLOURS = ["#0072b2", "#56b4e9", "#d55e00", "#e69f00"];
 
 /** @returns an SVG. @throws Error without any points */
-export function plot(curves: readonly Curve[], labels: { readonly x: string; readonly y: string }): string {
+export function renderPlot(
+  curves: readonly Curve[],
+  labels: { readonly x: string; readonly y: string },
+): string {
   const points = curves.flatMap((curve) => curve.points);
-  const [xs, ys] = [scale(points.map(([x]) => x)), scale(points.map(([, y]) => y))];
-  const right = WIDTH - EDGE.right;
-  const bottom = HEIGHT - EDGE.bottom;
-  const across = (x: number) => round(EDGE.left + xs.place(x) * (right - EDGE.left));
-  const up = (y: number) => round(bottom - ys.place(y) * (bottom - EDGE.top));
-  const names = apart(curves.map(({ points: own }) => up(own.at(-1)?.[1] ?? 1)));
+  const [xs, ys] = [createLogScale(points.map(([x]) => x)), createLogScale(points.map(([, y]) => y))];
+  const right = WIDTH - MARGINS_PX.right;
+  const bottom = HEIGHT - MARGINS_PX.bottom;
+  const across = (x: number) => round(MARGINS_PX.left + xs.place(x) * (right - MARGINS_PX.left));
+  const up = (y: number) => round(bottom - ys.place(y) * (bottom - MARGINS_PX.top));
+  const names = spreadLabels(curves.map(({ points: own }) => up(own.at(-1)?.[1] ?? 1)));
   const lines = [
     ...ys.powers.map((y) => [
-      `<path class="grid" d="M${EDGE.left} ${up(y)}H${right}"/>`,
-      `<text x="${EDGE.left - 8}" y="${up(y) + 4}" text-anchor="end">${format(y)}</text>`,
+      `<path class="grid" d="M${MARGINS_PX.left} ${up(y)}H${right}"/>`,
+      `<text x="${MARGINS_PX.left - 8}" y="${up(y) + 4}" text-anchor="end">${format(y)}</text>`,
     ]),
     ...xs.powers.map((x) => [
-      `<path class="grid" d="M${across(x)} ${EDGE.top}V${bottom}"/>`,
+      `<path class="grid" d="M${across(x)} ${MARGINS_PX.top}V${bottom}"/>`,
       `<text x="${across(x)}" y="${bottom + 18}" text-anchor="middle">${format(x)}</text>`,
     ]),
     [
-      `<text x="${(EDGE.left + right) / 2}" y="${HEIGHT - 10}" text-anchor="middle">${labels.x}</text>`,
-      `<text transform="translate(16 ${(EDGE.top + bottom) / 2}) rotate(-90)" text-anchor="middle">${labels.y}</text>`,
+      `<text x="${(MARGINS_PX.left + right) / 2}" y="${HEIGHT - 10}" text-anchor="middle">${labels.x}</text>`,
+      `<text transform="translate(16 ${(MARGINS_PX.top + bottom) / 2}) rotate(-90)" text-anchor="middle">${labels.y}</text>`,
     ],
     ...curves.map(({ name, points: own }, i) => {
       const colour = COLOURS[i % COLOURS.length];
@@ -57,18 +60,18 @@ export function plot(curves: readonly Curve[], labels: { readonly x: string; rea
 }
 
 /** Heights of texts, each moved down as far as the one above it needs. */
-function apart(heights: readonly number[]): number[] {
+function spreadLabels(heights: readonly number[]): number[] {
   const moved = [...heights];
   let free = Number.NEGATIVE_INFINITY;
   for (const i of heights.map((_, n) => n).sort((a, b) => (heights[a] ?? 0) - (heights[b] ?? 0))) {
     moved[i] = Math.max(heights[i] ?? 0, free);
-    free = (moved[i] ?? 0) + LINE;
+    free = (moved[i] ?? 0) + LINE_HEIGHT_PX;
   }
   return moved;
 }
 
 /** From one power of ten to another. */
-function scale(values: readonly number[]): { powers: number[]; place: (value: number) => number } {
+function createLogScale(values: readonly number[]): { powers: number[]; place: (value: number) => number } {
   if (values.length === 0) throw new Error("nothing to be plotted");
   const first = Math.floor(Math.log10(Math.min(...values)));
   const last = Math.max(first + 1, Math.ceil(Math.log10(Math.max(...values))));

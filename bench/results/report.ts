@@ -1,10 +1,10 @@
 /** A full run as a document. */
-import type { Result } from "../ctl/scenarios.ts";
-import type { Row } from "../sync/report.ts";
-import { formatTable, isOurs, NATIVE, OURS } from "../sync/report.ts";
+import type { CtlBenchResult } from "../ctl/scenarios.ts";
+import type { MetricRow } from "../sync/report.ts";
+import { formatTable, isOwnVariant, NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "../sync/report.ts";
 import type { Measured } from "./bars.ts";
 import { bars, barTable } from "./bars.ts";
-import { plot } from "./plot.ts";
+import { renderPlot } from "./plot.ts";
 
 /** What the benchmarks have printed with --json. */
 export interface FullRun extends Omit<Measured, "sync"> {
@@ -16,13 +16,13 @@ export interface FullRun extends Omit<Measured, "sync"> {
     readonly results: readonly {
       readonly scenario: string;
       readonly title: string;
-      readonly rows: readonly Row[];
+      readonly rows: readonly MetricRow[];
       readonly faults: readonly string[];
     }[];
   };
 }
 
-export function document(run: FullRun): string {
+export function formatReport(run: FullRun): string {
   const { sync, ctl } = run;
   return [
     "# Results of the benchmarks",
@@ -30,7 +30,7 @@ export function document(run: FullRun): string {
     [`- ${sync.machine}`, `- ${sync.server}`, ...sync.versions.map((version) => `- ${version}`)].join("\n"),
     "Medians of runs in which the programs take turns; in brackets from the least to the greatest. “ours : C” below 1 means that ours needs less.",
     "## In short",
-    shortTable(run),
+    formatSummaryTable(run),
     "![Milliseconds until a new route is learned, over the routes that are there](latency.svg)",
     "## What is to be reached",
     "What our programs take, in parts of what the C program takes, unless it says otherwise; those in one executable, where they were measured.",
@@ -42,32 +42,32 @@ export function document(run: FullRun): string {
       ...faults.map((fault) => `**FAULT** ${fault}`),
     ]),
     "## ovn-ic-nbctl and ovn-ic-sbctl",
-    ...ctl.flatMap(({ version, results }) => [`### Beside ${version}`, ctlTable(results)]),
+    ...ctl.flatMap(({ version, results }) => [`### Beside ${version}`, formatCtlTable(results)]),
   ]
     .join("\n\n")
     .concat("\n");
 }
 
 /** The lines for people, by what the benchmarks call them. */
-const CONTROLLER = [
+const CONTROLLER_SUMMARY_ROWS = [
   ["R=100000", "add a route", "a new route is learned, with 100,000 there"],
   ["R=100000", "cold start", "a controller starts, and learns 100,000"],
   ["R=100000", "cold start, peak memory", "memory for that"],
   ["R=1000", "cold start", "a controller starts, and learns 1,000"],
   ["R=1000", "cold start, peak memory", "memory for that"],
 ] as const;
-const COMMANDS = [
+const CTL_SUMMARY_ROWS = [
   ["ts-list", "ovn-ic-nbctl ts-list"],
   ["list Route, 100000 routes, csv", "ovn-ic-sbctl list Route, 100,000 of them"],
 ] as const;
 
-function shortTable({ sync, ctl }: Measured): string {
+function formatSummaryTable({ sync, ctl }: Measured): string {
   const cells = (values: readonly (number | undefined)[], unit: string) =>
     values.map((value) =>
       value === undefined ? "" : `${Number(value.toPrecision(2)).toLocaleString("en")} ${unit}`,
     );
-  const rows = CONTROLLER.flatMap(([scenario, metric, words]) => {
-    const row = rowOf(sync, scenario, metric);
+  const rows = CONTROLLER_SUMMARY_ROWS.flatMap(([scenario, metric, words]) => {
+    const row = findRow(sync, scenario, metric);
     return row === undefined
       ? []
       : [
@@ -80,11 +80,13 @@ function shortTable({ sync, ctl }: Measured): string {
           ],
         ];
   });
-  const ours = sync.names.filter(isOurs);
-  const commands = COMMANDS.map(([what, words]) => {
+  const ours = sync.names.filter(isOwnVariant);
+  const commands = CTL_SUMMARY_ROWS.map(([what, words]) => {
     const found = ctl.map(({ results }) => results.find((one) => one.what === what && one.unit === "ms"));
     const [first] = found;
-    const mine = ours.map((name) => (name === NATIVE ? first?.native?.median : first?.ours.median));
+    const mine = ours.map((name) =>
+      name === NATIVE_VARIANT_NAME ? first?.native?.median : first?.ours.median,
+    );
     return [words, ...cells([...mine, ...found.map((one) => one?.c.median)], "ms")];
   });
   const line = (words: readonly string[]) => `| ${words.join(" | ")} |`;
@@ -95,12 +97,12 @@ function shortTable({ sync, ctl }: Measured): string {
   ].join("\n");
 }
 
-function rowOf(sync: Measured["sync"], scenario: string, metric: string): Row | undefined {
+function findRow(sync: Measured["sync"], scenario: string, metric: string): MetricRow | undefined {
   return sync.results.find((one) => one.scenario === scenario)?.rows.find((row) => row.metric === metric);
 }
 
 /** How long a new route takes, over how many are there: an SVG. */
-export function latencyPlot({ sync }: Measured): string {
+export function renderLatencyPlot({ sync }: Measured): string {
   const curves = sync.names.map((name, i) => ({
     name,
     points: sync.results.flatMap(({ scenario, rows }): [number, number][] => {
@@ -109,15 +111,15 @@ export function latencyPlot({ sync }: Measured): string {
       return routes === undefined || median === undefined ? [] : [[Number(routes), median]];
     }),
   }));
-  return plot(
+  return renderPlot(
     curves.filter(({ points }) => points.length > 0),
     { x: "routes that are there", y: "ms until a new one is learned" },
   );
 }
 
-function ctlTable(results: readonly Result[]): string {
+function formatCtlTable(results: readonly CtlBenchResult[]): string {
   const rows = results.map(
-    ({ what, unit, ours, native, c, node }): Row => ({
+    ({ what, unit, ours, native, c, node }): MetricRow => ({
       metric: what,
       unit: unit === "MB" ? "MiB" : unit,
       cells: [ours, native, c, node].map((summary) =>
@@ -127,5 +129,5 @@ function ctlTable(results: readonly Result[]): string {
       ),
     }),
   );
-  return formatTable([OURS, NATIVE, "C", "node -e 0"], rows);
+  return formatTable([NODE_VARIANT_NAME, NATIVE_VARIANT_NAME, "C", "node -e 0"], rows);
 }

@@ -8,13 +8,13 @@ import { connect } from "node:net";
 const [port = 0, count = 0] = process.argv.slice(2).map(Number);
 
 /** Milliseconds until a client that was turned out comes back. */
-const AWAY = 100;
+const RECONNECT_DELAY_MS = 100;
 
 const GET = "GET /metrics HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
 const PIPELINED = GET.repeat(1500);
 
 /** What each kind does with a connection. Whoever doesn't listen for data doesn't read. */
-const kinds: Readonly<Record<string, (socket: Socket) => void>> = {
+const CLIENT_BEHAVIOURS: Readonly<Record<string, (socket: Socket) => void>> = {
   "asks and asks, and reads nothing": (socket) => {
     const ask = () => {
       while (!socket.destroyed && socket.write(PIPELINED));
@@ -42,7 +42,7 @@ const kinds: Readonly<Record<string, (socket: Socket) => void>> = {
 
 let connections = 0;
 
-function come(behave: (socket: Socket) => void): void {
+function connectClient(behave: (socket: Socket) => void): void {
   const socket = connect({ port, host: "127.0.0.1" });
   socket.pause();
   socket.once("connect", () => {
@@ -50,11 +50,11 @@ function come(behave: (socket: Socket) => void): void {
     behave(socket);
   });
   socket.on("error", () => socket.destroy());
-  socket.once("close", () => setTimeout(() => come(behave), AWAY));
+  socket.once("close", () => setTimeout(() => connectClient(behave), RECONNECT_DELAY_MS));
 }
 
-const behaviours = Object.values(kinds);
-for (let n = 0; n < count; n++) come(behaviours[n % behaviours.length] ?? (() => {}));
+const behaviours = Object.values(CLIENT_BEHAVIOURS);
+for (let n = 0; n < count; n++) connectClient(behaviours[n % behaviours.length] ?? (() => {}));
 process.stdin.resume();
 process.stdin.once("end", () => {
   process.stdout.write(`${connections}`, () => process.exit());

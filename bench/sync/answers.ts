@@ -1,12 +1,12 @@
 /** How long a process keeps others waiting while it works. */
 import { setTimeout as delay } from "node:timers/promises";
 
-const PAUSE_MS = 50;
+const PROBE_INTERVAL_MS = 50;
 
 /** Asks it something small again and again. */
-export class Questions {
+export class ResponsivenessProbe {
   /** Milliseconds that it took to answer, at most. */
-  #longest = 0;
+  #maxLatency = 0;
   #ended = false;
   readonly #done: Promise<void>;
 
@@ -19,16 +19,16 @@ export class Questions {
   async end(): Promise<number> {
     this.#ended = true;
     await this.#done;
-    return this.#longest;
+    return this.#maxLatency;
   }
 
   async #repeat(ask: () => Promise<unknown>): Promise<void> {
     while (!this.#ended) {
-      await delay(PAUSE_MS);
+      await delay(PROBE_INTERVAL_MS);
       const began = performance.now();
       try {
         await ask();
-        this.#longest = Math.max(this.#longest, performance.now() - began);
+        this.#maxLatency = Math.max(this.#maxLatency, performance.now() - began);
       } catch {
         // It does not listen yet, or has ended: whoever waits for its effects finds out.
       }

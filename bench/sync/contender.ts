@@ -5,21 +5,21 @@ import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } fr
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { programAt } from "../foreign.ts";
-import { cpuOf } from "./cpu.ts";
+import { readCpuTimeMs } from "./cpu.ts";
 import type { Servers } from "./databases.ts";
-import { Probe } from "./probe.ts";
-import { NATIVE, OURS } from "./report.ts";
-import { LimitError } from "./watch.ts";
+import { RuntimeProbe } from "./probe.ts";
+import { NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./report.ts";
+import { StepTimeoutError } from "./watch.ts";
 
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");
-const QUIET_MS = 150;
+const IDLE_WINDOW_MS = 150;
 /** CPU time in that while which is still quiet: an idle Node.js has a timer now and then. */
-const QUIET_CPU_MS = 2;
-const QUIET_WITHIN_MS = 120_000;
+const MAX_IDLE_CPU_MS = 2;
+const IDLE_TIMEOUT_MS = 120_000;
 
 /** Something to be measured. */
-export interface Contender {
+export interface ControllerVariant {
   readonly name: string;
   readonly schemas: string;
   /** Milliseconds of CPU time in a while in which it does nothing. */
@@ -37,7 +37,11 @@ export interface Contender {
  * @param profiles a directory to which each process writes a profile of its CPU time, for people who look for
  *   what to improve
  */
-export function ours(bundle = join(root, "dist/ovn-ic.cjs"), name = OURS, profiles?: string): Contender {
+export function nodeVariant(
+  bundle = join(root, "dist/ovn-ic.cjs"),
+  name = NODE_VARIANT_NAME,
+  profiles?: string,
+): ControllerVariant {
   const profiling =
     profiles === undefined
       ? []
@@ -46,50 +50,50 @@ export function ours(bundle = join(root, "dist/ovn-ic.cjs"), name = OURS, profil
     name,
     schemas: "/usr/share/ovn",
     // A profiler is never quiet.
-    quietCpu: profiles === undefined ? QUIET_CPU_MS : 40 * QUIET_CPU_MS,
+    quietCpu: profiles === undefined ? MAX_IDLE_CPU_MS : 40 * MAX_IDLE_CPU_MS,
     version: () => runOnce(process.execPath, bundle, "--version"),
     command: (servers, directory) => ({
       program: process.execPath,
-      args: [...profiling, bundle, ...daemonOptions(directory), ...remotes(servers)],
-      env: { NODE_OPTIONS: Probe.nodeOptions(root), OVN_IC_BENCH_PROBE: Probe.file(directory) },
+      args: [...profiling, bundle, ...daemonOptions(directory), ...remoteOptions(servers)],
+      env: { NODE_OPTIONS: RuntimeProbe.nodeOptions(root), OVN_IC_BENCH_PROBE: RuntimeProbe.file(directory) },
     }),
   };
 }
 
 /** The same, reading the global southbound database from relays: each zone from one of so many. */
-export function fromRelays(contender: Contender, relays: number): Contender {
+export function withRelays(variant: ControllerVariant, relays: number): ControllerVariant {
   return {
-    ...contender,
-    name: `${contender.name}, ${relays} relay${relays === 1 ? "" : "s"}`,
+    ...variant,
+    name: `${variant.name}, ${relays} relay${relays === 1 ? "" : "s"}`,
     relays,
     command(servers, directory) {
-      const { args, ...rest } = contender.command(servers, directory);
+      const { args, ...rest } = variant.command(servers, directory);
       return { ...rest, args: [...args, `--ic-sb-read=${servers.icSbRelay?.remote}`] };
     },
   };
 }
 
 /** Our programs as one executable, if that was built: it is measured beside those that Node.js runs. */
-export function natives(): Contender[] {
+export function findNativeVariants(): ControllerVariant[] {
   const path = join(root, "dist/native/ovn-ic");
-  return existsSync(path) ? [executable(path)] : [];
+  return existsSync(path) ? [executableVariant(path)] : [];
 }
 
 /** What is at a path: another build of ours (`dist/ovn-ic.cjs` of some tree), or an executable. */
-export function contenderAt(path: string): Contender {
-  return path.endsWith(".cjs") ? ours(resolve(path), path) : executable(path);
+export function variantFromPath(path: string): ControllerVariant {
+  return path.endsWith(".cjs") ? nodeVariant(resolve(path), path) : executableVariant(path);
 }
 
-function executable(path: string): Contender {
+function executableVariant(path: string): ControllerVariant {
   const { words, schemas } = programAt(path);
   const version = runOnce(...words, "--version");
   return {
-    name: version.includes("ovn-ic-tools") ? NATIVE : version.replace("ovn-ic", "C"),
+    name: version.includes("ovn-ic-tools") ? NATIVE_VARIANT_NAME : version.replace("ovn-ic", "C"),
     schemas,
-    quietCpu: QUIET_CPU_MS,
+    quietCpu: MAX_IDLE_CPU_MS,
     version: () => version,
     command(servers, directory) {
-      const [program = "", ...args] = [...words, ...daemonOptions(directory), ...remotes(servers)];
+      const [program = "", ...args] = [...words, ...daemonOptions(directory), ...remoteOptions(servers)];
       return { program, args };
     },
   };
@@ -107,7 +111,7 @@ function runOnce(program = "", ...args: readonly string[]): string {
   return execFileSync(program, args, { encoding: "utf8" }).split("\n")[0] ?? "";
 }
 
-function remotes(servers: Servers): string[] {
+function remoteOptions(servers: Servers): string[] {
   return [
     `--ovnnb-db=${servers.nb.remote}`,
     `--ovnsb-db=${servers.sb.remote}`,
@@ -116,12 +120,12 @@ function remotes(servers: Servers): string[] {
   ];
 }
 
-const ENDS_WITHIN_MS = 10_000;
+const EXIT_TIMEOUT_MS = 10_000;
 
 /** A running one. */
-export class Running {
+export class ControllerProcess {
   readonly directory = mkdtempSync("/tmp/ov-bench-");
-  readonly probe: Probe | null;
+  readonly probe: RuntimeProbe | null;
   readonly #quietCpu: number;
   readonly #child: ChildProcess;
   readonly #exited: Promise<void>;
@@ -129,9 +133,9 @@ export class Running {
   readonly ended: Promise<never>;
   #gone = false;
 
-  constructor(contender: Contender, servers: Servers) {
-    const { program, args, env } = contender.command(servers, this.directory);
-    this.#quietCpu = contender.quietCpu;
+  constructor(variant: ControllerVariant, servers: Servers) {
+    const { program, args, env } = variant.command(servers, this.directory);
+    this.#quietCpu = variant.quietCpu;
     const log = openSync(join(this.directory, "log"), "a");
     const environment = { ...process.env, OVN_RUNDIR: this.directory, ...env };
     this.#child = spawn("setpriv", ["--pdeathsig", "KILL", program, ...args], {
@@ -139,7 +143,7 @@ export class Running {
       env: environment,
     });
     closeSync(log);
-    this.probe = env === undefined ? null : new Probe(this.directory, this.pid);
+    this.probe = env === undefined ? null : new RuntimeProbe(this.directory, this.pid);
     this.#exited = new Promise((done) => {
       const gone = () => {
         this.#gone = true;
@@ -148,7 +152,7 @@ export class Running {
       this.#child.once("exit", gone);
       this.#child.once("error", gone);
     });
-    this.ended = this.#exited.then(() => Promise.reject(new LimitError(this.#lastWords)));
+    this.ended = this.#exited.then(() => Promise.reject(new StepTimeoutError(this.#logTail)));
     // It may end when nobody waits for anything.
     this.ended.catch(() => {});
   }
@@ -164,17 +168,17 @@ export class Running {
 
   /** @throws Error if it has ended by itself. */
   check(): void {
-    if (this.#gone) throw new LimitError(this.#lastWords);
+    if (this.#gone) throw new StepTimeoutError(this.#logTail);
   }
 
-  get #lastWords(): string {
+  get #logTail(): string {
     const log = join(this.directory, "log");
     return `it has ended: ${existsSync(log) ? readFileSync(log, "utf8") : ""}`;
   }
 
   /** Milliseconds of CPU time so far, of all threads. */
   get cpu(): number {
-    return cpuOf(this.pid);
+    return readCpuTimeMs(this.pid);
   }
 
   /** MiB of memory: resident now, and at most so far. */
@@ -185,22 +189,22 @@ export class Running {
   }
 
   /** Waits until it has done nothing for a while. */
-  async quiet(): Promise<void> {
-    const deadline = performance.now() + QUIET_WITHIN_MS;
+  async waitUntilIdle(): Promise<void> {
+    const deadline = performance.now() + IDLE_TIMEOUT_MS;
     for (let before = this.cpu; performance.now() < deadline; ) {
-      await delay(QUIET_MS);
+      await delay(IDLE_WINDOW_MS);
       this.check();
       const now = this.cpu;
       if (now - before < this.#quietCpu) return;
       before = now;
     }
-    throw new LimitError(`not quiet after ${QUIET_WITHIN_MS / 1000} s`);
+    throw new StepTimeoutError(`not quiet after ${IDLE_TIMEOUT_MS / 1000} s`);
   }
 
   async stop(): Promise<void> {
     this.#child.kill("SIGTERM");
     // C takes signals between two passes only, and one may take many minutes.
-    const impatient = setTimeout(() => this.#child.kill("SIGKILL"), ENDS_WITHIN_MS);
+    const impatient = setTimeout(() => this.#child.kill("SIGKILL"), EXIT_TIMEOUT_MS);
     await this.#exited;
     clearTimeout(impatient);
     rmSync(this.directory, { recursive: true, force: true });

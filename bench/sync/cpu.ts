@@ -2,7 +2,7 @@
 import koffi from "koffi";
 
 const libc = koffi.load(null);
-const clockOf = libc.func("int clock_getcpuclockid(int pid, _Out_ int *clock)");
+const getCpuClockId = libc.func("int clock_getcpuclockid(int pid, _Out_ int *clock)");
 const readClock = libc.func("int clock_gettime(int clock, _Out_ long *time)");
 
 /**
@@ -11,8 +11,9 @@ const readClock = libc.func("int clock_gettime(int clock, _Out_ long *time)");
  *
  * @throws Error if there is no such process.
  */
-export function cpuOf(pid: number): number {
+export function readCpuTimeMs(pid: number): number {
   const [clock, time] = [new Int32Array(1), new BigInt64Array(2)];
-  if (clockOf(pid, clock) !== 0 || readClock(clock[0], time) !== 0) throw new Error(`no process ${pid}`);
+  if (getCpuClockId(pid, clock) !== 0 || readClock(clock[0], time) !== 0)
+    throw new Error(`no process ${pid}`);
   return Number(time[0]) * 1e3 + Number(time[1]) / 1e6;
 }

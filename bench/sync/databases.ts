@@ -8,8 +8,8 @@ import { startStandalone } from "ovsdb-client-ts/testing";
 import type { DatabaseName } from "../../src/core/databases.ts";
 import { DATABASE_NAMES, SCHEMAS } from "../../src/core/model/databases.ts";
 import { SCHEMA_FILES } from "../../test/harness/databases/names.ts";
-import type { World } from "./world.ts";
-import { rowsOf } from "./world.ts";
+import type { Dataset } from "./world.ts";
+import { generateRows } from "./world.ts";
 
 const ROWS_PER_TRANSACTION = 5000;
 
@@ -20,7 +20,7 @@ export type Servers = Readonly<Record<DatabaseName, Server>> & {
 export type Clients = Readonly<Record<DatabaseName, OvsdbClient>>;
 
 /** Database files that are filled. */
-export class Template {
+export class DatabaseTemplate {
   readonly #directory: string;
   readonly #schemas: string;
 
@@ -30,12 +30,12 @@ export class Template {
   }
 
   /** @param schemas the directory of the schemas, which are those of the program to be measured */
-  static async make(world: World, schemas: string): Promise<Template> {
+  static async make(dataset: Dataset, schemas: string): Promise<DatabaseTemplate> {
     const directory = mkdtempSync("/tmp/ov-bench-");
-    const template = new Template(directory, schemas);
+    const template = new DatabaseTemplate(directory, schemas);
     const servers = await template.#start(() => undefined);
     const clients = await connectAll(servers);
-    for (const name of DATABASE_NAMES) await fill(clients[name], rowsOf(world), name);
+    for (const name of DATABASE_NAMES) await populateDatabase(clients[name], generateRows(dataset), name);
     await closeAll(clients);
     for (const name of DATABASE_NAMES) {
       await servers[name].appctl("ovsdb-server/compact");
@@ -94,7 +94,11 @@ export async function commit(transaction: Transaction): Promise<void> {
   if (result.status !== "committed") throw new Error(`a change of the benchmark was ${result.status}`);
 }
 
-async function fill(client: OvsdbClient, rows: ReturnType<typeof rowsOf>, database: DatabaseName) {
+async function populateDatabase(
+  client: OvsdbClient,
+  rows: ReturnType<typeof generateRows>,
+  database: DatabaseName,
+) {
   let transaction = client.transaction();
   let count = 0;
   // References must not lead out of a transaction: rows are in the order in which they are made, so a cut may

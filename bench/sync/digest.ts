@@ -20,18 +20,18 @@ const COLUMNS: readonly (readonly [DatabaseName, string, readonly string[]])[] =
 ];
 
 /** A line for each table: its name, how many rows it has, and a hash of them. */
-export async function digest(clients: Clients): Promise<string> {
+export async function digestDatabases(clients: Clients): Promise<string> {
   const lines: string[] = [];
   for (const [database, table, columns] of COLUMNS) {
     const rows = await clients[database].select(table, { columns });
-    const texts = rows.map((row) => text(row, columns)).sort();
+    const texts = rows.map((row) => formatRow(row, columns)).sort();
     const hash = createHash("sha256").update(texts.join("\n")).digest("hex").slice(0, 12);
     lines.push(`${database}.${table}: ${rows.length} rows, ${hash}`);
   }
   return lines.join("\n");
 }
 
-function text(row: Partial<Row<OvsSchema, string>>, columns: readonly string[]): string {
+function formatRow(row: Partial<Row<OvsSchema, string>>, columns: readonly string[]): string {
   const values = columns.map((column) => {
     const value = row[column];
     return value instanceof Map ? [...value] : value;

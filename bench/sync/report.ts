@@ -3,14 +3,14 @@ import { readFileSync } from "node:fs";
 import { cpus, release } from "node:os";
 import type { Sample, SessionResult } from "./session.ts";
 
-export interface Row {
+export interface MetricRow {
   readonly metric: string;
   readonly unit: string;
   /** By contender, in order. */
-  readonly cells: readonly (Cell | null)[];
+  readonly cells: readonly (MetricSummary | null)[];
 }
 
-export interface Cell {
+export interface MetricSummary {
   readonly median: number;
   readonly least: number;
   readonly greatest: number;
@@ -18,22 +18,22 @@ export interface Cell {
 }
 
 /** @param results of each contender, its runs */
-export function summarize(results: readonly (readonly SessionResult[])[]): Row[] {
+export function summarize(results: readonly (readonly SessionResult[])[]): MetricRow[] {
   const samples = results.map((runs) => runs.flatMap((run) => run.samples));
   const metrics = new Map(samples.flat().map(({ metric, unit }) => [metric, unit]));
   return [...metrics].map(([metric, unit]) => ({
     metric,
     unit,
-    cells: samples.map((list) => cellOf(list, metric)),
+    cells: samples.map((list) => summarizeMetric(list, metric)),
   }));
 }
 
-function cellOf(samples: readonly Sample[], metric: string): Cell | null {
+function summarizeMetric(samples: readonly Sample[], metric: string): MetricSummary | null {
   return summarizeValues(samples.filter((sample) => sample.metric === metric).map(({ value }) => value));
 }
 
 /** Returns the median and the range of `values`, or null for an empty list. */
-export function summarizeValues(values: readonly number[]): Cell | null {
+export function summarizeValues(values: readonly number[]): MetricSummary | null {
   if (values.length === 0) return null;
   const sorted = [...values].sort((a, b) => a - b);
   const middle = sorted.length / 2;
@@ -48,23 +48,23 @@ export function summarizeValues(values: readonly number[]): Cell | null {
 }
 
 /** How many times one contender's median is in another one's. */
-function ratio({ cells }: Row, one: number, other: number): number | null {
+function ratio({ cells }: MetricRow, one: number, other: number): number | null {
   const [mine, theirs] = [cells[one], cells[other]];
   return mine == null || theirs == null ? null : mine.median / theirs.median;
 }
 
 /** What our programs are called in results: on Node.js, and as one executable. */
-export const [OURS, NATIVE] = ["ours", "native"];
+export const [NODE_VARIANT_NAME, NATIVE_VARIANT_NAME] = ["ours", "native"];
 
-export function isOurs(name: string): boolean {
-  return name === OURS || name === NATIVE;
+export function isOwnVariant(name: string): boolean {
+  return name === NODE_VARIANT_NAME || name === NATIVE_VARIANT_NAME;
 }
 
 /** A table in Markdown: of each contender what was measured, and of ours how much that is of the others'. */
-export function formatTable(names: readonly string[], rows: readonly Row[]): string {
+export function formatTable(names: readonly string[], rows: readonly MetricRow[]): string {
   const pairs = names.flatMap((mine, i) =>
-    isOurs(mine)
-      ? names.flatMap((name, j) => (isOurs(name) ? [] : [{ name: `${mine} : ${name}`, i, j }]))
+    isOwnVariant(mine)
+      ? names.flatMap((name, j) => (isOwnVariant(name) ? [] : [{ name: `${mine} : ${name}`, i, j }]))
       : [],
   );
   const head = ["", "unit", ...names, ...pairs.map(({ name }) => name)];
@@ -81,7 +81,7 @@ export function formatTable(names: readonly string[], rows: readonly Row[]): str
   return [line(head), line(rule), ...body.map(line)].join("\n");
 }
 
-function formatCell(cell: Cell | null): string {
+function formatCell(cell: MetricSummary | null): string {
   if (cell === null) return "";
   const { median, least, greatest, count } = cell;
   return count === 1

@@ -1,10 +1,10 @@
 /** The worlds that are measured, and what happens in each. */
 import type { StepName } from "./steps.ts";
-import type { World } from "./world.ts";
+import type { Dataset } from "./world.ts";
 
-export interface Scenario {
+export interface SyncScenario {
   readonly name: string;
-  readonly world: World;
+  readonly dataset: Dataset;
   /** After the cold start, in this order. */
   readonly steps: readonly StepName[];
   /** Only measured on demand: it takes long. */
@@ -15,9 +15,9 @@ export interface Scenario {
 
 const BARS = ["R=1000", "R=100000", "ten-of-1000", "unrelated"];
 const ROUTES_PER_ROUTER = 100;
-const EVERYTHING: readonly StepName[] = ["route", "network", "filter", "bursts", "warm"];
+const ALL_STEPS: readonly StepName[] = ["route", "network", "filter", "bursts", "warm"];
 
-const PLAIN: World = {
+const DEFAULT_DATASET: Dataset = {
   switches: 10,
   attached: 10,
   routes: 0,
@@ -30,35 +30,40 @@ const PLAIN: World = {
   remoteBindings: false,
 };
 
-function scenario(name: string, world: Partial<World>, steps: readonly StepName[], large: boolean): Scenario {
-  const all = { ...PLAIN, ...world };
+function defineScenario(
+  name: string,
+  dataset: Partial<Dataset>,
+  steps: readonly StepName[],
+  large: boolean,
+): SyncScenario {
+  const all = { ...DEFAULT_DATASET, ...dataset };
   const bar = BARS.includes(name);
-  return { name, world: { ...all, attached: world.attached ?? all.switches }, steps, large, bar };
+  return { name, dataset: { ...all, attached: dataset.attached ?? all.switches }, steps, large, bar };
 }
 
 /** So many routes, 100 for each router. */
-export function routes(count: number): Scenario {
+export function createRouteScenario(count: number): SyncScenario {
   const switches = Math.max(1, Math.round(count / ROUTES_PER_ROUTER));
-  return scenario(`R=${count}`, { switches, routes: count }, EVERYTHING, count > 10_000);
+  return defineScenario(`R=${count}`, { switches, routes: count }, ALL_STEPS, count > 10_000);
 }
 
-export const SCENARIOS: readonly Scenario[] = [
-  routes(1000),
-  routes(10_000),
-  scenario("many-per-router", { switches: 10, routes: 10_000 }, ["route"], false),
-  scenario(
+export const SCENARIOS: readonly SyncScenario[] = [
+  createRouteScenario(1000),
+  createRouteScenario(10_000),
+  defineScenario("many-per-router", { switches: 10, routes: 10_000 }, ["route"], false),
+  defineScenario(
     "gateway",
     { switches: 10, routes: 100, portsPerZone: 1000, remoteBindings: true },
     ["gateway"],
     false,
   ),
-  scenario("zones", { switches: 1, routes: 1000, otherZones: 50, portsPerZone: 100 }, ["route"], false),
-  scenario("tenants", { switches: 1000, routes: 20_000, samePrefixes: true }, ["route", "warm"], true),
-  scenario("ipv6", { switches: 200, routes: 20_000, ipv6: true }, ["route", "warm"], true),
-  scenario("advertising", { switches: 200, ownRoutes: 100 }, ["network"], true),
-  scenario("unrelated", { switches: 100, routes: 10_000, unrelated: 200_000 }, ["route"], true),
-  scenario("ten-of-1000", { switches: 1000, attached: 10, routes: 100_000 }, ["route"], true),
-  { ...routes(50_000), steps: ["route", "warm"] },
-  routes(100_000),
-  scenario("T=100", { switches: 100, routes: 100_000 }, ["route"], true),
+  defineScenario("zones", { switches: 1, routes: 1000, otherZones: 50, portsPerZone: 100 }, ["route"], false),
+  defineScenario("tenants", { switches: 1000, routes: 20_000, samePrefixes: true }, ["route", "warm"], true),
+  defineScenario("ipv6", { switches: 200, routes: 20_000, ipv6: true }, ["route", "warm"], true),
+  defineScenario("advertising", { switches: 200, ownRoutes: 100 }, ["network"], true),
+  defineScenario("unrelated", { switches: 100, routes: 10_000, unrelated: 200_000 }, ["route"], true),
+  defineScenario("ten-of-1000", { switches: 1000, attached: 10, routes: 100_000 }, ["route"], true),
+  { ...createRouteScenario(50_000), steps: ["route", "warm"] },
+  createRouteScenario(100_000),
+  defineScenario("T=100", { switches: 100, routes: 100_000 }, ["route"], true),
 ];

@@ -4,17 +4,17 @@
  * for the one before it.
  */
 import { callUnixctl } from "../../src/daemon/unixctl-client.ts";
-import { Questions } from "./answers.ts";
-import type { Contender } from "./contender.ts";
-import { Running } from "./contender.ts";
-import { cpuOf } from "./cpu.ts";
-import type { Clients, Servers, Template } from "./databases.ts";
+import { ResponsivenessProbe } from "./answers.ts";
+import type { ControllerVariant } from "./contender.ts";
+import { ControllerProcess } from "./contender.ts";
+import { readCpuTimeMs } from "./cpu.ts";
+import type { Clients, DatabaseTemplate, Servers } from "./databases.ts";
 import { closeAll, connectAll, stopAll } from "./databases.ts";
-import { digest } from "./digest.ts";
-import type { Watches } from "./watch.ts";
-import { LimitError, watchAll } from "./watch.ts";
-import type { World } from "./world.ts";
-import { advertisable, learnable } from "./world.ts";
+import { digestDatabases } from "./digest.ts";
+import type { RowCounters } from "./watch.ts";
+import { StepTimeoutError, startRowCounters } from "./watch.ts";
+import type { Dataset } from "./world.ts";
+import { countAdvertisableRoutes, countLearnableRoutes } from "./world.ts";
 
 /** One measured value. */
 export interface Sample {
@@ -24,12 +24,12 @@ export interface Sample {
 }
 
 /** What a step is given. */
-export interface Session {
-  readonly world: World;
+export interface BenchSession {
+  readonly dataset: Dataset;
   readonly clients: Clients;
-  readonly watches: Watches;
+  readonly watches: RowCounters;
   /** The controller that runs now. */
-  running: Running;
+  running: ControllerProcess;
   /** Milliseconds that a step may take. */
   readonly limit: number;
   sample(metric: string, value: number, unit?: Sample["unit"]): void;
@@ -37,7 +37,7 @@ export interface Session {
   start(): void;
 }
 
-export type Step = (session: Session) => Promise<void>;
+export type BenchStep = (session: BenchSession) => Promise<void>;
 
 export interface SessionResult {
   readonly samples: readonly Sample[];
@@ -49,30 +49,30 @@ export interface SessionResult {
 
 /** Runs a controller through some steps; the first one is its cold start. */
 export async function runSession(
-  contender: Contender,
-  template: Template,
-  world: World,
-  steps: Readonly<Record<string, Step>>,
+  variant: ControllerVariant,
+  template: DatabaseTemplate,
+  dataset: Dataset,
+  steps: Readonly<Record<string, BenchStep>>,
   limit: number,
 ): Promise<SessionResult> {
   const servers = await template.start();
   const clients = await connectAll(servers);
   const samples: Sample[] = [];
-  let running: Running | null = null;
+  let running: ControllerProcess | null = null;
   try {
-    const watches = await watchAll(clients);
+    const watches = await startRowCounters(clients);
     const sample = (metric: string, value: number, unit: Sample["unit"] = "ms") =>
       samples.push({ metric, unit, value });
-    running = await coldStart(contender, servers, world, watches, limit, sample);
-    const session: Session = {
-      world,
+    running = await coldStart(variant, servers, dataset, watches, limit, sample);
+    const session: BenchSession = {
+      dataset,
       clients,
       watches,
       running,
       limit,
       sample,
       start() {
-        session.running = running = new Running(contender, servers);
+        session.running = running = new ControllerProcess(variant, servers);
       },
     };
     for (const [name, step] of Object.entries(steps)) {
@@ -80,9 +80,9 @@ export async function runSession(
       sample(`memory after ${name}`, session.running.memory.now, "MiB");
     }
     sample("peak memory, all steps", session.running.memory.peak, "MiB");
-    return { samples, digest: await digest(clients), failure: null };
+    return { samples, digest: await digestDatabases(clients), failure: null };
   } catch (error) {
-    if (!(error instanceof LimitError)) throw error;
+    if (!(error instanceof StepTimeoutError)) throw error;
     return { samples, digest: "", failure: error.message };
   } finally {
     await running?.stop();
@@ -91,36 +91,36 @@ export async function runSession(
   }
 }
 
-function cpuOfServers(servers: Servers): number {
-  return Object.values(servers).reduce((sum, { pid }) => sum + cpuOf(pid), 0);
+function readServerCpuTimeMs(servers: Servers): number {
+  return Object.values(servers).reduce((sum, { pid }) => sum + readCpuTimeMs(pid), 0);
 }
 
 async function coldStart(
-  contender: Contender,
+  variant: ControllerVariant,
   servers: Servers,
-  world: World,
-  watches: Watches,
+  dataset: Dataset,
+  watches: RowCounters,
   limit: number,
-  sample: Session["sample"],
-): Promise<Running> {
-  const { attached, switches, otherZones, portsPerZone } = world;
+  sample: BenchSession["sample"],
+): Promise<ControllerProcess> {
+  const { attached, switches, otherZones, portsPerZone } = dataset;
   const begin = performance.now();
-  const serversBefore = cpuOfServers(servers);
-  const running = new Running(contender, servers);
-  const questions = new Questions(() => callUnixctl(running.control, "status", []));
+  const serversBefore = readServerCpuTimeMs(servers);
+  const running = new ControllerProcess(variant, servers);
+  const questions = new ResponsivenessProbe(() => callUnixctl(running.control, "status", []));
   try {
     const reached = Promise.all([
-      watches.learned.reaches(learnable(world), limit),
-      watches.advertised.reaches(advertisable(world), limit),
-      watches.remotePorts.reaches(switches * otherZones * portsPerZone, limit),
-      ...(world.remoteBindings
-        ? [watches.bound.reaches(attached + switches * otherZones * portsPerZone, limit)]
+      watches.learned.waitForCount(countLearnableRoutes(dataset), limit),
+      watches.advertised.waitForCount(countAdvertisableRoutes(dataset), limit),
+      watches.remotePorts.waitForCount(switches * otherZones * portsPerZone, limit),
+      ...(dataset.remoteBindings
+        ? [watches.bound.waitForCount(attached + switches * otherZones * portsPerZone, limit)]
         : []),
     ]);
     const ends = await Promise.race([reached, running.ended]);
     sample("cold start, longest wait for a status", await questions.end());
     sample("cold start", Math.max(...ends) - begin);
-    await running.quiet();
+    await running.waitUntilIdle();
   } catch (error) {
     await running.stop();
     throw error;
@@ -128,7 +128,7 @@ async function coldStart(
     await questions.end();
   }
   sample("cold start, CPU", running.cpu);
-  sample("cold start, CPU of the servers", cpuOfServers(servers) - serversBefore);
+  sample("cold start, CPU of the servers", readServerCpuTimeMs(servers) - serversBefore);
   sample("cold start, peak memory", running.memory.peak, "MiB");
   sample("cold start, memory then", running.memory.now, "MiB");
   const report = await running.probe?.report();

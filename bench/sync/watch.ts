@@ -4,9 +4,9 @@ import type { Clients } from "./databases.ts";
 import { OWN_ADDRESS, OWN_NEXTHOP } from "./world.ts";
 
 /** A step took longer than it may. */
-export class LimitError extends Error {}
+export class StepTimeoutError extends Error {}
 
-export class Watch {
+export class RowCounter {
   readonly #replica: Replica;
   readonly #table: string;
 
@@ -30,36 +30,40 @@ export class Watch {
   }
 
   /** Waits for a number of rows. @returns when it was reached, by `performance.now`. */
-  async reaches(count: number, limit: number): Promise<number> {
+  async waitForCount(count: number, limit: number): Promise<number> {
     try {
       await this.#replica.when(() => this.count === count, { timeout: limit });
     } catch {
-      throw new LimitError(`${this.#table}: ${this.count} rows instead of ${count} after ${limit / 1000} s`);
+      throw new StepTimeoutError(
+        `${this.#table}: ${this.count} rows instead of ${count} after ${limit / 1000} s`,
+      );
     }
     return performance.now();
   }
 }
 
 /** What the effects of a controller are seen by. */
-export interface Watches {
+export interface RowCounters {
   /** Routes that it learned. */
-  readonly learned: Watch;
+  readonly learned: RowCounter;
   /** Ports of other zones on its transit switches. */
-  readonly remotePorts: Watch;
+  readonly remotePorts: RowCounter;
   /** Routes that it advertises. */
-  readonly advertised: Watch;
+  readonly advertised: RowCounter;
   /** Bindings that lead to a chassis: those of other zones' ports, and one of each router of this zone. */
-  readonly bound: Watch;
-  readonly remoteChassis: Watch;
+  readonly bound: RowCounter;
+  readonly remoteChassis: RowCounter;
 }
 
-export async function watchAll({ nb, sb, icSb }: Clients): Promise<Watches> {
+export async function startRowCounters({ nb, sb, icSb }: Clients): Promise<RowCounters> {
   const remote = ["type", "==", "remote"] as const;
   return {
-    learned: await new Watch(nb, "Logical_Router_Static_Route", [["nexthop", "!=", OWN_NEXTHOP]]).ready(),
-    remotePorts: await new Watch(nb, "Logical_Switch_Port", [remote]).ready(),
-    advertised: await new Watch(icSb, "Route", [["nexthop", "==", OWN_ADDRESS]]).ready(),
-    bound: await new Watch(sb, "Port_Binding", [["chassis", "!=", null]]).ready(),
-    remoteChassis: await new Watch(sb, "Chassis", [["name", "!=", "gateway"]]).ready(),
+    learned: await new RowCounter(nb, "Logical_Router_Static_Route", [
+      ["nexthop", "!=", OWN_NEXTHOP],
+    ]).ready(),
+    remotePorts: await new RowCounter(nb, "Logical_Switch_Port", [remote]).ready(),
+    advertised: await new RowCounter(icSb, "Route", [["nexthop", "==", OWN_ADDRESS]]).ready(),
+    bound: await new RowCounter(sb, "Port_Binding", [["chassis", "!=", null]]).ready(),
+    remoteChassis: await new RowCounter(sb, "Chassis", [["name", "!=", "gateway"]]).ready(),
   };
 }

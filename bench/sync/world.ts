@@ -7,7 +7,7 @@
  */
 import type { DatabaseName } from "../../src/core/databases.ts";
 
-export interface World {
+export interface Dataset {
   readonly switches: number;
   /** On how many of them, the first ones, this zone has a router. */
   readonly attached: number;
@@ -29,7 +29,7 @@ export interface World {
 }
 
 /** A row to be inserted. */
-export interface Insertion {
+export interface RowInsert {
   readonly database: DatabaseName;
   readonly table: string;
   readonly uuid: string;
@@ -38,9 +38,9 @@ export interface Insertion {
 
 export const PORTS_PER_SWITCH = 1000;
 /** A deny list with this prefix keeps every tenth route out. */
-export const TENTH = "172.16.0.0/12";
+export const FILTERED_PREFIX = "172.16.0.0/12";
 
-const KINDS = [
+const ROW_KINDS = [
   "ts",
   "dp",
   "ls",
@@ -71,12 +71,12 @@ const KINDS = [
 ] as const;
 
 /** The uuid of the n-th object of a kind. */
-export function uuidOf(kind: (typeof KINDS)[number], n: number): string {
+export function makeUuid(kind: (typeof ROW_KINDS)[number], n: number): string {
   const hex = (value: number) => (value >>> 0).toString(16).padStart(8, "0");
-  const code = KINDS.indexOf(kind);
+  const code = ROW_KINDS.indexOf(kind);
   // The servers and the C programs hash a uuid by its first 32 bits: these must be spread, as those of random
   // ones are.
-  const spread = Math.imul(n * KINDS.length + code + 1, 0x9e3779b1);
+  const spread = Math.imul(n * ROW_KINDS.length + code + 1, 0x9e3779b1);
   return `${hex(spread)}-0000-4000-8000-${hex(code).slice(-4)}${hex(n)}`;
 }
 
@@ -85,18 +85,18 @@ export function switchName(n: number): string {
 }
 
 /** A route of another zone. Every tenth one lies in a range of its own. */
-export function routeRow(world: World, n: number): Record<string, unknown> {
-  const zone = Math.floor(n / world.switches) % world.otherZones;
+export function routeRow(dataset: Dataset, n: number): Record<string, unknown> {
+  const zone = Math.floor(n / dataset.switches) % dataset.otherZones;
   const part = (m: number) => `${(m >> 8) & 255}.${m & 255}/32`;
-  const net = world.samePrefixes ? Math.floor(n / world.switches) : n;
+  const net = dataset.samePrefixes ? Math.floor(n / dataset.switches) : n;
   const tenth = Math.floor(net / 10);
   const ipv4 = net % 10 === 0 ? `172.${16 + (tenth >> 16)}.${part(tenth)}` : `10.${net >> 16}.${part(net)}`;
   const ipv6 = `2001:db8:${(1 + (net >> 12)).toString(16)}:${(1 + (net & 0xfff)).toString(16)}::/64`;
   return {
-    transit_switch: switchName(n % world.switches),
-    availability_zone: uuidOf("zone", zone),
-    ip_prefix: world.ipv6 ? ipv6 : ipv4,
-    nexthop: world.ipv6 ? `fd00::1:${zone + 1}` : otherAddress(zone * world.portsPerZone),
+    transit_switch: switchName(n % dataset.switches),
+    availability_zone: makeUuid("zone", zone),
+    ip_prefix: dataset.ipv6 ? ipv6 : ipv4,
+    nexthop: dataset.ipv6 ? `fd00::1:${zone + 1}` : remoteAddress(zone * dataset.portsPerZone),
     origin: "static",
   };
 }
@@ -106,11 +106,11 @@ export const OWN_ADDRESS = "169.254.0.1";
 /** That of their own static routes. */
 export const OWN_NEXTHOP = "192.168.0.0";
 
-function transitNetworks({ ipv6 }: World): string[] {
+function transitNetworks({ ipv6 }: Dataset): string[] {
   return [`${OWN_ADDRESS}/16`, ...(ipv6 ? ["fd00::1/64"] : [])];
 }
 
-function otherAddress(n: number): string {
+function remoteAddress(n: number): string {
   return `169.254.${1 + (n >> 8)}.${n & 255}`;
 }
 
@@ -119,186 +119,186 @@ function mac(n: number): string {
   return `0a:00:${hex(n >> 24)}:${hex(n >> 16)}:${hex(n >> 8)}:${hex(n)}`;
 }
 
-function numbers(count: number): number[] {
+function range(count: number): number[] {
   return Array.from({ length: count }, (_, n) => n);
 }
 
 /** All rows, those of one database after another's. */
-export function* rowsOf(world: World): Generator<Insertion> {
-  yield* globalRows(world);
-  yield* northRows(world);
-  yield* southRows(world);
-  if (world.unrelated > 0) yield* unrelatedRows(world);
+export function* generateRows(dataset: Dataset): Generator<RowInsert> {
+  yield* icRows(dataset);
+  yield* nbRows(dataset);
+  yield* sbRows(dataset);
+  if (dataset.unrelated > 0) yield* unrelatedRows(dataset);
 }
 
-function* globalRows(world: World): Generator<Insertion> {
+function* icRows(dataset: Dataset): Generator<RowInsert> {
   const icSb = "icSb";
-  for (const n of numbers(world.switches)) {
+  for (const n of range(dataset.switches)) {
     const name = switchName(n);
-    yield { database: "icNb", table: "Transit_Switch", uuid: uuidOf("ts", n), row: { name } };
+    yield { database: "icNb", table: "Transit_Switch", uuid: makeUuid("ts", n), row: { name } };
     const row = { transit_switch: name, tunnel_key: 16711682 + n };
-    yield { database: icSb, table: "Datapath_Binding", uuid: uuidOf("dp", n), row };
+    yield { database: icSb, table: "Datapath_Binding", uuid: makeUuid("dp", n), row };
   }
-  for (const zone of numbers(world.otherZones)) {
+  for (const zone of range(dataset.otherZones)) {
     const name = `other${zone}`;
     const gateway = `gateway-${name}`;
-    yield { database: icSb, table: "Availability_Zone", uuid: uuidOf("zone", zone), row: { name } };
+    yield { database: icSb, table: "Availability_Zone", uuid: makeUuid("zone", zone), row: { name } };
     const encap = { gateway_name: gateway, type: "geneve", ip: `10.255.${zone >> 8}.${zone & 255}` };
-    yield { database: icSb, table: "Encap", uuid: uuidOf("encap", zone), row: encap };
-    const row = { name: gateway, availability_zone: uuidOf("zone", zone), hostname: gateway };
+    yield { database: icSb, table: "Encap", uuid: makeUuid("encap", zone), row: encap };
+    const row = { name: gateway, availability_zone: makeUuid("zone", zone), hostname: gateway };
     yield {
       database: icSb,
       table: "Gateway",
-      uuid: uuidOf("gateway", zone),
-      row: { ...row, encaps: [uuidOf("encap", zone)] },
+      uuid: makeUuid("gateway", zone),
+      row: { ...row, encaps: [makeUuid("encap", zone)] },
     };
   }
-  for (const port of otherPorts(world)) {
-    yield { database: icSb, table: "Port_Binding", uuid: uuidOf("icPort", port.n), row: port.row };
+  for (const port of remotePorts(dataset)) {
+    yield { database: icSb, table: "Port_Binding", uuid: makeUuid("icPort", port.n), row: port.row };
   }
-  for (const n of numbers(world.routes))
-    yield { database: icSb, table: "Route", uuid: uuidOf("route", n), row: routeRow(world, n) };
+  for (const n of range(dataset.routes))
+    yield { database: icSb, table: "Route", uuid: makeUuid("route", n), row: routeRow(dataset, n) };
 }
 
 /** Other zones' ports in the global database. */
-function* otherPorts(world: World): Generator<{ n: number; row: Record<string, unknown> }> {
-  const perSwitch = world.otherZones * world.portsPerZone;
-  for (const ts of numbers(world.switches)) {
-    for (const port of numbers(perSwitch)) {
-      const zone = Math.floor(port / world.portsPerZone);
+function* remotePorts(dataset: Dataset): Generator<{ n: number; row: Record<string, unknown> }> {
+  const perSwitch = dataset.otherZones * dataset.portsPerZone;
+  for (const ts of range(dataset.switches)) {
+    for (const port of range(perSwitch)) {
+      const zone = Math.floor(port / dataset.portsPerZone);
       const row = {
         logical_port: `ts${ts}-port${port}`,
         transit_switch: switchName(ts),
-        availability_zone: uuidOf("zone", zone),
+        availability_zone: makeUuid("zone", zone),
         tunnel_key: port + 2,
         gateway: `gateway-other${zone}`,
-        address: `${mac(port + 1)} ${otherAddress(port)}/16`,
+        address: `${mac(port + 1)} ${remoteAddress(port)}/16`,
       };
       yield { n: ts * perSwitch + port, row };
     }
   }
 }
 
-function* northRows(world: World): Generator<Insertion> {
+function* nbRows(dataset: Dataset): Generator<RowInsert> {
   const database = "nb";
   const options = { "ic-route-learn": "true", "ic-route-adv": "true" };
-  yield { database, table: "NB_Global", uuid: uuidOf("global", 0), row: { name: "here", options } };
-  for (const n of numbers(world.switches)) {
+  yield { database, table: "NB_Global", uuid: makeUuid("global", 0), row: { name: "here", options } };
+  for (const n of range(dataset.switches)) {
     const name = switchName(n);
-    const attached = n < world.attached;
-    const ports = attached ? [uuidOf("lsp", n)] : [];
+    const attached = n < dataset.attached;
+    const ports = attached ? [makeUuid("lsp", n)] : [];
     const row = { name, ports, other_config: { "interconn-ts": name } };
-    yield { database, table: "Logical_Switch", uuid: uuidOf("ls", n), row };
-    if (attached) yield* routerRows(world, n);
+    yield { database, table: "Logical_Switch", uuid: makeUuid("ls", n), row };
+    if (attached) yield* routerRows(dataset, n);
   }
 }
 
 /** A router with a port on a transit switch, and one on a network of its own. */
-function* routerRows(world: World, n: number): Generator<Insertion> {
+function* routerRows(dataset: Dataset, n: number): Generator<RowInsert> {
   const database = "nb";
   const port = { name: `ts${n}-lr`, type: "router", addresses: ["router"] };
   const options = { "router-port": `lr${n}-ts` };
-  yield { database, table: "Logical_Switch_Port", uuid: uuidOf("lsp", n), row: { ...port, options } };
-  const transit = { name: `lr${n}-ts`, mac: mac(0x1000000 + n), networks: transitNetworks(world) };
-  yield { database, table: "Logical_Router_Port", uuid: uuidOf("lrp", n), row: transit };
+  yield { database, table: "Logical_Switch_Port", uuid: makeUuid("lsp", n), row: { ...port, options } };
+  const transit = { name: `lr${n}-ts`, mac: mac(0x1000000 + n), networks: transitNetworks(dataset) };
+  yield { database, table: "Logical_Router_Port", uuid: makeUuid("lrp", n), row: transit };
   const networks = [`192.168.${n >> 8}.${n & 255}/32`];
   const local = { name: `lr${n}-local`, mac: mac(0x2000000 + n), networks };
-  yield { database, table: "Logical_Router_Port", uuid: uuidOf("localLrp", n), row: local };
-  const ports = [uuidOf("lrp", n), uuidOf("localLrp", n)];
-  const own = numbers(world.ownRoutes).map((one) => n * world.ownRoutes + one);
+  yield { database, table: "Logical_Router_Port", uuid: makeUuid("localLrp", n), row: local };
+  const ports = [makeUuid("lrp", n), makeUuid("localLrp", n)];
+  const own = range(dataset.ownRoutes).map((one) => n * dataset.ownRoutes + one);
   for (const one of own) {
     const row = {
       ip_prefix: `100.${64 + (one >> 16)}.${(one >> 8) & 255}.${one & 255}/32`,
       nexthop: OWN_NEXTHOP,
     };
-    yield { database, table: "Logical_Router_Static_Route", uuid: uuidOf("ownRoute", one), row };
+    yield { database, table: "Logical_Router_Static_Route", uuid: makeUuid("ownRoute", one), row };
   }
-  const router = { name: `lr${n}`, ports, static_routes: own.map((one) => uuidOf("ownRoute", one)) };
-  yield { database, table: "Logical_Router", uuid: uuidOf("lr", n), row: router };
+  const router = { name: `lr${n}`, ports, static_routes: own.map((one) => makeUuid("ownRoute", one)) };
+  yield { database, table: "Logical_Router", uuid: makeUuid("lr", n), row: router };
 }
 
-function* southRows(world: World): Generator<Insertion> {
+function* sbRows(dataset: Dataset): Generator<RowInsert> {
   const database = "sb";
-  yield { database, table: "SB_Global", uuid: uuidOf("global", 1), row: {} };
+  yield { database, table: "SB_Global", uuid: makeUuid("global", 1), row: {} };
   const encap = { chassis_name: "gateway", type: "geneve", ip: "10.254.0.1" };
-  yield { database, table: "Encap", uuid: uuidOf("chassisEncap", 0), row: encap };
-  const chassis = { name: "gateway", hostname: "gateway", encaps: [uuidOf("chassisEncap", 0)] };
+  yield { database, table: "Encap", uuid: makeUuid("chassisEncap", 0), row: encap };
+  const chassis = { name: "gateway", hostname: "gateway", encaps: [makeUuid("chassisEncap", 0)] };
   const row = { ...chassis, other_config: { "is-interconn": "true" } };
-  yield { database, table: "Chassis", uuid: uuidOf("chassis", 0), row };
-  for (const n of numbers(world.switches)) {
-    const external_ids = { "logical-switch": uuidOf("ls", n), name: switchName(n) };
+  yield { database, table: "Chassis", uuid: makeUuid("chassis", 0), row };
+  for (const n of range(dataset.switches)) {
+    const external_ids = { "logical-switch": makeUuid("ls", n), name: switchName(n) };
     const datapath = { tunnel_key: 2 * n + 2, external_ids };
-    yield { database, table: "Datapath_Binding", uuid: uuidOf("lsDatapath", n), row: datapath };
-    if (n < world.attached) yield* bindingRows(world, n);
+    yield { database, table: "Datapath_Binding", uuid: makeUuid("lsDatapath", n), row: datapath };
+    if (n < dataset.attached) yield* bindingRows(dataset, n);
   }
-  if (!world.remoteBindings) return;
-  for (const { n, row } of otherPorts(world)) {
-    const ts = Math.floor(n / (world.otherZones * world.portsPerZone));
+  if (!dataset.remoteBindings) return;
+  for (const { n, row } of remotePorts(dataset)) {
+    const ts = Math.floor(n / (dataset.otherZones * dataset.portsPerZone));
     const { logical_port, tunnel_key } = row;
-    const binding = { logical_port, tunnel_key, type: "remote", datapath: uuidOf("lsDatapath", ts) };
-    yield { database, table: "Port_Binding", uuid: uuidOf("remoteBinding", n), row: binding };
+    const binding = { logical_port, tunnel_key, type: "remote", datapath: makeUuid("lsDatapath", ts) };
+    yield { database, table: "Port_Binding", uuid: makeUuid("remoteBinding", n), row: binding };
   }
 }
 
-function* bindingRows(world: World, n: number): Generator<Insertion> {
+function* bindingRows(dataset: Dataset, n: number): Generator<RowInsert> {
   const database = "sb";
   const table = "Port_Binding";
-  const external_ids = { "logical-router": uuidOf("lr", n), name: `lr${n}` };
-  const router = uuidOf("lrDatapath", n);
+  const external_ids = { "logical-router": makeUuid("lr", n), name: `lr${n}` };
+  const router = makeUuid("lrDatapath", n);
   yield {
     database,
     table: "Datapath_Binding",
     uuid: router,
     row: { tunnel_key: 2 * n + 1, external_ids },
   };
-  const address = [mac(0x1000000 + n), ...transitNetworks(world)].join(" ");
+  const address = [mac(0x1000000 + n), ...transitNetworks(dataset)].join(" ");
   const port = { type: "patch", logical_port: `ts${n}-lr`, tunnel_key: 1, mac: ["router"] };
-  const row = { ...port, datapath: uuidOf("lsDatapath", n), options: { peer: `lr${n}-ts` } };
-  yield { database, table, uuid: uuidOf("binding", n), row };
+  const row = { ...port, datapath: makeUuid("lsDatapath", n), options: { peer: `lr${n}-ts` } };
+  yield { database, table, uuid: makeUuid("binding", n), row };
   const peer = { type: "patch", logical_port: `lr${n}-ts`, tunnel_key: 1, datapath: router };
   const peerRow = { ...peer, mac: [address], options: { peer: `ts${n}-lr` } };
-  yield { database, table, uuid: uuidOf("peer", n), row: peerRow };
+  yield { database, table, uuid: makeUuid("peer", n), row: peerRow };
   const crp = { type: "chassisredirect", logical_port: `cr-lr${n}-ts`, tunnel_key: 2, datapath: router };
   yield {
     database,
     table,
-    uuid: uuidOf("crp", n),
-    row: { ...crp, mac: [address], chassis: [uuidOf("chassis", 0)] },
+    uuid: makeUuid("crp", n),
+    row: { ...crp, mac: [address], chassis: [makeUuid("chassis", 0)] },
   };
 }
 
-function* unrelatedRows(world: World): Generator<Insertion> {
-  for (let first = 0; first < world.unrelated; first += PORTS_PER_SWITCH) {
+function* unrelatedRows(dataset: Dataset): Generator<RowInsert> {
+  for (let first = 0; first < dataset.unrelated; first += PORTS_PER_SWITCH) {
     const n = first / PORTS_PER_SWITCH;
-    const own = numbers(Math.min(PORTS_PER_SWITCH, world.unrelated - first)).map((one) => first + one);
-    const ports = own.map((one) => uuidOf("unrelatedLsp", one));
+    const own = range(Math.min(PORTS_PER_SWITCH, dataset.unrelated - first)).map((one) => first + one);
+    const ports = own.map((one) => makeUuid("unrelatedLsp", one));
     const ls = { name: `net${n}`, ports };
-    yield { database: "nb", table: "Logical_Switch", uuid: uuidOf("unrelatedLs", n), row: ls };
-    const external_ids = { "logical-switch": uuidOf("unrelatedLs", n), name: `net${n}` };
+    yield { database: "nb", table: "Logical_Switch", uuid: makeUuid("unrelatedLs", n), row: ls };
+    const external_ids = { "logical-switch": makeUuid("unrelatedLs", n), name: `net${n}` };
     const dp = { tunnel_key: 1_000_000 + n, external_ids };
-    yield { database: "sb", table: "Datapath_Binding", uuid: uuidOf("unrelatedDp", n), row: dp };
+    yield { database: "sb", table: "Datapath_Binding", uuid: makeUuid("unrelatedDp", n), row: dp };
     for (const one of own) {
       const name = `vm${one}`;
       const addresses = [`${mac(0x3000000 + one)} 10.0.${(one >> 8) & 255}.${one & 255}`];
       yield {
         database: "nb",
         table: "Logical_Switch_Port",
-        uuid: uuidOf("unrelatedLsp", one),
+        uuid: makeUuid("unrelatedLsp", one),
         row: { name, addresses, port_security: addresses },
       };
       const binding = { logical_port: name, mac: addresses, port_security: addresses };
-      const row = { ...binding, tunnel_key: one - first + 1, datapath: uuidOf("unrelatedDp", n) };
-      yield { database: "sb", table: "Port_Binding", uuid: uuidOf("unrelatedPb", one), row };
+      const row = { ...binding, tunnel_key: one - first + 1, datapath: makeUuid("unrelatedDp", n) };
+      yield { database: "sb", table: "Port_Binding", uuid: makeUuid("unrelatedPb", one), row };
     }
   }
 }
 
 /** How many routes a zone learns of those that others advertise. */
-export function learnable({ routes, switches, attached }: World): number {
+export function countLearnableRoutes({ routes, switches, attached }: Dataset): number {
   return Math.floor(routes / switches) * attached + Math.min(routes % switches, attached);
 }
 
 /** How many routes it advertises: a network of each router, and its static routes. */
-export function advertisable({ attached, ownRoutes }: World): number {
+export function countAdvertisableRoutes({ attached, ownRoutes }: Dataset): number {
   return attached * (1 + ownRoutes);
 }

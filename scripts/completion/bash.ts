@@ -6,13 +6,13 @@
  */
 import type { Command as CommanderCommand } from "commander";
 import type { Command as CtlCommand, Program } from "../../src/commands/ctl/command/index.ts";
-import { globalOptions, OUR_OPTIONS } from "../../src/commands/ctl/line/index.ts";
+import { EXTENSION_OPTIONS, getGlobalOptions } from "../../src/commands/ctl/line/index.ts";
 import { nbctl } from "../../src/commands/nbctl/program.ts";
 import { DAEMON_OPTIONS } from "../../src/commands/ovn-ic/daemon/options.ts";
-import { commanderSubcommands, SUBCOMMANDS } from "../../src/commands/ovn-ic/subcommands.ts";
+import { loadCommanderSubcommands, SUBCOMMANDS } from "../../src/commands/ovn-ic/subcommands.ts";
 import { sbctl } from "../../src/commands/sbctl/program.ts";
-import { CHECKS, GROUPS } from "../../src/core/insight/doctor/index.ts";
-import { PLANNERS } from "../../src/core/planners/index.ts";
+import { CHECK_GROUPS, DOCTOR_CHECKS } from "../../src/core/insight/doctor/index.ts";
+import { RECONCILERS } from "../../src/core/planners/index.ts";
 
 /**
  * The script.
@@ -20,27 +20,27 @@ import { PLANNERS } from "../../src/core/planners/index.ts";
  * @example writeFileSync("completion/ovn-ic-tools.bash", await formatBash());
  */
 export async function formatBash(): Promise<string> {
-  const commands = await commanderSubcommands();
+  const commands = await loadCommanderSubcommands();
   return [
-    HEAD,
-    ctlLists("nbctl", nbctl),
-    ctlLists("sbctl", sbctl),
-    FUNCTIONS,
-    valueFunction(commands),
-    umbrella(commands),
-    PRINT,
-    TAIL,
+    SCRIPT_HEADER,
+    formatCtlWordLists("nbctl", nbctl),
+    formatCtlWordLists("sbctl", sbctl),
+    CTL_FUNCTIONS,
+    formatValueFunction(commands),
+    formatOvnIcFunction(commands),
+    PRINT_FUNCTION,
+    SCRIPT_FOOTER,
   ].join("\n");
 }
 
-const HEAD = `# Completion of ovn-ic-nbctl, ovn-ic-sbctl and ovn-ic for bash: source it, or put it into a directory of bash-completion.
+const SCRIPT_HEADER = `# Completion of ovn-ic-nbctl, ovn-ic-sbctl and ovn-ic for bash: source it, or put it into a directory of bash-completion.
 # Made by \`npm run completion\` from the tables of commands and options.
 `;
 
 /** The lists of one program, as shell variables. */
-function ctlLists(short: string, program: Program): string {
+function formatCtlWordLists(short: string, program: Program): string {
   const commands = program.groups.flatMap((group) => group.commands);
-  const options = [...globalOptions(program.database), ...OUR_OPTIONS];
+  const options = [...getGlobalOptions(program.database), ...EXTENSION_OPTIONS];
   const own = [...new Set(commands.flatMap((command) => command.options ?? []))];
   const valued = options.filter(({ value }) => value === "required");
   const withUsage = (usage: RegExp) =>
@@ -58,7 +58,7 @@ function ctlLists(short: string, program: Program): string {
     table_commands: withUsage(/^!TABLE/),
     record_commands: withUsage(/^!TABLE .RECORD/),
     tables: program.tables.map(([table]) => table),
-    names: commands.flatMap(namesOf),
+    names: commands.flatMap(getArgumentTables),
   };
   return Object.entries(lists)
     .map(([name, words]) => `_ovn_ic_${short}_${name}="${words.join(" ")}"\n`)
@@ -74,7 +74,7 @@ const TABLES: Readonly<Record<string, string>> = {
 };
 
 /** `ts-del:1:Transit_Switch`: its first argument is the name of one. */
-function namesOf({ name, usage }: CtlCommand): string[] {
+function getArgumentTables({ name, usage }: CtlCommand): string[] {
   const [about = "", verb] = name.split("-");
   const own = TABLES[about] ?? "";
   const tables: Readonly<Record<string, string | undefined>> = {
@@ -90,7 +90,7 @@ function namesOf({ name, usage }: CtlCommand): string[] {
   });
 }
 
-const FUNCTIONS = String.raw`
+const CTL_FUNCTIONS = String.raw`
 # Databases have so many seconds to tell names: then there are none.
 _ovn_ic_patience=\${OVN_IC_COMPLETION_TIMEOUT:-0.2}
 
@@ -214,7 +214,7 @@ _ovn_ic_arrival() {
 `.replaceAll("\\$", "$");
 
 /** For shells that have no completion of their own for the programs: see `others.ts`. */
-const PRINT = `
+const PRINT_FUNCTION = `
 # _ovn_ic_print WORD...: prints what is offered for the last word, whole, one a line.
 _ovn_ic_print() {
   local COMP_WORDBREAKS=$' \\t\\n' COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)) COMP_LINE="$*" COMPREPLY=()
@@ -226,7 +226,7 @@ _ovn_ic_print() {
 `;
 
 /** What offers names for placeholders of options and arguments. */
-const NAMED: Readonly<Record<string, string>> = {
+const COMPLETERS_BY_PLACEHOLDER: Readonly<Record<string, string>> = {
   ZONE: "_ovn_ic_names zones",
   FORMER: "_ovn_ic_names zones",
   ZONES: "_ovn_ic_list zones",
@@ -242,21 +242,21 @@ const NAMED: Readonly<Record<string, string>> = {
   "PREFIX@ZONE[/ROUTER]": "_ovn_ic_arrival",
   "PREFIX|IP": "_ovn_ic_names prefixes",
   "SWITCH-PORT": "_ovn_ic_names ports",
-  "CHECK[=ROW]": `_ovn_ic_offer "${CHECKS.map(({ code }) => code).join(" ")}"`,
+  "CHECK[=ROW]": `_ovn_ic_offer "${DOCTOR_CHECKS.map(({ code }) => code).join(" ")}"`,
 };
 
 /** What values there are for options of the daemon, and of subcommands. */
-function valueFunction(commands: readonly CommanderCommand[]): string {
+function formatValueFunction(commands: readonly CommanderCommand[]): string {
   const remotes = "--ovnnb-db | --ovnsb-db | --ic-nb-db | --ic-sb-db | -d | -D | -i | -I";
   const files =
     "--private-key | --certificate | --ca-cert | --bootstrap-ca-cert | -p | -c | -C | --unixctl | -u | --from | --config | =--pidfile | =--log-file";
-  const graphs = PLANNERS.map(({ name }) => name).join(" ");
-  const checks = [...CHECKS.flatMap(({ code, name }) => [code, name]), ...GROUPS].join(" ");
+  const graphs = RECONCILERS.map(({ name }) => name).join(" ");
+  const checks = [...DOCTOR_CHECKS.flatMap(({ code, name }) => [code, name]), ...CHECK_GROUPS].join(" ");
   const named = commands
     .flatMap((command) => [command, ...command.commands])
     .flatMap(({ options }) => options)
     .flatMap(({ long, flags }) => {
-      const offer = NAMED[/<(.*?)(?:\.\.\.)?>/.exec(flags)?.[1] ?? ""];
+      const offer = COMPLETERS_BY_PLACEHOLDER[/<(.*?)(?:\.\.\.)?>/.exec(flags)?.[1] ?? ""];
       return offer === undefined ? [] : [[long, offer] as const];
     });
   return String.raw`
@@ -285,7 +285,7 @@ ${[...new Map(named)].map(([option, offer]) => `    ${option}) ${offer} ;;`).joi
 }
 
 /** The daemon's options: those that must have a value end in =. */
-function daemonOptions(): string {
+function formatDaemonOptions(): string {
   return DAEMON_OPTIONS.map(({ name, value }) => `--${name}${value === "required" ? "=" : ""}`).join(" ");
 }
 
@@ -293,12 +293,12 @@ function daemonOptions(): string {
  * `ovn-ic`: the daemon's options, or its subcommands: the two programs, and what commander knows of the
  * others.
  */
-function umbrella(commands: readonly CommanderCommand[]): string {
+function formatOvnIcFunction(commands: readonly CommanderCommand[]): string {
   const cases = commands.map(
-    (command) => `    ${command.name()}) _ovn_ic_value || { ${offersOf(command)}; } ;;`,
+    (command) => `    ${command.name()}) _ovn_ic_value || { ${formatCandidates(command)}; } ;;`,
   );
   const names = Object.keys(SUBCOMMANDS);
-  return `_ovn_ic_daemon_options="${daemonOptions()}"
+  return `_ovn_ic_daemon_options="${formatDaemonOptions()}"
 
 _ovn_ic() {
   local words cur value prefix option stem
@@ -315,19 +315,21 @@ ${cases.join("\n")}
 }
 
 /** Subcommands or names; options after a -, or where there is nothing else. */
-function offersOf(command: CommanderCommand): string {
-  const below = command.commands.map((one) => `${one.name()}) ${argumentOf(one)} ;;`);
+function formatCandidates(command: CommanderCommand): string {
+  const below = command.commands.map((one) => `${one.name()}) ${formatArgumentCompletion(one)} ;;`);
   const first = command.commands.map((one) => one.name()).join(" ");
   const other =
     below.length === 0
-      ? argumentOf(command)
+      ? formatArgumentCompletion(command)
       : `if [[ \${#words[@]} -eq 3 ]]; then _ovn_ic_offer "${first}"; else case \${words[2]} in ${below.join(" ")} esac; fi`;
-  return `[[ $cur == -* ]] || ${other === ":" ? other : `{ ${other}; }`}; [[ $cur != -* && ($cur || \${COMPREPLY[0]}) ]] || _ovn_ic_offer "${optionsOf(command).join(" ")}"`;
+  return `[[ $cur == -* ]] || ${other === ":" ? other : `{ ${other}; }`}; [[ $cur != -* && ($cur || \${COMPREPLY[0]}) ]] || _ovn_ic_offer "${listOptionFlags(command).join(" ")}"`;
 }
 
 /** What offers arguments, whichever of them it is; `:` if nothing does. */
-function argumentOf({ registeredArguments }: CommanderCommand): string {
-  const offers = [...new Set(registeredArguments.flatMap((one) => NAMED[one.name()] ?? []))];
+function formatArgumentCompletion({ registeredArguments }: CommanderCommand): string {
+  const offers = [
+    ...new Set(registeredArguments.flatMap((one) => COMPLETERS_BY_PLACEHOLDER[one.name()] ?? [])),
+  ];
   // Several kinds are asked for at once.
   const kinds = offers.map((offer) => /^_ovn_ic_names (\w+)$/.exec(offer)?.[1]);
   return kinds.length > 1 && !kinds.includes(undefined)
@@ -336,12 +338,12 @@ function argumentOf({ registeredArguments }: CommanderCommand): string {
 }
 
 /** Options, with those of the subcommands. */
-function optionsOf(command: CommanderCommand): string[] {
+function listOptionFlags(command: CommanderCommand): string[] {
   const all = [command, ...command.commands].flatMap((one) => one.options.flatMap(({ long }) => long ?? []));
   return [...new Set([...all, "--help"])];
 }
 
-const TAIL = `complete -F _ovn_ic_nbctl ovn-ic-nbctl
+const SCRIPT_FOOTER = `complete -F _ovn_ic_nbctl ovn-ic-nbctl
 complete -F _ovn_ic_sbctl ovn-ic-sbctl
 complete -F _ovn_ic ovn-ic
 `;

@@ -3,12 +3,12 @@
  * and so a word is offered in all shells, or in none.
  */
 
-const MADE = "# Made by `npm run completion`: what bash offers, for";
+const GENERATED_HEADER = "# Made by `npm run completion`: what bash offers, for";
 
 /** @param bash the script for bash */
 export function formatZsh(bash: string): string {
   return `#compdef ovn-ic ovn-ic-nbctl ovn-ic-sbctl
-${MADE} zsh. Put it into a directory of $fpath.
+${GENERATED_HEADER} zsh. Put it into a directory of $fpath.
 
 local -a offered
 offered=("\${(@f)$(bash -s -- "\${(@)words[1,CURRENT-1]}" "$PREFIX" <<'OVN_IC_TOOLS'
@@ -25,7 +25,7 @@ compadd -- \${offered:#*[=:/]}
 /** @param bash the script for bash */
 export function formatFish(bash: string): string {
   const quoted = bash.replace(/['\\]/g, "\\$&");
-  return `${MADE} fish. Source it, or put it into a directory of $fish_complete_path.
+  return `${GENERATED_HEADER} fish. Source it, or put it into a directory of $fish_complete_path.
 
 set -g __ovn_ic_tools '${quoted}
 _ovn_ic_print "$@"'

@@ -8,7 +8,7 @@
  */
 import { readFileSync } from "node:fs";
 
-export interface Block {
+export interface MdocBlock {
   /** What follows the block's name. */
   readonly label: string;
   readonly lines: readonly string[];
@@ -17,8 +17,8 @@ export interface Block {
 /** Makes lines of what follows a directive's name. */
 export type Directives = Readonly<Record<string, (argument: string) => string[]>>;
 
-export function readBlocks(path: string): Map<string, Block> {
-  const blocks = new Map<string, Block>();
+export function readBlocks(path: string): Map<string, MdocBlock> {
+  const blocks = new Map<string, MdocBlock>();
   for (const text of readFileSync(path, "utf8")
     .split(/^@block /m)
     .slice(1)) {
@@ -30,25 +30,25 @@ export function readBlocks(path: string): Map<string, Block> {
   return blocks;
 }
 
-export function checkUsed(source: string, names: Iterable<string>, used: ReadonlySet<string>): void {
+export function assertAllUsed(source: string, names: Iterable<string>, used: ReadonlySet<string>): void {
   for (const name of names) {
     if (!used.has(name)) throw new RangeError(`${source}.mdoc: nothing uses block ${name}`);
   }
 }
 
 /** The blocks of one page. */
-export class Blocks {
+export class MdocTemplate {
   /** Names of those that were used. */
   readonly used = new Set<string>();
   readonly #page: string;
-  readonly #blocks: ReadonlyMap<string, Block>;
+  readonly #blocks: ReadonlyMap<string, MdocBlock>;
 
-  constructor(page: string, blocks: ReadonlyMap<string, Block>) {
+  constructor(page: string, blocks: ReadonlyMap<string, MdocBlock>) {
     this.#page = page;
     this.#blocks = blocks;
   }
 
-  get(name: string): Block {
+  get(name: string): MdocBlock {
     const block = this.#blocks.get(name);
     if (block === undefined) throw new RangeError(`${this.#page}: there is no block ${name}`);
     this.used.add(name);
@@ -57,7 +57,7 @@ export class Blocks {
 
   /** The page, whole. */
   format(directives: Directives, words: Readonly<Record<string, string>>): string {
-    const text = `${this.#expand(this.get("page").lines, directives).flatMap(wrap).join("\n")}\n`;
+    const text = `${this.#expand(this.get("page").lines, directives).flatMap(wrapLine).join("\n")}\n`;
     const notice = `.\\" Made by \`npm run man\` from the command table and scripts/man/*.mdoc.\n`;
     return notice + text.replace(/@([A-Z]+)@/g, (whole, word: string) => words[word] ?? whole);
   }
@@ -96,8 +96,8 @@ export function formatFlag(option: string): string {
 }
 
 /** Breaks a line of text where it would be longer than mdoc(7) wants its source to be. */
-function wrap(line: string): string[] {
+function wrapLine(line: string): string[] {
   if (line.length < 80 || line.startsWith(".")) return [line];
   const at = line.lastIndexOf(" ", 79);
-  return at === -1 ? [line] : [line.slice(0, at), ...wrap(line.slice(at + 1))];
+  return at === -1 ? [line] : [line.slice(0, at), ...wrapLine(line.slice(at + 1))];
 }

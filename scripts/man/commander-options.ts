@@ -2,26 +2,26 @@
 import type { Command } from "commander";
 import { formatFlag } from "./blocks.ts";
 
-export function list(items: readonly string[]): string[] {
+export function formatTagList(items: readonly string[]): string[] {
   return [".Bl -tag -width Ds", ...items, ".El"];
 }
 
 /** A list of a command's options: `-p, --private-key <FILE>`, and what it is for. */
-export function optionList(command: Command): string[] {
+export function formatOptionList(command: Command): string[] {
   const items = command.options.flatMap(({ flags, description, defaultValue }) => {
     const [, short, long = "", value] = /^(?:-(\w), )?(--[a-z-]+)(?: <(.*)>)?$/.exec(flags) ?? [];
     const flag = formatFlag(value === undefined ? long : `${long}=${value}`);
     const letter = short === undefined ? "" : `Fl ${short}${value === undefined ? "" : ` Ar ${value}`} , `;
     const usual = ["string", "number"].includes(typeof defaultValue) ? [`By default ${defaultValue}.`] : [];
-    return [`.It ${letter}${flag}`, `${capitalized(escapeText(description))}.`, ...usual];
+    return [`.It ${letter}${flag}`, `${capitalize(escapeText(description))}.`, ...usual];
   });
-  return list(items);
+  return formatTagList(items);
 }
 
 /** A command as it is typed, with the commands that it is below: `.Nm ovn-ic snapshot save ...`. */
-export function synopsis(command: Command, above: string): string[] {
-  const name = `${above} ${command.name()}`;
-  const below = command.commands.flatMap((one) => synopsis(one, name));
+export function formatSynopsis(command: Command, parentCommand: string): string[] {
+  const name = `${parentCommand} ${command.name()}`;
+  const below = command.commands.flatMap((one) => formatSynopsis(one, name));
   // What has options of its own can be run by itself, too.
   if (below.length > 0 && command.options.length === 0) return below;
   const args = command.registeredArguments.map((argument) => {
@@ -31,7 +31,7 @@ export function synopsis(command: Command, above: string): string[] {
   return [`.Nm ${name}`, ".Op Ar OPTION ...", ...args, ...below];
 }
 
-function capitalized(text: string): string {
+function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 

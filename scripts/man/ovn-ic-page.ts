@@ -8,57 +8,60 @@
  * - `@reasons`: why something is left out.
  */
 import type { Command } from "commander";
-import { Activity } from "../../src/commands/ovn-ic/daemon/activity.ts";
+import { ControllerStats } from "../../src/commands/ovn-ic/daemon/activity.ts";
 import { METRICS } from "../../src/commands/ovn-ic/daemon/metrics.ts";
-import { DAEMON_OPTIONS, daemonLevels } from "../../src/commands/ovn-ic/daemon/options.ts";
-import { controlCommands } from "../../src/commands/ovn-ic/daemon/serve.ts";
+import { createDefaultLogLevels, DAEMON_OPTIONS } from "../../src/commands/ovn-ic/daemon/options.ts";
+import { createUnixctlCommands } from "../../src/commands/ovn-ic/daemon/serve.ts";
 import { SUBCOMMANDS } from "../../src/commands/ovn-ic/subcommands.ts";
-import { REASONS } from "../../src/core/model/index.ts";
-import { PLANNERS, RULES } from "../../src/core/planners/index.ts";
+import { REASON_CODES } from "../../src/core/model/index.ts";
+import { CONTROLLER_RULES, RECONCILERS } from "../../src/core/planners/index.ts";
 import { Controller } from "../../src/core/sync/run/index.ts";
-import { Log } from "../../src/daemon/log.ts";
+import { Logger } from "../../src/daemon/log.ts";
 import { BUILT_IN_COMMANDS } from "../../src/daemon/unixctl-server.ts";
-import type { Blocks } from "./blocks.ts";
-import { escapeText, list, optionList } from "./commander-options.ts";
+import type { MdocTemplate } from "./blocks.ts";
+import { escapeText, formatOptionList, formatTagList } from "./commander-options.ts";
 
 /** @param paged the subcommands that have a page of their own */
 export function formatOvnIcPage(
   subcommands: readonly Command[],
   paged: ReadonlySet<string>,
-  blocks: Blocks,
+  blocks: MdocTemplate,
 ): string {
   const directives = {
-    "@daemon-options": () => list(DAEMON_OPTIONS.flatMap((option) => blocks.option(option))),
-    "@control-commands": () => list(formatCommands(blocks)),
-    "@options-of": (name: string) => subcommands.filter((one) => one.name() === name).flatMap(optionList),
-    "@subcommands": () => list(formatSubcommands(paged)),
-    "@metrics": () => described("Cm", METRICS),
-    "@reasons": () => described("Li", REASONS),
+    "@daemon-options": () => formatTagList(DAEMON_OPTIONS.flatMap((option) => blocks.option(option))),
+    "@control-commands": () => formatTagList(formatCommands(blocks)),
+    "@options-of": (name: string) =>
+      subcommands.filter((one) => one.name() === name).flatMap(formatOptionList),
+    "@subcommands": () => formatTagList(formatSubcommands(paged)),
+    "@metrics": () => formatDescriptionList("Cm", METRICS),
+    "@reasons": () => formatDescriptionList("Li", REASON_CODES),
   };
   return blocks.format(directives, { PROGRAM: "ovn-ic" });
 }
 
 /** A list of names, set by a macro, and what each stands for. */
-function described(macro: string, texts: Readonly<Record<string, string>>): string[] {
-  return list(Object.entries(texts).flatMap(([name, text]) => [`.It ${macro} ${name}`, escapeText(text)]));
+function formatDescriptionList(macro: string, texts: Readonly<Record<string, string>>): string[] {
+  return formatTagList(
+    Object.entries(texts).flatMap(([name, text]) => [`.It ${macro} ${name}`, escapeText(text)]),
+  );
 }
 
 /** All commands of the control socket, by name. None of them is run, and nothing is connected. */
-function namesOfCommands(): { readonly name: string; readonly usage: string }[] {
+function listControlCommands(): { readonly name: string; readonly usage: string }[] {
   const nowhere = { nb: "unix:/", sb: "unix:/", icNb: "unix:/", icSb: "unix:/" };
-  const activity = new Activity(PLANNERS);
-  const controller = new Controller({ remotes: nowhere, rules: RULES });
-  const log = new Log({ program: "ovn-ic", levels: daemonLevels() });
-  const { commands, close } = controlCommands(
-    { controller, activity, outages: { current: [] }, log },
+  const activity = new ControllerStats(RECONCILERS);
+  const controller = new Controller({ remotes: nowhere, rules: CONTROLLER_RULES });
+  const log = new Logger({ program: "ovn-ic", levels: createDefaultLogLevels() });
+  const { commands, close } = createUnixctlCommands(
+    { controller, stats: activity, outages: { current: [] }, log },
     () => undefined,
   );
   close();
   return [...commands, ...BUILT_IN_COMMANDS].sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function formatCommands(blocks: Blocks): string[] {
-  return namesOfCommands().flatMap(({ name }) => {
+function formatCommands(blocks: MdocTemplate): string[] {
+  return listControlCommands().flatMap(({ name }) => {
     const { label, lines } = blocks.get(`control:${name}`);
     return [`.It Ic ${name}${label === "" ? "" : ` Ar ${label}`}`, ...lines];
   });

@@ -10,17 +10,17 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command, Program } from "../../src/commands/ctl/command/index.ts";
-import { globalOptions, OUR_OPTIONS } from "../../src/commands/ctl/line/index.ts";
+import { EXTENSION_OPTIONS, getGlobalOptions } from "../../src/commands/ctl/line/index.ts";
 import { nbctl } from "../../src/commands/nbctl/program.ts";
-import { commanderSubcommands } from "../../src/commands/ovn-ic/subcommands.ts";
+import { loadCommanderSubcommands } from "../../src/commands/ovn-ic/subcommands.ts";
 import { sbctl } from "../../src/commands/sbctl/program.ts";
-import type { Block } from "./blocks.ts";
-import { Blocks, checkUsed, formatFlag, readBlocks } from "./blocks.ts";
+import type { MdocBlock } from "./blocks.ts";
+import { assertAllUsed, formatFlag, MdocTemplate, readBlocks } from "./blocks.ts";
 import { formatOvnIcPage } from "./ovn-ic-page.ts";
 import { formatSubcommandPage } from "./subcommand-page.ts";
 import { formatArguments, formatOptions } from "./synopsis.ts";
 
-const WORDS = {
+const PROGRAM_VARIABLES = {
   icNb: { VARIABLE: "OVN_IC_NB_DB", SOCKET: "ovn_ic_nb_db.sock", DAEMON: "OVN_IC_NB_DAEMON" },
   icSb: { VARIABLE: "OVN_IC_SB_DB", SOCKET: "ovn_ic_sb_db.sock", DAEMON: "OVN_IC_SB_DAEMON" },
 } as const;
@@ -30,39 +30,39 @@ const WORDS = {
  *
  * @param directory where the sources lie.
  * @throws RangeError when sources and tables don't fit each other.
- * @example (await formatPages("scripts/man")).get("ovn-ic-nbctl.8");
+ * @example (await formatManPages("scripts/man")).get("ovn-ic-nbctl.8");
  */
-export async function formatPages(directory: string): Promise<ReadonlyMap<string, string>> {
+export async function formatManPages(directory: string): Promise<ReadonlyMap<string, string>> {
   const path = (name: string) => join(directory, `${name}.mdoc`);
   const read = (name: string) => readBlocks(path(name));
   const shared = read("shared");
   const used = new Set<string>();
-  const make = (name: string, format: (blocks: Blocks) => string): readonly [string, string] => {
+  const make = (name: string, format: (blocks: MdocTemplate) => string): readonly [string, string] => {
     const own = read(name);
-    const blocks = new Blocks(name, new Map<string, Block>([...shared, ...own]));
+    const blocks = new MdocTemplate(name, new Map<string, MdocBlock>([...shared, ...own]));
     const text = format(blocks);
-    checkUsed(name, own.keys(), blocks.used);
+    assertAllUsed(name, own.keys(), blocks.used);
     for (const block of blocks.used) used.add(block);
     return [`${name}.8`, text];
   };
   const pages = [nbctl, sbctl].map((program) =>
-    make(program.name, (blocks) => new Page(program, blocks).format()),
+    make(program.name, (blocks) => new CtlManPage(program, blocks).format()),
   );
-  const subcommands = await commanderSubcommands();
+  const subcommands = await loadCommanderSubcommands();
   const paged = subcommands.filter((command) => existsSync(path(`ovn-ic-${command.name()}`)));
   const names = new Set(paged.map((command) => command.name()));
   pages.push(make("ovn-ic", (blocks) => formatOvnIcPage(subcommands, names, blocks)));
   for (const command of paged)
     pages.push(make(`ovn-ic-${command.name()}`, (blocks) => formatSubcommandPage(command, blocks)));
-  checkUsed("shared", shared.keys(), used);
+  assertAllUsed("shared", shared.keys(), used);
   return new Map(pages);
 }
 
-class Page {
+class CtlManPage {
   readonly #program: Program;
-  readonly #blocks: Blocks;
+  readonly #blocks: MdocTemplate;
 
-  constructor(program: Program, blocks: Blocks) {
+  constructor(program: Program, blocks: MdocTemplate) {
     this.#program = program;
     this.#blocks = blocks;
   }
@@ -76,7 +76,7 @@ class Page {
     };
     return this.#blocks.format(directives, {
       PROGRAM: name,
-      ...(database === "icNb" ? WORDS.icNb : WORDS.icSb),
+      ...(database === "icNb" ? PROGRAM_VARIABLES.icNb : PROGRAM_VARIABLES.icSb),
     });
   }
 
@@ -103,7 +103,7 @@ class Page {
   }
 
   #options(): string[] {
-    const options = [...globalOptions(this.#program.database), ...OUR_OPTIONS];
+    const options = [...getGlobalOptions(this.#program.database), ...EXTENSION_OPTIONS];
     return [".Bl -tag -width Ds", ...options.flatMap((option) => this.#blocks.option(option)), ".El"];
   }
 

@@ -6,11 +6,11 @@
  * - `@checks`: the checks of `ovn-ic doctor`.
  */
 import type { Command } from "commander";
-import { CHECKS } from "../../src/core/insight/doctor/index.ts";
-import type { Blocks } from "./blocks.ts";
-import { escapeText, list, optionList, synopsis } from "./commander-options.ts";
+import { DOCTOR_CHECKS } from "../../src/core/insight/doctor/index.ts";
+import type { MdocTemplate } from "./blocks.ts";
+import { escapeText, formatOptionList, formatSynopsis, formatTagList } from "./commander-options.ts";
 
-export function formatSubcommandPage(command: Command, blocks: Blocks): string {
+export function formatSubcommandPage(command: Command, blocks: MdocTemplate): string {
   const name = `ovn-ic-${command.name()}`;
   const directives = {
     "@head": () => [
@@ -21,16 +21,18 @@ export function formatSubcommandPage(command: Command, blocks: Blocks): string {
       `.Nm ${name}`,
       `.Nd ${escapeText(command.description())}`,
       ".Sh SYNOPSIS",
-      ...synopsis(command, "ovn-ic"),
+      ...formatSynopsis(command, "ovn-ic"),
     ],
-    "@options": () => [".Sh OPTIONS", ...options(command)],
+    "@options": () => [".Sh OPTIONS", ...formatCommandOptions(command)],
     "@checks": () =>
-      list(CHECKS.flatMap(({ code, name, title }) => [`.It Cm ${code} ${name}`, escapeText(`${title}.`)])),
+      formatTagList(
+        DOCTOR_CHECKS.flatMap(({ code, name, title }) => [`.It Cm ${code} ${name}`, escapeText(`${title}.`)]),
+      ),
   };
   return blocks.format(directives, { PROGRAM: "ovn-ic" });
 }
 
-function options(command: Command): string[] {
-  const own = command.options.length === 0 ? [] : optionList(command);
-  return [...own, ...command.commands.flatMap((one) => [`.Ss ${one.name()}`, ...options(one)])];
+function formatCommandOptions(command: Command): string[] {
+  const own = command.options.length === 0 ? [] : formatOptionList(command);
+  return [...own, ...command.commands.flatMap((one) => [`.Ss ${one.name()}`, ...formatCommandOptions(one)])];
 }

@@ -5,7 +5,7 @@
 import type { Command } from "../../src/commands/ctl/command/index.ts";
 
 /** What stands for the values of commands' options. */
-const VALUES: Readonly<Record<string, string>> = {
+const OPTION_PLACEHOLDERS: Readonly<Record<string, string>> = {
   columns: "COLUMN[,COLUMN]...",
   filter: "FILTER",
   id: "@NAME",
@@ -45,7 +45,7 @@ export function formatArguments(usage: string): string {
 export function formatOptions({ name, options = [] }: Command): string[] {
   return options.map((option) => {
     if (!option.endsWith("=")) return option;
-    const value = VALUES[option.replace(/^--|=$/g, "")];
+    const value = OPTION_PLACEHOLDERS[option.replace(/^--|=$/g, "")];
     if (value === undefined) throw new RangeError(`${name}: what stands for the value of ${option}?`);
     return option + value;
   });

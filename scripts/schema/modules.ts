@@ -5,20 +5,20 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { JsonValue } from "ovsdb-client-ts";
-import { schemaModule } from "../../packages/ovsdb-client-ts/src/generate/module.ts";
+import { generateSchemaModule } from "../../packages/ovsdb-client-ts/src/generate/module.ts";
 import { DATABASE_NAMES, SCHEMAS } from "../../src/core/model/databases.ts";
 
-const NEWEST = "test/harness/schemas/26.09-dev.json";
-const FILES = { nb: "nb.ts", sb: "sb.ts", icNb: "ic-nb.ts", icSb: "ic-sb.ts" } as const;
+const NEWEST_SCHEMA_PATH = "test/harness/schemas/26.09-dev.json";
+const MODULE_FILES = { nb: "nb.ts", sb: "sb.ts", icNb: "ic-nb.ts", icSb: "ic-sb.ts" } as const;
 
 /** Each with its path below `root`. */
-export function schemaModules(root: string): { path: string; text: string }[] {
-  const schemas: Record<string, JsonValue> = JSON.parse(readFileSync(join(root, NEWEST), "utf8"));
+export function generateSchemaModules(root: string): { path: string; text: string }[] {
+  const schemas: Record<string, JsonValue> = JSON.parse(readFileSync(join(root, NEWEST_SCHEMA_PATH), "utf8"));
   return DATABASE_NAMES.map((name) => {
     const tables = Object.entries(SCHEMAS[name].tables).map(
       ([table, { columns }]) => [table, Object.keys(columns)] as const,
     );
-    const text = schemaModule(schemas[name] ?? null, { name, tables: new Map(tables) });
-    return { path: `src/core/schema/${FILES[name]}`, text };
+    const text = generateSchemaModule(schemas[name] ?? null, { name, tables: new Map(tables) });
+    return { path: `src/core/schema/${MODULE_FILES[name]}`, text };
   });
 }

@@ -5,6 +5,6 @@
  *     node scripts/run-ts.mjs scripts/schema/write.ts && npm run format
  */
 import { writeFileSync } from "node:fs";
-import { schemaModules } from "./modules.ts";
+import { generateSchemaModules } from "./modules.ts";
 
-for (const { path, text } of schemaModules(".")) writeFileSync(path, text);
+for (const { path, text } of generateSchemaModules(".")) writeFileSync(path, text);

@@ -9,7 +9,9 @@ export type DatabaseName = "nb" | "sb" | "icNb" | "icSb";
 /** The part of `process.env` that matters. */
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-const DATABASES: Readonly<Record<DatabaseName, { readonly variable: string; readonly socket: string }>> = {
+const REMOTE_DEFAULTS: Readonly<
+  Record<DatabaseName, { readonly variable: string; readonly socket: string }>
+> = {
   nb: { variable: "OVN_NB_DB", socket: "ovnnb_db.sock" },
   sb: { variable: "OVN_SB_DB", socket: "ovnsb_db.sock" },
   icNb: { variable: "OVN_IC_NB_DB", socket: "ovn_ic_nb_db.sock" },
@@ -19,9 +21,9 @@ const DATABASES: Readonly<Record<DatabaseName, { readonly variable: string; read
 /**
  * OVN's run directory: OVN_RUNDIR, or /var/run/ovn.
  *
- * @example runDirectory(process.env); // "/var/run/ovn"
+ * @example getRunDirectory(process.env); // "/var/run/ovn"
  */
-export function runDirectory(environment: Environment): string {
+export function getRunDirectory(environment: Environment): string {
   return environment.OVN_RUNDIR ?? "/var/run/ovn";
 }
 
@@ -29,9 +31,9 @@ export function runDirectory(environment: Environment): string {
  * The remotes of a database: the value of its environment variable, even if that is empty, or the default
  * socket.
  *
- * @example defaultRemote("icNb", {}); // "unix:/var/run/ovn/ovn_ic_nb_db.sock"
+ * @example getDefaultRemote("icNb", {}); // "unix:/var/run/ovn/ovn_ic_nb_db.sock"
  */
-export function defaultRemote(database: DatabaseName, environment: Environment): string {
-  const { variable, socket } = DATABASES[database];
-  return environment[variable] ?? `unix:${runDirectory(environment)}/${socket}`;
+export function getDefaultRemote(database: DatabaseName, environment: Environment): string {
+  const { variable, socket } = REMOTE_DEFAULTS[database];
+  return environment[variable] ?? `unix:${getRunDirectory(environment)}/${socket}`;
 }

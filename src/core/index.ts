@@ -4,21 +4,28 @@
  *
  * Other modules of the core are the project's own, and change without notice.
  */
-export type { Explanation, Place, Reading, Readings, Zone, ZoneReadings } from "./insight/index.ts";
+export type {
+  DumpResult,
+  FleetDumps,
+  RouteExplanation,
+  RouterSelector,
+  ZoneDumps,
+  ZoneState,
+} from "./insight/index.ts";
 export {
-  capture,
+  computeStatus,
+  dumpDatabase,
   explainRoute,
-  isCapture,
+  FleetState,
+  isDatabaseDump,
   listRoutes,
   readSnapshot,
-  statusOf,
-  World,
 } from "./insight/index.ts";
 export type { DatabaseName, RowOf, Schemas } from "./model/index.ts";
 export { DATABASE_NAMES, SCHEMAS } from "./model/index.ts";
-export { PLANNERS, RULES } from "./planners/index.ts";
+export { CONTROLLER_RULES, RECONCILERS } from "./planners/index.ts";
 export type { RowDescription } from "./planning/index.ts";
-export type { Rehearsal } from "./rehearsal/index.ts";
-export { rehearse } from "./rehearsal/index.ts";
-export type { ConnectOptions, ControllerOptions, ControllerState } from "./sync/run/index.ts";
+export type { Simulation } from "./rehearsal/index.ts";
+export { simulate } from "./rehearsal/index.ts";
+export type { ControllerConnectOptions, ControllerOptions, ControllerState } from "./sync/run/index.ts";
 export { Controller } from "./sync/run/index.ts";

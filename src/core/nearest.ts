@@ -1,12 +1,12 @@
 /** What somebody may have meant who has typed something else. */
 
 /** The one name that is at most two typing errors away, fewer for short words. */
-export function nearestTo(name: string, known: Iterable<string>): string | undefined {
+export function findClosestMatch(name: string, known: Iterable<string>): string | undefined {
   let best: string | undefined;
-  let least = Math.min(2, Math.floor(name.length / 3)) + 1;
+  let minDistance = Math.min(2, Math.floor(name.length / 3)) + 1;
   for (const candidate of known) {
     const distance = editDistance(name, candidate);
-    if (distance < least) [best, least] = [candidate, distance];
+    if (distance < minDistance) [best, minDistance] = [candidate, distance];
   }
   return best;
 }

@@ -4,7 +4,7 @@
 type CType = "i32" | "i64" | "u32" | "u64" | "ptr";
 
 /** Of these functions each gives a number; -1 for one that isn't there. */
-export type Call = (name: string, ...values: readonly unknown[]) => number;
+export type LibcCall = (name: string, ...values: readonly unknown[]) => number;
 
 /** As far as it is used here. */
 interface Ffi {
@@ -18,11 +18,11 @@ interface Ffi {
 /**
  * @param functions by their names: what they give, and then what they take
  * @throws where the runtime has no such thing, or the library lies elsewhere
- * @example const { call } = await loadC({ close: ["i32", "i32"] }); call("close", 7);
+ * @example const { call } = await loadLibc({ close: ["i32", "i32"] }); call("close", 7);
  */
-export async function loadC(
+export async function loadLibc(
   functions: Readonly<Record<string, readonly [returns: CType, ...args: CType[]]>>,
-): Promise<{ readonly call: Call; readonly pointerTo: Ffi["ptr"] }> {
+): Promise<{ readonly call: LibcCall; readonly pointerTo: Ffi["ptr"] }> {
   // Only Bun has it: no bundler is to look for it.
   const name = "bun:ffi";
   const { dlopen, ptr }: Ffi = await import(name);

@@ -2,12 +2,12 @@
  * A daemon from all sides: the process that the user started, the one that it leaves behind with `--detach`,
  * and with `--monitor` the process between them, which starts the daemon again if need be.
  */
-import type { Started } from "./detach.ts";
-import { detachedReadiness, startDetached } from "./detach.ts";
-import { isMonitored, monitor } from "./monitor.ts";
+import type { DetachResult } from "./detach.ts";
+import { startDetached, takeReadinessPipe } from "./detach.ts";
+import { isMonitored, runProcessMonitor } from "./monitor.ts";
 import { DaemonError } from "./start.ts";
 
-export interface DaemonForm {
+export interface DaemonizeOptions {
   readonly detach: boolean;
   readonly monitor: boolean;
   /**
@@ -15,7 +15,7 @@ export interface DaemonForm {
    */
   readonly serve: (ready: (text: string) => void) => Promise<void>;
   /** Called in the process that watches the daemon when that died. */
-  readonly died: (text: string) => Promise<void> | void;
+  readonly onCrash: (text: string) => Promise<void> | void;
 }
 
 /**
@@ -23,13 +23,16 @@ export interface DaemonForm {
  *   was the daemon or its monitor, its exit status.
  * @throws DaemonError if there is nobody else who would tell the user.
  */
-export async function daemonize(form: DaemonForm): Promise<Started | { readonly status: number }> {
-  const readiness = detachedReadiness();
+export async function daemonize(
+  options: DaemonizeOptions,
+): Promise<DetachResult | { readonly status: number }> {
+  const readiness = takeReadinessPipe();
   const monitored = isMonitored();
-  if (form.detach && readiness === null && !monitored) return startDetached();
-  if (form.monitor && !monitored) return { status: await monitor(readiness?.pass ?? null, form.died) };
+  if (options.detach && readiness === null && !monitored) return startDetached();
+  if (options.monitor && !monitored)
+    return { status: await runProcessMonitor(readiness?.pass ?? null, options.onCrash) };
   try {
-    await form.serve((text) => readiness?.ready(text));
+    await options.serve((text) => readiness?.ready(text));
     return { status: 0 };
   } catch (error) {
     if (readiness === null) throw error;

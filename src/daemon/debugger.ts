@@ -9,16 +9,16 @@
 import { close, url } from "node:inspector";
 
 /** Closes the port for debuggers, unless whoever started this process has asked for it. */
-export function closeDebugger(): void {
+export function closeInspector(): void {
   // Bun opens none, and takes 8 ms to say so.
   if (process.versions.bun !== undefined) return;
-  const asked = [...process.execArgv, ...(process.env.NODE_OPTIONS ?? "").split(" ")];
-  if (asked.some((word) => /^--inspect(-brk|-wait)?(=|$)/.test(word))) return;
-  const closeIt = () => {
+  const nodeOptions = [...process.execArgv, ...(process.env.NODE_OPTIONS ?? "").split(" ")];
+  if (nodeOptions.some((word) => /^--inspect(-brk|-wait)?(=|$)/.test(word))) return;
+  const closeIfOpen = () => {
     if (url() !== undefined) close();
   };
   // Node.js notices the signal in two ways, in the event loop too, and by way of a thread, which may be late.
-  closeIt();
-  setImmediate(closeIt).unref();
-  setTimeout(closeIt, 1000).unref();
+  closeIfOpen();
+  setImmediate(closeIfOpen).unref();
+  setTimeout(closeIfOpen, 1000).unref();
 }

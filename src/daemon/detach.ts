@@ -9,17 +9,17 @@
  */
 import { spawn } from "node:child_process";
 import { closeSync, openSync, writeSync } from "node:fs";
-import { itself } from "./itself.ts";
+import { selfExecCommand } from "./itself.ts";
 
 /** By this the child knows that it is one; the value is the pipe's descriptor. */
-const VARIABLE = "OVN_IC_TOOLS_READINESS";
-const DESCRIPTOR = 3;
+const READINESS_FD_ENV = "OVN_IC_TOOLS_READINESS";
+const READINESS_FD = 3;
 
 /** What the child reported. */
-export type Started = { readonly ready: string } | { readonly failed: string };
+export type DetachResult = { readonly ready: string } | { readonly failed: string };
 
 /** The child's side of the pipe. */
-export interface Readiness {
+export interface ReadinessPipe {
   /** Lets the caller go on, with a text for it. */
   ready(text: string): void;
   failed(text: string): void;
@@ -39,21 +39,21 @@ export interface Readiness {
  *
  * @example const started = await startDetached(); // { ready: "/var/run/ovn/ovn-ic-nbctl.4711.ctl" }
  */
-export function startDetached(): Promise<Started> {
-  const { file, args, options } = itself();
+export function startDetached(): Promise<DetachResult> {
+  const { file, args, options } = selfExecCommand();
   const child = spawn(file, args, {
     ...options,
     detached: true,
     stdio: ["ignore", "ignore", "inherit", "pipe"],
-    env: { ...process.env, [VARIABLE]: String(DESCRIPTOR) },
+    env: { ...process.env, [READINESS_FD_ENV]: String(READINESS_FD) },
   });
   return new Promise((resolve, reject) => {
-    const report = child.stdio[DESCRIPTOR];
+    const report = child.stdio[READINESS_FD];
     let text = "";
-    let isWhole = false;
+    let pipeClosed = false;
     let ended: string | null = null;
-    const judge = () => {
-      if (!isWhole) return;
+    const settle = () => {
+      if (!pipeClosed) return;
       if (text !== "") {
         child.unref();
         resolve(text.startsWith("+") ? { ready: text.slice(1) } : { failed: text.slice(1) });
@@ -65,28 +65,28 @@ export function startDetached(): Promise<Started> {
     });
     // Bun may tell of the end of the process first.
     report?.once("end", () => {
-      isWhole = true;
-      judge();
+      pipeClosed = true;
+      settle();
     });
     child.once("close", (status, signal) => {
       ended = signal ?? `exit status ${status}`;
-      judge();
+      settle();
     });
   });
 }
 
 /** In the child that `startDetached` has started: its way to report; null in any other process. */
-export function detachedReadiness(): Readiness | null {
-  if (process.env[VARIABLE] !== String(DESCRIPTOR)) return null;
-  delete process.env[VARIABLE];
+export function takeReadinessPipe(): ReadinessPipe | null {
+  if (process.env[READINESS_FD_ENV] !== String(READINESS_FD)) return null;
+  delete process.env[READINESS_FD_ENV];
   let open = true;
   const close = (text: string) => {
     if (!open) return;
     open = false;
-    leaveStderr();
+    redirectStderrToNull();
     try {
-      if (text !== "") writeSync(DESCRIPTOR, text);
-      closeSync(DESCRIPTOR);
+      if (text !== "") writeSync(READINESS_FD, text);
+      closeSync(READINESS_FD);
     } catch {
       // Whoever started it is gone already: there is nobody to be told.
     }
@@ -94,12 +94,16 @@ export function detachedReadiness(): Readiness | null {
   return {
     ready: (text) => close(`+${text}`),
     failed: (text) => close(`-${text}`),
-    pass: { descriptor: DESCRIPTOR, env: { [VARIABLE]: String(DESCRIPTOR) }, passed: () => close("") },
+    pass: {
+      descriptor: READINESS_FD,
+      env: { [READINESS_FD_ENV]: String(READINESS_FD) },
+      passed: () => close(""),
+    },
   };
 }
 
 /** Puts /dev/null in the place of stderr: the lowest free descriptor is what open(2) gives. */
-function leaveStderr(): void {
+function redirectStderrToNull(): void {
   closeSync(2);
   openSync("/dev/null", "w");
 }

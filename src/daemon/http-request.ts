@@ -17,20 +17,20 @@ export interface HttpRequest {
 }
 
 /** Bytes of a head. Who watches sends some hundreds. */
-export const LONGEST_HEAD = 8192;
+export const MAX_HEADER_BYTES = 8192;
 
 /** Where a head ends: behind an empty line. -1: not yet. */
-export function endOfHead(bytes: Buffer): number {
+export function findHeaderEnd(bytes: Buffer): number {
   const crlf = bytes.indexOf("\r\n\r\n");
   return crlf === -1 ? -1 : crlf + 4;
 }
 
 const REQUEST_LINE = /^([A-Z]{1,20}) (\/[\x21-\x7e]*) HTTP\/1\.([01])$/;
-const FIELD = /^([!#$%&'*+\-.^_`|~0-9A-Za-z]+):[ \t]*(.*?)[ \t]*$/;
+const HEADER_LINE = /^([!#$%&'*+\-.^_`|~0-9A-Za-z]+):[ \t]*(.*?)[ \t]*$/;
 const HOST = /^(?:\[([0-9a-f:.]+)\]|([a-z0-9._-]+))(?::\d{1,5})?$/;
 
 /** @throws SyntaxError with what is wrong. */
-export function parseHead(text: string): HttpRequest {
+export function parseHttpRequest(text: string): HttpRequest {
   const [first = "", ...lines] = text.trimEnd().split("\r\n");
   const [, method, target, minor] = REQUEST_LINE.exec(first) ?? [];
   if (method === undefined || target === undefined) {
@@ -39,7 +39,7 @@ export function parseHead(text: string): HttpRequest {
   const hosts: string[] = [];
   const fields = new Map<string, string>();
   for (const line of lines) {
-    const [, name, value] = FIELD.exec(line) ?? [];
+    const [, name, value] = HEADER_LINE.exec(line) ?? [];
     if (name === undefined || value === undefined) throw new SyntaxError("a line of the head is no field");
     fields.set(name.toLowerCase(), value);
     if (name.toLowerCase() === "host") hosts.push(value.toLowerCase());
@@ -48,11 +48,11 @@ export function parseHead(text: string): HttpRequest {
     throw new SyntaxError("a request has one field Host");
   }
   const [path = ""] = target.split("?", 1);
-  const host = hosts[0] === undefined ? null : nameOf(hosts[0]);
+  const host = hosts[0] === undefined ? null : parseHostHeader(hosts[0]);
   return { method, path, query: target.slice(path.length + 1), host, fields };
 }
 
-function nameOf(host: string): string {
+function parseHostHeader(host: string): string {
   const [, bracketed, plain] = HOST.exec(host) ?? [];
   const name = bracketed ?? plain?.replace(/\.$/, "");
   if (name === undefined) throw new SyntaxError("the field Host is no name or address");
@@ -63,6 +63,6 @@ function nameOf(host: string): string {
  * Whether a request can't have been made by a web page under a name of somebody else, who had that name lead
  * here (DNS rebinding): an address leads nowhere else, and some names are our own.
  */
-export function isOurs(host: string | null, names: ReadonlySet<string>): boolean {
+export function isAllowedHost(host: string | null, names: ReadonlySet<string>): boolean {
   return host === null || isIP(host) !== 0 || host === "localhost" || names.has(host);
 }

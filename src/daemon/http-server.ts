@@ -16,43 +16,43 @@ import type { Server, Socket } from "node:net";
 import { createServer, isIP } from "node:net";
 import { hostname } from "node:os";
 import type { HttpRequest } from "./http-request.ts";
-import { endOfHead, isOurs, LONGEST_HEAD, parseHead } from "./http-request.ts";
+import { findHeaderEnd, isAllowedHost, MAX_HEADER_BYTES, parseHttpRequest } from "./http-request.ts";
 import { DaemonError } from "./start.ts";
-import { describeError } from "./unixctl-client.ts";
+import { strerror } from "./unixctl-client.ts";
 
-export interface HttpReply {
+export interface HttpResponse {
   readonly status: number;
   readonly type: string;
   readonly body: string | Buffer;
   /** Further lines of the head. */
-  readonly more?: readonly string[];
+  readonly headers?: readonly string[];
 }
 
 /** What each path replies. */
-export type HttpPaths = Readonly<Record<string, () => HttpReply | Promise<HttpReply>>>;
+export type HttpRoutes = Readonly<Record<string, () => HttpResponse | Promise<HttpResponse>>>;
 
-export interface HttpOptions {
+export interface HttpServerOptions {
   /** Under which clients may ask, besides addresses, `localhost` and this machine's name. */
-  readonly names?: readonly string[];
+  readonly allowedHosts?: readonly string[];
   /** What to say to have a name be one of these. */
-  readonly namesOption: string;
+  readonly allowedHostsFlag: string;
   /**
    * Answers what no path does, or takes the connection, and returns null: what becomes of it is its own
    * concern then.
    */
-  readonly others?: (request: HttpRequest, socket: Socket) => HttpReply | null;
+  readonly fallback?: (request: HttpRequest, socket: Socket) => HttpResponse | null;
 }
 
 /** Milliseconds that a connection may last: who watches is answered at once, and reads the answer. */
-const PATIENCE = 5000;
+const CONNECTION_TIMEOUT_MS = 5000;
 
 /**
  * Connections at once. Who watches needs one or two; but it must be more than can come between one's arrival
  * and its request.
  */
-const MOST = 1024;
+const MAX_CONNECTIONS = 1024;
 
-const REASONS: Readonly<Record<number, string>> = {
+const STATUS_TEXTS: Readonly<Record<number, string>> = {
   200: "OK",
   400: "Bad Request",
   401: "Unauthorized",
@@ -75,33 +75,37 @@ export interface HttpServer {
  * Listens at ADDRESS:PORT, or at PORT of the loopback interface.
  *
  * @throws DaemonError
- * @example const server = await listenHttp("9476", { "/healthz": () => plainText(200, "ok\n") }, { namesOption: "--host" });
+ * @example const server = await listenHttp("9476", { "/healthz": () => textResponse(200, "ok\n") }, { namesOption: "--host" });
  */
-export async function listenHttp(where: string, paths: HttpPaths, options: HttpOptions): Promise<HttpServer> {
+export async function listenHttp(
+  where: string,
+  routes: HttpRoutes,
+  options: HttpServerOptions,
+): Promise<HttpServer> {
   const { host, port } = parseAddress(where);
-  const known = new Set([hostname(), ...(options.names ?? [])].map((name) => name.toLowerCase()));
+  const known = new Set([hostname(), ...(options.allowedHosts ?? [])].map((name) => name.toLowerCase()));
   const connections = new Set<Socket>();
-  // What a peer has ended may still be answered. For the other option see `readNoMore`.
+  // What a peer has ended may still be answered. For the other option see `stopReading`.
   const server = createServer({ allowHalfOpen: true, highWaterMark: 1 });
   server.on("connection", (socket) => {
     connections.add(socket);
     socket.once("close", () => connections.delete(socket));
-    serveOne(socket, async (request) => {
-      const reply = await answer(request, paths, known, options, socket);
+    serveConnection(socket, async (request) => {
+      const reply = await routeRequest(request, routes, known, options, socket);
       if (reply === null) connections.delete(socket);
       return reply;
     });
     const [oldest] = connections;
-    if (connections.size > MOST) oldest?.destroy();
+    if (connections.size > MAX_CONNECTIONS) oldest?.destroy();
   });
   try {
     await listen(server, host, port);
   } catch (error) {
-    const reason = error instanceof Error ? describeError(error) : String(error);
+    const reason = error instanceof Error ? strerror(error) : String(error);
     throw new DaemonError(`${where}: could not listen there (${reason})`);
   }
   return {
-    address: nameOf(server),
+    address: formatListenAddress(server),
     close: () => {
       server.close();
       for (const socket of connections) socket.destroy();
@@ -128,25 +132,25 @@ export function isLoopback(where: string): boolean {
 }
 
 /** Sends an answer, after which the connection ends. */
-export function sendReply(
+export function sendResponse(
   socket: Socket,
   method: string,
-  { status, type, body, more = [] }: HttpReply,
+  { status, type, body, headers = [] }: HttpResponse,
 ): void {
   if (socket.destroyed) return;
   const bytes = typeof body === "string" ? Buffer.from(body) : body;
   socket.cork();
-  socket.write(headOf(status, type, [`Content-Length: ${bytes.length}`, ...more]));
+  socket.write(formatResponseHead(status, type, [`Content-Length: ${bytes.length}`, ...headers]));
   socket.end(method === "HEAD" ? "" : bytes);
   socket.uncork();
 }
 
 /** The head of an answer, with the empty line behind it. */
-export function headOf(status: number, type: string, more: readonly string[]): string {
+export function formatResponseHead(status: number, type: string, headers: readonly string[]): string {
   return [
-    `HTTP/1.1 ${status} ${REASONS[status] ?? ""}`,
+    `HTTP/1.1 ${status} ${STATUS_TEXTS[status] ?? ""}`,
     `Content-Type: ${type}`,
-    ...more,
+    ...headers,
     "Cache-Control: no-store",
     "X-Content-Type-Options: nosniff",
     "Connection: close",
@@ -156,24 +160,27 @@ export function headOf(status: number, type: string, more: readonly string[]): s
 }
 
 /** Reads one request, and answers it, unless it gets null: then somebody else does. */
-function serveOne(socket: Socket, answerTo: (request: HttpRequest) => Promise<HttpReply | null>): void {
-  const impatience = setTimeout(() => socket.destroy(), PATIENCE);
+function serveConnection(
+  socket: Socket,
+  handle: (request: HttpRequest) => Promise<HttpResponse | null>,
+): void {
+  const timer = setTimeout(() => socket.destroy(), CONNECTION_TIMEOUT_MS);
   let head: Buffer | null = Buffer.alloc(0);
   let surplus = 0;
   const received = (text: string) => {
     let request: HttpRequest;
     try {
-      request = parseHead(text);
+      request = parseHttpRequest(text);
     } catch (error) {
-      return sendReply(
+      return sendResponse(
         socket,
         "",
-        plainText(400, `${error instanceof Error ? error.message : String(error)}\n`),
+        textResponse(400, `${error instanceof Error ? error.message : String(error)}\n`),
       );
     }
-    void answerTo(request).then((answer) => {
-      if (answer === null) clearTimeout(impatience);
-      else sendReply(socket, request.method, answer);
+    void handle(request).then((answer) => {
+      if (answer === null) clearTimeout(timer);
+      else sendResponse(socket, request.method, answer);
     });
   };
   socket.on("data", (chunk) => {
@@ -181,18 +188,18 @@ function serveOne(socket: Socket, answerTo: (request: HttpRequest) => Promise<Ht
       // To throw away what comes is to let a client finish that sends a body; one that goes on is left to its
       // timeout.
       surplus += chunk.length;
-      if (surplus > LONGEST_HEAD) readNoMore(socket);
+      if (surplus > MAX_HEADER_BYTES) stopReading(socket);
       return;
     }
-    head = Buffer.concat([head, chunk.subarray(0, LONGEST_HEAD - head.length)]);
-    const end = endOfHead(head);
-    if (end === -1 && head.length < LONGEST_HEAD) return;
+    head = Buffer.concat([head, chunk.subarray(0, MAX_HEADER_BYTES - head.length)]);
+    const end = findHeaderEnd(head);
+    if (end === -1 && head.length < MAX_HEADER_BYTES) return;
     const text = end === -1 ? null : head.toString("latin1", 0, end);
     surplus = chunk.length;
     head = null;
-    if (surplus > LONGEST_HEAD) readNoMore(socket);
+    if (surplus > MAX_HEADER_BYTES) stopReading(socket);
     if (text === null)
-      sendReply(socket, "", plainText(431, `the head has more than ${LONGEST_HEAD} bytes\n`));
+      sendResponse(socket, "", textResponse(431, `the head has more than ${MAX_HEADER_BYTES} bytes\n`));
     else received(text);
   });
   // Who ends in the middle of a request gets no answer.
@@ -200,44 +207,44 @@ function serveOne(socket: Socket, answerTo: (request: HttpRequest) => Promise<Ht
     if (head !== null) socket.destroy();
   });
   socket.on("error", () => socket.destroy());
-  socket.once("close", () => clearTimeout(impatience));
+  socket.once("close", () => clearTimeout(timer));
 }
 
 /**
  * Has what a peer sends wait at the peer. A stream that is only paused takes one more chunk of 64 KiB; one
  * that is full to its mark takes none. To be called while a chunk is handed over.
  */
-function readNoMore(socket: Socket): void {
+function stopReading(socket: Socket): void {
   socket.pause();
   socket.unshift(Buffer.alloc(1));
 }
 
-export function plainText(status: number, body: string): HttpReply {
+export function textResponse(status: number, body: string): HttpResponse {
   return { status, type: "text/plain; charset=utf-8", body };
 }
 
-async function answer(
+async function routeRequest(
   request: HttpRequest,
-  paths: HttpPaths,
+  routes: HttpRoutes,
   names: ReadonlySet<string>,
-  { namesOption, others }: HttpOptions,
+  { allowedHostsFlag: namesOption, fallback: others }: HttpServerOptions,
   socket: Socket,
-): Promise<HttpReply | null> {
+): Promise<HttpResponse | null> {
   const { method, path, host } = request;
-  if (!isOurs(host, names)) {
-    return plainText(
+  if (!isAllowedHost(host, names)) {
+    return textResponse(
       421,
       `"${host}" is no name of this server: ask for its address, or start it with ${namesOption}=${host}\n`,
     );
   }
-  if (method !== "GET" && method !== "HEAD") return plainText(405, "only GET\n");
-  const reply = Object.hasOwn(paths, path) ? paths[path] : undefined;
+  if (method !== "GET" && method !== "HEAD") return textResponse(405, "only GET\n");
+  const reply = Object.hasOwn(routes, path) ? routes[path] : undefined;
   if (reply === undefined && others !== undefined) return others(request, socket);
-  if (reply === undefined) return plainText(404, `${Object.keys(paths).join("\n")}\n`);
+  if (reply === undefined) return textResponse(404, `${Object.keys(routes).join("\n")}\n`);
   try {
     return await reply();
   } catch (error) {
-    return plainText(500, `${error instanceof Error ? error.message : String(error)}\n`);
+    return textResponse(500, `${error instanceof Error ? error.message : String(error)}\n`);
   }
 }
 
@@ -251,7 +258,7 @@ function listen(server: Server, host: string, port: number): Promise<void> {
   });
 }
 
-function nameOf(server: Server): string {
+function formatListenAddress(server: Server): string {
   const address = server.address();
   if (address === null || typeof address === "string") return String(address);
   return address.family === "IPv6"

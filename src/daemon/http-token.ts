@@ -5,14 +5,14 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { HttpRequest } from "./http-request.ts";
-import type { HttpReply } from "./http-server.ts";
-import { plainText } from "./http-server.ts";
+import type { HttpResponse } from "./http-server.ts";
+import { textResponse } from "./http-server.ts";
 import { DaemonError } from "./start.ts";
 
 /** Characters: shorter ones can be found by trying. */
-const SHORTEST = 16;
+const MIN_TOKEN_LENGTH = 16;
 
-export class HttpToken {
+export class HttpTokenAuth {
   readonly #digest: Buffer;
 
   /** @throws DaemonError for a file that can't be read, or that has no token */
@@ -23,32 +23,32 @@ export class HttpToken {
     } catch (error) {
       throw new DaemonError(`no token: ${error instanceof Error ? error.message : String(error)}`);
     }
-    if (!/^[\x21-\x7e]+$/.test(token) || token.length < SHORTEST)
+    if (!/^[\x21-\x7e]+$/.test(token) || token.length < MIN_TOKEN_LENGTH)
       throw new DaemonError(
-        `${file}: a token has ${SHORTEST} characters or more, and no spaces: openssl rand -hex 32 > ${file}`,
+        `${file}: a token has ${MIN_TOKEN_LENGTH} characters or more, and no spaces: openssl rand -hex 32 > ${file}`,
       );
-    this.#digest = digestOf(token);
+    this.#digest = sha256(token);
   }
 
   /** What to answer who doesn't know it; null: who asks does. */
-  refuse({ fields }: Pick<HttpRequest, "fields">): HttpReply | null {
+  checkRequest({ fields }: Pick<HttpRequest, "fields">): HttpResponse | null {
     const [, scheme = "", value = ""] =
       /^(basic|bearer) +(\S+)$/i.exec(fields.get("authorization") ?? "") ?? [];
-    const told = scheme.toLowerCase() === "basic" ? passwordOf(value) : value;
+    const presented = scheme.toLowerCase() === "basic" ? parseBasicPassword(value) : value;
     // Of equal length, whatever was sent: how long it takes says nothing of the token.
-    if (timingSafeEqual(digestOf(told), this.#digest)) return null;
+    if (timingSafeEqual(sha256(presented), this.#digest)) return null;
     return {
-      ...plainText(401, "a token is needed: as the password, or as `Authorization: Bearer TOKEN`\n"),
-      more: ['WWW-Authenticate: Basic realm="ovn-ic", charset="UTF-8"'],
+      ...textResponse(401, "a token is needed: as the password, or as `Authorization: Bearer TOKEN`\n"),
+      headers: ['WWW-Authenticate: Basic realm="ovn-ic", charset="UTF-8"'],
     };
   }
 }
 
-function passwordOf(credentials: string): string {
+function parseBasicPassword(credentials: string): string {
   const text = Buffer.from(credentials, "base64").toString("utf8");
   return text.slice(text.indexOf(":") + 1);
 }
 
-function digestOf(text: string): Buffer {
+function sha256(text: string): Buffer {
   return createHash("sha256").update(text).digest();
 }

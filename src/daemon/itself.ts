@@ -4,21 +4,21 @@
  */
 
 /** For `spawn` and `spawnSync`. */
-export interface Itself {
+export interface SelfExecCommand {
   readonly file: string;
   readonly args: readonly string[];
   readonly options: { readonly argv0?: string };
 }
 
 /** Whether the program is one executable, with its runtime in it. */
-export const IS_ONE_FILE = "bun" in process.versions;
+export const IS_STANDALONE_EXECUTABLE = "bun" in process.versions;
 
 /**
- * @param words the command line; default: the same again
+ * @param args the command line; default: the same again
  * @example const { file, args, options } = itself(); spawn(file, args, { ...options, detached: true });
  */
-export function itself(words: readonly string[] = process.argv.slice(2)): Itself {
-  return IS_ONE_FILE
-    ? { file: process.execPath, args: words, options: { argv0: process.argv0 } }
-    : { file: process.execPath, args: [...process.execArgv, process.argv[1] ?? "", ...words], options: {} };
+export function selfExecCommand(args: readonly string[] = process.argv.slice(2)): SelfExecCommand {
+  return IS_STANDALONE_EXECUTABLE
+    ? { file: process.execPath, args: args, options: { argv0: process.argv0 } }
+    : { file: process.execPath, args: [...process.execArgv, process.argv[1] ?? "", ...args], options: {} };
 }

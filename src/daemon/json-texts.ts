@@ -8,7 +8,7 @@
  */
 
 /** More than any command line or reply can have; what is longer comes from no client. */
-const MAX_BYTES = 1 << 28;
+const MAX_MESSAGE_BYTES = 1 << 28;
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -17,7 +17,7 @@ const CLOSE_ARRAY = 0x5d;
 const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 
-export class JsonTexts {
+export class JsonStreamParser {
   /** The beginning of a text whose end is not there yet. */
   #chunks: Buffer[] = [];
   #size = 0;
@@ -29,31 +29,32 @@ export class JsonTexts {
    * The values whose texts end in a chunk.
    *
    * @throws SyntaxError for what is no JSON object or array, RangeError for one that is too long.
-   * @example new JsonTexts().push(Buffer.from('{"id":1}{"id"')); // [{ id: 1 }]
+   * @example new JsonStreamParser().push(Buffer.from('{"id":1}{"id"')); // [{ id: 1 }]
    */
   push(chunk: Buffer): unknown[] {
     const values: unknown[] = [];
     let start = 0;
     for (let at = 0; at < chunk.length; at++) {
-      if (!this.#endsAt(chunk[at] ?? 0)) continue;
-      this.#keep(chunk.subarray(start, at + 1));
+      if (!this.#scanByte(chunk[at] ?? 0)) continue;
+      this.#append(chunk.subarray(start, at + 1));
       values.push(JSON.parse(Buffer.concat(this.#chunks).toString("utf8")));
       this.#chunks = [];
       this.#size = 0;
       start = at + 1;
     }
-    if (start < chunk.length) this.#keep(chunk.subarray(start));
+    if (start < chunk.length) this.#append(chunk.subarray(start));
     return values;
   }
 
-  #keep(bytes: Buffer): void {
+  #append(bytes: Buffer): void {
     this.#size += bytes.length;
-    if (this.#size > MAX_BYTES) throw new RangeError(`a JSON text is longer than ${MAX_BYTES} bytes`);
+    if (this.#size > MAX_MESSAGE_BYTES)
+      throw new RangeError(`a JSON text is longer than ${MAX_MESSAGE_BYTES} bytes`);
     this.#chunks.push(bytes);
   }
 
   /** Whether the next byte ends a text. */
-  #endsAt(byte: number): boolean {
+  #scanByte(byte: number): boolean {
     if (this.#inString) {
       if (this.#escaped) this.#escaped = false;
       else if (byte === BACKSLASH) this.#escaped = true;

@@ -50,7 +50,7 @@ export class LogLevels {
     }
   }
 
-  includes(destination: LogDestination, module: string, level: LogLevel): boolean {
+  isEnabled(destination: LogDestination, module: string, level: LogLevel): boolean {
     return LEVELS.indexOf(level) <= LEVELS.indexOf(this.threshold(destination, module));
   }
 
@@ -72,9 +72,9 @@ export class LogLevels {
     for (const word of spec.split(/[ ,:]+/).filter((one) => one !== "")) {
       const lower = word.toLowerCase();
       const known = LEVELS.find((one) => one === word.toUpperCase());
-      if (known !== undefined) level = only(level, known, "levels");
-      else if (isDestination(lower)) destination = only(destination, lower, "destinations");
-      else if (this.modules.includes(lower)) module = only(module, lower, "modules");
+      if (known !== undefined) level = requireUnset(level, known, "levels");
+      else if (isLogDestination(lower)) destination = requireUnset(destination, lower, "destinations");
+      else if (this.modules.includes(lower)) module = requireUnset(module, lower, "modules");
       else if (lower !== "any") throw new LogSpecError(`no destination, level, or module "${word}"`);
     }
     for (const one of destination === null ? DESTINATIONS : [destination])
@@ -93,11 +93,11 @@ export class LogLevels {
   }
 }
 
-export function isDestination(word: string): word is LogDestination {
+export function isLogDestination(word: string): word is LogDestination {
   return DESTINATIONS.some((destination) => destination === word);
 }
 
-function only<W>(before: W | null, word: W, what: string): W {
+function requireUnset<W>(before: W | null, word: W, what: string): W {
   if (before !== null) throw new LogSpecError(`cannot specify multiple ${what}`);
   return word;
 }

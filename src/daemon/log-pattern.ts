@@ -26,11 +26,11 @@ export const DEFAULT_PATTERNS: Readonly<Record<LogDestination, string>> = {
 const SPECIFIER = /%(-?)(0?)(\d*)([a-zA-Z%])(?:\{([^}]*)\})?/g;
 
 /** A message as a pattern has it, without a newline. What is no specifier stays as it is. */
-export function formatRecord(pattern: string, record: LogRecord): string {
+export function formatLogRecord(pattern: string, record: LogRecord): string {
   return pattern.replace(
     SPECIFIER,
     (whole, left: string, zero: string, width: string, letter: string, argument?: string) => {
-      const value = expand(letter, argument, record);
+      const value = expandSpecifier(letter, argument, record);
       if (value === null) return whole;
       const length = Number(width);
       if (left === "-") return value.padEnd(length);
@@ -40,20 +40,20 @@ export function formatRecord(pattern: string, record: LogRecord): string {
 }
 
 /** A message as one line of JSON, without a newline. */
-export function formatJsonRecord({ time, number, module, level, text }: LogRecord): string {
+export function formatJsonLogRecord({ time, number, module, level, text }: LogRecord): string {
   return JSON.stringify({ time: time.toISOString(), number, module, level, text });
 }
 
-function expand(letter: string, argument: string | undefined, record: LogRecord): string | null {
+function expandSpecifier(letter: string, argument: string | undefined, record: LogRecord): string | null {
   switch (letter) {
     case "A":
       return record.program;
     case "B":
-      return String(priority(record.level, record.facility ?? LOCAL0));
+      return String(syslogPriority(record.level, record.facility ?? FACILITY_LOCAL0));
     case "c":
       return record.module;
     case "d":
-      return formatTime(argument ?? "%Y-%m-%d %H:%M:%S.###", local(record.time));
+      return formatTime(argument ?? "%Y-%m-%d %H:%M:%S.###", toLocalTime(record.time));
     case "D":
       return formatTime(argument ?? "%Y-%m-%d %H:%M:%S.###", record.time);
     case "E":
@@ -83,15 +83,15 @@ function expand(letter: string, argument: string | undefined, record: LogRecord)
 
 /** What the C programs make of levels: LOG_ALERT, LOG_ERR, LOG_WARNING, LOG_NOTICE, LOG_DEBUG. */
 const SEVERITIES: Readonly<Record<LogLevel, number>> = { EMER: 1, ERR: 3, WARN: 4, INFO: 5, DBG: 7 };
-const LOCAL0 = 16;
+const FACILITY_LOCAL0 = 16;
 
 /** RFC 5424 §6.2.1. */
-export function priority(level: LogLevel, facility: number): number {
+export function syslogPriority(level: LogLevel, facility: number): number {
   return facility * 8 + SEVERITIES[level];
 }
 
 /** A time whose UTC fields are the local ones. */
-function local(time: Date): Date {
+function toLocalTime(time: Date): Date {
   return new Date(time.getTime() - time.getTimezoneOffset() * 60_000);
 }
 

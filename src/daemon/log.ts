@@ -4,31 +4,31 @@
  * it does in the C programs.
  */
 import { closeSync, fstatSync, openSync, statSync, writeSync } from "node:fs";
-import { escaped, printable } from "../core/printable.ts";
+import { escapeControlChars, toPrintable } from "../core/printable.ts";
 import type { LogDestination, LogLevel, LogLevels } from "./log-levels.ts";
-import { isDestination, LogSpecError } from "./log-levels.ts";
+import { isLogDestination, LogSpecError } from "./log-levels.ts";
 import type { LogRecord } from "./log-pattern.ts";
-import { DEFAULT_PATTERNS, formatJsonRecord, formatRecord } from "./log-pattern.ts";
-import type { RateLimit } from "./rate-limit.ts";
-import { openForAppending, UnsafeFileError } from "./safe-open.ts";
-import type { SyslogRoute } from "./syslog.ts";
-import { write } from "./write.ts";
+import { DEFAULT_PATTERNS, formatJsonLogRecord, formatLogRecord } from "./log-pattern.ts";
+import type { LogRateLimiter } from "./rate-limit.ts";
+import { safeOpenAppend, UnsafeFileError } from "./safe-open.ts";
+import type { SyslogTarget } from "./syslog.ts";
+import { writeStdio } from "./write.ts";
 
-export interface LogOptions {
+export interface LoggerOptions {
   readonly program: string;
   readonly levels: LogLevels;
   /** JSON objects instead of patterns. */
   readonly json?: boolean;
-  readonly syslog?: readonly SyslogRoute[];
+  readonly syslog?: readonly SyslogTarget[];
   /** Whether the file is to be another user's. */
-  readonly forAnother?: boolean;
+  readonly willDropPrivileges?: boolean;
 }
 
-export class Log {
+export class Logger {
   readonly levels: LogLevels;
   /** Patterns by destination. */
   readonly patterns: Record<LogDestination, string> = { ...DEFAULT_PATTERNS };
-  readonly #options: LogOptions;
+  readonly #options: LoggerOptions;
   /** Modules whose rate is not limited. */
   readonly #unlimited = new Set<string>();
   #path: string | null = null;
@@ -36,67 +36,67 @@ export class Log {
   #count = 0;
   #facility: number | null = null;
 
-  constructor(options: LogOptions) {
+  constructor(options: LoggerOptions) {
     this.levels = options.levels;
     this.#options = options;
   }
 
-  get #syslog(): readonly SyslogRoute[] {
+  get #syslog(): readonly SyslogTarget[] {
     return this.#options.syslog ?? [];
   }
 
   warn(module: string, text: string): void {
-    this.line("WARN", module, text);
+    this.write("WARN", module, text);
   }
 
   info(module: string, text: string): void {
-    this.line("INFO", module, text);
+    this.write("INFO", module, text);
   }
 
   debug(module: string, text: () => string): void {
-    if (this.shows("DBG", module)) this.line("DBG", module, text());
+    if (this.isEnabled("DBG", module)) this.write("DBG", module, text());
   }
 
   /** Whether anybody would see such a message. */
-  shows(level: LogLevel, module: string): boolean {
+  isEnabled(level: LogLevel, module: string): boolean {
     return (
-      this.levels.includes("console", module, level) ||
-      (this.#file !== null && this.levels.includes("file", module, level)) ||
-      (this.#syslog.length > 0 && this.levels.includes("syslog", module, level))
+      this.levels.isEnabled("console", module, level) ||
+      (this.#file !== null && this.levels.isEnabled("file", module, level)) ||
+      (this.#syslog.length > 0 && this.levels.isEnabled("syslog", module, level))
     );
   }
 
-  line(level: LogLevel, module: string, text: string): void {
-    const to = (destination: LogDestination) => this.levels.includes(destination, module, level);
+  write(level: LogLevel, module: string, text: string): void {
+    const to = (destination: LogDestination) => this.levels.isEnabled(destination, module, level);
     const toFile = this.#file !== null && to("file");
     if (!to("console") && !toFile && !to("syslog")) return;
     this.#count += 1;
     const { program, json = false } = this.#options;
-    const facts = { program, time: new Date(), number: this.#count, facility: this.#facility };
-    const record = { ...facts, module, level, text: escaped(text) };
+    const common = { program, time: new Date(), number: this.#count, facility: this.#facility };
+    const record = { ...common, module, level, text: escapeControlChars(text) };
     const format = (destination: LogDestination) => this.#format(destination, record, json);
-    if (to("console")) write(2, `${format("console")}\n`);
-    if (toFile && this.#file !== null) writeWhole(this.#file, `${format("file")}\n`);
+    if (to("console")) writeStdio(2, `${format("console")}\n`);
+    if (toFile && this.#file !== null) writeIgnoringErrors(this.#file, `${format("file")}\n`);
     if (!to("syslog")) return;
     for (const route of this.#syslog) route.send(route.format(record, format("syslog")));
   }
 
   /** A line about what others have written, and so cut; it is left out if there were too many of its kind. */
-  limited(limit: RateLimit, level: LogLevel, module: string, whole: string): void {
-    if (!this.shows(level, module)) return;
-    const text = printable(whole);
+  writeRateLimited(limit: LogRateLimiter, level: LogLevel, module: string, whole: string): void {
+    if (!this.isEnabled(level, module)) return;
+    const text = toPrintable(whole);
     if (this.#unlimited.has(module)) {
-      this.line(level, module, text);
+      this.write(level, module, text);
       return;
     }
-    const verdict = limit.judge(text);
-    if (!verdict.shown) return;
-    if (verdict.about !== null) this.line(level, module, verdict.about);
-    this.line(level, module, text);
+    const decision = limit.check(text);
+    if (!decision.shown) return;
+    if (decision.droppedSummary !== null) this.write(level, module, decision.droppedSummary);
+    this.write(level, module, text);
   }
 
   /** Ends or begins the limiting of what some modules say; of all if none is named. */
-  setLimited(limited: boolean, modules: readonly string[]): void {
+  setRateLimited(limited: boolean, modules: readonly string[]): void {
     for (const module of modules.length === 0 ? this.levels.modules : modules) {
       if (limited) this.#unlimited.delete(module);
       else this.#unlimited.add(module);
@@ -113,11 +113,11 @@ export class Log {
     if (destination === "") {
       const facility = /^facility:(.*)$/i.exec(spec)?.[1];
       if (facility === undefined) this.levels.set(spec);
-      else this.#facility = facilityNumber(facility);
+      else this.#facility = parseFacility(facility);
       return;
     }
     const lower = destination.toLowerCase();
-    if (isDestination(lower)) this.patterns[lower] = pattern;
+    if (isLogDestination(lower)) this.patterns[lower] = pattern;
     else if (lower === "any")
       Object.assign(this.patterns, { console: pattern, syslog: pattern, file: pattern });
     else throw new LogSpecError(`unknown destination "${destination}"`);
@@ -149,14 +149,14 @@ export class Log {
   }
 
   #format(destination: LogDestination, record: LogRecord, json: boolean): string {
-    return json ? formatJsonRecord(record) : formatRecord(this.patterns[destination], record);
+    return json ? formatJsonLogRecord(record) : formatLogRecord(this.patterns[destination], record);
   }
 
   #open(): string | null {
     const path = this.#path ?? "";
-    if (this.#file !== null && isOpen(this.#file, path)) return null;
+    if (this.#file !== null && isSameFile(this.#file, path)) return null;
     try {
-      const open = this.#options.forAnother === true ? openForAppending : openPlainly;
+      const open = this.#options.willDropPrivileges === true ? safeOpenAppend : openAppend;
       const file = open(path, 0o640);
       if (this.#file !== null) {
         this.info("vlog", "closing log file");
@@ -164,15 +164,15 @@ export class Log {
       }
       this.#file = file;
     } catch (error) {
-      this.warn("vlog", `failed to open ${path} for logging: ${reason(error)}`);
-      return reason(error);
+      this.warn("vlog", `failed to open ${path} for logging: ${describeFileError(error)}`);
+      return describeFileError(error);
     }
     this.info("vlog", `opened log file ${path}`);
     return null;
   }
 }
 
-function openPlainly(path: string, mode: number): number {
+function openAppend(path: string, mode: number): number {
   return openSync(path, "a", mode);
 }
 
@@ -182,21 +182,21 @@ const FACILITIES =
     " ",
   );
 
-function facilityNumber(name: string): number {
+function parseFacility(name: string): number {
   const number = FACILITIES.indexOf(name);
   if (number === -1 || name === "-") throw new LogSpecError("invalid facility");
   return number;
 }
 
 /** Whether a path still leads to the file that a descriptor is of. */
-function isOpen(file: number, path: string): boolean {
+function isSameFile(file: number, path: string): boolean {
   const there = statSync(path, { throwIfNoEntry: false });
   const open = fstatSync(file);
   return there?.ino === open.ino && there.dev === open.dev;
 }
 
 /** A full disk must not end a daemon: what can't be written is lost. */
-function writeWhole(file: number, text: string): void {
+function writeIgnoringErrors(file: number, text: string): void {
   try {
     writeSync(file, text);
   } catch {
@@ -205,7 +205,7 @@ function writeWhole(file: number, text: string): void {
 }
 
 /** The words of strerror(3) for what may happen to a log file. */
-function reason(error: unknown): string {
+function describeFileError(error: unknown): string {
   if (error instanceof UnsafeFileError) return error.message;
   const code = error instanceof Error && "code" in error ? String(error.code) : "";
   const known: Readonly<Record<string, string>> = {

@@ -4,15 +4,15 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
-import { closeDebugger } from "./debugger.ts";
-import type { Readiness } from "./detach.ts";
-import { itself } from "./itself.ts";
+import { closeInspector } from "./debugger.ts";
+import type { ReadinessPipe } from "./detach.ts";
+import { selfExecCommand } from "./itself.ts";
 
 /** By this the daemon knows that it is the one being watched. */
-const VARIABLE = "OVN_IC_TOOLS_MONITORED";
+const MONITORED_ENV = "OVN_IC_TOOLS_MONITORED";
 
 /** The words of strsignal(3) for them. */
-const MISTAKES: ReadonlyMap<string, string> = new Map([
+const CRASH_SIGNALS: ReadonlyMap<string, string> = new Map([
   ["SIGABRT", "Aborted"],
   ["SIGALRM", "Alarm clock"],
   ["SIGBUS", "Bus error"],
@@ -25,12 +25,12 @@ const MISTAKES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Milliseconds between two restarts at least: one that dies at once must not keep the machine busy. */
-const LEAST_BETWEEN_RESTARTS = 10_000;
+const MIN_RESTART_INTERVAL_MS = 10_000;
 
 /** Whether this process is watched by another, which so knows of it. Only the first call tells. */
 export function isMonitored(): boolean {
-  const monitored = process.env[VARIABLE] !== undefined;
-  delete process.env[VARIABLE];
+  const monitored = process.env[MONITORED_ENV] !== undefined;
+  delete process.env[MONITORED_ENV];
   return monitored;
 }
 
@@ -38,20 +38,20 @@ export function isMonitored(): boolean {
  * Starts this very program, with the same arguments, and watches it until it ends for good.
  *
  * @param pass what the first child inherits besides: a descriptor, and environment that names it.
- * @param died says that it died, and what happens next.
+ * @param onCrash says that it died, and what happens next.
  * @returns its exit status.
  */
-export async function monitor(
-  pass: Readiness["pass"] | null,
-  died: (text: string) => Promise<void> | void,
+export async function runProcessMonitor(
+  pass: ReadinessPipe["pass"] | null,
+  onCrash: (text: string) => Promise<void> | void,
 ): Promise<number> {
-  const env = { ...process.env, [VARIABLE]: "1" };
+  const env = { ...process.env, [MONITORED_ENV]: "1" };
   // The daemon begins where the user was, since its arguments may say so; this process keeps no directory in
   // use.
   const cwd = process.cwd();
   process.chdir("/");
-  closeDebugger();
-  let child = start(cwd, { ...env, ...pass?.env }, pass?.descriptor ?? null);
+  closeInspector();
+  let child = spawnDaemon(cwd, { ...env, ...pass?.env }, pass?.descriptor ?? null);
   pass?.passed();
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.on(signal, () => {
@@ -63,22 +63,22 @@ export async function monitor(
   let crashes = 0;
   let restarted = Number.NEGATIVE_INFINITY;
   for (;;) {
-    const { status, signal } = await ended(child);
-    const mistake = MISTAKES.get(signal ?? "");
-    if (mistake === undefined) return status ?? 1;
+    const { status, signal } = await waitForExit(child);
+    const crashReason = CRASH_SIGNALS.get(signal ?? "");
+    if (crashReason === undefined) return status ?? 1;
     crashes++;
-    await died(`${crashes} crashes: pid ${child.pid} died, killed (${mistake}), restarting`);
-    const pause = LEAST_BETWEEN_RESTARTS - (performance.now() - restarted);
+    await onCrash(`${crashes} crashes: pid ${child.pid} died, killed (${crashReason}), restarting`);
+    const pause = MIN_RESTART_INTERVAL_MS - (performance.now() - restarted);
     if (pause > 0) await new Promise((resolve) => setTimeout(resolve, pause));
     restarted = performance.now();
-    child = start(cwd, env, null);
+    child = spawnDaemon(cwd, env, null);
   }
 }
 
 /** @param descriptor of this process, which the child has under the same number. */
-function start(cwd: string, env: NodeJS.ProcessEnv, descriptor: number | null): ChildProcess {
+function spawnDaemon(cwd: string, env: NodeJS.ProcessEnv, descriptor: number | null): ChildProcess {
   const inherited = descriptor === null ? [] : [descriptor];
-  const { file, args, options } = itself();
+  const { file, args, options } = selfExecCommand();
   return spawn(file, args, {
     ...options,
     stdio: ["ignore", "ignore", "inherit", ...inherited],
@@ -87,7 +87,7 @@ function start(cwd: string, env: NodeJS.ProcessEnv, descriptor: number | null): 
   });
 }
 
-function ended(child: ChildProcess): Promise<{ status: number | null; signal: NodeJS.Signals | null }> {
+function waitForExit(child: ChildProcess): Promise<{ status: number | null; signal: NodeJS.Signals | null }> {
   return new Promise((resolve, reject) => {
     child.once("error", reject);
     child.once("exit", (status, signal) => resolve({ status, signal }));

@@ -1,6 +1,6 @@
 /** The system calls of native.ts, where the runtime is Bun. */
-import { loadC } from "./bun-ffi.ts";
-import type { Native } from "./system-calls.ts";
+import { loadLibc } from "./bun-ffi.ts";
+import type { Syscalls } from "./system-calls.ts";
 
 const F_TLOCK = 2;
 const AF_UNIX = 1;
@@ -8,10 +8,12 @@ const SOCK_DGRAM = 2;
 const MSG_DONTWAIT = 0x40;
 const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
 
-/** @param socketName a `struct sockaddr_un` */
-export async function loadByBun(socketName: (address: string) => Buffer): Promise<Native | null> {
+/** @param encodeSockaddrUn a `struct sockaddr_un` */
+export async function loadBunSyscalls(
+  encodeSockaddrUn: (address: string) => Buffer,
+): Promise<Syscalls | null> {
   try {
-    const { call } = await loadC({
+    const { call } = await loadLibc({
       lockf: ["i32", "i32", "i32", "i64"],
       socket: ["i32", "i32", "i32", "i32"],
       sendto: ["i64", "i32", "ptr", "u64", "i32", "ptr", "u32"],
@@ -19,15 +21,15 @@ export async function loadByBun(socketName: (address: string) => Buffer): Promis
       close: ["i32", "i32"],
     });
     return {
-      lock: (descriptor) => call("lockf", descriptor, F_TLOCK, 0) === 0,
-      send: (address, text, patience = 0) => {
+      lockFile: (descriptor) => call("lockf", descriptor, F_TLOCK, 0) === 0,
+      sendDatagram: (address, text, timeoutMs = 0) => {
         const descriptor = call("socket", AF_UNIX, SOCK_DGRAM, 0);
         if (descriptor < 0) return false;
         const bytes = Buffer.from(text);
-        const name = socketName(address);
-        const time = new BigInt64Array([0n, BigInt(patience) * 1000n]);
+        const name = encodeSockaddrUn(address);
+        const time = new BigInt64Array([0n, BigInt(timeoutMs) * 1000n]);
         const waits =
-          patience > 0 &&
+          timeoutMs > 0 &&
           call("setsockopt", descriptor, SOL_SOCKET, SO_SNDTIMEO, time, time.byteLength) === 0;
         const sent = call(
           "sendto",

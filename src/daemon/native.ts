@@ -4,17 +4,17 @@
  * what runs for long, since that takes some 10 ms.
  */
 import { endianness } from "node:os";
-import { IS_ONE_FILE } from "./itself.ts";
-import type { Native } from "./system-calls.ts";
+import { IS_STANDALONE_EXECUTABLE } from "./itself.ts";
+import type { Syscalls } from "./system-calls.ts";
 
 /** What to tell a person who misses it. */
-export const NATIVE_ADVICE = "install the package koffi beside ovn-ic-tools (npm install koffi)";
+export const KOFFI_INSTALL_HINT = "install the package koffi beside ovn-ic-tools (npm install koffi)";
 
-let loading: Promise<Native | null> | null = null;
+let loading: Promise<Syscalls | null> | null = null;
 
 /** The system calls, or null. */
-export function loadNative(): Promise<Native | null> {
-  loading ??= load();
+export function loadSyscalls(): Promise<Syscalls | null> {
+  loading ??= loadForRuntime();
   return loading;
 }
 
@@ -25,8 +25,8 @@ const MSG_DONTWAIT = 0x40;
 /** On the machines that koffi has binaries for; elsewhere nothing is waited for. */
 const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
 
-async function load(): Promise<Native | null> {
-  if (IS_ONE_FILE) return (await import("./native-bun.ts")).loadByBun(socketName);
+async function loadForRuntime(): Promise<Syscalls | null> {
+  if (IS_STANDALONE_EXECUTABLE) return (await import("./native-bun.ts")).loadBunSyscalls(encodeSockaddrUn);
   try {
     const { default: koffi } = await import("koffi");
     const library = koffi.load(null);
@@ -44,15 +44,15 @@ async function load(): Promise<Native | null> {
     ]);
     const close = library.func("int close(int)");
     return {
-      lock: (descriptor) => Number(lockf(descriptor, F_TLOCK, 0)) === 0,
-      send: (address, text, patience = 0) => {
+      lockFile: (descriptor) => Number(lockf(descriptor, F_TLOCK, 0)) === 0,
+      sendDatagram: (address, text, timeoutMs = 0) => {
         const descriptor = Number(socket(AF_UNIX, SOCK_DGRAM, 0));
         if (descriptor < 0) return false;
         const bytes = Buffer.from(text);
-        const name = socketName(address);
-        const time = { tv_sec: 0, tv_usec: patience * 1000 };
+        const name = encodeSockaddrUn(address);
+        const time = { tv_sec: 0, tv_usec: timeoutMs * 1000 };
         const size = koffi.sizeof(timeval);
-        const waits = patience > 0 && setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, time, size) === 0;
+        const waits = timeoutMs > 0 && setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, time, size) === 0;
         const flags = waits ? 0 : MSG_DONTWAIT;
         const sent = Number(sendto(descriptor, bytes, bytes.length, flags, name, name.length));
         close(descriptor);
@@ -65,7 +65,7 @@ async function load(): Promise<Native | null> {
 }
 
 /** A `struct sockaddr_un` of Linux. */
-function socketName(address: string): Buffer {
+function encodeSockaddrUn(address: string): Buffer {
   const family = Buffer.alloc(2);
   if (endianness() === "LE") family.writeUInt16LE(AF_UNIX);
   else family.writeUInt16BE(AF_UNIX);

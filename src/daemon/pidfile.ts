@@ -23,7 +23,7 @@ import {
   writeSync,
 } from "node:fs";
 import { basename } from "node:path";
-import type { Native } from "./system-calls.ts";
+import type { Syscalls } from "./system-calls.ts";
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDWR } = constants;
 
@@ -33,77 +33,78 @@ export class PidfileHeldError extends Error {
 }
 
 /** Times that a file is looked at which others replace meanwhile. */
-const ATTEMPTS = 5;
+const MAX_INSTALL_ATTEMPTS = 5;
 
 export class Pidfile {
   readonly path: string;
   readonly #descriptor: number;
   /** Where the file is until it is put in the place of another; null: it is there. */
-  #next: string | null;
+  #tempPath: string | null;
 
-  private constructor(path: string, descriptor: number, next: string | null) {
+  private constructor(path: string, descriptor: number, tempPath: string | null) {
     this.path = path;
     this.#descriptor = descriptor;
-    this.#next = next;
+    this.#tempPath = tempPath;
   }
 
   /**
    * Writes this process's id to a file, mode 0644 less the umask, and locks it. A file that a dead process
    * left is replaced.
    *
-   * @param overwrite replaces the one of a running process too, but not before `settle`: until then the start
+   * @param overwrite replaces the one of a running process too, but not before `commit`: until then the start
    *   may yet fail.
    * @throws PidfileHeldError, and what the system says.
-   * @example const pidfile = Pidfile.create("/var/run/ovn/ovn-ic.pid", false, await loadNative());
+   * @example const pidfile = Pidfile.create("/var/run/ovn/ovn-ic.pid", false, await loadSyscalls());
    */
-  static create(path: string, overwrite: boolean, native: Native | null): Pidfile {
-    const next = `${path}.${process.pid}.tmp`;
-    const descriptor = openSync(next, "wx", 0o644);
+  static create(path: string, overwrite: boolean, syscalls: Syscalls | null): Pidfile {
+    const tempPath = `${path}.${process.pid}.tmp`;
+    const descriptor = openSync(tempPath, "wx", 0o644);
     try {
       // In this order: it is from where the next byte goes that a file is locked.
-      native?.lock(descriptor);
+      syscalls?.lockFile(descriptor);
       writeSync(descriptor, `${process.pid}\n`);
-      if (overwrite) return new Pidfile(path, descriptor, next);
-      for (let attempt = 1; !put(next, path, native); attempt++)
-        if (attempt === ATTEMPTS) throw new PidfileHeldError(`${path}: others replace it all the time`);
-      rmSync(next, { force: true });
+      if (overwrite) return new Pidfile(path, descriptor, tempPath);
+      for (let attempt = 1; !tryInstall(tempPath, path, syscalls); attempt++)
+        if (attempt === MAX_INSTALL_ATTEMPTS)
+          throw new PidfileHeldError(`${path}: others replace it all the time`);
+      rmSync(tempPath, { force: true });
       return new Pidfile(path, descriptor, null);
     } catch (error) {
-      rmSync(next, { force: true });
+      rmSync(tempPath, { force: true });
       closeSync(descriptor);
       throw error;
     }
   }
 
   /** The daemon runs: its file is to be found from now on, in the place of another's if need be. */
-  settle(): void {
-    if (this.#next !== null) renameSync(this.#next, this.path);
-    this.#next = null;
+  commit(): void {
+    if (this.#tempPath !== null) renameSync(this.#tempPath, this.path);
+    this.#tempPath = null;
   }
 
   /** Removes the file, unless another process has put its own in its place. */
   remove(): void {
-    if (this.#next !== null) rmSync(this.#next, { force: true });
-    if (isAt(this.#descriptor, this.path)) rmSync(this.path, { force: true });
+    if (this.#tempPath !== null) rmSync(this.#tempPath, { force: true });
+    if (isSameFile(this.#descriptor, this.path)) rmSync(this.path, { force: true });
     closeSync(this.#descriptor);
   }
 }
 
 /** Puts one file in another's place. False: that one was replaced meanwhile. @throws PidfileHeldError */
-function put(next: string, path: string, native: Native | null): boolean {
-  if (unless("EEXIST", () => linkSync(next, path))) return true;
+function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): boolean {
+  if (tryIgnoringErrno("EEXIST", () => linkSync(tempPath, path))) return true;
   let old = -1;
-  if (!unless("ENOENT", () => (old = openLeftover(path)))) return false;
+  if (!tryIgnoringErrno("ENOENT", () => (old = openExisting(path)))) return false;
   try {
-    if (!fstatSync(old).isFile()) throw noPidfile(path);
+    if (!fstatSync(old).isFile()) throw notAPidfileError(path);
     // Who got the lock of what another left may replace it: so two that start at once don't both do so.
-    const free = native?.lock(old) ?? true;
-    const holder = free ? holderOf(old, native !== null) : readPid(old);
-    if (!isAt(old, path)) return false;
+    const free = syscalls?.lockFile(old) ?? true;
+    const holder = free ? findOwnerPid(old, syscalls !== null) : readPid(old);
+    if (!isSameFile(old, path)) return false;
     if (!free || holder !== null) {
       throw new PidfileHeldError(`${path}: already running as pid ${holder ?? "(unknown)"}, aborting`);
     }
-    renameSync(next, path);
+    renameSync(tempPath, path);
     return true;
   } finally {
     closeSync(old);
@@ -114,7 +115,7 @@ function put(next: string, path: string, native: Native | null): boolean {
  * Opens what is in the way. It may be anything, if the directory is another user's: a link isn't followed,
  * and a FIFO not waited for.
  */
-function openLeftover(path: string): number {
+function openExisting(path: string): number {
   try {
     return openSync(path, O_RDWR | O_NOFOLLOW | O_NONBLOCK);
   } catch (error) {
@@ -123,19 +124,19 @@ function openLeftover(path: string): number {
       "code" in error &&
       ["ELOOP", "EISDIR", "ENXIO"].includes(String(error.code))
     )
-      throw noPidfile(path);
+      throw notAPidfileError(path);
     throw error;
   }
 }
 
-function noPidfile(path: string): PidfileHeldError {
+function notAPidfileError(path: string): PidfileHeldError {
   return new PidfileHeldError(
     `${path}: what is there is no pidfile, but a link or the like: remove it, or name another`,
   );
 }
 
 /** False: it failed in the one way that is to be expected. */
-function unless(expected: string, act: () => void): boolean {
+function tryIgnoringErrno(expected: string, act: () => void): boolean {
   try {
     act();
     return true;
@@ -146,27 +147,27 @@ function unless(expected: string, act: () => void): boolean {
 }
 
 /** Whether a path leads to the file of a descriptor. */
-function isAt(descriptor: number, path: string): boolean {
+function isSameFile(descriptor: number, path: string): boolean {
   const there = lstatSync(path, { throwIfNoEntry: false });
   const open = fstatSync(descriptor);
   return there?.ino === open.ino && there.dev === open.dev;
 }
 
-const OURS = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
+const OWN_PROGRAM_NAMES = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
 
 /**
  * The process that holds a file without a lock: the one that it names, if it lives and was started with a
  * pidfile; null: nobody.
  *
- * @param onlyOurs C programs would have locked it.
+ * @param ownProgramsOnly C programs would have locked it.
  */
-function holderOf(descriptor: number, onlyOurs: boolean): number | null {
+function findOwnerPid(descriptor: number, ownProgramsOnly: boolean): number | null {
   const pid = readPid(descriptor);
   if (pid === null || pid === process.pid || !isAlive(pid)) return null;
-  const words = commandLine(pid);
-  if (words === null) return onlyOurs ? null : pid;
-  const fits = !onlyOurs || words.some((word) => OURS.has(basename(word, ".cjs")));
-  return fits && words.some(isPidfileOption) ? pid : null;
+  const argv = readCommandLine(pid);
+  if (argv === null) return ownProgramsOnly ? null : pid;
+  const fits = !ownProgramsOnly || argv.some((word) => OWN_PROGRAM_NAMES.has(basename(word, ".cjs")));
+  return fits && argv.some(isPidfileOption) ? pid : null;
 }
 
 function isAlive(pid: number): boolean {
@@ -180,7 +181,7 @@ function isAlive(pid: number): boolean {
 }
 
 /** The words that a process was started with; null where the system doesn't tell. */
-function commandLine(pid: number): string[] | null {
+function readCommandLine(pid: number): string[] | null {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
   } catch {

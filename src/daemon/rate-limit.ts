@@ -1,19 +1,21 @@
 /** Keeps messages that come again and again from filling a log, and counts those that are left out. */
 
 /** What became of a message: left out, or shown after a line about those that were left out before. */
-export type Verdict = { readonly shown: false } | { readonly shown: true; readonly about: string | null };
+export type RateLimitDecision =
+  | { readonly shown: false }
+  | { readonly shown: true; readonly droppedSummary: string | null };
 
 /** Texts that are remembered: more different ones than these are told apart by the bucket alone. */
-const MEMORY = 1000;
+const MAX_TRACKED_MESSAGES = 1000;
 
-export class RateLimit {
+export class LogRateLimiter {
   readonly #perMinute: number;
   readonly #burst: number;
   readonly #now: () => number;
   /** When each text was shown last. */
-  readonly #shown = new Map<string, number>();
+  readonly #lastLoggedAt = new Map<string, number>();
   #tokens: number;
-  #filled: number;
+  #refilledAt: number;
   #dropped = 0;
   #firstDropped = 0;
   #lastDropped = 0;
@@ -28,15 +30,15 @@ export class RateLimit {
     this.#burst = burst;
     this.#now = now;
     this.#tokens = burst;
-    this.#filled = now();
+    this.#refilledAt = now();
   }
 
   /** Asks whether a message may be shown. */
-  judge(text: string): Verdict {
+  check(text: string): RateLimitDecision {
     const now = this.#now();
-    this.#tokens = Math.min(this.#burst, this.#tokens + ((now - this.#filled) * this.#perMinute) / 60);
-    this.#filled = now;
-    if (this.#tokens < 1 || now - (this.#shown.get(text) ?? Number.NEGATIVE_INFINITY) < 60) {
+    this.#tokens = Math.min(this.#burst, this.#tokens + ((now - this.#refilledAt) * this.#perMinute) / 60);
+    this.#refilledAt = now;
+    if (this.#tokens < 1 || now - (this.#lastLoggedAt.get(text) ?? Number.NEGATIVE_INFINITY) < 60) {
       this.#firstDropped = this.#dropped === 0 ? now : this.#firstDropped;
       this.#lastDropped = now;
       this.#dropped++;
@@ -44,17 +46,18 @@ export class RateLimit {
     }
     this.#tokens--;
     this.#remember(text, now);
-    const about = this.#dropped === 0 ? null : this.#describeDropped(now);
+    const droppedSummary = this.#dropped === 0 ? null : this.#describeDropped(now);
     this.#dropped = 0;
-    return { shown: true, about };
+    return { shown: true, droppedSummary };
   }
 
   #remember(text: string, now: number): void {
     // The newest is last, so that the oldest is found first.
-    this.#shown.delete(text);
-    this.#shown.set(text, now);
-    const [oldest] = this.#shown.keys();
-    if (this.#shown.size > MEMORY && oldest !== undefined) this.#shown.delete(oldest);
+    this.#lastLoggedAt.delete(text);
+    this.#lastLoggedAt.set(text, now);
+    const [oldest] = this.#lastLoggedAt.keys();
+    if (this.#lastLoggedAt.size > MAX_TRACKED_MESSAGES && oldest !== undefined)
+      this.#lastLoggedAt.delete(oldest);
   }
 
   #describeDropped(now: number): string {

@@ -9,7 +9,7 @@ import { resolve } from "node:path";
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
 
 /** Links that are followed on the way to one file, at most (path_resolution(7)). */
-const MOST_LINKS = 40;
+const MAX_SYMLINKS = 40;
 
 /** A file that is not opened. The message says why, for people. */
 export class UnsafeFileError extends Error {
@@ -23,7 +23,7 @@ export class UnsafeFileError extends Error {
  * @returns the descriptor.
  * @throws UnsafeFileError, and what the system says.
  */
-export function openForAppending(path: string, mode: number): number {
+export function safeOpenAppend(path: string, mode: number): number {
   if (process.geteuid?.() !== 0) return openSync(path, "a", mode);
   const names = resolve(path).split("/").slice(1);
   const last = names.pop() ?? "";
@@ -31,27 +31,27 @@ export function openForAppending(path: string, mode: number): number {
   try {
     // A FIFO would be waited for.
     const flags = O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK;
-    const file = openSync(within(directory, last), flags, mode);
-    if (isOneRegularFile(file)) return file;
+    const file = openSync(pathInDirectory(directory, last), flags, mode);
+    if (isSingleLinkRegularFile(file)) return file;
     closeSync(file);
-    throw notRegular();
+    throw notRegularFileError();
   } catch (error) {
     const code = error instanceof Error && "code" in error ? error.code : "";
     if (code === "ELOOP") throw new UnsafeFileError("it is a link: with --user, name the file itself");
     // A FIFO that nobody reads.
-    if (code === "ENXIO") throw notRegular();
+    if (code === "ENXIO") throw notRegularFileError();
     throw error;
   } finally {
     closeSync(directory);
   }
 }
 
-function notRegular(): UnsafeFileError {
+function notRegularFileError(): UnsafeFileError {
   return new UnsafeFileError("with --user, it must be a regular file without other names");
 }
 
 /** Whether a file may be given to another user. */
-export function isOneRegularFile(descriptor: number): boolean {
+export function isSingleLinkRegularFile(descriptor: number): boolean {
   const stats = fstatSync(descriptor);
   return stats.isFile() && stats.nlink === 1;
 }
@@ -64,10 +64,10 @@ function openDirectory(path: readonly string[]): number {
     const name = names.shift();
     if (name === undefined) return at;
     if (name === "") continue;
-    const next = within(at, name);
+    const next = pathInDirectory(at, name);
     const stats = lstatSync(next);
     const target = stats.isSymbolicLink() ? readlinkSync(next) : null;
-    if (target !== null && (stats.uid !== 0 || ++links > MOST_LINKS)) {
+    if (target !== null && (stats.uid !== 0 || ++links > MAX_SYMLINKS)) {
       closeSync(at);
       throw new UnsafeFileError(
         `${name} on the way there is a link of another user: with --user, name the directory itself`,
@@ -86,6 +86,6 @@ function openDirectory(path: readonly string[]): number {
 }
 
 /** A name in a directory that is open: what Node.js has in the place of openat(2). */
-function within(directory: number, name: string): string {
+function pathInDirectory(directory: number, name: string): string {
   return `/proc/self/fd/${directory}/${name}`;
 }

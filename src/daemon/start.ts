@@ -1,9 +1,9 @@
 /** What every daemon does when it starts, with errors in the words of the C programs. */
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { loadNative, NATIVE_ADVICE } from "./native.ts";
+import { KOFFI_INSTALL_HINT, loadSyscalls } from "./native.ts";
 import { Pidfile, PidfileHeldError } from "./pidfile.ts";
-import { describeError } from "./unixctl-client.ts";
+import { strerror } from "./unixctl-client.ts";
 import type { UnixctlCommand } from "./unixctl-server.ts";
 import { UnixctlServer } from "./unixctl-server.ts";
 
@@ -23,32 +23,34 @@ export async function createPidfile(
   overwrite: boolean,
   warn: (text: string) => void,
 ): Promise<Pidfile> {
-  const native = await loadNative();
-  if (native === null) {
-    warn(`${path} will not be locked, so ovn-appctl by name takes it for stale: ${NATIVE_ADVICE}`);
+  const syscalls = await loadSyscalls();
+  if (syscalls === null) {
+    warn(`${path} will not be locked, so ovn-appctl by name takes it for stale: ${KOFFI_INSTALL_HINT}`);
   }
   try {
-    return Pidfile.create(path, overwrite, native);
+    return Pidfile.create(path, overwrite, syscalls);
   } catch (error) {
     if (error instanceof PidfileHeldError) throw new DaemonError(error.message);
-    if (error instanceof Error) throw new DaemonError(`${path}.tmp: create failed (${describeError(error)})`);
+    if (error instanceof Error) throw new DaemonError(`${path}.tmp: create failed (${strerror(error)})`);
     throw error;
   }
 }
 
 /** Opens a control socket. @throws DaemonError */
-export async function listenAt(options: Parameters<typeof UnixctlServer.listen>[0]): Promise<UnixctlServer> {
+export async function openControlSocket(
+  options: Parameters<typeof UnixctlServer.listen>[0],
+): Promise<UnixctlServer> {
   try {
     return await UnixctlServer.listen(options);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
     const text = `${options.path}: could not initialize control socket (${reason})`;
-    throw new DaemonError(text + adviceOn(dirname(options.path)));
+    throw new DaemonError(text + getRunDirectoryHint(dirname(options.path)));
   }
 }
 
 /** What to do where a directory is at fault: OVN's isn't there on a machine without its packages. */
-function adviceOn(directory: string): string {
+function getRunDirectoryHint(directory: string): string {
   const others = "or name another one in OVN_RUNDIR, or another socket by --unixctl=FILE";
   if (!existsSync(directory)) return `: there is no directory ${directory}: make it, ${others}`;
   try {
@@ -60,7 +62,7 @@ function adviceOn(directory: string): string {
 }
 
 /** The command that ends a daemon. */
-export function exitCommand(exit: () => void): UnixctlCommand {
+export function createExitCommand(exit: () => void): UnixctlCommand {
   return {
     name: "exit",
     usage: "",

@@ -3,10 +3,10 @@ import type { UnixctlCommand } from "./unixctl-server.ts";
 import { UnixctlError } from "./unixctl-server.ts";
 
 /** Samples that the percentile is of. */
-const WINDOW = 1024;
+const PERCENTILE_WINDOW_SAMPLES = 1024;
 /** Weight of the newest sample in the averages. */
-const SHORT = 0.5;
-const LONG = 0.01;
+const SHORT_TERM_WEIGHT = 0.5;
+const LONG_TERM_WEIGHT = 0.01;
 
 class Stopwatch {
   readonly #recent: number[] = [];
@@ -18,12 +18,14 @@ class Stopwatch {
 
   add(milliseconds: number): void {
     const first = this.#count === 0;
-    this.#recent[this.#count % WINDOW] = milliseconds;
+    this.#recent[this.#count % PERCENTILE_WINDOW_SAMPLES] = milliseconds;
     this.#count++;
     this.#maximum = Math.max(this.#maximum, milliseconds);
     this.#minimum = first ? milliseconds : Math.min(this.#minimum, milliseconds);
-    this.#short = first ? milliseconds : milliseconds * SHORT + this.#short * (1 - SHORT);
-    this.#long = first ? milliseconds : milliseconds * LONG + this.#long * (1 - LONG);
+    this.#short = first
+      ? milliseconds
+      : milliseconds * SHORT_TERM_WEIGHT + this.#short * (1 - SHORT_TERM_WEIGHT);
+    this.#long = first ? milliseconds : milliseconds * LONG_TERM_WEIGHT + this.#long * (1 - LONG_TERM_WEIGHT);
   }
 
   show(name: string): string {
@@ -63,16 +65,16 @@ export class Stopwatches {
     ];
   }
 
-  #show(asked: string | undefined): string {
-    const chosen = [...this.#all].filter(([name]) => asked === undefined || name === asked);
+  #show(requestedName: string | undefined): string {
+    const chosen = [...this.#all].filter(([name]) => requestedName === undefined || name === requestedName);
     if (chosen.length === 0) throw new UnixctlError("No such stopwatch");
     return chosen.map(([name, stopwatch]) => stopwatch.show(name)).join("");
   }
 
   /** A name that there isn't is no error, as in the C programs. */
-  #reset(asked: string | undefined): string {
+  #reset(requestedName: string | undefined): string {
     for (const name of this.#all.keys()) {
-      if (asked === undefined || name === asked) this.#all.set(name, new Stopwatch());
+      if (requestedName === undefined || name === requestedName) this.#all.set(name, new Stopwatch());
     }
     return "";
   }

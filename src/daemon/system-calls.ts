@@ -1,13 +1,13 @@
 /** System calls that runtimes lack: see native.ts. */
-export interface Native {
+export interface Syscalls {
   /**
    * Locks a file that is open for writing, from the descriptor's position on, as fcntl(2) does. False:
    * another process has a lock on it.
    */
-  lock(descriptor: number): boolean;
+  lockFile(descriptor: number): boolean;
   /**
    * Sends a datagram to a unix socket; "@NAME" is one in the abstract namespace. False: nobody took it in so
    * many milliseconds, less than 1000.
    */
-  send(address: string, text: string, patience?: number): boolean;
+  sendDatagram(address: string, text: string, timeoutMs?: number): boolean;
 }

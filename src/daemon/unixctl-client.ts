@@ -4,7 +4,7 @@
  */
 import { connect } from "node:net";
 import { getSystemErrorMap } from "node:util";
-import { JsonTexts } from "./json-texts.ts";
+import { JsonStreamParser } from "./json-texts.ts";
 
 /** What a daemon answered. */
 export type UnixctlReply = { readonly result: string } | { readonly error: string };
@@ -30,7 +30,7 @@ export class UnixctlConnectionError extends Error {
 export function callUnixctl(path: string, method: string, args: readonly string[]): Promise<UnixctlReply> {
   return new Promise((resolve, reject) => {
     let connected = false;
-    const texts = new JsonTexts();
+    const parser = new JsonStreamParser();
     const socket = connect({ path });
     const fail = (reason: string) => {
       socket.destroy();
@@ -43,7 +43,7 @@ export function callUnixctl(path: string, method: string, args: readonly string[
     socket.write(JSON.stringify({ id: 0, method, params: args }));
     socket.on("data", (chunk) => {
       try {
-        const [reply] = texts.push(chunk);
+        const [reply] = parser.push(chunk);
         if (reply === undefined) return;
         resolve(parseReply(reply));
         socket.destroy();
@@ -51,7 +51,7 @@ export function callUnixctl(path: string, method: string, args: readonly string[
         fail("the answer is not in the protocol of a control socket");
       }
     });
-    socket.once("error", (error) => fail(describeError(error)));
+    socket.once("error", (error) => fail(strerror(error)));
     socket.once("end", () => fail("End of file"));
   });
 }
@@ -65,7 +65,7 @@ function parseReply(reply: unknown): UnixctlReply {
 }
 
 /** The system's words for an error, as strerror(3) has them. */
-export function describeError(error: Error): string {
+export function strerror(error: Error): string {
   if (!("code" in error)) return error.message;
   const text = [...getSystemErrorMap().values()].find(([name]) => name === error.code)?.[1];
   return text === undefined ? error.message : text.charAt(0).toUpperCase() + text.slice(1);

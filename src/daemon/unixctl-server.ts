@@ -9,8 +9,8 @@ import { existsSync, lstatSync, unlinkSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { connect, createServer } from "node:net";
 import { dirname } from "node:path";
-import { JsonTexts } from "./json-texts.ts";
-import { describeError } from "./unixctl-client.ts";
+import { JsonStreamParser } from "./json-texts.ts";
+import { strerror } from "./unixctl-client.ts";
 
 /** What a command sees besides its arguments. */
 export interface UnixctlCall {
@@ -58,10 +58,10 @@ type Reply =
 /** What one peer wants: `set-options --format json` changes how plain replies look. */
 interface Peer {
   readonly socket: Socket;
-  readonly gone: AbortController;
+  readonly abortController: AbortController;
   format: "text" | "json";
   /** Settles when all requests up to now are answered. */
-  answered: Promise<void>;
+  replyQueue: Promise<void>;
 }
 
 export class UnixctlServer {
@@ -75,7 +75,7 @@ export class UnixctlServer {
     this.path = path;
     this.#debug = debug ?? (() => undefined);
     this.#server = server;
-    const [listCommands, setOptions, sayVersion] = BUILT_IN_COMMANDS;
+    const [listCommands, setOptions, versionCommand] = BUILT_IN_COMMANDS;
     const builtIn: UnixctlCommand[] = [
       {
         ...listCommands,
@@ -85,7 +85,7 @@ export class UnixctlServer {
       },
       // Answered where the peer is known.
       { ...setOptions, args: [1, 2], run: () => "" },
-      { ...sayVersion, args: [0, 0], run: () => version },
+      { ...versionCommand, args: [0, 0], run: () => version },
     ];
     this.#commands = new Map([...builtIn, ...commands].map((command) => [command.name, command]));
     server.on("connection", (socket) => this.#accept(socket));
@@ -107,10 +107,12 @@ export class UnixctlServer {
         return listening;
       } catch (error) {
         if (!(error instanceof Error)) throw error;
-        if (!("code" in error) || error.code !== "EADDRINUSE") throw new Error(reasonFor(path, error));
-        if (!isSocketOrNothing(path))
+        if (!("code" in error) || error.code !== "EADDRINUSE")
+          throw new Error(describeListenError(path, error));
+        if (!isSocketOrMissing(path))
           throw new Error("what is there is no socket: remove it, or name another");
-        if (attempt === 3 || !(await removeStale(path))) throw new Error("another process listens there");
+        if (attempt === 3 || !(await removeStaleSocket(path)))
+          throw new Error("another process listens there");
       }
     }
   }
@@ -121,7 +123,7 @@ export class UnixctlServer {
    */
   async close(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    for (const { socket, gone, answered } of this.#peers) {
+    for (const { socket, abortController: gone, replyQueue: answered } of this.#peers) {
       gone.abort(new UnixctlError("the daemon ends"));
       void answered.then(() => socket.destroySoon());
     }
@@ -129,12 +131,17 @@ export class UnixctlServer {
   }
 
   #accept(socket: Socket): void {
-    const peer: Peer = { socket, gone: new AbortController(), format: "text", answered: Promise.resolve() };
-    const texts = new JsonTexts();
+    const peer: Peer = {
+      socket,
+      abortController: new AbortController(),
+      format: "text",
+      replyQueue: Promise.resolve(),
+    };
+    const parser = new JsonStreamParser();
     this.#peers.add(peer);
     socket.on("data", (chunk) => {
       try {
-        for (const message of texts.push(chunk)) this.#request(peer, message);
+        for (const message of parser.push(chunk)) this.#handleRequest(peer, message);
       } catch {
         socket.destroy();
       }
@@ -142,17 +149,17 @@ export class UnixctlServer {
     socket.on("error", () => socket.destroy());
     socket.on("close", () => {
       this.#peers.delete(peer);
-      peer.gone.abort(new UnixctlError("the caller is gone"));
+      peer.abortController.abort(new UnixctlError("the caller is gone"));
     });
   }
 
   /** @throws SyntaxError for what is no request. */
-  #request(peer: Peer, message: unknown): void {
+  #handleRequest(peer: Peer, message: unknown): void {
     const { id, method, params } = parseRequest(message);
-    peer.answered = peer.answered.then(async () => {
-      if (peer.gone.signal.aborted && peer.socket.destroyed) return;
+    peer.replyQueue = peer.replyQueue.then(async () => {
+      if (peer.abortController.signal.aborted && peer.socket.destroyed) return;
       this.#debug(() => `received request ${method}${JSON.stringify(params)}, id=${JSON.stringify(id)}`);
-      const reply = await this.#answer(peer, method, params);
+      const reply = await this.#runCommand(peer, method, params);
       this.#debug(() => {
         const text = "error" in reply ? reply.error : reply.result;
         return `replying with ${"error" in reply ? "error" : "success"}, id=${JSON.stringify(id)}: "${text}"`;
@@ -161,7 +168,7 @@ export class UnixctlServer {
     });
   }
 
-  async #answer(peer: Peer, method: string, params: readonly unknown[]): Promise<Reply> {
+  async #runCommand(peer: Peer, method: string, params: readonly unknown[]): Promise<Reply> {
     const command = this.#commands.get(method);
     if (command === undefined) {
       return {
@@ -175,7 +182,7 @@ export class UnixctlServer {
     if (args.length > max) return { error: `"${method}" command takes at most ${max} arguments` };
     try {
       if (method === "set-options") peer.format = parseFormat(args) ?? peer.format;
-      const result = await command.run(args, { signal: peer.gone.signal });
+      const result = await command.run(args, { signal: peer.abortController.signal });
       return command.json === undefined ? { result } : { result, json: command.json() };
     } catch (error) {
       if (error instanceof UnixctlError) return { error: error.message };
@@ -227,13 +234,13 @@ function parseFormatOption([option = "", next]: readonly string[]): Peer["format
 
 /** Texts end with a newline, unless they are empty. */
 function encodeReply(reply: Reply, format: Peer["format"]) {
-  if ("error" in reply) return { result: null, error: wholeLines(reply.error) };
-  const text = wholeLines(reply.result);
+  if ("error" in reply) return { result: null, error: ensureTrailingNewline(reply.error) };
+  const text = ensureTrailingNewline(reply.result);
   const result = format === "text" ? text : (reply.json ?? { "reply-format": "plain", reply: text });
   return { result, error: null };
 }
 
-function wholeLines(text: string): string {
+function ensureTrailingNewline(text: string): string {
   return text === "" || text.endsWith("\n") ? text : `${text}\n`;
 }
 
@@ -258,25 +265,25 @@ function listen(server: Server, path: string): Promise<void> {
 }
 
 /** Node says "permission denied" also for a directory that isn't there. */
-function reasonFor(path: string, error: Error): string {
-  return existsSync(dirname(path)) ? describeError(error) : "No such file or directory";
+function describeListenError(path: string, error: Error): string {
+  return existsSync(dirname(path)) ? strerror(error) : "No such file or directory";
 }
 
-function isSocketOrNothing(path: string): boolean {
+function isSocketOrMissing(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isSocket() !== false;
 }
 
 /** Removes a socket that nobody listens at. False: somebody does, or it is no socket. */
-async function removeStale(path: string): Promise<boolean> {
+async function removeStaleSocket(path: string): Promise<boolean> {
   const before = lstatSync(path, { throwIfNoEntry: false });
   if (before === undefined) return true;
-  if (!before.isSocket() || (await isAlive(path))) return false;
+  if (!before.isSocket() || (await canConnect(path))) return false;
   // Another one may have replaced it meanwhile.
   if (lstatSync(path, { throwIfNoEntry: false })?.ino === before.ino) unlinkSync(path);
   return true;
 }
 
-function isAlive(path: string): Promise<boolean> {
+function canConnect(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ path }, () => {
       socket.destroy();

@@ -1,22 +1,22 @@
 /** The commands `vlog/*` of a control socket (ovs-appctl(8), "Logging Commands"). */
-import type { Log } from "./log.ts";
+import type { Logger } from "./log.ts";
 import { LogSpecError } from "./log-levels.ts";
 import type { UnixctlCommand } from "./unixctl-server.ts";
 import { UnixctlError } from "./unixctl-server.ts";
 
-const ANY_NUMBER = Number.POSITIVE_INFINITY;
+const UNLIMITED_ARGS = Number.POSITIVE_INFINITY;
 
-export function vlogCommands(log: Log): UnixctlCommand[] {
+export function createVlogCommands(log: Logger): UnixctlCommand[] {
   return [
     {
       name: "vlog/set",
       usage: "{spec | PATTERN:destination:pattern}",
-      args: [0, ANY_NUMBER],
+      args: [0, UNLIMITED_ARGS],
       // Nothing at all means as much as possible.
-      run: (specs) => set(log, specs.length === 0 ? [""] : specs),
+      run: (specs) => setLogSpecs(log, specs.length === 0 ? [""] : specs),
     },
-    { name: "vlog/list", usage: "", args: [0, 0], run: () => list(log) },
-    { name: "vlog/list-pattern", usage: "", args: [0, 0], run: () => listPatterns(log) },
+    { name: "vlog/list", usage: "", args: [0, 0], run: () => formatLevels(log) },
+    { name: "vlog/list-pattern", usage: "", args: [0, 0], run: () => formatPatterns(log) },
     {
       name: "vlog/close",
       usage: "",
@@ -26,23 +26,23 @@ export function vlogCommands(log: Log): UnixctlCommand[] {
         return "";
       },
     },
-    { name: "vlog/reopen", usage: "", args: [0, 0], run: () => reopen(log) },
+    { name: "vlog/reopen", usage: "", args: [0, 0], run: () => reopenLogFile(log) },
     {
       name: "vlog/disable-rate-limit",
       usage: "[module]...",
-      args: [0, ANY_NUMBER],
-      run: (modules) => setLimited(log, false, modules),
+      args: [0, UNLIMITED_ARGS],
+      run: (modules) => setRateLimited(log, false, modules),
     },
     {
       name: "vlog/enable-rate-limit",
       usage: "[module]...",
-      args: [0, ANY_NUMBER],
-      run: (modules) => setLimited(log, true, modules),
+      args: [0, UNLIMITED_ARGS],
+      run: (modules) => setRateLimited(log, true, modules),
     },
   ];
 }
 
-function set(log: Log, specs: readonly string[]): string {
+function setLogSpecs(log: Logger, specs: readonly string[]): string {
   try {
     for (const spec of specs) log.set(spec);
   } catch (error) {
@@ -51,22 +51,22 @@ function set(log: Log, specs: readonly string[]): string {
   return "";
 }
 
-function reopen(log: Log): string {
+function reopenLogFile(log: Logger): string {
   const problem = log.reopenFile();
   if (problem !== null) throw new UnixctlError(problem);
   return "";
 }
 
-function setLimited(log: Log, limited: boolean, modules: readonly string[]): string {
+function setRateLimited(log: Logger, limited: boolean, modules: readonly string[]): string {
   const names = modules.map((module) => module.toLowerCase());
   if (!names.every((name) => name === "any" || log.levels.modules.includes(name))) {
     throw new UnixctlError("unknown module");
   }
-  log.setLimited(limited, names.includes("any") ? [] : names);
+  log.setRateLimited(limited, names.includes("any") ? [] : names);
   return "";
 }
 
-function list({ levels }: Log): string {
+function formatLevels({ levels }: Logger): string {
   const rows = levels.modules.map((module) => {
     const [console, syslog, file] = (["console", "syslog", "file"] as const).map((destination) =>
       levels.threshold(destination, module),
@@ -77,7 +77,7 @@ function list({ levels }: Log): string {
   return head + rows.join("");
 }
 
-function listPatterns({ patterns }: Log): string {
+function formatPatterns({ patterns }: Logger): string {
   const row = (name: string, prefix: string, format: string) =>
     `${name.padEnd(9)}${prefix.padEnd(34)}${format}\n`;
   return [

@@ -6,7 +6,7 @@ import { writeSync } from "node:fs";
  *
  * @returns whether somebody still reads.
  */
-export function write(descriptor: 1 | 2, text: string): boolean {
+export function writeStdio(descriptor: 1 | 2, text: string): boolean {
   const bytes = Buffer.from(text);
   for (let at = 0; at < bytes.length; ) {
     try {

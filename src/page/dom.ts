@@ -1,7 +1,7 @@
 /** Elements, made one by one: a text stays a text, whoever wrote it. */
-import { escaped, printable } from "../core/printable.ts";
+import { escapeControlChars, toPrintable } from "../core/printable.ts";
 
-/** What an element contains; texts go through `printable`, but for those that are nodes already. */
+/** What an element contains; texts go through `toPrintable`, but for those that are nodes already. */
 export type Child = Node | string | number | null;
 
 type Attributes = Readonly<Record<string, string | number | boolean | null | undefined>>;
@@ -12,7 +12,7 @@ export function h<K extends keyof HTMLElementTagNameMap>(
   attributes: Attributes = {},
   ...children: readonly Child[]
 ): HTMLElementTagNameMap[K] {
-  return filled(document.createElement(tag), attributes, children);
+  return populateElement(document.createElement(tag), attributes, children);
 }
 
 /** The same for pictures. */
@@ -21,16 +21,20 @@ export function s<K extends keyof SVGElementTagNameMap>(
   attributes: Attributes = {},
   ...children: readonly Child[]
 ): SVGElementTagNameMap[K] {
-  return filled(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
+  return populateElement(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
 }
 
-function filled<E extends Element>(element: E, attributes: Attributes, children: readonly Child[]): E {
+function populateElement<E extends Element>(
+  element: E,
+  attributes: Attributes,
+  children: readonly Child[],
+): E {
   for (const [name, value] of Object.entries(attributes)) {
     if (value === null || value === undefined || value === false) continue;
-    element.setAttribute(name, value === true ? "" : escaped(String(value)));
+    element.setAttribute(name, value === true ? "" : escapeControlChars(String(value)));
   }
   for (const child of children)
-    if (child !== null) element.append(typeof child === "object" ? child : printable(String(child)));
+    if (child !== null) element.append(typeof child === "object" ? child : toPrintable(String(child)));
   return element;
 }
 
@@ -60,6 +64,6 @@ export function icon(name: IconName, label?: string): SVGElement {
 }
 
 /** `1 route`, `2 routes`, `12,000 routes`. */
-export function count(number: number, what: string, several = `${what}s`): string {
-  return `${number.toLocaleString("en")} ${number === 1 ? what : several}`;
+export function formatQuantity(number: number, singular: string, plural = `${singular}s`): string {
+  return `${number.toLocaleString("en")} ${number === 1 ? singular : plural}`;
 }

@@ -1,13 +1,13 @@
 /** Begins when the page is there. */
-import { follow } from "./live.ts";
-import { liveSince, readTopology } from "./model/data.ts";
-import { Page } from "./page.ts";
+import { startLiveUpdates } from "./live.ts";
+import { readEmbeddedTopology, readLiveEventId } from "./model/data.ts";
+import { WebApp } from "./page.ts";
 
-const page = new Page(document.body, liveSince(document) !== null);
-readTopology(document).then(
+const app = new WebApp(document.body, readLiveEventId(document) !== null);
+readEmbeddedTopology(document).then(
   (topology) => {
-    page.show(topology);
-    follow(document, topology, page);
+    app.show(topology);
+    startLiveUpdates(document, topology, app);
   },
   (error: unknown) => {
     document.body.append(

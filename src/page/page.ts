@@ -4,66 +4,76 @@
  * It draws what it is given, and can be given something newer at any time.
  */
 import type { Topology } from "../core/insight/topology/model.ts";
-import type { News } from "../core/insight/topology/news.ts";
+import type { ActivityEntry } from "../core/insight/topology/news.ts";
 import { h, icon } from "./dom.ts";
-import type { Picture } from "./draw/picture.ts";
+import type { Diagram } from "./draw/picture.ts";
 import { NARROW_SCREEN } from "./draw/picture.ts";
-import { Atlas } from "./model/atlas.ts";
-import type { Place } from "./model/place.ts";
-import { hashOf, OVERVIEW, parentOf, placeOf } from "./model/place.ts";
-import { Search } from "./model/search.ts";
-import { link } from "./parts/link.ts";
-import { NewsList } from "./parts/news.ts";
+import { TopologyIndex } from "./model/atlas.ts";
+import type { ViewLocation } from "./model/place.ts";
+import {
+  formatLocationHash,
+  getParentLocation,
+  OVERVIEW_LOCATION,
+  parseLocationHash,
+} from "./model/place.ts";
+import { TopologySearch } from "./model/search.ts";
+import { renderLink } from "./parts/link.ts";
+import { EventLog } from "./parts/news.ts";
 import { SearchBox } from "./parts/search-box.ts";
-import { followTheme, switchTheme } from "./parts/theme.ts";
-import { dateText } from "./parts/when.ts";
-import { viewOf } from "./views/all.ts";
-import type { View } from "./views/view.ts";
+import { initTheme, toggleTheme } from "./parts/theme.ts";
+import { formatUtcDate } from "./parts/when.ts";
+import { buildView } from "./views/all.ts";
+import type { WebView } from "./views/view.ts";
 
-export class Page {
+export class WebApp {
   readonly #search = new SearchBox();
   readonly #main = h("main", { id: "main" });
-  readonly #foot = h("footer");
-  readonly #news = new NewsList();
-  readonly #save = this.#button("save", "Save the picture as SVG", () => this.#savePicture());
-  #atlas: Atlas | null = null;
-  #view: View | null = null;
-  #pieces: readonly Piece[] = [];
+  readonly #footer = h("footer");
+  readonly #eventLog = new EventLog();
+  readonly #saveButton = this.#createButton("save", "Save the picture as SVG", () => this.#saveDiagram());
+  #topologyIndex: TopologyIndex | null = null;
+  #view: WebView | null = null;
+  #sections: readonly RenderedSection[] = [];
 
   readonly #isLive: boolean;
 
   /** @param isLive whether there will be newer topologies */
   constructor(root: HTMLElement, isLive: boolean) {
     this.#isLive = isLive;
-    const theme = this.#button("theme", "Light or dark", () => {
-      switchTheme();
-      this.#draw();
+    const theme = this.#createButton("theme", "Light or dark", () => {
+      toggleTheme();
+      this.#render();
     });
-    const home = h("a", { class: "home", href: hashOf(OVERVIEW) }, icon("zones"), "Interconnection");
+    const home = h(
+      "a",
+      { class: "home", href: formatLocationHash(OVERVIEW_LOCATION) },
+      icon("zones"),
+      "Interconnection",
+    );
     root.append(
       h("a", { class: "skip", href: "#main" }, "To the content"),
-      h("header", {}, home, this.#search.element, h("div", { class: "buttons" }, this.#save, theme)),
+      h("header", {}, home, this.#search.element, h("div", { class: "buttons" }, this.#saveButton, theme)),
       this.#main,
-      this.#foot,
+      this.#footer,
     );
-    followTheme(() => this.#draw());
-    NARROW_SCREEN.addEventListener("change", () => this.#draw());
-    this.#followWidth();
+    initTheme(() => this.#render());
+    NARROW_SCREEN.addEventListener("change", () => this.#render());
+    this.#watchWindowWidth();
     addEventListener("hashchange", () => {
-      this.#draw();
+      this.#render();
       scrollTo(0, 0);
       this.#main.querySelector<HTMLElement>("h1")?.focus({ preventScroll: true });
     });
     addEventListener("keydown", (event) => this.#onKey(event));
     // A canvas is coarse on paper.
-    addEventListener("beforeprint", () => this.#picture?.element.append(this.#forPrint()));
-    addEventListener("afterprint", () => this.#picture?.element.querySelector(".print")?.remove());
+    addEventListener("beforeprint", () => this.#diagram?.element.append(this.#renderPrintDiagram()));
+    addEventListener("afterprint", () => this.#diagram?.element.querySelector(".print")?.remove());
   }
 
   /**
    * Pictures are as wide as there is room for. A phone that hides its address bar changes the height only.
    */
-  #followWidth(): void {
+  #watchWindowWidth(): void {
     let width = innerWidth;
     let timer: ReturnType<typeof setTimeout> | undefined;
     addEventListener("resize", () => {
@@ -71,16 +81,16 @@ export class Page {
       timer = setTimeout(() => {
         if (innerWidth === width) return;
         width = innerWidth;
-        this.#picture?.unmount();
-        this.#picture?.mount();
+        this.#diagram?.unmount();
+        this.#diagram?.mount();
       }, 100);
     });
   }
 
   /** Draws a topology. */
   show(topology: Topology): void {
-    this.#learn(topology);
-    this.#draw();
+    this.#setTopology(topology);
+    this.#render();
   }
 
   /**
@@ -88,55 +98,57 @@ export class Page {
    * and moved it.
    */
   update(topology: Topology): void {
-    this.#learn(topology);
-    if (this.#atlas === null) return;
-    const view = viewOf(this.#atlas, this.#place);
-    const pieces = this.#piecesOf(view);
-    if (pieces.length !== this.#pieces.length) {
+    this.#setTopology(topology);
+    if (this.#topologyIndex === null) return;
+    const view = buildView(this.#topologyIndex, this.#location);
+    const sections = this.#buildSections(view);
+    if (sections.length !== this.#sections.length) {
       const top = scrollY;
-      this.#draw();
+      this.#render();
       scrollTo(0, top);
       return;
     }
-    document.title = titleOf(view);
-    const { picture } = view;
-    this.#pieces = this.#pieces.map((old, i) => {
-      const piece = pieces[i];
-      if (piece === undefined || piece.text === old.text) return old;
-      const isPicture = piece.element === picture?.element;
-      if (isPicture) this.#picture?.unmount();
-      const focused = old.element.contains(document.activeElement) ? nameOf(document.activeElement) : null;
-      old.element.replaceWith(piece.element);
-      if (isPicture) {
-        picture?.mount();
+    document.title = formatDocumentTitle(view);
+    const { diagram } = view;
+    this.#sections = this.#sections.map((old, i) => {
+      const section = sections[i];
+      if (section === undefined || section.markup === old.markup) return old;
+      const isDiagram = section.element === diagram?.element;
+      if (isDiagram) this.#diagram?.unmount();
+      const focused = old.element.contains(document.activeElement)
+        ? getFocusKey(document.activeElement)
+        : null;
+      old.element.replaceWith(section.element);
+      if (isDiagram) {
+        diagram?.mount();
         this.#view = view;
       }
-      const next = [...piece.element.querySelectorAll<HTMLElement>("*")].find(
-        (one) => nameOf(one) === focused,
+      const next = [...section.element.querySelectorAll<HTMLElement>("*")].find(
+        (one) => getFocusKey(one) === focused,
       );
       next?.focus({ preventScroll: true });
-      return piece;
+      return section;
     });
   }
 
   /** Something has happened: the last of it is told first. */
-  tell(news: readonly News[]): void {
-    this.#news.add(news);
+  appendEvents(events: readonly ActivityEntry[]): void {
+    this.#eventLog.add(events);
   }
 
   /** Whether what is shown is what there is. */
   set connected(isConnected: boolean) {
-    this.#news.connected = isConnected;
+    this.#eventLog.connected = isConnected;
   }
 
-  #learn(topology: Topology): void {
-    this.#atlas = new Atlas(topology);
-    this.#search.search = new Search(this.#atlas);
+  #setTopology(topology: Topology): void {
+    this.#topologyIndex = new TopologyIndex(topology);
+    this.#search.search = new TopologySearch(this.#topologyIndex);
     const { taken, changes } = topology;
-    this.#foot.replaceChildren(
-      ...(taken === null ? [] : [h("span", {}, `Read ${dateText(taken)}`)]),
-      ...(changes === undefined ? [] : [link({ view: "changes" }, "What has changed")]),
-      link({ view: "findings", code: null }, "Findings"),
+    this.#footer.replaceChildren(
+      ...(taken === null ? [] : [h("span", {}, `Read ${formatUtcDate(taken)}`)]),
+      ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "What has changed")]),
+      renderLink({ view: "findings", code: null }, "Findings"),
       h(
         "span",
         { class: "keys" },
@@ -148,69 +160,69 @@ export class Page {
     );
   }
 
-  get #picture(): Picture | null {
-    return this.#view?.picture ?? null;
+  get #diagram(): Diagram | null {
+    return this.#view?.diagram ?? null;
   }
 
-  get #place(): Place {
-    return placeOf(location.hash);
+  get #location(): ViewLocation {
+    return parseLocationHash(location.hash);
   }
 
-  #draw(): void {
-    if (this.#atlas === null) return;
-    this.#picture?.unmount();
-    const view = viewOf(this.#atlas, this.#place);
-    const { picture } = view;
+  #render(): void {
+    if (this.#topologyIndex === null) return;
+    this.#diagram?.unmount();
+    const view = buildView(this.#topologyIndex, this.#location);
+    const { diagram } = view;
     this.#view = view;
-    this.#save.hidden = picture === null;
-    document.title = titleOf(view);
-    this.#pieces = this.#piecesOf(view);
-    const elements = this.#pieces.map(({ element }) => element);
-    const above = elements.splice(0, picture === null ? 1 : 2);
-    const news = this.#place.view === "overview" ? [this.#news.element] : [];
-    this.#main.replaceChildren(...above, ...news, h("div", { class: "details" }, ...elements));
-    picture?.mount();
+    this.#saveButton.hidden = diagram === null;
+    document.title = formatDocumentTitle(view);
+    this.#sections = this.#buildSections(view);
+    const elements = this.#sections.map(({ element }) => element);
+    const above = elements.splice(0, diagram === null ? 1 : 2);
+    const events = this.#location.view === "overview" ? [this.#eventLog.element] : [];
+    this.#main.replaceChildren(...above, ...events, h("div", { class: "details" }, ...elements));
+    diagram?.mount();
   }
 
   /** The head, the picture if there is one, and the parts. */
-  #piecesOf({ kind, title, facts, picture, parts }: View): Piece[] {
+  #buildSections({ kind, title, facts, diagram, sections: parts }: WebView): RenderedSection[] {
     const head = h(
       "div",
       { class: "title" },
-      trailOf(this.#place, kind),
+      renderBreadcrumbs(this.#location, kind),
       h("h1", { tabindex: -1 }, title),
       facts.length === 0 ? null : h("ul", { class: "facts" }, ...facts.map((fact) => h("li", {}, fact))),
     );
-    const pieceOf = (element: Element, also?: () => Element): Piece => {
+    const toSection = (element: Element, also?: () => Element): RenderedSection => {
       const all = this.#isLive ? [element, ...(also === undefined ? [] : [also()])] : [];
-      return { element, text: all.map((one) => new XMLSerializer().serializeToString(one)).join("") };
+      return { element, markup: all.map((one) => new XMLSerializer().serializeToString(one)).join("") };
     };
     return [
-      pieceOf(head),
+      toSection(head),
       // What is on a canvas is not in the element.
-      ...(picture === null ? [] : [pieceOf(picture.element, () => picture.vector())]),
-      ...parts.flatMap((part) => (part instanceof Element ? [pieceOf(part)] : [])),
+      ...(diagram === null ? [] : [toSection(diagram.element, () => diagram.toSvg())]),
+      ...parts.flatMap((part) => (part instanceof Element ? [toSection(part)] : [])),
     ];
   }
 
-  #button(name: "save" | "theme", title: string, act: () => void): HTMLElement {
+  #createButton(name: "save" | "theme", title: string, onClick: () => void): HTMLElement {
     const button = h("button", { type: "button", title }, icon(name, title));
-    button.addEventListener("click", act);
+    button.addEventListener("click", onClick);
     return button;
   }
 
-  #savePicture(): void {
-    const picture = this.#picture?.vector();
-    if (picture === undefined) return;
-    const file = new Blob([new XMLSerializer().serializeToString(picture)], { type: "image/svg+xml" });
+  #saveDiagram(): void {
+    const diagram = this.#diagram?.toSvg();
+    if (diagram === undefined) return;
+    const file = new Blob([new XMLSerializer().serializeToString(diagram)], { type: "image/svg+xml" });
     const href = URL.createObjectURL(file);
     const name = (this.#view?.title ?? "").replace(/[^\w.-]+/g, "-");
     h("a", { href, download: `${name}.svg` }).click();
     URL.revokeObjectURL(href);
   }
 
-  #forPrint(): HTMLElement {
-    return h("div", { class: "print" }, this.#picture?.vector() ?? null);
+  #renderPrintDiagram(): HTMLElement {
+    return h("div", { class: "print" }, this.#diagram?.toSvg() ?? null);
   }
 
   #onKey(event: KeyboardEvent): void {
@@ -218,30 +230,30 @@ export class Page {
     if (event.key === "/") {
       event.preventDefault();
       this.#search.focus();
-    } else if (event.key === "Escape") location.hash = hashOf(parentOf(this.#place));
+    } else if (event.key === "Escape") location.hash = formatLocationHash(getParentLocation(this.#location));
   }
 }
 
 /** What is drawn anew as one. */
-interface Piece {
+interface RenderedSection {
   readonly element: Element;
   /** As it was before anybody touched it: by this a live page knows whether it has changed. */
-  readonly text: string;
+  readonly markup: string;
 }
 
-function titleOf({ title }: View): string {
+function formatDocumentTitle({ title }: WebView): string {
   return `${title} – OVN Interconnection`;
 }
 
 /** By which an element is found in a newer version of the same piece. */
-function nameOf(element: Element | null): string {
+function getFocusKey(element: Element | null): string {
   return [element?.tagName, element?.getAttribute("href"), element?.textContent].join(" ");
 }
 
 /** What leads here, and what kind of thing this is. */
-function trailOf(place: Place, kind: string): HTMLElement {
-  const parent = parentOf(place);
-  const above = parent.view === "zone" ? [link(parent, parent.zone)] : [];
-  const links = place.view === "overview" ? [] : [link(OVERVIEW, "All zones"), ...above];
+function renderBreadcrumbs(target: ViewLocation, kind: string): HTMLElement {
+  const parent = getParentLocation(target);
+  const above = parent.view === "zone" ? [renderLink(parent, parent.zone)] : [];
+  const links = target.view === "overview" ? [] : [renderLink(OVERVIEW_LOCATION, "All zones"), ...above];
   return h("nav", { class: "trail", "aria-label": "Where this is" }, ...links, h("span", {}, kind));
 }

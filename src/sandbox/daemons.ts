@@ -2,16 +2,16 @@
 // them down, and they would stay, with their databases gone.
 
 import { readdirSync, readFileSync } from "node:fs";
-import type { Description, RecordedProcess } from "./directory.ts";
-import { readStatus } from "./identity.ts";
+import type { RecordedProcess, SandboxLayout } from "./directory.ts";
+import { readProcessStatus } from "./identity.ts";
 
 /** Those of this user that have no terminal and whose run directory is one of the sandbox's. */
-export function daemonsIn({ azs }: Description): RecordedProcess[] {
+export function findSandboxDaemons({ azs }: SandboxLayout): RecordedProcess[] {
   const directories = new Set(azs.map(({ dir }) => dir));
-  const isWithin = (pid: number) => directories.has(runDirectoryOf(pid) ?? "");
+  const isWithin = (pid: number) => directories.has(readRunDirectory(pid) ?? "");
   return readdirSync("/proc").flatMap((name): RecordedProcess[] => {
     const pid = Number(name);
-    const status = Number.isInteger(pid) && isWithin(pid) ? readStatus(pid) : undefined;
+    const status = Number.isInteger(pid) && isWithin(pid) ? readProcessStatus(pid) : undefined;
     if (status === undefined) return [];
     const { startTime, program, session, terminal } = status;
     // A command of somebody's script has no terminal either, but is in the session of that script.
@@ -21,7 +21,7 @@ export function daemonsIn({ azs }: Description): RecordedProcess[] {
 }
 
 /** @returns null if the process has none, has ended, or is another user's */
-function runDirectoryOf(pid: number): string | null {
+function readRunDirectory(pid: number): string | null {
   const variable = "OVN_RUNDIR=";
   try {
     const environment = readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");

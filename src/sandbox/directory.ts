@@ -22,14 +22,14 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { whyNot } from "../core/system-error.ts";
+import { describeErrno } from "../core/system-error.ts";
 import { SandboxError } from "./error.ts";
 import type { ProcessIdentity } from "./identity.ts";
-import { isAlive } from "./identity.ts";
-import { readOwn, refuseForeign } from "./ownership.ts";
+import { isProcessAlive } from "./identity.ts";
+import { assertOwnedByUser, readOwnedFile } from "./ownership.ts";
 
 /** One availability zone's run directory and databases (remotes, `unix:PATH`). */
-export interface Zone {
+export interface SandboxZone {
   readonly name: string;
   readonly dir: string;
   readonly nb: string;
@@ -37,14 +37,14 @@ export interface Zone {
 }
 
 /** What sandbox.json says. */
-export interface Description {
+export interface SandboxLayout {
   readonly dir: string;
   /** Whether the sandbox made the directory itself, and so removes it. */
   readonly made: boolean;
   readonly icDir: string;
   readonly icNb: string;
   readonly icSb: string;
-  readonly azs: readonly Zone[];
+  readonly azs: readonly SandboxZone[];
   /** Where in_AZ are. */
   readonly azBin: string;
   /** What a user's PATH gets in front. */
@@ -60,11 +60,11 @@ export interface RecordedProcess extends ProcessIdentity {
 }
 
 /** The file by which commands of ours that look at all zones find them. */
-export function configOf({ dir }: Pick<Description, "dir">): string {
+export function getSandboxConfigPath({ dir }: Pick<SandboxLayout, "dir">): string {
   return join(dir, "config.toml");
 }
 
-function formatConfig({ icNb, icSb, azs }: Description): string {
+function formatConfig({ icNb, icSb, azs }: SandboxLayout): string {
   // What JSON has for a text is a basic string of TOML too.
   const section = (name: string, nb: string, sb: string) =>
     `[${name}]\nnb = ${JSON.stringify(nb)}\nsb = ${JSON.stringify(sb)}\n`;
@@ -73,37 +73,36 @@ function formatConfig({ icNb, icSb, azs }: Description): string {
 }
 
 /** Bytes that a unix socket's path may have: sun_path (unix(7)) less the final NUL. */
-const longestSocketPath = 107;
+const MAX_SOCKET_PATH_BYTES = 107;
 /** The longest name of a socket in a zone's run directory, with the longest process id. */
-const longestSocketName = "ovn-northd.4194304.ctl";
+const LONGEST_SOCKET_NAME = "ovn-northd.4194304.ctl";
 
 /**
  * Claims a directory for a new sandbox: a fresh temporary one, or `dir`, which must not exist or be empty.
  *
  * @throws SandboxError if the directory is in use, has other things in it, or is too deep for unix sockets.
  */
-export function claimDirectory(azs: readonly string[], dir?: string, hasBin = false): Description {
+export function createSandboxDirectory(azs: readonly string[], dir?: string, hasBin = false): SandboxLayout {
   const path = dir === undefined ? mkdtempSync(join(tmpdir(), "ovn-ic-")) : resolve(dir);
   const made = dir === undefined || !existsSync(path);
   try {
     checkPath(path, azs);
     if (!existsSync(path)) mkdirSync(path);
-    refuseForeign(path);
-    const description = describe(path, azs, made, hasBin);
-    refuseUsed(path);
+    assertOwnedByUser(path);
+    const layout = buildLayout(path, azs, made, hasBin);
+    assertEmptyDirectory(path);
     // "wx": of two sandboxes that start at the same moment one gets the directory.
-    writeFileSync(join(path, "sandbox.json"), `${JSON.stringify(description, undefined, 2)}\n`, {
+    writeFileSync(join(path, "sandbox.json"), `${JSON.stringify(layout, undefined, 2)}\n`, {
       flag: "wx",
     });
-    writeFileSync(configOf(description), formatConfig(description));
-    for (const made of [description.icDir, description.azBin, ...description.azs.map((zone) => zone.dir)])
-      mkdirSync(made);
-    return description;
+    writeFileSync(getSandboxConfigPath(layout), formatConfig(layout));
+    for (const made of [layout.icDir, layout.azBin, ...layout.azs.map((zone) => zone.dir)]) mkdirSync(made);
+    return layout;
   } catch (error) {
     if (dir === undefined) rmSync(path, { recursive: true, force: true });
-    if (isErrno(error, "EEXIST")) throw inUse(path);
+    if (isErrno(error, "EEXIST")) throw directoryInUseError(path);
     if (error instanceof SandboxError || !(error instanceof Error)) throw error;
-    throw new SandboxError(`--dir ${path}: ${whyNot(error)}`, { cause: error });
+    throw new SandboxError(`--dir ${path}: ${describeErrno(error)}`, { cause: error });
   }
 }
 
@@ -111,7 +110,7 @@ function checkPath(path: string, azs: readonly string[]): void {
   if (/[,\n]/.test(path))
     throw new SandboxError(`--dir ${path}: OVSDB remotes cannot hold a comma or line break`);
   for (const az of azs) {
-    const surplus = Buffer.byteLength(join(path, az, longestSocketName)) - longestSocketPath;
+    const surplus = Buffer.byteLength(join(path, az, LONGEST_SOCKET_NAME)) - MAX_SOCKET_PATH_BYTES;
     if (surplus > 0) {
       throw new SandboxError(
         `--dir ${path}: too long for unix sockets by ${surplus} bytes: use a shorter path`,
@@ -120,23 +119,23 @@ function checkPath(path: string, azs: readonly string[]): void {
   }
 }
 
-function refuseUsed(path: string): void {
+function assertEmptyDirectory(path: string): void {
   const entries = readdirSync(path);
-  if (entries.includes("sandbox.json")) throw inUse(path);
+  if (entries.includes("sandbox.json")) throw directoryInUseError(path);
   if (entries.length > 0) {
     throw new SandboxError(`--dir ${path}: the directory isn't empty: a sandbox needs a new or an empty one`);
   }
 }
 
-function inUse(path: string): SandboxError {
-  const living = readProcesses(path).filter(isAlive);
-  const state = living.length > 0 ? "a sandbox is running there" : "an earlier sandbox has left things there";
+function directoryInUseError(path: string): SandboxError {
+  const alive = readProcesses(path).filter(isProcessAlive);
+  const state = alive.length > 0 ? "a sandbox is running there" : "an earlier sandbox has left things there";
   return new SandboxError(
     `--dir ${path}: ${state}: use another directory, or: ovn-ic sandbox --stop ${path}`,
   );
 }
 
-function describe(dir: string, azs: readonly string[], made: boolean, hasBin: boolean): Description {
+function buildLayout(dir: string, azs: readonly string[], made: boolean, hasBin: boolean): SandboxLayout {
   const icDir = join(dir, "ic");
   const azBin = join(dir, "az-bin");
   return {
@@ -160,10 +159,10 @@ function describe(dir: string, azs: readonly string[], made: boolean, hasBin: bo
  *
  * @throws SandboxError if there is none.
  */
-export function readDescription(dir: string): Description {
+export function readSandboxLayout(dir: string): SandboxLayout {
   const path = resolve(dir);
-  if (existsSync(path)) refuseForeign(path);
-  const text = readOwn(join(path, "sandbox.json"));
+  if (existsSync(path)) assertOwnedByUser(path);
+  const text = readOwnedFile(join(path, "sandbox.json"));
   if (text === null) throw new SandboxError(`${path}: there is no sandbox here (no sandbox.json)`);
   const value = parseObject(text);
   const azs = value?.azs;
@@ -172,8 +171,8 @@ export function readDescription(dir: string): Description {
       `${path}/sandbox.json: not written by this program; if it is in the way, remove it`,
     );
   }
-  const names = azs.map((zone: unknown) => (isObject(zone) ? zone.name : undefined)).filter(isName);
-  return describe(path, names, value.made, existsSync(join(path, "bin")));
+  const names = azs.map((zone: unknown) => (isObject(zone) ? zone.name : undefined)).filter(isValidZoneName);
+  return buildLayout(path, names, value.made, existsSync(join(path, "bin")));
 }
 
 /**
@@ -181,20 +180,20 @@ export function readDescription(dir: string): Description {
  *
  * @throws SandboxError if there is none, or all its processes have ended.
  */
-export function readRunning(dir: string): Description {
-  const description = readDescription(dir);
-  if (readProcesses(description.dir).some(isAlive)) return description;
+export function readRunningSandbox(dir: string): SandboxLayout {
+  const layout = readSandboxLayout(dir);
+  if (readProcesses(layout.dir).some(isProcessAlive)) return layout;
   throw new SandboxError(
-    `${description.dir}: this sandbox has ended; to clean up: ovn-ic sandbox --stop ${description.dir}`,
+    `${layout.dir}: this sandbox has ended; to clean up: ovn-ic sandbox --stop ${layout.dir}`,
   );
 }
 
 /** Whether `name` may be that of an AZ in a sandbox: the name is also that of a directory. */
-export function isName(name: unknown): name is string {
-  return typeof name === "string" && /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/.test(name) && !reserved.has(name);
+export function isValidZoneName(name: unknown): name is string {
+  return typeof name === "string" && /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/.test(name) && !RESERVED_NAMES.has(name);
 }
 
-const reserved: ReadonlySet<string> = new Set([
+const RESERVED_NAMES: ReadonlySet<string> = new Set([
   "ic",
   "az-bin",
   "bin",
@@ -215,7 +214,7 @@ export function recordProcess(dir: string, process: RecordedProcess): void {
  * @throws SandboxError if somebody else has noted them down.
  */
 export function readProcesses(dir: string): RecordedProcess[] {
-  const text = readOwn(join(dir, "processes.jsonl"));
+  const text = readOwnedFile(join(dir, "processes.jsonl"));
   if (text === null) return [];
   return text.split("\n").flatMap((line) => {
     const value = line === "" ? undefined : parseObject(line);
@@ -237,12 +236,12 @@ export function isSandboxBin(path: string): boolean {
  * Removes what a sandbox made in its directory, and the directory too if the sandbox made it and nothing else
  * is in it.
  */
-export function removeDirectory(description: Description): void {
-  const { dir } = description;
+export function removeSandboxDirectory(layout: SandboxLayout): void {
+  const { dir } = layout;
   const made = [
-    description.icDir,
-    ...description.azs.map((zone) => zone.dir),
-    description.azBin,
+    layout.icDir,
+    ...layout.azs.map((zone) => zone.dir),
+    layout.azBin,
     join(dir, "bin"),
     join(dir, "c-bin"),
   ];
@@ -250,7 +249,7 @@ export function removeDirectory(description: Description): void {
   for (const path of [...made, ...files]) {
     rmSync(path, { recursive: true, force: true });
   }
-  if (!description.made) return;
+  if (!layout.made) return;
   try {
     rmdirSync(dir);
   } catch (error) {

@@ -1,12 +1,12 @@
 // How to reach a sandbox: environment variables, and lines for a shell to `eval`.
 
-import type { Description, Zone } from "./directory.ts";
-import { configOf } from "./directory.ts";
+import type { SandboxLayout, SandboxZone } from "./directory.ts";
+import { getSandboxConfigPath } from "./directory.ts";
 import { SandboxError } from "./error.ts";
 import { quoteForShell } from "./installation.ts";
 
 /** The name of an AZ as a part of a shell name: `eu-west.1` is `eu_west_1`. */
-export function shellName(az: string): string {
+export function toShellName(az: string): string {
   return az.replaceAll(/[^A-Za-z0-9_]/g, "_");
 }
 
@@ -14,7 +14,7 @@ export function shellName(az: string): string {
 export function checkShellNames(azs: readonly string[]): void {
   const seen = new Map<string, string>();
   for (const az of azs) {
-    const name = shellName(az);
+    const name = toShellName(az);
     const other = seen.get(name);
     if (other === az) throw new SandboxError(`--az ${az}: given twice`);
     if (other !== undefined) {
@@ -27,7 +27,7 @@ export function checkShellNames(azs: readonly string[]): void {
 }
 
 /** What programs need to find one AZ's databases and its daemons' control sockets. */
-export function zoneEnvironment(zone: Zone): Record<string, string> {
+export function getZoneEnv(zone: SandboxZone): Record<string, string> {
   return {
     OVN_NB_DB: zone.nb,
     OVN_SB_DB: zone.sb,
@@ -41,13 +41,13 @@ export function zoneEnvironment(zone: Zone): Record<string, string> {
  * By these variables programs find a daemon of theirs, which has databases of its own. Empty ones count as
  * unset.
  */
-const DAEMONS = ["OVN_IC_NB_DAEMON", "OVN_IC_SB_DAEMON", "OVN_NB_DAEMON", "OVN_SB_DAEMON"];
+const DAEMON_ENV_VARS = ["OVN_IC_NB_DAEMON", "OVN_IC_SB_DAEMON", "OVN_NB_DAEMON", "OVN_SB_DAEMON"];
 
 /**
  * Where there are several AZs none is this one. What the environment says of a real zone must not stay: a
  * controller that finds that and the sandbox's global databases takes back what the zone has learned.
  */
-const NO_ZONE = { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR: undefined };
+const UNSET_ZONE_ENV = { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR: undefined };
 
 /**
  * The variables that describe a whole sandbox: `OVN_IC_NB_DB` and `OVN_IC_SB_DB`, which all OVN programs
@@ -55,22 +55,22 @@ const NO_ZONE = { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR: undefi
  * where there is one AZ only. PATH begins with the programs of another OVN installation, if one is used, and
  * `in_az1`. What is undefined is to be unset.
  */
-export function sandboxEnvironment(description: Description): Record<string, string | undefined> {
+export function getSandboxEnv(layout: SandboxLayout): Record<string, string | undefined> {
   const env: Record<string, string | undefined> = {
-    OVN_IC_SANDBOX: description.dir,
-    OVN_IC_CONFIG: configOf(description),
-    OVN_IC_NB_DB: description.icNb,
-    OVN_IC_SB_DB: description.icSb,
+    OVN_IC_SANDBOX: layout.dir,
+    OVN_IC_CONFIG: getSandboxConfigPath(layout),
+    OVN_IC_NB_DB: layout.icNb,
+    OVN_IC_SB_DB: layout.icSb,
   };
-  for (const zone of description.azs) {
-    for (const [name, value] of Object.entries(zoneEnvironment(zone)).filter(([, value]) => value !== ""))
-      env[`${name}_${shellName(zone.name)}`] = value;
+  for (const zone of layout.azs) {
+    for (const [name, value] of Object.entries(getZoneEnv(zone)).filter(([, value]) => value !== ""))
+      env[`${name}_${toShellName(zone.name)}`] = value;
   }
-  const [only, ...others] = description.azs;
-  Object.assign(env, only !== undefined && others.length === 0 ? zoneEnvironment(only) : NO_ZONE);
+  const [only, ...others] = layout.azs;
+  Object.assign(env, only !== undefined && others.length === 0 ? getZoneEnv(only) : UNSET_ZONE_ENV);
   // A program that talks to a daemon asks that one, whatever the other variables say.
-  for (const name of DAEMONS) env[name] = "";
-  env.PATH = `${description.path}:${process.env.PATH ?? ""}`;
+  for (const name of DAEMON_ENV_VARS) env[name] = "";
+  env.PATH = `${layout.path}:${process.env.PATH ?? ""}`;
   return env;
 }
 
@@ -78,19 +78,19 @@ export function sandboxEnvironment(description: Description): Record<string, str
  * The same as lines for a POSIX shell, and per AZ a function that runs a command in it:
  * `in_az1 ovn-nbctl show`, `in_az1 ovn-appctl -t ovn-northd status`, `in_az1 ovn-ic sync --once`.
  */
-export function formatForShell(description: Description): string {
-  const { PATH: _, ...variables } = sandboxEnvironment(description);
+export function formatShellExports(layout: SandboxLayout): string {
+  const { PATH: _, ...variables } = getSandboxEnv(layout);
   const lines = Object.entries(variables).map(([name, value]) =>
     value === undefined ? `unset ${name}` : `export ${name}=${quoteForShell(value)}`,
   );
-  lines.push(`export PATH=${quoteForShell(description.path)}:"$PATH"`);
-  for (const zone of description.azs)
-    lines.push(`in_${shellName(zone.name)}() { ${assignments(zone)} "$@"; }`);
+  lines.push(`export PATH=${quoteForShell(layout.path)}:"$PATH"`);
+  for (const zone of layout.azs)
+    lines.push(`in_${toShellName(zone.name)}() { ${formatEnvAssignments(zone)} "$@"; }`);
   return `${lines.join("\n")}\n`;
 }
 
-function assignments(zone: Zone): string {
-  const variables = Object.entries(zoneEnvironment(zone));
+function formatEnvAssignments(zone: SandboxZone): string {
+  const variables = Object.entries(getZoneEnv(zone));
   return variables.map(([name, value]) => `${name}=${quoteForShell(value)}`).join(" ");
 }
 
@@ -99,13 +99,13 @@ function assignments(zone: Zone): string {
  *
  * @returns scripts by their names.
  */
-export function zonePrograms(description: Description): Map<string, string> {
+export function buildZoneScripts(layout: SandboxLayout): Map<string, string> {
   return new Map(
-    description.azs.map((zone) => {
-      const name = `in_${shellName(zone.name)}`;
+    layout.azs.map((zone) => {
+      const name = `in_${toShellName(zone.name)}`;
       const usage = `${name}: say which command: ${name} COMMAND [ARG...]`;
-      const refuse = `[ $# -gt 0 ] || { echo '${usage}' >&2; exit 2; }`;
-      return [name, `#!/bin/sh\n${refuse}\n${assignments(zone)} exec "$@"\n`];
+      const usageCheck = `[ $# -gt 0 ] || { echo '${usage}' >&2; exit 2; }`;
+      return [name, `#!/bin/sh\n${usageCheck}\n${formatEnvAssignments(zone)} exec "$@"\n`];
     }),
   );
 }

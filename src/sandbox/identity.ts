@@ -23,9 +23,9 @@ export interface ProcessStatus extends ProcessIdentity {
 /**
  * The living process `pid`; undefined if there is none, or if it has ended and only waits to be reaped.
  *
- * @example readStatus(process.pid)?.program; // "node"
+ * @example readProcessStatus(process.pid)?.program; // "node"
  */
-export function readStatus(pid: number): ProcessStatus | undefined {
+export function readProcessStatus(pid: number): ProcessStatus | undefined {
   let stat: string;
   try {
     stat = readFileSync(`/proc/${pid}/stat`, "latin1");
@@ -42,16 +42,16 @@ export function readStatus(pid: number): ProcessStatus | undefined {
 }
 
 /**
- * The identity of the living process `pid`; undefined as with `readStatus`.
+ * The identity of the living process `pid`; undefined as with `readProcessStatus`.
  *
  * @example const me = identify(process.pid);
  */
-export function identify(pid: number): ProcessIdentity | undefined {
-  const status = readStatus(pid);
+export function identifyProcess(pid: number): ProcessIdentity | undefined {
+  const status = readProcessStatus(pid);
   return status && { pid, startTime: status.startTime };
 }
 
 /** Whether exactly this process still lives. */
-export function isAlive(identity: ProcessIdentity): boolean {
-  return readStatus(identity.pid)?.startTime === identity.startTime;
+export function isProcessAlive(identity: ProcessIdentity): boolean {
+  return readProcessStatus(identity.pid)?.startTime === identity.startTime;
 }

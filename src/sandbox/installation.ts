@@ -21,7 +21,7 @@ import { isSandboxBin } from "./directory.ts";
 import { SandboxError } from "./error.ts";
 
 /** Programs that a sandbox starts or offers, and the Debian package of each. */
-const packageOf = {
+const PROGRAM_PACKAGES = {
   "ovsdb-server": "openvswitch-common",
   "ovsdb-tool": "openvswitch-common",
   "ovsdb-client": "openvswitch-common",
@@ -37,33 +37,33 @@ const packageOf = {
   setpriv: "util-linux",
 } as const;
 
-const schemaPackageOf = {
+const SCHEMA_PACKAGES = {
   "ovn-nb.ovsschema": "ovn-central",
   "ovn-sb.ovsschema": "ovn-central",
   "ovn-ic-nb.ovsschema": "ovn-ic-db",
   "ovn-ic-sb.ovsschema": "ovn-ic-db",
 } as const;
 
-export type Program = keyof typeof packageOf;
-export type SchemaFile = keyof typeof schemaPackageOf;
+export type OvnProgram = keyof typeof PROGRAM_PACKAGES;
+export type OvnSchemaFile = keyof typeof SCHEMA_PACKAGES;
 
-const programNames = Object.keys(packageOf) as Program[];
+const PROGRAM_NAMES = Object.keys(PROGRAM_PACKAGES) as OvnProgram[];
 
 /** These three have namesakes in this package, which must stay in front on the user's PATH. */
-const interconnection: ReadonlySet<string> = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
+const IC_PROGRAMS: ReadonlySet<string> = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
 
-export interface Installation {
+export interface OvnInstallation {
   /** Where it is, in words for error messages. */
-  readonly place: string;
+  readonly location: string;
   /** The root directory or prefix; undefined for the system's own installation. */
   readonly root: string | undefined;
   /** Loader and library directory, when programs must be run through the root's own loader. */
-  readonly loader: Loader | undefined;
-  readonly programs: ReadonlyMap<Program, string>;
-  readonly schemas: ReadonlyMap<SchemaFile, string>;
+  readonly loader: DynamicLoader | undefined;
+  readonly programs: ReadonlyMap<OvnProgram, string>;
+  readonly schemas: ReadonlyMap<OvnSchemaFile, string>;
 }
 
-interface Loader {
+interface DynamicLoader {
   readonly file: string;
   readonly libraries: string;
 }
@@ -77,30 +77,30 @@ interface Loader {
  *   `requirePrograms`.
  * @example const installation = findInstallation("/opt/ovn");
  */
-export function findInstallation(root?: string, schemas?: string): Installation {
-  const base = root === undefined ? undefined : directory("--ovn-root", root);
-  const programDirs = base === undefined ? systemProgramDirs() : below(base, ["bin", "sbin"]);
+export function findInstallation(root?: string, schemas?: string): OvnInstallation {
+  const base = root === undefined ? undefined : requireDirectory("--ovn-root", root);
+  const programDirs = base === undefined ? systemProgramDirs() : listPrefixedDirs(base, ["bin", "sbin"]);
   const schemaDirs =
-    base === undefined ? systemSchemaDirs() : below(base, ["share/ovn", "share/openvswitch"]);
+    base === undefined ? systemSchemaDirs() : listPrefixedDirs(base, ["share/ovn", "share/openvswitch"]);
   return {
-    place: base === undefined ? "on this system's PATH" : `in ${base}`,
+    location: base === undefined ? "on this system's PATH" : `in ${base}`,
     root: base,
-    loader: base === undefined ? undefined : loaderOf(base),
-    programs: find(programNames, programDirs, constants.X_OK),
-    schemas: find(
-      Object.keys(schemaPackageOf) as SchemaFile[],
-      schemas === undefined ? schemaDirs : [directory("--schemas", schemas)],
+    loader: base === undefined ? undefined : findDynamicLoader(base),
+    programs: findFiles(PROGRAM_NAMES, programDirs, constants.X_OK),
+    schemas: findFiles(
+      Object.keys(SCHEMA_PACKAGES) as OvnSchemaFile[],
+      schemas === undefined ? schemaDirs : [requireDirectory("--schemas", schemas)],
       constants.R_OK,
     ),
   };
 }
 
-function directory(option: string, path: string): string {
+function requireDirectory(option: string, path: string): string {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return resolve(path);
   throw new SandboxError(`${option} ${path}: there is no such directory`);
 }
 
-function below(base: string, names: readonly string[]): string[] {
+function listPrefixedDirs(base: string, names: readonly string[]): string[] {
   return ["", "usr", "usr/local"].flatMap((prefix) => names.map((name) => join(base, prefix, name)));
 }
 
@@ -116,7 +116,7 @@ function systemSchemaDirs(): string[] {
   return [...(own ? [own] : []), "/usr/share/ovn", "/usr/local/share/ovn"];
 }
 
-function find<Name extends string>(
+function findFiles<Name extends string>(
   names: readonly Name[],
   dirs: readonly string[],
   mode: number,
@@ -124,10 +124,13 @@ function find<Name extends string>(
   const found = new Map<Name, string>();
   for (const name of names) {
     // Where our Debian package has taken the names, OVN's own programs are kept as .distrib.
-    const files = interconnection.has(name) ? [name, `${name}.distrib`] : [name];
+    const files = IC_PROGRAMS.has(name) ? [name, `${name}.distrib`] : [name];
     const path = dirs
       .flatMap((dir) => files.map((file) => resolve(dir, file)))
-      .find((candidate) => accessible(candidate, mode) && !(interconnection.has(name) && isOurs(candidate)));
+      .find(
+        (candidate) =>
+          isAccessibleFile(candidate, mode) && !(IC_PROGRAMS.has(name) && isOwnProgram(candidate)),
+      );
     if (path !== undefined) found.set(name, path);
   }
   return found;
@@ -137,7 +140,7 @@ function find<Name extends string>(
  * Whether a program is one of this package's own, which may well come first on the PATH: theirs are neither
  * written for Node nor have Bun in them, whose section is named at the end of the file.
  */
-function isOurs(path: string): boolean {
+function isOwnProgram(path: string): boolean {
   const head = Buffer.alloc(64);
   const tail = Buffer.alloc(4096);
   const file = openSync(path, "r");
@@ -150,7 +153,7 @@ function isOurs(path: string): boolean {
   return /^#!.*\bnode\b/.test(head.toString("latin1")) || tail.includes("\0.bun\0");
 }
 
-function accessible(path: string, mode: number): boolean {
+function isAccessibleFile(path: string, mode: number): boolean {
   try {
     accessSync(path, mode);
     return statSync(path).isFile();
@@ -160,7 +163,7 @@ function accessible(path: string, mode: number): boolean {
 }
 
 /** A root directory of a whole system has its own loader and C library; its programs don't run with ours. */
-function loaderOf(root: string): Loader | undefined {
+function findDynamicLoader(root: string): DynamicLoader | undefined {
   const lib = join(root, "usr/lib");
   if (!existsSync(join(root, "etc")) || !existsSync(lib)) return undefined;
   for (const triplet of readdirSync(lib).filter((name) => name.includes("-linux-gnu"))) {
@@ -176,20 +179,20 @@ function loaderOf(root: string): Loader | undefined {
  *
  * @throws SandboxError that names all that is missing, and the Debian packages that bring it.
  */
-export function requirePrograms(installation: Installation, programs: readonly Program[]): void {
+export function requirePrograms(installation: OvnInstallation, programs: readonly OvnProgram[]): void {
   const missing = programs.filter((name) => !installation.programs.has(name));
-  const schemas = (Object.keys(schemaPackageOf) as SchemaFile[]).filter(
+  const schemas = (Object.keys(SCHEMA_PACKAGES) as OvnSchemaFile[]).filter(
     (name) => !installation.schemas.has(name),
   );
   if (missing.length + schemas.length === 0) return;
   const packages = [
-    ...missing.map((name) => packageOf[name]),
-    ...schemas.map((name) => schemaPackageOf[name]),
+    ...missing.map((name) => PROGRAM_PACKAGES[name]),
+    ...schemas.map((name) => SCHEMA_PACKAGES[name]),
   ];
   const install = `apt-get install --no-install-recommends ${[...new Set(packages)].join(" ")}`;
   const where = installation.root === undefined ? "" : ` inside ${installation.root}`;
   throw new SandboxError(
-    `not found ${installation.place}: ${[...missing, ...schemas].join(", ")}. Debian: ${install}${where}`,
+    `not found ${installation.location}: ${[...missing, ...schemas].join(", ")}. Debian: ${install}${where}`,
   );
 }
 
@@ -200,22 +203,22 @@ export function requirePrograms(installation: Installation, programs: readonly P
  *
  * @returns The path by which to run each program.
  */
-export function linkPrograms(installation: Installation, dir: string): ReadonlyMap<Program, string> {
+export function linkPrograms(installation: OvnInstallation, dir: string): ReadonlyMap<OvnProgram, string> {
   const { root, loader, programs } = installation;
   if (root === undefined) return programs;
   const [bin, cBin] = [join(dir, "bin"), join(dir, "c-bin")];
   for (const made of [bin, cBin]) mkdirSync(made);
-  const commands = new Map<Program, string>();
+  const commands = new Map<OvnProgram, string>();
   for (const [name, target] of programs) {
-    const path = join(interconnection.has(name) ? cBin : bin, name);
+    const path = join(IC_PROGRAMS.has(name) ? cBin : bin, name);
     if (loader === undefined) symlinkSync(target, path);
-    else writeFileSync(path, wrapper(name, target, loader), { mode: 0o755 });
+    else writeFileSync(path, formatWrapperScript(name, target, loader), { mode: 0o755 });
     commands.set(name, path);
   }
   return commands;
 }
 
-function wrapper(name: Program, target: string, loader: Loader): string {
+function formatWrapperScript(name: OvnProgram, target: string, loader: DynamicLoader): string {
   const words = [loader.file, "--inhibit-cache", "--argv0", name, "--library-path", loader.libraries, target];
   return `#!/bin/sh\nexec ${words.map(quoteForShell).join(" ")} "$@"\n`;
 }

@@ -1,9 +1,9 @@
 // What a sandbox is asked to be, and what that requires.
 
-import { isName } from "./directory.ts";
+import { isValidZoneName } from "./directory.ts";
 import { checkShellNames } from "./environment.ts";
 import { SandboxError } from "./error.ts";
-import type { Program } from "./installation.ts";
+import type { OvnProgram } from "./installation.ts";
 import type { SandboxProcess } from "./processes.ts";
 
 /** Who interconnects an AZ: the C `ovn-ic`, or this package's `ovn-ic sync --watch`. */
@@ -31,15 +31,15 @@ export interface SandboxOptions {
   /** Abandons the start-up: all that has been started is stopped, and the promise is rejected. */
   signal?: AbortSignal;
   /** Called when a process ends that nobody has stopped. */
-  onUnexpectedEnd?: (process: SandboxProcess) => void;
+  onUnexpectedExit?: (process: SandboxProcess) => void;
 }
 
 /** @throws SandboxError if the options contradict each other or a name is impossible. */
-export function checkOptions(options: SandboxOptions, azs: readonly string[]): void {
+export function validateSandboxOptions(options: SandboxOptions, azs: readonly string[]): void {
   if (process.platform !== "linux") throw new SandboxError("a sandbox needs Linux");
   if (azs.length === 0) throw new SandboxError("a sandbox needs at least one AZ");
   for (const az of azs) {
-    if (!isName(az)) {
+    if (!isValidZoneName(az)) {
       throw new SandboxError(
         `--az ${az}: the name is also that of a directory: use letters, digits, "_", "." and "-"`,
       );
@@ -57,8 +57,8 @@ export function checkOptions(options: SandboxOptions, azs: readonly string[]): v
 }
 
 /** The programs that a sandbox with these options runs, or has for who is in it. */
-export function neededPrograms(options: SandboxOptions): Program[] {
-  const needed: Program[] = [
+export function listRequiredPrograms(options: SandboxOptions): OvnProgram[] {
+  const needed: OvnProgram[] = [
     "ovsdb-server",
     "ovsdb-tool",
     "ovn-nbctl",

@@ -2,11 +2,11 @@
 // evaluates lines. So they must be those of the user who asks, also if that is root, and above all then.
 
 import { closeSync, constants, fstatSync, openSync, readFileSync, statSync } from "node:fs";
-import { whyNot } from "../core/system-error.ts";
+import { describeErrno } from "../core/system-error.ts";
 import { SandboxError } from "./error.ts";
 
 /** @throws SandboxError if a file or directory is another user's. */
-export function refuseForeign(path: string): void {
+export function assertOwnedByUser(path: string): void {
   checkOwner(path, statSync(path).uid);
 }
 
@@ -15,7 +15,7 @@ export function refuseForeign(path: string): void {
  *
  * @throws SandboxError if it is another user's, or leads elsewhere.
  */
-export function readOwn(path: string): string | null {
+export function readOwnedFile(path: string): string | null {
   let file: number;
   try {
     // A FIFO would be waited for.
@@ -23,7 +23,7 @@ export function readOwn(path: string): string | null {
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
     throw new SandboxError(
-      `${path}: not written by a sandbox (${whyNot(error)}); if it is in the way, remove it`,
+      `${path}: not written by a sandbox (${describeErrno(error)}); if it is in the way, remove it`,
     );
   }
   try {
@@ -38,9 +38,9 @@ export function readOwn(path: string): string | null {
 }
 
 function checkOwner(path: string, owner: number): void {
-  const me = process.geteuid?.() ?? owner;
-  if (owner === me) return;
+  const uid = process.geteuid?.() ?? owner;
+  if (owner === uid) return;
   throw new SandboxError(
-    `${path}: belongs to the user with the number ${owner}, and this is ${me}: only who has started a sandbox can use it`,
+    `${path}: belongs to the user with the number ${owner}, and this is ${uid}: only who has started a sandbox can use it`,
   );
 }

@@ -17,12 +17,12 @@ import { onAbort } from "ovsdb-client-ts";
 import type { RecordedProcess } from "./directory.ts";
 import { recordProcess } from "./directory.ts";
 import { SandboxError } from "./error.ts";
-import { identify } from "./identity.ts";
+import { identifyProcess } from "./identity.ts";
 
 /** Milliseconds that a process gets to end by itself before it is killed. */
-export const patience = 5_000;
-const listensWithin = 20_000;
-const runsWithin = 60_000;
+export const STOP_TIMEOUT_MS = 5_000;
+const LISTEN_TIMEOUT_MS = 20_000;
+const RUN_TIMEOUT_MS = 60_000;
 
 export interface ProcessSpec {
   /** Unique in the sandbox: `ic-nb`, `az1/northd`. */
@@ -46,7 +46,7 @@ export class SandboxProcess {
   readonly #group: ProcessGroup;
   #child: ChildProcess | undefined;
   #up = false;
-  #wanted = false;
+  #shouldRun = false;
   #ended: Promise<void> = Promise.resolve();
 
   constructor(group: ProcessGroup, spec: ProcessSpec) {
@@ -78,7 +78,7 @@ export class SandboxProcess {
    */
   async start(): Promise<void> {
     this.#spawn();
-    if (this.#spec.socket !== undefined) await this.#listening(this.#spec.socket);
+    if (this.#spec.socket !== undefined) await this.#waitUntilListening(this.#spec.socket);
   }
 
   #spawn(): void {
@@ -91,18 +91,18 @@ export class SandboxProcess {
     closeSync(output);
     this.#child = child;
     this.#up = true;
-    this.#wanted = true;
+    this.#shouldRun = true;
     this.#ended = new Promise((resolve) => {
       const end = () => {
         if (!this.#up) return;
         this.#up = false;
-        if (this.#wanted) this.#group.onUnexpectedEnd(this);
+        if (this.#shouldRun) this.#group.onUnexpectedExit(this);
         resolve();
       };
       child.once("exit", end);
       child.once("error", end);
     });
-    const identity = child.pid === undefined ? undefined : identify(child.pid);
+    const identity = child.pid === undefined ? undefined : identifyProcess(child.pid);
     if (identity !== undefined) this.#group.record({ name: this.name, role: this.role, ...identity });
     if (this.#group.keep) child.unref();
   }
@@ -110,7 +110,7 @@ export class SandboxProcess {
   /** Sends a signal. After SIGKILL or SIGTERM, wait for `ended`; `start` brings the process back. */
   kill(signal: NodeJS.Signals): void {
     if (!this.#up) return;
-    if (signal === "SIGKILL" || signal === "SIGTERM" || signal === "SIGINT") this.#wanted = false;
+    if (signal === "SIGKILL" || signal === "SIGTERM" || signal === "SIGINT") this.#shouldRun = false;
     this.#child?.kill(signal);
   }
 
@@ -118,18 +118,18 @@ export class SandboxProcess {
   async stop(): Promise<void> {
     if (!this.#up) return;
     this.#child?.ref();
-    const impatient = setTimeout(() => this.kill("SIGKILL"), patience);
+    const killTimer = setTimeout(() => this.kill("SIGKILL"), STOP_TIMEOUT_MS);
     this.kill("SIGTERM");
     this.kill("SIGCONT"); // in case that it was stopped
     await this.#ended;
-    clearTimeout(impatient);
+    clearTimeout(killTimer);
   }
 
-  async #listening(path: string): Promise<void> {
-    const deadline = Date.now() + listensWithin;
-    for (let pause = 2; !(await accepts(path)); pause = Math.min(pause * 2, 20)) {
-      if (!this.#up) throw this.failure("ended");
-      if (Date.now() > deadline) throw this.failure(`doesn't listen on ${path}`);
+  async #waitUntilListening(path: string): Promise<void> {
+    const deadline = Date.now() + LISTEN_TIMEOUT_MS;
+    for (let pause = 2; !(await canConnect(path)); pause = Math.min(pause * 2, 20)) {
+      if (!this.#up) throw this.errorWithLog("ended");
+      if (Date.now() > deadline) throw this.errorWithLog(`doesn't listen on ${path}`);
       await delay(pause);
     }
   }
@@ -141,17 +141,17 @@ export class SandboxProcess {
    */
   whileUp<T>(work: Promise<T>): Promise<T> {
     const end = this.#ended.then((): never => {
-      throw this.failure("ended");
+      throw this.errorWithLog("ended");
     });
     const explained = work.catch((error: unknown): never => {
       if (!(error instanceof SandboxError) || !this.#up) throw error;
-      throw new SandboxError(`${error.message}\n${this.failure("is up").message}`, { cause: error });
+      throw new SandboxError(`${error.message}\n${this.errorWithLog("is up").message}`, { cause: error });
     });
     return Promise.race([explained, end]);
   }
 
   /** What became of this process, with the last lines of its log. */
-  failure(what: string): SandboxError {
+  errorWithLog(what: string): SandboxError {
     return new SandboxError(`${this.name} ${what}. The end of its log:\n${this.#lastLines(8)}`);
   }
 
@@ -170,7 +170,7 @@ export class ProcessGroup {
   /** What stands before the command of each process. */
   readonly launcher: readonly string[];
   readonly processes = new Map<string, SandboxProcess>();
-  onUnexpectedEnd: (process: SandboxProcess) => void = () => {};
+  onUnexpectedExit: (process: SandboxProcess) => void = () => {};
   #open = true;
 
   /** @param setpriv Path of util-linux's setpriv(1). */
@@ -206,7 +206,7 @@ export class ProcessGroup {
   }
 }
 
-function accepts(path: string): Promise<boolean> {
+function canConnect(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ path });
     const answer = (value: boolean) => {
@@ -223,18 +223,18 @@ function accepts(path: string): Promise<boolean> {
  *
  * @throws SandboxError with its standard error if the exit status isn't 0 or it takes more than 60 s.
  */
-export function runToEnd(
+export function runToCompletion(
   file: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
   signal?: AbortSignal,
 ): Promise<string> {
   return new Promise((resolve, reject) => {
-    const options = { env, timeout: runsWithin, encoding: "utf8", maxBuffer: 1 << 30 } as const;
+    const options = { env, timeout: RUN_TIMEOUT_MS, encoding: "utf8", maxBuffer: 1 << 30 } as const;
     const child = execFile(file, [...args], options, (error, stdout, stderr) => {
-      leave();
+      removeAbortListener();
       if (error === null) return resolve(stdout);
-      const failure = new SandboxError(`${file} ${args.join(" ")}: ${describeEnd(error, stderr)}`, {
+      const failure = new SandboxError(`${file} ${args.join(" ")}: ${describeExit(error, stderr)}`, {
         cause: error,
       });
       // An abandoned program has been sent a signal, but may still be there.
@@ -244,17 +244,17 @@ export function runToEnd(
     });
     child.stdin?.end();
     // Not execFile's own option: dozens of programs run at once, and each would listen to the signal.
-    const leave = onAbort(signal, () => child.kill());
+    const removeAbortListener = onAbort(signal, () => child.kill());
   });
 }
 
 /** How a program failed, and what it said. */
-function describeEnd(error: ExecFileException, stderr: string): string {
+function describeExit(error: ExecFileException, stderr: string): string {
   const { code, killed, signal } = error;
-  const said = stderr.trim();
+  const stderrText = stderr.trim();
   // That it could not be started at all is said by the system.
   if (typeof code === "string") return error.message;
-  const timedOut = killed === true ? `not done within ${runsWithin / 1000} s` : undefined;
+  const timedOut = killed === true ? `not done within ${RUN_TIMEOUT_MS / 1000} s` : undefined;
   const end = timedOut ?? (signal ? `killed (${signal})` : `exit status ${code}`);
-  return said === "" ? `${end}, and it said nothing` : `${end}: ${said}`;
+  return stderrText === "" ? `${end}, and it said nothing` : `${end}: ${stderrText}`;
 }

@@ -5,18 +5,18 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { JsonObject } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
-import { databaseFile } from "ovsdb-client-ts/testing";
-import { whyNot } from "../core/system-error.ts";
-import type { Description, Zone } from "./directory.ts";
-import { claimDirectory, removeDirectory } from "./directory.ts";
-import { sandboxEnvironment, zoneEnvironment, zonePrograms } from "./environment.ts";
+import { formatDatabaseFile } from "ovsdb-client-ts/testing";
+import { describeErrno } from "../core/system-error.ts";
+import type { SandboxLayout, SandboxZone } from "./directory.ts";
+import { createSandboxDirectory, removeSandboxDirectory } from "./directory.ts";
+import { buildZoneScripts, getSandboxEnv, getZoneEnv } from "./environment.ts";
 import { SandboxError } from "./error.ts";
-import type { Installation, Program, SchemaFile } from "./installation.ts";
+import type { OvnInstallation, OvnProgram, OvnSchemaFile } from "./installation.ts";
 import { findInstallation, linkPrograms, requirePrograms } from "./installation.ts";
 import type { ControllerKind, SandboxOptions } from "./options.ts";
-import { checkOptions, neededPrograms } from "./options.ts";
+import { listRequiredPrograms, validateSandboxOptions } from "./options.ts";
 import type { SandboxProcess } from "./processes.ts";
-import { ProcessGroup, runToEnd } from "./processes.ts";
+import { ProcessGroup, runToCompletion } from "./processes.ts";
 
 /** A running sandbox. */
 export interface Sandbox {
@@ -24,10 +24,10 @@ export interface Sandbox {
   /** Remotes of the IC databases. */
   readonly icNb: string;
   readonly icSb: string;
-  readonly azs: ReadonlyMap<string, Zone>;
-  /** For child processes: see `sandboxEnvironment`. */
+  readonly azs: ReadonlyMap<string, SandboxZone>;
+  /** For child processes: see `getSandboxEnv`. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly description: Description;
+  readonly layout: SandboxLayout;
   /** All that was started, by name: `ic-nb`, `ic-sb`, `az1/nb`, `az1/sb`, `az1/northd`, `az1/ovn-ic`. */
   readonly processes: ReadonlyMap<string, SandboxProcess>;
   /** Starts a controller, one more if the AZ has some; resolves when the AZ is in the IC-SB. */
@@ -38,7 +38,7 @@ export interface Sandbox {
    *
    * @throws SandboxError with the program's standard error if the exit status isn't 0.
    */
-  run(program: Program, args: readonly string[], az?: string): Promise<string>;
+  run(program: OvnProgram, args: readonly string[], az?: string): Promise<string>;
   /** Ends all processes and removes the directory. */
   stop(): Promise<void>;
 }
@@ -56,18 +56,18 @@ export interface Sandbox {
  */
 export async function startSandbox(options: SandboxOptions = {}): Promise<Sandbox> {
   const azs = options.azs ?? ["az1", "az2"];
-  checkOptions(options, azs);
+  validateSandboxOptions(options, azs);
   const installation = findInstallation(options.ovnRoot, options.schemas);
-  requirePrograms(installation, neededPrograms(options));
+  requirePrograms(installation, listRequiredPrograms(options));
   const setpriv = findInstallation().programs.get("setpriv");
   if (setpriv === undefined)
     throw new SandboxError("not found on this system's PATH: setpriv. Debian: util-linux");
   options.signal?.throwIfAborted();
-  const description = claimDirectory(azs, options.dir, installation.root !== undefined);
-  const group = new ProcessGroup(description.dir, setpriv, options.keep ?? false);
-  group.onUnexpectedEnd = (process) => options.onUnexpectedEnd?.(process);
-  const sandbox = new RunningSandbox(description, group, installation, options);
-  const leave = onAbort(options.signal, () => sandbox.abandon());
+  const layout = createSandboxDirectory(azs, options.dir, installation.root !== undefined);
+  const group = new ProcessGroup(layout.dir, setpriv, options.keep ?? false);
+  group.onUnexpectedExit = (process) => options.onUnexpectedExit?.(process);
+  const sandbox = new RunningSandbox(layout, group, installation, options);
+  const removeAbortListener = onAbort(options.signal, () => sandbox.abort());
   try {
     await sandbox.start();
     options.signal?.throwIfAborted();
@@ -76,53 +76,53 @@ export async function startSandbox(options: SandboxOptions = {}): Promise<Sandbo
     await sandbox.stop();
     throw options.signal?.aborted ? options.signal.reason : error;
   } finally {
-    leave();
+    removeAbortListener();
   }
 }
 
 /** The caller's environment less what would lead OVN's programs elsewhere. */
-function cleanEnvironment(): NodeJS.ProcessEnv {
+function getCleanEnv(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^OV[NS]_/.test(name)));
 }
 
 class RunningSandbox implements Sandbox {
-  readonly description: Description;
-  readonly azs: ReadonlyMap<string, Zone>;
+  readonly layout: SandboxLayout;
+  readonly azs: ReadonlyMap<string, SandboxZone>;
   readonly #group: ProcessGroup;
-  readonly #installation: Installation;
+  readonly #installation: OvnInstallation;
   readonly #options: SandboxOptions;
-  readonly #abandoned = new AbortController();
-  #commands: ReadonlyMap<Program, string> = new Map();
+  readonly #abortController = new AbortController();
+  #commands: ReadonlyMap<OvnProgram, string> = new Map();
   /** Programs that are being run to their end. */
   readonly #running = new Set<Promise<string>>();
 
   constructor(
-    description: Description,
+    layout: SandboxLayout,
     group: ProcessGroup,
-    installation: Installation,
+    installation: OvnInstallation,
     options: SandboxOptions,
   ) {
-    this.description = description;
-    this.azs = new Map(description.azs.map((zone) => [zone.name, zone]));
+    this.layout = layout;
+    this.azs = new Map(layout.azs.map((zone) => [zone.name, zone]));
     this.#group = group;
     this.#installation = installation;
     this.#options = options;
   }
 
   get dir(): string {
-    return this.description.dir;
+    return this.layout.dir;
   }
 
   get icNb(): string {
-    return this.description.icNb;
+    return this.layout.icNb;
   }
 
   get icSb(): string {
-    return this.description.icSb;
+    return this.layout.icSb;
   }
 
   get env(): Record<string, string | undefined> {
-    return sandboxEnvironment(this.description);
+    return getSandboxEnv(this.layout);
   }
 
   get processes(): ReadonlyMap<string, SandboxProcess> {
@@ -130,22 +130,22 @@ class RunningSandbox implements Sandbox {
   }
 
   async start(): Promise<void> {
-    for (const [name, script] of zonePrograms(this.description))
-      writeFileSync(join(this.description.azBin, name), script, { mode: 0o755 });
+    for (const [name, script] of buildZoneScripts(this.layout))
+      writeFileSync(join(this.layout.azBin, name), script, { mode: 0o755 });
     this.#commands = linkPrograms(this.#installation, this.dir);
     const ic = this.#startIc();
-    await Promise.all([ic, ...this.description.azs.map((zone) => this.#startZone(zone, ic))]);
+    await Promise.all([ic, ...this.layout.azs.map((zone) => this.#startZone(zone, ic))]);
   }
 
   async #startIc(): Promise<void> {
-    const { icDir } = this.description;
+    const { icDir } = this.layout;
     await Promise.all([
       this.#startDatabase("ic-nb", join(icDir, "ovn_ic_nb_db"), "ovn-ic-nb.ovsschema", { IC_NB_Global: {} }),
       this.#startDatabase("ic-sb", join(icDir, "ovn_ic_sb_db"), "ovn-ic-sb.ovsschema", { IC_SB_Global: {} }),
     ]);
   }
 
-  async #startZone(zone: Zone, ic: Promise<void>): Promise<void> {
+  async #startZone(zone: SandboxZone, ic: Promise<void>): Promise<void> {
     const { name, dir } = zone;
     const routes = ["ic-route-adv", "ic-route-learn"].map((option) => [option, "true"]);
     const options = ["map", this.#options.routes ? routes : []];
@@ -165,28 +165,28 @@ class RunningSandbox implements Sandbox {
   async #startDatabase(
     name: string,
     base: string,
-    schema: SchemaFile,
+    schema: OvnSchemaFile,
     rows: Readonly<Record<string, JsonObject>>,
   ): Promise<void> {
     const file = `${base}.db`;
     const source = this.#installation.schemas.get(schema) ?? schema;
     try {
-      writeFileSync(file, databaseFile(readFileSync(source, "utf8"), rows), { mode: 0o640 });
+      writeFileSync(file, formatDatabaseFile(readFileSync(source, "utf8"), rows), { mode: 0o640 });
     } catch (error) {
-      throw new SandboxError(`cannot make ${file} of ${source}: ${whyNot(error)}`, { cause: error });
+      throw new SandboxError(`cannot make ${file} of ${source}: ${describeErrno(error)}`, { cause: error });
     }
     await this.#group.start({
       name,
       role: "server",
       file: this.#command("ovsdb-server"),
       args: [`--remote=punix:${base}.sock`, `--unixctl=${base}.ctl`, ...daemonArgs(base), file],
-      env: cleanEnvironment(),
+      env: getCleanEnv(),
       log: `${base}.log`,
       socket: `${base}.sock`,
     });
   }
 
-  async #startNorthd(zone: Zone): Promise<void> {
+  async #startNorthd(zone: SandboxZone): Promise<void> {
     const base = join(zone.dir, "ovn-northd");
     const northd = await this.#group.start({
       name: `${zone.name}/northd`,
@@ -238,27 +238,27 @@ class RunningSandbox implements Sandbox {
     return [...ovnIc];
   }
 
-  async run(program: Program, args: readonly string[], az?: string): Promise<string> {
-    const zone = az === undefined ? {} : zoneEnvironment(this.#zone(az));
-    return runToEnd(this.#command(program), args, { ...cleanEnvironment(), ...this.env, ...zone });
+  async run(program: OvnProgram, args: readonly string[], az?: string): Promise<string> {
+    const zone = az === undefined ? {} : getZoneEnv(this.#zone(az));
+    return runToCompletion(this.#command(program), args, { ...getCleanEnv(), ...this.env, ...zone });
   }
 
   /** Breaks off what is under way. */
-  abandon(): void {
-    this.#abandoned.abort();
+  abort(): void {
+    this.#abortController.abort();
   }
 
   async stop(): Promise<void> {
-    this.abandon();
+    this.abort();
     await this.#group.stop();
     await Promise.allSettled(this.#running); // else one of them may yet write into the directory
-    removeDirectory(this.description);
+    removeSandboxDirectory(this.layout);
   }
 
-  async #run(program: Program, args: readonly string[]): Promise<string> {
-    const { signal } = this.#abandoned;
+  async #run(program: OvnProgram, args: readonly string[]): Promise<string> {
+    const { signal } = this.#abortController;
     signal.throwIfAborted();
-    const run = runToEnd(this.#command(program), args, cleanEnvironment(), signal);
+    const run = runToCompletion(this.#command(program), args, getCleanEnv(), signal);
     this.#running.add(run);
     try {
       return await run;
@@ -267,21 +267,21 @@ class RunningSandbox implements Sandbox {
     }
   }
 
-  #command(program: Program): string {
+  #command(program: OvnProgram): string {
     const command = this.#commands.get(program);
     if (command === undefined) throw new SandboxError(`not found in this OVN installation: ${program}`);
     return command;
   }
 
-  #zone(az: string): Zone {
+  #zone(az: string): SandboxZone {
     const zone = this.azs.get(az);
     if (zone === undefined)
       throw new SandboxError(`this sandbox has no AZ ${az}, only ${[...this.azs.keys()].join(", ")}`);
     return zone;
   }
 
-  #zoneEnv(zone: Zone): NodeJS.ProcessEnv {
-    return { ...cleanEnvironment(), OVN_RUNDIR: zone.dir };
+  #zoneEnv(zone: SandboxZone): NodeJS.ProcessEnv {
+    return { ...getCleanEnv(), OVN_RUNDIR: zone.dir };
   }
 }
 

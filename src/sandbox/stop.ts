@@ -1,12 +1,12 @@
 // Ends a sandbox from outside, by what its directory says: one that was kept, or one whose owner was killed.
 
 import { setTimeout as delay } from "node:timers/promises";
-import { daemonsIn } from "./daemons.ts";
+import { findSandboxDaemons } from "./daemons.ts";
 import type { RecordedProcess } from "./directory.ts";
-import { readDescription, readProcesses, removeDirectory } from "./directory.ts";
+import { readProcesses, readSandboxLayout, removeSandboxDirectory } from "./directory.ts";
 import { SandboxError } from "./error.ts";
-import { isAlive } from "./identity.ts";
-import { patience } from "./processes.ts";
+import { isProcessAlive } from "./identity.ts";
+import { STOP_TIMEOUT_MS } from "./processes.ts";
 
 /**
  * Ends the processes of the sandbox in `dir` that still live, and daemons that were started in its zones, and
@@ -18,38 +18,38 @@ import { patience } from "./processes.ts";
  * @example await stopSandbox("/tmp/lab");
  */
 export async function stopSandbox(dir: string): Promise<RecordedProcess[]> {
-  const description = readDescription(dir);
-  const recorded = readProcesses(description.dir).filter(isAlive);
+  const layout = readSandboxLayout(dir);
+  const recorded = readProcesses(layout.dir).filter(isProcessAlive);
   const known = new Set(recorded.map(({ pid }) => pid));
-  const daemons = daemonsIn(description).filter(({ pid }) => !known.has(pid));
-  const living = [...recorded, ...daemons];
+  const daemons = findSandboxDaemons(layout).filter(({ pid }) => !known.has(pid));
+  const alive = [...recorded, ...daemons];
 
   for (const role of ["owner", "client", "server"] as const) {
-    await Promise.all(living.filter((process) => process.role === role).map(end));
+    await Promise.all(alive.filter((process) => process.role === role).map(terminateProcess));
   }
-  removeDirectory(description);
-  return living;
+  removeSandboxDirectory(layout);
+  return alive;
 }
 
-async function end(target: RecordedProcess): Promise<void> {
+async function terminateProcess(target: RecordedProcess): Promise<void> {
   // An owner ends all the others first, each of which may take all the patience there is.
-  const allowance = target.role === "owner" ? 3 * patience : patience;
+  const timeoutMs = target.role === "owner" ? 3 * STOP_TIMEOUT_MS : STOP_TIMEOUT_MS;
   for (const signal of ["SIGTERM", "SIGKILL"] as const) {
-    if (!isAlive(target)) return;
-    send(target, signal);
-    if (signal === "SIGTERM") send(target, "SIGCONT");
-    const deadline = Date.now() + allowance;
-    while (isAlive(target) && Date.now() < deadline) await delay(5);
+    if (!isProcessAlive(target)) return;
+    sendSignal(target, signal);
+    if (signal === "SIGTERM") sendSignal(target, "SIGCONT");
+    const deadline = Date.now() + timeoutMs;
+    while (isProcessAlive(target) && Date.now() < deadline) await delay(5);
   }
-  if (isAlive(target))
+  if (isProcessAlive(target))
     throw new SandboxError(`${target.name} (process ${target.pid}) doesn't end, even when killed`);
 }
 
-function send(target: RecordedProcess, signal: NodeJS.Signals): void {
+function sendSignal(target: RecordedProcess, signal: NodeJS.Signals): void {
   try {
     process.kill(target.pid, signal);
   } catch (error) {
-    if (!isAlive(target)) return;
+    if (!isProcessAlive(target)) return;
     const why = error instanceof Error ? error.message : String(error);
     throw new SandboxError(`${target.name} (process ${target.pid}) cannot be stopped: ${why}`, {
       cause: error,

@@ -6,15 +6,15 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import type { Zone } from "../../src/sandbox/index.ts";
-import { Daemon, run } from "../harness/programs/process.ts";
-import { commands } from "../harness/words.ts";
+import type { SandboxZone } from "../../src/sandbox/index.ts";
+import { ChildDaemon, runOrThrow } from "../harness/programs/process.ts";
+import { joinCtlCommands } from "../harness/words.ts";
 import { Namespace } from "./network.ts";
 
 export interface ChassisOptions {
   readonly name: string;
   readonly directory: string;
-  readonly zone: Zone;
+  readonly zone: SandboxZone;
   /** The namespace in which all hosts meet, and its bridge. */
   readonly underlay: Namespace;
   readonly bridge: string;
@@ -30,8 +30,8 @@ export class Chassis {
   readonly name: string;
   readonly namespace: Namespace;
   readonly #options: ChassisOptions;
-  readonly #daemons: Daemon[] = [];
-  #machines = 0;
+  readonly #daemons: ChildDaemon[] = [];
+  #vmCount = 0;
 
   private constructor(options: ChassisOptions, namespace: Namespace) {
     this.name = options.name;
@@ -53,16 +53,16 @@ export class Chassis {
 
   /** Takes leave of its zone, as for maintenance: its packets go elsewhere, if there is anywhere. */
   async leave(): Promise<void> {
-    await run(["ovn-appctl", "-t", "ovn-controller", "exit"], {
+    await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "exit"], {
       ...process.env,
       OVN_RUNDIR: this.#directory,
     });
   }
 
   /** A virtual machine: a namespace behind a port of br-int. */
-  async addMachine(port: string, mac: string, address: string, gateway: string): Promise<Namespace> {
+  async addVm(port: string, mac: string, address: string, gateway: string): Promise<Namespace> {
     const machine = await Namespace.make();
-    const tap = `vm${this.#machines++}`;
+    const tap = `vm${this.#vmCount++}`;
     await this.namespace.connect(tap, machine, "eth0");
     await machine.ip(
       `link set eth0 address ${mac} mtu 1400`,
@@ -85,16 +85,16 @@ export class Chassis {
   /** Computes all flows anew. 23.03 keeps the old tunnel key of a port whose key changes. */
   async recompute(): Promise<void> {
     const env = { ...process.env, OVN_RUNDIR: this.#directory };
-    await run(["ovn-appctl", "-t", "ovn-controller", "inc-engine/recompute"], env);
+    await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "inc-engine/recompute"], env);
   }
 
   vsctl(...args: string[]): Promise<string> {
-    return run(["ovs-vsctl", `--db=unix:${this.#socket}`, "--timeout=30", ...args]);
+    return runOrThrow(["ovs-vsctl", `--db=unix:${this.#socket}`, "--timeout=30", ...args]);
   }
 
   /** Returns the state and the negotiated intervals of each BFD session, as `bfd/show` prints them. */
   showBfd(): Promise<string> {
-    return run(["ovs-appctl", "-t", join(this.#directory, `${VSWITCHD}.ctl`), "bfd/show"]);
+    return runOrThrow(["ovs-appctl", "-t", join(this.#directory, `${VSWITCHD}.ctl`), "bfd/show"]);
   }
 
   /** Signals all daemons. To its peers, a chassis stopped by SIGSTOP looks like one without power. */
@@ -120,13 +120,13 @@ export class Chassis {
     const log = join(this.#directory, `${name}.log`);
     const env = { ...process.env, OVS_RUNDIR: this.#directory, OVN_RUNDIR: this.#directory };
     this.#daemons.push(
-      new Daemon(this.namespace.inside([...command, "-vconsole:warn", "-vsyslog:off"]), log, { env }),
+      new ChildDaemon(this.namespace.inside([...command, "-vconsole:warn", "-vsyslog:off"]), log, { env }),
     );
   }
 
   async #startDatabase(): Promise<void> {
     const file = join(this.#directory, "conf.db");
-    await run(["ovsdb-tool", "create", file, "/usr/share/openvswitch/vswitch.ovsschema"]);
+    await runOrThrow(["ovsdb-tool", "create", file, "/usr/share/openvswitch/vswitch.ovsschema"]);
     const control = `--unixctl=${join(this.#directory, "ovsdb-server.ctl")}`;
     this.#daemon("ovsdb-server", ["ovsdb-server", `--remote=punix:${this.#socket}`, control, file]);
     const { name, zone, address, gateway } = this.#options;
@@ -152,7 +152,7 @@ export class Chassis {
     await underlay.connect(name, this.namespace, "eth0");
     await underlay.ip(`link set ${name} master ${bridge}`);
     await this.vsctl(
-      ...commands(
+      ...joinCtlCommands(
         "add-br br-phys",
         "set Bridge br-phys datapath_type=netdev fail_mode=standalone",
         "add-port br-phys eth0",

@@ -7,10 +7,10 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { run } from "../harness/programs/process.ts";
+import { runOrThrow } from "../harness/programs/process.ts";
 
 /** Programs that a test of packets can't do without, and the Debian package of each. */
-const NEEDED = new Map([
+const REQUIRED_PROGRAMS = new Map([
   ["ip", "iproute2"],
   ["ping", "iputils-ping"],
   ["unshare", "util-linux"],
@@ -27,11 +27,11 @@ const NEEDED = new Map([
 export async function requireNetworking(): Promise<void> {
   if (process.getuid?.() !== 0)
     throw new Error("tests with packets need root: run `npm run test:e2e` as root");
-  for (const [program, name] of NEEDED) {
-    const found = await run(["sh", "-c", `command -v ${program}`]).catch(() => "");
+  for (const [program, name] of REQUIRED_PROGRAMS) {
+    const found = await runOrThrow(["sh", "-c", `command -v ${program}`]).catch(() => "");
     if (found === "") throw new Error(`${program} is missing: apt-get install ${name}`);
   }
-  await run(["unshare", "--net", "ip", "link", "set", "lo", "up"]).catch((error: Error) => {
+  await runOrThrow(["unshare", "--net", "ip", "link", "set", "lo", "up"]).catch((error: Error) => {
     throw new Error(
       `network namespaces can't be made here, and without them there are no packets: ${error.message}`,
     );
@@ -67,7 +67,7 @@ export class Namespace {
   }
 
   run(...command: string[]): Promise<string> {
-    return run(this.inside(command));
+    return runOrThrow(this.inside(command));
   }
 
   /** Runs several commands of `ip`, one per line. */

@@ -5,18 +5,27 @@
  */
 import { it, onTestFinished } from "vitest";
 import type { Sandbox } from "../../src/sandbox/index.ts";
-import { until } from "../harness/wait.ts";
+import { waitUntil } from "../harness/wait.ts";
 import type { Namespace } from "./network.ts";
 import { requireNetworking } from "./network.ts";
 import type { CleanUp } from "./zones.ts";
-import { addTopology, answers, installed, PATIENCE, ping, startControllers, startZones } from "./zones.ts";
+import {
+  addTopology,
+  DATAPLANE_TIMEOUT_MS,
+  isReachable,
+  ping,
+  startControllers,
+  startDataplaneZones,
+  waitForFlows,
+} from "./zones.ts";
 
 /** What is removed when the test ends, the last first. */
-const cleanUp: CleanUp = (remove) => onTestFinished(async () => void (await remove()), PATIENCE);
+const cleanUp: CleanUp = (remove) => onTestFinished(async () => void (await remove()), DATAPLANE_TIMEOUT_MS);
 
-const converged = (what: string, ask: () => Promise<boolean>) => until(ask, what, PATIENCE);
+const waitForConvergence = (what: string, condition: () => Promise<boolean>) =>
+  waitUntil(condition, what, DATAPLANE_TIMEOUT_MS);
 
-async function gatewayOf(sandbox: Sandbox, port: string): Promise<string> {
+async function getBoundGateway(sandbox: Sandbox, port: string): Promise<string> {
   const found = await sandbox.run("ovn-ic-sbctl", [
     "--bare",
     "--columns=gateway",
@@ -27,7 +36,7 @@ async function gatewayOf(sandbox: Sandbox, port: string): Promise<string> {
   return found.trim();
 }
 
-async function learned(sandbox: Sandbox, zone: string): Promise<boolean> {
+async function hasLearnedRoute(sandbox: Sandbox, zone: string): Promise<boolean> {
   const routes = await sandbox.run("ovn-nbctl", ["lr-route-list", `lr${zone.slice(2)}`], zone);
   return routes.includes("(learned)");
 }
@@ -41,14 +50,14 @@ it(
     const answered = " 5 received, 0% packet loss";
     const pings = async (machine: Namespace, address: string, expected: string) => {
       let output = "";
-      await converged(`ping ${address}: ${expected}`, async () => {
+      await waitForConvergence(`ping ${address}: ${expected}`, async () => {
         output = await ping(machine, address, 5);
         return output.includes(expected);
       });
       await annotate(output);
     };
     await requireNetworking();
-    const { sandbox, chassis } = await startZones(
+    const { sandbox, chassis } = await startDataplaneZones(
       [
         ["hv1", "az1", false],
         ["gw1a", "az1", true],
@@ -62,34 +71,43 @@ it(
     if (hv1 === undefined || hv2 === undefined) throw new Error("no hypervisor");
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     await Promise.all([addTopology(sandbox, 1, ["gw1a", "gw1b"]), addTopology(sandbox, 2, ["gw2"])]);
-    const vm1 = await hv1.addMachine("vm1", "aa:aa:aa:aa:01:10", "10.0.1.10", "10.0.1.1");
+    const vm1 = await hv1.addVm("vm1", "aa:aa:aa:aa:01:10", "10.0.1.10", "10.0.1.1");
     cleanUp(() => vm1.remove());
-    const vm2 = await hv2.addMachine("vm2", "aa:aa:aa:aa:02:10", "10.0.2.10", "10.0.2.1");
+    const vm2 = await hv2.addVm("vm2", "aa:aa:aa:aa:02:10", "10.0.2.10", "10.0.2.1");
     cleanUp(() => vm2.remove());
 
     // Each machine reaches its own router, so what is missing is what the controller does.
-    await converged("vm1 reaches its router", () => answers(vm1, "10.0.1.1"));
-    await converged("vm2 reaches its router", () => answers(vm2, "10.0.2.1"));
-    await installed(sandbox, chassis.values());
+    await waitForConvergence("vm1 reaches its router", () => isReachable(vm1, "10.0.1.1"));
+    await waitForConvergence("vm2 reaches its router", () => isReachable(vm2, "10.0.2.1"));
+    await waitForFlows(sandbox, chassis.values());
     await pings(vm1, "10.0.2.10", unanswered);
 
     await startControllers(sandbox);
-    await converged(
+    await waitForConvergence(
       "both zones learn routes",
-      async () => (await learned(sandbox, "az1")) && learned(sandbox, "az2"),
+      async () => (await hasLearnedRoute(sandbox, "az1")) && hasLearnedRoute(sandbox, "az2"),
     );
-    await converged("gw1a is the gateway", async () => (await gatewayOf(sandbox, "ts1-az1")) === "gw1a");
-    await installed(sandbox, chassis.values());
+    await waitForConvergence(
+      "gw1a is the gateway",
+      async () => (await getBoundGateway(sandbox, "ts1-az1")) === "gw1a",
+    );
+    await waitForFlows(sandbox, chassis.values());
     await pings(vm1, "10.0.2.10", answered);
     await pings(vm2, "10.0.1.10", answered);
 
     await chassis.get("gw1a")?.kill();
     chassis.delete("gw1a");
-    await converged("gw1b takes over", async () => (await gatewayOf(sandbox, "ts1-az1")) === "gw1b");
+    await waitForConvergence(
+      "gw1b takes over",
+      async () => (await getBoundGateway(sandbox, "ts1-az1")) === "gw1b",
+    );
     await pings(vm1, "10.0.2.10", answered);
 
     await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
-    await converged("no answer without a transit switch", async () => !(await answers(vm1, "10.0.2.10")));
+    await waitForConvergence(
+      "no answer without a transit switch",
+      async () => !(await isReachable(vm1, "10.0.2.10")),
+    );
   },
-  4 * PATIENCE,
+  4 * DATAPLANE_TIMEOUT_MS,
 );

@@ -4,24 +4,24 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Sandbox, SandboxOptions } from "../../src/sandbox/index.ts";
 import { startSandbox } from "../../src/sandbox/index.ts";
-import { ours } from "../harness/programs/ours.ts";
-import { until } from "../harness/wait.ts";
-import { commands } from "../harness/words.ts";
+import { programCommand } from "../harness/programs/ours.ts";
+import { waitUntil } from "../harness/wait.ts";
+import { joinCtlCommands } from "../harness/words.ts";
 import { Chassis } from "./chassis.ts";
 import { Namespace } from "./network.ts";
 
 /** Milliseconds: packets take a while longer than rows. */
-export const PATIENCE = 90_000;
+export const DATAPLANE_TIMEOUT_MS = 90_000;
 
 const ZONES = ["az1", "az2"];
 
 /** Where a chassis is, and whether it takes packets to other zones. */
-export type Place = readonly [name: string, zone: string, gateway: boolean];
+export type ChassisPlacement = readonly [name: string, zone: string, gateway: boolean];
 
 /** Has something done when the test ends: what was asked for last, first. */
 export type CleanUp = (remove: () => Promise<unknown> | unknown) => void;
 
-export interface Zones {
+export interface DataplaneZones {
   readonly sandbox: Sandbox;
   readonly chassis: Map<string, Chassis>;
 }
@@ -31,16 +31,16 @@ export interface Zones {
  *
  * @param options additional options of the sandbox
  */
-export async function startZones(
-  places: readonly Place[],
+export async function startDataplaneZones(
+  places: readonly ChassisPlacement[],
   cleanUp: CleanUp,
   options: SandboxOptions = {},
-): Promise<Zones> {
+): Promise<DataplaneZones> {
   const sandbox = await startSandbox({
     ...options,
     azs: ZONES,
     routes: true,
-    ovnIc: ours("ovn-ic"),
+    ovnIc: programCommand("ovn-ic"),
   });
   cleanUp(() => sandbox.stop());
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-e2e-"));
@@ -68,7 +68,7 @@ export async function addTopology(sandbox: Sandbox, n: number, gateways: readonl
   const router = `lr${n}`;
   await sandbox.run(
     "ovn-nbctl",
-    commands(
+    joinCtlCommands(
       `lr-add ${router}`,
       `ls-add ls${n}`,
       `lrp-add ${router} ${router}-ls${n} aa:aa:aa:aa:0${n}:01 10.0.${n}.1/24`,
@@ -99,7 +99,7 @@ export async function addTopology(sandbox: Sandbox, n: number, gateways: readonl
 
 /**
  * Starts the controllers of both zones, and waits until ts1 and its ports have the tunnel keys of IC-SB in
- * both. Till then they have those that northd has chosen, and {@link installed} would come too early.
+ * both. Till then they have those that northd has chosen, and {@link waitForFlows} would come too early.
  */
 export async function startControllers(sandbox: Sandbox): Promise<void> {
   await Promise.all(ZONES.map((zone) => sandbox.startController(zone, "ours")));
@@ -108,15 +108,20 @@ export async function startControllers(sandbox: Sandbox): Promise<void> {
 
 /** Waits until ts1 and its ports have the tunnel keys of IC-SB in both zones. */
 export async function waitForTunnelKeys(sandbox: Sandbox): Promise<void> {
-  await keyAgreed(sandbox, "Datapath_Binding", "transit_switch", "ts1");
-  for (const zone of ZONES) await keyAgreed(sandbox, "Port_Binding", "logical_port", `ts1-${zone}`);
+  await waitForTunnelKey(sandbox, "Datapath_Binding", "transit_switch", "ts1");
+  for (const zone of ZONES) await waitForTunnelKey(sandbox, "Port_Binding", "logical_port", `ts1-${zone}`);
 }
 
 /** Waits until a row has a tunnel key in IC-SB, where `column` has its name, and the same in each SB. */
-async function keyAgreed(sandbox: Sandbox, table: string, column: string, name: string): Promise<void> {
+async function waitForTunnelKey(
+  sandbox: Sandbox,
+  table: string,
+  column: string,
+  name: string,
+): Promise<void> {
   const find = ["--bare", "--columns=tunnel_key", "find", table, `${column}=${name}`];
   let key = "";
-  await until(async () => {
+  await waitUntil(async () => {
     key = (await sandbox.run("ovn-ic-sbctl", find)).trim();
     return key !== "";
   }, `${name} has a tunnel key`);
@@ -125,18 +130,18 @@ async function keyAgreed(sandbox: Sandbox, table: string, column: string, name: 
 }
 
 /** What `ping` says. */
-export async function ping(machine: Namespace, address: string, count: number): Promise<string> {
+export async function ping(vm: Namespace, address: string, count: number): Promise<string> {
   const command = ["ping", "-n", "-c", String(count), "-i", "0.2", "-W", "1", address];
-  return machine.run("sh", "-c", `${command.join(" ")} || true`);
+  return vm.run("sh", "-c", `${command.join(" ")} || true`);
 }
 
 /** Whether a ping is answered. The first are lost: each hop asks for an address. */
-export async function answers(machine: Namespace, address: string): Promise<boolean> {
-  return / 0% packet loss/.test(await ping(machine, address, 1));
+export async function isReachable(vm: Namespace, address: string): Promise<boolean> {
+  return / 0% packet loss/.test(await ping(vm, address, 1));
 }
 
 /** Waits until every hypervisor has installed what NB says. */
-export async function installed(sandbox: Sandbox, chassis: Iterable<Chassis>): Promise<void> {
+export async function waitForFlows(sandbox: Sandbox, chassis: Iterable<Chassis>): Promise<void> {
   const sync = ["--wait=hv", "--timeout=60", "sync"];
   await Promise.all(ZONES.map((zone) => sandbox.run("ovn-nbctl", sync, zone)));
   // 23.03 keeps the old key of a port whose tunnel key has changed (findings/peer-keeps-old-key.sh).

@@ -1,35 +1,35 @@
 /** The controller is killed at any point of what it does, as by a power cut, and started again. */
 import { afterAll, beforeAll, it } from "vitest";
 import { DATABASE_NAMES } from "../../src/core/model/databases.ts";
-import { Arena, times } from "../harness/faults/arena.ts";
-import { DaemonForm } from "../harness/faults/daemons.ts";
+import { FaultTestbed, scaleRounds } from "../harness/faults/arena.ts";
+import { DaemonInstance } from "../harness/faults/daemons.ts";
 import { ZONES } from "../harness/faults/world.ts";
-import { HOUR } from "../harness/wait.ts";
+import { HOUR_MS } from "../harness/wait.ts";
 
-let arena: Arena;
+let testbed: FaultTestbed;
 beforeAll(async () => {
-  arena = await Arena.open({ daemons: true });
+  testbed = await FaultTestbed.open({ daemons: true });
 });
-afterAll(() => arena?.close());
+afterAll(() => testbed?.close());
 
-it("a controller is killed after any message, and started again", { timeout: HOUR }, async () => {
-  await arena.endure("controller killed", times(8, 500), async () => {
-    const zone = arena.pick(ZONES);
-    const { proxies } = arena.gate(zone);
-    const victim = arena.instances.get(zone);
-    if (!(victim instanceof DaemonForm)) throw new Error("not a process");
-    let left = Math.floor(arena.random() * 40);
+it("a controller is killed after any message, and started again", { timeout: HOUR_MS }, async () => {
+  await testbed.injectFault("controller killed", scaleRounds(8, 500), async () => {
+    const zone = testbed.pick(ZONES);
+    const { proxies } = testbed.getProxies(zone);
+    const victim = testbed.instances.get(zone);
+    if (!(victim instanceof DaemonInstance)) throw new Error("not a process");
+    let left = Math.floor(testbed.random() * 40);
     const kill = () => void victim.kill();
     for (const name of DATABASE_NAMES)
       void proxies[name].cutWhen(() => {
         if (--left === 0) kill();
         return left <= 0;
       });
-    await Promise.race([victim.ended, arena.moment(500)]);
+    await Promise.race([victim.exited, testbed.sleepRandom(500)]);
     await victim.kill();
-    const next = arena.start(zone);
+    const next = testbed.start(zone);
     // Sometimes the next one is killed before it has begun.
-    if (arena.random() < 0.3) await Promise.race([next.active, arena.moment(300)]);
+    if (testbed.random() < 0.3) await Promise.race([next.active, testbed.sleepRandom(300)]);
     else await next.active;
   });
 });

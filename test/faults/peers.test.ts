@@ -8,20 +8,20 @@ import type { Server, Socket } from "node:net";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { MessageBorders, makeDirectory } from "../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { MessageSplitter, makeTempDirectory } from "../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import type { Controller } from "../../src/core/sync/run/controller.ts";
-import { Cms } from "../harness/faults/cms.ts";
-import { InProcess } from "../harness/faults/instances.ts";
-import { Model } from "../harness/faults/model.ts";
-import { World, ZONES } from "../harness/faults/world.ts";
+import { FakeCms } from "../harness/faults/cms.ts";
+import { InProcessInstance } from "../harness/faults/instances.ts";
+import { DesiredState } from "../harness/faults/model.ts";
+import { FaultDeployment, ZONES } from "../harness/faults/world.ts";
 
 /** What a peer does with a new connection. */
-type Behaviour = (socket: Socket) => void;
+type SocketHandler = (socket: Socket) => void;
 
 /** Answers each request with what a function makes of it. */
-function answering(answer: (id: unknown, method: string) => string): Behaviour {
+function replyWith(answer: (id: unknown, method: string) => string): SocketHandler {
   return (socket) => {
-    const borders = new MessageBorders();
+    const borders = new MessageSplitter();
     socket.on("data", (chunk) => {
       for (let rest = chunk; rest.length > 0; ) {
         const { bytes, text } = borders.take(rest);
@@ -34,9 +34,9 @@ function answering(answer: (id: unknown, method: string) => string): Behaviour {
   };
 }
 
-const result = (id: unknown, value: unknown) => JSON.stringify({ id, result: value, error: null });
+const formatReply = (id: unknown, value: unknown) => JSON.stringify({ id, result: value, error: null });
 
-const PEERS: Readonly<Record<string, Behaviour>> = {
+const BAD_SERVERS: Readonly<Record<string, SocketHandler>> = {
   "sends garbage": (socket) => void socket.write(Buffer.from("\u0000\u001b[31mGET / HTTP/1.1\r\n\r\n")),
   "sends invalid UTF-8": (socket) =>
     void socket.write(Buffer.from([0x7b, 0x22, 0xff, 0xfe, 0x22, 0x3a, 0x31, 0x7d])),
@@ -44,14 +44,14 @@ const PEERS: Readonly<Record<string, Behaviour>> = {
   "sends brackets without end": (socket) => void socket.write("[".repeat(1_000_000)),
   "never answers": () => {},
   "hangs up at once": (socket) => void socket.destroy(),
-  "answers null": answering((id) => result(id, null)),
-  "answers numbers": answering((id) => result(id, 42)),
-  "answers with lists of lists": answering((id) => result(id, [[[]]])),
-  "answers with errors": answering((id) => JSON.stringify({ id, result: null, error: "no\u001b[31m\nway" })),
-  "answers questions that nobody asked": answering(() => result(4711, {})),
-  "answers twice": answering((id) => result(id, {}).repeat(2)),
-  "has an absurd schema": answering((id, method) =>
-    result(
+  "answers null": replyWith((id) => formatReply(id, null)),
+  "answers numbers": replyWith((id) => formatReply(id, 42)),
+  "answers with lists of lists": replyWith((id) => formatReply(id, [[[]]])),
+  "answers with errors": replyWith((id) => JSON.stringify({ id, result: null, error: "no\u001b[31m\nway" })),
+  "answers questions that nobody asked": replyWith(() => formatReply(4711, {})),
+  "answers twice": replyWith((id) => formatReply(id, {}).repeat(2)),
+  "has an absurd schema": replyWith((id, method) =>
+    formatReply(
       id,
       method === "get_schema" ? { name: "x", version: "1", tables: { Database: { columns: 7 } } } : {},
     ),
@@ -75,13 +75,13 @@ function flood(socket: Socket, message: string): void {
 }
 
 /** A peer on a unix socket, whose behaviour can be changed; connections accepted are counted. */
-class Peer {
+class FakeServer {
   readonly remote: string;
   connections = 0;
-  readonly #directory = makeDirectory();
+  readonly #directory = makeTempDirectory();
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  #behave: Behaviour = () => {};
+  #behave: SocketHandler = () => {};
 
   constructor() {
     const path = join(this.#directory, "peer");
@@ -97,8 +97,8 @@ class Peer {
   }
 
   /** Behaves so from now on. */
-  become(behave: Behaviour): void {
-    this.#behave = behave;
+  become(handler: SocketHandler): void {
+    this.#behave = handler;
     for (const socket of this.#sockets) socket.destroy();
   }
 
@@ -118,10 +118,10 @@ class Peer {
 }
 
 /** Passes everything on to a real server; what that says may become something else. */
-function relay(remote: string, change: (text: string) => string = (text) => text): Behaviour {
+function forwardTo(remote: string, change: (text: string) => string = (text) => text): SocketHandler {
   return (socket) => {
     const server = connect({ path: remote.replace("unix:", "") });
-    const borders = new MessageBorders();
+    const borders = new MessageSplitter();
     socket.pipe(server);
     server.on("data", (chunk) => {
       for (let rest = chunk; rest.length > 0; ) {
@@ -137,7 +137,7 @@ function relay(remote: string, change: (text: string) => string = (text) => text
 }
 
 /** What a liar makes of the answers to transactions, which are told by what is in them. */
-const LIES: Readonly<Record<string, (text: string) => string>> = {
+const CORRUPTED_REPLIES: Readonly<Record<string, (text: string) => string>> = {
   "that nothing came of it": (text) => text.replace(/"result":\[.*\]/, '"result":[]'),
   "something that is no list": (text) => text.replace(/"result":\[.*\]/, '"result":{"rows":7}'),
   "null for every operation": (text) => text.replace(/"result":\[.*\]/, '"result":[null]'),
@@ -145,24 +145,31 @@ const LIES: Readonly<Record<string, (text: string) => string>> = {
     text.replace(/"result":\[.*\]/, '"result":[{"error":"\\u001b[31mlunacy\\n"}]'),
 };
 
-let world: World;
-let cms: Cms;
+let deployment: FaultDeployment;
+let cms: FakeCms;
 
 beforeAll(async () => {
-  world = await World.start();
-  cms = new Cms(new Model(ZONES), (database) => world.remote(database));
+  deployment = await FaultDeployment.start();
+  cms = new FakeCms(new DesiredState(ZONES), (database) => deployment.remote(database));
 });
 afterAll(async () => {
   await cms?.close();
-  await world?.stop();
+  await deployment?.stop();
 });
 
 /** A controller of az1 whose IC-SB is a peer. */
-async function meet(behave: Behaviour, use: (peer: Peer, controller: Controller) => Promise<void>) {
-  const peer = new Peer();
-  peer.become(behave);
-  const [nb, sb, icNb] = [world.remote("az1.nb"), world.remote("az1.sb"), world.remote("ic.nb")];
-  const instance = new InProcess({ nb, sb, icNb, icSb: peer.remote });
+async function withFakeServer(
+  handler: SocketHandler,
+  use: (peer: FakeServer, controller: Controller) => Promise<void>,
+) {
+  const peer = new FakeServer();
+  peer.become(handler);
+  const [nb, sb, icNb] = [
+    deployment.remote("az1.nb"),
+    deployment.remote("az1.sb"),
+    deployment.remote("ic.nb"),
+  ];
+  const instance = new InProcessInstance({ nb, sb, icNb, icSb: peer.remote });
   try {
     await use(peer, instance.controller);
   } finally {
@@ -172,45 +179,45 @@ async function meet(behave: Behaviour, use: (peer: Peer, controller: Controller)
 }
 
 describe.concurrent("the controller at a peer that", () => {
-  it.each(Object.entries(PEERS))("%s", async (_, behave) => {
-    await meet(behave, async (peer, controller) => {
+  it.each(Object.entries(BAD_SERVERS))("%s", async (_, handler) => {
+    await withFakeServer(handler, async (peer, controller) => {
       const began = performance.now();
       await peer.accepts(1);
       // Whatever it says has been said, and heard.
       await new Promise((resolve) => setTimeout(resolve, 1000));
       expect(controller.state).toBe("connecting");
-      expect(controller.engine.counters).toMatchObject({ planned: 0, committed: 0, refused: 0 });
+      expect(controller.scheduler.counters).toMatchObject({ planned: 0, committed: 0, refused: 0 });
       // At least a quarter of a second lies between attempts.
       expect(peer.connections).toBeLessThanOrEqual(2 + (performance.now() - began) / 250);
       // It is a real server after all.
-      peer.become(relay(world.remote("ic.sb")));
-      await controller.until(() => controller.state !== "connecting", AbortSignal.timeout(20_000));
+      peer.become(forwardTo(deployment.remote("ic.sb")));
+      await controller.waitUntil(() => controller.state !== "connecting", AbortSignal.timeout(20_000));
     });
   });
 });
 
 describe("a server that answers to transactions", () => {
-  it.each(Object.entries(LIES))("%s", { timeout: 60_000 }, async (_, lie) => {
+  it.each(Object.entries(CORRUPTED_REPLIES))("%s", { timeout: 60_000 }, async (_, lie) => {
     let lies = 0;
-    const lying = relay(world.remote("ic.sb"), (text) => {
+    const lying = forwardTo(deployment.remote("ic.sb"), (text) => {
       const isAnswer = /"result":\[/.test(text) && /"(uuid|count)"|\{\}/.test(text);
       if (!isAnswer || text.includes('"initial"')) return text;
       lies++;
       return lie(text);
     });
-    await meet(relay(world.remote("ic.sb")), async (peer, controller) => {
-      const settled = () => controller.until(() => controller.settled, AbortSignal.timeout(30_000));
+    await withFakeServer(forwardTo(deployment.remote("ic.sb")), async (peer, controller) => {
+      const settled = () => controller.waitUntil(() => controller.settled, AbortSignal.timeout(30_000));
       await settled();
       peer.become(lying);
       await peer.accepts(1);
       const began = performance.now();
       // Something that the controller has to do again, whatever it is told about it.
-      await world.transact("ic.sb", [{ op: "delete", table: "Gateway", where: [] }]);
+      await deployment.transact("ic.sb", [{ op: "delete", table: "Gateway", where: [] }]);
       await new Promise((resolve) => setTimeout(resolve, 500));
       expect(lies).toBeLessThan(10 + (performance.now() - began) / 25);
-      peer.become(relay(world.remote("ic.sb")));
+      peer.become(forwardTo(deployment.remote("ic.sb")));
       await settled();
-      const gateways = await world.transact("ic.sb", [{ op: "select", table: "Gateway", where: [] }]);
+      const gateways = await deployment.transact("ic.sb", [{ op: "select", table: "Gateway", where: [] }]);
       expect(JSON.stringify(gateways)).toContain('"gw1"');
     });
   });

@@ -1,59 +1,60 @@
 /** Zones that read the global databases from relays, and what can happen to these. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { Arena, times } from "../harness/faults/arena.ts";
-import { InProcess } from "../harness/faults/instances.ts";
-import { HOUR } from "../harness/wait.ts";
+import { FaultTestbed, scaleRounds } from "../harness/faults/arena.ts";
+import { InProcessInstance } from "../harness/faults/instances.ts";
+import { HOUR_MS } from "../harness/wait.ts";
 
-let arena: Arena;
+let testbed: FaultTestbed;
 beforeAll(async () => {
-  arena = await Arena.open({ relays: true });
+  testbed = await FaultTestbed.open({ relays: true });
 });
-afterAll(() => arena?.close());
+afterAll(() => testbed?.close());
 
 describe("with relays", () => {
-  it("nothing happens", { timeout: HOUR }, async () => {
-    await arena.endure("relays, no fault", times(3, 25), async () => arena.moment(500));
-    for (const instance of arena.instances.values()) {
-      if (!(instance instanceof InProcess)) throw new Error("relays are for controllers in this process");
+  it("nothing happens", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault("relays, no fault", scaleRounds(3, 25), async () => testbed.sleepRandom(500));
+    for (const instance of testbed.instances.values()) {
+      if (!(instance instanceof InProcessInstance))
+        throw new Error("relays are for controllers in this process");
       const { icNb, icSb } = instance.controller.connections;
-      expect([icNb.client.feed?.remote, icSb.client.feed?.remote]).toEqual(
-        arena.relays.map(({ remote }) => remote),
+      expect([icNb.client.replicationSource?.remote, icSb.client.replicationSource?.remote]).toEqual(
+        testbed.relays.map(({ remote }) => remote),
       );
     }
   });
 
-  it("a relay is killed and started again", { timeout: HOUR }, async () => {
-    await arena.endure("relay killed", times(3, 25), async (round) => {
-      const relay = arena.relays[round % arena.relays.length];
+  it("a relay is killed and started again", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault("relay killed", scaleRounds(3, 25), async (round) => {
+      const relay = testbed.relays[round % testbed.relays.length];
       await relay?.kill("SIGKILL");
-      await arena.moment(500);
+      await testbed.sleepRandom(500);
       await relay?.restart();
     });
   });
 
-  it("a relay is stopped for a while", { timeout: HOUR }, async () => {
-    await arena.endure("relay stopped", times(2, 25), async (round) => {
-      const relay = arena.relays[round % arena.relays.length];
+  it("a relay is stopped for a while", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault("relay stopped", scaleRounds(2, 25), async (round) => {
+      const relay = testbed.relays[round % testbed.relays.length];
       await relay?.kill("SIGSTOP");
-      await arena.moment(2000);
+      await testbed.sleepRandom(2000);
       await relay?.kill("SIGCONT");
     });
   });
 
-  it("their source is killed and started again", { timeout: HOUR }, async () => {
-    await arena.endure("source killed", times(2, 25), async (round) => {
-      const server = arena.world.server(round % 2 === 0 ? "ic.sb" : "ic.nb");
+  it("their source is killed and started again", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault("source killed", scaleRounds(2, 25), async (round) => {
+      const server = testbed.deployment.server(round % 2 === 0 ? "ic.sb" : "ic.nb");
       server.kill("SIGKILL");
       await server.ended;
-      await arena.moment(500);
+      await testbed.sleepRandom(500);
       await server.start();
     });
   });
 
-  it("an instance takes over from one that is killed", { timeout: HOUR }, async () => {
-    await arena.endure("instance ended", times(3, 25), async () => {
-      await arena.instances.get("az1")?.stop();
-      arena.start("az1");
+  it("an instance takes over from one that is killed", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault("instance ended", scaleRounds(3, 25), async () => {
+      await testbed.instances.get("az1")?.stop();
+      testbed.start("az1");
     });
   });
 });

@@ -2,50 +2,50 @@
 import { copyFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, it } from "vitest";
-import { Arena, FULL, times } from "../harness/faults/arena.ts";
-import type { Database } from "../harness/faults/world.ts";
-import { HOUR } from "../harness/wait.ts";
+import { FaultTestbed, IS_FULL_RUN, scaleRounds } from "../harness/faults/arena.ts";
+import type { FaultDatabaseId } from "../harness/faults/world.ts";
+import { HOUR_MS } from "../harness/wait.ts";
 
-let arena: Arena;
+let testbed: FaultTestbed;
 beforeAll(async () => {
-  arena = await Arena.open();
+  testbed = await FaultTestbed.open();
 });
-afterAll(() => arena?.close());
+afterAll(() => testbed?.close());
 
-describe.each<Database>(["ic.nb", "ic.sb", "az1.nb", "az1.sb"])("the server of %s", (database) => {
-  it("is killed and started again", { timeout: HOUR }, async () => {
-    await arena.endure(`${database} killed`, times(2, 25), async () => {
-      const server = arena.world.server(database);
+describe.each<FaultDatabaseId>(["ic.nb", "ic.sb", "az1.nb", "az1.sb"])("the server of %s", (database) => {
+  it("is killed and started again", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault(`${database} killed`, scaleRounds(2, 25), async () => {
+      const server = testbed.deployment.server(database);
       server.kill("SIGKILL");
       await server.ended;
-      await arena.moment(FULL ? 3000 : 300);
+      await testbed.sleepRandom(IS_FULL_RUN ? 3000 : 300);
       await server.start();
-      await arena.world.restartNorthd(database);
+      await testbed.deployment.restartNorthd(database);
     });
   });
 
-  it("is stopped for a while", { timeout: HOUR }, async () => {
-    await arena.endure(`${database} stopped`, times(1, 10), async (round) => {
-      const server = arena.world.server(database);
+  it("is stopped for a while", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault(`${database} stopped`, scaleRounds(1, 10), async (round) => {
+      const server = testbed.deployment.server(database);
       server.kill("SIGSTOP");
       // Once for a minute in the long run.
-      if (FULL && round === 0) await delay(60_000);
-      else await arena.moment(FULL ? 5000 : 500);
+      if (IS_FULL_RUN && round === 0) await delay(60_000);
+      else await testbed.sleepRandom(IS_FULL_RUN ? 5000 : 500);
       server.kill("SIGCONT");
     });
   });
 
-  it("gets the file of an older time back", { timeout: HOUR }, async () => {
-    const file = arena.world.file(database);
-    await arena.endure(`${database} rolled back`, times(2, 25), async () => {
+  it("gets the file of an older time back", { timeout: HOUR_MS }, async () => {
+    const file = testbed.deployment.file(database);
+    await testbed.injectFault(`${database} rolled back`, scaleRounds(2, 25), async () => {
       copyFileSync(file, `${file}.backup`);
-      await arena.moment(300);
-      const server = arena.world.server(database);
+      await testbed.sleepRandom(300);
+      const server = testbed.deployment.server(database);
       server.kill("SIGKILL");
       await server.ended;
       copyFileSync(`${file}.backup`, file);
       await server.start();
-      await arena.world.restartNorthd(database);
+      await testbed.deployment.restartNorthd(database);
     });
   });
 });

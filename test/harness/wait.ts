@@ -6,40 +6,40 @@ import { setTimeout as delay } from "node:timers/promises";
  * Milliseconds after which something that should happen is given up: for what hangs. On a quiet machine it
  * takes a second at most.
  */
-export const PATIENCE = 60_000;
+export const WAIT_TIMEOUT_MS = 60_000;
 
 /** For tests that may be told to let a fault strike many times. */
-export const HOUR = 3_600_000;
+export const HOUR_MS = 3_600_000;
 
 /**
  * Milliseconds between two looks at what tells nobody when it changes: files, processes, programs that are
  * not ours.
  */
-const PAUSE = 10;
+const POLL_INTERVAL_MS = 10;
 
 /** Waits until a condition holds. @throws Error when it doesn't come true. */
-export async function until(
+export async function waitUntil(
   condition: () => boolean | Promise<boolean>,
-  what: string,
-  patience = PATIENCE,
+  description: string,
+  timeoutMs = WAIT_TIMEOUT_MS,
 ): Promise<void> {
-  const deadline = performance.now() + patience;
+  const deadline = performance.now() + timeoutMs;
   while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`in ${patience / 1000} s not true: ${what}`);
-    await delay(PAUSE);
+    if (performance.now() > deadline) throw new Error(`in ${timeoutMs / 1000} s not true: ${description}`);
+    await delay(POLL_INTERVAL_MS);
   }
 }
 
 /** Asks until the answer is as expected. @throws AssertionError with the last answer when it never is. */
-export async function eventually<T>(ask: () => Promise<T>, expected: T): Promise<void> {
-  const deadline = performance.now() + PATIENCE;
+export async function expectEventually<T>(poll: () => Promise<T>, expected: T): Promise<void> {
+  const deadline = performance.now() + WAIT_TIMEOUT_MS;
   for (;;) {
-    const answer = await ask();
+    const actual = await poll();
     try {
-      return deepStrictEqual(answer, expected);
+      return deepStrictEqual(actual, expected);
     } catch (error) {
       if (performance.now() > deadline) throw error;
     }
-    await delay(PAUSE);
+    await delay(POLL_INTERVAL_MS);
   }
 }

@@ -4,25 +4,25 @@ import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFile
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { startStandalone } from "../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { makeDirectory, ROOT, runProgram } from "../harness/programs/ic-daemon.ts";
+import { createTempDirectory, ROOT, runProgram } from "../harness/programs/ic-daemon.ts";
 
 let dist: string;
 
 // A copy, since that of the repository has caches already.
 beforeEach(() => {
-  dist = join(makeDirectory(), "dist");
+  dist = join(createTempDirectory(), "dist");
   mkdirSync(dist);
   const files = readdirSync(join(ROOT, "dist")).filter((name) => /^ovn-ic.*\.c?js$/.test(name));
   for (const name of files) copyFileSync(join(ROOT, "dist", name), join(dist, name));
 });
 
 /** The caches, each with what tells whether it is still the same file. */
-function caches(): Map<string, number> {
+function listCacheFiles(): Map<string, number> {
   const names = readdirSync(dist).filter((name) => name.endsWith(".cache"));
   return new Map(names.map((name) => [name, statSync(join(dist, name)).ino]));
 }
 
-async function remoteOf(database: "nb" | "sb"): Promise<string> {
+async function startDatabase(database: "nb" | "sb"): Promise<string> {
   const server = await startStandalone({ schema: `/usr/share/ovn/ovn-ic-${database}.ovsschema` });
   onTestFinished(() => server.stop());
   return server.remote;
@@ -36,12 +36,12 @@ test.each([
   // It sets flags of V8, with which no cache would be taken up.
   { program: "ovn-ic", words: ["status", "--config=/dev/null"] },
 ])("$program $words", async ({ program, words }) => {
-  const databases = { OVN_IC_NB_DB: await remoteOf("nb"), OVN_IC_SB_DB: await remoteOf("sb") };
+  const databases = { OVN_IC_NB_DB: await startDatabase("nb"), OVN_IC_SB_DB: await startDatabase("sb") };
   const first = await run(program, words, databases);
-  const left = caches();
+  const left = listCacheFiles();
   expect([...left.keys()]).toEqual([expect.stringMatching(`^${program}-.*\\.${words[0]}\\.cache$`)]);
   expect(await run(program, words, databases)).toEqual(first);
-  expect(caches()).toEqual(left);
+  expect(listCacheFiles()).toEqual(left);
 
   // V8 itself would end the process.
   const [name = ""] = left.keys();
@@ -49,16 +49,16 @@ test.each([
   for (const spoil of damages) {
     writeFileSync(join(dist, name), spoil(readFileSync(join(dist, name))));
     expect(await run(program, words, databases)).toEqual(first);
-    expect(caches().get(name)).not.toBe(left.get(name));
-    left.set(name, caches().get(name) ?? 0);
+    expect(listCacheFiles().get(name)).not.toBe(left.get(name));
+    left.set(name, listCacheFiles().get(name) ?? 0);
   }
 });
 
 test("what another option needs is added; no run takes away what others need", async () => {
-  const databases = { OVN_IC_NB_DB: await remoteOf("nb"), OVN_IC_SB_DB: await remoteOf("sb") };
+  const databases = { OVN_IC_NB_DB: await startDatabase("nb"), OVN_IC_SB_DB: await startDatabase("sb") };
   const cachesAfter = async (...options: string[]) => {
     await run("ovn-ic", ["topology", "--config=/dev/null", ...options], databases);
-    return caches();
+    return listCacheFiles();
   };
   const text = await cachesAfter();
   const both = await cachesAfter("--format=svg");
@@ -69,10 +69,10 @@ test("what another option needs is added; no run takes away what others need", a
 });
 
 test("what a run has compiled beyond what the first one needed is kept, too", async () => {
-  const databases = { OVN_IC_NB_DB: await remoteOf("nb"), OVN_IC_SB_DB: await remoteOf("sb") };
+  const databases = { OVN_IC_NB_DB: await startDatabase("nb"), OVN_IC_SB_DB: await startDatabase("sb") };
   const cachesAfter = async (env: NodeJS.ProcessEnv) => {
     await run("ovn-ic", ["status", "--config=/dev/null"], env);
-    return caches();
+    return listCacheFiles();
   };
   const nothing = { OVN_IC_NB_DB: "unix:/none.sock", OVN_IC_SB_DB: "unix:/none.sock" };
   const withoutServers = await cachesAfter(nothing);
@@ -91,14 +91,14 @@ test("where no cache can be written, a command ends as it does elsewhere", async
     (name) => `fs.${name} = () => { throw Object.assign(new Error("EROFS"), { code: "EROFS" }); };`,
   );
   writeFileSync(module, `const fs = require("node:fs");\n${refusals.join("\n")}\n`);
-  const env = { OVN_IC_NB_DB: await remoteOf("nb") };
+  const env = { OVN_IC_NB_DB: await startDatabase("nb") };
   const refused = await run("ovn-ic-nbctl", ["show"], { ...env, NODE_OPTIONS: `--require=${module}` });
   expect(refused).toEqual({ status: 0, stdout: "", stderr: "" });
-  expect([...caches().keys()]).toEqual([]);
+  expect([...listCacheFiles().keys()]).toEqual([]);
 });
 
 test("who only asks for help leaves none: it has little of the command", async () => {
   await run("ovn-ic", ["status", "--help"]);
   await run("ovn-ic-nbctl", ["--version"]);
-  expect([...caches().keys()]).toEqual([]);
+  expect([...listCacheFiles().keys()]).toEqual([]);
 });

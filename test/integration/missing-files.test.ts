@@ -1,12 +1,12 @@
 /** Files that somebody names, and that aren't there: one line says so, and names the file once. */
 import { expect, test } from "vitest";
 import { runProgram } from "../harness/programs/ic-daemon.ts";
-import type { OurProgram } from "../harness/programs/ours.ts";
-import { ours } from "../harness/programs/ours.ts";
+import type { BuiltProgram } from "../harness/programs/ours.ts";
+import { programCommand } from "../harness/programs/ours.ts";
 
 const FILE = "/nonexistent/file";
 
-test.each<[program: OurProgram, begin: string, ...args: string[]]>([
+test.each<[program: BuiltProgram, begin: string, ...args: string[]]>([
   ["ovn-ic", "ovn-ic status", "status", `--from=${FILE}`],
   ["ovn-ic", "ovn-ic status", "status", `--config=${FILE}`],
   ["ovn-ic", "ovn-ic doctor", "doctor", `--baseline=${FILE}`],
@@ -18,7 +18,7 @@ test.each<[program: OurProgram, begin: string, ...args: string[]]>([
   ["ovn-ic", "ovn-ic sync", "sync", `--plan=${FILE}`],
   ["ovn-ic-nbctl", "ovn-ic-nbctl", `--batch=${FILE}`],
 ])("%s: %s says it", async (program, begin, ...args) => {
-  const { stdout, stderr, status } = await runProgram([...ours(program), ...args]);
+  const { stdout, stderr, status } = await runProgram([...programCommand(program), ...args]);
   expect({ stdout, stderr, status }).toEqual({
     stdout: "",
     stderr: `${begin}: ${FILE}: could not be read (no such file or directory)\n`,

@@ -13,7 +13,7 @@ const repository = join(import.meta.dirname, "../..");
 const manifest: { version: string; bin: Record<string, string> } = JSON.parse(
   readFileSync(join(repository, "package.json"), "utf8"),
 );
-const slow = 120_000;
+const PACK_TIMEOUT_MS = 120_000;
 
 let directory = "";
 let checkout = "";
@@ -24,23 +24,23 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-interface Packed {
+interface PackedTarball {
   readonly tarball: string;
   readonly files: string[];
   /** Bytes of the tarball. */
   readonly size: number;
 }
 
-const packages = new Map<string, Promise<Packed>>();
+const packages = new Map<string, Promise<PackedTarball>>();
 
 /** Packs one package of the checkout as its author would: the path of the tarball, and the files in it. */
-function pack(path: string): Promise<Packed> {
-  const before = packages.get(path) ?? packNow(path);
+function pack(path: string): Promise<PackedTarball> {
+  const before = packages.get(path) ?? packUncached(path);
   packages.set(path, before);
   return before;
 }
 
-async function packNow(path: string): Promise<Packed> {
+async function packUncached(path: string): Promise<PackedTarball> {
   const { stdout } = await run("npm", ["pack", "--json", "--pack-destination", directory], {
     cwd: join(checkout, path),
   });
@@ -104,12 +104,12 @@ describe("ovn-ic-tools", () => {
       const sources = /^(src|test|scripts)\/|^(packages|bench)\/.*\.m?[jt]s$/;
       expect(files.filter((path) => sources.test(path))).toEqual([]);
     },
-    slow,
+    PACK_TIMEOUT_MS,
   );
 });
 
 /** A program of somebody who has the package only: with generated types, on a server for tests. */
-const USE = `
+const CONSUMER_SOURCE = `
 import { OvsdbClient } from "ovsdb-client-ts";
 import { startStandalone } from "ovsdb-client-ts/testing";
 import type { TransitSwitch } from "./ic-nb.js";
@@ -148,24 +148,24 @@ describe("ovsdb-client-ts", () => {
       const schema = "/usr/share/ovn/ovn-ic-nb.ovsschema";
       const words = ["generate", schema, "--name", "icNb", "--output", "ic-nb.ts"];
       await run(join(project, "node_modules/.bin/ovsdb-client-ts"), words, { cwd: project });
-      writeFileSync(join(project, "use.ts"), USE);
+      writeFileSync(join(project, "use.ts"), CONSUMER_SOURCE);
       await compile(project);
       expect((await run(process.execPath, ["use.js", schema], { cwd: project })).stdout).toBe("ts1 true\n");
       expect(files).toContain("LICENSE");
       expect(files).toContain("README.md");
     },
-    slow,
+    PACK_TIMEOUT_MS,
   );
 });
 
-const EXAMPLE = /^```ts\n(?<code>.*?)^```\n\n```text\n(?<output>.*?)^```\n/gms;
+const EXAMPLE_PATTERN = /^```ts\n(?<code>.*?)^```\n\n```text\n(?<output>.*?)^```\n/gms;
 
 test(
   "ovn-ic-tools/core: the examples of docs/library.md compile, and print what is said there",
   async () => {
     const page = join(repository, "docs/library.md");
     const text = readFileSync(page, "utf8");
-    const codes = [...text.matchAll(EXAMPLE)].map(({ groups }) => groups?.["code"] ?? "");
+    const codes = [...text.matchAll(EXAMPLE_PATTERN)].map(({ groups }) => groups?.["code"] ?? "");
     const project = join(directory, "core");
     mkdirSync(project);
     writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
@@ -182,10 +182,10 @@ test(
     for (const i of codes.keys())
       outputs.push((await run(process.execPath, [`example${i}.js`], { cwd: project, env })).stdout);
     const printed = text.replace(
-      EXAMPLE,
+      EXAMPLE_PATTERN,
       (_whole, code: string) => `\`\`\`ts\n${code}\`\`\`\n\n\`\`\`text\n${outputs.shift()}\`\`\`\n`,
     );
     await expect(printed).toMatchFileSnapshot(page);
   },
-  slow,
+  PACK_TIMEOUT_MS,
 );

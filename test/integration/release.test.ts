@@ -11,7 +11,7 @@ const run = promisify(execFile);
 const repository = join(import.meta.dirname, "../..");
 
 /** A repository of its own with all that is in this one. */
-async function checkout(): Promise<string> {
+async function createCheckout(): Promise<string> {
   const directory = mkdtempSync(join(tmpdir(), "release-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   copyCheckout(directory);
@@ -27,7 +27,7 @@ async function checkout(): Promise<string> {
 test("a release has one number everywhere, and is refused while something is missing", {
   timeout: 300_000,
 }, async () => {
-  const cwd = await checkout();
+  const cwd = await createCheckout();
   const release = async (...words: string[]): Promise<string> => {
     try {
       return (await run("bash", ["scripts/release.sh", ...words], { cwd })).stdout;

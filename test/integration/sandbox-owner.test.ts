@@ -15,11 +15,11 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { identify, readRunning, recordProcess, stopSandbox } from "../../src/sandbox/index.ts";
-import { OURS, runProgram } from "../harness/programs/ic-daemon.ts";
+import { identifyProcess, readRunningSandbox, recordProcess, stopSandbox } from "../../src/sandbox/index.ts";
+import { OVN_IC_COMMAND, runProgram } from "../harness/programs/ic-daemon.ts";
 
-const NOBODY = 65_534;
-const sandbox = (...args: string[]) => runProgram([...OURS, "sandbox", ...args]);
+const NOBODY_UID = 65_534;
+const runSandbox = (...args: string[]) => runProgram([...OVN_IC_COMMAND, "sandbox", ...args]);
 
 /** Files like those of a sandbox, which name a living process of ours. */
 function makeFiles() {
@@ -29,7 +29,7 @@ function makeFiles() {
     child.kill("SIGKILL");
     rmSync(dir, { recursive: true, force: true });
   });
-  const identity = identify(child.pid ?? 0);
+  const identity = identifyProcess(child.pid ?? 0);
   if (identity === undefined) throw new Error("the process is not there");
   const description = { made: true, azs: [{ name: "az1" }] };
   writeFileSync(join(dir, "sandbox.json"), JSON.stringify(description));
@@ -40,28 +40,29 @@ function makeFiles() {
 
 test("the files of these tests are as a sandbox writes them: of the same user they are believed", async () => {
   const { dir, child } = makeFiles();
-  expect(readRunning(dir).azs.map(({ name }) => name)).toEqual(["az1"]);
+  expect(readRunningSandbox(dir).azs.map(({ name }) => name)).toEqual(["az1"]);
   const ended = new Promise((resolve) => child.once("exit", (_, signal) => resolve(signal)));
   expect((await stopSandbox(dir)).map(({ pid }) => pid)).toEqual([child.pid]);
   expect(await ended).toBe("SIGTERM");
   expect(existsSync(dir)).toBe(false);
 });
 
-const foreign: readonly (readonly [what: string, name: string, change: (path: string) => void])[] = [
-  ["directory", "", (path) => chownSync(path, NOBODY, NOBODY)],
-  ["sandbox.json", "sandbox.json", (path) => chownSync(path, NOBODY, NOBODY)],
-  ["processes.jsonl", "processes.jsonl", (path) => chownSync(path, NOBODY, NOBODY)],
-];
+const FOREIGN_FILE_CASES: readonly (readonly [what: string, name: string, change: (path: string) => void])[] =
+  [
+    ["directory", "", (path) => chownSync(path, NOBODY_UID, NOBODY_UID)],
+    ["sandbox.json", "sandbox.json", (path) => chownSync(path, NOBODY_UID, NOBODY_UID)],
+    ["processes.jsonl", "processes.jsonl", (path) => chownSync(path, NOBODY_UID, NOBODY_UID)],
+  ];
 
-test.each(foreign)("--stop, --env and --dir refuse another user's %s", async (_, name, change) => {
+test.each(FOREIGN_FILE_CASES)("--stop, --env and --dir refuse another user's %s", async (_, name, change) => {
   const { dir, child } = makeFiles();
   const path = join(dir, name);
   change(path);
-  const refused = `${path}: belongs to the user with the number ${NOBODY}, and this is 0: only who has started a sandbox can use it`;
+  const refused = `${path}: belongs to the user with the number ${NOBODY_UID}, and this is 0: only who has started a sandbox can use it`;
   const all = [["--stop"], ["--env"], ["--no-northd", "--dir"]];
   // A new sandbox doesn't read what an old one is.
   for (const words of name === "sandbox.json" ? all.slice(0, 2) : all) {
-    const { stdout, stderr, status } = await sandbox(...words, dir);
+    const { stdout, stderr, status } = await runSandbox(...words, dir);
     expect({ stdout, status }, words.join()).toEqual({ stdout: "", status: 1 });
     expect(stderr, words.join()).toContain(refused);
     expect(stderr.trimEnd().split("\n")).toHaveLength(1);
@@ -74,11 +75,11 @@ test("an empty directory of another user is not used for a sandbox either", asyn
   const { dir } = makeFiles();
   const theirs = join(dir, "theirs");
   mkdirSync(theirs);
-  chownSync(theirs, NOBODY, NOBODY);
-  expect(await sandbox("--no-northd", "--dir", theirs)).toEqual({
+  chownSync(theirs, NOBODY_UID, NOBODY_UID);
+  expect(await runSandbox("--no-northd", "--dir", theirs)).toEqual({
     stdout: "",
     status: 1,
-    stderr: `ovn-ic: ${theirs}: belongs to the user with the number ${NOBODY}, and this is 0: only who has started a sandbox can use it\n`,
+    stderr: `ovn-ic: ${theirs}: belongs to the user with the number ${NOBODY_UID}, and this is 0: only who has started a sandbox can use it\n`,
   });
 });
 
@@ -87,7 +88,7 @@ test.each([
     "a link",
     (path: string, target: string) => {
       symlinkSync(target, path);
-      lchownSync(path, NOBODY, NOBODY);
+      lchownSync(path, NOBODY_UID, NOBODY_UID);
     },
   ],
   ["a FIFO", (path: string) => void execFileSync("mkfifo", [path])],
@@ -97,7 +98,7 @@ test.each([
   rmSync(join(dir, "processes.jsonl"));
   make(join(dir, "processes.jsonl"), join(other.dir, "processes.jsonl"));
   for (const word of ["--stop", "--env"]) {
-    const { stderr, status } = await sandbox(word, dir);
+    const { stderr, status } = await runSandbox(word, dir);
     expect(status).toBe(1);
     expect(stderr).toContain(`${dir}/processes.jsonl: not written by a sandbox`);
   }

@@ -2,17 +2,17 @@
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { onTestFinished } from "vitest";
-import { identify } from "../../src/sandbox/index.ts";
+import { identifyProcess } from "../../src/sandbox/index.ts";
 
 /** All living processes whose command line names something below `dir`. */
-export function processesIn(dir: string): { pid: number; command: string }[] {
+export function findProcessesUnder(dir: string): { pid: number; command: string }[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
     .flatMap((name) => {
       try {
         const command = readFileSync(`/proc/${name}/cmdline`, "utf8").replaceAll("\0", " ").trim();
         const pid = Number(name);
-        return command.includes(`${dir}/`) && identify(pid) !== undefined ? [{ pid, command }] : [];
+        return command.includes(`${dir}/`) && identifyProcess(pid) !== undefined ? [{ pid, command }] : [];
       } catch {
         return []; // it has just ended
       }
@@ -20,7 +20,7 @@ export function processesIn(dir: string): { pid: number; command: string }[] {
 }
 
 /** A new directory that goes when the test ends. */
-export function temporaryDirectory(): string {
+export function createTestDirectory(): string {
   const dir = mkdtempSync("/tmp/ovn-ic-test-");
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   return dir;

@@ -2,9 +2,9 @@ import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox, SandboxOptions } from "../../src/sandbox/index.ts";
-import { identify, startSandbox } from "../../src/sandbox/index.ts";
+import { identifyProcess, startSandbox } from "../../src/sandbox/index.ts";
 import { findInstallation } from "../../src/sandbox/installation.ts";
-import { processesIn, temporaryDirectory } from "./sandbox-witness.ts";
+import { createTestDirectory, findProcessesUnder } from "./sandbox-witness.ts";
 
 async function start(options: SandboxOptions = {}): Promise<Sandbox> {
   const sandbox = await startSandbox(options);
@@ -43,8 +43,8 @@ test("two AZs with northd and the C controllers: up, and nothing stays after sto
     "ic-sb",
   ]);
   await sandbox.stop();
-  expect(pids.map(identify)).toEqual(pids.map(() => undefined));
-  expect(processesIn(sandbox.dir)).toEqual([]);
+  expect(pids.map(identifyProcess)).toEqual(pids.map(() => undefined));
+  expect(findProcessesUnder(sandbox.dir)).toEqual([]);
   expect(() => readdirSync(sandbox.dir)).toThrow("ENOENT");
 });
 
@@ -70,7 +70,7 @@ test("two sandboxes at the same time know nothing of each other", async () => {
 });
 
 test("the directory of a sandbox is used again after stop; what a user put there stays", async () => {
-  const dir = temporaryDirectory();
+  const dir = createTestDirectory();
   await (await start({ dir, azs: ["az1"], northd: false })).stop();
   expect(readdirSync(dir)).toEqual([]);
   const sandbox = await start({ dir, azs: ["az1"], northd: false });
@@ -87,7 +87,7 @@ test("the directory of a sandbox in use is refused, and its sandbox goes on", as
   );
   await sandbox.run("ovn-nbctl", ["show"], "az1");
   // Both at the same moment: one of them wins.
-  const dir = join(temporaryDirectory(), "new");
+  const dir = join(createTestDirectory(), "new");
   const tries = await Promise.allSettled([1, 2].map(() => start({ dir, azs: ["az1"], northd: false })));
   expect(tries.map((result) => result.status).sort()).toEqual(["fulfilled", "rejected"]);
 });
@@ -114,7 +114,7 @@ test.each([
 );
 
 test("programs and schemas that a sandbox lacks are all named, with the Debian packages that bring them", async () => {
-  const ovnRoot = temporaryDirectory();
+  const ovnRoot = createTestDirectory();
   await expect(startSandbox({ ovnRoot, controllers: new Map([["az1", "c"]]) })).rejects.toThrow(
     new RegExp(
       [
@@ -126,25 +126,25 @@ test("programs and schemas that a sandbox lacks are all named, with the Debian p
 });
 
 test("a start of a sandbox that fails halfway stops what it had started and says why", async () => {
-  const [dir, schemas] = [temporaryDirectory(), temporaryDirectory()];
+  const [dir, schemas] = [createTestDirectory(), createTestDirectory()];
   for (const name of ["ovn-nb", "ovn-ic-nb", "ovn-ic-sb"]) {
     symlinkSync(join(installedSchemas, `${name}.ovsschema`), join(schemas, `${name}.ovsschema`));
   }
   writeFileSync(join(schemas, "ovn-sb.ovsschema"), '{"name": "OVN_Southbound"}');
   await expect(startSandbox({ dir, schemas })).rejects.toThrow(/^az\d\/sb ended.*database schema/s);
-  expect(processesIn(dir)).toEqual([]);
+  expect(findProcessesUnder(dir)).toEqual([]);
   expect(readdirSync(dir)).toEqual([]);
 });
 
 test("a start of a sandbox can be abandoned at any moment", async () => {
   for (const milliseconds of [0, 20, 50, 80, 120]) {
-    const dir = temporaryDirectory();
+    const dir = createTestDirectory();
     const started = startSandbox({ dir, signal: AbortSignal.timeout(milliseconds) });
     await started.then(
       (sandbox) => sandbox.stop(),
       (error: unknown) => expect(error).toMatchObject({ name: "TimeoutError" }),
     );
-    expect(processesIn(dir)).toEqual([]);
+    expect(findProcessesUnder(dir)).toEqual([]);
     expect(readdirSync(dir)).toEqual([]);
   }
 });
@@ -164,7 +164,7 @@ test("many zones of a sandbox at once are started without a warning of leaks", a
 
 test("a server of a sandbox that ends by itself is reported; started again it has its data", async () => {
   const ended: string[] = [];
-  const sandbox = await start({ azs: ["az1"], onUnexpectedEnd: (process) => ended.push(process.name) });
+  const sandbox = await start({ azs: ["az1"], onUnexpectedExit: (process) => ended.push(process.name) });
   await sandbox.run("ovn-nbctl", ["ls-add", "ls1"], "az1");
   const nb = sandbox.processes.get("az1/nb");
   if (nb === undefined) throw new Error("there is no az1/nb");
@@ -188,7 +188,7 @@ test("controllers are started and stopped one by one; a second one of an AZ stan
 });
 
 test("a controller that ends at once fails with its own words", async () => {
-  const script = join(temporaryDirectory(), "ovn-ic.cjs");
+  const script = join(createTestDirectory(), "ovn-ic.cjs");
   writeFileSync(script, 'console.error("called with", process.argv.slice(2).join(" ")); process.exit(1);');
   const sandbox = await start({ azs: ["az1"], northd: false, ovnIc: [process.execPath, script] });
   const { nb, sb } = sandbox.azs.get("az1") ?? {};
@@ -200,7 +200,7 @@ test("a controller that ends at once fails with its own words", async () => {
 const installedSchemas = process.env.OVN_PKGDATADIR ?? "/usr/share/ovn";
 
 test("a sandbox of another installation: a prefix, its programs first on the PATH, but not those that have namesakes here", async () => {
-  const ovnRoot = temporaryDirectory();
+  const ovnRoot = createTestDirectory();
   for (const dir of ["bin", "sbin", "share"]) mkdirSync(join(ovnRoot, dir));
   symlinkSync(installedSchemas, join(ovnRoot, "share/ovn"));
   for (const name of ["ovsdb-tool", "ovn-nbctl", "ovn-sbctl", "ovn-ic-nbctl", "ovn-ic-sbctl"]) {
@@ -216,7 +216,7 @@ test("a sandbox of another installation: a prefix, its programs first on the PAT
 });
 
 test("C's ovn-ic is found where the name is ours, as a script or with Bun, and never taken for what it isn't", () => {
-  const ovnRoot = temporaryDirectory();
+  const ovnRoot = createTestDirectory();
   const theirs = join(ovnRoot, "bin/ovn-ic.distrib");
   const ours = join(ovnRoot, "bin/ovn-ic");
   mkdirSync(join(ovnRoot, "bin"));
@@ -231,14 +231,14 @@ test("C's ovn-ic is found where the name is ours, as a script or with Bun, and n
 });
 
 test("a sandbox of another installation: a system's root directory, programs run by its own loader under their own names", async () => {
-  const ovnRoot = temporaryDirectory();
+  const ovnRoot = createTestDirectory();
   mkdirSync(join(ovnRoot, "etc"));
   symlinkSync("/usr", join(ovnRoot, "usr"));
   const sandbox = await start({ ovnRoot, azs: ["az1"], controllers: new Map([["az1", "c"]]) });
   const nb = sandbox.processes.get("az1/nb");
-  expect(processesIn(sandbox.dir).find(({ pid }) => pid === nb?.pid)?.command).toContain("ld-linux");
+  expect(findProcessesUnder(sandbox.dir).find(({ pid }) => pid === nb?.pid)?.command).toContain("ld-linux");
   expect(await sandbox.run("ovn-nbctl", ["--version"])).toMatch(/^ovn-nbctl \d/);
   expect(await sandbox.run("ovn-ic-sbctl", ["show"])).toBe("availability-zone az1\n");
   await sandbox.stop();
-  expect(processesIn(sandbox.dir)).toEqual([]);
+  expect(findProcessesUnder(sandbox.dir)).toEqual([]);
 });

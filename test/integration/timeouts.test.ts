@@ -1,10 +1,10 @@
 // Each `--timeout` that may be typed is one that timers take.
 import { expect, test } from "vitest";
-import { OURS, runProgram } from "../harness/programs/ic-daemon.ts";
-import { twoQuietZones } from "../harness/zones/zones.ts";
+import { OVN_IC_COMMAND, runProgram } from "../harness/programs/ic-daemon.ts";
+import { startTwoSyncedZones } from "../harness/zones/zones.ts";
 
 test("none, one that is no whole number of milliseconds as a float, and one of months", async () => {
-  const { env } = await twoQuietZones();
+  const { env } = await startTwoSyncedZones();
   const inZone = { ...process.env, ...env, OVN_NB_DB: env.OVN_NB_DB_az1, OVN_SB_DB: env.OVN_SB_DB_az1 };
   for (const line of [
     "az list --timeout=0",
@@ -15,7 +15,7 @@ test("none, one that is no whole number of milliseconds as a float, and one of m
     "sync --timeout=9999999",
     "nbctl --timeout=9999999 ts-list",
   ]) {
-    const { status, stderr } = await runProgram([...OURS, ...line.split(" ")], inZone);
+    const { status, stderr } = await runProgram([...OVN_IC_COMMAND, ...line.split(" ")], inZone);
     expect.soft(stderr, line).not.toMatch(/time|delay/i);
     expect.soft(status, `${line}: ${stderr}`).toBe(line.includes("--dry-run") ? 2 : 0);
   }

@@ -9,14 +9,14 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { icSb } from "../../src/core/schema/ic-sb.ts";
 import { nb } from "../../src/core/schema/nb.ts";
-import { debianWithOvn, INSTALLATION_PATIENCE } from "../harness/programs/debian.ts";
-import { eventually, until } from "../harness/wait.ts";
-import { commands, splitWords } from "../harness/words.ts";
-import { Machine } from "./machine.ts";
+import { ensureDebianOvn, INSTALL_TIMEOUT_MS } from "../harness/programs/debian.ts";
+import { expectEventually, waitUntil } from "../harness/wait.ts";
+import { joinCtlCommands, splitCommandLine } from "../harness/words.ts";
+import { DebianMachine } from "./machine.ts";
 
 const REPOSITORY = join(import.meta.dirname, "../..");
 const PACKAGES = join(REPOSITORY, "dist/packages");
-const OURS = "/usr/lib/ovn-ic-tools/bin/ovn-ic";
+const INSTALLED_OVN_IC = "/usr/lib/ovn-ic-tools/bin/ovn-ic";
 const execute = promisify(execFile);
 
 let directory = "";
@@ -24,7 +24,7 @@ let directory = "";
 const versions = { first: "", second: "" };
 
 /** Builds a package by its script; gives the checksums of all packages. */
-async function build(script: string): Promise<string> {
+async function buildPackage(script: string): Promise<string> {
   // To compress it well would take longer than all else here.
   const env = { ...process.env, DPKG_DEB_COMPRESSOR_LEVEL: "0" };
   await execute(process.execPath, [join(REPOSITORY, "scripts/package", script)], { env });
@@ -35,7 +35,7 @@ beforeAll(async () => {
   directory = mkdtempSync(join(tmpdir(), "debian-"));
   for (const script of ["build", "build:native"]) await execute("npm", ["run", script], { cwd: REPOSITORY });
   rmSync(PACKAGES, { recursive: true, force: true });
-  await build("deb.mjs");
+  await buildPackage("deb.mjs");
   const [name = ""] = readdirSync(PACKAGES).filter((file) => file.endsWith(".deb"));
   versions.first = join(PACKAGES, name);
   versions.second = join(directory, "second.deb");
@@ -44,7 +44,7 @@ beforeAll(async () => {
   await execute("sed", ["-i", "s/^Version: .*/&+later/", join(tree, "DEBIAN/control")]);
   await execute("dpkg-deb", ["-Znone", "--root-owner-group", "--build", tree, versions.second]);
   rmSync(tree, { recursive: true });
-}, INSTALLATION_PATIENCE);
+}, INSTALL_TIMEOUT_MS);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test("lintian has nothing to say", async () => {
@@ -60,15 +60,16 @@ test("has all manual pages, each in its section", async () => {
 });
 
 test("the same sources make the same bytes", async () => {
-  const before = await build("bin.mjs");
+  const before = await buildPackage("bin.mjs");
   expect(before.match(/\S+$/gm)).toHaveLength(3);
-  await build("deb.mjs");
-  expect(await build("bin.mjs")).toBe(before);
+  await buildPackage("deb.mjs");
+  expect(await buildPackage("bin.mjs")).toBe(before);
 });
 
 /** A router of the zone on a transit switch, and a second zone that has told a network of its own. */
-async function addTopology(machine: Machine): Promise<void> {
-  const nbctl = (...lines: string[]) => machine.run("ovn-nbctl", "--timeout=30", ...commands(...lines));
+async function addTopology(machine: DebianMachine): Promise<void> {
+  const nbctl = (...lines: string[]) =>
+    machine.run("ovn-nbctl", "--timeout=30", ...joinCtlCommands(...lines));
   await nbctl("set NB_Global . name=az1 options:ic-route-learn=true options:ic-route-adv=true");
   await machine.run("ovn-ic-nbctl", "ts-add", "ts1");
   await nbctl("wait-until Logical_Switch ts1");
@@ -85,22 +86,24 @@ async function addTopology(machine: Machine): Promise<void> {
 }
 
 /** The other zone tells one more network: whoever controls this one learns it. */
-async function learns(machine: Machine, prefix: string): Promise<void> {
+async function waitForLearnedRoute(machine: DebianMachine, prefix: string): Promise<void> {
   const az2 = await machine.run(
-    ...splitWords("ovn-ic-sbctl --bare --columns=_uuid find Availability_Zone name=az2"),
+    ...splitCommandLine("ovn-ic-sbctl --bare --columns=_uuid find Availability_Zone name=az2"),
   );
   const route = `ip_prefix=${prefix} nexthop=169.254.100.2 origin=connected`;
   await machine.run(
-    ...splitWords(`ovn-ic-sbctl create Route availability_zone=${az2.trim()} transit_switch=ts1 ${route}`),
+    ...splitCommandLine(
+      `ovn-ic-sbctl create Route availability_zone=${az2.trim()} transit_switch=ts1 ${route}`,
+    ),
   );
-  await until(
+  await waitUntil(
     async () => (await machine.run("ovn-nbctl", "lr-route-list", "lr1")).includes(prefix),
     `${prefix} is learned`,
   );
 }
 
 /** Routes that go from now on, learned or advertised: whoever takes over must leave them as they are. */
-async function lostRoutes(machine: Machine): Promise<readonly string[]> {
+async function listDeletedRoutes(machine: DebianMachine): Promise<readonly string[]> {
   const lost: string[] = [];
   const remote = (name: string) => `unix:${machine.path(`/run/ovn/${name}.sock`)}`;
   const north = await OvsdbClient.connect({ remotes: remote("ovnnb_db"), schema: nb });
@@ -119,16 +122,16 @@ async function lostRoutes(machine: Machine): Promise<readonly string[]> {
 }
 
 describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
-  let machine: Machine;
+  let machine: DebianMachine;
   let cVersion = "";
 
   beforeAll(async () => {
-    const { root, version } = await debianWithOvn("debian", suite);
+    const { root, version } = await ensureDebianOvn("debian", suite);
     cVersion = version;
-    machine = await Machine.boot(root, join(directory, `${suite}.log`));
+    machine = await DebianMachine.boot(root, join(directory, `${suite}.log`));
     await addTopology(machine);
-    await learns(machine, "10.0.2.0/24");
-  }, INSTALLATION_PATIENCE);
+    await waitForLearnedRoute(machine, "10.0.2.0/24");
+  }, INSTALL_TIMEOUT_MS);
   afterAll(() => machine?.stop());
 
   const install = async (file: string) => {
@@ -151,46 +154,46 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     expect(await machine.run("dpkg", "--verify", "ovn-common", "ovn-ic")).toBe("");
     expect(await machine.run("dpkg-divert", "--list", "*ovn*")).toBe("");
     const left = await machine.run(
-      ...splitWords("find /usr /etc /var/lib -name '*ovn-ic-tools*' -o -name 'ovn*.distrib*'"),
+      ...splitCommandLine("find /usr /etc /var/lib -name '*ovn-ic-tools*' -o -name 'ovn*.distrib*'"),
     );
     expect(left).toBe("");
-    await eventually(running, "/usr/bin/ovn-ic\n");
+    await expectEventually(running, "/usr/bin/ovn-ic\n");
   });
 
   test("hands the zone over and back, and no route goes meanwhile", async () => {
     expect(await version()).toBe(cVersion);
-    const lost = await lostRoutes(machine);
+    const lost = await listDeletedRoutes(machine);
 
     expect(await machine.run("ovn-ic-tools", "use")).toContain("systemctl restart ovn-ic");
     expect(await version()).toContain("(ovn-ic-tools)");
     await machine.run("systemctl", "restart", "ovn-ic");
-    expect(await running()).toBe(`${OURS}\n`);
+    expect(await running()).toBe(`${INSTALLED_OVN_IC}\n`);
     expect(await machine.run("ovn-ic-tools")).not.toContain("systemctl");
-    await learns(machine, "10.0.3.0/24");
+    await waitForLearnedRoute(machine, "10.0.3.0/24");
 
     await machine.run("ovn-ic-tools", "release");
     expect(await version()).toBe(cVersion);
     await machine.run("systemctl", "restart", "ovn-ic");
     expect(await running()).toBe("/usr/bin/ovn-ic\n");
-    await learns(machine, "10.0.4.0/24");
+    await waitForLearnedRoute(machine, "10.0.4.0/24");
     expect(lost).toEqual([]);
 
     // One that does go is seen.
     const last = await machine.run(
-      ...splitWords("ovn-ic-sbctl --bare --columns=_uuid find Route ip_prefix=10.0.4.0/24"),
+      ...splitCommandLine("ovn-ic-sbctl --bare --columns=_uuid find Route ip_prefix=10.0.4.0/24"),
     );
     await machine.run("ovn-ic-sbctl", "destroy", "Route", last.trim());
-    await until(() => lost.length === 2, "both rows of the route are gone");
+    await waitUntil(() => lost.length === 2, "both rows of the route are gone");
   });
 
   test("an upgrade restarts the controller, and removal gives the zone back", async () => {
     await machine.run("ovn-ic-tools", "use");
     await machine.run("ovn-ic-tools", "restart");
-    const lost = await lostRoutes(machine);
+    const lost = await listDeletedRoutes(machine);
     const before = await machine.run("cat", "/run/ovn/ovn-ic.pid");
     await install(versions.second);
     expect(await machine.run("cat", "/run/ovn/ovn-ic.pid")).not.toBe(before);
-    expect(await running()).toBe(`${OURS}\n`);
+    expect(await running()).toBe(`${INSTALLED_OVN_IC}\n`);
     await machine.run("dpkg", "--remove", "ovn-ic-tools");
     expect(await running()).toBe("/usr/bin/ovn-ic\n");
     expect(lost).toEqual([]);
@@ -199,11 +202,11 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
   test("has a unit of its own, which takes turns with that of OVN", async () => {
     const active = () => machine.run("sh", "-c", "systemctl is-active ovn-ic ovn-ic-tools || true");
     expect(await active()).toBe("active\ninactive\n");
-    const lost = await lostRoutes(machine);
+    const lost = await listDeletedRoutes(machine);
     await machine.run("systemctl", "start", "ovn-ic-tools");
     expect(await active()).toBe("inactive\nactive\n");
-    expect(await running()).toBe(`${OURS}\n`);
-    await learns(machine, "10.0.5.0/24");
+    expect(await running()).toBe(`${INSTALLED_OVN_IC}\n`);
+    await waitForLearnedRoute(machine, "10.0.5.0/24");
     await machine.run("systemctl", "start", "ovn-ic");
     expect(await active()).toBe("active\ninactive\n");
     expect(lost).toEqual([]);

@@ -4,19 +4,19 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Daemon, run } from "../harness/programs/process.ts";
-import { until } from "../harness/wait.ts";
+import { ChildDaemon, runOrThrow } from "../harness/programs/process.ts";
+import { waitUntil } from "../harness/wait.ts";
 
 /** systemd doesn't know when databases answer. */
 const READY =
   "systemctl is-active multi-user.target && ovn-nbctl show && ovn-sbctl show && ovn-ic-nbctl show && ovn-ic-sbctl show";
 
-export class Machine {
-  readonly #container: Daemon;
+export class DebianMachine {
+  readonly #container: ChildDaemon;
   /** The process that is number 1 within. */
   readonly #init: number;
 
-  private constructor(container: Daemon, init: number) {
+  private constructor(container: ChildDaemon, init: number) {
     this.#container = container;
     this.#init = init;
   }
@@ -25,8 +25,8 @@ export class Machine {
    * @param root of an installation; nothing is written there
    * @param log where the machine's console goes
    */
-  static async boot(root: string, log: string): Promise<Machine> {
-    const container = new Daemon(
+  static async boot(root: string, log: string): Promise<DebianMachine> {
+    const container = new ChildDaemon(
       [
         "systemd-nspawn",
         `--directory=${root}`,
@@ -43,18 +43,18 @@ export class Machine {
       // What Debian sid needs, and bookworm can do with.
       { env: { ...process.env, SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: "1" } },
     );
-    let machine = new Machine(container, 0);
+    let machine = new DebianMachine(container, 0);
     const isUp = async () => {
       if (!container.running) throw new Error(`the machine doesn't start: ${readFileSync(log, "utf8")}`);
       // The first of its children only makes the machine.
       const children = readFileSync(`/proc/${container.pid}/task/${container.pid}/children`, "utf8");
-      machine = new Machine(container, Number.parseInt(children, 10));
+      machine = new DebianMachine(container, Number.parseInt(children, 10));
       return machine.run("sh", "-c", READY).then(
         () => true,
         () => false,
       );
     };
-    await until(isUp, "the machine is up");
+    await waitUntil(isUp, "the machine is up");
     // Packages that are installed while the machine is made must not start services; from now on they may.
     await machine.run("rm", "-f", "/usr/sbin/policy-rc.d");
     return machine;
@@ -62,7 +62,7 @@ export class Machine {
 
   /** Runs a command as root; gives what it prints. */
   run(...command: readonly string[]): Promise<string> {
-    return run([
+    return runOrThrow([
       "nsenter",
       `--target=${this.#init}`,
       "--all",

@@ -8,29 +8,32 @@ import type { ChangeSet } from "./replica/changes.ts";
 import type { SessionState } from "./session/types.ts";
 import type { CommitStatus, SentTransaction } from "./txn/commit-host.ts";
 
-interface Origin {
+interface MessageOrigin {
   readonly database: string;
   /** The server that is connected, or was tried last. */
   readonly remote: string | null;
 }
 
 /** A message of the channel `ovsdb:transact`: a transaction that was sent, when it has ended. */
-export type TransactMessage = Origin & SentTransaction;
+export type TransactMessage = MessageOrigin & SentTransaction;
 
 /** A message of the channel `ovsdb:update`: a batch that a replica has applied. */
-export type UpdateMessage = Origin & { readonly changes: ChangeSet };
+export type UpdateMessage = MessageOrigin & { readonly changes: ChangeSet };
 
 /** A message of the channel `ovsdb:state`: the state that a session has now, and why it is not up. */
-export type StateMessage = Origin & { readonly state: SessionState; readonly error: OvsdbError | null };
+export type StateMessage = MessageOrigin & {
+  readonly state: SessionState;
+  readonly error: OvsdbError | null;
+};
 
 /**
  * A message of the channel `ovsdb:lacking`, once for each connection to such a server: what the program
- * describes and the server lacks (`OvsdbClient.lacking`).
+ * describes and the server lacks (`OvsdbClient.recordSchemaMismatch`).
  */
-export type LackingMessage = Origin & { readonly lacking: readonly string[] };
+export type SchemaMismatchMessage = MessageOrigin & { readonly lacking: readonly string[] };
 
 /** What a client has done so far, and holds now. */
-export interface ClientStats extends Origin {
+export interface ClientStats extends MessageOrigin {
   readonly state: SessionState;
   /** How often a server could be used. */
   readonly connections: number;
@@ -43,43 +46,43 @@ export interface ClientStats extends Origin {
   readonly rows: Readonly<Record<string, number>>;
 }
 
-const transactions = channel("ovsdb:transact");
-const updates = channel("ovsdb:update");
-const states = channel("ovsdb:state");
-const lacks = channel("ovsdb:lacking");
+const transactChannel = channel("ovsdb:transact");
+const updateChannel = channel("ovsdb:update");
+const stateChannel = channel("ovsdb:state");
+const schemaMismatchChannel = channel("ovsdb:lacking");
 
-export class Activity {
-  readonly #origin: () => Origin;
+export class ClientDiagnostics {
+  readonly #origin: () => MessageOrigin;
   readonly #transactions = { unchanged: 0, committed: 0, tryAgain: 0, notLocked: 0, error: 0, unknown: 0 };
   #connections = 0;
   #batches = 0;
   #changes = 0;
 
-  constructor(origin: () => Origin) {
+  constructor(origin: () => MessageOrigin) {
     this.#origin = origin;
   }
 
-  connected(): void {
+  recordConnection(): void {
     this.#connections++;
   }
 
-  transacted(transaction: SentTransaction): void {
+  recordTransaction(transaction: SentTransaction): void {
     this.#transactions[transaction.status]++;
-    if (transactions.hasSubscribers) transactions.publish({ ...this.#origin(), ...transaction });
+    if (transactChannel.hasSubscribers) transactChannel.publish({ ...this.#origin(), ...transaction });
   }
 
-  updated(changes: ChangeSet): void {
+  recordUpdate(changes: ChangeSet): void {
     this.#batches++;
     this.#changes += changes.length;
-    if (updates.hasSubscribers) updates.publish({ ...this.#origin(), changes });
+    if (updateChannel.hasSubscribers) updateChannel.publish({ ...this.#origin(), changes });
   }
 
-  stateChanged(state: SessionState, error: OvsdbError | null): void {
-    if (states.hasSubscribers) states.publish({ ...this.#origin(), state, error });
+  recordStateChange(state: SessionState, error: OvsdbError | null): void {
+    if (stateChannel.hasSubscribers) stateChannel.publish({ ...this.#origin(), state, error });
   }
 
-  lacking(lacking: readonly string[]): void {
-    if (lacks.hasSubscribers) lacks.publish({ ...this.#origin(), lacking });
+  recordSchemaMismatch(lacking: readonly string[]): void {
+    if (schemaMismatchChannel.hasSubscribers) schemaMismatchChannel.publish({ ...this.#origin(), lacking });
   }
 
   /** @param tables the tables of all replicas */

@@ -7,14 +7,14 @@
  */
 
 import type { ClientStats } from "./activity.ts";
-import { Activity } from "./activity.ts";
+import { ClientDiagnostics } from "./activity.ts";
 import type { OvsdbError } from "./errors.ts";
 import { asOvsdbError, ConnectionError, ProtocolError, SchemaError } from "./errors.ts";
 import type { Connection } from "./jsonrpc/connection.ts";
 import type { JsonValue } from "./jsonrpc/json.ts";
-import type { Feed } from "./relays/relays.ts";
-import { Relays } from "./relays/relays.ts";
-import { asDescribed, Layout, lackingOf } from "./replica/layout.ts";
+import type { ReplicationSource } from "./relays/relays.ts";
+import { RelayManager } from "./relays/relays.ts";
+import { findMissingFromServer, RowLayout, withClientColumnTypes } from "./replica/layout.ts";
 import type { ReplicaHost, ReplicaLink, ReplicaOptions, TableRequests } from "./replica/types.ts";
 import type { Uuid } from "./schema/atom.ts";
 import type { ColumnName, Row, TableName } from "./schema/infer.ts";
@@ -23,14 +23,14 @@ import { parseConstantSchema, parseSchema } from "./schema/schema.ts";
 import type { Lock } from "./session/locks.ts";
 import { Session } from "./session/session.ts";
 import type { Log, SessionOptions, SessionParticipant } from "./session/types.ts";
-import { now } from "./support/clock.ts";
+import { monotonicNow } from "./support/clock.ts";
 import type { WaitOptions } from "./support/wait.ts";
-import { rest, waitFor } from "./support/wait.ts";
+import { waitFor, withRemainingTimeout } from "./support/wait.ts";
 import { formatRemote, parseRemotes } from "./transport/remote.ts";
 import { commit } from "./txn/commit.ts";
 import type { TransactionLink } from "./txn/replica.ts";
 import { Replica } from "./txn/replica.ts";
-import { selectedRows, selectOperation, uuidOf } from "./txn/select.ts";
+import { buildSelectOperation, parseRowUuid, parseSelectReply } from "./txn/select.ts";
 import { Transaction } from "./txn/transaction.ts";
 import type { Condition } from "./wire/condition.ts";
 import { encodeCondition } from "./wire/condition.ts";
@@ -77,33 +77,36 @@ export interface SelectOptions<C extends string> extends WaitOptions {
 export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   readonly database: string;
   readonly session: Session;
-  readonly #described: DatabaseSchema | null;
+  readonly #clientSchema: DatabaseSchema | null;
   readonly #log: Log;
   readonly #replicas = new Set<ReplicaLink>();
   readonly #readyListeners = new Set<() => void>();
   /** Tables as transactions write to them, made when they are first needed. */
-  readonly #writable = new Map<string, TableSchema>();
-  readonly #activity = new Activity(() => ({ database: this.database, remote: this.session.remote }));
+  readonly #writableTables = new Map<string, TableSchema>();
+  readonly #diagnostics = new ClientDiagnostics(() => ({
+    database: this.database,
+    remote: this.session.remote,
+  }));
   /** With `readFrom`: whose replicas are ours, and what keeps them up to date. */
-  #reader: { readonly client: OvsdbClient<S>; readonly relays: Relays } | null = null;
+  #relayReader: { readonly client: OvsdbClient<S>; readonly relays: RelayManager } | null = null;
   /** Whether replicas may follow the server: it may be a relay that is behind. */
-  #admitted = true;
+  #replicationEnabled = true;
   #connection: Connection | null = null;
-  #schema: DatabaseSchema | null = null;
-  #lacking: readonly string[] = [];
-  #current = false;
-  #end: OvsdbError | null = null;
+  #serverSchema: DatabaseSchema | null = null;
+  #missingFromServer: readonly string[] = [];
+  #ready = false;
+  #closeError: OvsdbError | null = null;
 
   constructor(options: ClientOptions<S>) {
-    this.#described = options.schema === undefined ? null : parseConstantSchema(options.schema);
+    this.#clientSchema = options.schema === undefined ? null : parseConstantSchema(options.schema);
     this.#log = options.log ?? (() => undefined);
-    this.database = options.database ?? this.#described?.name ?? "";
+    this.database = options.database ?? this.#clientSchema?.name ?? "";
     const { schema: _schema, readFrom, ...sessionOptions } = options;
     this.session = new Session({ ...sessionOptions, database: this.database });
-    this.session.attach(this.#participant());
-    this.session.onStateChange((state) => this.#activity.stateChanged(state, this.session.lastError));
-    void this.session.closed.then(() => this.#ended());
-    if (readFrom !== undefined) this.#readFrom(readFrom, options);
+    this.session.attach(this.#createParticipant());
+    this.session.onStateChange((state) => this.#diagnostics.recordStateChange(state, this.session.lastError));
+    void this.session.closed.then(() => this.#onSessionClosed());
+    if (readFrom !== undefined) this.#setUpRelayReader(readFrom, options);
   }
 
   /**
@@ -133,12 +136,12 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    */
   start(): void {
     this.session.start();
-    this.#reader?.client.start();
+    this.#relayReader?.client.start();
   }
 
   /** Whether requests can be made now. */
   get connected(): boolean {
-    return this.#current;
+    return this.#ready;
   }
 
   /**
@@ -149,14 +152,14 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * @example await client.ready({ timeout: 5000 });
    */
   async ready(options: WaitOptions = {}): Promise<void> {
-    await this.#readyConnection(options);
+    await this.#waitForConnection(options);
   }
 
   /** The schema that the server has. @throws ConnectionError before the first connection. */
   get serverSchema(): DatabaseSchema {
-    if (this.#schema === null)
+    if (this.#serverSchema === null)
       throw new ConnectionError(`database ${this.database}: the server's schema is not known yet`);
-    return this.#schema;
+    return this.#serverSchema;
   }
 
   /**
@@ -165,7 +168,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * @example client.has("Transit_Router") // with OVN 25.09 and later
    */
   has<T extends TableName<S>>(table: T, column?: ColumnName<S, T>): boolean {
-    const known = this.#schema?.tables.get(table);
+    const known = this.#serverSchema?.tables.get(table);
     return known !== undefined && (column === undefined || known.columns.has(column));
   }
 
@@ -176,8 +179,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    *
    * @example if (client.lacking.length > 0) console.warn(`upgrade the database: it lacks ${client.lacking.join(", ")}`);
    */
-  get lacking(): readonly string[] {
-    return this.#lacking;
+  get missingFromServer(): readonly string[] {
+    return this.#missingFromServer;
   }
 
   /**
@@ -189,25 +192,25 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * @example client.replica({ Gateway: {}, Route: { columns: ["ip_prefix"], where: [["transit_switch", "==", "ts1"]] } })
    */
   replica(tables: TableRequests<S>, options: ReplicaOptions = {}): Replica<S> {
-    const client = this.#reader?.client ?? this;
+    const client = this.#relayReader?.client ?? this;
     const replica = new Replica<S>(
-      client.#replicaHost(this.#activity),
-      this.#transactionLink(),
+      client.#createReplicaHost(this.#diagnostics),
+      this.#createTransactionLink(),
       tables,
       options,
     );
-    client.#add(replica);
+    client.#addReplica(replica);
     return replica;
   }
 
-  #add(replica: ReplicaLink): void {
-    if (this.#end !== null) {
-      replica.end(this.#end);
+  #addReplica(replica: ReplicaLink): void {
+    if (this.#closeError !== null) {
+      replica.end(this.#closeError);
       return;
     }
     this.#replicas.add(replica);
-    if (this.#current && this.#admitted && this.#connection !== null && this.#schema !== null)
-      replica.up(this.#connection, this.#schema);
+    if (this.#ready && this.#replicationEnabled && this.#connection !== null && this.#serverSchema !== null)
+      replica.up(this.#connection, this.#serverSchema);
   }
 
   /**
@@ -218,8 +221,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    */
   async sync(options: WaitOptions = {}): Promise<void> {
     // A server sends changes before the answer to what was asked after them.
-    if (this.#reader === null) await this.session.request("echo", [], options);
-    else await this.#reader.relays.caughtUp(options);
+    if (this.#relayReader === null) await this.session.request("echo", [], options);
+    else await this.#relayReader.relays.waitForCatchUp(options);
   }
 
   /**
@@ -230,7 +233,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    */
   setProbeInterval(milliseconds: number): void {
     this.session.setProbeInterval(milliseconds);
-    this.#reader?.relays.setProbeInterval(milliseconds);
+    this.#relayReader?.relays.setProbeInterval(milliseconds);
   }
 
   /**
@@ -238,13 +241,13 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    *
    * @example client.feedSession.onStateChange((state) => console.log(client.feedSession.remote, state));
    */
-  get feedSession(): Session {
-    return (this.#reader?.client ?? this).session;
+  get replicationSession(): Session {
+    return (this.#relayReader?.client ?? this).session;
   }
 
   /** With `readFrom`: who feeds the replicas now. Otherwise null: whom `session` is connected to. */
-  get feed(): Feed | null {
-    return this.#reader?.relays.feed ?? null;
+  get replicationSource(): ReplicationSource | null {
+    return this.#relayReader?.relays.replicationSource ?? null;
   }
 
   /**
@@ -254,16 +257,16 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * @example const txn = client.transaction(); txn.insert("Transit_Switch", { name: "ts1" }); await txn.commit();
    */
   transaction(): Transaction<S> {
-    const link = this.#transactionLink();
-    const noteArrivals = () => ({ end: () => undefined, rowsBefore: () => new Set<Uuid>() });
+    const link = this.#createTransactionLink();
+    const trackInserts = () => ({ end: () => undefined, rowsBefore: () => new Set<Uuid>() });
     return new Transaction<S>({
       table: link.table,
       rowSchema: link.rowSchema,
-      commit: (...work) => commit({ ...link, noteArrivals }, ...work),
+      commit: (...work) => commit({ ...link, trackInserts }, ...work),
       row: () => undefined,
       rows: () => [],
       find: () => [],
-      sees: () => false,
+      isMonitored: () => false,
     });
   }
 
@@ -279,16 +282,16 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     table: T,
     options: SelectOptions<ColumnName<S, T>> = {},
   ): Promise<Row<S, T>[]> {
-    return this.#read(options, async (connection, left) => {
+    return this.#readWithRetry(options, async (connection, remaining) => {
       const server = this.serverSchema.tables.get(table);
       if (server === undefined) return [];
-      const layout = new Layout(this.#described?.tables.get(table) ?? server, server, options.columns);
+      const layout = new RowLayout(this.#clientSchema?.tables.get(table) ?? server, server, options.columns);
       const where = (options.where ?? []).map((condition) =>
         encodeCondition(condition, table, server.columns),
       );
-      const select = selectOperation(table, where, layout.monitored);
-      const reply = await connection.request("transact", [this.database, select], left);
-      const rows = selectedRows(reply, select).map((row) => layout.decode(uuidOf(row), row));
+      const select = buildSelectOperation(table, where, layout.monitored);
+      const reply = await connection.request("transact", [this.database, select], remaining);
+      const rows = parseSelectReply(reply, select).map((row) => layout.decode(parseRowUuid(row), row));
       // The layout gave the rows the columns of the table's description, which is what Row<S, T> says.
       return rows as unknown as Row<S, T>[];
     });
@@ -305,8 +308,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * @example console.log(client.stats().transactions.committed);
    */
   stats(): ClientStats {
-    const replicas = (this.#reader?.client ?? this).#replicas;
-    return this.#activity.stats(
+    const replicas = (this.#relayReader?.client ?? this).#replicas;
+    return this.#diagnostics.stats(
       this.session.state,
       [...replicas].flatMap(({ tables }) => [...tables]),
     );
@@ -319,8 +322,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
    * @example await client.close();
    */
   async close(): Promise<void> {
-    await Promise.all([this.session.close(), this.#reader?.client.close()]);
-    this.#ended();
+    await Promise.all([this.session.close(), this.#relayReader?.client.close()]);
+    this.#onSessionClosed();
   }
 
   /** `await using` closes the client at the end of the block. */
@@ -328,149 +331,153 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     return this.close();
   }
 
-  #readFrom(remotes: string | readonly string[], options: ClientOptions<S>): void {
+  #setUpRelayReader(remotes: string | readonly string[], options: ClientOptions<S>): void {
     const relays = parseRemotes(remotes).map(formatRemote);
     const { readFrom: _readFrom, ...rest } = options;
     const onRelays = { ...rest, remotes: relays, relays: true };
     const client = new OvsdbClient<S>({ ...onRelays, retry: true });
-    client.#admitted = false;
-    this.#reader = {
+    client.#replicationEnabled = false;
+    this.#relayReader = {
       client,
-      relays: new Relays({
+      relays: new RelayManager({
         relays,
         source: parseRemotes(options.remotes).map(formatRemote),
         timing: options,
-        to: this.session,
-        from: client.session,
-        probe: () => new Session({ ...onRelays, database: this.database, retry: false }),
+        writeSession: this.session,
+        readSession: client.session,
+        createProbeSession: () => new Session({ ...onRelays, database: this.database, retry: false }),
         ready: () => {
-          const [from, to] = [client.#schema, this.#schema];
-          return this.#current && client.#current && from !== null && to !== null ? { from, to } : null;
+          const [from, to] = [client.#serverSchema, this.#serverSchema];
+          return this.#ready && client.#ready && from !== null && to !== null ? { from, to } : null;
         },
-        awaits: (what) => [...client.#replicas].some(({ outstanding }) => outstanding === what),
-        admit: (admitted) => client.#admit(admitted),
+        isAwaiting: (what) => [...client.#replicas].some(({ outstanding }) => outstanding === what),
+        setReplicationEnabled: (enabled) => client.#setReplicationEnabled(enabled),
       }),
     };
-    this.#readyListeners.add(() => this.#reader?.relays.look());
-    client.#readyListeners.add(() => this.#reader?.relays.look());
+    this.#readyListeners.add(() => this.#relayReader?.relays.update());
+    client.#readyListeners.add(() => this.#relayReader?.relays.update());
     void this.session.closed.then(() => client.close());
   }
 
-  #admit(admitted: boolean): void {
-    if (this.#admitted === admitted) return;
-    this.#admitted = admitted;
-    if (!this.#current || this.#connection === null || this.#schema === null) return;
+  #setReplicationEnabled(enabled: boolean): void {
+    if (this.#replicationEnabled === enabled) return;
+    this.#replicationEnabled = enabled;
+    if (!this.#ready || this.#connection === null || this.#serverSchema === null) return;
     for (const replica of [...this.#replicas]) {
-      if (admitted) replica.up(this.#connection, this.#schema);
+      if (enabled) replica.up(this.#connection, this.#serverSchema);
       else replica.suspend();
     }
   }
 
-  #participant(): SessionParticipant {
+  #createParticipant(): SessionParticipant {
     return {
       up: (connection) => {
         this.#connection = connection;
-        const learn = (reply: JsonValue) => this.#learned(connection, reply);
+        const onSchemaReply = (reply: JsonValue) => this.#onSchemaReply(connection, reply);
         // What is refused or can't be understood ends this connection; the next one tries again.
-        connection.request("get_schema", [this.database], { onResult: learn }).catch((error: unknown) => {
-          if (this.#connection === connection) this.session.forceReconnect(asOvsdbError(error).message);
-        });
+        connection
+          .request("get_schema", [this.database], { onResult: onSchemaReply })
+          .catch((error: unknown) => {
+            if (this.#connection === connection) this.session.forceReconnect(asOvsdbError(error).message);
+          });
       },
       down: () => {
         this.#connection = null;
-        if (!this.#current) return;
-        this.#current = false;
-        if (this.#admitted) for (const replica of [...this.#replicas]) replica.down();
+        if (!this.#ready) return;
+        this.#ready = false;
+        if (this.#replicationEnabled) for (const replica of [...this.#replicas]) replica.down();
       },
       notification: (method, params) => {
-        if (!this.#current) return;
+        if (!this.#ready) return;
         for (const replica of this.#replicas) replica.notification(method, params);
       },
     };
   }
 
-  #learned(connection: Connection, reply: JsonValue): void {
+  #onSchemaReply(connection: Connection, reply: JsonValue): void {
     if (this.#connection !== connection) return;
     const schema = parseSchema(reply);
-    this.#schema = schema;
-    this.#writable.clear();
-    this.#lacking = this.#described === null ? [] : lackingOf(this.#described, schema);
-    if (this.#lacking.length > 0) {
+    this.#serverSchema = schema;
+    this.#writableTables.clear();
+    this.#missingFromServer =
+      this.#clientSchema === null ? [] : findMissingFromServer(this.#clientSchema, schema);
+    if (this.#missingFromServer.length > 0) {
       const where = `${this.session.remote}: database ${this.database} (version ${schema.version})`;
       // No warning: who can do with older servers would have it for good.
-      this.#log("info", "ovsdb_cs", `${where} lacks ${this.#lacking.join(", ")}`);
-      this.#activity.lacking(this.#lacking);
+      this.#log("info", "ovsdb_cs", `${where} lacks ${this.#missingFromServer.join(", ")}`);
+      this.#diagnostics.recordSchemaMismatch(this.#missingFromServer);
     }
-    this.#current = true;
-    this.#activity.connected();
-    if (this.#admitted) for (const replica of [...this.#replicas]) replica.up(connection, schema);
-    this.#noteUse();
+    this.#ready = true;
+    this.#diagnostics.recordConnection();
+    if (this.#replicationEnabled) for (const replica of [...this.#replicas]) replica.up(connection, schema);
+    this.#markInUseIfSynced();
     for (const listener of [...this.#readyListeners]) listener();
   }
 
   /** A connection is in use once all that was asked for at its beginning is there. */
-  #noteUse(): void {
-    if (this.#current && [...this.#replicas].every(({ complete }) => complete)) this.session.inUse();
+  #markInUseIfSynced(): void {
+    if (this.#ready && [...this.#replicas].every(({ complete }) => complete)) this.session.inUse();
   }
 
-  #transactionLink(): TransactionLink {
+  #createTransactionLink(): TransactionLink {
     return {
       database: this.database,
-      connection: () => (this.#current ? this.#connection : null),
-      closed: () => this.#end,
-      read: (options, request) => this.#read(options, request),
-      table: (name) => this.#writableTable(name),
-      rowSchema: (name) => this.#described?.tables.get(name) ?? this.#writableTable(name),
-      ended: (transaction) => this.#activity.transacted(transaction),
-      ...(this.#reader === null ? {} : { committed: (options) => this.sync(options) }),
+      connection: () => (this.#ready ? this.#connection : null),
+      closed: () => this.#closeError,
+      read: (options, request) => this.#readWithRetry(options, request),
+      table: (name) => this.#getWritableTable(name),
+      rowSchema: (name) => this.#clientSchema?.tables.get(name) ?? this.#getWritableTable(name),
+      ended: (transaction) => this.#diagnostics.recordTransaction(transaction),
+      ...(this.#relayReader === null ? {} : { committed: (options) => this.sync(options) }),
     };
   }
 
-  #writableTable(name: string): TableSchema {
-    const known = this.#writable.get(name);
+  #getWritableTable(name: string): TableSchema {
+    const known = this.#writableTables.get(name);
     if (known !== undefined) return known;
     const { name: database, version, tables } = this.serverSchema;
     const server = tables.get(name);
     if (server === undefined)
       throw new SchemaError(`database ${database} of the server (version ${version}) has no table ${name}`);
-    const table = asDescribed(server, this.#described?.tables.get(name));
-    this.#writable.set(name, table);
+    const table = withClientColumnTypes(server, this.#clientSchema?.tables.get(name));
+    this.#writableTables.set(name, table);
     return table;
   }
 
-  /** @param activity where it is counted what replicas do */
-  #replicaHost(activity: Activity): ReplicaHost {
+  /** @param diagnostics where it is counted what replicas do */
+  #createReplicaHost(diagnostics: ClientDiagnostics): ReplicaHost {
     return {
       database: this.database,
       remote: () => this.session.remote,
-      describedTable: (table): TableSchema | undefined => this.#described?.tables.get(table),
-      refuse: (error) => this.session.forceReconnect(error.message),
-      loaded: () => this.#noteUse(),
-      updated: (changes) => activity.updated(changes),
+      describedTable: (table): TableSchema | undefined => this.#clientSchema?.tables.get(table),
+      reconnect: (error) => this.session.forceReconnect(error.message),
+      loaded: () => this.#markInUseIfSynced(),
+      updated: (changes) => diagnostics.recordUpdate(changes),
       detach: (replica) => this.#replicas.delete(replica),
     };
   }
 
-  async #readyConnection(options: WaitOptions): Promise<Connection> {
-    const began = now();
+  async #waitForConnection(options: WaitOptions): Promise<Connection> {
+    const startedAt = monotonicNow();
     for (;;) {
-      await this.session.whenUp(rest(options, began));
-      if (this.#current && this.#connection !== null) return this.#connection;
+      await this.session.whenUp(withRemainingTimeout(options, startedAt));
+      if (this.#ready && this.#connection !== null) return this.#connection;
       // Unless the session went down again before this could go on.
-      if (this.session.connected) await this.#nextReady(rest(options, began));
+      if (this.session.connected)
+        await this.#waitForSchemaOrStateChange(withRemainingTimeout(options, startedAt));
     }
   }
 
   /** A read changes nothing, so one that a lost connection cut off is simply made again on the next. */
-  async #read<R>(
+  async #readWithRetry<R>(
     options: WaitOptions,
-    request: (connection: Connection, left: WaitOptions) => Promise<R>,
+    request: (connection: Connection, remaining: WaitOptions) => Promise<R>,
   ): Promise<R> {
-    const began = now();
+    const startedAt = monotonicNow();
     for (;;) {
-      const connection = await this.#readyConnection(rest(options, began));
+      const connection = await this.#waitForConnection(withRemainingTimeout(options, startedAt));
       try {
-        return await request(connection, rest(options, began));
+        return await request(connection, withRemainingTimeout(options, startedAt));
       } catch (error) {
         // Who answers nonsense can't be talked to; on another connection it may be another one.
         if (error instanceof ProtocolError) connection.close(error);
@@ -481,7 +488,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /** Resolves when a schema was learned, or the session has changed its state meanwhile. */
-  #nextReady(options: WaitOptions): Promise<void> {
+  #waitForSchemaOrStateChange(options: WaitOptions): Promise<void> {
     const { remote } = this.session;
     return waitFor<void>(options, {
       listen: (resolve) => {
@@ -492,16 +499,16 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
           this.#readyListeners.delete(resolve);
         };
       },
-      late: () => `database ${this.database}: the server at ${remote} does not tell its schema`,
+      timeoutMessage: () => `database ${this.database}: the server at ${remote} does not tell its schema`,
     });
   }
 
-  #ended(): void {
-    if (this.#end !== null) return;
-    this.#end =
+  #onSessionClosed(): void {
+    if (this.#closeError !== null) return;
+    this.#closeError =
       this.session.lastError ?? new ConnectionError(`database ${this.database}: the client is closed`);
-    this.#current = false;
-    for (const replica of [...this.#replicas]) replica.end(this.#end);
+    this.#ready = false;
+    for (const replica of [...this.#replicas]) replica.end(this.#closeError);
     this.#replicas.clear();
   }
 }

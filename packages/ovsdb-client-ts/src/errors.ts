@@ -30,19 +30,19 @@ export interface ConnectionErrorOptions extends OvsdbErrorOptions {
 }
 
 /** Longest text of an error: more than a person reads, and no more than a log should hold. */
-const LONGEST = 2000;
+const MAX_MESSAGE_LENGTH = 2000;
 
 /**
  * What a peer has said may be of any length, and hold anything: as one line that does no harm in a terminal.
  */
-function oneLine(text: string): string {
-  const short = text.length > LONGEST ? `${text.slice(0, LONGEST / 2)}…` : text;
+function sanitizeMessage(text: string): string {
+  const short = text.length > MAX_MESSAGE_LENGTH ? `${text.slice(0, MAX_MESSAGE_LENGTH / 2)}…` : text;
   // biome-ignore lint/suspicious/noControlCharactersInRegex: it is these that are looked for
-  const line = short.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g, escaped);
-  return line.length > LONGEST ? `${line.slice(0, LONGEST - 1)}…` : line;
+  const line = short.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g, escapeControlCharacter);
+  return line.length > MAX_MESSAGE_LENGTH ? `${line.slice(0, MAX_MESSAGE_LENGTH - 1)}…` : line;
 }
 
-function escaped(character: string): string {
+function escapeControlCharacter(character: string): string {
   return character === "\n" ? "\\n" : `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
@@ -55,9 +55,9 @@ export class ConnectionError extends OvsdbError {
   readonly reason: string;
 
   constructor(message: string, options: ConnectionErrorOptions = {}) {
-    super("connection", oneLine(message), options);
+    super("connection", sanitizeMessage(message), options);
     this.remote = options.remote ?? null;
-    this.reason = oneLine(options.reason ?? message);
+    this.reason = sanitizeMessage(options.reason ?? message);
   }
 }
 
@@ -76,11 +76,11 @@ export class ProtocolError extends OvsdbError {
   constructor(reason: string, options: ProtocolErrorOptions = {}) {
     super(
       "protocol",
-      oneLine(options.remote === undefined ? reason : `${options.remote}: ${reason}`),
+      sanitizeMessage(options.remote === undefined ? reason : `${options.remote}: ${reason}`),
       options,
     );
     this.remote = options.remote ?? null;
-    this.reason = oneLine(reason);
+    this.reason = sanitizeMessage(reason);
   }
 }
 
@@ -96,14 +96,14 @@ export class SchemaError extends OvsdbError {
  * The connection itself was in order, so for it the C programs print no reason at all; `reason` is for people
  * all the same.
  *
- * @example if (error instanceof UnfitServerError) console.error(`${error.remote} won't do: ${error.reason}`);
+ * @example if (error instanceof UnsuitableServerError) console.error(`${error.remote} won't do: ${error.reason}`);
  */
-export class UnfitServerError extends ConnectionError {}
+export class UnsuitableServerError extends ConnectionError {}
 
 /** Something was not done within the time that the caller allowed. */
 export class TimeoutError extends OvsdbError {
   constructor(message: string, options: OvsdbErrorOptions = {}) {
-    super("timeout", oneLine(message), options);
+    super("timeout", sanitizeMessage(message), options);
   }
 }
 
@@ -122,12 +122,16 @@ export class RequestError extends OvsdbError implements ServerError {
   readonly error: string;
   readonly details: string | null;
 
-  constructor(method: string, answer: ServerError, options: OvsdbErrorOptions & { remote?: string } = {}) {
+  constructor(
+    method: string,
+    serverError: ServerError,
+    options: OvsdbErrorOptions & { remote?: string } = {},
+  ) {
     const remote = options.remote === undefined ? "" : `${options.remote}: `;
-    super("request", oneLine(`${remote}${method}: ${formatServerError(answer)}`), options);
+    super("request", sanitizeMessage(`${remote}${method}: ${formatServerError(serverError)}`), options);
     this.method = method;
-    this.error = answer.error;
-    this.details = answer.details;
+    this.error = serverError.error;
+    this.details = serverError.details;
   }
 }
 
@@ -153,7 +157,7 @@ export class TransactionError extends OvsdbError implements ServerError {
   /**
    * The server's whole `<error>` object as it came, with members such as "syntax" that not every error has.
    */
-  readonly answer: unknown;
+  readonly rawError: unknown;
 
   constructor(
     answer: ServerError,
@@ -161,12 +165,16 @@ export class TransactionError extends OvsdbError implements ServerError {
     options: OvsdbErrorOptions & { answer?: unknown } = {},
   ) {
     const where = at === null ? "at commit" : `in operation ${at.index}`;
-    super("transaction", oneLine(`transaction refused ${where}: ${formatServerError(answer)}`), options);
+    super(
+      "transaction",
+      sanitizeMessage(`transaction refused ${where}: ${formatServerError(answer)}`),
+      options,
+    );
     this.error = answer.error;
     this.details = answer.details;
     this.index = at?.index ?? null;
     this.operation = at?.operation ?? null;
-    this.answer = options.answer ?? answer;
+    this.rawError = options.answer ?? answer;
   }
 }
 
@@ -176,8 +184,8 @@ export class TransactionError extends OvsdbError implements ServerError {
  * @example
  * formatServerError({ error: "unknown database", details: null }); // "unknown database"
  */
-export function formatServerError(answer: ServerError): string {
-  return answer.details === null ? answer.error : `${answer.error} (${answer.details})`;
+export function formatServerError(serverError: ServerError): string {
+  return serverError.details === null ? serverError.error : `${serverError.error} (${serverError.details})`;
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 export type {
   ClientStats,
-  LackingMessage,
+  SchemaMismatchMessage,
   StateMessage,
   TransactMessage,
   UpdateMessage,
@@ -15,16 +15,16 @@ export * from "./errors.ts";
 export type { Connection, RequestOptions } from "./jsonrpc/connection.ts";
 export { Framer, type FramerOptions } from "./jsonrpc/framer.ts";
 export { isJsonObject, type JsonObject, type JsonValue, parseJson, stringifyJson } from "./jsonrpc/json.ts";
-export type { Part, PartReader } from "./jsonrpc/spine.ts";
+export type { PartialMessage, PartialMessageReader } from "./jsonrpc/spine.ts";
 export type { RowEdit } from "./memory/change.ts";
 export { type CopySource, MemoryDatabase } from "./memory/memory-database.ts";
-export type { Feed } from "./relays/relays.ts";
+export type { ReplicationSource } from "./relays/relays.ts";
 export type { Change, ChangeSet } from "./replica/changes.ts";
 export type { Where } from "./replica/conditions.ts";
 export type { AnyRow } from "./replica/layout.ts";
-export type { LiveTable, RowHandlers, RowInterest } from "./replica/live-table.ts";
-export type { MonitorMethod, Reload } from "./replica/monitor.ts";
-export type { OrderedIndex, Range } from "./replica/ordered-rows.ts";
+export type { LiveTable, RowFilter, RowHandlers } from "./replica/live-table.ts";
+export type { MonitorMethod, ReloadRequest } from "./replica/monitor.ts";
+export type { IndexRange, OrderedIndex } from "./replica/ordered-rows.ts";
 export type { RefRows } from "./replica/references.ts";
 export type { Index, IndexKey } from "./replica/row-index.ts";
 export type { Snapshot } from "./replica/snapshot.ts";
@@ -51,7 +51,7 @@ export type {
 } from "./session/types.ts";
 export { onAbort } from "./support/abort.ts";
 export type { WaitOptions } from "./support/wait.ts";
-export { type ConnectOptions, presentedCertificates } from "./transport/connect.ts";
+export { type ConnectOptions, fetchPeerCertificates } from "./transport/connect.ts";
 export {
   type ActiveRemote,
   formatRemote,
@@ -62,7 +62,7 @@ export {
 export { checkCredentials, type TlsOptions } from "./transport/tls.ts";
 export type { CommitResult } from "./txn/commit.ts";
 export type { CommitOptions, CommitStatus, SentTransaction } from "./txn/commit-host.ts";
-export type { Outcome } from "./txn/outcome.ts";
+export type { CommitOutcome } from "./txn/outcome.ts";
 export type { Replica } from "./txn/replica.ts";
 export type { Transaction } from "./txn/transaction.ts";
 export type { ArithmeticMutator } from "./wire/arithmetic.ts";

@@ -1,5 +1,5 @@
 /** What `--help` says about remotes and TLS. */
-export const CONNECTIONS = `
+export const CONNECTION_METHODS_HELP = `
 Active database connection methods:
   tcp:HOST:PORT           PORT at remote HOST
   ssl:HOST:PORT           SSL/TLS PORT at remote HOST

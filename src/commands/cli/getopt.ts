@@ -48,43 +48,43 @@ export function* readOptions<S extends OptionSpec>(
     if (word === undefined || word.length < 2 || !word.startsWith("-")) return position;
     position += 1;
     if (word.startsWith("--")) {
-      const option = longOption(word.slice(2), args[position], specs);
-      if (option.tookNext) position += 1;
+      const option = parseLongOption(word.slice(2), args[position], specs);
+      if (option.consumedNext) position += 1;
       yield option;
       continue;
     }
     for (let at = 1; at < word.length; at++) {
-      const option = shortOption(word.charAt(at), word.slice(at + 1), args[position], specs);
-      if (option.tookNext) position += 1;
+      const option = parseShortOption(word.charAt(at), word.slice(at + 1), args[position], specs);
+      if (option.consumedNext) position += 1;
       if (option.value !== null) at = word.length;
       yield option;
     }
   }
 }
 
-interface Found<S extends OptionSpec> extends ParsedOption<S> {
+interface MatchedOption<S extends OptionSpec> extends ParsedOption<S> {
   /** Whether the value was the next word. */
-  readonly tookNext: boolean;
+  readonly consumedNext: boolean;
 }
 
-function longOption<S extends OptionSpec>(
+function parseLongOption<S extends OptionSpec>(
   word: string,
   next: string | undefined,
   specs: readonly S[],
-): Found<S> {
+): MatchedOption<S> {
   const equals = word.indexOf("=");
-  const spec = findLong(equals === -1 ? word : word.slice(0, equals), word, specs);
+  const spec = findLongOption(equals === -1 ? word : word.slice(0, equals), word, specs);
   if (equals !== -1) {
     if (spec.value === "none") throw new CommandError(`option '--${spec.name}' doesn't allow an argument`);
-    return { spec, value: word.slice(equals + 1), tookNext: false };
+    return { spec, value: word.slice(equals + 1), consumedNext: false };
   }
-  if (spec.value !== "required") return { spec, value: null, tookNext: false };
+  if (spec.value !== "required") return { spec, value: null, consumedNext: false };
   if (next === undefined) throw new CommandError(`option '--${spec.name}' requires an argument`);
-  return { spec, value: next, tookNext: true };
+  return { spec, value: next, consumedNext: true };
 }
 
 /** The option that a name stands for, whole or as a prefix that fits no other. */
-function findLong<S extends OptionSpec>(name: string, word: string, specs: readonly S[]): S {
+function findLongOption<S extends OptionSpec>(name: string, word: string, specs: readonly S[]): S {
   const exact = specs.find((spec) => spec.name === name);
   if (exact !== undefined) return exact;
   const candidates = specs.filter((spec) => spec.isOurs !== true && spec.name.startsWith(name));
@@ -97,17 +97,17 @@ function findLong<S extends OptionSpec>(name: string, word: string, specs: reado
   return first;
 }
 
-function shortOption<S extends OptionSpec>(
+function parseShortOption<S extends OptionSpec>(
   letter: string,
   rest: string,
   next: string | undefined,
   specs: readonly S[],
-): Found<S> {
+): MatchedOption<S> {
   const spec = specs.find((candidate) => candidate.short === letter);
   if (spec === undefined) throw new CommandError(`invalid option -- '${letter}'`);
-  if (spec.value === "none") return { spec, value: null, tookNext: false };
-  if (rest !== "") return { spec, value: rest, tookNext: false };
-  if (spec.value === "optional") return { spec, value: null, tookNext: false };
+  if (spec.value === "none") return { spec, value: null, consumedNext: false };
+  if (rest !== "") return { spec, value: rest, consumedNext: false };
+  if (spec.value === "optional") return { spec, value: null, consumedNext: false };
   if (next === undefined) throw new CommandError(`option requires an argument -- '${letter}'`);
-  return { spec, value: next, tookNext: true };
+  return { spec, value: next, consumedNext: true };
 }

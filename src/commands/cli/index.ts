@@ -2,10 +2,16 @@
  * What all programs share. What others may use of it, besides `remotes.ts` and `progress.ts`: these are not
  * loaded at every start.
  */
-export { CONNECTIONS } from "./connections-help.ts";
-export { CommandError, castNet, internalError } from "./errors.ts";
+export { CONNECTION_METHODS_HELP } from "./connections-help.ts";
+export { CommandError, formatInternalError, installUncaughtExceptionHandler } from "./errors.ts";
 export { type OptionSpec, readOptions } from "./getopt.ts";
 export { keepCompiled } from "./keep-compiled.ts";
-export { checkSyslogMethod, defaultLogFile, setLevels } from "./logging.ts";
-export { show } from "./show.ts";
-export { absoluteTls, setTls, TLS_OPTIONS, type TlsOptionName, warnOfTls } from "./tls.ts";
+export { applyLogLevelSpec, checkSyslogMethod, getDefaultLogFile } from "./logging.ts";
+export { writeEscaped } from "./show.ts";
+export {
+  resolveTlsPaths,
+  setTlsOption,
+  TLS_OPTIONS,
+  type TlsOptionName,
+  warnIfPeerValidationDisabled,
+} from "./tls.ts";

@@ -5,7 +5,7 @@ import { isSyslogMethod } from "../../daemon/syslog.ts";
 import { CommandError } from "./errors.ts";
 
 /** Applies one `-vSPEC`. @throws CommandError */
-export function setLevels(log: { set(spec: string): void }, spec: string): void {
+export function applyLogLevelSpec(log: { set(spec: string): void }, spec: string): void {
   try {
     log.set(spec);
   } catch (error) {
@@ -21,6 +21,6 @@ export function checkSyslogMethod(text: string): string {
 }
 
 /** The file of a `--log-file` that names none. */
-export function defaultLogFile(program: string, environment: Environment): string {
+export function getDefaultLogFile(program: string, environment: Environment): string {
   return `${environment.OVS_LOGDIR ?? "/var/log/openvswitch"}/${program}.log`;
 }

@@ -7,7 +7,7 @@ import type { TlsOptions } from "ovsdb-client-ts";
 import { checkCredentials, formatRemote, parseRemotes } from "ovsdb-client-ts";
 
 /** Remotes with absolute paths; relative names of sockets are looked for in `directory`. */
-export function absoluteRemotes(remotes: string, directory: string): string {
+export function resolveRemotePaths(remotes: string, directory: string): string {
   return remotes.replace(
     /(^|,)(\s*p?unix:)([^,]+)/g,
     (_, comma: string, method: string, path: string) => `${comma}${method}${resolve(directory, path)}`,
@@ -20,7 +20,7 @@ export function absoluteRemotes(remotes: string, directory: string): string {
  *
  * @throws ConnectionError
  */
-export function checkRemotes(remotes: Iterable<string | undefined>, tls: Readonly<TlsOptions> = {}): void {
+export function validateRemotes(remotes: Iterable<string | undefined>, tls: Readonly<TlsOptions> = {}): void {
   for (const list of remotes) {
     for (const remote of list === undefined ? [] : parseRemotes(list))
       if (remote.method === "ssl" || remote.method === "pssl") checkCredentials(formatRemote(remote), tls);

@@ -4,22 +4,22 @@
  */
 import { fstatSync } from "node:fs";
 import { isatty } from "node:tty";
-import { escapedLines } from "../../core/printable.ts";
-import { write } from "../../daemon/write.ts";
+import { escapeMultiline } from "../../core/printable.ts";
+import { writeStdio } from "../../daemon/write.ts";
 
 /** Writes all of a text before it returns. */
-export function show(descriptor: 1 | 2, text: string): void {
-  write(descriptor, isTerminal(descriptor) ? escapedLines(text) : text);
+export function writeEscaped(descriptor: 1 | 2, text: string): void {
+  writeStdio(descriptor, isTerminal(descriptor) ? escapeMultiline(text) : text);
 }
 
 /** What Linux numbers as memory, /dev/null above all (null(4)). */
-const MEMORY_DEVICES = 1;
+const MEMORY_DEVICE_MAJOR = 1;
 
 /** The module that really tells takes milliseconds to load, and most outputs can't be terminals anyway. */
 function isTerminal(descriptor: 1 | 2): boolean {
   try {
     const status = fstatSync(descriptor);
-    return status.isCharacterDevice() && status.rdev >> 8 !== MEMORY_DEVICES && isatty(descriptor);
+    return status.isCharacterDevice() && status.rdev >> 8 !== MEMORY_DEVICE_MAJOR && isatty(descriptor);
   } catch {
     // It is closed: nothing gets anywhere.
     return false;

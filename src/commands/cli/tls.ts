@@ -4,7 +4,7 @@
  */
 import { resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
-import type { Log } from "../../daemon/log.ts";
+import type { Logger } from "../../daemon/log.ts";
 import type { OptionSpec } from "./getopt.ts";
 
 interface TlsOption extends OptionSpec {
@@ -28,7 +28,7 @@ export const TLS_OPTIONS = [
 export type TlsOptionName = (typeof TLS_OPTIONS)[number]["name"];
 
 /** Notes what one of the options says. */
-export function setTls(tls: TlsOptions, { member }: Pick<TlsOption, "member">, value: string): void {
+export function setTlsOption(tls: TlsOptions, { member }: Pick<TlsOption, "member">, value: string): void {
   if (member === "checkName") tls.checkName = true;
   else tls[member] = value;
 }
@@ -37,7 +37,7 @@ export function setTls(tls: TlsOptions, { member }: Pick<TlsOption, "member">, v
  * The same with paths that mean the same from any directory. As a CA certificate "none" is no file: it stands
  * for trust in anybody.
  */
-export function absoluteTls(tls: Readonly<TlsOptions>): TlsOptions {
+export function resolveTlsPaths(tls: Readonly<TlsOptions>): TlsOptions {
   const absolute = { ...tls };
   for (const member of ["privateKey", "certificate", "caCert", "bootstrapCaCert"] as const) {
     const path = tls[member];
@@ -47,7 +47,10 @@ export function absoluteTls(tls: Readonly<TlsOptions>): TlsOptions {
 }
 
 /** `--ca-cert=none` must not go unnoticed, whether or not TLS is used. */
-export function warnOfTls(log: Log, ...caCertificates: readonly (string | undefined)[]): void {
+export function warnIfPeerValidationDisabled(
+  log: Logger,
+  ...caCertificates: readonly (string | undefined)[]
+): void {
   if (!caCertificates.includes("none")) return;
   log.warn("stream_ssl", "Peer certificate validation disabled (this is a security risk)");
 }

@@ -6,10 +6,10 @@
  * than starting Node does.
  */
 import type { Environment } from "../../core/databases.ts";
-import { CommandError, internalError, show } from "../cli/index.ts";
+import { CommandError, formatInternalError, writeEscaped } from "../cli/index.ts";
 import type { Command, Program } from "./command/index.ts";
 import { parseGlobalOptions } from "./line/index.ts";
-import { runInMode } from "./modes/index.ts";
+import { dispatchMode } from "./modes/index.ts";
 
 /**
  * Runs a command line of a program.
@@ -28,10 +28,10 @@ export async function runProgram(
     for (const group of program.groups)
       for (const command of group.commands) commands.set(command.name, command);
     const global = parseGlobalOptions(words, program.database, commands.values(), environment);
-    return await runInMode({ program, commands, words, environment }, global);
+    return await dispatchMode({ program, commands, words, environment }, global);
   } catch (error) {
-    const text = error instanceof CommandError ? error.message : internalError(error);
-    if (text !== "") show(2, `${program.name}: ${text}\n`);
+    const text = error instanceof CommandError ? error.message : formatInternalError(error);
+    if (text !== "") writeEscaped(2, `${program.name}: ${text}\n`);
     return 1;
   }
 }

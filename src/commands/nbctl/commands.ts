@@ -3,7 +3,7 @@ import type { CommandGroup } from "../ctl/command/index.ts";
 
 export const generalCommands: CommandGroup = {
   heading: "General commands",
-  load: async () => (await import("./general.ts")).behaviours,
+  load: async () => (await import("./general.ts")).handlers,
   commands: [
     // Does nothing by itself: every line creates the row of IC_NB_Global if it is missing.
     { name: "init", args: [0, 0], usage: "", help: [["init", "initialize the database"]] },
@@ -22,7 +22,7 @@ export const generalCommands: CommandGroup = {
 
 export const transitSwitchCommands: CommandGroup = {
   heading: "Transit switch commands",
-  load: async () => (await import("./transit-switch.ts")).behaviours,
+  load: async () => (await import("./transit-switch.ts")).handlers,
   commands: [
     {
       name: "ts-add",
@@ -50,7 +50,7 @@ export const transitSwitchCommands: CommandGroup = {
 
 export const transitSwitchPortCommands: CommandGroup = {
   heading: "Transit switch port commands",
-  load: async () => (await import("./transit-switch-port.ts")).behaviours,
+  load: async () => (await import("./transit-switch-port.ts")).handlers,
   commands: [
     {
       name: "tsp-add",
@@ -78,8 +78,8 @@ export const transitSwitchPortCommands: CommandGroup = {
 export const transitRouterCommands: CommandGroup = {
   heading: "Transit router commands",
   load: async () => ({
-    ...(await import("./transit-router.ts")).behaviours,
-    ...(await import("./transit-router-port.ts")).behaviours,
+    ...(await import("./transit-router.ts")).handlers,
+    ...(await import("./transit-router-port.ts")).handlers,
   }),
   commands: [
     {

@@ -1,15 +1,15 @@
 /** `init`, `show`, `sync`. */
 import type { Behaviour, Behaviours } from "../ctl/command/index.ts";
 import { formatAtom } from "../ctl/datum/index.ts";
-import { needTable, sortedBy, textOf } from "../ctl/find/index.ts";
+import { getColumnText, monitorTable, sortRowsBy } from "../ctl/find/index.ts";
 import { parseShowFilter } from "./show-filter.ts";
 
 const show: Behaviour = {
-  needs: (context) => needTable(context, "Transit_Switch", ["name"]),
+  needs: (context) => monitorTable(context, "Transit_Switch", ["name"]),
   run: ({ options, schema, txn, print }) => {
     const isShown = parseShowFilter(options.get("filter") ?? "", schema);
-    for (const row of sortedBy("name", txn.rows("Transit_Switch"))) {
-      const line = `Transit_Switch ${formatAtom(textOf(row, "name"))}`;
+    for (const row of sortRowsBy("name", txn.rows("Transit_Switch"))) {
+      const line = `Transit_Switch ${formatAtom(getColumnText(row, "name"))}`;
       if (isShown("Transit_Switch", line)) print(`${line}\n`);
     }
   },
@@ -21,4 +21,4 @@ const sync: Behaviour = {
   },
 };
 
-export const behaviours: Behaviours = { show, sync };
+export const handlers: Behaviours = { show, sync };

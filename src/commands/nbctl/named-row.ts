@@ -4,7 +4,7 @@ import { CommandError } from "../cli/index.ts";
 import type { AnyRow, CommandContext, NeedsContext } from "../ctl/command/index.ts";
 
 /** The row that a uuid or a name stands for. */
-export function findNamed({ txn }: CommandContext, table: string, id: string): AnyRow | undefined {
+export function findByNameOrUuid({ txn }: CommandContext, table: string, id: string): AnyRow | undefined {
   const uuid = id.toLowerCase();
   const byUuid = isUuid(uuid) ? txn.get(table, uuid) : undefined;
   if (byUuid !== undefined) return byUuid;
@@ -13,28 +13,33 @@ export function findNamed({ txn }: CommandContext, table: string, id: string): A
 }
 
 /** @param what what such rows are called in messages: "switch", "router port". */
-export function notFound(what: string, id: string): CommandError {
+export function notFoundError(what: string, id: string): CommandError {
   return new CommandError(`${id}: ${what} ${isUuid(id.toLowerCase()) ? "UUID" : "name"} not found`);
 }
 
-/** Like `findNamed`; no such row is an error. */
-export function requireNamed(context: CommandContext, table: string, what: string, id: string): AnyRow {
-  const row = findNamed(context, table, id);
-  if (row === undefined) throw notFound(what, id);
+/** Like `findByNameOrUuid`; no such row is an error. */
+export function requireByNameOrUuid(
+  context: CommandContext,
+  table: string,
+  what: string,
+  id: string,
+): AnyRow {
+  const row = findByNameOrUuid(context, table, id);
+  if (row === undefined) throw notFoundError(what, id);
   return row;
 }
 
 /** Tables that came later, and the release of OVN that brought them. */
-const SINCE = {
+const TABLE_MIN_OVN_VERSION = {
   Transit_Router: "26.03",
   Transit_Router_Port: "26.03",
   Transit_Switch_Port: "26.09",
 } as const;
 
 /** Fails when the server lacks a table, before anything is written. */
-export function requireTable({ schema }: NeedsContext, table: keyof typeof SINCE): void {
+export function requireTable({ schema }: NeedsContext, table: keyof typeof TABLE_MIN_OVN_VERSION): void {
   if (schema.tables.has(table)) return;
   throw new CommandError(
-    `the database (${schema.name} ${schema.version}) lacks table ${table}; upgrade its schema to that of OVN ${SINCE[table]} or newer`,
+    `the database (${schema.name} ${schema.version}) lacks table ${table}; upgrade its schema to that of OVN ${TABLE_MIN_OVN_VERSION[table]} or newer`,
   );
 }

@@ -36,12 +36,15 @@ export function parseShowFilter(text: string, schema: DatabaseSchema): ShowFilte
 
 function parseFilter(word: string, schema: DatabaseSchema): Filter {
   const open = word.indexOf("(");
-  if (open === -1) return { table: null, texts: textsOf(word) };
+  if (open === -1) return { table: null, texts: splitAlternatives(word) };
   if (!word.endsWith(")")) throw new CommandError("Malformed filter: missing closing ')'");
-  return { table: findTable(schema, word.slice(0, open)).name, texts: textsOf(word.slice(open + 1, -1)) };
+  return {
+    table: findTable(schema, word.slice(0, open)).name,
+    texts: splitAlternatives(word.slice(open + 1, -1)),
+  };
 }
 
-function textsOf(list: string): string[] {
+function splitAlternatives(list: string): string[] {
   return list
     .toLowerCase()
     .split("|")

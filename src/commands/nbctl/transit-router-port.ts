@@ -1,16 +1,16 @@
 /** `trp-add`, `trp-del`. */
-import { formatPrefix, networkOf, parsePrefix } from "../../core/net/prefix.ts";
+import { clearHostBits, formatPrefix, parsePrefix } from "../../core/net/prefix.ts";
 import { CommandError } from "../cli/index.ts";
 import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../ctl/command/index.ts";
 import { applySetting } from "../ctl/commands/database/index.ts";
-import { findTable, needTable, textOf } from "../ctl/find/index.ts";
-import { findNamed, notFound, requireNamed, requireTable } from "./named-row.ts";
+import { findTable, getColumnText, monitorTable } from "../ctl/find/index.ts";
+import { findByNameOrUuid, notFoundError, requireByNameOrUuid, requireTable } from "./named-row.ts";
 
 const ROUTER = "Transit_Router";
 const PORT = "Transit_Router_Port";
 
 const trpAdd: Behaviour = {
-  needs: needPorts,
+  needs: monitorPorts,
   run: (context) => {
     const { args, options, schema, txn } = context;
     const [routerId = "", name = "", mac = "", ...rest] = args;
@@ -18,12 +18,12 @@ const trpAdd: Behaviour = {
     const settingsAt = rest.findIndex((arg) => arg.includes("="));
     const networks = settingsAt === -1 ? rest : rest.slice(0, settingsAt);
     const settings = settingsAt === -1 ? [] : rest.slice(settingsAt);
-    const router = requireNamed(context, ROUTER, "router", routerId);
+    const router = requireByNameOrUuid(context, ROUTER, "router", routerId);
     if (parseMac(mac) === null) throw new CommandError(`${name}: invalid mac address ${mac}`);
     const [existing] = txn.find(PORT, "name", name);
     if (existing !== undefined) {
       if (!options.has("may-exist")) throw new CommandError(`${name}: a port with this name already exists`);
-      checkExisting(existing, name, mac, networks);
+      checkExistingPortMatches(existing, name, mac, networks);
       txn.verify(PORT, existing._uuid, ["name", "mac", "networks"]);
       return;
     }
@@ -37,14 +37,14 @@ const trpAdd: Behaviour = {
 };
 
 const trpDel: Behaviour = {
-  needs: needPorts,
+  needs: monitorPorts,
   run: (context) => {
     const { args, options, txn } = context;
     const [id = ""] = args;
-    const port = findNamed(context, PORT, id);
+    const port = findByNameOrUuid(context, PORT, id);
     if (port === undefined) {
       if (options.has("if-exists")) return;
-      throw notFound("router port", id);
+      throw notFoundError("router port", id);
     }
     txn.verify(PORT, port._uuid, ["name"]);
     for (const router of [...txn.rows(ROUTER)]) {
@@ -55,10 +55,10 @@ const trpDel: Behaviour = {
   },
 };
 
-function needPorts(context: NeedsContext): void {
+function monitorPorts(context: NeedsContext): void {
   requireTable(context, PORT);
-  needTable(context, ROUTER, ["name", "ports"]);
-  needTable(context, PORT, ["name", "mac", "networks", "chassis", "other_config", "tr_uuid"]);
+  monitorTable(context, ROUTER, ["name", "ports"]);
+  monitorTable(context, PORT, ["name", "mac", "networks", "chassis", "other_config", "tr_uuid"]);
 }
 
 function addPort({ txn }: CommandContext, router: AnyRow, port: string): void {
@@ -70,26 +70,26 @@ function addPort({ txn }: CommandContext, router: AnyRow, port: string): void {
  * What `--may-exist` accepts: the same Ethernet address, and the same networks whatever the addresses in
  * them.
  */
-function checkExisting(row: AnyRow, name: string, mac: string, networks: readonly string[]): void {
-  const existingMac = textOf(row, "mac");
+function checkExistingPortMatches(row: AnyRow, name: string, mac: string, networks: readonly string[]): void {
+  const existingMac = getColumnText(row, "mac");
   if (parseMac(existingMac) !== parseMac(mac)) {
     throw new CommandError(`${name}: port already exists with mac ${existingMac}`);
   }
-  const wanted = networkSet(networks);
+  const wanted = parseNetworkSet(networks);
   if (wanted === null) throw new CommandError(`${name}: Invalid networks configured`);
-  const present = networkSet(Array.isArray(row.networks) ? row.networks.map(String) : []);
+  const present = parseNetworkSet(Array.isArray(row.networks) ? row.networks.map(String) : []);
   if (present === null) throw new CommandError(`${name}: Existing port has invalid networks configured`);
   if (wanted.size !== present.size || [...wanted].some((network) => !present.has(network))) {
     throw new CommandError(`${name}: port already exists with different network`);
   }
 }
 
-function networkSet(texts: readonly string[]): ReadonlySet<string> | null {
+function parseNetworkSet(texts: readonly string[]): ReadonlySet<string> | null {
   const networks = new Set<string>();
   for (const text of texts) {
     const prefix = parsePrefix(text);
     if (prefix === null) return null;
-    networks.add(formatPrefix(networkOf(prefix)));
+    networks.add(formatPrefix(clearHostBits(prefix)));
   }
   return networks;
 }
@@ -101,4 +101,4 @@ function parseMac(text: string): string | null {
   return octets.join(":");
 }
 
-export const behaviours: Behaviours = { "trp-add": trpAdd, "trp-del": trpDel };
+export const handlers: Behaviours = { "trp-add": trpAdd, "trp-del": trpDel };

@@ -2,13 +2,13 @@
 
 import { CommandError } from "../cli/index.ts";
 import type { Behaviour, Behaviours, NeedsContext } from "../ctl/command/index.ts";
-import { needTable, sortedBy, textOf } from "../ctl/find/index.ts";
-import { findNamed, notFound } from "./named-row.ts";
+import { getColumnText, monitorTable, sortRowsBy } from "../ctl/find/index.ts";
+import { findByNameOrUuid, notFoundError } from "./named-row.ts";
 
 const TABLE = "Transit_Switch";
 
 const tsAdd: Behaviour = {
-  needs: needSwitches,
+  needs: monitorSwitches,
   run: ({ args, options, txn }) => {
     const [name = ""] = args;
     const [row] = txn.find(TABLE, "name", name);
@@ -21,29 +21,30 @@ const tsAdd: Behaviour = {
 };
 
 const tsDel: Behaviour = {
-  needs: needSwitches,
+  needs: monitorSwitches,
   run: (context) => {
     const { args, options, txn } = context;
     const [id = ""] = args;
-    const row = findNamed(context, TABLE, id);
+    const row = findByNameOrUuid(context, TABLE, id);
     if (row !== undefined) {
       txn.verify(TABLE, row._uuid, ["name"]);
       txn.delete(TABLE, row._uuid);
     } else if (!options.has("if-exists")) {
-      throw notFound("switch", id);
+      throw notFoundError("switch", id);
     }
   },
 };
 
 const tsList: Behaviour = {
-  needs: needSwitches,
+  needs: monitorSwitches,
   run: ({ txn, print }) => {
-    for (const row of sortedBy("name", txn.rows(TABLE))) print(`${row._uuid} (${textOf(row, "name")})\n`);
+    for (const row of sortRowsBy("name", txn.rows(TABLE)))
+      print(`${row._uuid} (${getColumnText(row, "name")})\n`);
   },
 };
 
-function needSwitches(context: NeedsContext): void {
-  needTable(context, TABLE, ["name"]);
+function monitorSwitches(context: NeedsContext): void {
+  monitorTable(context, TABLE, ["name"]);
 }
 
-export const behaviours: Behaviours = { "ts-add": tsAdd, "ts-del": tsDel, "ts-list": tsList };
+export const handlers: Behaviours = { "ts-add": tsAdd, "ts-del": tsDel, "ts-list": tsList };

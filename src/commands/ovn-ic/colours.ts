@@ -3,25 +3,34 @@
 import type { WriteStream } from "node:tty";
 
 /** Colours for what is printed, or none. */
-export interface Paint {
+export interface TerminalPalette {
   readonly heading: (text: string) => string;
   readonly insert: (text: string) => string;
   readonly update: (text: string) => string;
   readonly delete: (text: string) => string;
-  readonly aside: (text: string) => string;
+  readonly dim: (text: string) => string;
 }
 
 const plain = (text: string) => text;
 
-export const PLAIN: Paint = { heading: plain, insert: plain, update: plain, delete: plain, aside: plain };
+export const PLAIN_PALETTE: TerminalPalette = {
+  heading: plain,
+  insert: plain,
+  update: plain,
+  delete: plain,
+  dim: plain,
+};
 
 /**
  * The colours for an output: none unless it is a terminal, or if the environment says NO_COLOR
  * (no-color.org).
  */
-export async function paintFor(output: Pick<WriteStream, "isTTY">, env: NodeJS.ProcessEnv): Promise<Paint> {
+export async function selectPalette(
+  output: Pick<WriteStream, "isTTY">,
+  env: NodeJS.ProcessEnv,
+): Promise<TerminalPalette> {
   const wanted = output.isTTY === true && (env.NO_COLOR ?? "") === "" && env.TERM !== "dumb";
-  if (!wanted) return PLAIN;
+  if (!wanted) return PLAIN_PALETTE;
   const { Chalk } = await import("chalk");
   const chalk = new Chalk({ level: 1 });
   return {
@@ -29,6 +38,6 @@ export async function paintFor(output: Pick<WriteStream, "isTTY">, env: NodeJS.P
     insert: chalk.green,
     update: chalk.yellow,
     delete: chalk.red,
-    aside: chalk.dim,
+    dim: chalk.dim,
   };
 }

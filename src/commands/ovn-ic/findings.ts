@@ -7,116 +7,119 @@
  * has been said is not said again until it was gone, nor within a minute; and only so much is said in a
  * minute. What that holds back is said later, if it is still so then.
  */
-import type { Note } from "../../core/model/index.ts";
-import type { Planner, PlanObserver, Unit } from "../../core/planning/index.ts";
+import type { Diagnostic } from "../../core/model/index.ts";
+import type { PlanObserver, Reconciler, WorkItem } from "../../core/planning/index.ts";
 
 /** Milliseconds. */
-const PATIENCE = 5000;
-const MINUTE = 60_000;
+const REPORT_DELAY_MS = 5000;
+const RATE_LIMIT_WINDOW_MS = 60_000;
 /** Findings that are said in a minute. */
-const MOST = 20;
+const MAX_REPORTS_PER_WINDOW = 20;
 
-interface Finding {
-  readonly note: Note;
-  readonly due: number;
+interface TrackedFinding {
+  readonly diagnostic: Diagnostic;
+  readonly reportAt: number;
 }
 
-type Found = Map<string, Finding>;
+type FindingsByText = Map<string, TrackedFinding>;
 
-export class Findings implements PlanObserver {
-  readonly #say: (note: Note) => void;
-  readonly #units = new Map<Planner, Map<string, Found>>();
+export class FindingTracker implements PlanObserver {
+  readonly #report: (diagnostic: Diagnostic) => void;
+  readonly #findingsByItem = new Map<Reconciler, Map<string, FindingsByText>>();
   /** Not said yet. */
-  readonly #unsaid = new Set<Finding>();
+  readonly #pending = new Set<TrackedFinding>();
   /** What was said within the last minute, and when, in the order of time. */
-  readonly #said = new Map<string, number>();
-  #before: Found | undefined;
-  #now: Found | null = null;
+  readonly #reportedAt = new Map<string, number>();
+  #previous: FindingsByText | undefined;
+  #current: FindingsByText | null = null;
   #timer: NodeJS.Timeout | null = null;
 
-  /** @param say called for what was found some seconds ago and is still so */
-  constructor(say: (note: Note) => void = () => {}) {
-    this.#say = say;
+  /** @param report called for what was found some seconds ago and is still so */
+  constructor(report: (diagnostic: Diagnostic) => void = () => {}) {
+    this.#report = report;
   }
 
   /** To be handed to whoever plans. */
-  readonly finding = (note: Note): void => {
-    if (this.#now?.has(note.text) === true) return;
-    const known = this.#before?.get(note.text);
-    const finding = known ?? { note, due: this.#dueOf(note) };
-    this.#now ??= new Map();
-    this.#now.set(note.text, finding);
+  readonly finding = (diagnostic: Diagnostic): void => {
+    if (this.#current?.has(diagnostic.text) === true) return;
+    const known = this.#previous?.get(diagnostic.text);
+    const finding = known ?? { diagnostic, reportAt: this.#computeReportTime(diagnostic) };
+    this.#current ??= new Map();
+    this.#current.set(diagnostic.text, finding);
     if (known !== undefined) return;
-    this.#unsaid.add(finding);
-    this.#timer ??= this.#timeout(PATIENCE);
+    this.#pending.add(finding);
+    this.#timer ??= this.#scheduleReport(REPORT_DELAY_MS);
   };
 
-  #dueOf({ text }: Note): number {
+  #computeReportTime({ text }: Diagnostic): number {
     return Math.max(
-      performance.now() + PATIENCE,
-      (this.#said.get(text) ?? Number.NEGATIVE_INFINITY) + MINUTE,
+      performance.now() + REPORT_DELAY_MS,
+      (this.#reportedAt.get(text) ?? Number.NEGATIVE_INFINITY) + RATE_LIMIT_WINDOW_MS,
     );
   }
 
   /** To be handed to whoever plans: which unit it is that something is found of. */
-  readonly planning = ({ planner, key }: Unit): void => {
-    this.#before = this.#units.get(planner)?.get(key);
-    this.#now = null;
+  readonly beforePlan = ({ reconciler: planner, key }: WorkItem): void => {
+    this.#previous = this.#findingsByItem.get(planner)?.get(key);
+    this.#current = null;
   };
 
-  readonly planned = ({ planner, key }: Unit): void => {
-    const [before, now] = [this.#before, this.#now];
+  readonly afterPlan = ({ reconciler: planner, key }: WorkItem): void => {
+    const [before, now] = [this.#previous, this.#current];
     if (now === null && before === undefined) return;
-    const units = this.#units.get(planner) ?? new Map<string, Found>();
-    this.#units.set(planner, units);
-    if (now === null) units.delete(key);
-    else units.set(key, now);
-    for (const [text, finding] of before ?? []) if (now?.has(text) !== true) this.#unsaid.delete(finding);
+    const items = this.#findingsByItem.get(planner) ?? new Map<string, FindingsByText>();
+    this.#findingsByItem.set(planner, items);
+    if (now === null) items.delete(key);
+    else items.set(key, now);
+    for (const [text, finding] of before ?? []) if (now?.has(text) !== true) this.#pending.delete(finding);
   };
 
   /** All that is so now. */
-  get notes(): Note[] {
-    const found = [...this.#units.values()].flatMap((units) => [...units.values()]);
-    return found.flatMap((notes) => [...notes.values()].map(({ note }) => note));
+  get diagnostics(): Diagnostic[] {
+    const found = [...this.#findingsByItem.values()].flatMap((items) => [...items.values()]);
+    return found.flatMap((diagnostics) => [...diagnostics.values()].map(({ diagnostic }) => diagnostic));
   }
 
   /** How much of it there is, by reason. */
   get counts(): Map<string, number> {
     const counts = new Map<string, number>();
-    for (const { reason } of this.notes) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    for (const { reason } of this.diagnostics) counts.set(reason, (counts.get(reason) ?? 0) + 1);
     return counts;
   }
 
   /** Forgets everything: who plans nothing finds nothing. */
   clear(): void {
-    for (const units of this.#units.values()) units.clear();
-    this.#unsaid.clear();
+    for (const items of this.#findingsByItem.values()) items.clear();
+    this.#pending.clear();
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
   }
 
-  #timeout(milliseconds: number): NodeJS.Timeout {
-    return setTimeout(() => this.#sayWhatIsDue(), Math.max(1, milliseconds)).unref();
+  #scheduleReport(milliseconds: number): NodeJS.Timeout {
+    return setTimeout(() => this.#reportPending(), Math.max(1, milliseconds)).unref();
   }
 
-  #sayWhatIsDue(): void {
+  #reportPending(): void {
     this.#timer = null;
     const now = performance.now();
-    for (const [text, time] of this.#said) if (time + MINUTE <= now) this.#said.delete(text);
-    for (const finding of this.#unsaid) {
-      if (finding.due > now || this.#said.size >= MOST) continue;
-      this.#unsaid.delete(finding);
-      this.#said.delete(finding.note.text);
-      this.#said.set(finding.note.text, now);
-      this.#say(finding.note);
+    for (const [text, time] of this.#reportedAt)
+      if (time + RATE_LIMIT_WINDOW_MS <= now) this.#reportedAt.delete(text);
+    for (const finding of this.#pending) {
+      if (finding.reportAt > now || this.#reportedAt.size >= MAX_REPORTS_PER_WINDOW) continue;
+      this.#pending.delete(finding);
+      this.#reportedAt.delete(finding.diagnostic.text);
+      this.#reportedAt.set(finding.diagnostic.text, now);
+      this.#report(finding.diagnostic);
     }
-    if (this.#unsaid.size > 0) this.#timer = this.#timeout(this.#nextDue(now) - now);
+    if (this.#pending.size > 0) this.#timer = this.#scheduleReport(this.#nextReportTime(now) - now);
   }
 
-  #nextDue(now: number): number {
+  #nextReportTime(now: number): number {
     let due = Number.POSITIVE_INFINITY;
-    for (const finding of this.#unsaid) due = Math.min(due, finding.due);
-    const [oldest = now] = this.#said.values();
-    return this.#said.size >= MOST ? Math.max(due, oldest + MINUTE) : due;
+    for (const finding of this.#pending) due = Math.min(due, finding.reportAt);
+    const [oldest = now] = this.#reportedAt.values();
+    return this.#reportedAt.size >= MAX_REPORTS_PER_WINDOW
+      ? Math.max(due, oldest + RATE_LIMIT_WINDOW_MS)
+      : due;
   }
 }

@@ -1,11 +1,11 @@
 // What `--json` prints, whatever the subcommand.
 
-import { printableJson } from "../../core/printable.ts";
+import { toPrintableJson } from "../../core/printable.ts";
 
 /** The version of what `--json` prints: it grows with what would break a reader. New members don't. */
-const JSON_VERSION = 1;
+const JSON_OUTPUT_VERSION = 1;
 
 /** One line of JSON. */
-export function jsonText(command: string, body: object): string {
-  return `${printableJson({ version: JSON_VERSION, command, ...body })}\n`;
+export function formatJsonOutput(command: string, body: object): string {
+  return `${toPrintableJson({ version: JSON_OUTPUT_VERSION, command, ...body })}\n`;
 }

@@ -8,65 +8,65 @@
  */
 import { writeSync } from "node:fs";
 import type { Command } from "commander";
-import { write } from "../../daemon/write.ts";
+import { writeStdio } from "../../daemon/write.ts";
 import { findSubcommand, SUBCOMMANDS } from "./subcommands.ts";
-import { version } from "./version.ts";
+import { formatOvnIcVersion } from "./version.ts";
 
-function listSubcommands(): string {
+function formatSubcommandList(): string {
   return Object.entries(SUBCOMMANDS)
     .map(([name, { description }]) => `  ${name.padEnd(24)}${description}\n`)
     .join("");
 }
 
 /** Errors in the command line begin as all other errors do, with what was run. */
-function withErrorsOf(command: Command, name: string): Command {
+function prefixErrors(command: Command, name: string): Command {
   return command.configureOutput({
     outputError: (text, write) => write(text.replace(/^error: /, `${name}: `)),
   });
 }
 
 /** So do those of its own commands, which inherit nothing; each says where its options are listed. */
-function withHelpfulErrors(command: Command, name: string): Command {
-  for (const inner of command.commands) withHelpfulErrors(inner, `${name} ${inner.name()}`);
-  return withErrorsOf(command, name).showHelpAfterError(`\`${name} --help\` lists the options.`);
+function configureErrorOutput(command: Command, name: string): Command {
+  for (const inner of command.commands) configureErrorOutput(inner, `${name} ${inner.name()}`);
+  return prefixErrors(command, name).showHelpAfterError(`\`${name} --help\` lists the options.`);
 }
 
 /** `help` is `--help`, and `help sync` is `sync --help`; of what there isn't, no help either. */
-function withoutHelp(words: readonly string[]): readonly string[] {
+function rewriteHelpArguments(words: readonly string[]): readonly string[] {
   const [what = "help"] = words;
   if (what === "help") return ["--help"];
   return findSubcommand(what) === undefined ? words : [what, "--help"];
 }
 
 async function main(argv: readonly string[]): Promise<void> {
-  const words = argv[0] === "help" ? withoutHelp(argv.slice(1)) : argv;
+  const words = argv[0] === "help" ? rewriteHelpArguments(argv.slice(1)) : argv;
   const found = findSubcommand(words[0]);
-  if (found?.program !== undefined) {
+  if (found?.loadProgram !== undefined) {
     const { runProgram } = await import("../ctl/main.ts");
-    const program = await found.program();
-    const { castNet } = await import("../cli/index.ts");
-    castNet(program.name);
+    const program = await found.loadProgram();
+    const { installUncaughtExceptionHandler } = await import("../cli/index.ts");
+    installUncaughtExceptionHandler(program.name);
     process.exit(await runProgram(program, words.slice(1), process.env));
   }
   if (words.length === 1 && words[0] === "--version") {
-    write(1, version());
+    writeStdio(1, formatOvnIcVersion());
     return;
   }
   // The words of the daemon form are options only.
   if (found === undefined && (words[0] === undefined || words[0].startsWith("-"))) {
-    const { runDaemonForm } = await import("./daemon/main.ts");
-    process.exit(await runDaemonForm(words, process.env, listSubcommands()));
+    const { runDaemonCommand } = await import("./daemon/main.ts");
+    process.exit(await runDaemonCommand(words, process.env, formatSubcommandList()));
   }
-  const { castNet } = await import("../cli/index.ts");
-  castNet(found?.load === undefined ? "ovn-ic" : `ovn-ic ${words[0]}`);
+  const { installUncaughtExceptionHandler } = await import("../cli/index.ts");
+  installUncaughtExceptionHandler(found?.load === undefined ? "ovn-ic" : `ovn-ic ${words[0]}`);
   const { Command } = await import("commander");
-  const program = withErrorsOf(new Command("ovn-ic"), "ovn-ic")
+  const program = prefixErrors(new Command("ovn-ic"), "ovn-ic")
     .description("OVN Interconnection: the controller and its tools")
     .helpOption("-h, --help")
     .showHelpAfterError("`ovn-ic --help` lists the commands.");
   if (found?.load !== undefined) {
     const command = await found.load();
-    program.addCommand(withHelpfulErrors(command, `ovn-ic ${command.name()}`));
+    program.addCommand(configureErrorOutput(command, `ovn-ic ${command.name()}`));
   } else {
     // For the list in --help, and commander's "unknown command".
     for (const [name, { description }] of Object.entries(SUBCOMMANDS)) {

@@ -6,20 +6,20 @@
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { itself } from "../../daemon/itself.ts";
+import { selfExecCommand } from "../../daemon/itself.ts";
 import type { Sandbox } from "../../sandbox/index.ts";
 
 /** Numbers are parts of addresses. */
-export const MOST_ZONES = 250;
+export const MAX_EXAMPLE_ZONES = 250;
 
 /** Resolves when each zone has learned the networks of the others; its zones must have controllers. */
-export async function addExample(sandbox: Sandbox, signal: AbortSignal): Promise<void> {
+export async function createExampleTopology(sandbox: Sandbox, signal: AbortSignal): Promise<void> {
   const ovnIc = async (...words: readonly string[]) => {
-    const { file, args, options } = itself(words);
+    const { file, args, options } = selfExecCommand(words);
     await promisify(execFile)(file, args, { ...options, env: { ...process.env, ...sandbox.env }, signal });
   };
   const zones = [...sandbox.azs.keys()].map((name, index) => ({ name, n: index + 1 }));
-  const set = commands("ts-add ts1", "set Transit_Switch ts1 other_config:subnet=169.254.100.0/24");
+  const set = joinCtlCommands("ts-add ts1", "set Transit_Switch ts1 other_config:subnet=169.254.100.0/24");
   await sandbox.run("ovn-ic-nbctl", set);
   await Promise.all(zones.map(({ name, n }) => addNetwork(sandbox, name, n)));
   // One after the other, so that they have their addresses in this order.
@@ -35,12 +35,15 @@ async function addNetwork(sandbox: Sandbox, zone: string, n: number): Promise<vo
   const hex = n.toString(16).padStart(2, "0");
   await sandbox.run(
     "ovn-sbctl",
-    commands(`chassis-add gw${n} geneve 192.0.2.${n}`, `set Chassis gw${n} other_config:is-interconn=true`),
+    joinCtlCommands(
+      `chassis-add gw${n} geneve 192.0.2.${n}`,
+      `set Chassis gw${n} other_config:is-interconn=true`,
+    ),
     zone,
   );
   await sandbox.run(
     "ovn-nbctl",
-    commands(
+    joinCtlCommands(
       `lr-add lr${n}`,
       `lrp-add lr${n} lr${n}-ls${n} 0a:00:00:00:${hex}:01 10.0.${n}.1/24`,
       `ls-add ls${n}`,
@@ -61,12 +64,12 @@ async function bindPorts(sandbox: Sandbox, zone: string, n: number): Promise<voi
   await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
   await sandbox.run(
     "ovn-sbctl",
-    commands(`lsp-bind cr-lrp-lr${n}-ts1 gw${n}`, `lsp-bind vm${n} gw${n}`),
+    joinCtlCommands(`lsp-bind cr-lrp-lr${n}-ts1 gw${n}`, `lsp-bind vm${n} gw${n}`),
     zone,
   );
 }
 
 /** Commands without spaces in their words, as one transaction. */
-function commands(...lines: readonly string[]): string[] {
+function joinCtlCommands(...lines: readonly string[]): string[] {
   return lines.flatMap((line, index) => [...(index === 0 ? [] : ["--"]), ...line.split(" ")]);
 }

@@ -10,7 +10,7 @@ import { CommandError } from "../cli/index.ts";
  * @param nb - remotes of the zone's databases that options name
  * @throws CommandError in a sandbox, if nobody says where both are
  */
-export function requireZone(
+export function requireSandboxZone(
   environment: Environment,
   nb = environment.OVN_NB_DB,
   sb = environment.OVN_SB_DB,

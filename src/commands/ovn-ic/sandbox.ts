@@ -7,23 +7,23 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { closeDebugger } from "../../daemon/debugger.ts";
-import { itself } from "../../daemon/itself.ts";
-import type { ControllerKind, Description, Sandbox, SandboxProcess } from "../../sandbox/index.ts";
+import { closeInspector } from "../../daemon/debugger.ts";
+import { selfExecCommand } from "../../daemon/itself.ts";
+import type { ControllerKind, Sandbox, SandboxLayout, SandboxProcess } from "../../sandbox/index.ts";
 import {
-  formatForShell,
-  identify,
+  formatShellExports,
+  getSandboxEnv,
+  identifyProcess,
   quoteForShell,
-  readRunning,
+  readRunningSandbox,
   recordProcess,
-  sandboxEnvironment,
-  shellName,
   startSandbox,
   stopSandbox,
+  toShellName,
 } from "../../sandbox/index.ts";
 import { keepCompiled } from "../cli/index.ts";
-import { EndSignals, signalNumber } from "./end-signals.ts";
-import { addExample, MOST_ZONES } from "./sandbox-example.ts";
+import { getSignalNumber, TerminationSignals } from "./end-signals.ts";
+import { createExampleTopology, MAX_EXAMPLE_ZONES } from "./sandbox-example.ts";
 
 interface ControllerChoice {
   /** Undefined: every AZ without a choice of its own. */
@@ -31,7 +31,7 @@ interface ControllerChoice {
   readonly kind: ControllerKind | "none";
 }
 
-interface Options {
+interface SandboxCommandOptions {
   dir?: string;
   az?: string[];
   controller?: ControllerChoice[];
@@ -46,7 +46,7 @@ interface Options {
   stop?: string;
 }
 
-const afterHelp = `
+const HELP_EPILOG = `
 Without COMMAND it stays in the foreground and stops everything at Ctrl-C or SIGTERM. With COMMAND it runs that in the
 sandbox's environment and stops everything when it ends; the exit status is the command's.
 
@@ -89,8 +89,8 @@ export function sandboxCommand(): Command {
     .option("--json", "print JSON instead of lines for a shell")
     .addOption(new Option("--env <DIR>", "print the environment of a running sandbox").conflicts("stop"))
     .option("--stop <DIR>", "stop a sandbox, and remove its files")
-    .addHelpText("after", afterHelp)
-    .action((command: string[], options: Options) => run(command, options));
+    .addHelpText("after", HELP_EPILOG)
+    .action((command: string[], options: SandboxCommandOptions) => runSandbox(command, options));
 }
 
 function collect(value: string, previous: string[] = []): string[] {
@@ -107,7 +107,7 @@ function parseController(value: string, previous: ControllerChoice[] = []): Cont
 }
 
 /** The later choice wins, and one for a single AZ wins over one for all. */
-function controllersOf(
+function resolveControllerKinds(
   azs: readonly string[],
   choices: readonly ControllerChoice[],
 ): Map<string, ControllerKind> {
@@ -117,10 +117,10 @@ function controllersOf(
   return new Map([...kinds].filter((entry): entry is [string, ControllerKind] => entry[1] !== "none"));
 }
 
-async function run(command: readonly string[], options: Options): Promise<void> {
+async function runSandbox(command: readonly string[], options: SandboxCommandOptions): Promise<void> {
   keepCompiled();
-  if (options.stop !== undefined) return stop(options.stop);
-  if (options.env !== undefined) return print(readRunning(options.env), options);
+  if (options.stop !== undefined) return runStop(options.stop);
+  if (options.env !== undefined) return printEnvironment(readRunningSandbox(options.env), options);
   if (options.keep && command.length > 0) {
     throw new Error(
       "--keep and a COMMAND exclude each other: without --keep the sandbox lasts as long as the command",
@@ -128,27 +128,27 @@ async function run(command: readonly string[], options: Options): Promise<void> 
   }
   // A reader that has seen enough (`| head -1`) ends neither this program nor its servers.
   process.stdout.on("error", () => {});
-  closeDebugger();
-  const signals = new EndSignals();
+  closeInspector();
+  const signals = new TerminationSignals();
   const started = performance.now();
   let sandbox: Sandbox;
   try {
-    sandbox = await start(options, signals.aborted);
+    sandbox = await startWithExample(options, signals.abortSignal);
   } catch (error) {
-    if (signals.first === undefined) throw error;
-    say("interrupted: everything that had been started is stopped");
+    if (signals.firstSignal === undefined) throw error;
+    printNotice("interrupted: everything that had been started is stopped");
     process.exitCode = signals.exitStatus;
     return;
   }
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
-  say(`${[...sandbox.azs.keys()].join(", ")} up in ${seconds} s in ${sandbox.dir}`);
+  printNotice(`${[...sandbox.azs.keys()].join(", ")} up in ${seconds} s in ${sandbox.dir}`);
   if (options.keep) {
-    print(sandbox.description, options);
-    say(`to stop it: ovn-ic sandbox --stop ${quoteForShell(sandbox.dir)}`);
+    printEnvironment(sandbox.layout, options);
+    printNotice(`to stop it: ovn-ic sandbox --stop ${quoteForShell(sandbox.dir)}`);
     signals.release();
     return;
   }
-  const me = identify(process.pid);
+  const me = identifyProcess(process.pid);
   if (me !== undefined) recordProcess(sandbox.dir, { name: "ovn-ic sandbox", role: "owner", ...me });
   try {
     if (command.length > 0) await runCommand(command, sandbox, signals);
@@ -158,11 +158,11 @@ async function run(command: readonly string[], options: Options): Promise<void> 
   }
 }
 
-async function start(options: Options, signal: AbortSignal): Promise<Sandbox> {
-  const sandbox = await startSandbox(sandboxOptions(options, signal));
+async function startWithExample(options: SandboxCommandOptions, signal: AbortSignal): Promise<Sandbox> {
+  const sandbox = await startSandbox(buildSandboxOptions(options, signal));
   if (!options.example) return sandbox;
   try {
-    await addExample(sandbox, signal);
+    await createExampleTopology(sandbox, signal);
     return sandbox;
   } catch (error) {
     await sandbox.stop();
@@ -170,52 +170,78 @@ async function start(options: Options, signal: AbortSignal): Promise<Sandbox> {
   }
 }
 
-function sandboxOptions(options: Options, signal: AbortSignal): Parameters<typeof startSandbox>[0] {
+function buildSandboxOptions(
+  options: SandboxCommandOptions,
+  signal: AbortSignal,
+): Parameters<typeof startSandbox>[0] {
   const azs = options.az ?? ["az1", "az2"];
   const example = options.example ?? false;
   const implied: ControllerChoice[] = example ? [{ az: undefined, kind: "ours" }] : [];
-  const controllers = controllersOf(azs, [...implied, ...(options.controller ?? [])]);
+  const controllers = resolveControllerKinds(azs, [...implied, ...(options.controller ?? [])]);
   if (example && controllers.size < azs.length) throw new Error("--example needs a controller in each AZ");
-  if (example && azs.length > MOST_ZONES)
-    throw new Error(`--example is for ${MOST_ZONES} AZs at most, not ${azs.length}`);
+  if (example && azs.length > MAX_EXAMPLE_ZONES)
+    throw new Error(`--example is for ${MAX_EXAMPLE_ZONES} AZs at most, not ${azs.length}`);
   const { dir, northd, ovnRoot, schemas, keep } = options;
   const routes = example || options.routes;
   const onUnexpectedEnd = (process: SandboxProcess) => {
-    if (!signal.aborted) say(`${process.name} (process ${process.pid}) has ended; its log: ${process.log}`);
+    if (!signal.aborted)
+      printNotice(`${process.name} (process ${process.pid}) has ended; its log: ${process.log}`);
   };
-  const { file, args } = itself([]);
+  const { file, args } = selfExecCommand([]);
   const ovnIc = [file, ...args];
-  return { dir, azs, controllers, northd, routes, ovnRoot, schemas, keep, ovnIc, signal, onUnexpectedEnd };
+  return {
+    dir,
+    azs,
+    controllers,
+    northd,
+    routes,
+    ovnRoot,
+    schemas,
+    keep,
+    ovnIc,
+    signal,
+    onUnexpectedExit: onUnexpectedEnd,
+  };
 }
 
-async function stop(dir: string): Promise<void> {
+async function runStop(dir: string): Promise<void> {
   const ended = await stopSandbox(dir);
-  say(
+  printNotice(
     ended.length === 0 ? "nothing was running any more; files removed" : `stopped ${ended.length} processes`,
   );
 }
 
-function print(description: Description, options: Options): void {
+function printEnvironment(description: SandboxLayout, options: SandboxCommandOptions): void {
   const { dir, icNb, icSb, azs } = description;
-  const env = sandboxEnvironment(description);
+  const env = getSandboxEnv(description);
   const text = options.json
     ? `${JSON.stringify({ dir, icNb, icSb, azs, env }, undefined, 2)}\n`
-    : formatForShell(description);
+    : formatShellExports(description);
   process.stdout.write(text);
 }
 
-async function waitForSignal(sandbox: Sandbox, options: Options, signals: EndSignals): Promise<void> {
-  print(sandbox.description, options);
-  const az = shellName([...sandbox.azs.keys()][0] ?? "");
-  say(`in another shell: eval "$(ovn-ic sandbox --env ${sandbox.dir})", then e.g.: in_${az} ovn-nbctl show`);
-  say("Ctrl-C stops it");
+async function waitForSignal(
+  sandbox: Sandbox,
+  options: SandboxCommandOptions,
+  signals: TerminationSignals,
+): Promise<void> {
+  printEnvironment(sandbox.layout, options);
+  const az = toShellName([...sandbox.azs.keys()][0] ?? "");
+  printNotice(
+    `in another shell: eval "$(ovn-ic sandbox --env ${sandbox.dir})", then e.g.: in_${az} ovn-nbctl show`,
+  );
+  printNotice("Ctrl-C stops it");
   // Nothing else may keep the process alive: the servers are watched, but don't count.
   const alive = setInterval(() => {}, 2 ** 30);
-  await signals.next;
+  await signals.received;
   clearInterval(alive);
 }
 
-async function runCommand(command: readonly string[], sandbox: Sandbox, signals: EndSignals): Promise<void> {
+async function runCommand(
+  command: readonly string[],
+  sandbox: Sandbox,
+  signals: TerminationSignals,
+): Promise<void> {
   const [file = "", ...args] = command;
   const child = spawn(file, args, { stdio: "inherit", env: { ...process.env, ...sandbox.env } });
   // A terminal's Ctrl-C has reached the command already, and it is the command's business what to do about
@@ -223,19 +249,19 @@ async function runCommand(command: readonly string[], sandbox: Sandbox, signals:
   signals.onSignal = (signal) => {
     if (signal !== "SIGINT") child.kill(signal);
   };
-  process.exitCode = await exitStatus(child, file);
+  process.exitCode = await waitForExitStatus(child, file);
 }
 
-function exitStatus(child: ChildProcess, file: string): Promise<number> {
+function waitForExitStatus(child: ChildProcess, file: string): Promise<number> {
   return new Promise((resolve) => {
     child.once("error", (error) => {
-      say(`cannot run ${file}: ${error.message}`);
+      printNotice(`cannot run ${file}: ${error.message}`);
       resolve(127);
     });
-    child.once("exit", (code, signal) => resolve(code ?? 128 + signalNumber(signal ?? "SIGTERM")));
+    child.once("exit", (code, signal) => resolve(code ?? 128 + getSignalNumber(signal ?? "SIGTERM")));
   });
 }
 
-function say(text: string): void {
+function printNotice(text: string): void {
   process.stderr.write(`ovn-ic sandbox: ${text}\n`);
 }

@@ -8,13 +8,13 @@ export function parseSeconds(value: string): number {
 }
 
 /** 24 days. A timer of more than 2^31 milliseconds goes off at once. */
-const LONGEST = 24 * 86_400_000;
+const MAX_TIMEOUT_MS = 24 * 86_400_000;
 
 /**
  * A `--timeout` in whole milliseconds, as every timer takes them. 0 is as long as one can wait.
  *
- * @example timeoutMs(2.01); // 2010
+ * @example toTimeoutMs(2.01); // 2010
  */
-export function timeoutMs(seconds: number): number {
-  return seconds === 0 ? LONGEST : Math.min(Math.max(1, Math.round(seconds * 1000)), LONGEST);
+export function toTimeoutMs(seconds: number): number {
+  return seconds === 0 ? MAX_TIMEOUT_MS : Math.min(Math.max(1, Math.round(seconds * 1000)), MAX_TIMEOUT_MS);
 }

@@ -10,7 +10,7 @@ interface Subcommand {
   /** Loads a subcommand whose grammar is commander's. */
   readonly load?: () => Promise<Command>;
   /** Loads one that has a grammar of its own. */
-  readonly program?: () => Promise<Program>;
+  readonly loadProgram?: () => Promise<Program>;
 }
 
 export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
@@ -48,7 +48,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   nbctl: {
     description: "edit the interconnection northbound database: the program ovn-ic-nbctl",
-    program: async () => (await import("../nbctl/program.ts")).nbctl,
+    loadProgram: async () => (await import("../nbctl/program.ts")).nbctl,
   },
   replay: {
     description: "what has changed, and why, from a recording",
@@ -64,7 +64,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   sbctl: {
     description: "show and edit the interconnection southbound database: the program ovn-ic-sbctl",
-    program: async () => (await import("../sbctl/program.ts")).sbctl,
+    loadProgram: async () => (await import("../sbctl/program.ts")).sbctl,
   },
   snapshot: {
     description: "all databases in one file: save it, look at it, compare it",
@@ -97,25 +97,25 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
 };
 
 /** Asked for by programs only, and in no list. */
-const HIDDEN: Readonly<Record<string, Subcommand>> = {
+const HIDDEN_SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   names: {
     description: "what there is of a kind, for completion",
-    load: async () => (await import("./insight/names.ts")).namesCommand(),
+    load: async () => (await import("./insight/names.ts")).completionNamesCommand(),
   },
   "page-server": {
     description: "the page of a running controller",
-    load: async () => (await import("./live/server.ts")).pageServerCommand(),
+    load: async () => (await import("./live/server.ts")).webServerCommand(),
   },
 };
 
 export function findSubcommand(name: string | undefined): Subcommand | undefined {
   if (name === undefined) return undefined;
-  const all = { ...SUBCOMMANDS, ...HIDDEN };
+  const all = { ...SUBCOMMANDS, ...HIDDEN_SUBCOMMANDS };
   return Object.hasOwn(all, name) ? all[name] : undefined;
 }
 
 /** Those whose grammar is commander's, by name. */
-export async function commanderSubcommands(): Promise<Command[]> {
+export async function loadCommanderSubcommands(): Promise<Command[]> {
   const all = await Promise.all(Object.values(SUBCOMMANDS).map(({ load }) => load?.()));
   return all.flatMap((command) => command ?? []);
 }

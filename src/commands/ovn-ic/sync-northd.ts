@@ -21,7 +21,7 @@ export async function northdHasBound(
     !view.nbIndexes.remotePortByName.has(name) || view.sbIndexes.portByName.get(name)?.type === "remote";
   const done = () => controller.settled && [...made].every(isBound);
   await controller
-    .until(done, AbortSignal.any([AbortSignal.timeout(PATIENCE), signal]))
+    .waitUntil(done, AbortSignal.any([AbortSignal.timeout(PATIENCE), signal]))
     .catch(() => undefined);
 }
 

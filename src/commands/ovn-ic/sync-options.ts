@@ -1,15 +1,15 @@
 // The options of `ovn-ic sync`.
 
 import { Command, Option } from "commander";
-import { defaultRemote } from "../../core/databases.ts";
+import { getDefaultRemote } from "../../core/databases.ts";
 import type { DatabaseName } from "../../core/model/index.ts";
-import type { ConnectOptions } from "../../core/sync/run/index.ts";
-import { requireZone } from "./sandbox-zone.ts";
+import type { ControllerConnectOptions } from "../../core/sync/run/index.ts";
+import { requireSandboxZone } from "./sandbox-zone.ts";
 import { parseSeconds } from "./seconds.ts";
-import { addConnectionOptions, tlsOf } from "./tls-options.ts";
+import { addConnectionOptions, extractTlsOptions } from "./tls-options.ts";
 
-/** Those about TLS are there too, by the names that commander makes: `connectOptions` reads them. */
-export interface Options {
+/** Those about TLS are there too, by the names that commander makes: `buildConnectOptions` reads them. */
+export interface SyncCommandOptions {
   once?: boolean;
   watch?: boolean;
   dryRun?: boolean;
@@ -33,7 +33,7 @@ export interface Options {
 }
 
 /** The subcommand, still without what it does. */
-export function syncOptions(): Command {
+export function defineSyncCommand(): Command {
   const command = new Command("sync")
     .description("bring this availability zone and the interconnection databases in line with each other")
     .addOption(
@@ -75,12 +75,12 @@ export function syncOptions(): Command {
  *
  * @throws CommandError in a sandbox, if nobody says which zone is meant.
  */
-export function connectOptions(
-  options: Options,
-): Pick<ConnectOptions, "remotes" | "readFrom" | "tls" | "maxMessageSize"> {
-  requireZone(process.env, options.ovnnbDb, options.ovnsbDb);
-  const remote = (database: DatabaseName, asked: string | undefined) =>
-    asked ?? defaultRemote(database, process.env);
+export function buildConnectOptions(
+  options: SyncCommandOptions,
+): Pick<ControllerConnectOptions, "remotes" | "readFrom" | "tls" | "maxMessageSize"> {
+  requireSandboxZone(process.env, options.ovnnbDb, options.ovnsbDb);
+  const remote = (database: DatabaseName, explicit: string | undefined) =>
+    explicit ?? getDefaultRemote(database, process.env);
   return {
     remotes: {
       nb: remote("nb", options.ovnnbDb),
@@ -89,7 +89,7 @@ export function connectOptions(
       icSb: remote("icSb", options.icSbDb),
     },
     readFrom: { icNb: options.icNbRead, icSb: options.icSbRead },
-    tls: tlsOf(options),
+    tls: extractTlsOptions(options),
     maxMessageSize: options.maxMessageSize,
   };
 }

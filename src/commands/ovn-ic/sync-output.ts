@@ -4,13 +4,13 @@
 // added.
 
 import { writeSync } from "node:fs";
-import type { Note } from "../../core/model/index.ts";
-import type { JsonColumn, Problem, RowCounts, RowDescription } from "../../core/planning/index.ts";
+import type { Diagnostic } from "../../core/model/index.ts";
+import type { JsonColumn, RowCounts, RowDescription, WorkItemProblem } from "../../core/planning/index.ts";
 import { countRows } from "../../core/planning/index.ts";
-import { printable } from "../../core/printable.ts";
-import type { Paint } from "./colours.ts";
-import { PLAIN } from "./colours.ts";
-import { jsonText } from "./json-text.ts";
+import { toPrintable } from "../../core/printable.ts";
+import type { TerminalPalette } from "./colours.ts";
+import { PLAIN_PALETTE } from "./colours.ts";
+import { formatJsonOutput } from "./json-text.ts";
 
 /** How a run ended. */
 export type SyncStatus = "in-sync" | "changes" | "moved" | "standby" | "not-converged" | "error";
@@ -22,29 +22,29 @@ export interface SyncReport {
   readonly message?: string;
   readonly transactions: number;
   readonly rows: readonly RowDescription[];
-  readonly notes: readonly Note[];
+  readonly notes: readonly Diagnostic[];
   /** What is most likely a mistake. */
-  readonly findings: readonly Note[];
-  readonly problems: readonly Problem[];
+  readonly findings: readonly Diagnostic[];
+  readonly problems: readonly WorkItemProblem[];
 }
 
 /** One line of JSON for a whole run. `rows` are only listed for a dry run: afterwards the counts tell. */
-export function formatJson(report: SyncReport, withRows: boolean): string {
+export function formatSyncJson(report: SyncReport, withRows: boolean): string {
   const { zone, status, message, transactions, rows, notes, findings, problems } = report;
   const counts = Object.fromEntries(
     [...countRows(rows)].map(([database, tables]) => [database, Object.fromEntries(tables)]),
   );
-  return jsonText("sync", {
+  return formatJsonOutput("sync", {
     zone,
     status,
     ...(message === undefined ? {} : { message }),
-    ...total(rows),
+    ...sumRowCounts(rows),
     transactions,
     tables: counts,
     ...(withRows ? { rows } : {}),
     notes: [...notes, ...findings],
-    problems: problems.map(({ unit, name, text }) => ({
-      planner: unit.planner.name,
+    problems: problems.map(({ item: unit, name, text }) => ({
+      planner: unit.reconciler.name,
       unit: name,
       text,
     })),
@@ -52,12 +52,12 @@ export function formatJson(report: SyncReport, withRows: boolean): string {
 }
 
 /** What was done, for people. */
-export function formatSummary(report: SyncReport): string {
+export function formatSyncSummary(report: SyncReport): string {
   const { rows, transactions } = report;
-  const zone = printable(report.zone);
+  const zone = toPrintable(report.zone);
   if (rows.length === 0 && report.status !== "in-sync") return "";
   if (rows.length === 0) return `${zone}: in sync, nothing to do\n`;
-  const { inserted, updated, deleted } = total(rows);
+  const { inserted, updated, deleted } = sumRowCounts(rows);
   const lines = [
     `${zone}: ${formatCounts({ inserted, updated, deleted })} in ${plural(transactions, "transaction")}`,
   ];
@@ -68,19 +68,20 @@ export function formatSummary(report: SyncReport): string {
 }
 
 /** What a run would do, for people: by database, table and row. */
-export function formatPlan(report: SyncReport, paint: Paint = PLAIN): string {
-  const zone = printable(report.zone);
+export function formatSyncPlan(report: SyncReport, palette: TerminalPalette = PLAIN_PALETTE): string {
+  const zone = toPrintable(report.zone);
   if (report.rows.length === 0) return `${zone}: in sync, nothing to do\n`;
   const lines: string[] = [];
-  for (const [database, tables] of grouped(report.rows)) {
-    lines.push(paint.heading(database));
-    for (const row of [...tables.values()].flat()) for (const line of formatRow(row, paint)) lines.push(line);
+  for (const [database, tables] of groupRowsByTable(report.rows)) {
+    lines.push(palette.heading(database));
+    for (const row of [...tables.values()].flat())
+      for (const line of formatRow(row, palette)) lines.push(line);
   }
-  lines.push(`${zone}: to do: ${formatCounts(total(report.rows))}`);
+  lines.push(`${zone}: to do: ${formatCounts(sumRowCounts(report.rows))}`);
   return `${lines.join("\n")}\n`;
 }
 
-function grouped(rows: readonly RowDescription[]): Map<string, Map<string, RowDescription[]>> {
+function groupRowsByTable(rows: readonly RowDescription[]): Map<string, Map<string, RowDescription[]>> {
   const databases = new Map<string, Map<string, RowDescription[]>>();
   for (const row of rows) {
     const tables = databases.get(row.database) ?? new Map<string, RowDescription[]>();
@@ -94,29 +95,29 @@ function grouped(rows: readonly RowDescription[]): Map<string, Map<string, RowDe
 
 /** A row's change in some words: `+ Logical_Switch ts1`. */
 export function formatRowName({ action, table, name }: RowDescription): string {
-  return `${SIGNS[action]} ${table} ${printable(name)}`;
+  return `${ACTION_SIGNS[action]} ${table} ${toPrintable(name)}`;
 }
 
-const SIGNS = { insert: "+", update: "~", delete: "-" } as const;
+const ACTION_SIGNS = { insert: "+", update: "~", delete: "-" } as const;
 
-function formatRow(row: RowDescription, paint: Paint): string[] {
+function formatRow(row: RowDescription, palette: TerminalPalette): string[] {
   const columns = Object.entries(row.columns).map(([column, { old, new: now, choice }]) => {
     const before = row.action === "update" ? `${formatValue(old)} → ` : "";
     const after = choice === undefined ? formatValue(now) : `(${choice}, ${formatValue(now)})`;
-    return `      ${printable(column)}: ${before}${after}`;
+    return `      ${toPrintable(column)}: ${before}${after}`;
   });
   if (row.after !== undefined) columns.push(`      after ${row.after}`);
-  const head = paint[row.action](formatRowName(row));
-  return [`  ${head}`, ...columns, paint.aside(`      (${printable(row.why)})`)];
+  const head = palette[row.action](formatRowName(row));
+  return [`  ${head}`, ...columns, palette.dim(`      (${toPrintable(row.why)})`)];
 }
 
 function formatValue(value: JsonColumn | undefined): string {
   if (value === null || value === undefined) return "(none)";
-  if (typeof value === "string") return value === "" ? '""' : printable(value);
-  return printable(JSON.stringify(value));
+  if (typeof value === "string") return value === "" ? '""' : toPrintable(value);
+  return toPrintable(JSON.stringify(value));
 }
 
-function total(rows: readonly RowDescription[]): RowCounts {
+function sumRowCounts(rows: readonly RowDescription[]): RowCounts {
   const counts: RowCounts = { inserted: 0, updated: 0, deleted: 0 };
   for (const tables of countRows(rows).values()) {
     for (const one of tables.values()) {
@@ -142,6 +143,6 @@ function plural(n: number, word: string): string {
 }
 
 /** Says something on standard error. */
-export function warn(text: string): void {
-  writeSync(2, `ovn-ic sync: ${printable(text)}\n`);
+export function printSyncWarning(text: string): void {
+  writeSync(2, `ovn-ic sync: ${toPrintable(text)}\n`);
 }

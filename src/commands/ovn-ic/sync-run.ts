@@ -1,32 +1,32 @@
 // A run of `ovn-ic sync` that ends by itself: what is told meanwhile, and in the end.
 
-import type { Note } from "../../core/model/index.ts";
-import { ORPHANED } from "../../core/model/index.ts";
-import { FORMER_ZONE, NAMELESS } from "../../core/planners/index.ts";
+import type { Diagnostic } from "../../core/model/index.ts";
+import { IC_NB_RESET_REASON } from "../../core/model/index.ts";
+import { FORMER_ZONE_REASON, UNNAMED_ZONE_REASON } from "../../core/planners/index.ts";
 import type { PlannedTransaction } from "../../core/planning/index.ts";
 import { describeRows } from "../../core/planning/index.ts";
-import { printable } from "../../core/printable.ts";
-import type { Rehearsal } from "../../core/rehearsal/index.ts";
+import { toPrintable } from "../../core/printable.ts";
+import type { Simulation } from "../../core/rehearsal/index.ts";
 import type { Controller } from "../../core/sync/run/index.ts";
-import { Progress } from "../cli/progress.ts";
-import { paintFor } from "./colours.ts";
-import type { EndSignals } from "./end-signals.ts";
-import { Findings } from "./findings.ts";
-import { timeoutMs } from "./seconds.ts";
-import type { End } from "./sync-endings.ts";
+import { ProgressLine } from "../cli/progress.ts";
+import { selectPalette } from "./colours.ts";
+import type { TerminationSignals } from "./end-signals.ts";
+import { FindingTracker } from "./findings.ts";
+import { toTimeoutMs } from "./seconds.ts";
+import type { SyncOutcome } from "./sync-endings.ts";
 import {
-  IMPATIENCE,
-  missing,
-  notConnected,
-  notConverged,
-  sayWhoIsMissing,
-  whenHopeless,
+  buildNotConvergedOutcome,
+  CONNECT_WARNING_DELAY_MS,
+  describeNotConnected,
+  listUnavailableDatabases,
+  reportUnavailableDatabases,
+  signalOnPermanentFailure,
 } from "./sync-endings.ts";
-import type { Options } from "./sync-options.ts";
+import type { SyncCommandOptions } from "./sync-options.ts";
 import type { SyncReport, SyncStatus } from "./sync-output.ts";
-import { formatJson, formatPlan, formatSummary, warn } from "./sync-output.ts";
+import { formatSyncJson, formatSyncPlan, formatSyncSummary, printSyncWarning } from "./sync-output.ts";
 
-const EXIT: Readonly<Record<SyncStatus, number>> = {
+const SYNC_EXIT_STATUS: Readonly<Record<SyncStatus, number>> = {
   "in-sync": 0,
   changes: 2,
   moved: 2,
@@ -36,13 +36,13 @@ const EXIT: Readonly<Record<SyncStatus, number>> = {
 };
 
 /** What a controller tells while it runs. */
-export class RunRecord {
+export class SyncRunLog {
   readonly transactions: PlannedTransaction[] = [];
   /** Of a dry run: nothing of it was written. */
-  rehearsal: Rehearsal | null = null;
-  readonly notes = new Map<string, Note>();
-  readonly findings = new Findings();
-  progress: Progress | null = null;
+  simulation: Simulation | null = null;
+  readonly diagnostics = new Map<string, Diagnostic>();
+  readonly findings = new FindingTracker();
+  progress: ProgressLine | null = null;
   readonly #silent: boolean;
 
   /** @param silent whether what there is to say will be said by another run */
@@ -55,103 +55,120 @@ export class RunRecord {
   }
 
   /** Says something on standard error, above the line that shows progress. */
-  say(text: string): void {
+  printWarning(text: string): void {
     this.progress?.clear();
-    if (!this.#silent) warn(text);
+    if (!this.#silent) printSyncWarning(text);
   }
 
   /**
    * Keeps a warning, and says it: the first time, since the same bad row gives the same one in every pass.
    */
-  warn(note: Note): void {
-    const known = this.notes.has(note.text);
-    this.notes.set(note.text, note);
+  warn(diagnostic: Diagnostic): void {
+    const known = this.diagnostics.has(diagnostic.text);
+    this.diagnostics.set(diagnostic.text, diagnostic);
     // These are what the run ends with.
-    if (!known && note.reason !== FORMER_ZONE && note.reason !== ORPHANED) this.say(note.text);
+    if (!known && diagnostic.reason !== FORMER_ZONE_REASON && diagnostic.reason !== IC_NB_RESET_REASON)
+      this.printWarning(diagnostic.text);
   }
 }
 
 /** Runs a controller until it is done, and closes it. */
-export async function drive(
-  options: Options,
-  signals: EndSignals,
+export async function runControllerUntil(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
   controller: Controller,
-  record: RunRecord,
+  record: SyncRunLog,
   done: () => boolean,
-  judge: () => End | Promise<End>,
+  evaluateOutcome: () => SyncOutcome | Promise<SyncOutcome>,
 ): Promise<SyncReport> {
-  const clock = options.timeout === 0 ? [] : [AbortSignal.timeout(timeoutMs(options.timeout))];
-  const progress = new Progress(process.stderr, !options.quiet && !options.json, () =>
+  const clock = options.timeout === 0 ? [] : [AbortSignal.timeout(toTimeoutMs(options.timeout))];
+  const progress = new ProgressLine(process.stderr, !options.quiet && !options.json, () =>
     describeProgress(controller, record),
   );
   record.progress = progress;
-  const impatience = setTimeout(() => sayWhoIsMissing(controller, (text) => record.say(text)), IMPATIENCE);
-  const hopeless = whenHopeless(controller);
+  const connectWarningTimer = setTimeout(
+    () => reportUnavailableDatabases(controller, (text) => record.printWarning(text)),
+    CONNECT_WARNING_DELAY_MS,
+  );
+  const permanentFailure = signalOnPermanentFailure(controller);
   controller.start();
-  let end: End;
+  let end: SyncOutcome;
   try {
-    await controller.until(done, AbortSignal.any([...clock, signals.aborted, hopeless]));
-    end = await judge();
+    await controller.waitUntil(done, AbortSignal.any([...clock, signals.abortSignal, permanentFailure]));
+    end = await evaluateOutcome();
   } catch (error) {
-    if (hopeless.aborted) end = { status: "error", message: notConnected(controller, record.written) };
-    else if (signals.first !== undefined || isTimeout(error))
-      end = notConverged(controller, record.written, signals.first ?? `${options.timeout} seconds`);
+    if (permanentFailure.aborted)
+      end = { status: "error", message: describeNotConnected(controller, record.written) };
+    else if (signals.firstSignal !== undefined || isTimeout(error))
+      end = buildNotConvergedOutcome(
+        controller,
+        record.written,
+        signals.firstSignal ?? `${options.timeout} seconds`,
+      );
     else throw error;
   } finally {
-    clearTimeout(impatience);
+    clearTimeout(connectWarningTimer);
     progress.end();
   }
   const { zone } = controller.status;
-  const { transactions, problems } = record.rehearsal ?? { ...controller.status, ...record };
+  const { transactions, problems } = record.simulation ?? { ...controller.status, ...record };
   await controller.close();
   return {
     ...end,
     zone,
     transactions: transactions.length,
-    rows: record.rehearsal?.rows ?? describeRows(transactions),
-    notes: [...record.notes.values()],
-    findings: record.findings.notes,
+    rows: record.simulation?.rows ?? describeRows(transactions),
+    notes: [...record.diagnostics.values()],
+    findings: record.findings.diagnostics,
     problems,
   };
 }
 
 /** Prints what there is to say in the end, and sets the exit status. */
-export async function conclude(options: Options, signals: EndSignals, result: SyncReport): Promise<void> {
-  if (options.json) process.stdout.write(formatJson(result, options.dryRun ?? false));
+export async function printSyncResult(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
+  result: SyncReport,
+): Promise<void> {
+  if (options.json) process.stdout.write(formatSyncJson(result, options.dryRun ?? false));
   else if (!options.quiet && result.zone !== "") process.stdout.write(await formatText(options, result));
-  if (result.message !== undefined && !(options.quiet && result.status === "standby")) warn(result.message);
-  if (!options.quiet) sayFindings(result.findings);
-  process.exitCode = signals.first === undefined ? EXIT[result.status] : signals.exitStatus;
+  if (result.message !== undefined && !(options.quiet && result.status === "standby"))
+    printSyncWarning(result.message);
+  if (!options.quiet) printFindings(result.findings);
+  process.exitCode = signals.firstSignal === undefined ? SYNC_EXIT_STATUS[result.status] : signals.exitStatus;
 }
 
 /** Findings of one kind that are said one by one. */
-const SAID = 10;
+const MAX_FINDINGS_PER_REASON = 10;
 
-function sayFindings(findings: readonly Note[]): void {
-  const kinds = new Map<string, Note[]>();
+function printFindings(findings: readonly Diagnostic[]): void {
+  const kinds = new Map<string, Diagnostic[]>();
   // What the run ends with is said already.
-  for (const note of findings)
-    if (note.reason !== NAMELESS) kinds.set(note.reason, [...(kinds.get(note.reason) ?? []), note]);
+  for (const diagnostic of findings)
+    if (diagnostic.reason !== UNNAMED_ZONE_REASON)
+      kinds.set(diagnostic.reason, [...(kinds.get(diagnostic.reason) ?? []), diagnostic]);
   for (const [reason, notes] of kinds) {
-    for (const { text } of notes.slice(0, SAID)) warn(text);
-    if (notes.length > SAID) warn(`${reason}: ${notes.length - SAID} more, which --json lists`);
+    for (const { text } of notes.slice(0, MAX_FINDINGS_PER_REASON)) printSyncWarning(text);
+    if (notes.length > MAX_FINDINGS_PER_REASON)
+      printSyncWarning(`${reason}: ${notes.length - MAX_FINDINGS_PER_REASON} more, which --json lists`);
   }
 }
 
-async function formatText(options: Options, result: SyncReport): Promise<string> {
-  if (!options.dryRun) return formatSummary(result);
+async function formatText(options: SyncCommandOptions, result: SyncReport): Promise<string> {
+  if (!options.dryRun) return formatSyncSummary(result);
   // A plan that could not be made is not an empty one.
   if (result.message !== undefined && result.rows.length === 0) return "";
-  return formatPlan(result, await paintFor(process.stdout, process.env));
+  return formatSyncPlan(result, await selectPalette(process.stdout, process.env));
 }
 
-function describeProgress(controller: Controller, record: RunRecord): string {
-  if (controller.state === "connecting") return `waiting for ${missing(controller).join("; ") || "rows"}`;
+function describeProgress(controller: Controller, record: SyncRunLog): string {
+  if (controller.state === "connecting")
+    return `waiting for ${listUnavailableDatabases(controller).join("; ") || "rows"}`;
   const written = record.transactions.reduce(
     (sum, { parts }) => parts.reduce((count, { operations }) => count + operations.length, sum),
     0,
   );
-  return `${printable(controller.status.zone)}: ${written} operations done, ${controller.status.left} objects left`;
+  return `${toPrintable(controller.status.zone)}: ${written} operations done, ${controller.status.left} objects left`;
 }
 
 function isTimeout(error: unknown): boolean {

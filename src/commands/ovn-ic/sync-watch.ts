@@ -1,76 +1,83 @@
 // `ovn-ic sync --watch`: the controller in the foreground.
 
-import { RULES } from "../../core/planners/index.ts";
+import { CONTROLLER_RULES } from "../../core/planners/index.ts";
 import type { PlannedTransaction } from "../../core/planning/index.ts";
 import { describeProblem, describeRows } from "../../core/planning/index.ts";
-import { printable, printableJson } from "../../core/printable.ts";
+import { toPrintable, toPrintableJson } from "../../core/printable.ts";
 import type { ControllerState } from "../../core/sync/run/index.ts";
 import { Controller } from "../../core/sync/run/index.ts";
-import { closeDebugger } from "../../daemon/debugger.ts";
-import { RateLimit } from "../../daemon/rate-limit.ts";
-import type { EndSignals } from "./end-signals.ts";
-import { Findings } from "./findings.ts";
-import type { ServedPage } from "./live/serve.ts";
-import { IMPATIENCE, sayWhoIsMissing } from "./sync-endings.ts";
-import type { Options } from "./sync-options.ts";
-import { connectOptions } from "./sync-options.ts";
+import { closeInspector } from "../../daemon/debugger.ts";
+import { LogRateLimiter } from "../../daemon/rate-limit.ts";
+import type { TerminationSignals } from "./end-signals.ts";
+import { FindingTracker } from "./findings.ts";
+import type { WebUiListener } from "./live/serve.ts";
+import { CONNECT_WARNING_DELAY_MS, reportUnavailableDatabases } from "./sync-endings.ts";
+import type { SyncCommandOptions } from "./sync-options.ts";
+import { buildConnectOptions } from "./sync-options.ts";
 import type { SyncReport } from "./sync-output.ts";
-import { formatJson, formatSummary, warn } from "./sync-output.ts";
+import { formatSyncJson, formatSyncSummary, printSyncWarning } from "./sync-output.ts";
 
 /** Runs until a signal comes. */
-export async function watch(options: Options, signals: EndSignals): Promise<void> {
-  closeDebugger();
-  const limit = new RateLimit(60, 20);
-  const say = (text: string): void => {
+export async function runSyncWatch(options: SyncCommandOptions, signals: TerminationSignals): Promise<void> {
+  closeInspector();
+  const limit = new LogRateLimiter(60, 20);
+  const warnRateLimited = (text: string): void => {
     // What is remembered, to be said once a minute, is what is shown: rows may have names of megabytes.
-    const verdict = limit.judge(printable(text));
+    const verdict = limit.check(toPrintable(text));
     if (!verdict.shown) return;
-    if (verdict.about !== null) warn(verdict.about);
-    warn(text);
+    if (verdict.droppedSummary !== null) printSyncWarning(verdict.droppedSummary);
+    printSyncWarning(text);
   };
-  const page = await servePage(options, () => controller.status.zone);
-  const findings = new Findings(({ text }) => warn(text));
+  const webUi = await startWebUi(options, () => controller.status.zone);
+  const findings = new FindingTracker(({ text }) => printSyncWarning(text));
   const controller: Controller = new Controller({
-    ...connectOptions(options),
-    rules: RULES,
+    ...buildConnectOptions(options),
+    rules: CONTROLLER_RULES,
     observers: [findings],
     finding: findings.finding,
-    committed: (transaction) => {
-      page?.wrote(transaction);
-      sayCommitted(options, controller, transaction);
+    onCommitted: (transaction) => {
+      webUi?.recordCommit(transaction);
+      printCommit(options, controller, transaction);
     },
-    warn: (note) => say(note.text),
-    problem: (problem) => say(describeProblem(problem)),
-    stateChanged: (state) => {
+    warn: (note) => warnRateLimited(note.text),
+    problem: (problem) => warnRateLimited(describeProblem(problem)),
+    onStateChange: (state) => {
       if (state !== "active") findings.clear();
-      sayState(options, controller, state);
-      if (state === "connecting") impatience.refresh();
+      printState(options, controller, state);
+      if (state === "connecting") connectWarningTimer.refresh();
     },
   });
-  const impatience = setTimeout(() => sayWhoIsMissing(controller, warn), IMPATIENCE);
+  const connectWarningTimer = setTimeout(
+    () => reportUnavailableDatabases(controller, printSyncWarning),
+    CONNECT_WARNING_DELAY_MS,
+  );
   controller.start();
-  await signals.next;
-  page?.close();
+  await signals.received;
+  webUi?.close();
   findings.clear();
   await controller.close();
-  clearTimeout(impatience);
+  clearTimeout(connectWarningTimer);
 }
 
 /** @throws CommandError if it can't be served there */
-async function servePage(options: Options, zone: () => string): Promise<ServedPage | null> {
+async function startWebUi(options: SyncCommandOptions, zone: () => string): Promise<WebUiListener | null> {
   if (options.http === undefined) return null;
-  const { servePageAt } = await import("./live/serve.ts");
-  const page = await servePageAt(options.http, {
-    ...connectOptions(options),
+  const { listenWebUi } = await import("./live/serve.ts");
+  const webUi = await listenWebUi(options.http, {
+    ...buildConnectOptions(options),
     tokenFile: options.httpTokenFile ?? null,
     names: options.httpHost ?? [],
     zone,
   });
-  if (!options.quiet) warn(`the page is at http://${page.address}/`);
-  return page;
+  if (!options.quiet) printSyncWarning(`the page is at http://${webUi.address}/`);
+  return webUi;
 }
 
-function sayCommitted(options: Options, controller: Controller, transaction: PlannedTransaction): void {
+function printCommit(
+  options: SyncCommandOptions,
+  controller: Controller,
+  transaction: PlannedTransaction,
+): void {
   if (options.quiet) return;
   const zone = controller.status.zone;
   const rows = describeRows([transaction]);
@@ -83,11 +90,11 @@ function sayCommitted(options: Options, controller: Controller, transaction: Pla
     findings: [],
     problems: [],
   };
-  process.stdout.write(options.json ? formatJson(result, true) : formatSummary(result));
+  process.stdout.write(options.json ? formatSyncJson(result, true) : formatSyncSummary(result));
 }
 
-function sayState(options: Options, controller: Controller, state: ControllerState): void {
+function printState(options: SyncCommandOptions, controller: Controller, state: ControllerState): void {
   if (options.quiet) return;
   const zone = controller.status.zone;
-  process.stdout.write(options.json ? `${printableJson({ version: 1, zone, state })}\n` : `${state}\n`);
+  process.stdout.write(options.json ? `${toPrintableJson({ version: 1, zone, state })}\n` : `${state}\n`);
 }

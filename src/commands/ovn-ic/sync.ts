@@ -5,53 +5,53 @@
 
 import type { Command } from "commander";
 import { ConnectionError } from "ovsdb-client-ts";
-import { RULES } from "../../core/planners/index.ts";
+import { CONTROLLER_RULES } from "../../core/planners/index.ts";
 import { describeProblem } from "../../core/planning/index.ts";
-import { rehearse } from "../../core/rehearsal/index.ts";
+import { simulate } from "../../core/rehearsal/index.ts";
 import type { ControllerOptions } from "../../core/sync/run/index.ts";
 import { Controller } from "../../core/sync/run/index.ts";
 import { CommandError, keepCompiled } from "../cli/index.ts";
-import { checkRemotes } from "../cli/remotes.ts";
-import { EndSignals } from "./end-signals.ts";
-import { notTakingPart, refused } from "./sync-endings.ts";
+import { validateRemotes } from "../cli/remotes.ts";
+import { TerminationSignals } from "./end-signals.ts";
+import { buildFailureOutcome, checkZoneParticipation } from "./sync-endings.ts";
 import { northdHasBound } from "./sync-northd.ts";
-import type { Options } from "./sync-options.ts";
-import { connectOptions, syncOptions } from "./sync-options.ts";
+import type { SyncCommandOptions } from "./sync-options.ts";
+import { buildConnectOptions, defineSyncCommand } from "./sync-options.ts";
 import type { SyncReport } from "./sync-output.ts";
-import { carryOut, keepPlan } from "./sync-plan.ts";
-import { conclude, drive, RunRecord } from "./sync-run.ts";
-import { watch } from "./sync-watch.ts";
+import { applySavedPlan, savePlanFile } from "./sync-plan.ts";
+import { printSyncResult, runControllerUntil, SyncRunLog } from "./sync-run.ts";
+import { runSyncWatch } from "./sync-watch.ts";
 import { setUpV8 } from "./v8.ts";
-import { checkPlace } from "./write-file.ts";
+import { checkOverwrite } from "./write-file.ts";
 
 /** The subcommand `sync` of `ovn-ic`. */
 export function syncCommand(): Command {
-  return syncOptions().action((options: Options) => run(options));
+  return defineSyncCommand().action((options: SyncCommandOptions) => runSync(options));
 }
 
-async function run(options: Options): Promise<void> {
+async function runSync(options: SyncCommandOptions): Promise<void> {
   setUpV8();
   keepCompiled();
-  const signals = new EndSignals();
+  const signals = new TerminationSignals();
   // A reader that has seen enough (`| head -1`) is no reason to stop half-way.
   process.stdout.on("error", () => {});
   try {
-    const { remotes, readFrom, tls } = connectOptions(options);
-    checkRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
+    const { remotes, readFrom, tls } = buildConnectOptions(options);
+    validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
     if (options.http !== undefined && options.watch !== true)
       throw new CommandError("--http serves a page while the controller runs: say --watch, too");
-    if (options.watch) await watch(options, signals);
-    else await conclude(options, signals, await runToItsEnd(options, signals));
+    if (options.watch) await runSyncWatch(options, signals);
+    else await printSyncResult(options, signals, await runToCompletion(options, signals));
   } catch (error) {
     if (!(error instanceof ConnectionError || error instanceof CommandError)) throw error;
-    await conclude(options, signals, { ...NOTHING, message: error.message });
+    await printSyncResult(options, signals, { ...EMPTY_ERROR_REPORT, message: error.message });
   } finally {
     signals.release();
   }
 }
 
 /** Of a run that could not begin. */
-const NOTHING: SyncReport = {
+const EMPTY_ERROR_REPORT: SyncReport = {
   zone: "",
   status: "error",
   transactions: 0,
@@ -61,68 +61,74 @@ const NOTHING: SyncReport = {
   problems: [],
 };
 
-async function runToItsEnd(options: Options, signals: EndSignals): Promise<SyncReport> {
+async function runToCompletion(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
+): Promise<SyncReport> {
   const { dryRun, out, plan, force = false } = options;
   if (out !== undefined && !dryRun) throw new CommandError("--out keeps what --dry-run finds: say both");
   if (plan !== undefined) {
-    return carryOut(plan, {
-      look: () => rehearsed(options, signals, new RunRecord(true)),
-      write: (forbid) => once(options, signals, { forbid }),
+    return applySavedPlan(plan, {
+      simulate: () => runDryRun(options, signals, new SyncRunLog(true)),
+      write: (forbid) => syncOnce(options, signals, { forbid }),
     });
   }
-  if (!dryRun) return once(options, signals);
-  if (out !== undefined) checkPlace(out, force);
-  const report = await rehearsed(options, signals);
-  if (out !== undefined) keepPlan(out, report);
+  if (!dryRun) return syncOnce(options, signals);
+  if (out !== undefined) checkOverwrite(out, force);
+  const report = await runDryRun(options, signals);
+  if (out !== undefined) savePlanFile(out, report);
   return report;
 }
 
-async function once(
-  options: Options,
-  signals: EndSignals,
+async function syncOnce(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
   more: Pick<ControllerOptions, "forbid"> = {},
 ): Promise<SyncReport> {
-  const record = new RunRecord();
+  const record = new SyncRunLog();
   const { findings } = record;
   const controller = new Controller({
-    ...connectOptions(options),
+    ...buildConnectOptions(options),
     ...more,
     // A single pass needs all four databases, and must write exactly the rows of a saved plan.
-    rules: { ...RULES, failover: undefined },
+    rules: { ...CONTROLLER_RULES, failover: undefined },
     observers: [findings],
     finding: findings.finding,
-    committed: (transaction) => record.transactions.push(transaction),
+    onCommitted: (transaction) => record.transactions.push(transaction),
     warn: (note) => record.warn(note),
-    problem: (problem) => record.say(describeProblem(problem)),
+    problem: (problem) => record.printWarning(describeProblem(problem)),
   });
-  return drive(
+  return runControllerUntil(
     options,
     signals,
     controller,
     record,
     () => controller.state === "standby" || controller.settled || controller.stuck,
     async () => {
-      if (controller.settled) await northdHasBound(controller, record.transactions, signals.aborted);
+      if (controller.settled) await northdHasBound(controller, record.transactions, signals.abortSignal);
       if (controller.state === "standby")
         return {
           status: "standby",
           message: "another instance is active for this availability zone: if it does nothing, restart it",
         };
-      return notTakingPart(controller) ?? (controller.settled ? { status: "in-sync" } : refused(controller));
+      return (
+        checkZoneParticipation(controller) ??
+        (controller.settled ? { status: "in-sync" } : buildFailureOutcome(controller))
+      );
     },
   );
 }
 
 /** Plans everything to its end, and writes nothing. */
-async function rehearsed(
-  options: Options,
-  signals: EndSignals,
-  record = new RunRecord(),
+async function runDryRun(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
+  record = new SyncRunLog(),
 ): Promise<SyncReport> {
   // What is needed later follows from what is written before: all is read at once.
-  const rules = { ...RULES, needs: [] };
-  const controller = new Controller({ ...connectOptions(options), rules, readOnly: true });
-  return drive(
+  const rules = { ...CONTROLLER_RULES, needs: [] };
+  const controller = new Controller({ ...buildConnectOptions(options), rules, readOnly: true });
+  return runControllerUntil(
     options,
     signals,
     controller,
@@ -130,15 +136,15 @@ async function rehearsed(
     () => controller.state !== "connecting" && controller.caughtUp,
     async () => {
       const { findings } = record;
-      record.rehearsal = await rehearse(controller.sources, RULES.planners, {
+      record.simulation = await simulate(controller.sources, CONTROLLER_RULES.reconcilers, {
         observers: [findings],
         warn: (note) => record.warn(note),
         finding: findings.finding,
       });
-      const { rows, problems, unfinished } = record.rehearsal;
-      for (const problem of problems) record.say(describeProblem(problem));
+      const { rows, problems, unfinished } = record.simulation;
+      for (const problem of problems) record.printWarning(describeProblem(problem));
       if (unfinished !== null) return { status: "error", message: unfinished };
-      return notTakingPart(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
+      return checkZoneParticipation(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
     },
   );
 }

@@ -4,8 +4,8 @@ import type { Command } from "commander";
 import { InvalidArgumentError, Option } from "commander";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { TlsOptionName } from "../cli/index.ts";
-import { setTls, TLS_OPTIONS } from "../cli/index.ts";
-import { mebibytes } from "./mebibytes.ts";
+import { setTlsOption, TLS_OPTIONS } from "../cli/index.ts";
+import { parseMebibytesToBytes } from "./mebibytes.ts";
 
 /** Of each TLS option what it takes, if anything, and what it is for; in the order of `--help`. */
 const TLS_HELP: Readonly<Record<TlsOptionName, readonly [argument: string, text: string]>> = {
@@ -29,7 +29,7 @@ export function addConnectionOptions(command: Command): Command {
     new Option(
       "--max-message-size <MIB>",
       "give up a server that sends more at once (default: 128)",
-    ).argParser(parseMebibytes),
+    ).argParser(parseMaxMessageSize),
   );
 }
 
@@ -40,18 +40,18 @@ function tlsOption(spec: (typeof TLS_OPTIONS)[number]): Option {
 }
 
 /** What the options about TLS say, by the names that commander makes of them. */
-export function tlsOf(options: object): TlsOptions {
+export function extractTlsOptions(options: object): TlsOptions {
   const tls: TlsOptions = {};
   const values: Readonly<Record<string, unknown>> = { ...options };
   for (const spec of TLS_OPTIONS) {
     const value = values[tlsOption(spec).attributeName()];
-    if (value !== undefined) setTls(tls, spec, String(value));
+    if (value !== undefined) setTlsOption(tls, spec, String(value));
   }
   return tls;
 }
 
-function parseMebibytes(value: string): number {
-  const size = mebibytes(value);
+function parseMaxMessageSize(value: string): number {
+  const size = parseMebibytesToBytes(value);
   if (size === null) throw new InvalidArgumentError("It must be a number of MiB from 1 to 1024.");
   return size;
 }

@@ -1,11 +1,11 @@
 // Files with what databases hold: not for everybody on the machine, and whole or not there at all.
 
 import { existsSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { whyNot } from "../../core/system-error.ts";
+import { describeErrno } from "../../core/system-error.ts";
 import { CommandError } from "../cli/index.ts";
 
 /** @throws CommandError if a file is there, and must not be written over. */
-export function checkPlace(file: string, force: boolean): void {
+export function checkOverwrite(file: string, force: boolean): void {
   if (!force && existsSync(file))
     throw new CommandError(`${file}: it is there already: --force writes over it`);
 }
@@ -16,17 +16,17 @@ export function checkPlace(file: string, force: boolean): void {
  *
  * @throws CommandError
  */
-export function writeWhole(file: string, content: Buffer | string): void {
+export function writeFileAtomically(file: string, content: Buffer | string): void {
   try {
-    const place = existsSync(file) ? realpathSync(file) : file;
-    if (existsSync(place) && !statSync(place).isFile()) writeFileSync(place, content);
-    else replace(place, content);
+    const target = existsSync(file) ? realpathSync(file) : file;
+    if (existsSync(target) && !statSync(target).isFile()) writeFileSync(target, content);
+    else replaceFile(target, content);
   } catch (error) {
-    throw new CommandError(`${file}: could not be written (${whyNot(error)})`);
+    throw new CommandError(`${file}: could not be written (${describeErrno(error)})`);
   }
 }
 
-function replace(file: string, content: Buffer | string): void {
+function replaceFile(file: string, content: Buffer | string): void {
   const temporary = `${file}.${process.pid}.tmp`;
   try {
     writeFileSync(temporary, content, { mode: 0o600, flag: "wx" });

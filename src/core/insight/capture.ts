@@ -9,11 +9,11 @@ import {
   Session,
 } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
-import { SCHEMAS, SET_UP_TABLES } from "../model/index.ts";
-import type { ServerState, Survey } from "./survey.ts";
-import { survey } from "./survey.ts";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
+import type { ProbeReport, ServerState } from "./survey.ts";
+import { probeServers } from "./survey.ts";
 
-export interface Capture {
+export interface DatabaseDump {
   readonly database: DatabaseName;
   /** Where it was read. */
   readonly remote: string;
@@ -24,28 +24,28 @@ export interface Capture {
   /** null if nobody asked, or the server has nothing to say. */
   readonly server: ServerState | null;
   /** What is to be said of all its servers, if somebody has asked. */
-  readonly survey?: Survey;
+  readonly survey?: ProbeReport;
   /** Rows as `select` gives them, by table; those that this program knows and the server has. */
   readonly tables: Readonly<Record<string, readonly JsonValue[]>>;
 }
 
 /** Why a database could not be read. */
-export interface Unreachable {
+export interface UnreachableDatabase {
   readonly database: DatabaseName;
   /** Where it should be; null if nobody said. */
   readonly remote: string | null;
   readonly reason: string;
-  readonly survey?: Survey;
+  readonly survey?: ProbeReport;
 }
 
-export type Reading = Capture | Unreachable;
+export type DumpResult = DatabaseDump | UnreachableDatabase;
 
-export function isCapture(reading: Reading): reading is Capture {
-  return "tables" in reading;
+export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDump {
+  return "tables" in dumpResult;
 }
 
 /** For people: which database, where, and why not. */
-export function describeUnreachable({ database, remote, reason }: Unreachable): string {
+export function describeUnreachable({ database, remote, reason }: UnreachableDatabase): string {
   const name = { nb: "NB", sb: "SB", icNb: "IC NB", icSb: "IC SB" }[database];
   return remote === null || reason.startsWith(remote)
     ? `${name}: ${reason}`
@@ -53,7 +53,7 @@ export function describeUnreachable({ database, remote, reason }: Unreachable): 
 }
 
 /** A part of a table that is long. */
-export interface Selection {
+export interface RowSelection {
   readonly columns: readonly string[] | true;
   /** Only rows that have one of these values in a column. */
   readonly where?: { readonly column: string; readonly values: readonly (string | boolean)[] };
@@ -62,12 +62,12 @@ export interface Selection {
 }
 
 /** What is read, by table: all, some columns, or less. Tables that are not named are not read. */
-export type TableNeeds = Readonly<Record<string, true | readonly string[] | Selection>>;
+export type DatabaseSelection = Readonly<Record<string, true | readonly string[] | RowSelection>>;
 
 /** What is read of each database. */
-export type Needs = Readonly<Record<DatabaseName, TableNeeds>>;
+export type TableSelection = Readonly<Record<DatabaseName, DatabaseSelection>>;
 
-export interface CaptureOptions {
+export interface DumpOptions {
   readonly tls?: TlsOptions;
   /** Milliseconds that a server may take for each answer; default 30,000: 100,000 routes take some. */
   readonly timeout?: number;
@@ -75,46 +75,51 @@ export interface CaptureOptions {
    * What is needed: tables, and columns of each. Default: all that this program knows, and what each server
    * has to say.
    */
-  readonly needs?: TableNeeds;
+  readonly needs?: DatabaseSelection;
   readonly maxMessageSize?: number;
 }
 
-const PATIENCE = 30_000;
+const REQUEST_TIMEOUT_MS = 30_000;
 /**
  * Milliseconds to connect, and for what each server says of itself: one that hangs must not hold up what the
  * others know. TLS on a busy server takes more than the second that a client gives it that has others to try.
  */
-const SURVEY_PATIENCE = 5000;
+const PROBE_TIMEOUT_MS = 5000;
 /** Bytes: a table of 400,000 routes. */
-const MAX_MESSAGE_SIZE = 128 * 1024 * 1024;
+const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /** Reads a database; never rejects for what a server does or doesn't do. */
-export async function capture(
+export async function dumpDatabase(
   database: DatabaseName,
   remotes: string,
-  options: CaptureOptions = {},
-): Promise<Reading> {
-  const { tls = {}, timeout = PATIENCE, needs } = options;
-  const about = { tls, timeout: Math.min(timeout, SURVEY_PATIENCE) };
-  const isAsked = needs === undefined;
+  options: DumpOptions = {},
+): Promise<DumpResult> {
+  const { tls = {}, timeout = REQUEST_TIMEOUT_MS, needs: selection } = options;
+  const probeOptions = { tls, timeout: Math.min(timeout, PROBE_TIMEOUT_MS) };
+  const isFullDump = selection === undefined;
   const hasSeveral = remotes.includes(",");
-  const asked = isAsked || hasSeveral ? survey(SCHEMAS[database].name, remotes, about) : undefined;
+  const pendingProbe =
+    isFullDump || hasSeveral ? probeServers(SCHEMAS[database].name, remotes, probeOptions) : undefined;
   // Of several servers the first to be tried may be one that says nothing for half a minute.
-  const answering = hasSeveral
-    ? (await asked)?.servers.flatMap(({ remote, reason }) => (reason === null ? remote : []))
+  const reachable = hasSeveral
+    ? (await pendingProbe)?.servers.flatMap(({ remote, reason }) => (reason === null ? remote : []))
     : undefined;
-  const [reading, surveyed] = await Promise.all([
-    read(database, answering?.join(",") || remotes, options),
-    asked,
+  const [dumpResult, probe] = await Promise.all([
+    fetchTables(database, reachable?.join(",") || remotes, options),
+    pendingProbe,
   ]);
-  if (surveyed === undefined || !isAsked) return reading;
-  if (!isCapture(reading)) return { ...reading, survey: surveyed };
-  const server = surveyed.servers.find(({ remote }) => remote === reading.remote)?.state ?? null;
-  return { ...reading, server, survey: surveyed };
+  if (probe === undefined || !isFullDump) return dumpResult;
+  if (!isDatabaseDump(dumpResult)) return { ...dumpResult, survey: probe };
+  const server = probe.servers.find(({ remote }) => remote === dumpResult.remote)?.state ?? null;
+  return { ...dumpResult, server, survey: probe };
 }
 
-async function read(database: DatabaseName, remotes: string, options: CaptureOptions): Promise<Reading> {
-  const { tls, timeout = PATIENCE, needs, maxMessageSize = MAX_MESSAGE_SIZE } = options;
+async function fetchTables(
+  database: DatabaseName,
+  remotes: string,
+  options: DumpOptions,
+): Promise<DumpResult> {
+  const { tls, timeout = REQUEST_TIMEOUT_MS, needs: selection, maxMessageSize = MAX_MESSAGE_BYTES } = options;
   const description: OvsSchema = SCHEMAS[database];
   const session = new Session({
     remotes,
@@ -122,7 +127,7 @@ async function read(database: DatabaseName, remotes: string, options: CaptureOpt
     // Everybody may be asked who has the rows: a follower, and a relay too.
     leaderOnly: false,
     retry: false,
-    connectTimeout: Math.min(timeout, SURVEY_PATIENCE),
+    connectTimeout: Math.min(timeout, PROBE_TIMEOUT_MS),
     maxMessageSize,
     ...(tls === undefined ? {} : { tls }),
   });
@@ -135,15 +140,17 @@ async function read(database: DatabaseName, remotes: string, options: CaptureOpt
     const served = parseConstantSchema(schema).tables;
     const names = Object.keys(description.tables).filter(
       (name) =>
-        served.has(name) && !SET_UP_TABLES.has(name) && (needs === undefined || Object.hasOwn(needs, name)),
+        served.has(name) &&
+        !SERVER_CONFIG_TABLES.has(name) &&
+        (selection === undefined || Object.hasOwn(selection, name)),
     );
     const selects = names.flatMap((name) =>
-      selectsOf(name, description, served.get(name)?.columns, needs?.[name]),
+      buildSelects(name, description, served.get(name)?.columns, selection?.[name]),
     );
     const reply = await session.request("transact", [description.name, ...selects], { timeout });
     const tables: Record<string, readonly JsonValue[]> = Object.fromEntries(names.map((name) => [name, []]));
     for (const [i, { table }] of selects.entries())
-      tables[table] = [...(tables[table] ?? []), ...rowsOf(reply, i, table)];
+      tables[table] = [...(tables[table] ?? []), ...extractRows(reply, i, table)];
     return { database, remote: session.remote ?? remotes, taken, schema, server: null, tables };
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
@@ -153,22 +160,22 @@ async function read(database: DatabaseName, remotes: string, options: CaptureOpt
   }
 }
 
-interface Select extends JsonObject {
+interface SelectOperation extends JsonObject {
   readonly table: string;
 }
 
-function selectionOf(need: TableNeeds[string]): Selection {
-  return need !== true && "columns" in need ? need : { columns: need };
+function toRowSelection(wanted: DatabaseSelection[string]): RowSelection {
+  return wanted !== true && "columns" in wanted ? wanted : { columns: wanted };
 }
 
 /** A server takes one value for each condition: as many selects as there are values. */
-function selectsOf(
+function buildSelects(
   table: string,
   schema: OvsSchema,
   has: ReadonlyMap<string, unknown> | undefined,
-  need: TableNeeds[string] = true,
-): Select[] {
-  const { columns, where, distinct } = selectionOf(need);
+  wanted: DatabaseSelection[string] = true,
+): SelectOperation[] {
+  const { columns, where, distinct } = toRowSelection(wanted);
   const described = Object.keys(schema.tables[table]?.columns ?? {});
   const known = described.filter((name) => has?.has(name) && (columns === true || columns.includes(name)));
   const select = { op: "select", table, columns: distinct === true ? known : ["_uuid", ...known] };
@@ -176,7 +183,7 @@ function selectsOf(
   return where.values.map((value) => ({ ...select, where: [[where.column, "==", value]] }));
 }
 
-function rowsOf(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
+function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
   const result = Array.isArray(reply) ? reply[index] : undefined;
   if (isJsonObject(result) && Array.isArray(result.rows)) return result.rows;
   const details = isJsonObject(result) ? `: ${String(result.error)} ${String(result.details ?? "")}` : "";
@@ -184,23 +191,28 @@ function rowsOf(reply: JsonValue, index: number, table: string): readonly JsonVa
 }
 
 /** Distinct values are no rows, but are read as if they were: each gets a uuid that no row has. */
-function identified(row: JsonValue, index: number): JsonValue {
+function withSyntheticUuid(row: JsonValue, index: number): JsonValue {
   if (!isJsonObject(row) || Object.hasOwn(row, "_uuid")) return row;
   return { _uuid: ["uuid", `00000000-0000-0000-0000-${String(index).padStart(12, "0")}`], ...row };
 }
 
 /** Of a capture only what is needed: what the server would have answered, had it been asked for less. */
-export function narrow(capture: Reading, needs: TableNeeds): Reading {
-  if (!isCapture(capture)) return capture;
-  const kept = Object.entries(capture.tables).flatMap(([table, rows]) => {
-    const need = needs[table];
-    return need === undefined ? [] : [[table, need === true ? rows : selectFrom(rows, need)] as const];
+export function filterDump(dump: DumpResult, selection: DatabaseSelection): DumpResult {
+  if (!isDatabaseDump(dump)) return dump;
+  const kept = Object.entries(dump.tables).flatMap(([table, rows]) => {
+    const wanted = selection[table];
+    return wanted === undefined
+      ? []
+      : [[table, wanted === true ? rows : applyRowSelection(rows, wanted)] as const];
   });
-  return { ...capture, tables: Object.fromEntries(kept) };
+  return { ...dump, tables: Object.fromEntries(kept) };
 }
 
-function selectFrom(rows: readonly JsonValue[], need: Exclude<TableNeeds[string], true>): JsonValue[] {
-  const { columns, where, distinct } = selectionOf(need);
+function applyRowSelection(
+  rows: readonly JsonValue[],
+  wanted: Exclude<DatabaseSelection[string], true>,
+): JsonValue[] {
+  const { columns, where, distinct } = toRowSelection(wanted);
   const values = new Set<unknown>(where?.values);
   const found = rows
     .filter(isJsonObject)
@@ -215,7 +227,7 @@ function selectFrom(rows: readonly JsonValue[], need: Exclude<TableNeeds[string]
 }
 
 /** What a column of texts has, in the rows as they were read. */
-export function textsIn({ tables }: Capture, table: string, column: string): string[] {
+export function listColumnStrings({ tables }: DatabaseDump, table: string, column: string): string[] {
   return (tables[table] ?? []).flatMap((row) => {
     const text = isJsonObject(row) ? row[column] : undefined;
     return typeof text === "string" ? [text] : [];
@@ -226,12 +238,12 @@ export function textsIn({ tables }: Capture, table: string, column: string): str
  * The rows of a capture, as planners read them. @throws ProtocolError, SchemaError for what is no capture of
  * that database.
  */
-export function loadCapture<S extends OvsSchema>(
+export function loadDump<S extends OvsSchema>(
   description: S,
-  { schema, tables }: Capture,
+  { schema, tables }: DatabaseDump,
 ): MemoryDatabase<S> {
   const database = new MemoryDatabase(description, parseConstantSchema(schema));
   for (const [table, rows] of Object.entries(tables))
-    if (Object.hasOwn(description.tables, table)) database.load(table, rows.map(identified));
+    if (Object.hasOwn(description.tables, table)) database.load(table, rows.map(withSyntheticUuid));
   return database;
 }

@@ -4,41 +4,43 @@
  * there.
  */
 import { TimeoutError } from "ovsdb-client-ts";
-import type { GlobalClients } from "./goals.ts";
+import type { IcClients } from "./goals.ts";
 
 /** Milliseconds until each registered zone has answered; null: not in time. */
-export type Echoes = ReadonlyMap<string, number | null>;
+export type PingResults = ReadonlyMap<string, number | null>;
 
 /**
  * @param timeout milliseconds that zones have to answer.
  * @throws SchemaError if the databases have no sequence numbers; ConnectionError; TimeoutError if the global
  *   databases don't answer.
  */
-export async function askForEchoes({ icNb, icSb }: GlobalClients, timeout: number): Promise<Echoes> {
+export async function pingControllers({ icNb, icSb }: IcClients, timeout: number): Promise<PingResults> {
   const [north, south] = await Promise.all([
     icNb.replica({ IC_NB_Global: {} }).synced({ timeout }),
     icSb.replica({ Availability_Zone: { columns: ["name", "nb_ic_cfg"] } }).synced({ timeout }),
   ]);
   const names = [...south.table("Availability_Zone")].map(({ name }) => name).sort();
-  const [global] = north.table("IC_NB_Global");
-  if (global === undefined || names.length === 0) return new Map();
+  const [icNbGlobal] = north.table("IC_NB_Global");
+  if (icNbGlobal === undefined || names.length === 0) return new Map();
   const transaction = north.transaction();
-  transaction.increment("IC_NB_Global", global._uuid, "nb_ic_cfg");
+  transaction.increment("IC_NB_Global", icNbGlobal._uuid, "nb_ic_cfg");
   const began = performance.now();
   const result = await transaction.commit({ timeout });
   if (result.status === "error") throw result.error;
-  const asked = result.status === "committed" ? result.newValue : undefined;
-  if (asked === undefined) throw new TimeoutError("the sequence number could not be raised");
-  const answered = (zone: string) =>
-    [...south.table("Availability_Zone")].some(({ name, nb_ic_cfg }) => name === zone && nb_ic_cfg >= asked);
-  const echoes = names.map(async (name): Promise<[string, number | null]> => {
+  const requested = result.status === "committed" ? result.newValue : undefined;
+  if (requested === undefined) throw new TimeoutError("the sequence number could not be raised");
+  const hasAcknowledged = (zone: string) =>
+    [...south.table("Availability_Zone")].some(
+      ({ name, nb_ic_cfg }) => name === zone && nb_ic_cfg >= requested,
+    );
+  const pings = names.map(async (name): Promise<[string, number | null]> => {
     try {
-      await south.when(() => answered(name), { timeout });
+      await south.when(() => hasAcknowledged(name), { timeout });
       return [name, performance.now() - began];
     } catch (error) {
       if (error instanceof TimeoutError) return [name, null];
       throw error;
     }
   });
-  return new Map(await Promise.all(echoes));
+  return new Map(await Promise.all(pings));
 }

@@ -13,19 +13,19 @@ import type {
 } from "ovsdb-client-ts";
 import { isJsonObject, ProtocolError } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
-import { SCHEMAS, SET_UP_TABLES } from "../model/index.ts";
-import type { Needs, Reading, TableNeeds } from "./capture.ts";
-import { isCapture } from "./capture.ts";
-import type { Followed } from "./changes/index.ts";
-import type { Survey, SurveyOptions } from "./survey.ts";
-import { survey } from "./survey.ts";
-import type { Readings, WorldRows } from "./world.ts";
-import { noRows, World } from "./world.ts";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
+import type { DatabaseSelection, DumpResult, TableSelection } from "./capture.ts";
+import { isDatabaseDump } from "./capture.ts";
+import type { DatabaseId } from "./changes/index.ts";
+import type { ProbeOptions, ProbeReport } from "./survey.ts";
+import { probeServers } from "./survey.ts";
+import type { FleetDumps, FleetRows } from "./world.ts";
+import { createEmptyRowSource, FleetState } from "./world.ts";
 
 type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;
 
 /** Who follows them connects, and closes. */
-export interface FollowedClients {
+export interface FleetClients {
   readonly icNb: Client<"icNb">;
   readonly icSb: Client<"icSb">;
   /** null: nobody said where it is. */
@@ -36,73 +36,92 @@ export interface FollowedClients {
   }[];
 }
 
-export interface FollowListener {
+export interface FleetMonitorListener {
   /** A row has come, gone or changed. */
-  touched(database: FollowedDatabase, table: string, uuid: Uuid): void;
+  rowChanged(database: MonitoredDatabase, table: string, uuid: Uuid): void;
   /** A database could be read for the first time: all that it has is new. */
-  loaded(database: FollowedDatabase): void;
+  loaded(database: MonitoredDatabase): void;
   /** A database went away, or came back. */
-  stateChanged(database: FollowedDatabase): void;
+  stateChanged(database: MonitoredDatabase): void;
 }
 
-export class Follower {
-  readonly databases: readonly FollowedDatabase[];
+export class FleetMonitor {
+  readonly databases: readonly MonitoredDatabase[];
   /** As whoever follows them calls them; null: as they call themselves. */
   readonly zones: readonly (string | null)[];
 
-  /** @param needs what is followed; default: all that this program knows */
-  constructor({ icNb, icSb, zones }: FollowedClients, listener: FollowListener, needs?: Needs) {
-    const follow = <D extends DatabaseName>(
+  /** @param selection what is followed; default: all that this program knows */
+  constructor(
+    { icNb, icSb, zones }: FleetClients,
+    listener: FleetMonitorListener,
+    selection?: TableSelection,
+  ) {
+    const monitor = <D extends DatabaseName>(
       database: D,
       client: Client<D> | null,
       zone: number | null = null,
-    ) => new FollowedDatabase({ database, zone }, client as OvsdbClient | null, listener, needs?.[database]);
+    ) =>
+      new MonitoredDatabase(
+        { database, zone },
+        client as OvsdbClient | null,
+        listener,
+        selection?.[database],
+      );
     this.zones = zones.map(({ name }) => name);
     this.databases = [
-      follow("icNb", icNb),
-      follow("icSb", icSb),
-      ...zones.flatMap(({ nb, sb }, i) => [follow("nb", nb, i), follow("sb", sb, i)]),
+      monitor("icNb", icNb),
+      monitor("icSb", icSb),
+      ...zones.flatMap(({ nb, sb }, i) => [monitor("nb", nb, i), monitor("sb", sb, i)]),
     ];
   }
 
   /** What there is now. It is to be looked at before the next batch of changes. */
-  world(): World {
-    const find = (database: DatabaseName, zone: number | null = null): FollowedDatabase => {
+  fleet(): FleetState {
+    const find = (database: DatabaseName, zone: number | null = null): MonitoredDatabase => {
       const found = this.databases.find((one) => one.database === database && one.zone === zone);
       if (found === undefined) throw new Error(`no ${database} is followed`);
       return found;
     };
-    const readings: Readings = {
-      icNb: find("icNb").reading,
-      icSb: find("icSb").reading,
-      zones: this.zones.map((name, i) => ({ name, nb: find("nb", i).reading, sb: find("sb", i).reading })),
+    const dumps: FleetDumps = {
+      icNb: find("icNb").dumpResult,
+      icSb: find("icSb").dumpResult,
+      zones: this.zones.map((name, i) => ({
+        name,
+        nb: find("nb", i).dumpResult,
+        sb: find("sb", i).dumpResult,
+      })),
     };
-    const rows: WorldRows = {
+    const rows: FleetRows = {
       icNb: find("icNb").rows("icNb"),
       icSb: find("icSb").rows("icSb"),
       zones: this.zones.map((_, i) => ({ nb: find("nb", i).rows("nb"), sb: find("sb", i).rows("sb") })),
     };
-    return new World(readings, rows);
+    return new FleetState(dumps, rows);
   }
 }
 
-export class FollowedDatabase implements Followed {
+export class MonitoredDatabase implements DatabaseId {
   readonly database: DatabaseName;
   readonly zone: number | null;
   readonly #client: OvsdbClient | null;
   readonly #replica: Replica | null;
   #wasLoaded = false;
   #schema: JsonObject | null = null;
-  #survey: Survey | null = null;
+  #probe: ProbeReport | null = null;
 
-  constructor(where: Followed, client: OvsdbClient | null, listener: FollowListener, needs?: TableNeeds) {
+  constructor(
+    where: DatabaseId,
+    client: OvsdbClient | null,
+    listener: FleetMonitorListener,
+    selection?: DatabaseSelection,
+  ) {
     this.database = where.database;
     this.zone = where.zone;
     this.#client = client;
-    this.#replica = client?.replica(requestsOf(SCHEMAS[where.database], needs)) ?? null;
+    this.#replica = client?.replica(buildTableRequests(SCHEMAS[where.database], selection)) ?? null;
     this.#replica?.subscribe((changes) => {
       if (changes.initial) listener.loaded(this);
-      else for (const { table, uuid } of changes) listener.touched(this, table, uuid);
+      else for (const { table, uuid } of changes) listener.rowChanged(this, table, uuid);
     });
     this.#replica?.onStateChange((complete) => {
       this.#wasLoaded ||= complete;
@@ -111,42 +130,42 @@ export class FollowedDatabase implements Followed {
   }
 
   /** Whether somebody said where it is. */
-  get isFollowed(): boolean {
+  get isConfigured(): boolean {
     return this.#client !== null;
   }
 
   /** Why it can't be read now; null if it can. */
-  get trouble(): string | null {
+  get unavailableReason(): string | null {
     if (this.#replica === null) return "nobody said where it is";
     if (this.#replica.complete) return null;
     return this.#client?.session.lastError?.message ?? "no answer yet";
   }
 
   /** The rows are not in it: they are in `rows`. */
-  get reading(): Reading {
-    const { database, trouble } = this;
+  get dumpResult(): DumpResult {
+    const { database, unavailableReason: trouble } = this;
     const remote = this.#client?.session.remote ?? null;
-    const asked = this.#survey === null ? {} : { survey: this.#survey };
-    if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no answer yet", ...asked };
+    const probeField = this.#probe === null ? {} : { survey: this.#probe };
+    if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no answer yet", ...probeField };
     return {
       database,
       remote: remote ?? "",
       taken: new Date().toISOString(),
       schema: this.#schema ?? {},
-      server: this.#survey?.servers.find((server) => server.remote === remote)?.state ?? null,
-      ...asked,
+      server: this.#probe?.servers.find((server) => server.remote === remote)?.state ?? null,
+      ...probeField,
       tables: {},
     };
   }
 
   /** Asks all its servers about themselves: some findings are about these. */
-  async askServers(remotes: string, options: SurveyOptions): Promise<void> {
-    this.#survey = await survey(SCHEMAS[this.database].name, remotes, options);
+  async refreshProbe(remotes: string, options: ProbeOptions): Promise<void> {
+    this.#probe = await probeServers(SCHEMAS[this.database].name, remotes, options);
   }
 
   rows<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
     const [client, replica] = [this.#client, this.#replica];
-    if (client === null || replica === null || !this.#wasLoaded) return noRows(database);
+    if (client === null || replica === null || !this.#wasLoaded) return createEmptyRowSource(database);
     return {
       // The replica was made of the tables of that database's description.
       table: (name) => (replica as unknown as RowSource<Schemas[D]>).table(name),
@@ -165,10 +184,10 @@ export class FollowedDatabase implements Followed {
   }
 
   /** Its rows, as if somebody had read them at once. The schema must have been read. */
-  capture(): Reading {
-    const [{ reading }, replica, schema] = [this, this.#replica, this.#schema];
-    if (!isCapture(reading) || replica === null || schema === null) return reading;
-    const tables = namesOf(SCHEMAS[this.database]).flatMap((name) => {
+  dump(): DumpResult {
+    const [{ dumpResult: reading }, replica, schema] = [this, this.#replica, this.#schema];
+    if (!isDatabaseDump(reading) || replica === null || schema === null) return reading;
+    const tables = listDataTables(SCHEMAS[this.database]).flatMap((name) => {
       const table = replica.table(name);
       return table.exists ? [[name, [...table].map((row) => table.encode(row))] as const] : [];
     });
@@ -183,21 +202,24 @@ export class FollowedDatabase implements Followed {
   }
 }
 
-function namesOf(schema: OvsSchema): string[] {
-  return Object.keys(schema.tables).filter((name) => !SET_UP_TABLES.has(name));
+function listDataTables(schema: OvsSchema): string[] {
+  return Object.keys(schema.tables).filter((name) => !SERVER_CONFIG_TABLES.has(name));
 }
 
 /** What nobody needs is there, too, and empty: planners ask for every table. */
-export function requestsOf<S extends OvsSchema>(schema: S, needs: TableNeeds | undefined): TableRequests<S> {
+export function buildTableRequests<S extends OvsSchema>(
+  schema: S,
+  selection: DatabaseSelection | undefined,
+): TableRequests<S> {
   const requests = Object.keys(schema.tables).map((name): [string, TableRequest] => {
-    if (SET_UP_TABLES.has(name)) return [name, NOTHING];
-    const need = needs === undefined ? true : needs[name];
-    if (need === undefined) return [name, NOTHING];
-    const columns = need === true || !("columns" in need) ? need : need.columns;
+    if (SERVER_CONFIG_TABLES.has(name)) return [name, EMPTY_TABLE_REQUEST];
+    const wanted = selection === undefined ? true : selection[name];
+    if (wanted === undefined) return [name, EMPTY_TABLE_REQUEST];
+    const columns = wanted === true || !("columns" in wanted) ? wanted : wanted.columns;
     return [name, columns === true ? {} : { columns }];
   });
   // By the names of the description, and with its columns.
   return Object.fromEntries(requests) as TableRequests<S>;
 }
 
-const NOTHING: TableRequest = { columns: [], where: false };
+const EMPTY_TABLE_REQUEST: TableRequest = { columns: [], where: false };

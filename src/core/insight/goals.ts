@@ -5,53 +5,53 @@
 import type { OvsdbClient } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
 import { networkKey } from "../model/index.ts";
-import { behind } from "./behind.ts";
+import { configLag } from "./behind.ts";
 
-export interface Judgement {
+export interface WaitResult {
   /** `unknown`: a database that decides can't be read now. */
   readonly state: "reached" | "missing" | "unknown";
   /** What is, or what is missing, for people. */
   readonly text: string;
 }
 
-export interface Goal {
+export interface WaitCondition {
   /** As whoever waits has asked for it. */
   readonly name: string;
   /** Calls a function whenever the judgement may be another one. Returns what ends that. */
   subscribe(listener: () => void): () => void;
-  judge(): Judgement;
+  evaluate(): WaitResult;
 }
 
-const reached = (text: string): Judgement => ({ state: "reached", text });
-const missing = (text: string): Judgement => ({ state: "missing", text });
+const reachedResult = (text: string): WaitResult => ({ state: "reached", text });
+const missingResult = (text: string): WaitResult => ({ state: "missing", text });
 
 /** A replica of one of these databases, whichever it is. */
-interface Followed {
+interface ObservableReplica {
   readonly complete: boolean;
   subscribe(listener: () => void): () => void;
   onStateChange(listener: () => void): () => void;
 }
 
 /** A goal about rows; without all of them nothing can be told. */
-function goal(
+function createWaitCondition(
   name: string,
-  replicas: readonly (readonly [Pick<OvsdbClient, "database" | "session">, Followed])[],
-  judge: () => Judgement,
-): Goal {
+  replicas: readonly (readonly [Pick<OvsdbClient, "database" | "session">, ObservableReplica])[],
+  evaluateRows: () => WaitResult,
+): WaitCondition {
   return {
     name,
     subscribe(listener) {
-      const ends = replicas.flatMap(([, replica]) => [
+      const unsubscribers = replicas.flatMap(([, replica]) => [
         replica.subscribe(listener),
         replica.onStateChange(listener),
       ]);
       return () => {
-        for (const end of ends) end();
+        for (const unsubscribe of unsubscribers) unsubscribe();
       };
     },
-    judge() {
+    evaluate() {
       const away = replicas.find(([, { complete }]) => !complete);
-      if (away === undefined) return judge();
+      if (away === undefined) return evaluateRows();
       const [{ database, session }] = away;
       return { state: "unknown", text: `${database}: ${session.lastError?.message ?? "no answer yet"}` };
     },
@@ -60,7 +60,7 @@ function goal(
 
 type Client<D extends keyof Schemas> = OvsdbClient<Schemas[D]>;
 
-export interface GlobalClients {
+export interface IcClients {
   readonly icNb: Client<"icNb">;
   readonly icSb: Client<"icSb">;
 }
@@ -69,10 +69,10 @@ export interface GlobalClients {
  * A zone's controller has done what was asked of it, as far as sequence numbers tell: then it has seen all
  * changes of the northbound database up to now.
  */
-export function acknowledged({ icNb, icSb }: GlobalClients, zone: string): Goal {
+export function zoneAcknowledgedCondition({ icNb, icSb }: IcClients, zone: string): WaitCondition {
   const north = icNb.replica({ IC_NB_Global: {} });
   const south = icSb.replica({ Availability_Zone: { where: [["name", "==", zone]] }, IC_SB_Global: {} });
-  return goal(
+  return createWaitCondition(
     `zone ${zone}`,
     [
       [icNb, north],
@@ -80,14 +80,14 @@ export function acknowledged({ icNb, icSb }: GlobalClients, zone: string): Goal 
     ],
     () => {
       const [row] = south.table("Availability_Zone");
-      if (row === undefined) return missing(`zone ${zone} is not registered`);
+      if (row === undefined) return missingResult(`zone ${zone} is not registered`);
       // Old schemas have no such numbers: registered is all that can be told.
       const asked = Number([...north.table("IC_NB_Global")][0]?.nb_ic_cfg ?? 0);
       const answered = Number([...south.table("IC_SB_Global")][0]?.nb_ic_cfg ?? 0);
       const seen = Number(row.nb_ic_cfg);
-      if (behind({ asked, answered, seen }) > 0)
-        return missing(`zone ${zone} was asked for ${asked}, and has acknowledged ${seen}`);
-      return reached(
+      if (configLag({ requested: asked, ackedByAll: answered, ackedByZone: seen }) > 0)
+        return missingResult(`zone ${zone} was asked for ${asked}, and has acknowledged ${seen}`);
+      return reachedResult(
         asked === 0 || seen < asked
           ? `zone ${zone} is registered, and was not asked for anything`
           : `zone ${zone} has acknowledged ${asked}`,
@@ -97,34 +97,39 @@ export function acknowledged({ icNb, icSb }: GlobalClients, zone: string): Goal 
 }
 
 /** A zone is no more: its controller has taken back all of it, or somebody else has. */
-export function gone({ icSb }: GlobalClients, zone: string): Goal {
+export function zoneRemovedCondition({ icSb }: IcClients, zone: string): WaitCondition {
   const south = icSb.replica({ Availability_Zone: { where: [["name", "==", zone]] } });
-  return goal(`${zone} gone`, [[icSb, south]], () =>
+  return createWaitCondition(`${zone} gone`, [[icSb, south]], () =>
     south.table("Availability_Zone").size === 0
-      ? reached(`zone ${zone} is gone`)
-      : missing(`zone ${zone} is still there`),
+      ? reachedResult(`zone ${zone} is gone`)
+      : missingResult(`zone ${zone} is still there`),
   );
 }
 
 /** A port on a transit switch or router is bound to a gateway. */
-export function bound({ icSb }: GlobalClients, port: string): Goal {
+export function portBoundCondition({ icSb }: IcClients, port: string): WaitCondition {
   const south = icSb.replica({
     Port_Binding: { columns: ["logical_port", "gateway", "type"], where: [["logical_port", "==", port]] },
   });
-  return goal(`port ${port}`, [[icSb, south]], () => {
+  return createWaitCondition(`port ${port}`, [[icSb, south]], () => {
     const [row] = south.table("Port_Binding");
-    if (row === undefined) return missing(`port ${port} is not known`);
+    if (row === undefined) return missingResult(`port ${port} is not known`);
     // No gateway is written there: a zone makes such a port known if it has the port's chassis.
     if (row.type === "transit-router-port")
-      return reached(`port ${port} of a transit router has been made by its zone`);
+      return reachedResult(`port ${port} of a transit router has been made by its zone`);
     return row.gateway === ""
-      ? missing(`port ${port} is bound to no gateway`)
-      : reached(`port ${port} is at ${row.gateway}`);
+      ? missingResult(`port ${port} is bound to no gateway`)
+      : reachedResult(`port ${port} is at ${row.gateway}`);
   });
 }
 
 /** A router of a zone has a route to a network, learned or its own; without a router, any of them has. */
-export function routed(nb: Client<"nb">, prefix: string, zone: string, router: string | null): Goal {
+export function routePresentCondition(
+  nb: Client<"nb">,
+  prefix: string,
+  zone: string,
+  router: string | null,
+): WaitCondition {
   const north = nb.replica({
     NB_Global: { columns: ["name"] },
     Logical_Router: { columns: ["name", "static_routes"] },
@@ -132,14 +137,14 @@ export function routed(nb: Client<"nb">, prefix: string, zone: string, router: s
   });
   const network = networkKey(prefix);
   const where = router === null ? `zone ${zone}` : `router ${router} of zone ${zone}`;
-  return goal(`route ${prefix} in ${where}`, [[nb, north]], () => {
+  return createWaitCondition(`route ${prefix} in ${where}`, [[nb, north]], () => {
     const [own] = north.table("NB_Global");
     if (own?.name !== zone)
-      return missing(`the database of zone ${zone} says that it is "${own?.name ?? ""}"`);
+      return missingResult(`the database of zone ${zone} says that it is "${own?.name ?? ""}"`);
     const routers = [...north.table("Logical_Router")].filter(
       ({ name }) => router === null || name === router,
     );
-    if (router !== null && routers.length === 0) return missing(`there is no ${where}`);
+    if (router !== null && routers.length === 0) return missingResult(`there is no ${where}`);
     const routes = north.table("Logical_Router_Static_Route");
     const found = routers.find(({ static_routes }) =>
       static_routes.some((uuid) => {
@@ -148,7 +153,7 @@ export function routed(nb: Client<"nb">, prefix: string, zone: string, router: s
       }),
     );
     return found === undefined
-      ? missing(`no route to ${prefix} in ${where}`)
-      : reached(`router ${found.name} of zone ${zone} has ${prefix}`);
+      ? missingResult(`no route to ${prefix} in ${where}`)
+      : reachedResult(`router ${found.name} of zone ${zone} has ${prefix}`);
   });
 }

@@ -1,77 +1,89 @@
 /** What can be said of all zones without being one of their controllers. What others may use of it. */
-export { moveBackend } from "./backends.ts";
-export type { Needs, Reading, TableNeeds } from "./capture.ts";
-export { capture, describeUnreachable, isCapture, loadCapture } from "./capture.ts";
+export { buildBackendZoneArgs } from "./backends.ts";
+export type { DatabaseSelection, DumpResult, TableSelection } from "./capture.ts";
+export { describeUnreachable, dumpDatabase, isDatabaseDump, loadDump } from "./capture.ts";
 export type {
-  Cause,
+  ChangeCause,
+  ChangedRowIds,
   ChangeEvent,
-  Comparison,
-  Difference,
-  Happened,
-  KindName,
-  Touched,
+  ExplainedChange,
+  FleetComparison,
+  ResourceDiff,
+  ResourceKindName,
 } from "./changes/index.ts";
-export { CHANGE_NEEDS, Chronicle, compare, eventsOf, Flaps, KIND_NAMES } from "./changes/index.ts";
-export type { Echoes } from "./echo.ts";
-export { askForEchoes } from "./echo.ts";
-export type { FollowedClients, FollowedDatabase } from "./follow.ts";
-export { Follower, requestsOf } from "./follow.ts";
-export type { GlobalClients, Goal, Judgement } from "./goals.ts";
-export { acknowledged, bound, gone, routed } from "./goals.ts";
-export type { Entry, Recording } from "./recording.ts";
 export {
+  buildChangeEvents,
+  CHANGE_TABLES,
+  ChangeTracker,
+  compareFleets,
+  FlapDampener,
+  RESOURCE_KIND_NAMES,
+} from "./changes/index.ts";
+export type { PingResults } from "./echo.ts";
+export { pingControllers } from "./echo.ts";
+export type { FleetClients, MonitoredDatabase } from "./follow.ts";
+export { buildTableRequests, FleetMonitor } from "./follow.ts";
+export type { IcClients, WaitCondition, WaitResult } from "./goals.ts";
+export {
+  portBoundCondition,
+  routePresentCondition,
+  zoneAcknowledgedCondition,
+  zoneRemovedCondition,
+} from "./goals.ts";
+export type { Recording, RecordingEntry } from "./recording.ts";
+export {
+  encodeDumpEntry,
+  encodeHeartbeatEntry,
+  encodeRecordingHeader,
+  encodeRowsEntry,
   isRecording,
-  readingsAt,
   readRecording,
-  recordedReading,
-  recordedRows,
-  recordingEnd,
-  recordingHead,
+  reconstructDumpsAt,
 } from "./recording.ts";
-export { Replay } from "./replay.ts";
+export { RecordingPlayer } from "./replay.ts";
 export type {
-  Arrival,
-  Explanation,
+  FailedRule,
+  LearnResult,
   ListedRoute,
-  Outline,
-  Path,
-  Place,
-  RouterState,
+  RouteExplanation,
+  RoutePath,
+  RouterOutcome,
+  RouterSelector,
   RouteState,
-  Rung,
-  Stop,
+  RouteSummary,
+  RuleResult,
 } from "./routes/index.ts";
 export {
+  collectStoredPrefixes,
   explainRoute,
-  forbiddenBy,
+  findBlockingOption,
+  findNextFailedRule,
   hasRouteLimit,
-  isUnderWay,
+  isPropagationPending,
+  listFailedRules,
   listRoutes,
-  needsOfNetwork,
-  nextStopOf,
-  outlineRoutes,
-  PREFIX_NEEDS,
-  ROUTE_NEEDS,
+  listUnreadDatabases,
+  PARTICIPATION_RULES,
+  PREFIX_TABLES,
   ROUTE_STATES,
-  stopsOf,
-  TAKING_PART,
-  unreadOf,
-  writtenPrefixes,
+  ROUTE_TABLES,
+  selectTablesForNetwork,
+  summarizeRoutes,
 } from "./routes/index.ts";
 export type { Severity } from "./severity.ts";
 export { SEVERITIES } from "./severity.ts";
-export type { Reports } from "./snapshot.ts";
+export type { SnapshotReports } from "./snapshot.ts";
 export { readSnapshot, SnapshotError, writeSnapshot } from "./snapshot.ts";
-export type { Status, Step, StepState, ZoneStatus } from "./status.ts";
+export type { FleetStatus, StageResult, StageState, ZoneStatus } from "./status.ts";
 export {
-  COUNTED_STATUS_NEEDS,
-  count,
-  decisiveStep,
-  needsMore,
-  STATUS_NEEDS,
-  statusOf,
-  withMore,
+  COUNTED_STATUS_TABLES,
+  computeStatus,
+  findDecisiveStage,
+  formatCountedNoun,
+  requiresPortDetails,
+  STATUS_TABLES,
+  withPortDetailTables,
 } from "./status.ts";
-export { suppose } from "./suppose.ts";
-export type { Readings, Zone, ZoneReadings } from "./world.ts";
-export { capturesOf, NO_NAME, narrowed, World } from "./world.ts";
+export { simulateIcChange } from "./suppose.ts";
+export type { FleetDumps, ZoneDumps, ZoneState } from "./world.ts";
+export { FleetState, filterFleetDumps, iterateDumps, UNNAMED_ZONE } from "./world.ts";

@@ -11,12 +11,12 @@ import { constants, gunzip, gunzipSync } from "node:zlib";
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, parseJson, stringifyJson } from "ovsdb-client-ts";
 import { DATABASE_NAMES } from "../model/index.ts";
-import type { Reading } from "./capture.ts";
-import { isCapture } from "./capture.ts";
-import type { Followed, Touched } from "./changes/index.ts";
-import type { FollowedDatabase } from "./follow.ts";
-import { decodeReading, encodeReading, MAX_SIZE, SnapshotError } from "./snapshot.ts";
-import type { Readings } from "./world.ts";
+import type { DumpResult } from "./capture.ts";
+import { isDatabaseDump } from "./capture.ts";
+import type { ChangedRowIds, DatabaseId } from "./changes/index.ts";
+import type { MonitoredDatabase } from "./follow.ts";
+import { decodeDumpResult, encodeDumpResult, MAX_SNAPSHOT_BYTES, SnapshotError } from "./snapshot.ts";
+import type { FleetDumps } from "./world.ts";
 
 const FORMAT = "ovn-ic recording";
 const VERSION = 1;
@@ -25,12 +25,12 @@ const VERSION = 1;
 export type ChangedRows = Readonly<Record<string, Readonly<Record<string, JsonObject | null>>>>;
 
 /** What has become of a database at some time. */
-export interface Entry {
+export interface RecordingEntry {
   /** ISO 8601, UTC. */
   readonly at: string;
-  readonly where: Followed;
+  readonly where: DatabaseId;
   /** All of it, or why it can't be read: at the beginning, and when it could be read for the first time. */
-  readonly reading?: Reading;
+  readonly reading?: DumpResult;
   readonly rows?: ChangedRows;
 }
 
@@ -41,39 +41,41 @@ export interface Recording {
   readonly zones: readonly (string | null)[];
   /** When it was written to last. */
   readonly end: string;
-  readonly entries: Iterable<Entry>;
+  readonly entries: Iterable<RecordingEntry>;
 }
 
-export function recordingHead(taken: string, zones: Recording["zones"]): string {
+export function encodeRecordingHeader(taken: string, zones: Recording["zones"]): string {
   return `${stringifyJson({ format: FORMAT, version: VERSION, taken, zones: [...zones] })}\n`;
 }
 
-export function recordedReading(at: string, { database, zone }: Followed, reading: Reading): string {
-  return `${stringifyJson({ at, database, zone, reading: encodeReading(reading) })}\n`;
+export function encodeDumpEntry(at: string, { database, zone }: DatabaseId, dumpResult: DumpResult): string {
+  return `${stringifyJson({ at, database, zone, reading: encodeDumpResult(dumpResult) })}\n`;
 }
 
 /** The rows of a database that were touched, as they are now. */
-export function recordedRows(at: string, followed: FollowedDatabase, touched: Touched): string {
+export function encodeRowsEntry(at: string, monitored: MonitoredDatabase, touched: ChangedRowIds): string {
   const rows = [...touched].map(([table, uuids]): [string, JsonObject] => [
     table,
-    Object.fromEntries([...uuids].map((uuid) => [uuid, followed.encode(table, uuid)])),
+    Object.fromEntries([...uuids].map((uuid) => [uuid, monitored.encode(table, uuid)])),
   ]);
-  const { database, zone } = followed;
+  const { database, zone } = monitored;
   return `${stringifyJson({ at, database, zone, rows: Object.fromEntries(rows) })}\n`;
 }
 
 /** Nothing has changed until then. */
-export function recordingEnd(at: string): string {
+export function encodeHeartbeatEntry(at: string): string {
   return `${stringifyJson({ at })}\n`;
 }
 
 /** As much of a file as has its head. */
-const BEGINNING = 4096;
+const HEADER_PROBE_BYTES = 4096;
 
 /** Whether a file is one, as far as its beginning tells: not all of it has to be unpacked for that. */
 export function isRecording(bytes: Buffer): boolean {
   try {
-    const beginning = gunzipSync(bytes.subarray(0, BEGINNING), { finishFlush: constants.Z_SYNC_FLUSH });
+    const beginning = gunzipSync(bytes.subarray(0, HEADER_PROBE_BYTES), {
+      finishFlush: constants.Z_SYNC_FLUSH,
+    });
     return beginning.toString("latin1").startsWith(`{"format":${JSON.stringify(FORMAT)}`);
   } catch {
     return false;
@@ -82,8 +84,8 @@ export function isRecording(bytes: Buffer): boolean {
 
 /** @throws SnapshotError if it can't be read */
 export async function readRecording(bytes: Buffer): Promise<Recording> {
-  const text = await unpack(bytes);
-  const [head] = linesOf(text);
+  const text = await decompress(bytes);
+  const [head] = parseLines(text);
   if (!isJsonObject(head) || head.format !== FORMAT) throw new SnapshotError("it is no recording");
   const { version, taken, zones } = head;
   if (typeof version !== "number" || typeof taken !== "string" || !Array.isArray(zones))
@@ -93,7 +95,7 @@ export async function readRecording(bytes: Buffer): Promise<Recording> {
   const names = zones.map((name) => (typeof name === "string" ? name : null));
   const entries = {
     *[Symbol.iterator]() {
-      const all = linesOf(text);
+      const all = parseLines(text);
       all.next();
       for (const line of all) {
         const entry = decodeEntry(line, names.length);
@@ -101,20 +103,23 @@ export async function readRecording(bytes: Buffer): Promise<Recording> {
       }
     },
   };
-  return { taken, zones: names, end: lastTime(text) ?? taken, entries };
+  return { taken, zones: names, end: findLastTimestamp(text) ?? taken, entries };
 }
 
 /** A recording that is being written, or whose writer was killed, has no end. */
-async function unpack(bytes: Buffer): Promise<Buffer> {
+async function decompress(bytes: Buffer): Promise<Buffer> {
   try {
-    return await promisify(gunzip)(bytes, { finishFlush: constants.Z_SYNC_FLUSH, maxOutputLength: MAX_SIZE });
+    return await promisify(gunzip)(bytes, {
+      finishFlush: constants.Z_SYNC_FLUSH,
+      maxOutputLength: MAX_SNAPSHOT_BYTES,
+    });
   } catch (error) {
     throw new SnapshotError(`it can't be read (${error instanceof Error ? error.message : error})`);
   }
 }
 
 /** All that were written whole. */
-function* linesOf(text: Buffer): Generator<JsonValue, void, void> {
+function* parseLines(text: Buffer): Generator<JsonValue, void, void> {
   for (let begin = 0, end = text.indexOf(10); end !== -1; begin = end + 1, end = text.indexOf(10, begin)) {
     try {
       yield parseJson(text.toString("utf8", begin, end));
@@ -124,7 +129,7 @@ function* linesOf(text: Buffer): Generator<JsonValue, void, void> {
   }
 }
 
-function lastTime(text: Buffer): string | null {
+function findLastTimestamp(text: Buffer): string | null {
   const end = text.lastIndexOf(10);
   const begin = text.lastIndexOf(10, end - 1) + 1;
   const at = /"at":"([^"]+)"/.exec(text.toString("latin1", begin, Math.min(end, begin + 100)))?.[1];
@@ -132,7 +137,7 @@ function lastTime(text: Buffer): string | null {
 }
 
 /** null: it only says that time has passed. */
-function decodeEntry(line: JsonValue, zones: number): Entry | null {
+function decodeEntry(line: JsonValue, zones: number): RecordingEntry | null {
   const { at, database: name, zone, reading, rows } = isJsonObject(line) ? line : {};
   if (typeof at === "string" && name === undefined) return null;
   const database = DATABASE_NAMES.find((one) => one === name);
@@ -141,11 +146,11 @@ function decodeEntry(line: JsonValue, zones: number): Entry | null {
   if (typeof at !== "string" || database === undefined || !isKnown)
     throw new SnapshotError("it is damaged: a change of no database");
   const where = { database, zone: typeof zone === "number" ? zone : null };
-  if (reading !== undefined) return { at, where, reading: decodeReading(reading) };
-  return { at, where, rows: isJsonObject(rows) ? rowsIn(rows) : {} };
+  if (reading !== undefined) return { at, where, reading: decodeDumpResult(reading) };
+  return { at, where, rows: isJsonObject(rows) ? decodeChangedRows(rows) : {} };
 }
 
-function rowsIn(tables: JsonObject): ChangedRows {
+function decodeChangedRows(tables: JsonObject): ChangedRows {
   const rows = Object.entries(tables).map(([table, found]) => {
     if (!isJsonObject(found)) throw new SnapshotError(`it is damaged: ${table} has no rows`);
     const all = Object.entries(found).map(([uuid, row]) => [uuid, isJsonObject(row) ? row : null] as const);
@@ -155,13 +160,13 @@ function rowsIn(tables: JsonObject): ChangedRows {
 }
 
 /** What could have been read at some time. @throws SnapshotError if that is before its beginning */
-export function readingsAt({ taken, zones, entries }: Recording, time: Date): Readings {
+export function reconstructDumpsAt({ taken, zones, entries }: Recording, time: Date): FleetDumps {
   if (time < new Date(taken)) throw new SnapshotError(`it begins at ${taken}`);
-  const states = new Map<string, { reading: Reading; tables: Map<string, Map<string, JsonValue>> }>();
-  const keyOf = ({ database, zone }: Followed) => `${zone ?? ""}/${database}`;
+  const states = new Map<string, { reading: DumpResult; tables: Map<string, Map<string, JsonValue>> }>();
+  const keyOf = ({ database, zone }: DatabaseId) => `${zone ?? ""}/${database}`;
   for (const { at, where, reading, rows } of entries) {
     if (new Date(at) > time) break;
-    if (reading !== undefined) states.set(keyOf(where), { reading, tables: tablesOf(reading) });
+    if (reading !== undefined) states.set(keyOf(where), { reading, tables: indexRowsByUuid(reading) });
     const tables = states.get(keyOf(where))?.tables;
     for (const [name, changed] of Object.entries(rows ?? {})) {
       const table = tables?.get(name) ?? new Map<string, JsonValue>();
@@ -171,11 +176,11 @@ export function readingsAt({ taken, zones, entries }: Recording, time: Date): Re
         else table.set(uuid, row);
     }
   }
-  const at = (database: Followed["database"], zone: number | null): Reading => {
+  const at = (database: DatabaseId["database"], zone: number | null): DumpResult => {
     const state = states.get(keyOf({ database, zone }));
     if (state === undefined) return { database, remote: null, reason: "it was not read then" };
     const { reading, tables } = state;
-    if (!isCapture(reading)) return reading;
+    if (!isDatabaseDump(reading)) return reading;
     const now = [...tables].map(([name, rows]) => [name, [...rows.values()]] as const);
     return { ...reading, taken: time.toISOString(), tables: Object.fromEntries(now) };
   };
@@ -186,16 +191,16 @@ export function readingsAt({ taken, zones, entries }: Recording, time: Date): Re
   };
 }
 
-function tablesOf(reading: Reading): Map<string, Map<string, JsonValue>> {
-  if (!isCapture(reading)) return new Map();
-  const tables = Object.entries(reading.tables).map(([name, rows]) => {
-    const byUuid = rows.map((row) => [uuidOf(row), row] as const);
+function indexRowsByUuid(dumpResult: DumpResult): Map<string, Map<string, JsonValue>> {
+  if (!isDatabaseDump(dumpResult)) return new Map();
+  const tables = Object.entries(dumpResult.tables).map(([name, rows]) => {
+    const byUuid = rows.map((row) => [getRowUuid(row), row] as const);
     return [name, new Map(byUuid)] as const;
   });
   return new Map(tables);
 }
 
-function uuidOf(row: JsonValue): string {
+function getRowUuid(row: JsonValue): string {
   const uuid = isJsonObject(row) ? row._uuid : undefined;
   return Array.isArray(uuid) ? String(uuid[1]) : "";
 }

@@ -3,33 +3,33 @@ import type { OvsSchema } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
 import { SCHEMAS } from "../model/index.ts";
-import type { Reading } from "./capture.ts";
-import { isCapture, loadCapture } from "./capture.ts";
-import type { Chronicle, Followed } from "./changes/index.ts";
-import type { Entry, Recording } from "./recording.ts";
-import { noRows, World } from "./world.ts";
+import type { DumpResult } from "./capture.ts";
+import { isDatabaseDump, loadDump } from "./capture.ts";
+import type { ChangeTracker, DatabaseId } from "./changes/index.ts";
+import type { Recording, RecordingEntry } from "./recording.ts";
+import { createEmptyRowSource, FleetState } from "./world.ts";
 
-interface State {
-  readonly reading: Reading;
+interface ReplayedDatabase {
+  readonly reading: DumpResult;
   readonly rows: MemoryDatabase<OvsSchema>;
 }
 
-export class Replay {
+export class RecordingPlayer {
   readonly #zones: Recording["zones"];
-  readonly #states = new Map<string, State>();
+  readonly #states = new Map<string, ReplayedDatabase>();
 
   constructor({ zones }: Pick<Recording, "zones">) {
     this.#zones = zones;
   }
 
   /** Makes a change. @returns whether a whole database has come or gone: then all that it has is new */
-  play({ where, reading, rows = {} }: Entry, chronicle: Chronicle | null): boolean {
-    const key = keyOf(where);
+  applyEntry({ where, reading, rows = {} }: RecordingEntry, tracker: ChangeTracker | null): boolean {
+    const key = databaseKey(where);
     if (reading !== undefined) {
       const description: OvsSchema = SCHEMAS[where.database];
       this.#states.set(key, {
         reading,
-        rows: isCapture(reading) ? loadCapture(description, reading) : new MemoryDatabase(description),
+        rows: isDatabaseDump(reading) ? loadDump(description, reading) : new MemoryDatabase(description),
       });
       return true;
     }
@@ -44,26 +44,26 @@ export class Replay {
         table,
         all.flatMap(([uuid, row]) => (row === null ? [uuid] : [])),
       );
-      chronicle?.touch(where, new Map([[table, new Set(Object.keys(changed))]]));
+      tracker?.markChanged(where, new Map([[table, new Set(Object.keys(changed))]]));
     }
     return false;
   }
 
-  world(): World {
-    const at = (database: DatabaseName, zone: number | null): Reading =>
-      this.#states.get(keyOf({ database, zone }))?.reading ?? {
+  fleet(): FleetState {
+    const at = (database: DatabaseName, zone: number | null): DumpResult =>
+      this.#states.get(databaseKey({ database, zone }))?.reading ?? {
         database,
         remote: null,
         reason: "not recorded",
       };
     const rows = <D extends DatabaseName>(database: D, zone: number | null): RowSource<Schemas[D]> => {
-      const state = this.#states.get(keyOf({ database, zone }));
+      const state = this.#states.get(databaseKey({ database, zone }));
       // It was made of that database's description.
-      return state !== undefined && isCapture(state.reading)
+      return state !== undefined && isDatabaseDump(state.reading)
         ? (state.rows as unknown as RowSource<Schemas[D]>)
-        : noRows(database);
+        : createEmptyRowSource(database);
     };
-    return new World(
+    return new FleetState(
       {
         icNb: at("icNb", null),
         icSb: at("icSb", null),
@@ -78,6 +78,6 @@ export class Replay {
   }
 }
 
-function keyOf({ database, zone }: Followed): string {
+function databaseKey({ database, zone }: DatabaseId): string {
   return `${zone ?? ""}/${database}`;
 }

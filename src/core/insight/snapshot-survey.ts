@@ -1,70 +1,74 @@
 /** What a snapshot has of a database's servers, read back; files of older programs have none of it. */
 import type { JsonValue } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
-import type { Certificate, CertificateFile, ServerState, Survey, SurveyedServer } from "./survey.ts";
+import type { CertificateFile, CertificateInfo, ProbedServer, ProbeReport, ServerState } from "./survey.ts";
 
 /** undefined if there is none, or none that can be read. */
-export function decodeSurvey(json: JsonValue | undefined): Survey | undefined {
-  const taken = text(json, "taken");
+export function decodeProbeReport(json: JsonValue | undefined): ProbeReport | undefined {
+  const taken = getString(json, "taken");
   if (taken === null || Number.isNaN(Date.parse(taken))) return undefined;
   return {
     taken,
-    servers: list(json, "servers").flatMap(decodeSurveyed),
-    index: number(json, "index"),
-    files: list(json, "files").flatMap(decodeFile),
-    unverified: member(json, "unverified") === true,
+    servers: getArray(json, "servers").flatMap(decodeProbedServer),
+    index: getNumber(json, "index"),
+    files: getArray(json, "files").flatMap(decodeCertificateFile),
+    unverified: getJsonMember(json, "unverified") === true,
   };
 }
 
-export function decodeServer(json: JsonValue | undefined): ServerState | null {
+export function decodeServerState(json: JsonValue | undefined): ServerState | null {
   if (!isJsonObject(json)) return null;
   return {
-    model: text(json, "model") ?? "",
+    model: getString(json, "model") ?? "",
     leader: json.leader === true,
     connected: json.connected === true,
-    cid: text(json, "cid"),
-    sid: text(json, "sid"),
-    index: number(json, "index"),
-    schemaVersion: text(json, "schemaVersion"),
+    cid: getString(json, "cid"),
+    sid: getString(json, "sid"),
+    index: getNumber(json, "index"),
+    schemaVersion: getString(json, "schemaVersion"),
   };
 }
 
-function decodeSurveyed(json: JsonValue): SurveyedServer[] {
-  const remote = text(json, "remote");
+function decodeProbedServer(json: JsonValue): ProbedServer[] {
+  const remote = getString(json, "remote");
   if (remote === null) return [];
-  const state = decodeServer(member(json, "state"));
-  return [{ remote, state, reason: text(json, "reason"), certificates: certificatesOf(json) }];
+  const state = decodeServerState(getJsonMember(json, "state"));
+  return [{ remote, state, reason: getString(json, "reason"), certificates: decodeCertificates(json) }];
 }
 
-function decodeFile(json: JsonValue): CertificateFile[] {
-  const [file, option] = [text(json, "file"), text(json, "option")];
+function decodeCertificateFile(json: JsonValue): CertificateFile[] {
+  const [file, option] = [getString(json, "file"), getString(json, "option")];
   if (file === null || (option !== "certificate" && option !== "ca-cert")) return [];
-  return [{ option, file, certificates: certificatesOf(json) }];
+  return [{ option, file, certificates: decodeCertificates(json) }];
 }
 
-function certificatesOf(json: JsonValue): Certificate[] {
-  return list(json, "certificates").flatMap((one) => {
-    const [subject, from, until] = [text(one, "subject"), text(one, "from"), text(one, "until")];
+function decodeCertificates(json: JsonValue): CertificateInfo[] {
+  return getArray(json, "certificates").flatMap((one) => {
+    const [subject, from, until] = [
+      getString(one, "subject"),
+      getString(one, "from"),
+      getString(one, "until"),
+    ];
     return subject === null || from === null || until === null ? [] : [{ subject, from, until }];
   });
 }
 
 /** A member of an object; undefined if there is none, or no object. */
-export function member(json: JsonValue | undefined, name: string): JsonValue | undefined {
+export function getJsonMember(json: JsonValue | undefined, name: string): JsonValue | undefined {
   return isJsonObject(json) && Object.hasOwn(json, name) ? json[name] : undefined;
 }
 
-function text(json: JsonValue | undefined, name: string): string | null {
-  const value = member(json, name);
+function getString(json: JsonValue | undefined, name: string): string | null {
+  const value = getJsonMember(json, name);
   return typeof value === "string" ? value : null;
 }
 
-function number(json: JsonValue | undefined, name: string): number | null {
-  const value = member(json, name);
+function getNumber(json: JsonValue | undefined, name: string): number | null {
+  const value = getJsonMember(json, name);
   return typeof value === "number" ? value : null;
 }
 
-function list(json: JsonValue | undefined, name: string): readonly JsonValue[] {
-  const value = member(json, name);
+function getArray(json: JsonValue | undefined, name: string): readonly JsonValue[] {
+  const value = getJsonMember(json, name);
   return Array.isArray(value) ? value : [];
 }

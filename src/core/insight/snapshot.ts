@@ -13,27 +13,27 @@ import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { Framer, isJsonObject, ProtocolError, stringifyJson } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
 import { DATABASE_NAMES } from "../model/index.ts";
-import type { Capture, Reading } from "./capture.ts";
-import { isCapture } from "./capture.ts";
-import { decodeServer, decodeSurvey, member } from "./snapshot-survey.ts";
-import type { Readings, ZoneReadings } from "./world.ts";
+import type { DatabaseDump, DumpResult } from "./capture.ts";
+import { isDatabaseDump } from "./capture.ts";
+import { decodeProbeReport, decodeServerState, getJsonMember } from "./snapshot-survey.ts";
+import type { FleetDumps, ZoneDumps } from "./world.ts";
 
 const FORMAT = "ovn-ic snapshot";
 const VERSION = 1;
 /** What a file may become: it must not take all memory. */
-export const MAX_SIZE = 1024 * 1024 * 1024;
+export const MAX_SNAPSHOT_BYTES = 1024 * 1024 * 1024;
 
 /** A file that is no snapshot, or none that can be read. */
 export class SnapshotError extends Error {}
 
 /** What programs have said besides, by a name: the diagnosis, versions, a controller's answers. */
-export type Reports = ReadonlyMap<string, string>;
+export type SnapshotReports = ReadonlyMap<string, string>;
 
 /** @returns the bytes of the file. */
 export async function writeSnapshot(
-  readings: Readings,
+  dumps: FleetDumps,
   taken: string,
-  reports: Reports = new Map(),
+  reports: SnapshotReports = new Map(),
 ): Promise<Buffer> {
   const hash = createHash("sha256");
   const zip = createGzip();
@@ -41,7 +41,7 @@ export async function writeSnapshot(
   const write = async (text: string) => {
     if (!zip.write(text)) await once(zip, "drain");
   };
-  for (const text of linesIn(readings, taken, reports)) {
+  for (const text of encodeLines(dumps, taken, reports)) {
     hash.update(text);
     await write(text);
   }
@@ -51,36 +51,44 @@ export async function writeSnapshot(
 }
 
 /** All lines but the last, in pieces. */
-function* linesIn({ icNb, icSb, zones }: Readings, taken: string, reports: Reports): Generator<string> {
+function* encodeLines(
+  { icNb, icSb, zones }: FleetDumps,
+  taken: string,
+  reports: SnapshotReports,
+): Generator<string> {
   yield `${stringifyJson({ format: FORMAT, version: VERSION, taken })}\n`;
-  for (const reading of [icNb, icSb]) yield* lineOf(null, reading);
-  for (const { name, nb, sb } of zones) for (const reading of [nb, sb]) yield* lineOf(name ?? "", reading);
+  for (const dumpResult of [icNb, icSb]) yield* encodeDumpLine(null, dumpResult);
+  for (const { name, nb, sb } of zones)
+    for (const dumpResult of [nb, sb]) yield* encodeDumpLine(name ?? "", dumpResult);
   for (const [report, text] of reports) yield `${stringifyJson({ report, text })}\n`;
 }
 
 /** Rows that are one piece: the text of a large database takes more memory than all else. */
-const PIECE = 1000;
+const ROWS_PER_CHUNK = 1000;
 
-function* lineOf(zone: string | null, reading: Reading): Generator<string> {
-  if (!isCapture(reading)) {
-    yield `${stringifyJson({ zone, reading: encodeReading(reading) })}\n`;
+function* encodeDumpLine(zone: string | null, dumpResult: DumpResult): Generator<string> {
+  if (!isDatabaseDump(dumpResult)) {
+    yield `${stringifyJson({ zone, reading: encodeDumpResult(dumpResult) })}\n`;
     return;
   }
   // The rows come last, where the text of one without any ends.
   const end = "}}}";
-  yield stringifyJson({ zone, reading: encodeReading({ ...reading, tables: {} }) }).slice(0, -end.length);
-  for (const [i, [table, rows]] of Object.entries(reading.tables).entries()) {
+  yield stringifyJson({ zone, reading: encodeDumpResult({ ...dumpResult, tables: {} }) }).slice(
+    0,
+    -end.length,
+  );
+  for (const [i, [table, rows]] of Object.entries(dumpResult.tables).entries()) {
     yield `${i === 0 ? "" : ","}${JSON.stringify(table)}:[`;
-    for (let n = 0; n < rows.length; n += PIECE)
-      yield `${n === 0 ? "" : ","}${stringifyJson(rows.slice(n, n + PIECE)).slice(1, -1)}`;
+    for (let n = 0; n < rows.length; n += ROWS_PER_CHUNK)
+      yield `${n === 0 ? "" : ","}${stringifyJson(rows.slice(n, n + ROWS_PER_CHUNK)).slice(1, -1)}`;
     yield "]";
   }
   yield `${end}\n`;
 }
 
 export interface Snapshot {
-  readonly readings: Readings;
-  readonly reports: Reports;
+  readonly dumps: FleetDumps;
+  readonly reports: SnapshotReports;
   /** ISO 8601, UTC. */
   readonly taken: string;
 }
@@ -88,28 +96,28 @@ export interface Snapshot {
 /** @throws SnapshotError */
 export async function readSnapshot(bytes: Buffer): Promise<Snapshot> {
   const [head, ...lines] = await decodeLines(bytes);
-  const taken = checkHead(head);
-  const reports = new Map(lines.flatMap(reportOf));
-  const databases = lines.filter((line) => member(line, "report") === undefined);
-  const readings = databases.map((line) => ({
-    zone: zoneOf(line),
-    reading: decodeReading(member(line, "reading")),
+  const taken = validateHeader(head);
+  const reports = new Map(lines.flatMap(decodeReport));
+  const databases = lines.filter((line) => getJsonMember(line, "report") === undefined);
+  const dumps = databases.map((line) => ({
+    zone: decodeZoneName(line),
+    reading: decodeDumpResult(getJsonMember(line, "reading")),
   }));
-  const global = (database: DatabaseName) => {
-    const found = readings.find(({ zone, reading }) => zone === null && reading.database === database);
+  const findIcDump = (database: DatabaseName) => {
+    const found = dumps.find(({ zone, reading }) => zone === null && reading.database === database);
     if (found === undefined) throw new SnapshotError(`it has no ${database}`);
     return found.reading;
   };
   return {
     taken,
     reports,
-    readings: { icNb: global("icNb"), icSb: global("icSb"), zones: zonesOf(readings) },
+    dumps: { icNb: findIcDump("icNb"), icSb: findIcDump("icSb"), zones: groupDumpsByZone(dumps) },
   };
 }
 
 /** The last line: `{"sha256":"…"}`. */
-const SUM = /^\{"sha256":"([0-9a-f]{64})"\}\n$/;
-const SUM_LENGTH = 78;
+const CHECKSUM_LINE = /^\{"sha256":"([0-9a-f]{64})"\}\n$/;
+const CHECKSUM_LINE_BYTES = 78;
 
 /**
  * All lines but the last, decoded as they are unpacked: the text of a database is never there in one piece.
@@ -118,20 +126,21 @@ const SUM_LENGTH = 78;
  */
 async function decodeLines(bytes: Buffer): Promise<JsonValue[]> {
   const lines: JsonValue[] = [];
-  const framer = new Framer((line) => lines.push(line), { maxMessageSize: MAX_SIZE });
+  const framer = new Framer((line) => lines.push(line), { maxMessageSize: MAX_SNAPSHOT_BYTES });
   const hash = createHash("sha256");
   let [end, size, isJson]: [Buffer, number, boolean] = [Buffer.alloc(0), 0, true];
-  for await (const chunk of unpack(bytes)) {
+  for await (const chunk of decompress(bytes)) {
     size += chunk.length;
-    if (size > MAX_SIZE) throw new SnapshotError(`it is no snapshot: it holds more than ${MAX_SIZE} bytes`);
+    if (size > MAX_SNAPSHOT_BYTES)
+      throw new SnapshotError(`it is no snapshot: it holds more than ${MAX_SNAPSHOT_BYTES} bytes`);
     const held = Buffer.concat([end, chunk]);
-    const summed = Math.max(0, held.length - SUM_LENGTH);
+    const summed = Math.max(0, held.length - CHECKSUM_LINE_BYTES);
     hash.update(held.subarray(0, summed));
     end = held.subarray(summed);
     // Whether a file was changed is known at its end, and tells more than where it is no JSON.
-    if (isJson) isJson = takes(framer, chunk);
+    if (isJson) isJson = tryPush(framer, chunk);
   }
-  const sum = SUM.exec(end.toString("latin1"))?.[1];
+  const sum = CHECKSUM_LINE.exec(end.toString("latin1"))?.[1];
   if (sum !== undefined && hash.digest("hex") !== sum)
     throw new SnapshotError("it was changed, or is damaged: the checksum is another one");
   if (!isJson) throw new SnapshotError("it is no snapshot: a line is no JSON");
@@ -139,7 +148,7 @@ async function decodeLines(bytes: Buffer): Promise<JsonValue[]> {
   return lines.slice(0, -1);
 }
 
-function takes(framer: Framer, chunk: Buffer): boolean {
+function tryPush(framer: Framer, chunk: Buffer): boolean {
   try {
     framer.push(chunk);
     return true;
@@ -149,7 +158,7 @@ function takes(framer: Framer, chunk: Buffer): boolean {
   }
 }
 
-async function* unpack(bytes: Buffer): AsyncGenerator<Buffer, void, void> {
+async function* decompress(bytes: Buffer): AsyncGenerator<Buffer, void, void> {
   const zip = createGunzip({ chunkSize: 256 * 1024 });
   zip.end(bytes);
   try {
@@ -160,33 +169,33 @@ async function* unpack(bytes: Buffer): AsyncGenerator<Buffer, void, void> {
   }
 }
 
-function checkHead(head: JsonValue | undefined): string {
-  const version = member(head, "version");
-  const taken = member(head, "taken");
-  if (member(head, "format") !== FORMAT || typeof version !== "number" || typeof taken !== "string")
+function validateHeader(head: JsonValue | undefined): string {
+  const version = getJsonMember(head, "version");
+  const taken = getJsonMember(head, "taken");
+  if (getJsonMember(head, "format") !== FORMAT || typeof version !== "number" || typeof taken !== "string")
     throw new SnapshotError("it is no snapshot");
   if (version > VERSION)
     throw new SnapshotError(`it has version ${version}, and this program knows ${VERSION}: use a newer one`);
   return taken;
 }
 
-function reportOf(line: JsonValue): [name: string, text: string][] {
-  const [report, text] = [member(line, "report"), member(line, "text")];
+function decodeReport(line: JsonValue): [name: string, text: string][] {
+  const [report, text] = [getJsonMember(line, "report"), getJsonMember(line, "text")];
   return typeof report === "string" && typeof text === "string" ? [[report, text]] : [];
 }
 
-function zoneOf(line: JsonValue): string | null {
-  const zone = member(line, "zone");
+function decodeZoneName(line: JsonValue): string | null {
+  const zone = getJsonMember(line, "zone");
   if (zone === null || typeof zone === "string") return zone;
   throw new SnapshotError("it is no snapshot: a database of no zone");
 }
 
-function zonesOf(
-  readings: readonly { readonly zone: string | null; readonly reading: Reading }[],
-): ZoneReadings[] {
-  const zones: ZoneReadings[] = [];
-  let pending: { readonly zone: string; readonly reading: Reading } | null = null;
-  for (const { zone, reading } of readings) {
+function groupDumpsByZone(
+  dumps: readonly { readonly zone: string | null; readonly reading: DumpResult }[],
+): ZoneDumps[] {
+  const zones: ZoneDumps[] = [];
+  let pending: { readonly zone: string; readonly reading: DumpResult } | null = null;
+  for (const { zone, reading } of dumps) {
     if (zone === null) continue;
     if (pending === null) pending = { zone, reading };
     else {
@@ -203,24 +212,28 @@ function zonesOf(
 }
 
 /** A reading as a line of such a file has it. */
-export function encodeReading(reading: Reading): JsonObject {
-  if (!isCapture(reading)) return { ...reading };
-  const { server, tables, ...rest } = reading;
+export function encodeDumpResult(dumpResult: DumpResult): JsonObject {
+  if (!isDatabaseDump(dumpResult)) return { ...dumpResult };
+  const { server, tables, ...rest } = dumpResult;
   return { ...rest, server: server === null ? null : { ...server }, tables: { ...tables } };
 }
 
 /** @throws SnapshotError */
-export function decodeReading(json: JsonValue | undefined): Reading {
-  const name = member(json, "database");
+export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
+  const name = getJsonMember(json, "database");
   const database = DATABASE_NAMES.find((one) => one === name);
   if (database === undefined)
     throw new SnapshotError(`it is no snapshot: there is no database ${String(name)}`);
-  const [remote, reason, taken] = [member(json, "remote"), member(json, "reason"), member(json, "taken")];
-  const survey = decodeSurvey(member(json, "survey"));
+  const [remote, reason, taken] = [
+    getJsonMember(json, "remote"),
+    getJsonMember(json, "reason"),
+    getJsonMember(json, "taken"),
+  ];
+  const survey = decodeProbeReport(getJsonMember(json, "survey"));
   const known = survey === undefined ? {} : { survey };
   if (typeof reason === "string")
     return { database, reason, remote: typeof remote === "string" ? remote : null, ...known };
-  const [schema, tables] = [member(json, "schema"), member(json, "tables")];
+  const [schema, tables] = [getJsonMember(json, "schema"), getJsonMember(json, "tables")];
   if (
     typeof remote !== "string" ||
     typeof taken !== "string" ||
@@ -233,7 +246,7 @@ export function decodeReading(json: JsonValue | undefined): Reading {
       throw new SnapshotError(`it is no snapshot: ${database} ${table} is no list of rows`);
     return [table, list];
   });
-  const server = decodeServer(member(json, "server"));
+  const server = decodeServerState(getJsonMember(json, "server"));
   const read = { database, remote, taken, schema, server, tables: Object.fromEntries(rows) };
-  return { ...read, ...known } satisfies Capture;
+  return { ...read, ...known } satisfies DatabaseDump;
 }

@@ -7,12 +7,12 @@ import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { OvsSchema, TlsOptions } from "ovsdb-client-ts";
 import {
+  fetchPeerCertificates,
   formatRemote,
   OvsdbClient,
   OvsdbError,
   parseRemotes,
-  presentedCertificates,
-  UnfitServerError,
+  UnsuitableServerError,
 } from "ovsdb-client-ts";
 
 /** What a server says of a database that it serves (`_Server`, ovsdb-server(5)), as far as it says it. */
@@ -32,34 +32,34 @@ export type ServerState = {
 };
 
 /** Until when something proves who somebody is: ISO 8601, UTC. */
-export type Certificate = {
+export type CertificateInfo = {
   readonly subject: string;
   readonly from: string;
   readonly until: string;
 };
 
 /** One of a database's servers, asked by itself. */
-export type SurveyedServer = {
+export type ProbedServer = {
   readonly remote: string;
   /** null if it could not be asked, or has nothing to say. */
   readonly state: ServerState | null;
   /** Why it could not be asked; null if it could. */
   readonly reason: string | null;
   /** Those that it presents, its own first; empty without TLS. */
-  readonly certificates: readonly Certificate[];
+  readonly certificates: readonly CertificateInfo[];
 };
 
 /** A file of ours, by which we prove who we are, or whom we believe. */
 export type CertificateFile = {
   readonly option: "certificate" | "ca-cert";
   readonly file: string;
-  readonly certificates: readonly Certificate[];
+  readonly certificates: readonly CertificateInfo[];
 };
 
-export type Survey = {
+export type ProbeReport = {
   /** ISO 8601, UTC. */
   readonly taken: string;
-  readonly servers: readonly SurveyedServer[];
+  readonly servers: readonly ProbedServer[];
   /**
    * The last entry that any server had when all were asked first. Those behind it had some time to get there.
    */
@@ -70,7 +70,7 @@ export type Survey = {
 };
 
 /** The part of `_Server` (ovsdb-server(5)) that matters here. */
-const SERVER = {
+const SERVER_SCHEMA = {
   name: "_Server",
   version: "1.2.0",
   tables: {
@@ -90,25 +90,29 @@ const SERVER = {
 } as const satisfies OvsSchema;
 
 /** Milliseconds that a server behind the others has to get where they were. */
-const CATCH_UP = 1000;
+const CATCH_UP_TIMEOUT_MS = 1000;
 
-export interface SurveyOptions {
+export interface ProbeOptions {
   readonly tls?: TlsOptions;
   /** Milliseconds for each server. */
   readonly timeout: number;
 }
 
 /** Asks each server of a database; never rejects for what servers do. */
-export async function survey(database: string, remotes: string, options: SurveyOptions): Promise<Survey> {
+export async function probeServers(
+  database: string,
+  remotes: string,
+  options: ProbeOptions,
+): Promise<ProbeReport> {
   const { tls = {} } = options;
   // A server that connects to us is none that could be asked.
   const names = [...new Set(parseRemotes(remotes).map(formatRemote))].filter((name) => !name.startsWith("p"));
   const taken = new Date().toISOString();
-  const looks = await Promise.all(names.map((remote) => look(database, remote, options)));
-  const indexes = looks.flatMap(({ state }) => state()?.index ?? []);
+  const probes = await Promise.all(names.map((remote) => openProbe(database, remote, options)));
+  const indexes = probes.flatMap(({ state }) => state()?.index ?? []);
   const index = indexes.length === 0 ? null : indexes.reduce((a, b) => Math.max(a, b));
   const servers = await Promise.all(
-    looks.map(async ({ state, reached, close, ...rest }): Promise<SurveyedServer> => {
+    probes.map(async ({ state, waitForIndex: reached, close, ...rest }): Promise<ProbedServer> => {
       if (index !== null && (state()?.index ?? index) < index) await reached(index);
       const server = { ...rest, state: state() };
       await close();
@@ -120,23 +124,23 @@ export async function survey(database: string, remotes: string, options: SurveyO
     taken,
     servers,
     index,
-    files: usesTls ? filesOf(tls) : [],
+    files: usesTls ? readCertificateFiles(tls) : [],
     unverified: usesTls && tls.caCert === "none",
   };
 }
 
 /** A server while it is being asked. */
-interface Look extends Omit<SurveyedServer, "state"> {
+interface OpenProbe extends Omit<ProbedServer, "state"> {
   /** What it says now. */
   readonly state: () => ServerState | null;
   /** Resolves once its log has that entry, or it has taken too long. */
-  readonly reached: (index: number) => Promise<void>;
+  readonly waitForIndex: (index: number) => Promise<void>;
   readonly close: () => Promise<void>;
 }
 
-async function look(database: string, remote: string, options: SurveyOptions): Promise<Look> {
+async function openProbe(database: string, remote: string, options: ProbeOptions): Promise<OpenProbe> {
   const { tls = {}, timeout } = options;
-  const certificates = presentedCertificates(remote, { tls, signal: AbortSignal.timeout(timeout) }).then(
+  const certificates = fetchPeerCertificates(remote, { tls, signal: AbortSignal.timeout(timeout) }).then(
     (chain) => chain.map(describeCertificate),
     // Why it could not be reached is said below.
     () => [],
@@ -144,7 +148,7 @@ async function look(database: string, remote: string, options: SurveyOptions): P
   try {
     const client = await OvsdbClient.connect({
       remotes: remote,
-      schema: SERVER,
+      schema: SERVER_SCHEMA,
       leaderOnly: false,
       retry: false,
       timeout,
@@ -152,40 +156,40 @@ async function look(database: string, remote: string, options: SurveyOptions): P
       tls,
     });
     const replica = client.replica({ Database: { where: [["name", "==", database]] } });
-    const state = () => stateOf([...replica.table("Database")][0]);
-    await replica.synced({ timeout }).catch(ignoreFailure);
+    const state = () => toServerState([...replica.table("Database")][0]);
+    await replica.synced({ timeout }).catch(ignoreOvsdbError);
     return {
       remote,
       reason: null,
       certificates: await certificates,
       state,
-      reached: async (index) => {
+      waitForIndex: async (index) => {
         const isThere = () => (state()?.index ?? 0) >= index;
-        await replica.when(isThere, { timeout: CATCH_UP }).catch(ignoreFailure);
+        await replica.when(isThere, { timeout: CATCH_UP_TIMEOUT_MS }).catch(ignoreOvsdbError);
       },
       close: () => client.close(),
     };
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     // Servers before Open vSwitch 2.9 answer, and have no such database.
-    const reason = error instanceof UnfitServerError ? null : error.message;
+    const reason = error instanceof UnsuitableServerError ? null : error.message;
     const nothing = async () => {};
     return {
       remote,
       reason,
       certificates: await certificates,
       state: () => null,
-      reached: nothing,
+      waitForIndex: nothing,
       close: nothing,
     };
   }
 }
 
-function ignoreFailure(error: unknown): void {
+function ignoreOvsdbError(error: unknown): void {
   if (!(error instanceof OvsdbError)) throw error;
 }
 
-interface DatabaseRow {
+interface ServerDatabaseRow {
   readonly model: string;
   readonly leader: boolean;
   readonly connected: boolean;
@@ -195,7 +199,7 @@ interface DatabaseRow {
   readonly index: number | bigint | null;
 }
 
-function stateOf(row: DatabaseRow | undefined): ServerState | null {
+function toServerState(row: ServerDatabaseRow | undefined): ServerState | null {
   if (row === undefined) return null;
   const { model, leader, connected, schema, cid, sid, index } = row;
   const schemaVersion = /"version":"([^"]*)"/.exec(schema ?? "")?.[1] ?? null;
@@ -203,7 +207,7 @@ function stateOf(row: DatabaseRow | undefined): ServerState | null {
 }
 
 /** The files of ours that end some day. What can't be read is told where it is needed. */
-function filesOf({ certificate, caCert, bootstrapCaCert }: TlsOptions): CertificateFile[] {
+function readCertificateFiles({ certificate, caCert, bootstrapCaCert }: TlsOptions): CertificateFile[] {
   const ca = caCert ?? bootstrapCaCert;
   const files = [
     ...(certificate === undefined ? [] : [["certificate", certificate] as const]),
@@ -212,7 +216,7 @@ function filesOf({ certificate, caCert, bootstrapCaCert }: TlsOptions): Certific
   return files.map(([option, file]) => ({ option, file, certificates: readCertificates(file) }));
 }
 
-function readCertificates(file: string): Certificate[] {
+function readCertificates(file: string): CertificateInfo[] {
   try {
     const text = readFileSync(file, "utf8");
     const parts = text.match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
@@ -222,7 +226,7 @@ function readCertificates(file: string): Certificate[] {
   }
 }
 
-function describeCertificate({ subject, validFrom, validTo }: X509Certificate): Certificate {
+function describeCertificate({ subject, validFrom, validTo }: X509Certificate): CertificateInfo {
   const iso = (time: string) => new Date(time).toISOString();
   // One name in each line.
   return { subject: subject.split("\n").join(", "), from: iso(validFrom), until: iso(validTo) };

@@ -9,11 +9,11 @@ export interface RowChange<R> {
 }
 
 /** The other changes that came together with one. */
-export interface Batch {
+export interface ChangeBatchContext {
   /** How many there are. */
   readonly size: number;
   /** A row as it was before the batch: undefined if there was none. */
-  before<D extends DatabaseName, T extends TableOf<D>>(
+  getOldRow<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
     table: T,
     uuid: string,
@@ -21,7 +21,7 @@ export interface Batch {
 }
 
 /** Both rows of a change, those that there are. */
-export function bothRows<R>({ old, new: now }: RowChange<R>): readonly R[] {
+export function oldAndNewRows<R>({ old, new: now }: RowChange<R>): readonly R[] {
   if (old === null) return now === null ? [] : [now];
   return now === null ? [old] : [old, now];
 }
@@ -30,12 +30,12 @@ export function bothRows<R>({ old, new: now }: RowChange<R>): readonly R[] {
  * The same, but none of a row that came or went. For tables that are no root: what holds the row has changed
  * then, too, and its feed knows more.
  */
-export function changedInPlace<R>({ old, new: now }: RowChange<R>): readonly R[] {
+export function oldAndNewRowsIfUpdated<R>({ old, new: now }: RowChange<R>): readonly R[] {
   return old === null || now === null ? [] : [old, now];
 }
 
 /** The elements that are in one of two sets only. */
-export function changedElements<A extends Atom>(
+export function symmetricDifference<A extends Atom>(
   old: readonly A[] | undefined,
   now: readonly A[] | undefined,
 ): A[] {
@@ -58,13 +58,13 @@ export function changedElements<A extends Atom>(
 }
 
 /** Whether a change touched a column; a row that came or went touched all. */
-export function touched<R, C extends keyof R>(change: RowChange<R>, column: C): boolean {
+export function isColumnChanged<R, C extends keyof R>(change: RowChange<R>, column: C): boolean {
   const { old, new: now } = change;
   return !old || !now || !datumEquals(old[column] as Datum, now[column] as Datum);
 }
 
 /** Whether a change touched one of a row's options. */
-export function optionChanged(
+export function isOptionChanged(
   { old, new: now }: RowChange<{ readonly options: ReadonlyMap<string, string> }>,
   key: string,
 ): boolean {

@@ -7,11 +7,11 @@ import { nb } from "../schema/nb.ts";
 import { sb } from "../schema/sb.ts";
 
 // Interfaces, since the compiler writes out whatever else a type is made of, each time: megabytes.
-export interface Nb extends Described<typeof nb> {}
-export interface Sb extends Described<typeof sb> {}
-export interface IcNb extends Described<typeof icNb> {}
-export interface IcSb extends Described<typeof icSb> {}
-type Described<S extends OvsSchema> = S;
+export interface Nb extends SchemaAlias<typeof nb> {}
+export interface Sb extends SchemaAlias<typeof sb> {}
+export interface IcNb extends SchemaAlias<typeof icNb> {}
+export interface IcSb extends SchemaAlias<typeof icSb> {}
+type SchemaAlias<S extends OvsSchema> = S;
 
 export interface Schemas {
   readonly nb: Nb;
@@ -32,13 +32,13 @@ export const DATABASE_NAMES: readonly DatabaseName[] = ["nb", "sb", "icNb", "icS
 export type TableKey = `${DatabaseName}.${string}`;
 
 /** Tables that hold a server's own set-up, as where its keys lie: nothing here looks at them. */
-export const SET_UP_TABLES: ReadonlySet<string> = new Set(["Connection", "SSL"]);
+export const SERVER_CONFIG_TABLES: ReadonlySet<string> = new Set(["Connection", "SSL"]);
 
 /**
  * What only decides what becomes of packets: tables, and columns of others. No planner looks at them, so
  * controllers don't ask for them: those of port groups and ACLs change with every virtual machine.
  */
-export const TRAFFIC: Readonly<Record<TableKey, readonly string[] | "all">> = {
+export const DATA_PLANE_COLUMNS: Readonly<Record<TableKey, readonly string[] | "all">> = {
   "nb.ACL": "all",
   "nb.BFD": "all",
   "nb.Gateway_Chassis": "all",

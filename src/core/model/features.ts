@@ -6,7 +6,7 @@ import type { ColumnSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "./databases.ts";
 import { SCHEMAS } from "./databases.ts";
 
-interface Needed {
+interface SchemaRequirement {
   readonly database: DatabaseName;
   readonly table: string;
   /** undefined: the table is enough. */
@@ -36,7 +36,7 @@ export const FEATURES = {
     { database: "icSb", table: "IC_SB_Global", column: "nb_ic_cfg" },
     { database: "icSb", table: "Availability_Zone", column: "nb_ic_cfg" },
   ],
-} as const satisfies Readonly<Record<string, readonly Needed[]>>;
+} as const satisfies Readonly<Record<string, readonly SchemaRequirement[]>>;
 
 export type Feature = keyof typeof FEATURES;
 
@@ -49,13 +49,13 @@ export interface ServerSchemas {
 }
 
 /** What a feature lacks; empty if it is on. */
-function lacking(schemas: ServerSchemas, feature: Feature): Needed[] {
-  const needs: readonly Needed[] = FEATURES[feature];
-  return needs.filter(({ database, table, column }) => !schemas.has(database, table, column));
+function findUnmetRequirements(schemas: ServerSchemas, feature: Feature): SchemaRequirement[] {
+  const requirements: readonly SchemaRequirement[] = FEATURES[feature];
+  return requirements.filter(({ database, table, column }) => !schemas.has(database, table, column));
 }
 
 export function hasFeature(schemas: ServerSchemas, feature: Feature): boolean {
-  return lacking(schemas, feature).length === 0;
+  return findUnmetRequirements(schemas, feature).length === 0;
 }
 
 /** A feature that is off, and what of a server's schema it lacks. */
@@ -69,11 +69,11 @@ export interface MissingFeature {
 /**
  * The features that are off, and why.
  *
- * @example missingFeatures(view.schemas)[0]?.text; // "transit routers are off: OVN_IC_Northbound 1.0.0 has no Transit_Router"
+ * @example findMissingFeatures(view.schemas)[0]?.text; // "transit routers are off: OVN_IC_Northbound 1.0.0 has no Transit_Router"
  */
-export function missingFeatures(schemas: ServerSchemas): MissingFeature[] {
+export function findMissingFeatures(schemas: ServerSchemas): MissingFeature[] {
   return (Object.keys(FEATURES) as Feature[]).flatMap((feature) => {
-    const [first] = lacking(schemas, feature);
+    const [first] = findUnmetRequirements(schemas, feature);
     if (first === undefined) return [];
     const { database, table, column } = first;
     const what = column === undefined ? table : `${table}.${column}`;

@@ -3,13 +3,13 @@
  *
  * @example grouped(["ab", "b"], (word) => [...word]); // Map { "a" => ["ab"], "b" => ["ab", "b"] }
  */
-export function grouped<T, K>(all: Iterable<T>, keysOf: (one: T) => readonly K[]): Map<K, T[]> {
+export function groupByKeys<T, K>(items: Iterable<T>, getKeys: (item: T) => readonly K[]): Map<K, T[]> {
   const groups = new Map<K, T[]>();
-  for (const one of all) {
-    for (const key of keysOf(one)) {
+  for (const item of items) {
+    for (const key of getKeys(item)) {
       const group = groups.get(key);
-      if (group === undefined) groups.set(key, [one]);
-      else group.push(one);
+      if (group === undefined) groups.set(key, [item]);
+      else group.push(item);
     }
   }
   return groups;

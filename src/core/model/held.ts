@@ -5,87 +5,94 @@
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { LogicalRouter } from "../schema/nb.ts";
-import { grouped } from "./grouped.ts";
-import { fact } from "./memo.ts";
+import { groupByKeys } from "./grouped.ts";
+import { memoizePerPass } from "./memo.ts";
 import type { CountedIndex } from "./tables.ts";
-import type { View } from "./view.ts";
+import type { ZoneView } from "./view.ts";
 
 /** So many rows, or routers, are looked at one by one. */
-export const FEW = 4;
+export const MAX_LINEAR_SCAN_ROWS = 4;
 
 /** One kind of rows, from both sides. */
-export interface Holding<R> {
+export interface RouterRowAccessors<R> {
   /** The rows of all routers, by key. */
-  index(view: View): CountedIndex<R>;
+  index(view: ZoneView): CountedIndex<R>;
   /** The keys that a row is there under, none twice. */
-  keysOf(row: R): readonly string[];
-  routersOf(view: View, row: R): readonly LogicalRouter[];
+  getKeys(row: R): readonly string[];
+  getRouters(view: ZoneView, row: R): readonly LogicalRouter[];
   /** Whether a router is among these, where there is a quicker way to tell. */
-  has?(view: View, router: LogicalRouter, row: R): boolean;
-  rowsOf(view: View, router: LogicalRouter): readonly R[];
+  has?(view: ZoneView, router: LogicalRouter, row: R): boolean;
+  getRows(view: ZoneView, router: LogicalRouter): readonly R[];
   /** About how many keys these have. */
-  countOf(view: View, router: LogicalRouter): number;
+  countKeys(view: ZoneView, router: LogicalRouter): number;
 }
 
-export class Held<R extends { readonly _uuid: Uuid }> {
-  readonly #holding: Holding<R>;
+export class RouterRowIndex<R extends { readonly _uuid: Uuid }> {
+  readonly #accessors: RouterRowAccessors<R>;
 
-  constructor(holding: Holding<R>) {
-    this.#holding = holding;
+  constructor(accessors: RouterRowAccessors<R>) {
+    this.#accessors = accessors;
   }
 
   /** The rows that a router has with a key, in the order of their uuids. */
-  of(view: View, router: LogicalRouter, key: string): readonly R[] {
+  find(view: ZoneView, router: LogicalRouter, key: string): readonly R[] {
     const rows = this.#find(view, router, key);
     return rows.length < 2 ? rows : rows.toSorted((a, b) => (a._uuid < b._uuid ? -1 : 1));
   }
 
-  #find(view: View, router: LogicalRouter, key: string): readonly R[] {
-    const index = this.#holding.index(view);
+  #find(view: ZoneView, router: LogicalRouter, key: string): readonly R[] {
+    const index = this.#accessors.index(view);
     const count = index.count(key);
     if (count === 0) return [];
-    if (count <= FEW) return index.find(key).filter((row) => this.#has(view, router, row));
+    if (count <= MAX_LINEAR_SCAN_ROWS) return index.find(key).filter((row) => this.#has(view, router, row));
     // A round may ask for all keys of one router, or for one key of all routers: which side is worth sorting
     // out isn't known before. Each question pays the same towards both, until one is paid for. That reads at
     // most twice as many rows as the best choice.
-    const [ofRouter, ofKey] = [this.#unpaid(view, router), this.#unpaid(view, key)];
-    const paid = Math.min(ofRouter.rows, ofKey.rows);
-    ofRouter.rows -= paid;
-    ofKey.rows -= paid;
+    const [routerBudget, keyBudget] = [this.#scanBudget(view, router), this.#scanBudget(view, key)];
+    const cost = Math.min(routerBudget.rows, keyBudget.rows);
+    routerBudget.rows -= cost;
+    keyBudget.rows -= cost;
     return (
-      (ofKey.rows === 0 ? this.#byRouter(view, key).get(router) : this.#byKey(view, router).get(key)) ?? []
+      (keyBudget.rows === 0 ? this.#byRouter(view, key).get(router) : this.#byKey(view, router).get(key)) ??
+      []
     );
   }
 
   /** What several routers have with a key. Some of them may be gone. */
-  among(view: View, routers: ReadonlySet<Uuid>, key: string): { router: LogicalRouter; row: R }[] {
-    const index = this.#holding.index(view);
+  findForRouters(
+    view: ZoneView,
+    routers: ReadonlySet<Uuid>,
+    key: string,
+  ): { router: LogicalRouter; row: R }[] {
+    const index = this.#accessors.index(view);
     const count = index.count(key);
     if (count === 0) return [];
-    if (routers.size <= Math.max(count, FEW)) {
+    if (routers.size <= Math.max(count, MAX_LINEAR_SCAN_ROWS)) {
       const all = [...routers].flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? []);
-      return all.flatMap((router) => this.of(view, router, key).map((row) => ({ router, row })));
+      return all.flatMap((router) => this.find(view, router, key).map((row) => ({ router, row })));
     }
     return index.find(key).flatMap((row) => {
-      const some = this.#holding.routersOf(view, row).filter(({ _uuid }) => routers.has(_uuid));
+      const some = this.#accessors.getRouters(view, row).filter(({ _uuid }) => routers.has(_uuid));
       return some.map((router) => ({ router, row }));
     });
   }
 
-  #has(view: View, router: LogicalRouter, row: R): boolean {
-    return this.#holding.has?.(view, router, row) ?? this.#holding.routersOf(view, row).includes(router);
+  #has(view: ZoneView, router: LogicalRouter, row: R): boolean {
+    return this.#accessors.has?.(view, router, row) ?? this.#accessors.getRouters(view, row).includes(router);
   }
 
-  readonly #unpaid = fact((view: View, side: LogicalRouter | string) => ({
+  readonly #scanBudget = memoizePerPass((view: ZoneView, side: LogicalRouter | string) => ({
     rows:
-      typeof side === "string" ? this.#holding.index(view).count(side) : this.#holding.countOf(view, side),
+      typeof side === "string"
+        ? this.#accessors.index(view).count(side)
+        : this.#accessors.countKeys(view, side),
   }));
 
-  readonly #byKey = fact((view: View, router: LogicalRouter) =>
-    grouped(this.#holding.rowsOf(view, router), this.#holding.keysOf),
+  readonly #byKey = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+    groupByKeys(this.#accessors.getRows(view, router), this.#accessors.getKeys),
   );
 
-  readonly #byRouter = fact((view: View, key: string) =>
-    grouped(this.#holding.index(view).find(key), (row) => this.#holding.routersOf(view, row)),
+  readonly #byRouter = memoizePerPass((view: ZoneView, key: string) =>
+    groupByKeys(this.#accessors.index(view).find(key), (row) => this.#accessors.getRouters(view, row)),
   );
 }

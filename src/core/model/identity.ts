@@ -12,7 +12,7 @@
 import type { Uuid } from "ovsdb-client-ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
 
-export interface Identity {
+export interface ZoneIdentity {
   /** NB_Global.name; "" while this zone takes no part. */
   readonly name: string;
   /** Our row, while it exists and we have a name. */
@@ -20,51 +20,52 @@ export interface Identity {
   /** The row that was ours before the name was taken away. */
   readonly retired: Uuid<"Availability_Zone"> | null;
   /** Whether our row bears our name, or did so until somebody else changed that. */
-  readonly named: boolean;
+  readonly nameConfirmed: boolean;
 }
 
-export const NOBODY: Identity = { name: "", zone: null, retired: null, named: false };
+export const NO_IDENTITY: ZoneIdentity = { name: "", zone: null, retired: null, nameConfirmed: false };
 
-interface Zones {
+interface ZoneLookup {
   get(uuid: Uuid<"Availability_Zone">): AvailabilityZone | undefined;
-  named(name: string): AvailabilityZone | undefined;
+  findByName(name: string): AvailabilityZone | undefined;
   /** Whether a row is certain to be another zone's. */
-  isOthers(row: AvailabilityZone): boolean;
+  isForeign(row: AvailabilityZone): boolean;
   /** Whether a row holds gateways of this zone. */
-  isOurs(row: AvailabilityZone): boolean;
+  hasOwnGateways(row: AvailabilityZone): boolean;
 }
 
 /** Who we are now, given who we were. */
-export function nextIdentity(previous: Identity, name: string, zones: Zones): Identity {
+export function resolveIdentity(previous: ZoneIdentity, name: string, zones: ZoneLookup): ZoneIdentity {
   const remembered = previous.zone ?? previous.retired;
   const known = remembered === null ? undefined : zones.get(remembered);
   // As a rule nothing has changed.
-  if (known?.name === name && name !== "") return { name, zone: known._uuid, retired: null, named: true };
+  if (known?.name === name && name !== "")
+    return { name, zone: known._uuid, retired: null, nameConfirmed: true };
   const find = (wanted: string) => {
-    const found = wanted === "" ? undefined : zones.named(wanted);
-    return found === undefined || zones.isOthers(found) ? undefined : found;
+    const found = wanted === "" ? undefined : zones.findByName(wanted);
+    return found === undefined || zones.isForeign(found) ? undefined : found;
   };
   // The row for the former name may have come since: it was on its way when the name changed.
   const row = remembered === null ? find(previous.name) : known;
-  if (name === "") return { name, zone: null, retired: row?._uuid ?? null, named: false };
+  if (name === "") return { name, zone: null, retired: row?._uuid ?? null, nameConfirmed: false };
   const named = find(name);
   // Only we follow NB_Global.name: while that is what it was, it is somebody else who gives our row another
   // one, and may give our name and our gateways to a row of theirs.
-  const isUnchanged = previous.named && previous.name === name;
+  const isUnchanged = previous.nameConfirmed && previous.name === name;
   // Our gateways are in the row with our name: another instance of ours has put them there, or they never
   // were in the other one.
-  const isLeft =
+  const hasMoved =
     !isUnchanged &&
     row !== undefined &&
     named !== undefined &&
     row !== named &&
-    zones.isOurs(named) &&
-    !zones.isOurs(row);
-  const ours = isLeft ? named : (row ?? named);
-  const isNamed = ours?.name === name || (isUnchanged && ours === known);
-  return { name, zone: ours?._uuid ?? null, retired: null, named: ours !== undefined && isNamed };
+    zones.hasOwnGateways(named) &&
+    !zones.hasOwnGateways(row);
+  const ownRow = hasMoved ? named : (row ?? named);
+  const isNamed = ownRow?.name === name || (isUnchanged && ownRow === known);
+  return { name, zone: ownRow?._uuid ?? null, retired: null, nameConfirmed: ownRow !== undefined && isNamed };
 }
 
-export function sameIdentity(a: Identity, b: Identity): boolean {
+export function isSameIdentity(a: ZoneIdentity, b: ZoneIdentity): boolean {
   return a.name === b.name && a.zone === b.zone && a.retired === b.retired;
 }

@@ -2,120 +2,126 @@
  * What is known: the rows of four databases, how they hang together, who we are, and what the servers can do.
  * What others may use of it.
  */
-export type { Batch, RowChange } from "./changes.ts";
-export { bothRows, changedElements, changedInPlace, optionChanged, touched } from "./changes.ts";
-export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
-export { DATABASE_NAMES, SCHEMAS, SET_UP_TABLES, TRAFFIC } from "./databases.ts";
-export { describeDerived, portGroupOf, setsOfPortGroup } from "./derived-sets.ts";
-export { missingFeatures } from "./features.ts";
-export { grouped } from "./grouped.ts";
-export { sameIdentity } from "./identity.ts";
-export { localAddresses } from "./indexes.ts";
-export type { Orphans } from "./interconnection.ts";
+export type { ChangeBatchContext, RowChange } from "./changes.ts";
 export {
-  belongsElsewhere,
-  describeNewSouth,
+  isColumnChanged,
+  isOptionChanged,
+  oldAndNewRows,
+  oldAndNewRowsIfUpdated,
+  symmetricDifference,
+} from "./changes.ts";
+export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
+export { DATA_PLANE_COLUMNS, DATABASE_NAMES, SCHEMAS, SERVER_CONFIG_TABLES } from "./databases.ts";
+export { describeGeneratedSet, listPortGroupSetNames, parsePortGroupSetName } from "./derived-sets.ts";
+export { findMissingFeatures } from "./features.ts";
+export { groupByKeys } from "./grouped.ts";
+export { isSameIdentity } from "./identity.ts";
+export { listLocalPortAddresses } from "./indexes.ts";
+export type { OrphanedResources } from "./interconnection.ts";
+export {
+  describeIcSbReset,
   describeOrphans,
-  HOME,
-  homeOf,
-  isSouthNew,
-  listOrphans,
-  ORPHANED,
-  orphans,
-  SOUTH,
+  findOrphans,
+  formatOrphans,
+  getRecordedIcNbUuid,
+  IC_NB_RESET_REASON,
+  IC_NB_UUID_KEY,
+  IC_SB_UUID_KEY,
+  isIcNbReplaced,
+  isIcSbReplaced,
 } from "./interconnection.ts";
 export {
   addressKey,
   backendKey,
-  isLearned,
+  getLearnedRouteSource,
+  isLearnedRoute,
   joinKey,
-  learnedFrom,
   monitorHostKey,
   monitorKey,
   networkKey,
   prefixKey,
   splitKey,
 } from "./keys.ts";
-export { listed } from "./listed.ts";
+export { summarizeNames } from "./listed.ts";
 export {
-  balancerCovered,
-  balancersNamedBy,
-  balancersOf,
-  balancersOfChangedGroups,
-  changedBalancers,
-  changedVips,
-  coveringPrefixes,
-  routersOfBalancer,
-  routersOfChangedGroup,
+  diffVips,
+  findChangedLoadBalancers,
+  findCoveredLoadBalancer,
+  findLoadBalancersOfChangedGroups,
+  findRoutersByChangedGroup,
+  findRoutersByLoadBalancer,
+  listCoveringPrefixes,
+  listLoadBalancers,
+  listLoadBalancerUuids,
 } from "./load-balancers.ts";
-export { fact, trait } from "./memo.ts";
-export type { Reason } from "./reasons.ts";
-export { REASONS } from "./reasons.ts";
+export { memoizeByRow, memoizePerPass } from "./memo.ts";
+export type { ReasonCode } from "./reasons.ts";
+export { REASON_CODES } from "./reasons.ts";
 export {
-  BALANCERS_BY_VIP,
   DYNAMIC_ROUTES_BY_NETWORK,
+  findIcRoutesForRouter,
+  findIcRoutesOnSwitch,
+  findRoutersByStaticRoute,
+  LOAD_BALANCERS_BY_VIP,
   OWN_ROUTES_BY_PREFIX,
   PORTS_BY_PREFIX,
-  routersOfRoute,
-  routesAround,
-  routesOnSwitch,
   STATIC_ROUTES_BY_NETWORK,
 } from "./router-rows.ts";
-export type { FilterList, Setting } from "./settings.ts";
+export type { OptionRef, PrefixFilter } from "./settings.ts";
 export {
-  BEFORE_DRAINED,
-  filterList,
-  globalSubject,
+  createPrefixFilter,
+  DRAINED_OPTION,
+  formatReservationKey,
+  getNumericZoneOption,
+  getZoneFilter,
   isDrained,
   isStrict,
-  parseNumber,
-  reservationKey,
-  reservations,
+  listReservations,
+  nbGlobalRef,
+  parseOptionNumber,
   STRICT_OPTION,
-  zoneFilter,
-  zoneNumber,
-  zoneOption,
+  zoneOptionRef,
 } from "./settings.ts";
-export type { Owned } from "./stolen-rows.ts";
-export type { Decision, Note, Subject } from "./subject.ts";
+export type { ZoneOwnedRow } from "./stolen-rows.ts";
+export type { DecidingRow, Diagnostic, RowRef } from "./subject.ts";
 export type { RowSource } from "./tables.ts";
 export type { TransitPort } from "./topology.ts";
 export {
-  concernsRoutes,
-  contendedRouter,
-  contendedSwitch,
-  doublyClaimed,
-  dynamicRoutesOf,
+  affectsRoutes,
+  describeDuplicateClaim,
+  findContendedTransitRouter,
+  findContendedTransitSwitch,
+  findLocalRouterIds,
+  findOldAndNewRouterIds,
+  findRouterForTransitRouter,
+  findRouterIdByDatapath,
+  findRouterIdsByRouterPort,
+  findRoutersAffectedByPort,
+  findRoutersAffectedBySwitch,
+  findRoutesAffectedByDatapath,
+  findSwitchForTransitSwitch,
+  findTransitSwitchOfPort,
+  getTransitPortNetworks,
+  hasRegisteredPeer,
   hasRemoteChassis,
-  icPortSubject,
-  icRouteSubject,
-  isGloballyManaged,
+  icPortRef,
+  icRouteRef,
+  isIcNbManagedPort,
   isLocalChassis,
-  isRewired,
+  isPortLinkChanged,
   isTransitPort,
-  leadsToTransitSwitch,
-  networksOfPort,
-  routerOf,
-  routerOfDatapath,
-  routerOfTransitRouter,
-  routerPortBehind,
-  routerPortSubject,
-  routerSubject,
-  routersBehindPort,
-  routersOf,
-  routersOfChangedPort,
-  routersOfChangedSwitch,
-  routersOfDatapath,
-  routersOnSwitch,
-  routesOfChangedDatapath,
-  sortedByKey,
-  switchesOf,
-  switchOf,
-  switchPortSubject,
-  switchSubject,
-  transitPortsOn,
-  transitSwitchesOfRouter,
-  transitSwitchOf,
+  listAttachedRouters,
+  listAttachedTransitSwitches,
+  listDynamicRoutes,
+  listTransitPorts,
+  resolveRouterClaims,
+  resolveSwitchClaims,
+  resolveTransitPort,
+  routerPortRef,
+  routerRef,
+  sortByTunnelKey,
+  switchPortRef,
+  switchRef,
 } from "./topology.ts";
-export type { Circumstances, Sources } from "./view.ts";
-export { isTrue, View } from "./view.ts";
+export type { ReconcileContext, ZoneSources } from "./view.ts";
+export { isTrue, ZoneView } from "./view.ts";

@@ -1,22 +1,22 @@
 /** What rows of the four databases are found by. */
 
 import { hostKeys } from "../net/addresses.ts";
-import { vipPrefixes } from "../net/vips.ts";
+import { listVipPrefixes } from "../net/vips.ts";
 import type { RowOf, Schemas } from "./databases.ts";
 import {
   addressKey,
   backendKey,
-  isLearned,
+  getLearnedRouteSource,
+  isLearnedRoute,
   joinKey,
-  learnedFrom,
   monitorHostKey,
   monitorKey,
   networkKey,
   prefixKey,
 } from "./keys.ts";
-import type { Tables } from "./tables.ts";
+import type { CountedTables } from "./tables.ts";
 
-export function icNbIndexes(tables: Tables<Schemas["icNb"]>) {
+export function createIcNbIndexes(tables: CountedTables<Schemas["icNb"]>) {
   return {
     transitSwitchByName: tables.Transit_Switch.index("name"),
     transitSwitchByPort: tables.Transit_Switch.index("ports"),
@@ -30,11 +30,11 @@ export function icNbIndexes(tables: Tables<Schemas["icNb"]>) {
 }
 
 /** The addresses of a switch port of this zone, as far as its own row tells. */
-export function localAddresses({ type, addresses }: RowOf<"nb", "Logical_Switch_Port">): string[] {
+export function listLocalPortAddresses({ type, addresses }: RowOf<"nb", "Logical_Switch_Port">): string[] {
   return type === "remote" ? [] : hostKeys(addresses);
 }
 
-export function nbIndexes(tables: Tables<Schemas["nb"]>) {
+export function createNbIndexes(tables: CountedTables<Schemas["nb"]>) {
   return {
     switchByTransitSwitch: tables.Logical_Switch.indexBy("interconn-ts", (row) =>
       row.other_config.get("interconn-ts"),
@@ -67,10 +67,10 @@ export function nbIndexes(tables: Tables<Schemas["nb"]>) {
     portGroupByName: tables.Port_Group.index("name"),
     routerByPort: tables.Logical_Router.index("ports"),
     routersByRoute: tables.Logical_Router.index("static_routes"),
-    routerByBalancer: tables.Logical_Router.index("load_balancer"),
-    routerByBalancerGroup: tables.Logical_Router.index("load_balancer_group"),
-    groupByBalancer: tables.Load_Balancer_Group.index("load_balancer"),
-    balancerByVip: tables.Load_Balancer.indexBy("vip", vipPrefixes),
+    routerByLoadBalancer: tables.Logical_Router.index("load_balancer"),
+    routerByLoadBalancerGroup: tables.Logical_Router.index("load_balancer_group"),
+    groupByLoadBalancer: tables.Load_Balancer_Group.index("load_balancer"),
+    loadBalancerByVip: tables.Load_Balancer.indexBy("vip", listVipPrefixes),
     routerPortByName: tables.Logical_Router_Port.index("name"),
     /**
      * By the keys of options that begin so: as a rule there are none, and each would be about all routes of
@@ -83,20 +83,20 @@ export function nbIndexes(tables: Tables<Schemas["nb"]>) {
       ...new Set(row.networks.map(prefixKey)),
     ]),
     /** Of switch ports that are no other zone's; what a router's port has is not said there. */
-    localPortByAddress: tables.Logical_Switch_Port.indexBy("address of a local port", localAddresses),
+    localPortByAddress: tables.Logical_Switch_Port.indexBy("address of a local port", listLocalPortAddresses),
     routerPortByAddress: tables.Logical_Router_Port.indexBy("address", (row) =>
       hostKeys([row.mac, ...row.networks]),
     ),
     /** Those that are not learned: only these are advertised, and there may be 100,000 of the others. */
     ownRouteByPrefix: tables.Logical_Router_Static_Route.indexBy("prefix", (row) =>
-      isLearned(row) ? undefined : prefixKey(row.ip_prefix),
+      isLearnedRoute(row) ? undefined : prefixKey(row.ip_prefix),
     ),
-    routeBySource: tables.Logical_Router_Static_Route.indexBy("ic-learned-route", learnedFrom),
+    routeBySource: tables.Logical_Router_Static_Route.indexBy("ic-learned-route", getLearnedRouteSource),
     routeByNetwork: tables.Logical_Router_Static_Route.indexBy("network", (row) => networkKey(row.ip_prefix)),
   };
 }
 
-export function sbIndexes(tables: Tables<Schemas["sb"]>) {
+export function createSbIndexes(tables: CountedTables<Schemas["sb"]>) {
   return {
     chassisByName: tables.Chassis.index("name"),
     chassisByEncap: tables.Chassis.index("encaps"),
@@ -119,7 +119,7 @@ export function sbIndexes(tables: Tables<Schemas["sb"]>) {
   };
 }
 
-export function icSbIndexes(tables: Tables<Schemas["icSb"]>) {
+export function createIcSbIndexes(tables: CountedTables<Schemas["icSb"]>) {
   return {
     zoneByName: tables.Availability_Zone.index("name"),
     gatewayByName: tables.Gateway.index("name"),

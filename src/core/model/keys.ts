@@ -3,15 +3,15 @@ import type { Uuid } from "ovsdb-client-ts";
 import { toUuid } from "ovsdb-client-ts";
 import { hostKey } from "../net/addresses.ts";
 import {
-  canonicalPrefix,
+  canonicalizePrefix,
+  clearHostBits,
   formatAddress,
   formatPrefix,
   isPlainIpv4Network,
   isPlainIpv4Prefix,
-  networkOf,
   parseAddress,
   parseRoutePrefix,
-  unmapped,
+  unmapIpv4,
 } from "../net/prefix.ts";
 
 const SEPARATOR = "\u0000";
@@ -38,7 +38,7 @@ export function splitKey(key: string): string[] {
 
 /** The canonical text of a prefix in a database; one that can't be parsed is itself. */
 export function prefixKey(text: string): string {
-  return isPlainIpv4Prefix(text) ? text : (canonicalPrefix(text) ?? text);
+  return isPlainIpv4Prefix(text) ? text : (canonicalizePrefix(text) ?? text);
 }
 
 /**
@@ -48,7 +48,7 @@ export function prefixKey(text: string): string {
 export function networkKey(text: string): string {
   if (isPlainIpv4Network(text)) return text;
   const prefix = parseRoutePrefix(text);
-  const key = prefix === null ? text : formatPrefix(networkOf(prefix));
+  const key = prefix === null ? text : formatPrefix(clearHostBits(prefix));
   // Indexes keep it: the row's own text takes no more memory.
   return key === text ? text : key;
 }
@@ -59,20 +59,22 @@ export function networkKey(text: string): string {
  */
 export function addressKey(text: string): string {
   const address = parseAddress(text);
-  return address === null ? text : formatAddress(unmapped(address));
+  return address === null ? text : formatAddress(unmapIpv4(address));
 }
 
 /**
  * The global route that a static route was learned from; undefined of an own one, as one is that names no
  * uuid there.
  */
-export function learnedFrom(route: { readonly external_ids: ReadonlyMap<string, string> }): Uuid | undefined {
+export function getLearnedRouteSource(route: {
+  readonly external_ids: ReadonlyMap<string, string>;
+}): Uuid | undefined {
   const text = route.external_ids.get("ic-learned-route");
   return text === undefined ? undefined : toUuid(text);
 }
 
-export function isLearned(route: { readonly external_ids: ReadonlyMap<string, string> }): boolean {
-  return learnedFrom(route) !== undefined;
+export function isLearnedRoute(route: { readonly external_ids: ReadonlyMap<string, string> }): boolean {
+  return getLearnedRouteSource(route) !== undefined;
 }
 
 /** What a service monitor is known by in all databases. */

@@ -2,7 +2,7 @@
  * Why something is left out, kept back or not written: for programs, and with what each stands for. They are
  * the labels of the metric `ovn_ic_dropped_candidates`, and in the JSON of `route explain` and others.
  */
-export const REASONS = {
+export const REASON_CODES = {
   // Zones, gateways, names
   "zone-name-taken": "Another zone has the name that this one asks for.",
   "zone-renamed": "Somebody else had renamed this zone's row.",
@@ -105,4 +105,4 @@ export const REASONS = {
   "address-set-element": "An element of an address set can be none.",
 } as const;
 
-export type Reason = keyof typeof REASONS;
+export type ReasonCode = keyof typeof REASON_CODES;

@@ -10,17 +10,17 @@
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName } from "./databases.ts";
 
-export interface Owned {
+export interface ZoneOwnedRow {
   readonly _uuid: Uuid;
   readonly availability_zone: Uuid<"Availability_Zone">;
 }
 
-export class StolenRows {
+export class ReassignedRowTracker {
   readonly #uuids = new Set<Uuid>();
   #zone: Uuid<"Availability_Zone"> | null = null;
 
   /** To be called with everything that changes. */
-  changed<S extends OvsSchema>(
+  handleChanges<S extends OvsSchema>(
     database: DatabaseName,
     changes: ChangeSet<S>,
     zone: Uuid<"Availability_Zone"> | null,
@@ -31,7 +31,7 @@ export class StolenRows {
     if (zone === null) return;
     for (const { table, uuid, old, new: now } of changes) {
       if (table !== "Gateway" && table !== "Port_Binding") continue;
-      const [before, after] = [zoneOf(old), zoneOf(now)];
+      const [before, after] = [getOwnerZone(old), getOwnerZone(now)];
       if (after === null || after === zone) this.#uuids.delete(uuid);
       else if (before === zone) this.#uuids.add(uuid);
     }
@@ -42,11 +42,11 @@ export class StolenRows {
   }
 
   /** Their uuids. */
-  of(zone: Uuid<"Availability_Zone"> | null): Iterable<Uuid> {
+  list(zone: Uuid<"Availability_Zone"> | null): Iterable<Uuid> {
     return zone === this.#zone ? this.#uuids : [];
   }
 }
 
-function zoneOf(row: object | null): unknown {
+function getOwnerZone(row: object | null): unknown {
   return row === null ? null : "availability_zone" in row ? row.availability_zone : null;
 }

@@ -22,31 +22,31 @@ export interface RowSource<S extends OvsSchema> {
 }
 
 /** The tables of one database, by name. */
-export type Tables<S extends OvsSchema> = {
+export type CountedTables<S extends OvsSchema> = {
   readonly [T in TableName<S>]: CountedTable<Row<S, T>, ColumnName<S, T>>;
 };
 
-export interface ReadCount {
+export interface ReadCounter {
   rows: number;
 }
 
 /** The tables of one database, read through a counter. */
-export function countedTables<S extends OvsSchema>(
+export function createCountedTables<S extends OvsSchema>(
   schema: S,
   source: RowSource<S>,
-  reads: ReadCount,
-): Tables<S> {
+  reads: ReadCounter,
+): CountedTables<S> {
   const tables: Record<string, unknown> = {};
   for (const name of Object.keys(schema.tables))
     tables[name] = new CountedTable(source.table(name as TableName<S>), reads);
-  return tables as Tables<S>; // one entry for each table of the description, made from the table of that name
+  return tables as CountedTables<S>; // one entry for each table of the description, made from the table of that name
 }
 
 export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> implements Iterable<R> {
   readonly #table: ReplicaTable<R, C>;
-  readonly #reads: ReadCount;
+  readonly #reads: ReadCounter;
 
-  constructor(table: ReplicaTable<R, C>, reads: ReadCount) {
+  constructor(table: ReplicaTable<R, C>, reads: ReadCounter) {
     this.#table = table;
     this.#reads = reads;
   }
@@ -95,9 +95,9 @@ export class CountedTable<R extends { readonly _uuid: Uuid }, C extends string> 
 
 export class CountedIndex<R> {
   readonly #index: Index<R>;
-  readonly #reads: ReadCount;
+  readonly #reads: ReadCounter;
 
-  constructor(index: Index<R>, reads: ReadCount) {
+  constructor(index: Index<R>, reads: ReadCounter) {
     this.#index = index;
     this.#reads = reads;
   }

@@ -9,23 +9,23 @@ import { parsePrefix } from "../net/prefix.ts";
 import type { PortBinding as IcPortBinding, Route as IcRoute } from "../schema/ic-sb.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { DatapathBinding, LearnedRoute } from "../schema/sb.ts";
-import type { Batch, RowChange } from "./changes.ts";
-import { bothRows, changedElements, optionChanged, touched } from "./changes.ts";
+import type { ChangeBatchContext, RowChange } from "./changes.ts";
+import { isColumnChanged, isOptionChanged, oldAndNewRows, symmetricDifference } from "./changes.ts";
 import { joinKey } from "./keys.ts";
-import { fact, trait } from "./memo.ts";
-import type { Note, Subject } from "./subject.ts";
-import type { View } from "./view.ts";
+import { memoizeByRow, memoizePerPass } from "./memo.ts";
+import type { Diagnostic, RowRef } from "./subject.ts";
+import type { ZoneView } from "./view.ts";
 import { isTrue } from "./view.ts";
 
 /**
  * Rows of NB that all claim to stand for one transit switch or router: what is left by a race of controllers,
  * or marked by somebody.
  */
-export interface Claims<R> {
+export interface ClaimResolution<R> {
   /** The one that does stand for it. */
   readonly chosen: R | undefined;
   /** Those that can go. */
-  readonly spare: readonly R[];
+  readonly redundant: readonly R[];
   /**
    * Those that have ports of somebody else, who may have made and marked them after us: they are left alone.
    */
@@ -36,72 +36,82 @@ export interface Claims<R> {
  * Of several, the one with most ports that are not ours to make, then the one with the lowest key, then uuid,
  * stands for a transit switch. Nobody can make such ports again, and ours come back by themselves.
  */
-function claims<R extends { readonly _uuid: Uuid }>(
+function resolveClaims<R extends { readonly _uuid: Uuid }>(
   rows: Iterable<R>,
-  keyOf: (row: R) => number,
-  portsOf: (row: R) => number,
-): Claims<R> {
-  const [chosen, ...others] = sortedByKey(rows, keyOf);
-  if (others.length === 0 || chosen === undefined) return { chosen, spare: [], foreign: [] };
+  getKey: (row: R) => number,
+  countForeignPorts: (row: R) => number,
+): ClaimResolution<R> {
+  const [chosen, ...others] = sortByTunnelKey(rows, getKey);
+  if (others.length === 0 || chosen === undefined) return { chosen, redundant: [], foreign: [] };
   // The sort is stable: of those with as many ports, the order by key stays.
-  const [first, ...rest] = [chosen, ...others].sort((a, b) => portsOf(b) - portsOf(a));
+  const [first, ...rest] = [chosen, ...others].sort((a, b) => countForeignPorts(b) - countForeignPorts(a));
   return {
     chosen: first,
-    spare: rest.filter((row) => portsOf(row) === 0),
-    foreign: rest.filter((row) => portsOf(row) > 0),
+    redundant: rest.filter((row) => countForeignPorts(row) === 0),
+    foreign: rest.filter((row) => countForeignPorts(row) > 0),
   };
 }
 
 /** The logical switches marked as a transit switch's. */
-export const switchesOf = fact((view: View, transitSwitch: string): Claims<LogicalSwitch> => {
-  const isOurs = (port: LogicalSwitchPort | undefined) => port !== undefined && isOurSwitchPort(port);
-  return claims(
-    view.nbIndexes.switchByTransitSwitch.find(transitSwitch),
-    (row) => requestedKey(row.other_config),
-    (row) => row.ports.filter((uuid) => !isOurs(view.nb.Logical_Switch_Port.get(uuid))).length,
-  );
-});
+export const resolveSwitchClaims = memoizePerPass(
+  (view: ZoneView, transitSwitch: string): ClaimResolution<LogicalSwitch> => {
+    const isOwned = (port: LogicalSwitchPort | undefined) => port !== undefined && isManagedSwitchPort(port);
+    return resolveClaims(
+      view.nbIndexes.switchByTransitSwitch.find(transitSwitch),
+      (row) => getRequestedTunnelKey(row.other_config),
+      (row) => row.ports.filter((uuid) => !isOwned(view.nb.Logical_Switch_Port.get(uuid))).length,
+    );
+  },
+);
 
 /** The logical switch that stands for a transit switch. */
-export function switchOf(view: View, transitSwitch: string): LogicalSwitch | undefined {
-  return switchesOf(view, transitSwitch).chosen;
+export function findSwitchForTransitSwitch(view: ZoneView, transitSwitch: string): LogicalSwitch | undefined {
+  return resolveSwitchClaims(view, transitSwitch).chosen;
 }
 
 /**
  * The transit switch (none or one) of which another logical switch may be chosen, since a port became ours,
  * or ceased to be.
  */
-export function contendedSwitch(view: View, { old, new: now }: RowChange<LogicalSwitchPort>): string[] {
+export function findContendedTransitSwitch(
+  view: ZoneView,
+  { old, new: now }: RowChange<LogicalSwitchPort>,
+): string[] {
   // Ports that come or go change the row of their switch.
-  if (old === null || now === null || isOurSwitchPort(old) === isOurSwitchPort(now)) return [];
+  if (old === null || now === null || isManagedSwitchPort(old) === isManagedSwitchPort(now)) return [];
   const name = view.nbIndexes.switchByPort.get(now._uuid)?.other_config.get("interconn-ts");
   return name !== undefined && view.nbIndexes.switchByTransitSwitch.find(name).length > 1 ? [name] : [];
 }
 
-function isOurSwitchPort(port: LogicalSwitchPort): boolean {
+function isManagedSwitchPort(port: LogicalSwitchPort): boolean {
   return port.type === "remote" || port.options.has("interconn-tsp");
 }
 
 /** The logical routers marked as a transit router's. */
-export const routersOf = fact((view: View, transitRouter: string): Claims<LogicalRouter> => {
-  const isOurs = (port: LogicalRouterPort | undefined) => port?.options.has("interconn-tr") === true;
-  return claims(
-    view.nbIndexes.routerByTransitRouter.find(transitRouter),
-    (row) => requestedKey(row.options),
-    (row) => row.ports.filter((uuid) => !isOurs(view.nb.Logical_Router_Port.get(uuid))).length,
-  );
-});
+export const resolveRouterClaims = memoizePerPass(
+  (view: ZoneView, transitRouter: string): ClaimResolution<LogicalRouter> => {
+    const isOwned = (port: LogicalRouterPort | undefined) => port?.options.has("interconn-tr") === true;
+    return resolveClaims(
+      view.nbIndexes.routerByTransitRouter.find(transitRouter),
+      (row) => getRequestedTunnelKey(row.options),
+      (row) => row.ports.filter((uuid) => !isOwned(view.nb.Logical_Router_Port.get(uuid))).length,
+    );
+  },
+);
 
 /** The logical router that stands for a transit router, chosen as that of a transit switch is. */
-export function routerOfTransitRouter(view: View, transitRouter: string): LogicalRouter | undefined {
-  return routersOf(view, transitRouter).chosen;
+export function findRouterForTransitRouter(view: ZoneView, transitRouter: string): LogicalRouter | undefined {
+  return resolveRouterClaims(view, transitRouter).chosen;
 }
 
 /**
  * The transit router (none or one) of which another logical router may be chosen, since a port became ours,
  * or ceased to be.
  */
-export function contendedRouter(view: View, { old, new: now }: RowChange<LogicalRouterPort>): string[] {
+export function findContendedTransitRouter(
+  view: ZoneView,
+  { old, new: now }: RowChange<LogicalRouterPort>,
+): string[] {
   if (old === null || now === null || old.options.has("interconn-tr") === now.options.has("interconn-tr"))
     return [];
   const name = view.nbIndexes.routerByPort.get(now._uuid)?.options.get("interconn-tr");
@@ -109,26 +119,26 @@ export function contendedRouter(view: View, { old, new: now }: RowChange<Logical
 }
 
 /** Rows by tunnel key, then uuid: of several that should be one, the first is kept. */
-export function sortedByKey<R extends { readonly _uuid: Uuid }>(
+export function sortByTunnelKey<R extends { readonly _uuid: Uuid }>(
   rows: Iterable<R>,
-  keyOf: (row: R) => number | bigint,
+  getKey: (row: R) => number | bigint,
 ): R[] {
-  return [...rows].sort((a, b) => Number(keyOf(a)) - Number(keyOf(b)) || (a._uuid < b._uuid ? -1 : 1));
+  return [...rows].sort((a, b) => Number(getKey(a)) - Number(getKey(b)) || (a._uuid < b._uuid ? -1 : 1));
 }
 
-function requestedKey(options: ReadonlyMap<string, string>): number {
+function getRequestedTunnelKey(options: ReadonlyMap<string, string>): number {
   const key = Number(options.get("requested-tnl-key"));
   return Number.isInteger(key) && key > 0 ? key : Number.MAX_SAFE_INTEGER;
 }
 
 /** Whether a chassis of that name is this zone's own. */
-export function isLocalChassis(view: View, name: string): boolean {
+export function isLocalChassis(view: ZoneView, name: string): boolean {
   const chassis = view.sbIndexes.chassisByName.get(name);
   return chassis !== undefined && !isTrue(chassis.other_config.get("is-remote"));
 }
 
 /** Whether a zone knows gateways of other ones. */
-export function hasRemoteChassis(view: View): boolean {
+export function hasRemoteChassis(view: ZoneView): boolean {
   return [...view.sb.Chassis].some(({ name }) => !isLocalChassis(view, name));
 }
 
@@ -136,19 +146,19 @@ export function hasRemoteChassis(view: View): boolean {
  * The name of the transit switch that a port is on, if it exists, and the switch is the one that stands for
  * it.
  */
-export function transitSwitchOf(view: View, port: LogicalSwitchPort): string | undefined {
+export function findTransitSwitchOfPort(view: ZoneView, port: LogicalSwitchPort): string | undefined {
   const ls = view.nbIndexes.switchByPort.get(port._uuid);
   const name = ls?.other_config.get("interconn-ts");
   if (ls === undefined || name === undefined || !view.icNbIndexes.transitSwitchByName.has(name))
     return undefined;
-  return switchOf(view, name)?._uuid === ls._uuid ? name : undefined;
+  return findSwitchForTransitSwitch(view, name)?._uuid === ls._uuid ? name : undefined;
 }
 
 /**
  * Whether a port of the global database is one of those that an INB Transit_Switch_Port or
  * Transit_Router_Port asks for.
  */
-export function isGloballyManaged(view: View, name: string, port: IcPortBinding | undefined): boolean {
+export function isIcNbManagedPort(view: ZoneView, name: string, port: IcPortBinding | undefined): boolean {
   return port?.type === "transit-router-port" || view.icNbIndexes.transitSwitchPortByName.has(name);
 }
 
@@ -161,22 +171,22 @@ export interface TransitPort {
 }
 
 /** What a local port of the global database means for routes; undefined if nothing. */
-export function transitPort(view: View, binding: IcPortBinding): TransitPort | undefined {
-  return view.isOurs(binding) ? routerPortBehind(view, binding) : undefined;
+export function resolveOwnTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
+  return view.isOwnRow(binding) ? resolveTransitPort(view, binding) : undefined;
 }
 
 /**
  * The same, whatever zone's row holds the port. Any zone can write a row that names a port of a router here;
  * only one that is on that transit switch here counts, or its router would learn by a port to somewhere else.
  */
-export function routerPortBehind(view: View, binding: IcPortBinding): TransitPort | undefined {
+export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
   if (binding.type === "transit-router-port") return undefined;
   const routerId = binding.external_ids.get("router-id");
   const router = routerId === undefined ? undefined : view.nb.Logical_Router.get(routerId);
   const switchPort = view.nbIndexes.switchPortByName.get(binding.logical_port);
   if (router === undefined || switchPort?.type !== "router") return undefined;
-  const home = view.nbIndexes.switchByPort.get(switchPort._uuid);
-  if (home?.other_config.get("interconn-ts") !== binding.transit_switch) return undefined;
+  const parentSwitch = view.nbIndexes.switchByPort.get(switchPort._uuid);
+  if (parentSwitch?.other_config.get("interconn-ts") !== binding.transit_switch) return undefined;
   const name = switchPort.options.get("router-port");
   const routerPort = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
   if (routerPort === undefined) return undefined;
@@ -184,12 +194,12 @@ export function routerPortBehind(view: View, binding: IcPortBinding): TransitPor
 }
 
 /** The networks of a router's port on a transit switch, with its own addresses as host bits. */
-export const networksOfPort = trait(({ routerPort }: TransitPort): readonly Prefix[] =>
+export const getTransitPortNetworks = memoizeByRow(({ routerPort }: TransitPort): readonly Prefix[] =>
   routerPort.networks.flatMap((network) => parsePrefix(network) ?? []),
 );
 
 /** Whether more of a port has changed than how it is reached: when a gateway fails, no route changes. */
-export function concernsRoutes(change: RowChange<IcPortBinding>): boolean {
+export function affectsRoutes(change: RowChange<IcPortBinding>): boolean {
   const columns = [
     "logical_port",
     "transit_switch",
@@ -198,14 +208,14 @@ export function concernsRoutes(change: RowChange<IcPortBinding>): boolean {
     "type",
     "external_ids",
   ] as const;
-  return columns.some((column) => touched(change, column));
+  return columns.some((column) => isColumnChanged(change, column));
 }
 
 /** A router's ports on one transit switch, in a fixed order. */
-export const transitPortsOn = fact(
-  (view: View, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
+export const listTransitPorts = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
     const bindings = view.icSbIndexes.portByRouterAndSwitch.find(joinKey(router._uuid, transitSwitch));
-    const ports = [...bindings].flatMap((binding) => transitPort(view, binding) ?? []);
+    const ports = [...bindings].flatMap((binding) => resolveOwnTransitPort(view, binding) ?? []);
     return ports.sort((a, b) => (a.binding.logical_port < b.binding.logical_port ? -1 : 1));
   },
 );
@@ -215,10 +225,10 @@ export const transitPortsOn = fact(
  * for its IC-SB Port_Binding; otherwise its networks would be advertised on the router's other transit
  * switches and withdrawn a moment later.
  */
-export function isTransitPort(view: View, router: LogicalRouter, port: LogicalRouterPort): boolean {
+export function isTransitPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): boolean {
   return [...view.nbIndexes.switchPortByRouterPort.find(port.name)].some((switchPort) => {
     const binding = view.icSbIndexes.portByName.get(switchPort.name);
-    if (binding !== undefined && transitPort(view, binding)?.router === router) return true;
+    if (binding !== undefined && resolveOwnTransitPort(view, binding)?.router === router) return true;
     return isRegistrationPending(view, switchPort, port, binding);
   });
 }
@@ -228,85 +238,93 @@ export function isTransitPort(view: View, router: LogicalRouter, port: LogicalRo
  * port that is never linked, so those cases must return false here to end in the same routes.
  */
 function isRegistrationPending(
-  view: View,
+  view: ZoneView,
   switchPort: LogicalSwitchPort,
   routerPort: LogicalRouterPort,
   binding: IcPortBinding | undefined,
 ): boolean {
   if (switchPort.type !== "router" || switchPort.options.has("interconn-tsp")) return false;
-  if (transitSwitchOf(view, switchPort) === undefined) return false;
+  if (findTransitSwitchOfPort(view, switchPort) === undefined) return false;
   // northd ignores a router port with an invalid MAC address.
   if (parsePortAddresses(routerPort.mac) === null) return false;
   if (binding === undefined) return true;
   // A switch port that is older than its router port is registered without a peer at first.
-  return view.isOurs(binding) && binding.address === "" && !binding.external_ids.has("router-id");
+  return view.isOwnRow(binding) && binding.address === "" && !binding.external_ids.has("router-id");
 }
 
 /**
  * Whether a router port, which may be gone, is or was the peer of a port that is known in the global
  * database.
  */
-export function leadsToTransitSwitch(view: View, port: LogicalRouterPort): boolean {
+export function hasRegisteredPeer(view: ZoneView, port: LogicalRouterPort): boolean {
   return [...view.nbIndexes.switchPortByRouterPort.find(port.name)].some((switchPort) =>
     view.icSbIndexes.portByName.has(switchPort.name),
   );
 }
 
 /** The transit switches on which the global database knows ports of this zone's router, which may be gone. */
-export function transitSwitchesOfRouter(view: View, router: Uuid): string[] {
+export function listAttachedTransitSwitches(view: ZoneView, router: Uuid): string[] {
   const bindings = [...view.icSbIndexes.portByRouter.find(router)];
   return [...new Set(bindings.map((binding) => binding.transit_switch))];
 }
 
 /** The uuids of this zone's routers that the global database knows on a transit switch; some may be gone. */
-export const routersOnSwitch = fact((view: View, transitSwitch: string): readonly string[] => {
-  const bindings = view.icSbIndexes.portBySwitch.find(transitSwitch);
-  return [...new Set(bindings.flatMap((binding) => routerOf(view, binding)))];
-});
+export const listAttachedRouters = memoizePerPass(
+  (view: ZoneView, transitSwitch: string): readonly string[] => {
+    const bindings = view.icSbIndexes.portBySwitch.find(transitSwitch);
+    return [...new Set(bindings.flatMap((binding) => findLocalRouterIds(view, binding)))];
+  },
+);
 
 /**
  * The router (none or one) of a port of the global database, if that is this zone's: by its row, or because
  * the router is here, when the row of the zone's former name still holds the port.
  */
-export function routerOf(view: View, binding: IcPortBinding): string[] {
+export function findLocalRouterIds(view: ZoneView, binding: IcPortBinding): string[] {
   const id = binding.external_ids.get("router-id");
   if (id === undefined) return [];
-  const isOurs = binding.availability_zone === view.zone || view.nb.Logical_Router.get(id) !== undefined;
-  return isOurs ? [id] : [];
+  const isOwned = binding.availability_zone === view.zone || view.nb.Logical_Router.get(id) !== undefined;
+  return isOwned ? [id] : [];
 }
 
 /** Whether a switch port came, went, or has another name, type or peer. */
-export function isRewired(change: RowChange<LogicalSwitchPort>): boolean {
-  return touched(change, "name") || touched(change, "type") || optionChanged(change, "router-port");
+export function isPortLinkChanged(change: RowChange<LogicalSwitchPort>): boolean {
+  return (
+    isColumnChanged(change, "name") ||
+    isColumnChanged(change, "type") ||
+    isOptionChanged(change, "router-port")
+  );
 }
 
 /** The router (none or one) that the global database knows behind a switch port. */
-function routerBehind(view: View, port: LogicalSwitchPort): string[] {
+function findPeerRouterIds(view: ZoneView, port: LogicalSwitchPort): string[] {
   const binding = view.icSbIndexes.portByName.get(port.name);
-  return binding === undefined ? [] : routerOf(view, binding);
+  return binding === undefined ? [] : findLocalRouterIds(view, binding);
 }
 
 /** The same of a port that may lead elsewhere now: its key and its state are nothing to routes. */
-export function routersOfChangedPort(view: View, change: RowChange<LogicalSwitchPort>): string[] {
-  return isRewired(change) ? bothRows(change).flatMap((port) => routerBehind(view, port)) : [];
+export function findRoutersAffectedByPort(view: ZoneView, change: RowChange<LogicalSwitchPort>): string[] {
+  return isPortLinkChanged(change)
+    ? oldAndNewRows(change).flatMap((port) => findPeerRouterIds(view, port))
+    : [];
 }
 
 /** The same of ports that came to a transit switch or left it; of all, if it stands for another one now. */
-export function routersOfChangedSwitch(
-  view: View,
+export function findRoutersAffectedBySwitch(
+  view: ZoneView,
   change: RowChange<LogicalSwitch>,
-  batch: Batch,
+  batch: ChangeBatchContext,
 ): readonly string[] {
   const { old, new: now } = change;
   const [before, after] = [old, now].map((row) => row?.other_config.get("interconn-ts"));
   if (before === undefined && after === undefined) return [];
   const uuids =
     before === after
-      ? changedElements(old?.ports, now?.ports)
-      : bothRows(change).flatMap(({ ports }) => [...ports]);
+      ? symmetricDifference(old?.ports, now?.ports)
+      : oldAndNewRows(change).flatMap(({ ports }) => [...ports]);
   const routers = uuids.flatMap((uuid) => {
-    const port = view.nb.Logical_Switch_Port.get(uuid) ?? batch.before("nb", "Logical_Switch_Port", uuid);
-    return port === undefined ? [] : routerBehind(view, port);
+    const port = view.nb.Logical_Switch_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Switch_Port", uuid);
+    return port === undefined ? [] : findPeerRouterIds(view, port);
   });
   return [...new Set(routers)];
 }
@@ -315,24 +333,24 @@ export function routersOfChangedSwitch(
  * The routers that the global database knows behind the switch ports which lead to a router port: as a rule,
  * the port's own.
  */
-export function routersBehindPort(view: View, port: LogicalRouterPort): string[] {
+export function findRouterIdsByRouterPort(view: ZoneView, port: LogicalRouterPort): string[] {
   const switchPorts = view.nbIndexes.switchPortByRouterPort.find(port.name);
-  return [...new Set(switchPorts.flatMap((switchPort) => routerBehind(view, switchPort)))];
+  return [...new Set(switchPorts.flatMap((switchPort) => findPeerRouterIds(view, switchPort)))];
 }
 
 /** The router that a datapath of SB stands for. */
-export function routerOfDatapath(view: View, uuid: Uuid): Uuid | undefined {
+export function findRouterIdByDatapath(view: ZoneView, uuid: Uuid): Uuid | undefined {
   const datapath = view.sb.Datapath_Binding.get(uuid);
-  return datapath === undefined ? undefined : routerIdOfDatapath(datapath);
+  return datapath === undefined ? undefined : getDatapathRouterId(datapath);
 }
 
 /** The router that a datapath stands for, and the one that it stood for before some changes. */
-export function routersOfDatapath(view: View, batch: Batch, uuid: Uuid): Uuid[] {
-  const rows = [view.sb.Datapath_Binding.get(uuid), batch.before("sb", "Datapath_Binding", uuid)];
-  return [...new Set(rows.flatMap((row) => (row === undefined ? [] : (routerIdOfDatapath(row) ?? []))))];
+export function findOldAndNewRouterIds(view: ZoneView, batch: ChangeBatchContext, uuid: Uuid): Uuid[] {
+  const rows = [view.sb.Datapath_Binding.get(uuid), batch.getOldRow("sb", "Datapath_Binding", uuid)];
+  return [...new Set(rows.flatMap((row) => (row === undefined ? [] : (getDatapathRouterId(row) ?? []))))];
 }
 
-function routerIdOfDatapath({ nb_uuid, external_ids }: DatapathBinding): Uuid | undefined {
+function getDatapathRouterId({ nb_uuid, external_ids }: DatapathBinding): Uuid | undefined {
   return nb_uuid ?? external_ids.get("logical-router");
 }
 
@@ -340,11 +358,11 @@ function routerIdOfDatapath({ nb_uuid, external_ids }: DatapathBinding): Uuid | 
  * The routers, and the prefixes of what northd has learned for them, of a datapath that stands for another
  * router now.
  */
-export function routesOfChangedDatapath(
-  view: View,
+export function findRoutesAffectedByDatapath(
+  view: ZoneView,
   { old, new: now }: RowChange<DatapathBinding>,
 ): { readonly router: Uuid; readonly prefix: string }[] {
-  const routers = [old, now].map((row) => (row === null ? undefined : routerIdOfDatapath(row)));
+  const routers = [old, now].map((row) => (row === null ? undefined : getDatapathRouterId(row)));
   if (routers[0] === routers[1]) return [];
   const routes = view.sbIndexes.learnedRouteByDatapath.find((old ?? now)?._uuid ?? "");
   return routers.flatMap((router) =>
@@ -353,46 +371,46 @@ export function routesOfChangedDatapath(
 }
 
 /** The routes that northd learned for a router, by dynamic routing. */
-export function dynamicRoutesOf(view: View, router: LogicalRouter): LearnedRoute[] {
+export function listDynamicRoutes(view: ZoneView, router: LogicalRouter): LearnedRoute[] {
   const datapaths = [...view.sbIndexes.datapathByRouter.find(router._uuid)];
   return datapaths.flatMap((datapath) => [...view.sbIndexes.learnedRouteByDatapath.find(datapath._uuid)]);
 }
 
 /** Somebody else's switch or router claims to stand for what another one stands for. */
-export function doublyClaimed(mark: string, row: Subject, chosen: Subject): Note {
-  const fact =
+export function describeDuplicateClaim(mark: string, row: RowRef, chosen: RowRef): Diagnostic {
+  const summary =
     `${row.table} ${row.name} (${row.uuid}) has ${mark}, as ${chosen.name} (${chosen.uuid}) has: the latter is used, and the former left ` +
     `alone, since it has ports of its own`;
   return {
     reason: "doubly-claimed",
-    text: `${fact}. Remove the mark, or move the ports`,
-    fact,
+    text: `${summary}. Remove the mark, or move the ports`,
+    summary,
     subject: row,
     decidedBy: chosen,
   };
 }
 
-export function switchSubject(row: LogicalSwitch): Subject {
+export function switchRef(row: LogicalSwitch): RowRef {
   return { database: "nb", table: "Logical_Switch", uuid: row._uuid, name: row.name };
 }
 
-export function routerSubject(router: LogicalRouter): Subject {
+export function routerRef(router: LogicalRouter): RowRef {
   return { database: "nb", table: "Logical_Router", uuid: router._uuid, name: router.name };
 }
 
-export function routerPortSubject(port: LogicalRouterPort): Subject {
+export function routerPortRef(port: LogicalRouterPort): RowRef {
   return { database: "nb", table: "Logical_Router_Port", uuid: port._uuid, name: port.name };
 }
 
-export function switchPortSubject(port: LogicalSwitchPort): Subject {
+export function switchPortRef(port: LogicalSwitchPort): RowRef {
   return { database: "nb", table: "Logical_Switch_Port", uuid: port._uuid, name: port.name };
 }
 
-export function icPortSubject({ _uuid: uuid, logical_port: name }: IcPortBinding): Subject {
+export function icPortRef({ _uuid: uuid, logical_port: name }: IcPortBinding): RowRef {
   return { database: "icSb", table: "Port_Binding", uuid, name };
 }
 
-export function icRouteSubject(route: IcRoute): Subject {
+export function icRouteRef(route: IcRoute): RowRef {
   return {
     database: "icSb",
     table: "Route",

@@ -13,58 +13,62 @@ import { sb } from "../schema/sb.ts";
 import type { DatabaseName, Schemas, TableKey, TableOf } from "./databases.ts";
 import type { Feature, ServerSchemas } from "./features.ts";
 import { hasFeature } from "./features.ts";
-import type { Identity } from "./identity.ts";
-import { NOBODY, nextIdentity } from "./identity.ts";
-import { icNbIndexes, icSbIndexes, nbIndexes, sbIndexes } from "./indexes.ts";
-import { Facts, fact } from "./memo.ts";
-import type { Owned } from "./stolen-rows.ts";
-import { StolenRows } from "./stolen-rows.ts";
-import type { ReadCount, RowSource, Tables } from "./tables.ts";
-import { countedTables } from "./tables.ts";
+import type { ZoneIdentity } from "./identity.ts";
+import { NO_IDENTITY, resolveIdentity } from "./identity.ts";
+import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes } from "./indexes.ts";
+import { memoizePerPass, PassCache } from "./memo.ts";
+import type { ZoneOwnedRow } from "./stolen-rows.ts";
+import { ReassignedRowTracker } from "./stolen-rows.ts";
+import type { CountedTables, ReadCounter, RowSource } from "./tables.ts";
+import { createCountedTables } from "./tables.ts";
 
-export type Sources = { readonly [D in DatabaseName]: RowSource<Schemas[D]> };
+export type ZoneSources = { readonly [D in DatabaseName]: RowSource<Schemas[D]> };
 
 /** What counts besides rows, and only the engine knows. */
-export interface Circumstances {
+export interface ReconcileContext {
   /** Whether this instance holds the global lock. */
   readonly leader: boolean;
   /** The value of IC_NB_Global.nb_ic_cfg before which nothing was written that is not known here. */
-  readonly confirmed: number | bigint | null;
+  readonly confirmedNbIcCfg: number | bigint | null;
   /** Tables that may lack rows which are needed. */
-  readonly incomplete: ReadonlySet<TableKey>;
+  readonly incompleteTables: ReadonlySet<TableKey>;
   /** Names of ports of which switch ports or bindings may be missing besides. Default: none. */
-  readonly awaited?: ReadonlySet<string>;
+  readonly pendingPorts?: ReadonlySet<string>;
 }
 
 const NO_NAMES: ReadonlySet<string> = new Set();
 
 /** Without an engine: nobody leads, and all rows are there. */
-const ALONE: Circumstances = { leader: false, confirmed: null, incomplete: new Set() };
+const DEFAULT_CONTEXT: ReconcileContext = {
+  leader: false,
+  confirmedNbIcCfg: null,
+  incompleteTables: new Set(),
+};
 
-export class View {
-  readonly nb: Tables<Schemas["nb"]>;
-  readonly sb: Tables<Schemas["sb"]>;
-  readonly icNb: Tables<Schemas["icNb"]>;
-  readonly icSb: Tables<Schemas["icSb"]>;
-  readonly nbIndexes: ReturnType<typeof nbIndexes>;
-  readonly sbIndexes: ReturnType<typeof sbIndexes>;
-  readonly icNbIndexes: ReturnType<typeof icNbIndexes>;
-  readonly icSbIndexes: ReturnType<typeof icSbIndexes>;
+export class ZoneView {
+  readonly nb: CountedTables<Schemas["nb"]>;
+  readonly sb: CountedTables<Schemas["sb"]>;
+  readonly icNb: CountedTables<Schemas["icNb"]>;
+  readonly icSb: CountedTables<Schemas["icSb"]>;
+  readonly nbIndexes: ReturnType<typeof createNbIndexes>;
+  readonly sbIndexes: ReturnType<typeof createSbIndexes>;
+  readonly icNbIndexes: ReturnType<typeof createIcNbIndexes>;
+  readonly icSbIndexes: ReturnType<typeof createIcSbIndexes>;
   /** What the servers' schemas have. */
   readonly schemas: ServerSchemas;
   /** Rows handed out since the start. */
-  readonly reads: ReadCount = { rows: 0 };
-  readonly facts = new Facts();
+  readonly reads: ReadCounter = { rows: 0 };
+  readonly passCache = new PassCache();
   /** The engine tells it of changes. */
-  readonly stolen = new StolenRows();
+  readonly reassignedRows = new ReassignedRowTracker();
   readonly #prefixLists = new Map<string, PrefixList>();
-  #circumstances: Circumstances;
-  #identity: Identity = NOBODY;
-  #inDoubt = false;
+  #context: ReconcileContext;
+  #identity: ZoneIdentity = NO_IDENTITY;
+  #identityAmbiguous = false;
 
-  /** @param circumstances may change all the time: their owner's are looked at, not copied */
-  constructor(sources: Sources, circumstances: Circumstances = ALONE) {
-    this.#circumstances = circumstances;
+  /** @param context may change all the time: their owner's are looked at, not copied */
+  constructor(sources: ZoneSources, context: ReconcileContext = DEFAULT_CONTEXT) {
+    this.#context = context;
     const tables = (database: DatabaseName) => sources[database].serverSchema?.tables;
     this.schemas = {
       version: (database) => sources[database].serverSchema?.version ?? null,
@@ -74,45 +78,45 @@ export class View {
       },
       columnOf: (database, table, column) => tables(database)?.get(table)?.columns.get(column),
     };
-    this.nb = countedTables(nb, sources.nb, this.reads);
-    this.sb = countedTables(sb, sources.sb, this.reads);
-    this.icNb = countedTables(icNb, sources.icNb, this.reads);
-    this.icSb = countedTables(icSb, sources.icSb, this.reads);
-    this.nbIndexes = nbIndexes(this.nb);
-    this.sbIndexes = sbIndexes(this.sb);
-    this.icNbIndexes = icNbIndexes(this.icNb);
-    this.icSbIndexes = icSbIndexes(this.icSb);
+    this.nb = createCountedTables(nb, sources.nb, this.reads);
+    this.sb = createCountedTables(sb, sources.sb, this.reads);
+    this.icNb = createCountedTables(icNb, sources.icNb, this.reads);
+    this.icSb = createCountedTables(icSb, sources.icSb, this.reads);
+    this.nbIndexes = createNbIndexes(this.nb);
+    this.sbIndexes = createSbIndexes(this.sb);
+    this.icNbIndexes = createIcNbIndexes(this.icNb);
+    this.icSbIndexes = createIcSbIndexes(this.icSb);
   }
 
   get leader(): boolean {
-    return this.#circumstances.leader;
+    return this.#context.leader;
   }
 
-  get confirmed(): number | bigint | null {
-    return this.#circumstances.confirmed;
+  get confirmedNbIcCfg(): number | bigint | null {
+    return this.#context.confirmedNbIcCfg;
   }
 
-  get incomplete(): ReadonlySet<TableKey> {
-    return this.#circumstances.incomplete;
+  get incompleteTables(): ReadonlySet<TableKey> {
+    return this.#context.incompleteTables;
   }
 
-  get awaited(): ReadonlySet<string> {
-    return this.#circumstances.awaited ?? NO_NAMES;
+  get pendingPorts(): ReadonlySet<string> {
+    return this.#context.pendingPorts ?? NO_NAMES;
   }
 
   /** What planning would come to in other circumstances: they hold while `work` runs. */
-  supposing<R>(changed: Partial<Circumstances>, work: () => R): R {
-    const actual = this.#circumstances;
-    const { leader, confirmed, incomplete, awaited } = this;
-    this.#circumstances = { leader, confirmed, incomplete, awaited, ...changed };
+  withContext<R>(changed: Partial<ReconcileContext>, work: () => R): R {
+    const actual = this.#context;
+    const { leader, confirmedNbIcCfg, incompleteTables, pendingPorts } = this;
+    this.#context = { leader, confirmedNbIcCfg, incompleteTables, pendingPorts, ...changed };
     try {
       return work();
     } finally {
-      this.#circumstances = actual;
+      this.#context = actual;
     }
   }
 
-  get identity(): Identity {
+  get identity(): ZoneIdentity {
     return this.#identity;
   }
 
@@ -139,7 +143,7 @@ export class View {
 
   /** Whether somebody else has given our row another name. */
   get zoneRenamed(): boolean {
-    const { name, named } = this.#identity;
+    const { name, nameConfirmed: named } = this.#identity;
     return named && this.#rowName !== name;
   }
 
@@ -147,25 +151,25 @@ export class View {
    * Whether a row of the global database is this zone's; also while somebody else has given it to another
    * one, and we take it back.
    */
-  isOurs(row: Owned): boolean {
-    return row.availability_zone === this.zone || this.isStolen(row);
+  isOwnRow(row: ZoneOwnedRow): boolean {
+    return row.availability_zone === this.zone || this.isReassigned(row);
   }
 
   /** Whether somebody else has given one of our rows to another zone. */
-  isStolen({ _uuid }: Owned): boolean {
-    return this.stolen.has(_uuid, this.zone);
+  isReassigned({ _uuid }: ZoneOwnedRow): boolean {
+    return this.reassignedRows.has(_uuid, this.zone);
   }
 
   /** Finds out anew who we are. To be called after changes of NB_Global and Availability_Zone. */
-  refreshIdentity(): Identity {
+  refreshIdentity(): ZoneIdentity {
     const named = this.icSbIndexes.zoneByName;
-    this.#identity = nextIdentity(this.#identity, this.nb.NB_Global.first()?.name ?? "", {
+    this.#identity = resolveIdentity(this.#identity, this.nb.NB_Global.first()?.name ?? "", {
       get: (uuid) => this.icSb.Availability_Zone.get(uuid),
-      named: (name) => named.get(name),
-      isOthers: (row) => this.#isOthers(row._uuid),
-      isOurs: (row) => this.ownGateways().has(row._uuid),
+      findByName: (name) => named.get(name),
+      isForeign: (row) => this.#isForeignZone(row._uuid),
+      hasOwnGateways: (row) => this.listOwnGatewaysByZone().has(row._uuid),
     });
-    this.#inDoubt = this.#identity.name !== "" && this.#identity.name !== this.#rowName;
+    this.#identityAmbiguous = this.#identity.name !== "" && this.#identity.name !== this.#rowName;
     return this.#identity;
   }
 
@@ -173,15 +177,15 @@ export class View {
    * Whether we have a name, and no row that bears it: then what gateways and ports are in decides, too, who
    * we are.
    */
-  get identityInDoubt(): boolean {
-    return this.#inDoubt;
+  get isIdentityAmbiguous(): boolean {
+    return this.#identityAmbiguous;
   }
 
   /**
    * The names of this zone's gateways in the global database, by the zone whose row holds them: as a rule our
    * own.
    */
-  ownGateways(): ReadonlyMap<Uuid<"Availability_Zone">, readonly string[]> {
+  listOwnGatewaysByZone(): ReadonlyMap<Uuid<"Availability_Zone">, readonly string[]> {
     const names = new Map<Uuid<"Availability_Zone">, string[]>();
     for (const { name } of this.sb.Chassis) {
       const gateway = this.icSbIndexes.gatewayByName.get(name);
@@ -202,29 +206,34 @@ export class View {
     if (chassis === undefined) return false;
     const { other_config: config } = chassis;
     const isLocal = isTrue(config.get("is-interconn")) && !isTrue(config.get("is-remote"));
-    return isLocal && this.#endsOf("sb", chassis) === this.#endsOf("icSb", gateway);
+    return (
+      isLocal && this.#formatTunnelEndpoints("sb", chassis) === this.#formatTunnelEndpoints("icSb", gateway)
+    );
   }
 
   /** Whether a zone's row holds gateways, ports or routes. */
-  holdsAnything(zone: Uuid<"Availability_Zone">): boolean {
+  zoneOwnsRows(zone: Uuid<"Availability_Zone">): boolean {
     const { gatewayByZone, portByZone, routeByZone } = this.icSbIndexes;
     return [gatewayByZone, portByZone, routeByZone].some((index) => index.has(zone));
   }
 
   /** Whether a row holds something, nothing of it is ours, and our gateways are elsewhere. */
-  #isOthers(zone: Uuid<"Availability_Zone">): boolean {
-    if (!this.holdsAnything(zone)) return false;
-    const ours = this.ownGateways();
-    if (ours.size === 0 || ours.has(zone)) return false;
-    const isOurRouter = (id: string | undefined) =>
+  #isForeignZone(zone: Uuid<"Availability_Zone">): boolean {
+    if (!this.zoneOwnsRows(zone)) return false;
+    const ownGateways = this.listOwnGatewaysByZone();
+    if (ownGateways.size === 0 || ownGateways.has(zone)) return false;
+    const isOwnRouter = (id: string | undefined) =>
       id !== undefined && this.nb.Logical_Router.get(id) !== undefined;
     return ![...this.icSbIndexes.portByZone.find(zone)].some((port) =>
-      isOurRouter(port.external_ids.get("router-id")),
+      isOwnRouter(port.external_ids.get("router-id")),
     );
   }
 
   /** The tunnels' ends of a gateway, as one text. */
-  #endsOf(database: "sb" | "icSb", { encaps }: { readonly encaps: readonly Uuid<"Encap">[] }): string {
+  #formatTunnelEndpoints(
+    database: "sb" | "icSb",
+    { encaps }: { readonly encaps: readonly Uuid<"Encap">[] },
+  ): string {
     const rows = encaps.flatMap((uuid) => this[database].Encap.get(uuid) ?? []);
     return rows
       .map(({ type, ip }) => `${type} ${ip}`)
@@ -233,8 +242,8 @@ export class View {
   }
 
   /** Says that the row for the name that we had so far is not ours: the server has refused to make it. */
-  disownName(): void {
-    this.#identity = NOBODY;
+  resetIdentity(): void {
+    this.#identity = NO_IDENTITY;
   }
 
   /** Whether the server has a column of a table. */
@@ -243,18 +252,23 @@ export class View {
   }
 
   /** Whether the server's schema allows a value in a column with an enum. */
-  allows<D extends DatabaseName>(database: D, table: TableOf<D>, column: string, value: string): boolean {
+  allowsEnumValue<D extends DatabaseName>(
+    database: D,
+    table: TableOf<D>,
+    column: string,
+    value: string,
+  ): boolean {
     const described = this.schemas.columnOf(database, table, column);
     return described !== undefined && (described.key.enum === null || described.key.enum.includes(value));
   }
 
   /** NB_Global.options. */
   get options(): ReadonlyMap<string, string> {
-    return optionsOf(this);
+    return getZoneOptions(this);
   }
 
   /** Whether all servers have what a feature needs. */
-  can(feature: Feature): boolean {
+  supports(feature: Feature): boolean {
     return hasFeature(this.schemas, feature);
   }
 
@@ -265,7 +279,7 @@ export class View {
   }
 
   /** A list of prefixes, parsed once for all who read the same text. */
-  prefixList(text: string | undefined): PrefixList {
+  getPrefixList(text: string | undefined): PrefixList {
     if (text === undefined || text === "") return parsePrefixList(text);
     const known = this.#prefixLists.get(text);
     if (known !== undefined) return known;
@@ -276,7 +290,9 @@ export class View {
   }
 }
 
-const optionsOf = fact((view: View) => view.nb.NB_Global.first()?.options ?? new Map<string, string>());
+const getZoneOptions = memoizePerPass(
+  (view: ZoneView) => view.nb.NB_Global.first()?.options ?? new Map<string, string>(),
+);
 
 /** Whether an option is on: it is `true`, case ignored. */
 export function isTrue(value: string | undefined): boolean {

@@ -5,7 +5,7 @@
 import type { Prefix } from "./prefix.ts";
 import { formatAddress, parseAddress, parsePrefix } from "./prefix.ts";
 
-const MAC = /^(?:[0-9a-fA-F]{1,2}:){5}[0-9a-fA-F]{1,2}$/;
+const MAC_PATTERN = /^(?:[0-9a-fA-F]{1,2}:){5}[0-9a-fA-F]{1,2}$/;
 
 export interface PortAddresses {
   readonly mac: string;
@@ -22,7 +22,7 @@ export interface PortAddresses {
  */
 export function parsePortAddresses(text: string): PortAddresses | null {
   const [mac, ...words] = text.split(" ").filter((word) => word !== "");
-  if (mac === undefined || !MAC.test(mac)) return null;
+  if (mac === undefined || !MAC_PATTERN.test(mac)) return null;
   const ipv4: Prefix[] = [];
   const ipv6: Prefix[] = [];
   for (const word of words) {
@@ -37,9 +37,9 @@ export function parsePortAddresses(text: string): PortAddresses | null {
  * Parses one element of a port's addresses whole: a MAC, and nothing but addresses after it.
  *
  * @returns null if it is anything else.
- * @example parseWholePortAddresses("aa:bb:cc:00:00:01 10.0.0.1 and more"); // null
+ * @example parsePortAddressesStrict("aa:bb:cc:00:00:01 10.0.0.1 and more"); // null
  */
-export function parseWholePortAddresses(text: string): PortAddresses | null {
+export function parsePortAddressesStrict(text: string): PortAddresses | null {
   const parsed = parsePortAddresses(text);
   if (parsed === null) return null;
   const words = text.split(" ").filter((word) => word !== "");
@@ -54,7 +54,7 @@ export function parseWholePortAddresses(text: string): PortAddresses | null {
  * @example hostKey("FD00:0::1/64"); // "fd00::1"
  */
 export function hostKey(text: string): string | null {
-  if (MAC.test(text)) {
+  if (MAC_PATTERN.test(text)) {
     const bytes = text.toLowerCase().split(":");
     return bytes.map((byte) => byte.padStart(2, "0")).join(":");
   }
@@ -64,7 +64,7 @@ export function hostKey(text: string): string | null {
 
 /** Whether a key of an address is that of a MAC. */
 export function isMacKey(key: string): boolean {
-  return MAC.test(key);
+  return MAC_PATTERN.test(key);
 }
 
 /** The keys of all addresses in texts of ports, up to the first word of each that is none. */
@@ -85,14 +85,14 @@ export function hostKeys(texts: readonly string[]): string[] {
  * Whether a text is an element of an address set: an Ethernet, IPv4 or IPv6 address, with a mask or, if it is
  * an IP address, a length after it (ovn-nb(5), Address_Set).
  *
- * @example isSetElement("10.0.0.0/8"); // true
+ * @example isAddressSetElement("10.0.0.0/8"); // true
  */
-export function isSetElement(text: string): boolean {
+export function isAddressSetElement(text: string): boolean {
   const slash = text.indexOf("/");
-  if (slash < 0) return MAC.test(text) || parseAddress(text) !== null;
+  if (slash < 0) return MAC_PATTERN.test(text) || parseAddress(text) !== null;
   if (parsePrefix(text) !== null) return true;
   const [value, mask] = [text.slice(0, slash), text.slice(slash + 1)];
-  if (MAC.test(value)) return MAC.test(mask);
+  if (MAC_PATTERN.test(value)) return MAC_PATTERN.test(mask);
   // Bits of a mask need not be contiguous.
   const family = parseAddress(value)?.family;
   return family !== undefined && parseAddress(mask)?.family === family;

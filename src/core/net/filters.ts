@@ -3,7 +3,7 @@
  * their like (ovn-nb(5)).
  */
 import type { Prefix } from "./prefix.ts";
-import { compareAddresses, networkOf, parseRoutePrefix, prefixContains } from "./prefix.ts";
+import { clearHostBits, compareAddresses, parseRoutePrefix, prefixContains } from "./prefix.ts";
 
 export interface PrefixList {
   readonly prefixes: readonly Prefix[];
@@ -36,16 +36,16 @@ export function parsePrefixList(text: string | undefined): PrefixList {
   }
   return {
     prefixes,
-    outermost: outermostOf(prefixes),
+    outermost: findOutermostPrefixes(prefixes),
     invalid,
     exists: prefixes.length + invalid.length > 0,
   };
 }
 
-function outermostOf(prefixes: readonly Prefix[]): Prefix[] {
+function findOutermostPrefixes(prefixes: readonly Prefix[]): Prefix[] {
   const outermost: Prefix[] = [];
   for (const network of prefixes
-    .map(networkOf)
+    .map(clearHostBits)
     .sort((a, b) => compareAddresses(a, b) || a.length - b.length)) {
     const last = outermost.at(-1);
     if (last === undefined || !prefixContains(last, network)) outermost.push(network);

@@ -1,12 +1,12 @@
 /** Which network is in use, and what is free in it: for ports that are to get an address. */
 import type { Prefix } from "./prefix.ts";
-import { formatPrefix, networkOf, parsePrefix, prefixContains } from "./prefix.ts";
+import { clearHostBits, formatPrefix, parsePrefix, prefixContains } from "./prefix.ts";
 
 /** The networks of some addresses, those with the most first; of as many by name: all are told the same. */
-export function networksByUse(addresses: readonly Prefix[]): Prefix[] {
+export function rankNetworksByUsage(addresses: readonly Prefix[]): Prefix[] {
   const counts = new Map<string, number>();
   for (const address of addresses) {
-    const network = formatPrefix(networkOf(address));
+    const network = formatPrefix(clearHostBits(address));
     counts.set(network, (counts.get(network) ?? 0) + 1);
   }
   return [...counts]
@@ -15,20 +15,24 @@ export function networksByUse(addresses: readonly Prefix[]): Prefix[] {
 }
 
 /** The lowest address of a network that is not taken; null if all are. */
-export function lowestFree(network: Prefix, isTaken: (address: Prefix) => boolean): Prefix | null {
+export function findLowestFreeAddress(network: Prefix, isTaken: (address: Prefix) => boolean): Prefix | null {
   const length = network.family === 4 ? 32 : 128;
-  const isIn = (address: Prefix) => prefixContains(network, { ...address, length });
+  const isInNetwork = (address: Prefix) => prefixContains(network, { ...address, length });
   // Of a link between two all addresses are theirs.
-  const isLink = network.length === length - 1;
-  for (let host = isLink ? 0 : 1; ; host++) {
-    const address = plus(network, host);
+  const isPointToPoint = network.length === length - 1;
+  for (let host = isPointToPoint ? 0 : 1; ; host++) {
+    const address = addHostOffset(network, host);
     // The last address of an IPv4 network is for broadcasts.
-    if (!isIn(address) || (network.family === 4 && !isLink && !isIn(plus(network, host + 1)))) return null;
+    if (
+      !isInNetwork(address) ||
+      (network.family === 4 && !isPointToPoint && !isInNetwork(addHostOffset(network, host + 1)))
+    )
+      return null;
     if (!isTaken(address)) return address;
   }
 }
 
-function plus(network: Prefix, host: number): Prefix {
+function addHostOffset(network: Prefix, host: number): Prefix {
   const words = [...network.words];
   words[words.length - 1] = ((words.at(-1) ?? 0) + host) >>> 0;
   return { ...network, words };

@@ -92,7 +92,7 @@ export function formatPrefix(prefix: Prefix): string {
 }
 
 /** The canonical text of a prefix, null if it can't be parsed. */
-export function canonicalPrefix(text: string): string | null {
+export function canonicalizePrefix(text: string): string | null {
   const prefix = parseRoutePrefix(text);
   return prefix && formatPrefix(prefix);
 }
@@ -142,11 +142,11 @@ export function isPlainIpv4Network(text: string): boolean {
 export function prefixContains(outer: Prefix, inner: Address | Prefix): boolean {
   if (outer.family !== inner.family) return false;
   if ("length" in inner && inner.length < outer.length) return false;
-  return sameNetwork(outer, inner, outer.length);
+  return isSameNetwork(outer, inner, outer.length);
 }
 
 /** Whether two addresses agree in their first `length` bits. */
-export function sameNetwork(a: Address, b: Address, length: number): boolean {
+export function isSameNetwork(a: Address, b: Address, length: number): boolean {
   if (a.family !== b.family) return false;
   for (let i = 0, left = length; left > 0; i++, left -= 32) {
     const difference = (a.words[i] ?? 0) ^ (b.words[i] ?? 0);
@@ -156,7 +156,7 @@ export function sameNetwork(a: Address, b: Address, length: number): boolean {
 }
 
 /** The same prefix with the host bits cleared. */
-export function networkOf(prefix: Prefix): Prefix {
+export function clearHostBits(prefix: Prefix): Prefix {
   const words = prefix.words.map((word, i) => {
     const bits = Math.min(Math.max(prefix.length - 32 * i, 0), 32);
     return bits === 0 ? 0 : (word & (0xffffffff << (32 - bits))) >>> 0;
@@ -185,7 +185,7 @@ export function isLinkLocalNexthop(address: Address): boolean {
 }
 
 /** IPv6 addresses in ::ffff:0:0/96 are another way to write IPv4 ones, and so are prefixes of them. */
-export function unmapped(address: Address | Prefix): Address | Prefix {
+export function unmapIpv4(address: Address | Prefix): Address | Prefix {
   if (address.family === 4) return address;
   const [first, second, third, last = 0] = address.words;
   const isMapped = first === 0 && second === 0 && third === 0xffff;
@@ -195,23 +195,23 @@ export function unmapped(address: Address | Prefix): Address | Prefix {
 
 /** Whether an address or prefix lies in 127.0.0.0/8 or is ::1. */
 export function isLoopback(address: Address | Prefix): boolean {
-  return LOOPBACK.some((network) => prefixContains(network, unmapped(address)));
+  return LOOPBACK.some((network) => prefixContains(network, unmapIpv4(address)));
 }
 
 /** Whether an address or prefix lies in 224.0.0.0/4 or ff00::/8. */
 export function isMulticast(address: Address | Prefix): boolean {
-  return MULTICAST.some((network) => prefixContains(network, unmapped(address)));
+  return MULTICAST.some((network) => prefixContains(network, unmapIpv4(address)));
 }
 
 /** Whether an address can be a host's: not in 0.0.0.0/8, ::/96, 255.255.255.255, loopback or multicast. */
 export function isUnicast(address: Address): boolean {
   if (isLoopback(address) || isMulticast(address)) return false;
-  return !NO_HOST.some((network) => prefixContains(network, unmapped(address)));
+  return !NON_HOST_NETWORKS.some((network) => prefixContains(network, unmapIpv4(address)));
 }
 
 /** Whether two addresses are the same one, however they are written. */
-export function sameAddress(a: Address, b: Address): boolean {
-  return sameNetwork(a, b, a.family === 4 ? 32 : 128);
+export function isSameAddress(a: Address, b: Address): boolean {
+  return isSameNetwork(a, b, a.family === 4 ? 32 : 128);
 }
 
 /** For sorting: IPv4 first, and then as numbers. */
@@ -223,7 +223,7 @@ export function compareAddresses(a: Address, b: Address): number {
 
 /** Whether one of two prefixes lies within the other, or both are the same network. */
 export function prefixesOverlap(a: Prefix, b: Prefix): boolean {
-  return sameNetwork(a, b, Math.min(a.length, b.length));
+  return isSameNetwork(a, b, Math.min(a.length, b.length));
 }
 
 const ZERO = 0x30;
@@ -286,7 +286,7 @@ function parseIpv6(text: string, end: number): number[] | null {
   for (let at = gap === 0 ? 2 : 0; at < end && groups.length <= 8; ) {
     const from = at;
     let group = 0;
-    for (; at < end && hexDigit(text, at) >= 0; at++) group = (group << 4) | hexDigit(text, at);
+    for (; at < end && parseHexDigit(text, at) >= 0; at++) group = (group << 4) | parseHexDigit(text, at);
     if (at < end && text[at] !== ":") {
       const word = parseIpv4(text, from, end);
       if (word === null) return null;
@@ -311,7 +311,7 @@ function parseIpv6(text: string, end: number): number[] | null {
 }
 
 /** −1 for what is none. */
-function hexDigit(text: string, at: number): number {
+function parseHexDigit(text: string, at: number): number {
   const code = text.charCodeAt(at);
   if (code >= ZERO && code <= ZERO + 9) return code - ZERO;
   const letter = (code | 0x20) - 0x61;
@@ -325,7 +325,7 @@ function formatIpv4(word: number): string {
 function formatIpv6(words: readonly number[]): string {
   const groups: number[] = [];
   for (const word of words) groups.push(word >>> 16, word & 0xffff);
-  const zeros = longestZeroRun(groups);
+  const zeros = findLongestZeroRun(groups);
   const embedded = zeros.start === 0 && (zeros.length === 6 || (zeros.length === 5 && groups[5] === 0xffff));
   if (embedded) return `${zeros.length === 6 ? "::" : "::ffff:"}${formatIpv4(words[3] ?? 0)}`;
   if (zeros.length < 2) return formatGroups(groups, 0, 8);
@@ -338,7 +338,7 @@ function formatGroups(groups: readonly number[], from: number, to: number): stri
   return text;
 }
 
-function longestZeroRun(groups: readonly number[]): { start: number; length: number } {
+function findLongestZeroRun(groups: readonly number[]): { start: number; length: number } {
   let best = { start: 0, length: 0 };
   for (let start = 0; start < groups.length; start++) {
     let length = 0;
@@ -349,10 +349,10 @@ function longestZeroRun(groups: readonly number[]): { start: number; length: num
   return best;
 }
 
-const LOOPBACK = networks("127.0.0.0/8", "::1/128");
-const MULTICAST = networks("224.0.0.0/4", "ff00::/8");
-const NO_HOST = networks("0.0.0.0/8", "255.255.255.255/32", "::/96");
+const LOOPBACK = parseNetworks("127.0.0.0/8", "::1/128");
+const MULTICAST = parseNetworks("224.0.0.0/4", "ff00::/8");
+const NON_HOST_NETWORKS = parseNetworks("0.0.0.0/8", "255.255.255.255/32", "::/96");
 
-function networks(...texts: string[]): readonly Prefix[] {
+function parseNetworks(...texts: string[]): readonly Prefix[] {
   return texts.flatMap((text) => parsePrefix(text) ?? []);
 }

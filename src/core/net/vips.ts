@@ -6,8 +6,8 @@ import { formatPrefix, parseAddress } from "./prefix.ts";
  * `[IP]:PORT` or `[IP]`, and `IP:PORT`; a port may be left out after its colon, and is what strtol(3) takes
  * for a number.
  */
-const BRACKETED = /^\[([^\]]*)\](?::([ \t\n\v\f\r]*\+?[0-9]+)?)?$/;
-const WITH_PORT = /^([^:]*):([ \t\n\v\f\r]*\+?[0-9]+)?$/;
+const BRACKETED_VIP = /^\[([^\]]*)\](?::([ \t\n\v\f\r]*\+?[0-9]+)?)?$/;
+const VIP_WITH_PORT = /^([^:]*):([ \t\n\v\f\r]*\+?[0-9]+)?$/;
 
 /**
  * The address in a key of Load_Balancer.vips: `IP`, `IP:PORT` or `[IP6]:PORT`, as a prefix of full length.
@@ -20,15 +20,15 @@ const WITH_PORT = /^([^:]*):([ \t\n\v\f\r]*\+?[0-9]+)?$/;
  * @example formatPrefix(parseVip("[fd00::1]:80")); // "fd00::1/128"
  */
 export function parseVip(key: string): Prefix | null {
-  const [, text = key, port = ""] = BRACKETED.exec(key) ?? WITH_PORT.exec(key) ?? [];
+  const [, text = key, port = ""] = BRACKETED_VIP.exec(key) ?? VIP_WITH_PORT.exec(key) ?? [];
   if (Number(port) > 65535) return null;
   const address = hasLeadingZeros(text) ? null : parseAddress(text);
   return address && { ...address, length: address.family === 4 ? 32 : 128 };
 }
 
 /** The port in such a key; null if it has none, and so stands for all. */
-export function portOfVip(key: string): number | null {
-  const [, , port = ""] = BRACKETED.exec(key) ?? WITH_PORT.exec(key) ?? [];
+export function parseVipPort(key: string): number | null {
+  const [, , port = ""] = BRACKETED_VIP.exec(key) ?? VIP_WITH_PORT.exec(key) ?? [];
   return Number(port) || null;
 }
 
@@ -39,7 +39,7 @@ function hasLeadingZeros(text: string): boolean {
 }
 
 /** The virtual addresses of a load balancer, as prefixes in canonical text. */
-export function vipPrefixes(balancer: { readonly vips: ReadonlyMap<string, string> }): string[] {
-  const prefixes = [...balancer.vips.keys()].flatMap((key) => parseVip(key) ?? []);
+export function listVipPrefixes(loadBalancer: { readonly vips: ReadonlyMap<string, string> }): string[] {
+  const prefixes = [...loadBalancer.vips.keys()].flatMap((key) => parseVip(key) ?? []);
   return [...new Set(prefixes.map(formatPrefix))];
 }

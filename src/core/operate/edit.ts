@@ -8,22 +8,22 @@ import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
 import { SCHEMAS } from "../model/index.ts";
 
 /** What can't be done, and why, for people: nothing was written. */
-export class Refusal extends Error {}
+export class PreconditionError extends Error {}
 
 /** The same, because somebody else has written meanwhile: it can be planned again. */
-export class Moved extends Refusal {}
+export class ConflictError extends PreconditionError {}
 
-export interface Edit<D extends DatabaseName = DatabaseName> {
+export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
   readonly database: D;
   /** Whose database it is; null: a global one. */
   readonly zone: string | null;
   /**
    * What somebody else is to have done before, as a controller does: it is left to them for a moment, and
-   * then done here, unless there is `missing`.
+   * then done here, unless there is `prerequisiteError`.
    */
-  readonly given?: (transaction: Transaction<Schemas[D]>) => void;
+  readonly prerequisite?: (transaction: Transaction<Schemas[D]>) => void;
   /** What is said if nobody else does it, where it can't be done here. */
-  readonly missing?: string;
+  readonly prerequisiteError?: string;
   /**
    * Fills a transaction with what is left to be done: nothing, if it was done before. What that rests on and
    * doesn't write it has to `verify`, or to `waitFor`.
@@ -33,7 +33,7 @@ export interface Edit<D extends DatabaseName = DatabaseName> {
   readonly fill: (transaction: Transaction<Schemas[D]>) => void;
 }
 
-export interface Rehearsed {
+export interface SimulatedEdit {
   readonly changes: readonly Change[];
   /** All that there would be. */
   readonly rows: MemoryDatabase<OvsSchema>;
@@ -44,14 +44,14 @@ export interface Rehearsed {
  *
  * @throws Refusal for what can't be done, and what the server would refuse
  */
-export async function rehearse<D extends DatabaseName>(
-  { database, given, fill }: Edit<D>,
+export async function simulateEdit<D extends DatabaseName>(
+  { database, prerequisite, fill }: DatabaseEdit<D>,
   source: RowSource<Schemas[D]>,
-): Promise<Rehearsed> {
+): Promise<SimulatedEdit> {
   const copy = new MemoryDatabase<Schemas[D]>(SCHEMAS[database], source.serverSchema ?? undefined, source);
-  if (given !== undefined) {
+  if (prerequisite !== undefined) {
     const before = copy.transaction();
-    given(before);
+    prerequisite(before);
     await before.commit();
   }
   const made: Change[] = [];
@@ -62,8 +62,9 @@ export async function rehearse<D extends DatabaseName>(
   const transaction = copy.transaction();
   fill(transaction);
   const result = await transaction.commit();
-  if (result.status === "error") throw new Refusal(`the server would refuse it: ${result.error.message}`);
+  if (result.status === "error")
+    throw new PreconditionError(`the server would refuse it: ${result.error.message}`);
   if (result.status !== "committed" && result.status !== "unchanged")
-    throw new Refusal("it rests on rows that are not so");
+    throw new PreconditionError("it rests on rows that are not so");
   return { changes: made, rows: copy as unknown as MemoryDatabase<OvsSchema> };
 }

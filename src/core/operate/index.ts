@@ -1,21 +1,21 @@
 /** Changes that somebody asks for. What others may use of it. */
 
-export type { Attachment, JointPorts } from "./attach.ts";
-export { attach, detach, findJoint, makeEnd } from "./attach.ts";
-export type { Edit, Rehearsed } from "./edit.ts";
-export { Moved, Refusal, rehearse } from "./edit.ts";
-export type { Gateway } from "./gateways.ts";
-export { adopt, decommission, drain, rename } from "./life.ts";
-export { AddressPool, macFor } from "./pool.ts";
-export type { Stored } from "./restore.ts";
-export { isOfZones, restoreShared, restoreZones } from "./restore.ts";
+export type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
+export { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "./attach.ts";
+export type { DatabaseEdit, SimulatedEdit } from "./edit.ts";
+export { ConflictError, PreconditionError, simulateEdit } from "./edit.ts";
+export type { GatewayPriority } from "./gateways.ts";
+export { adoptZoneRow, deleteZoneRows, setZoneDrained, setZoneName } from "./life.ts";
+export { AddressPool, deriveMac } from "./pool.ts";
+export type { RestoreSource } from "./restore.ts";
+export { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "./restore.ts";
 export {
-  addTransitPort,
-  copyPort,
-  joinRouter,
-  joinSwitch,
-  leaveRouter,
-  leaveSwitch,
-  removeTransitPort,
+  addTransitRouterPort,
+  connectRouter,
+  connectSwitch,
+  disconnectRouter,
+  disconnectSwitch,
+  ensureLocalTransitRouterPort,
+  removeTransitRouterPort,
 } from "./transit-router.ts";
-export { write } from "./write.ts";
+export { commitEdit } from "./write.ts";

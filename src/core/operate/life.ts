@@ -1,38 +1,38 @@
 /** The life of a zone: what it takes to let it go, to rename it, and to give it back what is its own. */
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
-import { BEFORE_DRAINED } from "../model/index.ts";
+import { DRAINED_OPTION } from "../model/index.ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
-import { Refusal } from "./edit.ts";
+import { PreconditionError } from "./edit.ts";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 type IcSbTransaction = Transaction<Schemas["icSb"]>;
 
-const ADVERTISES = "ic-route-adv";
+const ADVERTISE_OPTION = "ic-route-adv";
 
-/** Withdraws all routes of a zone; its controller does it. @param back whether they are to come again */
-export function drain(txn: NbTransaction, back = false): void {
+/** Withdraws all routes of a zone; its controller does it. @param undo whether they are to come again */
+export function setZoneDrained(txn: NbTransaction, undo = false): void {
   for (const { _uuid, options } of txn.rows("NB_Global")) {
-    const [now, before] = [options.get(ADVERTISES), options.get(BEFORE_DRAINED)];
-    if (back && before !== undefined) {
-      txn.removeKey("NB_Global", _uuid, "options", BEFORE_DRAINED);
-      if (before === "") txn.removeKey("NB_Global", _uuid, "options", ADVERTISES);
-      else txn.setKey("NB_Global", _uuid, "options", ADVERTISES, before);
-    } else if (!back && before === undefined) {
-      txn.setKey("NB_Global", _uuid, "options", BEFORE_DRAINED, now ?? "");
-      txn.setKey("NB_Global", _uuid, "options", ADVERTISES, "false");
+    const [now, before] = [options.get(ADVERTISE_OPTION), options.get(DRAINED_OPTION)];
+    if (undo && before !== undefined) {
+      txn.removeKey("NB_Global", _uuid, "options", DRAINED_OPTION);
+      if (before === "") txn.removeKey("NB_Global", _uuid, "options", ADVERTISE_OPTION);
+      else txn.setKey("NB_Global", _uuid, "options", ADVERTISE_OPTION, before);
+    } else if (!undo && before === undefined) {
+      txn.setKey("NB_Global", _uuid, "options", DRAINED_OPTION, now ?? "");
+      txn.setKey("NB_Global", _uuid, "options", ADVERTISE_OPTION, "false");
     }
   }
 }
 
 /** All that belongs to a zone in the global southbound database, by table. */
-const OWN = ["Gateway", "Port_Binding", "Route", "Address_Set"] as const;
+const ZONE_OWNED_TABLES = ["Gateway", "Port_Binding", "Route", "Address_Set"] as const;
 
 /** Deletes a zone with all that is its own there. Nothing to be done if there is none. */
-export function decommission(txn: IcSbTransaction, name: string): void {
+export function deleteZoneRows(txn: IcSbTransaction, name: string): void {
   const [zone] = txn.find("Availability_Zone", "name", name);
   if (zone === undefined) return;
-  for (const table of OWN)
+  for (const table of ZONE_OWNED_TABLES)
     for (const { _uuid, availability_zone } of txn.rows(table))
       if (availability_zone === zone._uuid) txn.delete(table, _uuid);
   for (const { _uuid, source_availability_zone } of txn.rows("Service_Monitor"))
@@ -41,11 +41,11 @@ export function decommission(txn: IcSbTransaction, name: string): void {
 }
 
 /** @throws Refusal if another zone has the name */
-export function rename(txn: NbTransaction, name: string, registered: Iterable<AvailabilityZone>): void {
+export function setZoneName(txn: NbTransaction, name: string, registered: Iterable<AvailabilityZone>): void {
   for (const { _uuid, name: now } of txn.rows("NB_Global")) {
     if (now === name) continue;
     if ([...registered].some((zone) => zone.name === name))
-      throw new Refusal(`${name} is another zone's name: see ovn-ic az list`);
+      throw new PreconditionError(`${name} is another zone's name: see ovn-ic az list`);
     txn.update("NB_Global", _uuid, { name });
   }
 }
@@ -55,15 +55,15 @@ export function rename(txn: NbTransaction, name: string, registered: Iterable<Av
  *
  * @throws Refusal if there is no such row
  */
-export function adopt(txn: IcSbTransaction, former: string, name: string): void {
+export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string): void {
   const [row] = txn.find("Availability_Zone", "name", former);
   const [now] = txn.find("Availability_Zone", "name", name);
   if (row === undefined) {
     if (now !== undefined) return;
-    throw new Refusal(`there is neither a zone ${former} nor a zone ${name}`);
+    throw new PreconditionError(`there is neither a zone ${former} nor a zone ${name}`);
   }
   // What the new row has its controller makes again, under the other one.
-  decommission(txn, name);
+  deleteZoneRows(txn, name);
   txn.verify("Availability_Zone", row._uuid, ["name"]);
   txn.update("Availability_Zone", row._uuid, { name });
 }

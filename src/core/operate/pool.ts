@@ -3,15 +3,15 @@
  * it, or by a reservation: a key of the switch's external_ids, which every zone sees.
  */
 
-import { reservations } from "../model/index.ts";
+import { listReservations } from "../model/index.ts";
 import { hostKey, hostKeys } from "../net/addresses.ts";
-import { lowestFree, networksByUse } from "../net/free-addresses.ts";
+import { findLowestFreeAddress, rankNetworksByUsage } from "../net/free-addresses.ts";
 import type { Prefix } from "../net/prefix.ts";
-import { formatAddress, formatPrefix, isMulticast, networkOf, parsePrefix } from "../net/prefix.ts";
+import { clearHostBits, formatAddress, formatPrefix, isMulticast, parsePrefix } from "../net/prefix.ts";
 import type { TransitSwitch } from "../schema/ic-nb.ts";
 import type { PortBinding } from "../schema/ic-sb.ts";
 
-export interface Taken {
+export interface AddressAllocation {
   readonly address: string;
   /** Who has it: a port, or whoever has reserved it. */
   readonly by: string;
@@ -20,14 +20,16 @@ export interface Taken {
 
 export class AddressPool {
   readonly networks: readonly Prefix[];
-  readonly taken: readonly Taken[];
+  readonly taken: readonly AddressAllocation[];
   readonly #hosts: ReadonlySet<string>;
 
   /** @param ports those on the switch, of all zones */
   constructor({ other_config, external_ids }: TransitSwitch, ports: readonly PortBinding[]) {
-    const reserved = reservations(external_ids).map((one): Taken => ({ ...one, reserved: true }));
-    const bound = ports.flatMap(({ address, logical_port: by }): Taken[] =>
-      addressesIn(address).map((one) => ({ address: one, by, reserved: false })),
+    const reserved = listReservations(external_ids).map(
+      (one): AddressAllocation => ({ ...one, reserved: true }),
+    );
+    const bound = ports.flatMap(({ address, logical_port: by }): AddressAllocation[] =>
+      parseAddresses(address).map((one) => ({ address: one, by, reserved: false })),
     );
     this.taken = [...bound, ...reserved];
     this.#hosts = new Set([
@@ -36,7 +38,7 @@ export class AddressPool {
     ]);
     const subnets = (other_config.get("subnet") ?? external_ids.get("subnet") ?? "").split(/[\s,]+/);
     const named = subnets.flatMap((text) => parsePrefix(text) ?? []);
-    this.networks = named.length > 0 ? named.map(networkOf) : mostUsed(this.taken);
+    this.networks = named.length > 0 ? named.map(clearHostBits) : findMostUsedNetworks(this.taken);
   }
 
   /** What somebody has reserved, in the order of the networks. */
@@ -45,15 +47,15 @@ export class AddressPool {
   }
 
   /** Who has an address, whatever the length of its network; null: nobody. */
-  ownerOf(address: string): string | null {
+  findOwner(address: string): string | null {
     const host = hostKey(address);
     return this.taken.find((one) => hostKey(one.address) === host)?.by ?? null;
   }
 
   /** The lowest free address of each network; null where there is none. */
-  next(): (string | null)[] {
+  nextFreeAddresses(): (string | null)[] {
     return this.networks.map((network) => {
-      const free = lowestFree(network, (address) => this.#hosts.has(formatAddress(address)));
+      const free = findLowestFreeAddress(network, (address) => this.#hosts.has(formatAddress(address)));
       return free && formatPrefix(free);
     });
   }
@@ -63,19 +65,19 @@ export class AddressPool {
  * An Ethernet address that follows from an IP address, so that it is as free as that one is: locally
  * administered, with the last 32 bits.
  */
-export function macFor(address: string): string {
+export function deriveMac(address: string): string {
   const word = parsePrefix(address)?.words.at(-1) ?? 0;
   const bytes = [24, 16, 8, 0].map((shift) => ((word >>> shift) & 0xff).toString(16).padStart(2, "0"));
   return ["0a", "00", ...bytes].join(":");
 }
 
-function addressesIn(text: string): string[] {
+function parseAddresses(text: string): string[] {
   return text.split(" ").filter((word) => parsePrefix(word) !== null);
 }
 
 /** The network that most ports are in, of each family. */
-function mostUsed(taken: readonly Taken[]): Prefix[] {
+function findMostUsedNetworks(taken: readonly AddressAllocation[]): Prefix[] {
   const addresses = taken.flatMap(({ address }) => parsePrefix(address) ?? []);
-  const networks = networksByUse(addresses.filter((address) => !isMulticast(address)));
+  const networks = rankNetworksByUsage(addresses.filter((address) => !isMulticast(address)));
   return ([4, 6] as const).flatMap((family) => networks.find((one) => one.family === family) ?? []);
 }

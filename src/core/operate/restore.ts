@@ -16,11 +16,11 @@ import type {
   Uuid,
 } from "ovsdb-client-ts";
 import { isUuid, parseConstantSchema } from "ovsdb-client-ts";
-import { SCHEMAS, SET_UP_TABLES } from "../model/index.ts";
-import type { Edit } from "./edit.ts";
-import { Refusal } from "./edit.ts";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
+import type { DatabaseEdit } from "./edit.ts";
+import { PreconditionError } from "./edit.ts";
 
-export interface Stored {
+export interface RestoreSource {
   readonly database: "icNb" | "icSb";
   /** The rows of the snapshot. */
   readonly rows: MemoryDatabase<OvsSchema>;
@@ -31,90 +31,94 @@ export interface Stored {
   /** Whether new rows can have the uuids that they had: servers before Open vSwitch 3.1 choose them. */
   readonly keepUuids: boolean;
   /** Who has ports on a transit switch or router; null: nobody, or it doesn't matter. */
-  readonly userOf: (name: string) => string | null;
+  readonly findUser: (name: string) => string | null;
 }
 
-const ZONES = "Availability_Zone";
-const ENCAPS = "Encap";
+const ZONE_TABLE = "Availability_Zone";
+const ENCAP_TABLE = "Encap";
 
 /** Whether rows of a table come and go with the zone that has them. */
-export function isOfZones(table: string): boolean {
-  return OF_ZONES.has(table);
+export function isZoneOwnedTable(table: string): boolean {
+  return ZONE_OWNED_TABLES.has(table);
 }
 
-const OF_ZONES: ReadonlySet<string> = new Set([
-  ENCAPS,
+const ZONE_OWNED_TABLES: ReadonlySet<string> = new Set([
+  ENCAP_TABLE,
   ...Object.entries(SCHEMAS.icSb.tables).flatMap(([name, { columns }]) =>
     "availability_zone" in columns || "source_availability_zone" in columns ? [name] : [],
   ),
 ]);
 
 /** What all zones share. */
-export function restoreShared(stored: Stored): Edit {
-  const { database, isWanted } = stored;
+export function planSharedRestore(source: RestoreSource): DatabaseEdit {
+  const { database, isWanted } = source;
   const shared = Object.keys(SCHEMAS[database].tables).filter(
-    (name) => !SET_UP_TABLES.has(name) && name !== ZONES && !isOfZones(name) && isWanted(name),
+    (name) =>
+      !SERVER_CONFIG_TABLES.has(name) && name !== ZONE_TABLE && !isZoneOwnedTable(name) && isWanted(name),
   );
-  return restoration(stored, (one) => one.restore(shared));
+  return createRestoreEdit(source, (one) => one.restore(shared));
 }
 
 /** The zones of a snapshot, each with what brings it back if it is gone: one transaction for each. */
-export function restoreZones(stored: Stored): Map<string, Edit> {
-  const { database, rows, isWanted } = stored;
-  const zones = database === "icSb" && isWanted(ZONES) ? [...rows.table(ZONES)] : [];
+export function planZoneRestores(source: RestoreSource): Map<string, DatabaseEdit> {
+  const { database, rows, isWanted } = source;
+  const zones = database === "icSb" && isWanted(ZONE_TABLE) ? [...rows.table(ZONE_TABLE)] : [];
   return new Map(
-    zones.map((zone) => [String(zone["name"]), restoration(stored, (one) => one.bringBack(zone))]),
+    zones.map((zone) => [String(zone["name"]), createRestoreEdit(source, (one) => one.restoreZone(zone))]),
   );
 }
 
-function restoration(stored: Stored, work: (restoration: Restoration) => void): Edit {
+function createRestoreEdit(source: RestoreSource, work: (restoration: Restorer) => void): DatabaseEdit {
   return {
-    database: stored.database,
+    database: source.database,
     zone: null,
     // A snapshot's tables are taken as they come.
-    fill: (transaction) => work(new Restoration(transaction as unknown as Transaction<OvsSchema>, stored)),
+    fill: (transaction) => work(new Restorer(transaction as unknown as Transaction<OvsSchema>, source)),
   };
 }
 
-class Restoration {
+class Restorer {
   readonly #txn: Transaction<OvsSchema>;
-  readonly #stored: Stored;
+  readonly #source: RestoreSource;
   readonly #schema: DatabaseSchema;
   /** From uuids in the snapshot to those of the same rows now. */
-  readonly #now = new Map<Uuid, Uuid>();
+  readonly #uuidMap = new Map<Uuid, Uuid>();
   /** Tunnel keys that are taken. */
-  readonly #keys = new Set<string>();
+  readonly #usedTunnelKeys = new Set<string>();
 
-  constructor(txn: Transaction<OvsSchema>, stored: Stored) {
+  constructor(txn: Transaction<OvsSchema>, source: RestoreSource) {
     this.#txn = txn;
-    this.#stored = stored;
-    this.#schema = parseConstantSchema(SCHEMAS[stored.database]);
+    this.#source = source;
+    this.#schema = parseConstantSchema(SCHEMAS[source.database]);
   }
 
   restore(tables: readonly string[]): void {
-    const { database, rows, userOf } = this.#stored;
-    for (const { name } of this.#schema.tables.values()) if (!isOfZones(name)) this.#match(name);
-    for (const name of tables) this.#add(name, [...rows.table(name)]);
+    const { database, rows, findUser } = this.#source;
+    for (const { name } of this.#schema.tables.values())
+      if (!isZoneOwnedTable(name)) this.#matchExisting(name);
+    for (const name of tables) this.#insertMissing(name, [...rows.table(name)]);
     for (const table of database === "icNb" ? tables : []) {
-      const kept = new Set(this.#now.values());
+      const kept = new Set(this.#uuidMap.values());
       for (const row of rows.table(table)) this.#write(table, row);
       // The row about the database itself stays: its sequence number must not go back.
       if (this.#schema.tables.get(table)?.maxRows === 1) continue;
       for (const { _uuid, name } of [...this.#txn.rows(table)]) {
         if (kept.has(_uuid)) continue;
-        const user = table.endsWith("_Port") ? null : userOf(String(name));
+        const user = table.endsWith("_Port") ? null : findUser(String(name));
         if (user !== null)
-          throw new Refusal(`the snapshot lacks ${name}, and ${user} has ports on it: --force removes it`);
+          throw new PreconditionError(
+            `the snapshot lacks ${name}, and ${user} has ports on it: --force removes it`,
+          );
         this.#txn.delete(table, _uuid);
       }
     }
   }
 
   /** A zone with all that it had, unless it is registered, or lives on under another name. */
-  bringBack(zone: AnyRow): void {
-    const { rows } = this.#stored;
+  restoreZone(zone: AnyRow): void {
+    const { rows } = this.#source;
     const { _uuid: uuid, name } = zone;
-    if ([...this.#txn.rows(ZONES)].some((one) => one._uuid === uuid || one["name"] === name)) return;
+    if ([...this.#txn.rows(ZONE_TABLE)].some((one) => one._uuid === uuid || one["name"] === name)) return;
     const ownIn = (table: string): AnyRow[] =>
       [...rows.table(table)].filter(
         (row) => row["availability_zone"] === uuid || row["source_availability_zone"] === name,
@@ -122,61 +126,64 @@ class Restoration {
     const gateways = ownIn("Gateway");
     const taken = new Set([...this.#txn.rows("Gateway")].map((gateway) => gateway["name"]));
     if (gateways.some((gateway) => taken.has(gateway["name"]))) return;
-    for (const table of [ENCAPS, "Port_Binding"]) this.#match(table);
+    for (const table of [ENCAP_TABLE, "Port_Binding"]) this.#matchExisting(table);
     const encaps = new Set(gateways.flatMap(({ encaps: all }) => (Array.isArray(all) ? all : [])));
-    this.#add(ZONES, [zone]);
-    this.#add(
-      ENCAPS,
-      [...rows.table(ENCAPS)].filter((encap) => encaps.has(encap._uuid)),
+    this.#insertMissing(ZONE_TABLE, [zone]);
+    this.#insertMissing(
+      ENCAP_TABLE,
+      [...rows.table(ENCAP_TABLE)].filter((encap) => encaps.has(encap._uuid)),
     );
-    for (const table of OF_ZONES) if (table !== ENCAPS) this.#add(table, ownIn(table));
+    for (const table of ZONE_OWNED_TABLES)
+      if (table !== ENCAP_TABLE) this.#insertMissing(table, ownIn(table));
   }
 
   /** Inserts those of some rows that are missing. */
-  #add(table: string, rows: readonly AnyRow[]): void {
+  #insertMissing(table: string, rows: readonly AnyRow[]): void {
     // An older server has no place for it.
-    if (this.#stored.server?.tables.has(table) !== true) return;
-    const missing = rows.filter((row) => !this.#now.has(row._uuid) && !this.#isKeyTaken(table, row));
+    if (this.#source.server?.tables.has(table) !== true) return;
+    const missing = rows.filter((row) => !this.#uuidMap.has(row._uuid) && !this.#isKeyTaken(table, row));
     for (const { _uuid } of missing)
-      this.#now.set(_uuid, this.#txn.insert(table, {}, this.#stored.keepUuids ? { uuid: _uuid } : {}));
+      this.#uuidMap.set(_uuid, this.#txn.insert(table, {}, this.#source.keepUuids ? { uuid: _uuid } : {}));
     for (const row of missing) this.#write(table, row);
   }
 
   /** Finds the rows that are there still: by uuid, or by what they are. */
-  #match(table: string): void {
+  #matchExisting(table: string): void {
     const live = [...this.#txn.rows(table)];
     for (const { transit_switch: transitSwitch, tunnel_key: key } of live)
-      this.#keys.add(tunnelKeyOf(table, transitSwitch, key));
+      this.#usedTunnelKeys.add(tunnelKeyId(table, transitSwitch, key));
     const uuids = new Set(live.map(({ _uuid }) => _uuid));
-    const byKey = new Map(live.map((row) => [this.#keyOf(table, row), row._uuid]));
-    for (const row of this.#stored.rows.table(table)) {
-      const uuid = uuids.has(row._uuid) ? row._uuid : byKey.get(this.#keyOf(table, row));
-      if (uuid !== undefined) this.#now.set(row._uuid, uuid);
+    const byKey = new Map(live.map((row) => [this.#identityKey(table, row), row._uuid]));
+    for (const row of this.#source.rows.table(table)) {
+      const uuid = uuids.has(row._uuid) ? row._uuid : byKey.get(this.#identityKey(table, row));
+      if (uuid !== undefined) this.#uuidMap.set(row._uuid, uuid);
     }
   }
 
   /** Two rows with one key are one thing. */
-  #keyOf(table: string, row: AnyRow): string {
+  #identityKey(table: string, row: AnyRow): string {
     const { indexes = [], maxRows = 0 } = this.#schema.tables.get(table) ?? {};
     // A transit switch has one key, whichever that is.
     const columns =
       maxRows === 1 ? [] : table === "Datapath_Binding" ? ["transit_switch", "nb_ic_uuid"] : indexes.at(-1);
-    return JSON.stringify((columns ?? ["_uuid"]).map((column) => String(this.#mapped(row[column] ?? null))));
+    return JSON.stringify(
+      (columns ?? ["_uuid"]).map((column) => String(this.#remapUuids(row[column] ?? null))),
+    );
   }
 
   /** A key that somebody else has by now is chosen anew by whoever needs it. */
   #isKeyTaken(table: string, { transit_switch: transitSwitch, tunnel_key: key }: AnyRow): boolean {
-    return key !== undefined && this.#keys.has(tunnelKeyOf(table, transitSwitch, key));
+    return key !== undefined && this.#usedTunnelKeys.has(tunnelKeyId(table, transitSwitch, key));
   }
 
   #write(table: string, row: AnyRow): void {
-    const uuid = this.#now.get(row._uuid);
+    const uuid = this.#uuidMap.get(row._uuid);
     const now = uuid === undefined ? undefined : this.#txn.get(table, uuid);
     if (uuid === undefined || now === undefined) return;
-    const served = this.#stored.server?.tables.get(table)?.columns;
+    const served = this.#source.server?.tables.get(table)?.columns;
     const columns = [...(this.#schema.tables.get(table)?.columns.values() ?? [])].flatMap(({ name, key }) => {
-      if (SET_UP_TABLES.has(key.refTable ?? "") || served?.has(name) !== true) return [];
-      const value = this.#mapped(row[name] ?? null);
+      if (SERVER_CONFIG_TABLES.has(key.refTable ?? "") || served?.has(name) !== true) return [];
+      const value = this.#remapUuids(row[name] ?? null);
       // Somebody may wait for a higher number: it never goes back, and is another one than before.
       const isSequence = typeof value === "number" && name.endsWith("_ic_cfg");
       if (isSequence && Number(now[name]) >= value) return [];
@@ -187,14 +194,14 @@ class Restoration {
   }
 
   /** References to the rows as they are called now. */
-  #mapped(value: Datum): Datum {
+  #remapUuids(value: Datum): Datum {
     const one = (atom: Datum): Datum =>
-      typeof atom === "string" && isUuid(atom) ? (this.#now.get(atom) ?? atom) : atom;
+      typeof atom === "string" && isUuid(atom) ? (this.#uuidMap.get(atom) ?? atom) : atom;
     return Array.isArray(value) ? value.map((atom) => one(atom) as string) : one(value);
   }
 }
 
 /** Those of datapaths are theirs alone; those of ports only on their switch. */
-function tunnelKeyOf(table: string, transitSwitch: Datum | undefined, key: Datum | undefined): string {
+function tunnelKeyId(table: string, transitSwitch: Datum | undefined, key: Datum | undefined): string {
   return JSON.stringify([table, table === "Port_Binding" ? transitSwitch : null, String(key)]);
 }

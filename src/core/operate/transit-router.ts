@@ -6,15 +6,15 @@
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
 import { parsePrefix, prefixesOverlap } from "../net/prefix.ts";
-import { setGateways } from "./attach.ts";
-import { Moved, Refusal } from "./edit.ts";
-import type { Gateway } from "./gateways.ts";
-import { macFor } from "./pool.ts";
+import { setPortGateways } from "./attach.ts";
+import { ConflictError, PreconditionError } from "./edit.ts";
+import type { GatewayPriority } from "./gateways.ts";
+import { deriveMac } from "./pool.ts";
 
 type IcNbTransaction = Transaction<Schemas["icNb"]>;
 type NbTransaction = Transaction<Schemas["nb"]>;
 
-export interface TransitPort {
+export interface TransitRouterPortSpec {
   readonly transitRouter: string;
   /** The port's name: in all databases the same. */
   readonly name: string;
@@ -29,10 +29,10 @@ export interface TransitPort {
 }
 
 /** @throws Refusal */
-export function addTransitPort(txn: IcNbTransaction, wish: TransitPort): void {
-  const { transitRouter, name, networks, mac, chassis, suggested } = wish;
+export function addTransitRouterPort(txn: IcNbTransaction, spec: TransitRouterPortSpec): void {
+  const { transitRouter, name, networks, mac, chassis, suggested } = spec;
   const [router] = txn.find("Transit_Router", "name", transitRouter);
-  if (router === undefined) throw new Refusal(`there is no transit router ${transitRouter}`);
+  if (router === undefined) throw new PreconditionError(`there is no transit router ${transitRouter}`);
   txn.verify("Transit_Router", router._uuid, ["ports"]);
   const [known] = txn.find("Transit_Router_Port", "name", name);
   const others = router.ports.flatMap((uuid) => txn.get("Transit_Router_Port", uuid) ?? []);
@@ -40,11 +40,11 @@ export function addTransitPort(txn: IcNbTransaction, wish: TransitPort): void {
     const taken = networks?.find((text) => other.name !== name && overlaps(text, other.networks));
     if (taken === undefined) continue;
     const what = `${transitRouter} has the network of ${taken} at ${other.name} already`;
-    throw wish.isAnyNetwork ? new Moved(what) : new Refusal(what);
+    throw spec.isAnyNetwork ? new ConflictError(what) : new PreconditionError(what);
   }
   if (known !== undefined) {
     if (!router.ports.includes(known._uuid))
-      throw new Refusal(
+      throw new PreconditionError(
         `there is a port ${name} that is not on ${transitRouter}: give this one another name`,
       );
     if (networks !== null) txn.update("Transit_Router_Port", known._uuid, { networks });
@@ -55,13 +55,16 @@ export function addTransitPort(txn: IcNbTransaction, wish: TransitPort): void {
   const [first] = networks ?? [];
   const home = chassis ?? suggested;
   if (networks === null || first === undefined)
-    throw new Refusal(`${transitRouter} needs an address in the switch's network: --address=10.0.1.1/24`);
+    throw new PreconditionError(
+      `${transitRouter} needs an address in the switch's network: --address=10.0.1.1/24`,
+    );
   // Nobody makes a port that has no zone.
-  if (home === null) throw new Refusal("the zone has no interconnection gateway: --gateway names a chassis");
+  if (home === null)
+    throw new PreconditionError("the zone has no interconnection gateway: --gateway names a chassis");
   const port = txn.insert("Transit_Router_Port", {
     name,
     networks,
-    mac: mac ?? macFor(first),
+    mac: mac ?? deriveMac(first),
     chassis: home,
     tr_uuid: router._uuid,
   });
@@ -76,7 +79,7 @@ function overlaps(text: string, networks: readonly string[]): boolean {
   });
 }
 
-export function removeTransitPort(txn: IcNbTransaction, transitRouter: string, name: string): void {
+export function removeTransitRouterPort(txn: IcNbTransaction, transitRouter: string, name: string): void {
   const [router] = txn.find("Transit_Router", "name", transitRouter);
   const [port] = txn.find("Transit_Router_Port", "name", name);
   if (router !== undefined && port !== undefined && router.ports.includes(port._uuid))
@@ -84,10 +87,12 @@ export function removeTransitPort(txn: IcNbTransaction, transitRouter: string, n
 }
 
 /** Leads a switch to a transit router's port. @throws Refusal */
-export function joinSwitch(txn: NbTransaction, name: string, switchPort: string, port: string): void {
+export function connectSwitch(txn: NbTransaction, name: string, switchPort: string, port: string): void {
   const [own, other] = [...txn.find("Logical_Switch", "name", name)];
   if (own === undefined || other !== undefined)
-    throw new Refusal(`there is ${own === undefined ? "no" : "more than one"} switch called ${name}`);
+    throw new PreconditionError(
+      `there is ${own === undefined ? "no" : "more than one"} switch called ${name}`,
+    );
   txn.verify("Logical_Switch", own._uuid, ["ports"]);
   const [known] = txn.find("Logical_Switch_Port", "name", switchPort);
   const options = { "router-port": port };
@@ -96,10 +101,10 @@ export function joinSwitch(txn: NbTransaction, name: string, switchPort: string,
     const uuid = txn.insert("Logical_Switch_Port", made);
     txn.mutate("Logical_Switch", own._uuid, "ports", "insert", [uuid]);
   } else if (!own.ports.includes(known._uuid) || known.options.get("router-port") !== port)
-    throw new Refusal(`there is a switch port ${switchPort} already: give this one another name`);
+    throw new PreconditionError(`there is a switch port ${switchPort} already: give this one another name`);
 }
 
-export function leaveSwitch(txn: NbTransaction, name: string, port: string): void {
+export function disconnectSwitch(txn: NbTransaction, name: string, port: string): void {
   for (const { _uuid, ports } of txn.find("Logical_Switch", "name", name)) {
     const left = ports.filter(
       (uuid) => txn.get("Logical_Switch_Port", uuid)?.options.get("router-port") === port,
@@ -108,7 +113,7 @@ export function leaveSwitch(txn: NbTransaction, name: string, port: string): voi
   }
 }
 
-export interface RouterJoint {
+export interface RouterPeerSpec {
   readonly router: string;
   /** The router's own port. */
   readonly name: string;
@@ -116,12 +121,12 @@ export interface RouterJoint {
   readonly peer: string;
   readonly networks: readonly string[] | null;
   readonly mac: string | null;
-  readonly gateways: readonly Gateway[] | null;
-  readonly suggested: readonly Gateway[];
+  readonly gateways: readonly GatewayPriority[] | null;
+  readonly suggested: readonly GatewayPriority[];
 }
 
 /** What a controller makes of a transit router's port in its zone. */
-export function copyPort(txn: NbTransaction, transitRouter: string, name: string): void {
+export function ensureLocalTransitRouterPort(txn: NbTransaction, transitRouter: string, name: string): void {
   if ([...txn.find("Logical_Router_Port", "name", name)].length > 0) return;
   const copy = [...txn.rows("Logical_Router")].find(
     ({ options }) => options.get("interconn-tr") === transitRouter,
@@ -134,31 +139,33 @@ export function copyPort(txn: NbTransaction, transitRouter: string, name: string
 }
 
 /** Makes a router's port and that of a transit router peers. @throws Refusal */
-export function joinRouter(txn: NbTransaction, wish: RouterJoint): void {
-  const { router: routerName, name, peer, networks, mac } = wish;
+export function connectRouter(txn: NbTransaction, spec: RouterPeerSpec): void {
+  const { router: routerName, name, peer, networks, mac } = spec;
   const [router] = txn.find("Logical_Router", "name", routerName);
   const [copy] = txn.find("Logical_Router_Port", "name", peer);
   if (router === undefined || copy === undefined)
-    throw new Refusal(`there is no ${router === undefined ? `router ${routerName}` : `port ${peer}`}`);
+    throw new PreconditionError(
+      `there is no ${router === undefined ? `router ${routerName}` : `port ${peer}`}`,
+    );
   txn.verify("Logical_Router", router._uuid, ["ports"]);
   const [known] = txn.find("Logical_Router_Port", "name", name);
   if (known !== undefined && (known.peer !== peer || !router.ports.includes(known._uuid)))
-    throw new Refusal(`there is a router port ${name} already: give this one another name`);
+    throw new PreconditionError(`there is a router port ${name} already: give this one another name`);
   const [first = ""] = networks ?? [];
   const port =
     known?._uuid ??
-    txn.insert("Logical_Router_Port", { name, networks: networks ?? [], mac: mac ?? macFor(first), peer });
+    txn.insert("Logical_Router_Port", { name, networks: networks ?? [], mac: mac ?? deriveMac(first), peer });
   if (known === undefined) txn.mutate("Logical_Router", router._uuid, "ports", "insert", [port]);
   else {
     if (networks !== null) txn.update("Logical_Router_Port", port, { networks });
     if (mac !== null) txn.update("Logical_Router_Port", port, { mac });
   }
-  setGateways(txn, port, wish);
+  setPortGateways(txn, port, spec);
   txn.update("Logical_Router_Port", copy._uuid, { peer: name });
 }
 
 /** Takes a router's port away that leads to a transit router's. */
-export function leaveRouter(txn: NbTransaction, name: string, peer: string): void {
+export function disconnectRouter(txn: NbTransaction, name: string, peer: string): void {
   for (const { _uuid, ports } of txn.find("Logical_Router", "name", name)) {
     const left = ports.filter((uuid) => txn.get("Logical_Router_Port", uuid)?.peer === peer);
     if (left.length > 0) txn.mutate("Logical_Router", _uuid, "ports", "delete", left);

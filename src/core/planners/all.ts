@@ -1,41 +1,41 @@
 /** All planners, in the order of one pass, and the rows that they need. */
 
-import type { Planner, Rules } from "../planning/index.ts";
-import { addressSets } from "./address-sets.ts";
-import { availabilityZone } from "./availability-zone.ts";
-import { gateways } from "./gateways.ts";
-import { northbound, southbound } from "./interconnection.ts";
-import { gatewayMoves, newGateways } from "./ports/gateway-moves.ts";
-import { portBindings } from "./ports/port-bindings.ts";
-import { transitRouterPorts } from "./ports/transit-router-ports.ts";
-import { transitSwitchPorts } from "./ports/transit-switch-ports.ts";
-import { advertisedRoutes } from "./routes/advertised-routes.ts";
-import { learnedRoutes } from "./routes/learned-routes.ts";
-import { ROW_NEEDS } from "./row-needs.ts";
-import { sequenceNumbers } from "./sequence-numbers.ts";
-import { serviceMonitors } from "./service-monitors.ts";
-import { transitRouters } from "./transit-routers.ts";
-import { transitSwitches } from "./transit-switches.ts";
+import type { ControllerRules, Reconciler } from "../planning/index.ts";
+import { addressSetReconciler } from "./address-sets.ts";
+import { availabilityZoneReconciler } from "./availability-zone.ts";
+import { gatewayReconciler } from "./gateways.ts";
+import { icNbUuidReconciler, icSbUuidReconciler } from "./interconnection.ts";
+import { gatewayMoveReconciler, newGatewayReconciler } from "./ports/gateway-moves.ts";
+import { portBindingReconciler } from "./ports/port-bindings.ts";
+import { transitRouterPortReconciler } from "./ports/transit-router-ports.ts";
+import { transitSwitchPortReconciler } from "./ports/transit-switch-ports.ts";
+import { advertisedRouteReconciler } from "./routes/advertised-routes.ts";
+import { learnedRouteReconciler } from "./routes/learned-routes.ts";
+import { MONITOR_CONDITIONS } from "./row-needs.ts";
+import { sequenceNumberReconciler } from "./sequence-numbers.ts";
+import { serviceMonitorReconciler } from "./service-monitors.ts";
+import { transitRouterReconciler } from "./transit-routers.ts";
+import { transitSwitchReconciler } from "./transit-switches.ts";
 
 /** For what any controller does, C's too. */
-export const PLANNERS: readonly Planner[] = [
-  availabilityZone,
-  gateways,
-  transitSwitches,
-  transitRouters,
-  portBindings,
-  transitSwitchPorts,
-  transitRouterPorts,
-  advertisedRoutes,
-  learnedRoutes,
-  serviceMonitors,
-  addressSets,
-  sequenceNumbers,
+export const RECONCILERS: readonly Reconciler[] = [
+  availabilityZoneReconciler,
+  gatewayReconciler,
+  transitSwitchReconciler,
+  transitRouterReconciler,
+  portBindingReconciler,
+  transitSwitchPortReconciler,
+  transitRouterPortReconciler,
+  advertisedRouteReconciler,
+  learnedRouteReconciler,
+  serviceMonitorReconciler,
+  addressSetReconciler,
+  sequenceNumberReconciler,
 ];
 
 /** For controllers of ours, which note something for themselves, too. */
-export const RULES: Rules = {
-  planners: [...PLANNERS, northbound, southbound],
-  needs: ROW_NEEDS,
-  failover: { moves: gatewayMoves, gateways: newGateways },
+export const CONTROLLER_RULES: ControllerRules = {
+  reconcilers: [...RECONCILERS, icNbUuidReconciler, icSbUuidReconciler],
+  conditions: MONITOR_CONDITIONS,
+  failover: { moves: gatewayMoveReconciler, gateways: newGatewayReconciler },
 };

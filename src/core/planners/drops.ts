@@ -1,12 +1,12 @@
 /** Why something that is asked for is left out, and what is said of options that are no good. */
-import type { Decision, FilterList, Reason, View } from "../model/index.ts";
-import { globalSubject, parseNumber } from "../model/index.ts";
+import type { DecidingRow, PrefixFilter, ReasonCode, ZoneView } from "../model/index.ts";
+import { nbGlobalRef, parseOptionNumber } from "../model/index.ts";
 import type { Plan } from "../planning/index.ts";
 
 /** Why something is left out, and which row and option decided it. */
-export interface Drop {
-  readonly reason: Reason;
-  readonly decidedBy?: Decision;
+export interface Rejection {
+  readonly reason: ReasonCode;
+  readonly decidedBy?: DecidingRow;
 }
 
 /** Longest option value that a deletion reason quotes: a prefix list may have thousands of entries. */
@@ -17,7 +17,7 @@ const MAX_VALUE_LENGTH = 80;
  *
  * @example "rejected: deny-list (Logical_Router lr1 options:ic-route-deny-learn=10.0.0.0/8)"
  */
-export function describeDrop({ reason, decidedBy }: Drop): string {
+export function describeRejection({ reason, decidedBy }: Rejection): string {
   if (decidedBy === undefined) return `rejected: ${reason}`;
   const { table, name, option, value = "" } = decidedBy;
   const row = table === "NB_Global" ? table : `${table} ${name}`;
@@ -27,18 +27,18 @@ export function describeDrop({ reason, decidedBy }: Drop): string {
 }
 
 /** Whoever wants to know of bad data: a plan, as a rule. */
-export type Warns = Pick<Plan, "warn">;
+export type WarningSink = Pick<Plan, "warn">;
 
 /** Discards warnings, for callers that need only the result of a rule. */
-export const SILENT: Warns = { warn: () => {} };
+export const DISCARD_WARNINGS: WarningSink = { warn: () => {} };
 
 /**
  * Bad entries of one option that are named: there may be as many as fit into it, and every route asks again.
  */
-const NAMED = 3;
+const MAX_REPORTED_ENTRIES = 3;
 
-export function warnOfInvalid(plan: Warns, { subject, option, list }: FilterList): void {
-  for (const entry of list.invalid.slice(0, NAMED)) {
+export function warnInvalidFilterEntries(plan: WarningSink, { subject, option, list }: PrefixFilter): void {
+  for (const entry of list.invalid.slice(0, MAX_REPORTED_ENTRIES)) {
     const text = `${subject.table} ${subject.name}: option ${option}: "${entry}" is not a prefix, and is ignored`;
     plan.warn({
       reason: "invalid-filter-entry",
@@ -49,10 +49,10 @@ export function warnOfInvalid(plan: Warns, { subject, option, list }: FilterList
   }
 }
 
-export function warnOfInvalidNumber(view: View, plan: Warns, option: string): void {
+export function warnInvalidNumber(view: ZoneView, plan: WarningSink, option: string): void {
   const value = view.options.get(option);
-  if (value === undefined || parseNumber(value) !== null) return;
-  const subject = globalSubject(view);
+  if (value === undefined || parseOptionNumber(value) !== null) return;
+  const subject = nbGlobalRef(view);
   const text = `NB_Global: option ${option}: "${value}" is no whole number and is ignored`;
   plan.warn({ reason: "invalid-option", text, subject, decidedBy: { ...subject, option, value } });
 }

@@ -5,20 +5,20 @@
  * learned stays.
  */
 import type { Uuid } from "ovsdb-client-ts";
-import type { Note, TransitPort, View } from "../model/index.ts";
-import { fact, joinKey, listed, routerPortBehind } from "../model/index.ts";
+import type { Diagnostic, TransitPort, ZoneView } from "../model/index.ts";
+import { joinKey, memoizePerPass, resolveTransitPort, summarizeNames } from "../model/index.ts";
 import type { Plan } from "../planning/index.ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
 
 /** A zone without a name takes no part. */
-export function describeNamelessZone({ nb }: View): Note {
+export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
   const uuid = nb.NB_Global.first()?._uuid ?? "";
-  const fact = "NB_Global.name is empty: this availability zone takes no part";
+  const summary = "NB_Global.name is empty: this availability zone takes no part";
   return {
-    reason: NAMELESS,
-    text: `${fact}; give it a name: ovn-nbctl set NB_Global . name=NAME`,
-    fact,
+    reason: UNNAMED_ZONE_REASON,
+    text: `${summary}; give it a name: ovn-nbctl set NB_Global . name=NAME`,
+    summary,
     subject: { database: "nb", table: "NB_Global", uuid, name: "" },
   };
 }
@@ -31,80 +31,80 @@ export interface FormerZone {
   readonly ports: readonly string[];
 }
 
-export const NAMELESS = "no-zone-name";
-export const FORMER_ZONE = "former-zone-holds-rows";
+export const UNNAMED_ZONE_REASON = "no-zone-name";
+export const FORMER_ZONE_REASON = "former-zone-holds-rows";
 
 /** The row that holds most of what is this zone's; null if none does. */
-export function formerZone(view: View): FormerZone | null {
+export function findFormerZone(view: ZoneView): FormerZone | null {
   if (view.identity.name === "") return null;
-  const held = new Map<Uuid, { gateways: string[]; ports: string[] }>();
-  const of = (zone: Uuid) => {
-    const known = held.get(zone) ?? { gateways: [], ports: [] };
-    held.set(zone, known);
+  const owned = new Map<Uuid, { gateways: string[]; ports: string[] }>();
+  const getEntry = (zone: Uuid) => {
+    const known = owned.get(zone) ?? { gateways: [], ports: [] };
+    owned.set(zone, known);
     return known;
   };
-  for (const [zone, names] of view.ownGateways())
-    if (zone !== view.zone) for (const name of names) of(zone).gateways.push(name);
+  for (const [zone, names] of view.listOwnGatewaysByZone())
+    if (zone !== view.zone) for (const name of names) getEntry(zone).gateways.push(name);
   for (const binding of view.icSb.Port_Binding) {
-    if (binding.availability_zone !== view.zone && routerPortBehind(view, binding) !== undefined)
-      of(binding.availability_zone).ports.push(binding.logical_port);
+    if (binding.availability_zone !== view.zone && resolveTransitPort(view, binding) !== undefined)
+      getEntry(binding.availability_zone).ports.push(binding.logical_port);
   }
   const count = ([, { gateways, ports }]: [Uuid, { gateways: string[]; ports: string[] }]) =>
     gateways.length + ports.length;
-  const [most] = [...held].sort((a, b) => count(b) - count(a) || (a[0] < b[0] ? -1 : 1));
-  const row = most === undefined ? undefined : view.icSb.Availability_Zone.get(most[0]);
-  if (most === undefined || row === undefined) return null;
-  return { row, gateways: most[1].gateways.sort(), ports: most[1].ports.sort() };
+  const [largest] = [...owned].sort((a, b) => count(b) - count(a) || (a[0] < b[0] ? -1 : 1));
+  const row = largest === undefined ? undefined : view.icSb.Availability_Zone.get(largest[0]);
+  if (largest === undefined || row === undefined) return null;
+  return { row, gateways: largest[1].gateways.sort(), ports: largest[1].ports.sort() };
 }
 
 /** A router's ports on a transit switch that another row holds: by these it goes on learning. */
-export const formerPortsOn = fact(
-  (view: View, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
+export const listFormerZonePorts = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
     const bindings = view.icSbIndexes.portByRouterAndSwitch.find(joinKey(router._uuid, transitSwitch));
     return bindings.flatMap((binding) =>
-      binding.availability_zone === view.zone ? [] : (routerPortBehind(view, binding) ?? []),
+      binding.availability_zone === view.zone ? [] : (resolveTransitPort(view, binding) ?? []),
     );
   },
 );
 
 /** Warns if another row holds what is this zone's. */
-export function warnOfFormerZone(view: View, plan: Plan): void {
-  const former = formerZone(view);
+export function warnAboutFormerZone(view: ZoneView, plan: Plan): void {
+  const former = findFormerZone(view);
   if (former !== null) plan.warn(describeFormerZone(view, former));
 }
 
-export function describeFormerZone(view: View, { row, gateways, ports }: FormerZone): Note {
+export function describeFormerZone(view: ZoneView, { row, gateways, ports }: FormerZone): Diagnostic {
   const { name } = view.identity;
-  const held = [...listed("gateway", gateways), ...listed("port", ports)].join(" and ");
-  const fact =
-    `this zone is called ${name} now, and the Availability_Zone row of ${row.name} still holds its ${held}: ` +
+  const owned = [...summarizeNames("gateway", gateways), ...summarizeNames("port", ports)].join(" and ");
+  const summary =
+    `this zone is called ${name} now, and the Availability_Zone row of ${row.name} still holds its ${owned}: ` +
     `they can't be registered again, and what was learned is kept as it is`;
-  const { advice, command } = wayOut(view, row);
+  const { advice, command } = suggestFormerZoneFix(view, row);
   return {
-    reason: FORMER_ZONE,
-    text: `${fact}. ${advice}: ${command.map(quoted).join(" ")}`,
-    fact,
+    reason: FORMER_ZONE_REASON,
+    text: `${summary}. ${advice}: ${command.map(quoteShellWord).join(" ")}`,
+    summary,
     subject: { database: "icSb", table: "Availability_Zone", uuid: row._uuid, name: row.name },
   };
 }
 
 /** What to do about it: when that is right, and the command's words. */
-export function wayOut(
-  view: View,
+export function suggestFormerZoneFix(
+  view: ZoneView,
   row: AvailabilityZone,
 ): { readonly advice: string; readonly command: readonly string[] } {
   const { name } = view.identity;
-  const bearer = view.icSbIndexes.zoneByName.get(name);
-  if (view.zone === null && bearer !== undefined)
+  const nameOwner = view.icSbIndexes.zoneByName.get(name);
+  if (view.zone === null && nameOwner !== undefined)
     return {
       advice:
-        `${name} is another zone's name (Availability_Zone ${bearer._uuid}): this zone takes no part until it has a name of its own, ` +
+        `${name} is another zone's name (Availability_Zone ${nameOwner._uuid}): this zone takes no part until it has a name of its own, ` +
         `its former one for example`,
       command: ["ovn-nbctl", "set", "NB_Global", ".", `name=${row.name}`],
     };
   // A row that holds something can't just be destroyed.
   const emptied =
-    view.zone !== null && view.holdsAnything(view.zone) ? `: delete what belongs to ${name} there, then` : "";
+    view.zone !== null && view.zoneOwnsRows(view.zone) ? `: delete what belongs to ${name} there, then` : "";
   const destroy = view.zone === null ? [] : ["destroy", "Availability_Zone", name, "--"];
   return {
     advice: `If ${row.name} is this zone's former name, give the row the new one${emptied}`,
@@ -113,6 +113,6 @@ export function wayOut(
 }
 
 /** A word of a shell's line. */
-function quoted(word: string): string {
+function quoteShellWord(word: string): string {
   return /^[\w.:=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -1,36 +1,36 @@
 /** Which tunnel addresses another zone's gateway may have here, and how many gateways a zone. */
-import type { Note, RowChange, Subject, View } from "../model/index.ts";
+import type { Diagnostic, RowChange, RowRef, ZoneView } from "../model/index.ts";
 import {
   addressKey,
-  bothRows,
-  fact,
+  getZoneFilter,
+  isColumnChanged,
   isStrict,
   isTrue,
-  touched,
-  zoneFilter,
-  zoneOption,
+  memoizePerPass,
+  oldAndNewRows,
+  zoneOptionRef,
 } from "../model/index.ts";
 import { prefixListMatches } from "../net/filters.ts";
 import type { Address } from "../net/prefix.ts";
-import { isLoopback, isUnicast, parseAddress, unmapped } from "../net/prefix.ts";
+import { isLoopback, isUnicast, parseAddress, unmapIpv4 } from "../net/prefix.ts";
 import type { Plan } from "../planning/index.ts";
 import type { Gateway, Encap as IcEncap } from "../schema/ic-sb.ts";
 import type { Chassis } from "../schema/sb.ts";
-import type { Drop } from "./drops.ts";
-import { warnOfInvalid } from "./drops.ts";
+import type { Rejection } from "./drops.ts";
+import { warnInvalidFilterEntries } from "./drops.ts";
 import { Quota } from "./quotas.ts";
 
-export const ENCAP_FILTER = "ic-encap-filter";
+export const ENCAP_FILTER_OPTION = "ic-encap-filter";
 
 export const GATEWAY_QUOTA = new Quota<Gateway>({
-  what: "gateways",
+  resource: "gateways",
   option: "ic-max-gateways",
-  countOf: (view, zone) => view.icSbIndexes.gatewayByZone.count(zone),
-  rowsOf: (view, zone) => view.icSbIndexes.gatewayByZone.find(zone),
-  knownBy: ["name"],
-  isHere: (view, { name }) => {
+  countRows: (view, zone) => view.icSbIndexes.gatewayByZone.count(zone),
+  listRows: (view, zone) => view.icSbIndexes.gatewayByZone.find(zone),
+  identityColumns: ["name"],
+  isImported: (view, { name }) => {
     const chassis = view.sbIndexes.chassisByName.get(name);
-    return chassis !== undefined && isRemote(chassis);
+    return chassis !== undefined && isRemoteChassis(chassis);
   },
 });
 
@@ -38,7 +38,7 @@ export const GATEWAY_QUOTA = new Quota<Gateway>({
  * Whether a chassis stands for another zone's gateway. One that is a gateway here is not, whatever else it is
  * said to be.
  */
-export function isRemote({ other_config: config }: Pick<Chassis, "other_config">): boolean {
+export function isRemoteChassis({ other_config: config }: Pick<Chassis, "other_config">): boolean {
   return isTrue(config.get("is-remote")) && !isTrue(config.get("is-interconn"));
 }
 
@@ -46,8 +46,13 @@ export function isRemote({ other_config: config }: Pick<Chassis, "other_config">
  * Checks an encap of a remote gateway and reports any problem with its IP. Returns null if allowed. Outside
  * strict mode an invalid or duplicate IP is accepted with a warning, unless SB would reject the row.
  */
-export function dropByTunnelAddress(view: View, plan: Plan, encap: TunnelEnd, subject: Subject): Drop | null {
-  const describe = ({ reason, text, decidedBy }: EncapProblem, outcome: string): Note => ({
+export function checkTunnelAddress(
+  view: ZoneView,
+  plan: Plan,
+  encap: TunnelEndpoint,
+  subject: RowRef,
+): Rejection | null {
+  const describe = ({ reason, text, decidedBy }: EncapProblem, outcome: string): Diagnostic => ({
     reason,
     text: `Gateway ${subject.name} of another zone: tunnel address ${encap.ip} (${encap.type}) ${text}${outcome}`,
     subject,
@@ -60,27 +65,27 @@ export function dropByTunnelAddress(view: View, plan: Plan, encap: TunnelEnd, su
     if (problem !== null) plan.warn(describe(problem, ""));
     return null;
   }
-  const note = describe(rejection, ", it is left out");
-  plan.refuse(note);
-  return note;
+  const diagnostic = describe(rejection, ", it is left out");
+  plan.reject(diagnostic);
+  return diagnostic;
 }
 
 /** A problem with an encap IP. `text` completes the sentence "tunnel address IP (TYPE) ...". */
-type EncapProblem = Pick<Note, "reason" | "text" | "decidedBy">;
+type EncapProblem = Pick<Diagnostic, "reason" | "text" | "decidedBy">;
 
-function findEncapProblem(view: View, encap: TunnelEnd): EncapProblem | null {
+function findEncapProblem(view: ZoneView, encap: TunnelEndpoint): EncapProblem | null {
   const address = parseAddress(encap.ip);
   // Single-host labs run their tunnels over loopback addresses.
   if (address === null || !(isUnicast(address) || (isLoopback(address) && !isStrict(view))))
     return { reason: "encap-ip-invalid", text: "can be no host's" };
-  const owner = ownTunnelEnds(view).get(addressKey(encap.ip));
+  const owner = indexLocalTunnelAddresses(view).get(addressKey(encap.ip));
   if (owner !== undefined)
     return {
       reason: "encap-ip-taken",
       text: `is that of this zone's chassis ${owner.name}`,
       decidedBy: { database: "sb", table: "Chassis", uuid: owner._uuid, name: owner.name },
     };
-  const other = inPlainWords(view, encap);
+  const other = findCanonicalDuplicate(view, encap);
   if (other === undefined) return null;
   return {
     reason: "encap-ip-taken",
@@ -90,19 +95,21 @@ function findEncapProblem(view: View, encap: TunnelEnd): EncapProblem | null {
 }
 
 /** Returns whether a local chassis has the same type and IP, which violates the unique index of SB Encap. */
-function collidesWithLocalEncap(view: View, { type, ip }: TunnelEnd): boolean {
+function collidesWithLocalEncap(view: ZoneView, { type, ip }: TunnelEndpoint): boolean {
   return view.sbIndexes.encapByAddress
     .find(addressKey(ip))
     .filter((encap) => encap.type === type && encap.ip === ip)
-    .some((encap) => view.sbIndexes.chassisByEncap.find(encap._uuid).some((chassis) => !isRemote(chassis)));
+    .some((encap) =>
+      view.sbIndexes.chassisByEncap.find(encap._uuid).some((chassis) => !isRemoteChassis(chassis)),
+    );
 }
 
-function findFilterProblem(view: View, plan: Plan, { ip }: TunnelEnd): EncapProblem | null {
-  if (isInFilter(view, plan, parseAddress(ip))) return null;
+function findFilterProblem(view: ZoneView, plan: Plan, { ip }: TunnelEndpoint): EncapProblem | null {
+  if (passesEncapFilter(view, plan, parseAddress(ip))) return null;
   return {
     reason: "encap-filter",
-    text: `is not in NB_Global.options:${ENCAP_FILTER}`,
-    decidedBy: zoneOption(view, ENCAP_FILTER),
+    text: `is not in NB_Global.options:${ENCAP_FILTER_OPTION}`,
+    decidedBy: zoneOptionRef(view, ENCAP_FILTER_OPTION),
   };
 }
 
@@ -110,34 +117,34 @@ function findFilterProblem(view: View, plan: Plan, { ip }: TunnelEnd): EncapProb
  * Who has a tunnel address as everybody writes it, if this one is written otherwise. The server keeps two
  * gateways from having one address only if both write it alike; here one could take the other's place.
  */
-function inPlainWords(view: View, { type, ip }: TunnelEnd): IcEncap | undefined {
+function findCanonicalDuplicate(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap | undefined {
   const key = addressKey(ip);
-  return key === ip ? undefined : writtenAs(view, { type, ip: key })[0];
+  return key === ip ? undefined : findExactEncaps(view, { type, ip: key })[0];
 }
 
-type TunnelEnd = Pick<IcEncap, "type" | "ip">;
+type TunnelEndpoint = Pick<IcEncap, "type" | "ip">;
 
 /** Who has a tunnel address of the global database, written exactly so. */
-function writtenAs(view: View, { type, ip }: TunnelEnd): IcEncap[] {
+function findExactEncaps(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap[] {
   return [...view.icSbIndexes.encapByAddress.find(addressKey(ip))].filter(
     (encap) => encap.type === type && encap.ip === ip,
   );
 }
 
-function isInFilter(view: View, plan: Plan, address: Address | null): boolean {
-  const filter = zoneFilter(view, ENCAP_FILTER);
-  warnOfInvalid(plan, filter);
+function passesEncapFilter(view: ZoneView, plan: Plan, address: Address | null): boolean {
+  const filter = getZoneFilter(view, ENCAP_FILTER_OPTION);
+  warnInvalidFilterEntries(plan, filter);
   if (!filter.list.exists) return true;
   if (address === null) return false;
-  const plain = unmapped(address);
+  const plain = unmapIpv4(address);
   return prefixListMatches(filter.list, { ...plain, length: plain.family === 4 ? 32 : 128 });
 }
 
 /** The tunnel addresses of this zone's chassis, whatever their type, in canonical text. */
-const ownTunnelEnds = fact((view: View): ReadonlyMap<string, Chassis> => {
+const indexLocalTunnelAddresses = memoizePerPass((view: ZoneView): ReadonlyMap<string, Chassis> => {
   const owners = new Map<string, Chassis>();
   for (const chassis of view.sb.Chassis) {
-    if (isRemote(chassis)) continue;
+    if (isRemoteChassis(chassis)) continue;
     for (const uuid of chassis.encaps) {
       const encap = view.sb.Encap.get(uuid);
       if (encap !== undefined) owners.set(addressKey(encap.ip), chassis);
@@ -147,7 +154,10 @@ const ownTunnelEnds = fact((view: View): ReadonlyMap<string, Chassis> => {
 });
 
 /** The gateways of the global database that have one of these tunnel addresses. */
-export function gatewaysAt(view: View, encaps: readonly Pick<IcEncap, "ip">[]): string[] {
+export function findGatewaysByTunnelAddress(
+  view: ZoneView,
+  encaps: readonly Pick<IcEncap, "ip">[],
+): string[] {
   return encaps.flatMap(({ ip }) =>
     view.icSbIndexes.encapByAddress
       .find(addressKey(ip))
@@ -156,10 +166,10 @@ export function gatewaysAt(view: View, encaps: readonly Pick<IcEncap, "ip">[]): 
 }
 
 /** The gateways about which a chassis decides by its tunnel addresses. */
-export function gatewaysAtChassis(view: View, change: RowChange<Chassis>): string[] {
-  if (!touched(change, "encaps") && !touched(change, "other_config")) return [];
-  const uuids = bothRows(change).flatMap((row) => [...row.encaps]);
-  return gatewaysAt(
+export function findGatewaysAffectedByChassis(view: ZoneView, change: RowChange<Chassis>): string[] {
+  if (!isColumnChanged(change, "encaps") && !isColumnChanged(change, "other_config")) return [];
+  const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);
+  return findGatewaysByTunnelAddress(
     view,
     uuids.flatMap((uuid) => view.sb.Encap.get(uuid) ?? []),
   );
@@ -169,12 +179,17 @@ export function gatewaysAtChassis(view: View, change: RowChange<Chassis>): strin
  * Whether a chassis may be made known with a tunnel address: no two gateways have the same one in the global
  * database, and the server refuses all of a gateway if another zone's has one of its addresses.
  */
-export function isTunnelEndFree(view: View, plan: Plan, { type, ip }: TunnelEnd, chassis: Chassis): boolean {
-  const holder = writtenAs(view, { type, ip })
+export function isTunnelEndpointFree(
+  view: ZoneView,
+  plan: Plan,
+  { type, ip }: TunnelEndpoint,
+  chassis: Chassis,
+): boolean {
+  const holder = findExactEncaps(view, { type, ip })
     .flatMap((encap) => view.icSbIndexes.gatewayByEncap.find(encap._uuid))
-    .find((gateway) => !view.isOurs(gateway));
+    .find((gateway) => !view.isOwnRow(gateway));
   if (holder === undefined) return true;
-  plan.refuse({
+  plan.reject({
     reason: "encap-ip-taken",
     text: `Chassis ${chassis.name}: another zone's gateway ${holder.name} has its tunnel address ${ip} (${type}), it is not made known`,
     subject: { database: "icSb", table: "Gateway", uuid: holder._uuid, name: holder.name },
@@ -184,7 +199,7 @@ export function isTunnelEndFree(view: View, plan: Plan, { type, ip }: TunnelEnd,
 }
 
 /** The chassis that have one of these tunnel addresses. */
-export function chassisAt(view: View, encaps: readonly Pick<IcEncap, "ip">[]): string[] {
+export function findChassisByTunnelAddress(view: ZoneView, encaps: readonly Pick<IcEncap, "ip">[]): string[] {
   return encaps.flatMap(({ ip }) =>
     view.sbIndexes.encapByAddress
       .find(addressKey(ip))
@@ -193,10 +208,10 @@ export function chassisAt(view: View, encaps: readonly Pick<IcEncap, "ip">[]): s
 }
 
 /** The chassis about which a gateway decides by its tunnel addresses. */
-export function chassisAtGateway(view: View, change: RowChange<Gateway>): string[] {
-  if (!touched(change, "encaps") && !touched(change, "availability_zone")) return [];
-  const uuids = bothRows(change).flatMap((row) => [...row.encaps]);
-  return chassisAt(
+export function findChassisAffectedByGateway(view: ZoneView, change: RowChange<Gateway>): string[] {
+  if (!isColumnChanged(change, "encaps") && !isColumnChanged(change, "availability_zone")) return [];
+  const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);
+  return findChassisByTunnelAddress(
     view,
     uuids.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []),
   );

@@ -2,66 +2,73 @@
  * Gateways, both ways: chassis of this zone with is-interconn are made known to the others, and the others'
  * gateways become chassis with is-remote here. A unit is a name, of a chassis, a gateway or both.
  */
-import type { Subject, View } from "../model/index.ts";
-import { bothRows, isTrue, optionChanged, STRICT_OPTION } from "../model/index.ts";
-import type { Plan, Planner } from "../planning/index.ts";
-import { ALL, reconcile, updateRow } from "../planning/index.ts";
+import type { RowRef, ZoneView } from "../model/index.ts";
+import { isOptionChanged, isTrue, oldAndNewRows, STRICT_OPTION } from "../model/index.ts";
+import type { Plan, Reconciler } from "../planning/index.ts";
+import { ALL_KEYS, reconcileRows, updateRow } from "../planning/index.ts";
 import type { Gateway, Encap as IcEncap } from "../schema/ic-sb.ts";
 import type { Chassis, Encap } from "../schema/sb.ts";
-import { describeDrop } from "./drops.ts";
+import { describeRejection } from "./drops.ts";
 import {
-  chassisAt,
-  chassisAtGateway,
-  dropByTunnelAddress,
-  ENCAP_FILTER,
+  checkTunnelAddress,
+  ENCAP_FILTER_OPTION,
+  findChassisAffectedByGateway,
+  findChassisByTunnelAddress,
+  findGatewaysAffectedByChassis,
+  findGatewaysByTunnelAddress,
   GATEWAY_QUOTA,
-  gatewaysAt,
-  gatewaysAtChassis,
-  isRemote,
-  isTunnelEndFree,
+  isRemoteChassis,
+  isTunnelEndpointFree,
 } from "./gateway-guards.ts";
-import { unitLists } from "./quotas.ts";
-import { refuseTheft } from "./theft.ts";
+import { createKeyListMapper } from "./quotas.ts";
+import { reportReclaimedRow } from "./theft.ts";
 
 type AnyEncap = Pick<IcEncap | Encap, "type" | "ip" | "options">;
 
-export const gateways: Planner = {
+export const gatewayReconciler: Reconciler = {
   name: "gateways",
   writes: ["icSb", "sb"],
-  leads: false,
-  feeds: {
+  dependsOnLeader: false,
+  watches: {
     nb: {
       NB_Global: (change) =>
-        [STRICT_OPTION, ENCAP_FILTER, GATEWAY_QUOTA.option].some((key) => optionChanged(change, key))
-          ? ALL
+        [STRICT_OPTION, ENCAP_FILTER_OPTION, GATEWAY_QUOTA.option].some((key) => isOptionChanged(change, key))
+          ? ALL_KEYS
           : [],
     },
     sb: {
       Chassis: (change, view) => [
-        ...names(bothRows(change)),
-        ...gatewaysAtChassis(view, change),
-        ...unitsOfGateways(view, ...bothRows(change).map((chassis) => rivalsOf(view, chassis))),
+        ...listNames(oldAndNewRows(change)),
+        ...findGatewaysAffectedByChassis(view, change),
+        ...keysForGateways(
+          view,
+          ...oldAndNewRows(change).map((chassis) => listQuotaCompetitors(view, chassis)),
+        ),
       ],
       Encap: (change, view) => [
-        ...names(bothRows(change).flatMap((encap) => [...view.sbIndexes.chassisByEncap.find(encap._uuid)])),
-        ...gatewaysAt(view, bothRows(change)),
+        ...listNames(
+          oldAndNewRows(change).flatMap((encap) => [...view.sbIndexes.chassisByEncap.find(encap._uuid)]),
+        ),
+        ...findGatewaysByTunnelAddress(view, oldAndNewRows(change)),
       ],
     },
     icSb: {
       Gateway: (change, view, batch) => [
-        ...names(bothRows(change)),
-        ...unitsOfGateways(view, ...GATEWAY_QUOTA.successors(view, change, batch)),
-        ...chassisAtGateway(view, change),
+        ...listNames(oldAndNewRows(change)),
+        ...keysForGateways(view, ...GATEWAY_QUOTA.findRowsAffectedByChange(view, change, batch)),
+        ...findChassisAffectedByGateway(view, change),
       ],
       Encap: (change, view) => [
-        ...names(bothRows(change).flatMap((encap) => [...view.icSbIndexes.gatewayByEncap.find(encap._uuid)])),
-        ...chassisAt(view, bothRows(change)),
-        ...gatewaysAt(view, bothRows(change)),
+        ...listNames(
+          oldAndNewRows(change).flatMap((encap) => [...view.icSbIndexes.gatewayByEncap.find(encap._uuid)]),
+        ),
+        ...findChassisByTunnelAddress(view, oldAndNewRows(change)),
+        ...findGatewaysByTunnelAddress(view, oldAndNewRows(change)),
       ],
     },
   },
-  *units(view) {
-    yield* names(view.sb.Chassis);
+  *keys(view) {
+    yield* listNames(view.sb.Chassis);
     for (const gateway of view.icSb.Gateway)
       if (!view.sbIndexes.chassisByName.has(gateway.name)) yield gateway.name;
   },
@@ -72,16 +79,16 @@ export const gateways: Planner = {
     if (
       gateway !== undefined &&
       gateway.availability_zone !== view.zone &&
-      !isTakenBack(view, plan, gateway)
+      !shouldReclaim(view, plan, gateway)
     ) {
-      planRemote(view, plan, gateway, chassis);
+      planRemoteChassis(view, plan, gateway, chassis);
       return;
     }
-    if (chassis !== undefined && isRemote(chassis)) {
+    if (chassis !== undefined && isRemoteChassis(chassis)) {
       const why = `gateways: no other zone has a gateway ${name}`;
       plan.delete("sb", "Chassis", chassis, { why });
     }
-    planLocal(view, plan, chassis, gateway);
+    planLocalGateway(view, plan, chassis, gateway);
   },
 };
 
@@ -89,32 +96,37 @@ export const gateways: Planner = {
  * Whether a gateway that somebody else has given to another zone is ours all the same: it was in this run,
  * and its chassis is there.
  */
-function isTakenBack(view: View, plan: Plan, gateway: Gateway): boolean {
+function shouldReclaim(view: ZoneView, plan: Plan, gateway: Gateway): boolean {
   const chassis = view.sbIndexes.chassisByName.get(gateway.name);
-  if (!view.isStolen(gateway) || chassis === undefined || isRemote(chassis)) return false;
+  if (!view.isReassigned(gateway) || chassis === undefined || isRemoteChassis(chassis)) return false;
   if (!isTrue(chassis.other_config.get("is-interconn"))) return false;
-  refuseTheft(view, plan, gatewaySubject(gateway), gateway, `Chassis ${chassis.name} is of this zone`);
+  reportReclaimedRow(view, plan, gatewayRef(gateway), gateway, `Chassis ${chassis.name} is of this zone`);
   return true;
 }
 
 /** The gateways of a zone that asks for too many, among which those come first that have a chassis here. */
-function rivalsOf(view: View, { name }: Chassis): readonly Gateway[] {
+function listQuotaCompetitors(view: ZoneView, { name }: Chassis): readonly Gateway[] {
   const gateway = view.icSbIndexes.gatewayByName.get(name);
-  return gateway === undefined ? [] : GATEWAY_QUOTA.rivals(view, gateway.availability_zone);
+  return gateway === undefined ? [] : GATEWAY_QUOTA.listCompetingRows(view, gateway.availability_zone);
 }
 
-const unitsOfGateways = unitLists((_, gateway: Gateway) => [gateway.name]);
+const keysForGateways = createKeyListMapper((_, gateway: Gateway) => [gateway.name]);
 
-function names(rows: Iterable<{ readonly name: string }>): string[] {
+function listNames(rows: Iterable<{ readonly name: string }>): string[] {
   return Array.from(rows, ({ name }) => name);
 }
 
-function planLocal(view: View, plan: Plan, chassis: Chassis | undefined, gateway: Gateway | undefined): void {
+function planLocalGateway(
+  view: ZoneView,
+  plan: Plan,
+  chassis: Chassis | undefined,
+  gateway: Gateway | undefined,
+): void {
   const wanted =
     chassis !== undefined && isTrue(chassis.other_config.get("is-interconn")) ? chassis : undefined;
   const encaps = (wanted?.encaps ?? []).flatMap((uuid) => view.sb.Encap.get(uuid) ?? []);
   if (wanted !== undefined && encaps.length === 0) {
-    warnNoEncap(plan, chassisSubject(wanted));
+    warnNoEncap(plan, chassisRef(wanted));
     return;
   }
   if (wanted === undefined || view.zone === null) {
@@ -126,26 +138,27 @@ function planLocal(view: View, plan: Plan, chassis: Chassis | undefined, gateway
   }
   const why = `gateways: Chassis ${wanted.name} has is-interconn`;
   const current = (gateway?.encaps ?? []).flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []);
-  const possible = usableEncaps(view, plan, "icSb", encaps, chassisSubject(wanted));
+  const possible = filterSupportedEncaps(view, plan, "icSb", encaps, chassisRef(wanted));
   if (possible.length === 0) return;
   const free = possible.filter(
-    (encap) => current.some((one) => sameEncap(one, encap)) || isTunnelEndFree(view, plan, encap, wanted),
+    (encap) =>
+      current.some((one) => isSameEncap(one, encap)) || isTunnelEndpointFree(view, plan, encap, wanted),
   );
   // With none left there is no gateway: the server's refusal makes an error of that.
   const usable = free.length > 0 ? free : possible;
   const uuids = usable.map((encap) => {
-    const same = current.find((candidate) => sameEncap(candidate, encap));
+    const same = current.find((candidate) => isSameEncap(candidate, encap));
     const columns = { type: encap.type, ip: encap.ip, options: encap.options, gateway_name: wanted.name };
     if (same === undefined) return plan.insert("icSb", "Encap", columns, { why });
     updateRow(view, plan, "icSb", "Encap", same, { columns, why });
     return same._uuid;
   });
-  reconcile(view, plan, {
+  reconcileRows(view, plan, {
     database: "icSb",
     table: "Gateway",
     existing: gateway === undefined ? [] : [gateway],
-    keysOf: () => [""],
-    whyNot: () => why,
+    matchKeys: () => [""],
+    deletionReason: () => why,
     desired: [
       {
         keys: [""],
@@ -161,51 +174,51 @@ function planLocal(view: View, plan: Plan, chassis: Chassis | undefined, gateway
   });
 }
 
-function planRemote(view: View, plan: Plan, gateway: Gateway, chassis: Chassis | undefined): void {
+function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis: Chassis | undefined): void {
   const why = `gateways: ISB Gateway ${gateway.name} of another zone`;
-  if (chassis !== undefined && !isRemote(chassis)) {
+  if (chassis !== undefined && !isRemoteChassis(chassis)) {
     // The row of a former name holds it: that is said of the zone.
     if (view.isOwnGateway(gateway)) return;
     plan.warn({
       reason: "gateway-name-taken",
       text: `Chassis ${chassis.name} is of this zone, and another zone has a gateway of the same name: one of them must be renamed`,
-      subject: chassisSubject(chassis),
-      decidedBy: gatewaySubject(gateway),
+      subject: chassisRef(chassis),
+      decidedBy: gatewayRef(gateway),
     });
     return;
   }
   const encaps = gateway.encaps.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []);
   if (encaps.length === 0) {
-    warnNoEncap(plan, gatewaySubject(gateway));
+    warnNoEncap(plan, gatewayRef(gateway));
     return;
   }
-  const subject = gatewaySubject(gateway);
-  const drop = GATEWAY_QUOTA.drop(view, plan, gateway);
-  if (drop !== null)
-    plan.explain?.({ ...drop, text: `gateway ${gateway.name} of another zone is not used`, subject });
-  const drops = encaps.map((encap) => drop ?? dropByTunnelAddress(view, plan, encap, subject));
-  const allowed = encaps.filter((_, i) => drops[i] === null);
+  const subject = gatewayRef(gateway);
+  const rejection = GATEWAY_QUOTA.check(view, plan, gateway);
+  if (rejection !== null)
+    plan.explain?.({ ...rejection, text: `gateway ${gateway.name} of another zone is not used`, subject });
+  const rejections = encaps.map((encap) => rejection ?? checkTunnelAddress(view, plan, encap, subject));
+  const allowed = encaps.filter((_, i) => rejections[i] === null);
   if (allowed.length === 0) {
-    const reasons = [...new Set(drops.flatMap((one) => one ?? []).map(describeDrop))].join(" and ");
+    const reasons = [...new Set(rejections.flatMap((one) => one ?? []).map(describeRejection))].join(" and ");
     if (chassis !== undefined) plan.delete("sb", "Chassis", chassis, { why: `${why} is ${reasons}` });
     return;
   }
-  const usable = usableEncaps(view, plan, "sb", allowed, subject);
+  const usable = filterSupportedEncaps(view, plan, "sb", allowed, subject);
   if (usable.length === 0) return;
   const current = (chassis?.encaps ?? []).flatMap((uuid) => view.sb.Encap.get(uuid) ?? []);
   const uuids = usable.map((encap) => {
-    const same = current.find((candidate) => sameEncap(candidate, encap));
+    const same = current.find((candidate) => isSameEncap(candidate, encap));
     const columns = { type: encap.type, ip: encap.ip, options: encap.options, chassis_name: gateway.name };
     if (same === undefined) return plan.insert("sb", "Encap", columns, { why });
     updateRow(view, plan, "sb", "Encap", same, { columns, why });
     return same._uuid;
   });
-  reconcile(view, plan, {
+  reconcileRows(view, plan, {
     database: "sb",
     table: "Chassis",
     existing: chassis === undefined ? [] : [chassis],
-    keysOf: () => [""],
-    whyNot: () => why,
+    matchKeys: () => [""],
+    deletionReason: () => why,
     desired: [
       {
         keys: [""],
@@ -217,26 +230,26 @@ function planRemote(view: View, plan: Plan, gateway: Gateway, chassis: Chassis |
   });
 }
 
-function sameEncap(a: AnyEncap, b: AnyEncap): boolean {
+function isSameEncap(a: AnyEncap, b: AnyEncap): boolean {
   return a.type === b.type && a.ip === b.ip;
 }
 
-function usableEncaps<E extends AnyEncap>(
-  view: View,
+function filterSupportedEncaps<E extends AnyEncap>(
+  view: ZoneView,
   plan: Plan,
   database: "icSb" | "sb",
   encaps: E[],
-  subject: Subject,
+  subject: RowRef,
 ): E[] {
   return encaps.filter((encap) => {
-    if (view.allows(database, "Encap", "type", encap.type)) return true;
+    if (view.allowsEnumValue(database, "Encap", "type", encap.type)) return true;
     const text = `${subject.table} ${subject.name}: the server's schema has no encapsulation type ${encap.type}, it is left out`;
     plan.warn({ reason: "encap-type-unknown", text, subject });
     return false;
   });
 }
 
-function warnNoEncap(plan: Plan, subject: Subject): void {
+function warnNoEncap(plan: Plan, subject: RowRef): void {
   plan.warn({
     reason: "no-encap",
     text: `${subject.table} ${subject.name} has no encapsulation and is left out`,
@@ -244,10 +257,10 @@ function warnNoEncap(plan: Plan, subject: Subject): void {
   });
 }
 
-function chassisSubject(chassis: Chassis): Subject {
+function chassisRef(chassis: Chassis): RowRef {
   return { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name };
 }
 
-function gatewaySubject(gateway: Gateway): Subject {
+function gatewayRef(gateway: Gateway): RowRef {
   return { database: "icSb", table: "Gateway", uuid: gateway._uuid, name: gateway.name };
 }

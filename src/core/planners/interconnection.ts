@@ -2,42 +2,45 @@
  * Notes in the zone's own database which interconnection it belongs to: without that a controller can't tell
  * a database that was made anew from one in which everything was deleted. One unit each.
  */
-import type { View } from "../model/index.ts";
-import { HOME, SOUTH } from "../model/index.ts";
-import type { Plan, Planner } from "../planning/index.ts";
-import { ALL, updateRow } from "../planning/index.ts";
+import type { ZoneView } from "../model/index.ts";
+import { IC_NB_UUID_KEY, IC_SB_UUID_KEY } from "../model/index.ts";
+import type { Plan, Reconciler } from "../planning/index.ts";
+import { ALL_KEYS, updateRow } from "../planning/index.ts";
 
-export const northbound: Planner = {
+export const icNbUuidReconciler: Reconciler = {
   name: "interconnection-northbound",
   writes: ["nb"],
-  leads: false,
-  feeds: {
+  dependsOnLeader: false,
+  watches: {
     // Ports tell whether all is there again: before they are known whole, nothing is noted.
-    nb: { NB_Global: () => ALL, Logical_Switch_Port: () => [] },
-    icNb: { IC_NB_Global: () => ALL },
+    nb: { NB_Global: () => ALL_KEYS, Logical_Switch_Port: () => [] },
+    icNb: { IC_NB_Global: () => ALL_KEYS },
   },
-  units: () => [""],
+  keys: () => [""],
   plan(_key, view, plan) {
-    const isFirst = view.nb.NB_Global.first()?.external_ids.has(SOUTH) === false;
-    note(view, plan, { [HOME]: northOf(view), ...(isFirst ? { [SOUTH]: southOf(view) } : {}) });
+    const isFirst = view.nb.NB_Global.first()?.external_ids.has(IC_SB_UUID_KEY) === false;
+    recordUuids(view, plan, {
+      [IC_NB_UUID_KEY]: getIcNbUuid(view),
+      ...(isFirst ? { [IC_SB_UUID_KEY]: getIcSbUuid(view) } : {}),
+    });
   },
 };
 
 /** Planned last, where it is another one than noted: what did not come back has to be gone before. */
-export const southbound: Planner = {
+export const icSbUuidReconciler: Reconciler = {
   name: "interconnection-southbound",
   writes: ["nb"],
-  leads: false,
-  last: true,
-  feeds: { nb: { NB_Global: () => ALL }, icSb: { IC_SB_Global: () => ALL } },
-  units: () => [""],
-  plan: (_key, view, plan) => note(view, plan, { [SOUTH]: southOf(view) }),
+  dependsOnLeader: false,
+  runsLast: true,
+  watches: { nb: { NB_Global: () => ALL_KEYS }, icSb: { IC_SB_Global: () => ALL_KEYS } },
+  keys: () => [""],
+  plan: (_key, view, plan) => recordUuids(view, plan, { [IC_SB_UUID_KEY]: getIcSbUuid(view) }),
 };
 
-const northOf = ({ icNb }: View) => icNb.IC_NB_Global.first()?._uuid;
-const southOf = ({ icSb }: View) => icSb.IC_SB_Global.first()?._uuid;
+const getIcNbUuid = ({ icNb }: ZoneView) => icNb.IC_NB_Global.first()?._uuid;
+const getIcSbUuid = ({ icSb }: ZoneView) => icSb.IC_SB_Global.first()?._uuid;
 
-function note(view: View, plan: Plan, uuids: Readonly<Record<string, string | undefined>>): void {
+function recordUuids(view: ZoneView, plan: Plan, uuids: Readonly<Record<string, string | undefined>>): void {
   const zone = view.nb.NB_Global.first();
   const known = Object.entries(uuids).flatMap(([key, uuid]) => (uuid === undefined ? [] : [[key, uuid]]));
   if (view.zone === null || zone === undefined || known.length === 0) return;

@@ -2,32 +2,32 @@
  * Which service monitors of other zones are run here: whoever can write to the global database can ask for
  * any.
  */
-import type { Note, Subject, View } from "../model/index.ts";
+import type { Diagnostic, RowRef, ZoneView } from "../model/index.ts";
 import {
-  fact,
+  getNumericZoneOption,
   isStrict,
+  memoizePerPass,
   monitorHostKey,
   monitorKey,
   STRICT_OPTION,
-  zoneNumber,
-  zoneOption,
+  zoneOptionRef,
 } from "../model/index.ts";
 import { hostKeys, isMacKey } from "../net/addresses.ts";
 import type { Plan } from "../planning/index.ts";
 import type { ServiceMonitor } from "../schema/ic-sb.ts";
 import type { PortBinding } from "../schema/sb.ts";
-import type { Drop } from "./drops.ts";
-import { warnOfInvalidNumber } from "./drops.ts";
+import type { Rejection } from "./drops.ts";
+import { warnInvalidNumber } from "./drops.ts";
 
-const LEARN = "ic-svc-monitor-learn";
-const DENY = "ic-svc-monitor-deny";
-const MOST = "ic-max-svc-monitors";
+const LEARN_OPTION = "ic-svc-monitor-learn";
+const DENY_OPTION = "ic-svc-monitor-deny";
+const MAX_MONITORS_OPTION = "ic-max-svc-monitors";
 
 /** What a monitor is where the schema has no column for it. */
-export const ONLY_TYPE = "load-balancer";
+export const SUPPORTED_MONITOR_TYPE = "load-balancer";
 
 /** What decides for all monitors at once. */
-export const MONITOR_OPTIONS = [STRICT_OPTION, LEARN, DENY, MOST] as const;
+export const MONITOR_OPTIONS = [STRICT_OPTION, LEARN_OPTION, DENY_OPTION, MAX_MONITORS_OPTION] as const;
 
 /** Service_Monitor.options of ovn-sb(5). */
 const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
@@ -35,51 +35,57 @@ const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
 const ZONE_OPTION = "az-name";
 
 /** What zones ask for, and is run here; for the others it is said why not. */
-export function acceptedMonitors(
-  view: View,
+export function filterAcceptedMonitors(
+  view: ZoneView,
   plan: Plan,
-  asking: readonly ServiceMonitor[],
+  requests: readonly ServiceMonitor[],
 ): ServiceMonitor[] {
-  return asking.filter((monitor) => {
-    const refusal = whyNotWanted(view, monitor) ?? whyUnfit(view, monitor);
-    if (refusal === null) return isWithinLimit(view, plan, monitor);
-    if (refusal.quiet) plan.explain?.(noteOf(monitor, refusal));
-    else plan.refuse(noteOf(monitor, refusal));
+  return requests.filter((monitor) => {
+    const rejection = checkZonePolicy(view, monitor) ?? checkAddresses(view, monitor);
+    if (rejection === null) return isWithinLimit(view, plan, monitor);
+    if (rejection.quiet) plan.explain?.(toDiagnostic(monitor, rejection));
+    else plan.reject(toDiagnostic(monitor, rejection));
     return false;
   });
 }
 
-interface Refusal extends Drop {
+interface MonitorRejection extends Rejection {
   readonly text: string;
   /** Whether it is what the administrator wants, and worth no warning. */
   readonly quiet: boolean;
 }
 
-function whyNotWanted(view: View, { source_availability_zone: zone }: ServiceMonitor): Refusal | null {
+function checkZonePolicy(
+  view: ZoneView,
+  { source_availability_zone: zone }: ServiceMonitor,
+): MonitorRejection | null {
   const { options } = view;
-  if (options.get(LEARN)?.toLowerCase() === "false")
+  if (options.get(LEARN_OPTION)?.toLowerCase() === "false")
     return {
       reason: "monitors-not-learned",
-      text: `NB_Global.options:${LEARN} is false`,
+      text: `NB_Global.options:${LEARN_OPTION} is false`,
       quiet: true,
-      decidedBy: zoneOption(view, LEARN),
+      decidedBy: zoneOptionRef(view, LEARN_OPTION),
     };
-  const denied = options.get(DENY)?.split(",") ?? [];
+  const denied = options.get(DENY_OPTION)?.split(",") ?? [];
   if (denied.some((name) => name.trim() === zone))
     return {
       reason: "monitor-zone-denied",
-      text: `NB_Global.options:${DENY} has ${zone}`,
+      text: `NB_Global.options:${DENY_OPTION} has ${zone}`,
       quiet: true,
-      decidedBy: zoneOption(view, DENY),
+      decidedBy: zoneOptionRef(view, DENY_OPTION),
     };
   return null;
 }
 
 /** Validates the addresses of a monitor in strict mode. A port with unknown addresses accepts any `ip`. */
-function whyUnfit(view: View, { ip, src_ip, logical_port: name }: ServiceMonitor): Refusal | null {
+function checkAddresses(
+  view: ZoneView,
+  { ip, src_ip, logical_port: name }: ServiceMonitor,
+): MonitorRejection | null {
   if (!isStrict(view)) return null;
   const port = view.sbIndexes.portByName.get(name);
-  const addresses = port === undefined ? [] : addressesOf(port);
+  const addresses = port === undefined ? [] : listPortIps(port);
   const target = monitorHostKey(ip);
   if (target === null || (addresses.length > 0 && !addresses.includes(target)))
     return { reason: "monitor-ip-not-of-port", text: `${ip} is no address of ${name}`, quiet: false };
@@ -91,7 +97,7 @@ function whyUnfit(view: View, { ip, src_ip, logical_port: name }: ServiceMonitor
 }
 
 /** IP addresses that a port is known to have. */
-function addressesOf({ mac }: PortBinding): string[] {
+function listPortIps({ mac }: PortBinding): string[] {
   // With "unknown" it may have others, too.
   if (mac.includes("unknown")) return [];
   return hostKeys(mac).filter((key) => !isMacKey(key));
@@ -101,47 +107,51 @@ function addressesOf({ mac }: PortBinding): string[] {
  * Whether what one monitor of a zone is decides about others: it asks for more than it may have, or did
  * before some were gone.
  */
-export function isBeyondLimit(view: View, zone: string, gone: number): boolean {
-  const most = zoneNumber(view, MOST);
-  return most !== null && view.icSbIndexes.monitorBySource.count(zone) + gone > most;
+export function exceedsMonitorLimit(view: ZoneView, zone: string, removedCount: number): boolean {
+  const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
+  return limit !== null && view.icSbIndexes.monitorBySource.count(zone) + removedCount > limit;
 }
 
 /** Whether a monitor that another zone asks for would be run here. */
-export function isAccepted(view: View, monitor: ServiceMonitor): boolean {
-  return monitor.target_availability_zone === view.zoneName && dropByMonitorGuards(view, monitor) === null;
+export function isMonitorAccepted(view: ZoneView, monitor: ServiceMonitor): boolean {
+  return monitor.target_availability_zone === view.zoneName && checkMonitorGuards(view, monitor) === null;
 }
 
 /** Returns the first guard that rejects a monitor requested by another zone, or null. Logs nothing. */
-export function dropByMonitorGuards(view: View, monitor: ServiceMonitor): Drop | null {
-  if (!isSupported(monitor)) return { reason: "monitor-not-supported" };
-  const refusal = whyNotWanted(view, monitor) ?? whyUnfit(view, monitor);
-  if (refusal !== null) return refusal;
-  if (placeBeyond(view, monitor) === null) return null;
-  return { reason: "too-many-monitors", decidedBy: zoneOption(view, MOST) };
+export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rejection | null {
+  if (!isMonitorSupported(monitor)) return { reason: "monitor-not-supported" };
+  const rejection = checkZonePolicy(view, monitor) ?? checkAddresses(view, monitor);
+  if (rejection !== null) return rejection;
+  if (getRankOverLimit(view, monitor) === null) return null;
+  return { reason: "too-many-monitors", decidedBy: zoneOptionRef(view, MAX_MONITORS_OPTION) };
 }
 
 /** The place of a monitor in what its zone asks for, if that is beyond what it may have. */
-function placeBeyond(view: View, monitor: ServiceMonitor): number | null {
-  const most = zoneNumber(view, MOST);
+function getRankOverLimit(view: ZoneView, monitor: ServiceMonitor): number | null {
+  const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   const zone = monitor.source_availability_zone;
-  if (most === null || view.icSbIndexes.monitorBySource.count(zone) <= most) return null;
-  const place = orderedMonitors(view, zone).get(monitorKey(monitor));
+  if (limit === null || view.icSbIndexes.monitorBySource.count(zone) <= limit) return null;
+  const rank = rankMonitors(view, zone).get(monitorKey(monitor));
   // One that can't be run now takes nobody's place.
-  return place === undefined || place < most ? null : place;
+  return rank === undefined || rank < limit ? null : rank;
 }
 
-function isWithinLimit(view: View, plan: Plan, monitor: ServiceMonitor): boolean {
-  warnOfInvalidNumber(view, plan, MOST);
-  const place = placeBeyond(view, monitor);
-  if (place === null) return true;
-  const most = zoneNumber(view, MOST);
+function isWithinLimit(view: ZoneView, plan: Plan, monitor: ServiceMonitor): boolean {
+  warnInvalidNumber(view, plan, MAX_MONITORS_OPTION);
+  const rank = getRankOverLimit(view, monitor);
+  if (rank === null) return true;
+  const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   const zone = monitor.source_availability_zone;
-  const note = noteOf(monitor, { reason: "too-many-monitors", text: `${MOST} is ${most}`, quiet: true });
-  plan.explain?.(note);
-  if (place === most)
+  const diagnostic = toDiagnostic(monitor, {
+    reason: "too-many-monitors",
+    text: `${MAX_MONITORS_OPTION} is ${limit}`,
+    quiet: true,
+  });
+  plan.explain?.(diagnostic);
+  if (rank === limit)
     plan.warn({
-      ...note,
-      text: `zone ${zone} asks for ${orderedMonitors(view, zone).size} service monitors, and NB_Global.options:${MOST} is ${most}: those that came later are left out`,
+      ...diagnostic,
+      text: `zone ${zone} asks for ${rankMonitors(view, zone).size} service monitors, and NB_Global.options:${MAX_MONITORS_OPTION} is ${limit}: those that came later are left out`,
     });
   return false;
 }
@@ -150,38 +160,43 @@ function isWithinLimit(view: View, plan: Plan, monitor: ServiceMonitor): boolean
  * The keys of what a zone asks for and can be run, with their places in the order in which there is room:
  * first what is run already.
  */
-const orderedMonitors = fact((view: View, zone: string): ReadonlyMap<string, number> => {
+const rankMonitors = memoizePerPass((view: ZoneView, zone: string): ReadonlyMap<string, number> => {
   const keys = new Set<string>();
   for (const monitor of view.icSbIndexes.monitorBySource.find(zone)) {
-    const isAsked = monitor.target_availability_zone === view.zoneName;
-    if (isAsked && hasPort(view, monitor) && isSupported(monitor) && whyUnfit(view, monitor) === null)
+    const targetsThisZone = monitor.target_availability_zone === view.zoneName;
+    if (
+      targetsThisZone &&
+      hasPort(view, monitor) &&
+      isMonitorSupported(monitor) &&
+      checkAddresses(view, monitor) === null
+    )
       keys.add(monitorKey(monitor));
   }
   const isRun = (key: string) => view.sbIndexes.monitorByKey.find(key).some((row) => row.ic_learned);
   const [run, fresh] = [[...keys].filter(isRun), [...keys].filter((key) => !isRun(key))];
-  return new Map([...run.sort(), ...fresh.sort()].map((key, place) => [key, place]));
+  return new Map([...run.sort(), ...fresh.sort()].map((key, rank) => [key, rank]));
 });
 
-function hasPort(view: View, { logical_port: name }: ServiceMonitor): boolean {
-  return isUp(view.sbIndexes.portByName.get(name));
+function hasPort(view: ZoneView, { logical_port: name }: ServiceMonitor): boolean {
+  return isPortUp(view.sbIndexes.portByName.get(name));
 }
 
 /** Whether zones can tell each other of such a monitor. */
-export function isSupported(monitor: {
+export function isMonitorSupported(monitor: {
   readonly type: string | null;
   readonly protocol: string | null;
 }): boolean {
   const { type, protocol } = monitor;
-  return (type === null || type === ONLY_TYPE) && protocol !== "icmp";
+  return (type === null || type === SUPPORTED_MONITOR_TYPE) && protocol !== "icmp";
 }
 
-export function isUp(port: PortBinding | undefined): boolean {
+export function isPortUp(port: PortBinding | undefined): boolean {
   return port !== undefined && port.up !== null;
 }
 
 /** Returns the options of a monitor to copy to SB. Strict mode removes unknown options. */
 export function acceptedOptions(
-  view: View,
+  view: ZoneView,
   plan: Plan,
   monitor: ServiceMonitor,
 ): ReadonlyMap<string, string> {
@@ -193,13 +208,13 @@ export function acceptedOptions(
   if (kept.length === options.size) return options;
   const names = [...options].filter((pair) => !isKnown(pair)).map(([name]) => name);
   const text = `its options ${names.join(", ")} are not known, and left out`;
-  plan.refuse(noteOf(monitor, { reason: "monitor-option-unknown", text, quiet: false }));
+  plan.reject(toDiagnostic(monitor, { reason: "monitor-option-unknown", text, quiet: false }));
   return new Map(kept);
 }
 
-function noteOf(monitor: ServiceMonitor, { reason, text }: Refusal): Note {
+function toDiagnostic(monitor: ServiceMonitor, { reason, text }: MonitorRejection): Diagnostic {
   const { logical_port: name, ip, port, source_availability_zone: zone } = monitor;
-  const subject: Subject = { database: "icSb", table: "Service_Monitor", uuid: monitor._uuid, name };
+  const subject: RowRef = { database: "icSb", table: "Service_Monitor", uuid: monitor._uuid, name };
   return {
     reason,
     text: `service monitor of ${name}, ${ip} port ${port}, that zone ${zone} asks for: ${text}`,

@@ -9,28 +9,28 @@
  * looks like their deletion.
  */
 import type { Condition, Uuid } from "ovsdb-client-ts";
-import type { RowChange, RowOf, View } from "../model/index.ts";
+import type { RowChange, RowOf, ZoneView } from "../model/index.ts";
 import {
-  balancersNamedBy,
-  bothRows,
-  fact,
-  isRewired,
+  isColumnChanged,
+  isOptionChanged,
+  isPortLinkChanged,
   isTrue,
-  optionChanged,
-  portGroupOf,
-  touched,
+  listLoadBalancerUuids,
+  memoizePerPass,
+  oldAndNewRows,
+  parsePortGroupSetName,
 } from "../model/index.ts";
-import type { NamedRow, Need, NeedFeeds } from "../planning/index.ts";
+import type { ConditionWatches, MonitorCondition, RowSelector } from "../planning/index.ts";
 import type { LogicalSwitchPort } from "../schema/nb.ts";
 
 /** Rows of a table that have one of some values in a column. */
-function among(column: string, values: Iterable<string>): Condition[] {
+function matchAnyOf(column: string, values: Iterable<string>): Condition[] {
   return [...new Set(values)].sort().map((value) => [column, "==", value]);
 }
 
 /** Who we are decides about rows that belong to zones. */
-const identity: Pick<NeedFeeds, "nb" | "icSb"> = {
-  nb: { NB_Global: (change) => touched(change, "name") },
+const identityWatches: Pick<ConditionWatches, "nb" | "icSb"> = {
+  nb: { NB_Global: (change) => isColumnChanged(change, "name") },
   icSb: { Availability_Zone: () => true },
 };
 
@@ -38,54 +38,55 @@ const identity: Pick<NeedFeeds, "nb" | "icSb"> = {
  * Ports of other zones are most of those on transit switches. All of them are asked for by their type, so
  * that they need no condition once they are made: a server that is given other ones looks at all its rows.
  */
-const remotePorts: NamedRow = { column: "type", value: "remote", port: null };
+const remotePortSelector: RowSelector = { column: "type", value: "remote", port: null };
 
 /** So are those to routers: one that is attached comes together with its switch, and nobody waits for it. */
-const routerPorts: NamedRow = { ...remotePorts, value: "router" };
+const routerPortSelector: RowSelector = { ...remotePortSelector, value: "router" };
 
-const switchPorts: Need = {
+const nbSwitchPortCondition: MonitorCondition = {
   database: "nb",
   table: "Logical_Switch_Port",
   byUuid: true,
-  feeds: {
+  watches: {
     nb: {
-      Logical_Switch_Port: portTouched,
-      Logical_Switch: transitSwitchTouched,
-      ...identity.nb,
+      Logical_Switch_Port: isRelevantPortChange,
+      Logical_Switch: isTransitSwitchChanged,
+      ...identityWatches.nb,
     },
     icSb: {
-      Port_Binding: (change) => touched(change, "logical_port") || touched(change, "availability_zone"),
-      ...identity.icSb,
+      Port_Binding: (change) =>
+        isColumnChanged(change, "logical_port") || isColumnChanged(change, "availability_zone"),
+      ...identityWatches.icSb,
     },
     icNb: {
-      Transit_Switch_Port: (change) => touched(change, "name"),
-      Transit_Router_Port: (change) => touched(change, "name"),
+      Transit_Switch_Port: (change) => isColumnChanged(change, "name"),
+      Transit_Router_Port: (change) => isColumnChanged(change, "name"),
     },
   },
   rows: (view) => [
-    remotePorts,
-    routerPorts,
-    ...ownPorts(view)
+    remotePortSelector,
+    routerPortSelector,
+    ...listLocalTransitPorts(view)
       .filter(({ row }) => row?.type !== "router")
       .map(({ uuid }) => ({ column: "_uuid", value: uuid, port: null })),
     // Ports of these names are in the way, wherever they are.
-    ...namesOfGlobalPorts(view).map((port) => ({ column: "name", value: port, port })),
+    ...listPendingIcPortNames(view).map((port) => ({ column: "name", value: port, port })),
   ],
 };
 
-function transitSwitchTouched(change: RowChange<RowOf<"nb", "Logical_Switch">>): boolean {
-  const isOne = [change.old, change.new].some((row) => row?.other_config.has("interconn-ts"));
-  return isOne && (touched(change, "ports") || touched(change, "other_config"));
+function isTransitSwitchChanged(change: RowChange<RowOf<"nb", "Logical_Switch">>): boolean {
+  const isTransitSwitch = [change.old, change.new].some((row) => row?.other_config.has("interconn-ts"));
+  return isTransitSwitch && (isColumnChanged(change, "ports") || isColumnChanged(change, "other_config"));
 }
 
 /** Ports to routers come and go with each tenant, and few are on transit switches. */
-function portTouched(change: RowChange<LogicalSwitchPort>, view: View): boolean {
+function isRelevantPortChange(change: RowChange<LogicalSwitchPort>, view: ZoneView): boolean {
   const counts = ({ type, _uuid }: LogicalSwitchPort) =>
     type !== "router" || view.nbIndexes.switchByPort.has(_uuid);
-  return isRewired(change) && bothRows(change).some(counts);
+  return isPortLinkChanged(change) && oldAndNewRows(change).some(counts);
 }
 
-interface OwnPort {
+interface LocalTransitPort {
   readonly transitSwitch: string;
   readonly uuid: Uuid;
   /** undefined: it has yet to come. */
@@ -93,12 +94,12 @@ interface OwnPort {
 }
 
 /** The ports of transit switches that are not known to be another zone's. */
-const ownPorts = fact((view: View): readonly OwnPort[] => {
-  const ports: OwnPort[] = [];
+const listLocalTransitPorts = memoizePerPass((view: ZoneView): readonly LocalTransitPort[] => {
+  const ports: LocalTransitPort[] = [];
   const { switchByTransitSwitch } = view.nbIndexes;
   for (const name of switchByTransitSwitch.keys())
-    for (const home of switchByTransitSwitch.find(name))
-      for (const uuid of home.ports) {
+    for (const logicalSwitch of switchByTransitSwitch.find(name))
+      for (const uuid of logicalSwitch.ports) {
         const row = view.nb.Logical_Switch_Port.get(uuid);
         if (row?.type !== "remote") ports.push({ transitSwitch: String(name), uuid, row });
       }
@@ -106,9 +107,11 @@ const ownPorts = fact((view: View): readonly OwnPort[] => {
 });
 
 /** Names that a port which is none of another zone's, and on no transit switch, may have taken. */
-const namesOfGlobalPorts = fact((view: View): readonly string[] => [...portsToBeMade(view)]);
+const listPendingIcPortNames = memoizePerPass((view: ZoneView): readonly string[] => [
+  ...iteratePendingIcPortNames(view),
+]);
 
-function* portsToBeMade(view: View): Generator<string, void, void> {
+function* iteratePendingIcPortNames(view: ZoneView): Generator<string, void, void> {
   const { remotePortByName } = view.nbIndexes;
   for (const { logical_port: name, availability_zone: zone } of view.icSb.Port_Binding)
     if (zone !== view.zone && !remotePortByName.has(name)) yield name;
@@ -120,61 +123,64 @@ function* portsToBeMade(view: View): Generator<string, void, void> {
  * All of them, but later than what others follow from: then this server makes its dump of 100,000 rows while
  * the global one does, which has to be told of which transit switches routes are needed.
  */
-const staticRoutes: Need = {
+const nbStaticRouteCondition: MonitorCondition = {
   database: "nb",
   table: "Logical_Router_Static_Route",
-  feeds: {},
+  watches: {},
   where: () => true,
 };
 
 /** With more, all are read from then on: each new one would have the server compare all with a long list. */
-const MOST_BALANCERS = 500;
+const MAX_LOAD_BALANCER_CLAUSES = 500;
 
-const loadBalancers: Need = {
+const nbLoadBalancerCondition: MonitorCondition = {
   database: "nb",
   table: "Load_Balancer",
   byUuid: true,
-  feeds: {
+  watches: {
     nb: {
-      Logical_Router: (change) => touched(change, "load_balancer") || touched(change, "load_balancer_group"),
-      Load_Balancer_Group: (change) => touched(change, "load_balancer"),
-      ...identity.nb,
+      Logical_Router: (change) =>
+        isColumnChanged(change, "load_balancer") || isColumnChanged(change, "load_balancer_group"),
+      Load_Balancer_Group: (change) => isColumnChanged(change, "load_balancer"),
+      ...identityWatches.nb,
     },
-    icSb: { Port_Binding: routerChanged, ...identity.icSb },
+    icSb: { Port_Binding: isAttachedRouterChanged, ...identityWatches.icSb },
   },
   where: (view) => {
-    if (view.nb.Load_Balancer.size > MOST_BALANCERS) return true;
-    const routers = transitRouterIds(view).flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? []);
-    const uuids = new Set(routers.flatMap((router) => balancersNamedBy(view, router)));
-    return uuids.size > MOST_BALANCERS || among("_uuid", uuids);
+    if (view.nb.Load_Balancer.size > MAX_LOAD_BALANCER_CLAUSES) return true;
+    const routers = listAttachedRouterIds(view).flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? []);
+    const uuids = new Set(routers.flatMap((router) => listLoadBalancerUuids(view, router)));
+    return uuids.size > MAX_LOAD_BALANCER_CLAUSES || matchAnyOf("_uuid", uuids);
   },
 };
 
-function routerChanged(change: RowChange<RowOf<"icSb", "Port_Binding">>, view: View): boolean {
+function isAttachedRouterChanged(change: RowChange<RowOf<"icSb", "Port_Binding">>, view: ZoneView): boolean {
   if (![change.old, change.new].some((row) => row?.availability_zone === view.zone)) return false;
-  return touched(change, "availability_zone") || touched(change, "external_ids");
+  return isColumnChanged(change, "availability_zone") || isColumnChanged(change, "external_ids");
 }
 
 /** This zone's routers that have a port on a transit switch. */
-function transitRouterIds(view: View): string[] {
-  const stolen = [...view.stolen.of(view.zone)].flatMap((uuid) => view.icSb.Port_Binding.get(uuid) ?? []);
-  const bindings = view.zone === null ? [] : [...view.icSbIndexes.portByZone.find(view.zone), ...stolen];
+function listAttachedRouterIds(view: ZoneView): string[] {
+  const reassigned = [...view.reassignedRows.list(view.zone)].flatMap(
+    (uuid) => view.icSb.Port_Binding.get(uuid) ?? [],
+  );
+  const bindings = view.zone === null ? [] : [...view.icSbIndexes.portByZone.find(view.zone), ...reassigned];
   return [...new Set(bindings.flatMap((row) => row.external_ids.get("router-id") ?? []))];
 }
 
-const northAddressSets: Need = {
+const nbAddressSetCondition: MonitorCondition = {
   database: "nb",
   table: "Address_Set",
-  feeds: {
-    nb: { NB_Global: (change) => touched(change, "options") },
-    icSb: { Address_Set: (change) => touched(change, "name") },
+  watches: {
+    nb: { NB_Global: (change) => isColumnChanged(change, "options") },
+    icSb: { Address_Set: (change) => isColumnChanged(change, "name") },
   },
   where: (view) => {
-    if (!view.can("address sets")) return false;
-    const learnt: Condition = ["external_ids", "includes", { "ic-learnt": "true" }];
+    if (!view.supports("address sets")) return false;
+    const learned: Condition = ["external_ids", "includes", { "ic-learnt": "true" }];
     return [
-      learnt,
-      ...among(
+      learned,
+      ...matchAnyOf(
         "name",
         [...view.icSb.Address_Set].map((row) => row.name),
       ),
@@ -183,20 +189,20 @@ const northAddressSets: Need = {
 };
 
 /** Northd makes address sets of them, whose names are theirs with an end to it. */
-const portGroups: Need = {
+const nbPortGroupCondition: MonitorCondition = {
   database: "nb",
   table: "Port_Group",
-  feeds: northAddressSets.feeds,
+  watches: nbAddressSetCondition.watches,
   where: (view) =>
-    among(
+    matchAnyOf(
       "name",
-      namesOfLearnable(view).flatMap((name) => portGroupOf(name) ?? []),
+      listLearnableSetNames(view).flatMap((name) => parsePortGroupSetName(name) ?? []),
     ),
 };
 
 /** Names of address sets that may be learnt from other zones. */
-function namesOfLearnable(view: View): string[] {
-  if (!view.can("address sets") || !isTrue(view.options.get("ic-as-learn"))) return [];
+function listLearnableSetNames(view: ZoneView): string[] {
+  if (!view.supports("address sets") || !isTrue(view.options.get("ic-as-learn"))) return [];
   return [...view.icSb.Address_Set].map((row) => row.name);
 }
 
@@ -204,42 +210,42 @@ function namesOfLearnable(view: View): string[] {
  * Those of other zones' ports are of the same type, once northd has heard of them: before, there is nothing
  * to be done to them.
  */
-const southBindings: Need = {
+const sbPortBindingCondition: MonitorCondition = {
   database: "sb",
   table: "Port_Binding",
-  feeds: {
+  watches: {
     nb: {
-      Logical_Switch_Port: portTouched,
-      Logical_Switch: transitSwitchTouched,
-      ...identity.nb,
+      Logical_Switch_Port: isRelevantPortChange,
+      Logical_Switch: isTransitSwitchChanged,
+      ...identityWatches.nb,
     },
-    sb: { Port_Binding: (change) => optionChanged(change, "peer") },
+    sb: { Port_Binding: (change) => isOptionChanged(change, "peer") },
     icSb: {
       Service_Monitor: () => true,
       Port_Binding: ({ new: now }, view) =>
         now !== null &&
         now.availability_zone !== view.zone &&
         !view.nbIndexes.remotePortByName.has(now.logical_port),
-      ...identity.icSb,
+      ...identityWatches.icSb,
     },
     icNb: {
-      Transit_Switch_Port: (change) => touched(change, "name"),
-      Transit_Router_Port: (change) => touched(change, "name"),
+      Transit_Switch_Port: (change) => isColumnChanged(change, "name"),
+      Transit_Router_Port: (change) => isColumnChanged(change, "name"),
     },
   },
   rows: (view) => [
-    remotePorts,
-    ...ownPorts(view).flatMap(({ row }) =>
-      row === undefined ? [] : bindingsOfPort(view, row.name, row.options.get("router-port")),
+    remotePortSelector,
+    ...listLocalTransitPorts(view).flatMap(({ row }) =>
+      row === undefined ? [] : selectPortBindings(view, row.name, row.options.get("router-port")),
     ),
-    ...Array.from(monitoredHere(view), (port) => binding(port, port)),
+    ...Array.from(listMonitoredPorts(view), (port) => selectBinding(port, port)),
     // What SB has by these names keeps such a port from being made.
     // While NB has not been read, these names include the zone's own ports, and failover needs their peers.
-    ...namesOfGlobalPorts(view).flatMap((port) => bindingsOfPort(view, port)),
+    ...listPendingIcPortNames(view).flatMap((port) => selectPortBindings(view, port)),
   ],
 };
 
-function binding(value: string, port: string): NamedRow {
+function selectBinding(value: string, port: string): RowSelector {
   return { column: "logical_port", value, port };
 }
 
@@ -247,81 +253,88 @@ function binding(value: string, port: string): NamedRow {
  * Names the bindings of a switch port, its peer and the peer's `cr-` port. The peer in SB can differ from
  * `routerPort` in NB until northd has caught up.
  */
-function bindingsOfPort(view: View, name: string, routerPort?: string): NamedRow[] {
+function selectPortBindings(view: ZoneView, name: string, routerPort?: string): RowSelector[] {
   const peers = new Set([routerPort, view.sbIndexes.portByName.get(name)?.options.get("peer")]);
   const names = [...peers].flatMap((peer) => (peer === undefined ? [] : [peer, `cr-${peer}`]));
-  return [name, ...names].map((value) => binding(value, name));
+  return [name, ...names].map((value) => selectBinding(value, name));
 }
 
-function* monitoredHere(view: View): Generator<string, void, void> {
+function* listMonitoredPorts(view: ZoneView): Generator<string, void, void> {
   for (const monitor of view.icSb.Service_Monitor)
     if (monitor.target_availability_zone === view.zoneName) yield monitor.logical_port;
 }
 
-const dynamicRoutes: Need = {
+const sbLearnedRouteCondition: MonitorCondition = {
   database: "sb",
   table: "Learned_Route",
-  feeds: {
-    sb: { Datapath_Binding: (change) => touched(change, "nb_uuid") || touched(change, "external_ids") },
-    nb: { ...identity.nb },
-    icSb: { Port_Binding: routerChanged, ...identity.icSb },
+  watches: {
+    sb: {
+      Datapath_Binding: (change) =>
+        isColumnChanged(change, "nb_uuid") || isColumnChanged(change, "external_ids"),
+    },
+    nb: { ...identityWatches.nb },
+    icSb: { Port_Binding: isAttachedRouterChanged, ...identityWatches.icSb },
   },
   where: (view) => {
-    const datapaths = transitRouterIds(view).flatMap((uuid) => [
+    const datapaths = listAttachedRouterIds(view).flatMap((uuid) => [
       ...view.sbIndexes.datapathByRouter.find(uuid),
     ]);
-    return among(
+    return matchAnyOf(
       "datapath",
       datapaths.map((row) => row._uuid),
     );
   },
 };
 
-const southMonitors: Need = {
+const sbServiceMonitorCondition: MonitorCondition = {
   database: "sb",
   table: "Service_Monitor",
-  feeds: { ...identity, icSb: { Service_Monitor: () => true, ...identity.icSb } },
+  watches: { ...identityWatches, icSb: { Service_Monitor: () => true, ...identityWatches.icSb } },
   where: (view) =>
-    view.can("service monitors")
-      ? [["remote", "==", true], ["ic_learned", "==", true], ...among("logical_port", monitoredHere(view))]
+    view.supports("service monitors")
+      ? [
+          ["remote", "==", true],
+          ["ic_learned", "==", true],
+          ...matchAnyOf("logical_port", listMonitoredPorts(view)),
+        ]
       : false,
 };
 
-const southAddressSets: Need = {
+const sbAddressSetCondition: MonitorCondition = {
   database: "sb",
   table: "Address_Set",
-  feeds: northAddressSets.feeds,
+  watches: nbAddressSetCondition.watches,
   where: (view) => {
-    if (!view.can("address sets")) return false;
+    if (!view.supports("address sets")) return false;
     const advertised = ["true", "True", "TRUE"].map(
       (value): Condition => ["options", "includes", { "ic-adv": value }],
     );
     // Those that other zones have as well may be northd's own.
-    return [...advertised, ...among("name", namesOfLearnable(view))];
+    return [...advertised, ...matchAnyOf("name", listLearnableSetNames(view))];
   },
 };
 
-const globalRoutes: Need = {
+const icRouteCondition: MonitorCondition = {
   database: "icSb",
   table: "Route",
-  inTurn: true,
-  feeds: {
+  needsSyncLock: true,
+  watches: {
     nb: {
-      Logical_Switch: transitSwitchTouched,
-      Logical_Switch_Port: portTouched,
-      ...identity.nb,
+      Logical_Switch: isTransitSwitchChanged,
+      Logical_Switch_Port: isRelevantPortChange,
+      ...identityWatches.nb,
     },
     icSb: {
       Port_Binding: (change, view) =>
         [change.old, change.new].some((row) => row?.availability_zone === view.zone) &&
-        (touched(change, "availability_zone") || touched(change, "transit_switch")),
-      ...identity.icSb,
+        (isColumnChanged(change, "availability_zone") || isColumnChanged(change, "transit_switch")),
+      ...identityWatches.icSb,
     },
   },
   where: (view) =>
-    ourRows(view).length > 0 && [
-      ...among("availability_zone", ourRows(view)),
-      ...among("transit_switch", attachedSwitches(view)),
+    listOwnZoneUuids(view).length > 0 && [
+      ...matchAnyOf("availability_zone", listOwnZoneUuids(view)),
+      ...matchAnyOf("transit_switch", listAttachedSwitchNames(view)),
     ],
 };
 
@@ -329,52 +342,56 @@ const globalRoutes: Need = {
  * Transit switches with a router of this zone: also those where it is about to be made known, for then there
  * is no need to ask again.
  */
-function* attachedSwitches(view: View): Generator<string, void, void> {
+function* listAttachedSwitchNames(view: ZoneView): Generator<string, void, void> {
   if (view.zone === null) return;
   for (const binding of view.icSbIndexes.portByZone.find(view.zone)) yield binding.transit_switch;
-  for (const { transitSwitch, row } of ownPorts(view)) if (row?.type === "router") yield transitSwitch;
+  for (const { transitSwitch, row } of listLocalTransitPorts(view))
+    if (row?.type === "router") yield transitSwitch;
 }
 
 /** Our row in ISB; also when it is about to be taken away, with all that hangs on it. */
-function ourRows(view: View): string[] {
+function listOwnZoneUuids(view: ZoneView): string[] {
   const uuid = view.zone ?? view.identity.retired;
   return uuid === null ? [] : [uuid];
 }
 
-const globalMonitors: Need = {
+const icServiceMonitorCondition: MonitorCondition = {
   database: "icSb",
   table: "Service_Monitor",
-  feeds: identity,
+  watches: identityWatches,
   where: (view) => {
-    const rows = ourRows(view).flatMap((uuid) => view.icSb.Availability_Zone.get(uuid)?.name ?? []);
+    const rows = listOwnZoneUuids(view).flatMap((uuid) => view.icSb.Availability_Zone.get(uuid)?.name ?? []);
     const names = view.zone === null ? rows : [...rows, view.zoneName];
-    return [...among("source_availability_zone", names), ...among("target_availability_zone", names)];
+    return [
+      ...matchAnyOf("source_availability_zone", names),
+      ...matchAnyOf("target_availability_zone", names),
+    ];
   },
 };
 
-const globalAddressSets: Need = {
+const icAddressSetCondition: MonitorCondition = {
   database: "icSb",
   table: "Address_Set",
-  feeds: {
-    ...identity,
-    nb: { NB_Global: (change) => touched(change, "options") || touched(change, "name") },
+  watches: {
+    ...identityWatches,
+    nb: { NB_Global: (change) => isColumnChanged(change, "options") || isColumnChanged(change, "name") },
   },
   where: (view) =>
-    isTrue(view.options.get("ic-as-learn")) ? true : among("availability_zone", ourRows(view)),
+    isTrue(view.options.get("ic-as-learn")) ? true : matchAnyOf("availability_zone", listOwnZoneUuids(view)),
 };
 
 /** All that is not read whole, or not at once, in the order in which one leads to another. */
-export const ROW_NEEDS: readonly Need[] = [
-  staticRoutes,
-  globalRoutes,
-  globalMonitors,
-  globalAddressSets,
-  switchPorts,
-  loadBalancers,
-  northAddressSets,
-  portGroups,
-  southBindings,
-  dynamicRoutes,
-  southMonitors,
-  southAddressSets,
+export const MONITOR_CONDITIONS: readonly MonitorCondition[] = [
+  nbStaticRouteCondition,
+  icRouteCondition,
+  icServiceMonitorCondition,
+  icAddressSetCondition,
+  nbSwitchPortCondition,
+  nbLoadBalancerCondition,
+  nbAddressSetCondition,
+  nbPortGroupCondition,
+  sbPortBindingCondition,
+  sbLearnedRouteCondition,
+  sbServiceMonitorCondition,
+  sbAddressSetCondition,
 ];

@@ -1,44 +1,47 @@
 /**
  * Ordered rules that keep something from being done.
  */
-import { trait } from "../model/index.ts";
-import type { Drop } from "./drops.ts";
+import { memoizeByRow } from "../model/index.ts";
+import type { Rejection } from "./drops.ts";
 
-export interface Rule<C> {
+export interface RejectionRule<C> {
   /** For programs; unique in its list. */
   readonly name: string;
   /** Why something is left out by this rule; null if it passes. */
-  readonly drop: (context: C) => Drop | null;
+  readonly check: (context: C) => Rejection | null;
   /** All reasons, the first one first, where each would have to be mended. */
-  readonly drops?: (context: C) => readonly Drop[];
+  readonly checkAll?: (context: C) => readonly Rejection[];
 }
 
 /** What the first rule says that holds; null if none does. The rules behind it are not looked at. */
-export function firstDrop<C>(rules: readonly Rule<C>[], context: C): Drop | null {
+export function findFirstRejection<C>(rules: readonly RejectionRule<C>[], context: C): Rejection | null {
   for (const rule of rules) {
-    const drop = rule.drop(context);
-    if (drop !== null) return drop;
+    const rejection = rule.check(context);
+    if (rejection !== null) return rejection;
   }
   return null;
 }
 
 /** What a rule says, for who asks why. */
-export interface Ruling {
+export interface RuleEvaluation {
   readonly rule: string;
   /** null: it passes. */
-  readonly drop: Drop | null;
+  readonly rejection: Rejection | null;
 }
 
 /** One for all that pass a rule: there are many. */
-const passing = trait((rule: Pick<Rule<never>, "name">): Ruling => ({ rule: rule.name, drop: null }));
+const getPassingEvaluation = memoizeByRow(
+  (rule: Pick<RejectionRule<never>, "name">): RuleEvaluation => ({ rule: rule.name, rejection: null }),
+);
 
 /** What every rule says, those behind the first that holds too: they are what is next once that is mended. */
-export function judge<C>(rules: readonly Rule<C>[], context: C): Ruling[] {
-  const rulings: Ruling[] = [];
+export function evaluateRules<C>(rules: readonly RejectionRule<C>[], context: C): RuleEvaluation[] {
+  const evaluations: RuleEvaluation[] = [];
   for (const rule of rules) {
-    const all = rule.drops?.(context) ?? [];
-    const drops = all.length === 0 ? [rule.drop(context)] : all;
-    for (const drop of drops) rulings.push(drop === null ? passing(rule) : { rule: rule.name, drop });
+    const all = rule.checkAll?.(context) ?? [];
+    const rejections = all.length === 0 ? [rule.check(context)] : all;
+    for (const rejection of rejections)
+      evaluations.push(rejection === null ? getPassingEvaluation(rule) : { rule: rule.name, rejection });
   }
-  return rulings;
+  return evaluations;
 }

@@ -7,25 +7,25 @@
  */
 import type { Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
-import type { RowChange, View } from "../model/index.ts";
+import type { RowChange, ZoneView } from "../model/index.ts";
 import {
-  bothRows,
-  contendedRouter,
-  doublyClaimed,
+  describeDuplicateClaim,
+  findContendedTransitRouter,
+  findRouterForTransitRouter,
   joinKey,
-  routerOfTransitRouter,
-  routerSubject,
-  routersOf,
+  oldAndNewRows,
+  resolveRouterClaims,
+  routerRef,
   splitKey,
 } from "../model/index.ts";
-import type { Desired, Plan, Planner } from "../planning/index.ts";
+import type { DesiredRow, Plan, Reconciler } from "../planning/index.ts";
 import {
-  datapathKey,
-  inOrder,
-  reconcile,
-  sharingKeys,
-  sharingKeysOf,
-  willBeFree,
+  findDatapathsSharingKeys,
+  findDatapathsSharingKeysByOwner,
+  isKeyPendingRelease,
+  reconcileRows,
+  selectDatapathKey,
+  sortDatapathsByPreference,
 } from "../planning/index.ts";
 import type { TransitRouter } from "../schema/ic-nb.ts";
 import type { DatapathBinding } from "../schema/ic-sb.ts";
@@ -34,28 +34,32 @@ import type { LogicalRouter } from "../schema/nb.ts";
 const ROUTER = "router";
 const DATAPATH = "datapath";
 
-export const transitRouters: Planner = {
+export const transitRouterReconciler: Reconciler = {
   name: "transit-routers",
   writes: ["icSb", "nb"],
-  leads: true,
-  feeds: {
+  dependsOnLeader: true,
+  watches: {
     icNb: {
       Transit_Router: (change, view) => {
         if (change.old?.name === change.new?.name) return [];
-        const own = bothRows(change).flatMap((row) => [
+        const own = oldAndNewRows(change).flatMap((row) => [
           joinKey(ROUTER, row.name),
           joinKey(DATAPATH, row._uuid),
         ]);
-        const datapaths = bothRows(change).flatMap((row) => datapathsOf(view, row._uuid));
-        return [...own, ...datapathsSharingKeys(view, bothRows(change)), ...heirsOf(view, datapaths)];
+        const datapaths = oldAndNewRows(change).flatMap((row) => listRouterDatapaths(view, row._uuid));
+        return [
+          ...own,
+          ...keysSharingTunnelKey(view, oldAndNewRows(change)),
+          ...keysWaitingForTunnelKey(view, datapaths),
+        ];
       },
       Transit_Switch: (change, view) =>
-        change.old?.name === change.new?.name ? [] : datapathsSharingKeys(view, bothRows(change)),
+        change.old?.name === change.new?.name ? [] : keysSharingTunnelKey(view, oldAndNewRows(change)),
     },
-    icSb: { Datapath_Binding: unitsOfChangedDatapath },
+    icSb: { Datapath_Binding: keysForChangedDatapath },
     nb: {
       Logical_Router: (change, view) =>
-        bothRows(change)
+        oldAndNewRows(change)
           .flatMap((row) => row.options.get("interconn-tr") ?? [])
           .flatMap((name) => {
             const router = view.icNbIndexes.transitRouterByName.get(name);
@@ -65,16 +69,16 @@ export const transitRouters: Planner = {
             ];
           }),
       Logical_Router_Port: (change, view) =>
-        contendedRouter(view, change).map((name) => joinKey(ROUTER, name)),
+        findContendedTransitRouter(view, change).map((name) => joinKey(ROUTER, name)),
     },
   },
-  nameOf(key, view) {
+  formatKey(key, view) {
     const [kind, id = ""] = splitKey(key);
     if (kind === ROUTER) return id;
     const router = isUuid(id) ? view.icNb.Transit_Router.get(id) : undefined;
     return `datapath of ${router?.name ?? id}`;
   },
-  *units(view) {
+  *keys(view) {
     for (const row of view.icNb.Transit_Router) {
       yield joinKey(ROUTER, row.name);
       yield joinKey(DATAPATH, row._uuid);
@@ -83,25 +87,25 @@ export const transitRouters: Planner = {
     for (const uuid of view.icSbIndexes.datapathByTransitRouter.keys()) yield joinKey(DATAPATH, String(uuid));
   },
   plan(key, view, plan) {
-    if (view.zone === null || !view.can("transit routers")) return;
+    if (view.zone === null || !view.supports("transit routers")) return;
     const [kind, id = ""] = splitKey(key);
     if (kind === ROUTER) planRouter(view, plan, id);
     else if (view.leader) planDatapath(view, plan, id);
   },
 };
 
-function unitsOfChangedDatapath(change: RowChange<DatapathBinding>, view: View): string[] {
-  const units = sharingKeys(view, bothRows(change)).flatMap(({ type, nb_ic_uuid: uuid }) => {
+function keysForChangedDatapath(change: RowChange<DatapathBinding>, view: ZoneView): string[] {
+  const keys = findDatapathsSharingKeys(view, oldAndNewRows(change)).flatMap(({ type, nb_ic_uuid: uuid }) => {
     if (type !== "transit-router") return [];
     const router = uuid === null ? undefined : view.icNb.Transit_Router.get(uuid);
     const datapath = joinKey(DATAPATH, uuid ?? "");
     return router === undefined ? [datapath] : [datapath, joinKey(ROUTER, router.name)];
   });
-  return [...units, ...heirsOf(view, bothRows(change))];
+  return [...keys, ...keysWaitingForTunnelKey(view, oldAndNewRows(change))];
 }
 
 /** The datapaths of transit routers that may have waited for the key of another one. */
-function heirsOf(view: View, datapaths: readonly DatapathBinding[]): string[] {
+function keysWaitingForTunnelKey(view: ZoneView, datapaths: readonly DatapathBinding[]): string[] {
   const routers = datapaths.flatMap((row) => view.nbIndexes.transitRouterByKey.find(String(row.tunnel_key)));
   return routers.flatMap(({ options }) => {
     const router = view.icNbIndexes.transitRouterByName.get(options.get("interconn-tr") ?? "");
@@ -110,29 +114,32 @@ function heirsOf(view: View, datapaths: readonly DatapathBinding[]): string[] {
 }
 
 /** The datapaths of transit routers whose keys somebody else had, who came or went. */
-function datapathsSharingKeys(view: View, holders: Parameters<typeof sharingKeysOf>[1]): string[] {
-  return sharingKeysOf(view, holders).flatMap(({ type, nb_ic_uuid: uuid }) =>
+function keysSharingTunnelKey(
+  view: ZoneView,
+  holders: Parameters<typeof findDatapathsSharingKeysByOwner>[1],
+): string[] {
+  return findDatapathsSharingKeysByOwner(view, holders).flatMap(({ type, nb_ic_uuid: uuid }) =>
     type === "transit-router" ? [joinKey(DATAPATH, uuid ?? "")] : [],
   );
 }
 
-function datapathsOf(view: View, uuid: Uuid): DatapathBinding[] {
-  return inOrder(view.icSbIndexes.datapathByTransitRouter.find(uuid), () => {
+function listRouterDatapaths(view: ZoneView, uuid: Uuid): DatapathBinding[] {
+  return sortDatapathsByPreference(view.icSbIndexes.datapathByTransitRouter.find(uuid), () => {
     const name = isUuid(uuid) ? view.icNb.Transit_Router.get(uuid)?.name : undefined;
-    return name === undefined ? undefined : routerOfTransitRouter(view, name)?.options;
+    return name === undefined ? undefined : findRouterForTransitRouter(view, name)?.options;
   });
 }
 
-function planDatapath(view: View, plan: Plan, uuid: Uuid): void {
+function planDatapath(view: ZoneView, plan: Plan, uuid: Uuid): void {
   const router = view.icNb.Transit_Router.get(uuid);
-  const existing = datapathsOf(view, uuid);
-  const desired: Desired<"icSb", "Datapath_Binding">[] = [];
+  const existing = listRouterDatapaths(view, uuid);
+  const desired: DesiredRow<"icSb", "Datapath_Binding">[] = [];
   if (router !== undefined) {
     const why = `transit-routers: INB Transit_Router ${router.name}`;
     const [current] = existing;
-    const options = routerOfTransitRouter(view, router.name)?.options;
-    if (current === undefined && willBeFree(view, options)) return;
-    const key = datapathKey(view, plan.tunnelKeys, current, false, options);
+    const options = findRouterForTransitRouter(view, router.name)?.options;
+    if (current === undefined && isKeyPendingRelease(view, options)) return;
+    const key = selectDatapathKey(view, plan.tunnelKeys, current, false, options);
     if (key === null) {
       warnNoKey(plan, router);
       return;
@@ -148,13 +155,13 @@ function planDatapath(view: View, plan: Plan, uuid: Uuid): void {
       why,
     });
   }
-  reconcile(view, plan, {
+  reconcileRows(view, plan, {
     database: "icSb",
     table: "Datapath_Binding",
     existing,
-    keysOf: () => [""],
+    matchKeys: () => [""],
     desired,
-    whyNot: () =>
+    deletionReason: () =>
       router === undefined
         ? `transit-routers: no INB Transit_Router ${uuid}`
         : `transit-routers: ${router.name} has another datapath`,
@@ -162,16 +169,16 @@ function planDatapath(view: View, plan: Plan, uuid: Uuid): void {
   });
 }
 
-function planRouter(view: View, plan: Plan, name: string): void {
+function planRouter(view: ZoneView, plan: Plan, name: string): void {
   const router = view.icNbIndexes.transitRouterByName.get(name);
-  const { chosen, spare, foreign } = routersOf(view, name);
+  const { chosen, redundant, foreign } = resolveRouterClaims(view, name);
   if (router !== undefined && chosen !== undefined)
     for (const row of foreign)
-      plan.warn(doublyClaimed(`interconn-tr=${name}`, routerSubject(row), routerSubject(chosen)));
-  const others = router === undefined ? [...spare, ...foreign] : spare;
-  const desired: Desired<"nb", "Logical_Router">[] = [];
+      plan.warn(describeDuplicateClaim(`interconn-tr=${name}`, routerRef(row), routerRef(chosen)));
+  const others = router === undefined ? [...redundant, ...foreign] : redundant;
+  const desired: DesiredRow<"nb", "Logical_Router">[] = [];
   if (router !== undefined) {
-    const [datapath] = datapathsOf(view, router._uuid);
+    const [datapath] = listRouterDatapaths(view, router._uuid);
     const keys: Record<string, string> = { "interconn-tr": name };
     if (datapath !== undefined) keys["requested-tnl-key"] = String(datapath.tunnel_key);
     desired.push({
@@ -183,15 +190,15 @@ function planRouter(view: View, plan: Plan, name: string): void {
     });
   }
   const existing: readonly LogicalRouter[] = chosen === undefined ? others : [chosen, ...others];
-  reconcile(view, plan, {
+  reconcileRows(view, plan, {
     database: "nb",
     table: "Logical_Router",
     // Somebody may put a port there meanwhile, and then it has to stay.
     verify: router === undefined ? [] : ["ports"],
     existing,
-    keysOf: () => [""],
+    matchKeys: () => [""],
     desired,
-    whyNot: () =>
+    deletionReason: () =>
       router === undefined
         ? `transit-routers: no INB Transit_Router ${name}`
         : `transit-routers: ${name} has another router`,

@@ -3,58 +3,64 @@
  * database, which the leader makes. A unit is a transit switch's name; the empty one stands for datapaths of
  * none.
  */
-import type { View } from "../model/index.ts";
+import type { ZoneView } from "../model/index.ts";
 import {
-  bothRows,
-  contendedSwitch,
-  doublyClaimed,
+  describeDuplicateClaim,
+  findContendedTransitSwitch,
+  findSwitchForTransitSwitch,
+  isOptionChanged,
   isTrue,
-  optionChanged,
-  switchesOf,
-  switchOf,
-  switchSubject,
+  oldAndNewRows,
+  resolveSwitchClaims,
+  switchRef,
 } from "../model/index.ts";
-import type { Desired, Plan, Planner } from "../planning/index.ts";
+import type { DesiredRow, Plan, Reconciler } from "../planning/index.ts";
 import {
-  ALL,
-  datapathKey,
-  datapathsOfSwitch,
-  inOrder,
-  reconcile,
-  sharingKeys,
-  sharingKeysOf,
+  ALL_KEYS,
+  findDatapathsSharingKeys,
+  findDatapathsSharingKeysByOwner,
+  listSwitchDatapaths,
+  reconcileRows,
+  selectDatapathKey,
+  sortDatapathsByPreference,
 } from "../planning/index.ts";
 import type { TransitSwitch } from "../schema/ic-nb.ts";
 import type { DatapathBinding } from "../schema/ic-sb.ts";
 
-export const transitSwitches: Planner = {
+export const transitSwitchReconciler: Reconciler = {
   name: "transit-switches",
   writes: ["icSb", "nb"],
-  leads: true,
-  feeds: {
+  dependsOnLeader: true,
+  watches: {
     icNb: {
-      IC_NB_Global: (change) => (optionChanged(change, "vxlan_mode") ? ALL : []),
+      IC_NB_Global: (change) => (isOptionChanged(change, "vxlan_mode") ? ALL_KEYS : []),
       Transit_Switch: (change, view) => [
-        ...bothRows(change).map((row) => row.name),
-        ...(change.old?.name === change.new?.name ? [] : switchesSharingKeys(view, bothRows(change))),
+        ...oldAndNewRows(change).map((row) => row.name),
+        ...(change.old?.name === change.new?.name
+          ? []
+          : findSwitchesSharingKeys(view, oldAndNewRows(change))),
       ],
       Transit_Router: (change, view) =>
-        change.old === null || change.new === null ? switchesSharingKeys(view, bothRows(change)) : [],
+        change.old === null || change.new === null
+          ? findSwitchesSharingKeys(view, oldAndNewRows(change))
+          : [],
     },
     icSb: {
       Datapath_Binding: (change, view) =>
-        sharingKeys(view, bothRows(change)).map((row) => row.transit_switch),
+        findDatapathsSharingKeys(view, oldAndNewRows(change)).map((row) => row.transit_switch),
       Encap: (change, view) =>
-        bothRows(change).some((encap) => encap.type === "vxlan") && vxlanWanted(view) ? ALL : [],
+        oldAndNewRows(change).some((encap) => encap.type === "vxlan") && isVxlanRequested(view)
+          ? ALL_KEYS
+          : [],
     },
     nb: {
       Logical_Switch: (change) =>
-        bothRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []),
-      Logical_Switch_Port: (change, view) => contendedSwitch(view, change),
+        oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []),
+      Logical_Switch_Port: (change, view) => findContendedTransitSwitch(view, change),
     },
   },
-  nameOf: (name) => (name === "" ? "datapaths of no transit switch" : undefined),
-  *units(view) {
+  formatKey: (name) => (name === "" ? "datapaths of no transit switch" : undefined),
+  *keys(view) {
     for (const row of view.icNb.Transit_Switch) yield row.name;
     for (const name of view.nbIndexes.switchByTransitSwitch.keys()) yield String(name);
     for (const name of view.icSbIndexes.datapathBySwitch.keys()) yield String(name);
@@ -62,26 +68,32 @@ export const transitSwitches: Planner = {
   plan(name, view, plan) {
     if (view.zone === null) return;
     if (name === "") {
-      if (view.leader) planNameless(view, plan);
+      if (view.leader) deleteOrphanDatapaths(view, plan);
       return;
     }
     const transitSwitch = view.icNbIndexes.transitSwitchByName.get(name);
-    const datapaths = inOrder(datapathsOfSwitch(view, name), () => switchOf(view, name)?.other_config);
+    const datapaths = sortDatapathsByPreference(
+      listSwitchDatapaths(view, name),
+      () => findSwitchForTransitSwitch(view, name)?.other_config,
+    );
     if (view.leader) planDatapath(view, plan, name, transitSwitch, datapaths);
     planSwitch(view, plan, name, transitSwitch, datapaths[0]);
   },
 };
 
 /** The transit switches whose keys somebody else had, who came or went. */
-function switchesSharingKeys(view: View, holders: Parameters<typeof sharingKeysOf>[1]): string[] {
-  return sharingKeysOf(view, holders).map((row) => row.transit_switch);
+function findSwitchesSharingKeys(
+  view: ZoneView,
+  holders: Parameters<typeof findDatapathsSharingKeysByOwner>[1],
+): string[] {
+  return findDatapathsSharingKeysByOwner(view, holders).map((row) => row.transit_switch);
 }
 
 /**
  * Datapaths of nothing: a conversion to an older schema and back leaves such rows of what was a transit
  * router's.
  */
-function planNameless(view: View, plan: Plan): void {
+function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
   for (const row of view.icSbIndexes.datapathBySwitch.find("")) {
     if (row.type !== null && row.type !== "transit-switch") continue;
     plan.delete("icSb", "Datapath_Binding", row, {
@@ -91,23 +103,23 @@ function planNameless(view: View, plan: Plan): void {
   }
 }
 
-function vxlanWanted(view: View): boolean {
+function isVxlanRequested(view: ZoneView): boolean {
   return isTrue(view.icNb.IC_NB_Global.first()?.options.get("vxlan_mode"));
 }
 
 function planDatapath(
-  view: View,
+  view: ZoneView,
   plan: Plan,
   name: string,
   transitSwitch: TransitSwitch | undefined,
   datapaths: readonly DatapathBinding[],
 ): void {
   const why = `transit-switches: INB Transit_Switch ${name}`;
-  const desired: Desired<"icSb", "Datapath_Binding">[] = [];
+  const desired: DesiredRow<"icSb", "Datapath_Binding">[] = [];
   if (transitSwitch !== undefined) {
     const [current] = datapaths;
-    const options = switchOf(view, name)?.other_config;
-    const key = datapathKey(view, plan.tunnelKeys, current, view.vxlanMode, options);
+    const options = findSwitchForTransitSwitch(view, name)?.other_config;
+    const key = selectDatapathKey(view, plan.tunnelKeys, current, view.vxlanMode, options);
     if (key === null) {
       warnNoKey(plan, transitSwitch);
       return;
@@ -126,13 +138,13 @@ function planDatapath(
     } as const;
     desired.push({ keys: [""], columns, why });
   }
-  reconcile(view, plan, {
+  reconcileRows(view, plan, {
     database: "icSb",
     table: "Datapath_Binding",
     existing: datapaths,
-    keysOf: () => [""],
+    matchKeys: () => [""],
     desired,
-    whyNot: () =>
+    deletionReason: () =>
       transitSwitch === undefined
         ? `transit-switches: no INB Transit_Switch ${name}`
         : `transit-switches: ${name} has another datapath`,
@@ -150,18 +162,18 @@ function warnNoKey(plan: Plan, transitSwitch: TransitSwitch): void {
 }
 
 function planSwitch(
-  view: View,
+  view: ZoneView,
   plan: Plan,
   name: string,
   transitSwitch: TransitSwitch | undefined,
   datapath: DatapathBinding | undefined,
 ): void {
-  const { chosen, spare, foreign } = switchesOf(view, name);
+  const { chosen, redundant, foreign } = resolveSwitchClaims(view, name);
   if (transitSwitch !== undefined && chosen !== undefined)
     for (const row of foreign)
-      plan.warn(doublyClaimed(`interconn-ts=${name}`, switchSubject(row), switchSubject(chosen)));
-  const others = transitSwitch === undefined ? [...spare, ...foreign] : spare;
-  const desired: Desired<"nb", "Logical_Switch">[] = [];
+      plan.warn(describeDuplicateClaim(`interconn-ts=${name}`, switchRef(row), switchRef(chosen)));
+  const others = transitSwitch === undefined ? [...redundant, ...foreign] : redundant;
+  const desired: DesiredRow<"nb", "Logical_Switch">[] = [];
   if (transitSwitch !== undefined) {
     const keys: Record<string, string> = { "interconn-ts": name };
     if (datapath !== undefined) keys["requested-tnl-key"] = String(datapath.tunnel_key);
@@ -177,15 +189,15 @@ function planSwitch(
       why: `transit-switches: INB Transit_Switch ${name}`,
     });
   }
-  reconcile(view, plan, {
+  reconcileRows(view, plan, {
     database: "nb",
     table: "Logical_Switch",
     // Somebody may put a port there meanwhile, and then it has to stay.
     verify: transitSwitch === undefined ? [] : ["ports"],
     existing: chosen === undefined ? others : [chosen, ...others],
-    keysOf: () => [""],
+    matchKeys: () => [""],
     desired,
-    whyNot: () =>
+    deletionReason: () =>
       transitSwitch === undefined
         ? `transit-switches: no INB Transit_Switch ${name}`
         : `transit-switches: ${name} has another switch`,

@@ -1,123 +1,123 @@
 /** From what planners ask for to a transaction of the client. */
 import type { Datum, DatumInput, OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import type {
-  Columns,
+  ColumnValues,
   DeleteOperation,
-  Holder,
   InsertOperation,
-  Operation,
+  ParentRef,
+  PlannedOperation,
   UpdateOperation,
 } from "./operations.ts";
 import { isPlaceholder } from "./operations.ts";
-import type { UnitOperations } from "./transactions.ts";
+import type { WorkItemOperations } from "./transactions.ts";
 
 /** The lock that the holder of the right to write rows of no AZ has on the global database. */
-export const GLOBAL_LOCK = "ovn_ic_sb";
+export const IC_SB_LOCK = "ovn_ic_sb";
 
 /**
  * Puts the operations of some units into a transaction.
  *
  * What one unit does to a row that another one deletes in the same transaction is left out.
  *
- * @param careful whether it must fail if what is overwritten or deleted is not as it was known
+ * @param verifyRows whether it must fail if what is overwritten or deleted is not as it was known
  */
 export function applyOperations(
   transaction: Transaction<OvsSchema>,
-  parts: readonly UnitOperations[],
-  careful = false,
+  parts: readonly WorkItemOperations[],
+  verifyRows = false,
 ): void {
   const deleted = new Set<Uuid>();
   for (const { operations } of parts) {
     for (const operation of operations)
-      if (operation.kind === "delete" && operation.holder === null) deleted.add(operation.old._uuid);
+      if (operation.kind === "delete" && operation.parent === null) deleted.add(operation.old._uuid);
   }
-  const application = new Application(transaction, deleted, careful);
-  for (const { operations } of parts) application.unit(operations);
-  application.end();
+  const application = new TransactionBuilder(transaction, deleted, verifyRows);
+  for (const { operations } of parts) application.addOperations(operations);
+  application.finish();
 }
 
-interface HeldReferences {
-  readonly holder: Holder;
-  readonly gained: Uuid[];
-  readonly lost: Uuid[];
+interface ReferenceChanges {
+  readonly parent: ParentRef;
+  readonly added: Uuid[];
+  readonly removed: Uuid[];
 }
 
-class Application {
+class TransactionBuilder {
   readonly #transaction: Transaction<OvsSchema>;
   readonly #deleted: ReadonlySet<Uuid>;
-  readonly #careful: boolean;
-  readonly #gone = new Set<Uuid>();
+  readonly #verifyRows: boolean;
+  readonly #deletesAdded = new Set<Uuid>();
   readonly #inserted = new Map<string, Uuid>();
   /**
    * What each column that holds references gets and loses: written together, since there may be thousands for
    * one row.
    */
-  readonly #held = new Map<Uuid, HeldReferences[]>();
+  readonly #referenceChanges = new Map<Uuid, ReferenceChanges[]>();
 
-  constructor(transaction: Transaction<OvsSchema>, deleted: ReadonlySet<Uuid>, careful: boolean) {
+  constructor(transaction: Transaction<OvsSchema>, deleted: ReadonlySet<Uuid>, verifyRows: boolean) {
     this.#transaction = transaction;
     this.#deleted = deleted;
-    this.#careful = careful;
+    this.#verifyRows = verifyRows;
   }
 
   /** Placeholders mean something within one unit only. */
-  unit(operations: readonly Operation[]): void {
+  addOperations(operations: readonly PlannedOperation[]): void {
     this.#inserted.clear();
     for (const operation of operations) this.#apply(operation);
   }
 
   /** To be called once all units are applied. */
-  end(): void {
-    for (const list of this.#held.values()) {
-      for (const { holder, gained, lost } of list) {
-        const { table, uuid, column } = holder;
-        if (lost.length > 0) this.#transaction.mutate(table, uuid, column, "delete", lost);
-        if (gained.length > 0) this.#transaction.mutate(table, uuid, column, "insert", gained);
+  finish(): void {
+    for (const list of this.#referenceChanges.values()) {
+      for (const { parent, added, removed } of list) {
+        const { table, uuid, column } = parent;
+        if (removed.length > 0) this.#transaction.mutate(table, uuid, column, "delete", removed);
+        if (added.length > 0) this.#transaction.mutate(table, uuid, column, "insert", added);
       }
     }
   }
 
-  #referencesOf(holder: Holder): HeldReferences {
-    const known = this.#held.get(holder.uuid) ?? [];
-    const found = known.find((one) => one.holder.column === holder.column);
+  #getReferenceChanges(parent: ParentRef): ReferenceChanges {
+    const known = this.#referenceChanges.get(parent.uuid) ?? [];
+    const found = known.find((one) => one.parent.column === parent.column);
     if (found !== undefined) return found;
-    const references = { holder, gained: [], lost: [] };
-    this.#held.set(holder.uuid, [...known, references]);
+    const references = { holder: parent, gained: [], lost: [] };
+    this.#referenceChanges.set(parent.uuid, [...known, references]);
     return references;
   }
 
-  #apply(operation: Operation): void {
-    if (operation.leader) this.#transaction.assertLock(GLOBAL_LOCK);
+  #apply(operation: PlannedOperation): void {
+    if (operation.leader) this.#transaction.assertLock(IC_SB_LOCK);
     if (operation.kind === "insert") this.#insert(operation);
     else if (operation.kind === "update") this.#update(operation);
     else if (operation.kind === "absent") this.#requireAbsent(operation.table, operation.values);
-    else if (operation.holder === null) this.#delete(operation);
-    else if (!this.#deleted.has(operation.holder.uuid)) {
-      this.#referencesOf(operation.holder).lost.push(operation.old._uuid);
+    else if (operation.parent === null) this.#delete(operation);
+    else if (!this.#deleted.has(operation.parent.uuid)) {
+      this.#getReferenceChanges(operation.parent).removed.push(operation.old._uuid);
     }
   }
 
   #delete({ table, old, verify }: DeleteOperation): void {
     const { _uuid: uuid, ...columns } = old;
-    if (this.#gone.has(uuid)) return;
-    this.#gone.add(uuid);
-    const verified = this.#careful ? Object.keys(columns) : verify;
+    if (this.#deletesAdded.has(uuid)) return;
+    this.#deletesAdded.add(uuid);
+    const verified = this.#verifyRows ? Object.keys(columns) : verify;
     if (verified.length > 0) this.#transaction.verify(table, uuid, verified);
     this.#transaction.delete(table, uuid);
   }
 
   #insert(operation: InsertOperation): void {
-    const { holder } = operation;
-    if (holder !== null && this.#deleted.has(holder.uuid)) return;
+    const { parent } = operation;
+    if (parent !== null && this.#deleted.has(parent.uuid)) return;
     const uuid = this.#transaction.insert(operation.table, this.#resolveAll(operation.columns));
     this.#inserted.set(operation.uuid, uuid);
-    if (holder !== null) this.#referencesOf(holder).gained.push(uuid);
+    if (parent !== null) this.#getReferenceChanges(parent).added.push(uuid);
   }
 
   #update(operation: UpdateOperation): void {
     const { table, old } = operation;
     if (this.#deleted.has(old._uuid)) return;
-    if (this.#careful)
+    if (this.#verifyRows)
       this.#transaction.verify(table, old._uuid, [
         ...Object.keys(operation.columns),
         ...Object.keys(operation.keys),
@@ -131,7 +131,7 @@ class Application {
     }
   }
 
-  #requireAbsent(table: string, values: Columns): void {
+  #requireAbsent(table: string, values: ColumnValues): void {
     const where = Object.entries(values).map(([column, value]): [string, "==", Datum] => [
       column,
       "==",
@@ -140,7 +140,7 @@ class Application {
     this.#transaction.waitFor(table, where, Object.keys(values), "==", [], { timeout: 0 });
   }
 
-  #resolveAll(columns: Columns): Columns {
+  #resolveAll(columns: ColumnValues): ColumnValues {
     // Only an insert before it in its unit can be referred to.
     if (this.#inserted.size === 0) return columns;
     const resolved: Record<string, DatumInput> = {};

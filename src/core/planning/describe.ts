@@ -5,8 +5,8 @@
 import type { DatumInput } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
 import { SCHEMAS } from "../model/index.ts";
-import type { Columns, Operation, UpdateOperation } from "./operations.ts";
-import { nameOf } from "./operations.ts";
+import type { ColumnValues, PlannedOperation, UpdateOperation } from "./operations.ts";
+import { getRowName } from "./operations.ts";
 import type { PlannedTransaction } from "./transactions.ts";
 
 export type JsonColumn =
@@ -54,7 +54,7 @@ export interface NewRow {
 /** By what stands for their uuids. */
 export type NewRows = ReadonlyMap<string, NewRow>;
 
-const NONE: NewRows = new Map();
+const NO_NEW_ROWS: NewRows = new Map();
 
 /** Counts of rows in one table. */
 export interface RowCounts {
@@ -66,39 +66,39 @@ export interface RowCounts {
 /**
  * Describes what transactions would do, row by row.
  *
- * @param made rows that are there only because of transactions before these
+ * @param newRows rows that are there only because of transactions before these
  */
 export function describeRows(
   transactions: readonly PlannedTransaction[],
-  made: NewRows = NONE,
+  newRows: NewRows = NO_NEW_ROWS,
 ): RowDescription[] {
   return transactions.flatMap(({ database, parts }) =>
-    parts.flatMap(({ operations }) => new Description(database, operations, made).rows),
+    parts.flatMap(({ operations }) => new OperationDescriber(database, operations, newRows).rows),
   );
 }
 
 /** What one unit does to one database. */
-class Description {
+class OperationDescriber {
   readonly #database: DatabaseName;
-  readonly #operations: readonly Operation[];
-  readonly #made: NewRows;
+  readonly #operations: readonly PlannedOperation[];
+  readonly #newRows: NewRows;
   /** By their placeholders. */
   readonly #inserted = new Map<string, NewRow>();
 
-  constructor(database: DatabaseName, operations: readonly Operation[], made: NewRows) {
+  constructor(database: DatabaseName, operations: readonly PlannedOperation[], newRows: NewRows) {
     this.#database = database;
     this.#operations = operations;
-    this.#made = made;
+    this.#newRows = newRows;
     for (const operation of operations)
       if (operation.kind === "insert")
-        this.#inserted.set(operation.uuid, { table: operation.table, name: nameOf(operation.columns) });
+        this.#inserted.set(operation.uuid, { table: operation.table, name: getRowName(operation.columns) });
   }
 
   get rows(): RowDescription[] {
-    return this.#operations.flatMap((operation) => this.#row(operation) ?? []);
+    return this.#operations.flatMap((operation) => this.#describeRow(operation) ?? []);
   }
 
-  #row(operation: Operation): RowDescription | null {
+  #describeRow(operation: PlannedOperation): RowDescription | null {
     const { kind, table, why } = operation;
     const database = SCHEMAS[this.#database].name;
     if (kind === "absent") return null;
@@ -110,39 +110,39 @@ class Description {
         why,
         action: kind,
         uuid: null,
-        name: nameOf(columns),
-        columns: this.#values(columns),
+        name: getRowName(columns),
+        columns: this.#describeValues(columns),
       };
     }
     const { old } = operation;
-    const made = this.#made.get(old._uuid);
+    const newRows = this.#newRows.get(old._uuid);
     return {
       database,
       table,
       why,
       action: kind,
-      uuid: made === undefined ? old._uuid : null,
-      name: nameOf(old),
-      columns: kind === "delete" ? {} : this.#changes(operation),
-      ...(made?.after === undefined ? {} : { after: made.after }),
+      uuid: newRows === undefined ? old._uuid : null,
+      name: getRowName(old),
+      columns: kind === "delete" ? {} : this.#describeChanges(operation),
+      ...(newRows?.after === undefined ? {} : { after: newRows.after }),
     };
   }
 
-  #values(columns: Columns): RowDescription["columns"] {
+  #describeValues(columns: ColumnValues): RowDescription["columns"] {
     return Object.fromEntries(
       Object.entries(columns).map(([column, value]) => [column, this.#newValue(column, value)]),
     );
   }
 
-  #changes({ old, columns, keys }: UpdateOperation): RowDescription["columns"] {
+  #describeChanges({ old, columns, keys }: UpdateOperation): RowDescription["columns"] {
     const changes: Record<string, ColumnChange> = {};
     for (const [column, value] of Object.entries(columns))
-      changes[column] = { old: this.#json(old[column] ?? null), ...this.#newValue(column, value) };
+      changes[column] = { old: this.#toJson(old[column] ?? null), ...this.#newValue(column, value) };
     for (const [column, pairs] of Object.entries(keys)) {
       const current = old[column];
       for (const [key, value] of Object.entries(pairs)) {
         const before = current instanceof Map ? (current.get(key) ?? null) : null;
-        changes[`${column}:${key}`] = { old: this.#json(before), new: this.#json(value) };
+        changes[`${column}:${key}`] = { old: this.#toJson(before), new: this.#toJson(value) };
       }
     }
     return changes;
@@ -151,21 +151,21 @@ class Description {
   /** Zones that look for a key at the same time find the same one, and one of them gets it. */
   #newValue(column: string, value: DatumInput): ColumnChange {
     const isChosen = this.#database === "icSb" && column === "tunnel_key";
-    return { new: this.#json(value), ...(isChosen ? { choice: "lowest free" } : {}) };
+    return { new: this.#toJson(value), ...(isChosen ? { choice: "lowest free" } : {}) };
   }
 
-  #json(value: DatumInput): JsonColumn {
+  #toJson(value: DatumInput): JsonColumn {
     if (typeof value === "bigint") return value.toString();
-    if (typeof value === "string") return this.#reference(value) ?? value;
+    if (typeof value === "string") return this.#formatReference(value) ?? value;
     if (typeof value !== "object" || value === null) return value;
-    if (Array.isArray(value) || value instanceof Set) return [...value].map((one) => this.#json(one));
+    if (Array.isArray(value) || value instanceof Set) return [...value].map((one) => this.#toJson(one));
     const pairs = value instanceof Map ? [...value] : Object.entries(value);
-    return Object.fromEntries(pairs.map(([key, one]) => [String(key), this.#json(one)]));
+    return Object.fromEntries(pairs.map(([key, one]) => [String(key), this.#toJson(one)]));
   }
 
   /** A row that is not there yet has no uuid that would tell anybody anything. */
-  #reference(text: string): string | undefined {
-    const row = this.#inserted.get(text) ?? this.#made.get(text);
+  #formatReference(text: string): string | undefined {
+    const row = this.#inserted.get(text) ?? this.#newRows.get(text);
     return row && `(new ${row.table} ${row.name})`;
   }
 }

@@ -1,27 +1,34 @@
 /** From changed rows to the units that they concern. */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
-import type { Batch, DatabaseName, RowChange, RowOf, TableOf, View } from "../model/index.ts";
-import type { AnyRow } from "./operations.ts";
-import type { Feed, Planner } from "./planner.ts";
-import { ALL } from "./planner.ts";
+import type {
+  ChangeBatchContext,
+  DatabaseName,
+  RowChange,
+  RowOf,
+  TableOf,
+  ZoneView,
+} from "../model/index.ts";
+import type { UntypedRow } from "./operations.ts";
+import type { Reconciler, Watch } from "./planner.ts";
+import { ALL_KEYS } from "./planner.ts";
 
 /**
- * The keys of a planner's units that some changes of a database concern, some of them more than once; `ALL`
+ * The keys of a planner's units that some changes of a database concern, some of them more than once; `ALL_KEYS`
  * for every unit. What is in lists is gone through only when the caller does.
  */
-export function fedUnits<S extends OvsSchema>(
-  planner: Planner,
-  view: View,
+export function collectAffectedKeys<S extends OvsSchema>(
+  reconciler: Reconciler,
+  view: ZoneView,
   batch: ChangeBatch<S>,
-): Iterable<string> | typeof ALL {
+): Iterable<string> | typeof ALL_KEYS {
   const keys = new Set<string>();
   const lists = new Set<Iterable<string>>();
-  for (const [table, feed] of Object.entries(planner.feeds[batch.database] ?? {})) {
-    for (const change of batch.of(table)) {
+  for (const [table, watch] of Object.entries(reconciler.watches[batch.database] ?? {})) {
+    for (const change of batch.getChanges(table)) {
       // The changes of a table are of rows of that table, which is what its feed takes.
-      const fed = (feed as Feed<unknown>)(change, view, batch);
-      if (fed === ALL) return ALL;
-      for (const one of fed) {
+      const affected = (watch as Watch<unknown>)(change, view, batch);
+      if (affected === ALL_KEYS) return ALL_KEYS;
+      for (const one of affected) {
         if (typeof one === "string") keys.add(one);
         else lists.add(one);
       }
@@ -29,19 +36,19 @@ export function fedUnits<S extends OvsSchema>(
   }
   // Servers tell rows in no order. In that of their keys, the routes of one transaction are for a few routers
   // instead of hundreds, each of which is a row that the server writes and tells of.
-  return inTurn([planner.independent === true ? [...keys].sort() : keys, ...lists]);
+  return concatIterables([reconciler.independent === true ? [...keys].sort() : keys, ...lists]);
 }
 
-function* inTurn(lists: readonly Iterable<string>[]): Generator<string, void, void> {
+function* concatIterables(lists: readonly Iterable<string>[]): Generator<string, void, void> {
   for (const list of lists) yield* list;
 }
 
 /** The changes of one batch, by table, to be asked for single rows. */
-export class ChangeBatch<S extends OvsSchema> implements Batch {
+export class ChangeBatch<S extends OvsSchema> implements ChangeBatchContext {
   readonly database: DatabaseName;
   readonly #changes: ChangeSet<S>;
   readonly #tables = new Map<string, RowChange<unknown>[]>();
-  #rows: Map<string, AnyRow | undefined> | null = null;
+  #rows: Map<string, UntypedRow | undefined> | null = null;
 
   constructor(database: DatabaseName, changes: ChangeSet<S>) {
     this.database = database;
@@ -58,11 +65,11 @@ export class ChangeBatch<S extends OvsSchema> implements Batch {
   }
 
   /** The changes of a table's rows. */
-  of(table: string): readonly RowChange<unknown>[] {
+  getChanges(table: string): readonly RowChange<unknown>[] {
     return this.#tables.get(table) ?? [];
   }
 
-  before<D extends DatabaseName, T extends TableOf<D>>(
+  getOldRow<D extends DatabaseName, T extends TableOf<D>>(
     database: D,
     _table: T,
     uuid: string,
@@ -72,9 +79,9 @@ export class ChangeBatch<S extends OvsSchema> implements Batch {
     return this.#index().get(uuid) as RowOf<D, T> | undefined;
   }
 
-  #index(): Map<string, AnyRow | undefined> {
+  #index(): Map<string, UntypedRow | undefined> {
     this.#rows ??= new Map(
-      this.#changes.map((change) => [change.uuid, (change.old ?? undefined) as AnyRow | undefined]),
+      this.#changes.map((change) => [change.uuid, (change.old ?? undefined) as UntypedRow | undefined]),
     );
     return this.#rows;
   }

@@ -1,24 +1,24 @@
 /** Which rows of a large table planners need: what is said of one table. */
 import type { Where } from "ovsdb-client-ts";
-import type { DatabaseName, RowChange, RowOf, TableKey, TableOf, View } from "../model/index.ts";
+import type { DatabaseName, RowChange, RowOf, TableKey, TableOf, ZoneView } from "../model/index.ts";
 
 /** What is needed of one table. */
-export type Need = NeededTable &
+export type MonitorCondition = MonitoredTable &
   (
-    | { readonly where: (view: View) => Where }
+    | { readonly where: (view: ZoneView) => Where }
     // Where nearly all conditions name single rows: they need no portions, and may stay for a while.
-    | { readonly rows: (view: View) => readonly NamedRow[] }
+    | { readonly rows: (view: ZoneView) => readonly RowSelector[] }
   );
 
 /** The row, as a rule it is one, that has a value in a column. */
-export interface NamedRow {
+export interface RowSelector {
   readonly column: string;
   readonly value: string;
-  /** The one port whose units look at it, and wait for it (`View.awaited`); null: all who read the table. */
+  /** The one port whose units look at it, and wait for it (`ZoneView.awaited`); null: all who read the table. */
   readonly port: string | null;
 }
 
-interface NeededTable {
+interface MonitoredTable {
   readonly database: DatabaseName;
   readonly table: string;
   /**
@@ -27,28 +27,28 @@ interface NeededTable {
    */
   readonly byUuid?: boolean;
   /** Whether all zones ask the global server for much of it when they start, and should take turns. */
-  readonly inTurn?: boolean;
+  readonly needsSyncLock?: boolean;
   /** Changes after which other rows may be needed. */
-  readonly feeds: NeedFeeds;
+  readonly watches: ConditionWatches;
 }
 
-type NeedFeed<R> = (change: RowChange<R>, view: View) => boolean;
-export type NeedFeeds = {
-  readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: NeedFeed<RowOf<D, T>> };
+type ConditionWatch<R> = (change: RowChange<R>, view: ZoneView) => boolean;
+export type ConditionWatches = {
+  readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: ConditionWatch<RowOf<D, T>> };
 };
 
-export function keyOf(need: Need): TableKey {
-  return `${need.database}.${need.table}`;
+export function getTableKey(condition: MonitorCondition): TableKey {
+  return `${condition.database}.${condition.table}`;
 }
 
 /**
  * The tables of a database that are not read whole, or not at once, and whether rows of them are asked for by
  * their `_uuid`.
  */
-export function conditionedTables(
-  needs: readonly Need[],
+export function listConditionalTables(
+  conditions: readonly MonitorCondition[],
   database: DatabaseName,
 ): ReadonlyMap<string, boolean> {
-  const own = needs.filter((need) => need.database === database);
+  const own = conditions.filter((condition) => condition.database === database);
   return new Map(own.map(({ table, byUuid }) => [table, byUuid === true]));
 }

@@ -1,19 +1,19 @@
 /** Whoever follows what is planned: to tell which unit notes are about, or what planning takes. */
-import type { Unit } from "./transactions.ts";
+import type { WorkItem } from "./transactions.ts";
 
 export interface PlanObserver {
   /** A unit is about to be planned: what was noted of it before is noted anew, if it is still so. */
-  readonly planning?: (unit: Unit) => void;
+  readonly beforePlan?: (item: WorkItem) => void;
   /** It has been planned, or its planner has thrown. */
-  readonly planned?: (unit: Unit) => void;
+  readonly afterPlan?: (item: WorkItem) => void;
 }
 
 /** Plans a unit under the eyes of some. */
-export function observed(observers: readonly PlanObserver[], unit: Unit, plan: () => void): void {
-  for (const { planning } of observers) planning?.(unit);
+export function runWithObservers(observers: readonly PlanObserver[], item: WorkItem, plan: () => void): void {
+  for (const { beforePlan } of observers) beforePlan?.(item);
   try {
     plan();
   } finally {
-    for (const { planned } of observers) planned?.(unit);
+    for (const { afterPlan } of observers) afterPlan?.(item);
   }
 }

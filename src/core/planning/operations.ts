@@ -7,20 +7,20 @@
  */
 import type { DatumInput, OvsSchema, Row, Uuid } from "ovsdb-client-ts";
 
-export type AnyRow = Row<OvsSchema, string>;
-export type Columns = { readonly [column: string]: DatumInput };
+export type UntypedRow = Row<OvsSchema, string>;
+export type ColumnValues = { readonly [column: string]: DatumInput };
 
 /** Keys of map columns to be set, or removed (null). Other keys of these columns belong to somebody else. */
-export type KeyChanges = { readonly [column: string]: { readonly [key: string]: string | null } };
+export type MapKeyChanges = { readonly [column: string]: { readonly [key: string]: string | null } };
 
 /** The set column of a row that holds the only reference to a row of a non-root table. */
-export interface Holder {
+export interface ParentRef {
   readonly table: string;
   readonly uuid: Uuid;
   readonly column: string;
 }
 
-interface Asked {
+interface OperationBase {
   readonly table: string;
   /** Whose wish it is, for people: `learned-routes: ISB Route 10.0.2.0/24 via 169.254.100.2 on ts1`. */
   readonly why: string;
@@ -28,52 +28,52 @@ interface Asked {
   readonly leader: boolean;
 }
 
-export interface InsertOperation extends Asked {
+export interface InsertOperation extends OperationBase {
   readonly kind: "insert";
   readonly uuid: Uuid;
-  readonly columns: Columns;
-  readonly holder: Holder | null;
+  readonly columns: ColumnValues;
+  readonly parent: ParentRef | null;
 }
 
-export interface UpdateOperation extends Asked {
+export interface UpdateOperation extends OperationBase {
   readonly kind: "update";
-  readonly old: AnyRow;
-  readonly columns: Columns;
-  readonly keys: KeyChanges;
+  readonly old: UntypedRow;
+  readonly columns: ColumnValues;
+  readonly keys: MapKeyChanges;
 }
 
-export interface DeleteOperation extends Asked {
+export interface DeleteOperation extends OperationBase {
   readonly kind: "delete";
-  readonly old: AnyRow;
-  readonly holder: Holder | null;
+  readonly old: UntypedRow;
+  readonly parent: ParentRef | null;
   /** Columns that must be as they were for the row to be deleted; else all is planned anew. */
   readonly verify: readonly string[];
 }
 
 /** The transaction fails, to be planned anew, if any row has these values. */
-export interface AbsentOperation extends Asked {
+export interface AbsentOperation extends OperationBase {
   readonly kind: "absent";
-  readonly values: Columns;
+  readonly values: ColumnValues;
 }
 
-export type Operation = InsertOperation | UpdateOperation | DeleteOperation | AbsentOperation;
+export type PlannedOperation = InsertOperation | UpdateOperation | DeleteOperation | AbsentOperation;
 
-const PLACEHOLDER = "\u0000row";
+const PLACEHOLDER_PREFIX = "\u0000row";
 
 /** A placeholder for the uuid of a row to be inserted. */
-export function placeholder<T extends string>(n: number): Uuid<T> {
-  return `${PLACEHOLDER}${n}` as Uuid<T>;
+export function createPlaceholder<T extends string>(n: number): Uuid<T> {
+  return `${PLACEHOLDER_PREFIX}${n}` as Uuid<T>;
 }
 
 /** Whether an atom stands for a row to be inserted. */
 export function isPlaceholder(atom: unknown): atom is Uuid {
-  return typeof atom === "string" && atom.startsWith(PLACEHOLDER);
+  return typeof atom === "string" && atom.startsWith(PLACEHOLDER_PREFIX);
 }
 
 const NAME_COLUMNS = ["name", "logical_port", "ip_prefix", "ip", "transit_switch", "chassis_name"];
 
 /** What people know a row by. */
-export function nameOf(columns: Columns | AnyRow): string {
+export function getRowName(columns: ColumnValues | UntypedRow): string {
   const text = (column: string): string => {
     const value = columns[column];
     return typeof value === "string" ? value : "";

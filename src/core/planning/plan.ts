@@ -3,49 +3,49 @@
  * wants to know, the reason for everything that was left out.
  */
 import type { ColumnSchema, DatumInput, Insert, Uuid } from "ovsdb-client-ts";
-import type { DatabaseName, Note, RowOf, Schemas, TableOf } from "../model/index.ts";
+import type { DatabaseName, Diagnostic, RowOf, Schemas, TableOf } from "../model/index.ts";
 import { DATABASE_NAMES, SCHEMAS } from "../model/index.ts";
-import type { AnyRow, Columns, Holder, KeyChanges, Operation } from "./operations.ts";
-import { isPlaceholder, nameOf, placeholder } from "./operations.ts";
-import type { TunnelKeys } from "./tunnel-keys.ts";
-import { whyImpossible } from "./values.ts";
+import type { ColumnValues, MapKeyChanges, ParentRef, PlannedOperation, UntypedRow } from "./operations.ts";
+import { createPlaceholder, getRowName, isPlaceholder } from "./operations.ts";
+import type { TunnelKeyAllocator } from "./tunnel-keys.ts";
+import { validateColumnValue } from "./values.ts";
 
 export interface PlanOptions {
   /** Called for everything left out; null when nobody asks, and then nothing is computed for it. */
-  readonly explain: ((note: Note) => void) | null;
+  readonly explain: ((diagnostic: Diagnostic) => void) | null;
   /** Called for bad data. The same warning comes again with every pass: whoever shows it limits its rate. */
-  readonly warn: (note: Note) => void;
+  readonly warn: (diagnostic: Diagnostic) => void;
   /**
    * Called for what the rules allow and is most likely a mistake; null when nobody asks. The same comes again
    * whenever the unit is planned.
    */
-  readonly finding: ((note: Note) => void) | null;
-  readonly tunnelKeys: TunnelKeys;
+  readonly finding: ((diagnostic: Diagnostic) => void) | null;
+  readonly tunnelKeys: TunnelKeyAllocator;
   /** What a server's schema says of a column. */
   readonly columnOf: (database: DatabaseName, table: string, column: string) => ColumnSchema | undefined;
 }
 
-type OperationLists = { readonly [D in DatabaseName]: Operation[] };
+type OperationLists = { readonly [D in DatabaseName]: PlannedOperation[] };
 
-export interface Aspects {
+export interface OperationMetadata {
   readonly why: string;
   readonly leader?: boolean;
-  readonly holder?: Holder | null;
+  readonly parent?: ParentRef | null;
   /** Columns that must be as they are now for the row to be deleted. */
   readonly verify?: readonly string[];
 }
 
 export class Plan {
   readonly operations: OperationLists = { nb: [], sb: [], icNb: [], icSb: [] };
-  readonly explain: ((note: Note) => void) | null;
-  readonly warn: (note: Note) => void;
-  readonly finding: ((note: Note) => void) | null;
-  readonly tunnelKeys: TunnelKeys;
+  readonly explain: ((diagnostic: Diagnostic) => void) | null;
+  readonly warn: (diagnostic: Diagnostic) => void;
+  readonly finding: ((diagnostic: Diagnostic) => void) | null;
+  readonly tunnelKeys: TunnelKeyAllocator;
   readonly #columnOf: PlanOptions["columnOf"];
   /** What stands for rows that can't be made. */
-  readonly #impossible = new Set<string>();
+  readonly #invalidPlaceholders = new Set<string>();
   #inserted = 0;
-  #waits = false;
+  #waitsForRows = false;
 
   constructor(options: PlanOptions) {
     this.explain = options.explain;
@@ -56,9 +56,9 @@ export class Plan {
   }
 
   /** Says, and counts, that something is left out which others have asked for. */
-  refuse(note: Note): void {
-    this.warn(note);
-    this.explain?.(note);
+  reject(diagnostic: Diagnostic): void {
+    this.warn(diagnostic);
+    this.explain?.(diagnostic);
   }
 
   get isEmpty(): boolean {
@@ -69,13 +69,13 @@ export class Plan {
    * Asks that the unit is planned when all its planner's tables are known whole, and more rows have come:
    * until then it is left as it is.
    */
-  wait(): void {
-    this.#waits = true;
+  waitForRows(): void {
+    this.#waitsForRows = true;
   }
 
   /** Whether that was asked for. */
-  get waits(): boolean {
-    return this.#waits;
+  get waitsForRows(): boolean {
+    return this.#waitsForRows;
   }
 
   /**
@@ -87,20 +87,20 @@ export class Plan {
     database: D,
     table: T,
     columns: Insert<Schemas[D], T>,
-    aspects: Aspects,
+    metadata: OperationMetadata,
   ): Uuid<T> {
-    const uuid = placeholder<T>(this.#inserted++);
-    if (!this.#isPossible(database, table, columns as Columns, {}, aspects, null)) {
-      this.#impossible.add(uuid);
+    const uuid = createPlaceholder<T>(this.#inserted++);
+    if (!this.#validate(database, table, columns as ColumnValues, {}, metadata, null)) {
+      this.#invalidPlaceholders.add(uuid);
       return uuid;
     }
     this.operations[database].push({
       kind: "insert",
       table,
       uuid,
-      columns: columns as Columns,
-      holder: aspects.holder ?? null,
-      ...asked(aspects),
+      columns: columns as ColumnValues,
+      parent: metadata.parent ?? null,
+      ...toOperationBase(metadata),
     });
     return uuid;
   }
@@ -111,18 +111,18 @@ export class Plan {
     table: T,
     row: RowOf<D, T>,
     columns: Insert<Schemas[D], T>,
-    keys: KeyChanges,
-    aspects: Aspects,
+    keys: MapKeyChanges,
+    metadata: OperationMetadata,
   ): void {
-    const old = row as unknown as AnyRow;
-    if (!this.#isPossible(database, table, columns as Columns, keys, aspects, old)) return;
+    const old = row as unknown as UntypedRow;
+    if (!this.#validate(database, table, columns as ColumnValues, keys, metadata, old)) return;
     this.operations[database].push({
       kind: "update",
       table,
       old,
-      columns: columns as Columns,
+      columns: columns as ColumnValues,
       keys,
-      ...asked(aspects),
+      ...toOperationBase(metadata),
     });
   }
 
@@ -131,16 +131,16 @@ export class Plan {
     database: D,
     table: T,
     row: RowOf<D, T>,
-    aspects: Aspects,
+    metadata: OperationMetadata,
   ): void {
-    const old = row as unknown as AnyRow;
+    const old = row as unknown as UntypedRow;
     this.operations[database].push({
       kind: "delete",
       table,
       old,
-      holder: aspects.holder ?? null,
-      verify: aspects.verify ?? [],
-      ...asked(aspects),
+      parent: metadata.parent ?? null,
+      verify: metadata.verify ?? [],
+      ...toOperationBase(metadata),
     });
   }
 
@@ -149,28 +149,33 @@ export class Plan {
     database: D,
     table: T,
     values: Insert<Schemas[D], T>,
-    aspects: Aspects,
+    metadata: OperationMetadata,
   ): void {
     // Such a row can't be, then, and what should be made instead neither.
-    if (this.#findImpossible(database, table, values as Columns, {}) !== null) return;
-    this.operations[database].push({ kind: "absent", table, values: values as Columns, ...asked(aspects) });
+    if (this.#findInvalidColumn(database, table, values as ColumnValues, {}) !== null) return;
+    this.operations[database].push({
+      kind: "absent",
+      table,
+      values: values as ColumnValues,
+      ...toOperationBase(metadata),
+    });
   }
 
   /** Whether the server's schema allows what is to be written; else it is said. */
-  #isPossible(
+  #validate(
     database: DatabaseName,
     table: string,
-    columns: Columns,
-    keys: KeyChanges,
-    { why }: Aspects,
-    old: AnyRow | null,
+    columns: ColumnValues,
+    keys: MapKeyChanges,
+    { why }: OperationMetadata,
+    old: UntypedRow | null,
   ): boolean {
-    const found = this.#findImpossible(database, table, columns, keys);
+    const found = this.#findInvalidColumn(database, table, columns, keys);
     if (found === null) return true;
     // What it refers to was said already.
     if (found.text === null) return false;
-    const name = nameOf(old ?? columns);
-    this.refuse({
+    const name = getRowName(old ?? columns);
+    this.reject({
       reason: "impossible-value",
       text:
         `${SCHEMAS[database].name} ${table} ${name} is not written (${why}): the server's schema forbids it, ` +
@@ -180,17 +185,18 @@ export class Plan {
     return false;
   }
 
-  #findImpossible(
+  #findInvalidColumn(
     database: DatabaseName,
     table: string,
-    columns: Columns,
-    keys: KeyChanges,
+    columns: ColumnValues,
+    keys: MapKeyChanges,
   ): { readonly column: string; readonly text: string | null } | null {
     for (const column in columns) {
       const value = columns[column] ?? null;
-      if (this.#impossible.size > 0 && this.#refersToImpossible(value)) return { column, text: null };
+      if (this.#invalidPlaceholders.size > 0 && this.#refersToInvalidRow(value))
+        return { column, text: null };
       const schema = this.#columnOf(database, table, column);
-      const text = schema === undefined ? null : whyImpossible(value, schema);
+      const text = schema === undefined ? null : validateColumnValue(value, schema);
       if (text !== null) return { column, text };
     }
     for (const column in keys) {
@@ -199,18 +205,20 @@ export class Plan {
       const set = Object.entries(keys[column] ?? {}).flatMap(([key, value]) =>
         value === null ? [] : [[key, value] as const],
       );
-      const text = set.length === 0 ? null : whyImpossible(new Map(set), schema);
+      const text = set.length === 0 ? null : validateColumnValue(new Map(set), schema);
       if (text !== null) return { column, text };
     }
     return null;
   }
 
-  #refersToImpossible(value: DatumInput): boolean {
-    if (isPlaceholder(value)) return this.#impossible.has(value);
-    return Array.isArray(value) && value.some((atom) => isPlaceholder(atom) && this.#impossible.has(atom));
+  #refersToInvalidRow(value: DatumInput): boolean {
+    if (isPlaceholder(value)) return this.#invalidPlaceholders.has(value);
+    return (
+      Array.isArray(value) && value.some((atom) => isPlaceholder(atom) && this.#invalidPlaceholders.has(atom))
+    );
   }
 }
 
-function asked(aspects: Aspects): { why: string; leader: boolean } {
-  return { why: aspects.why, leader: aspects.leader ?? false };
+function toOperationBase(metadata: OperationMetadata): { why: string; leader: boolean } {
+  return { why: metadata.why, leader: metadata.leader ?? false };
 }

@@ -7,150 +7,159 @@
  */
 import type { Datum, DatumInput, Insert } from "ovsdb-client-ts";
 import { datumEquals, makeMap, makeSet } from "ovsdb-client-ts";
-import type { DatabaseName, RowOf, Schemas, TableOf, View } from "../model/index.ts";
-import { grouped } from "../model/index.ts";
-import type { Columns, Holder, KeyChanges, UpdateOperation } from "./operations.ts";
+import type { DatabaseName, RowOf, Schemas, TableOf, ZoneView } from "../model/index.ts";
+import { groupByKeys } from "../model/index.ts";
+import type { ColumnValues, MapKeyChanges, ParentRef, UpdateOperation } from "./operations.ts";
 import { isPlaceholder } from "./operations.ts";
 import type { Plan } from "./plan.ts";
 
 /** A row that should be. */
-export interface Desired<D extends DatabaseName, T extends TableOf<D>> {
-  /** As many as `keysOf` returns. */
+export interface DesiredRow<D extends DatabaseName, T extends TableOf<D>> {
+  /** As many as `matchKeys` returns. */
   readonly keys: readonly string[];
   /** Columns that belong to the unit whole. */
   readonly columns: Insert<Schemas[D], T>;
   /** Single keys of map columns that belong to the unit. */
-  readonly mapKeys?: KeyChanges;
+  readonly mapKeys?: MapKeyChanges;
   /** Columns that are only set when the row is made. */
   readonly initial?: () => Insert<Schemas[D], T>;
   readonly why: string;
 }
 
-export interface Reconciliation<D extends DatabaseName, T extends TableOf<D>> {
+export interface RowReconciliation<D extends DatabaseName, T extends TableOf<D>> {
   readonly database: D;
   readonly table: T;
-  readonly desired: readonly Desired<D, T>[];
+  readonly desired: readonly DesiredRow<D, T>[];
   /** All rows that the unit owns. */
   readonly existing: Iterable<RowOf<D, T>>;
   /** Fewer of a row that may be paired by the more exact ones only; none of one that has to go. */
-  readonly keysOf: (row: RowOf<D, T>) => readonly string[];
+  readonly matchKeys: (row: RowOf<D, T>) => readonly string[];
   /** Why a row is not wanted any more. */
-  readonly whyNot: (row: RowOf<D, T>) => string;
+  readonly deletionReason: (row: RowOf<D, T>) => string;
   readonly leader?: boolean;
   /** Columns that must be as they are now for a row to be deleted. */
   readonly verify?: readonly string[];
   /** For rows of a non-root table: what holds a new row, and what holds an existing one. */
-  readonly holder?: (row: RowOf<D, T> | null) => Holder | null;
+  readonly parent?: (row: RowOf<D, T> | null) => ParentRef | null;
 }
 
 /** Asks for what makes the rows that the unit owns those that it should have. */
-export function reconcile<D extends DatabaseName, T extends TableOf<D>>(
-  view: View,
+export function reconcileRows<D extends DatabaseName, T extends TableOf<D>>(
+  view: ZoneView,
   plan: Plan,
-  task: Reconciliation<D, T>,
+  task: RowReconciliation<D, T>,
 ): void {
-  const { pairs, missing, left } = pairUp(task);
-  const { database, table, leader = false, holder = () => null, verify = [] } = task;
-  for (const row of left)
-    plan.delete(database, table, row, { why: task.whyNot(row), leader, holder: holder(row), verify });
-  for (const [row, wanted] of pairs) update(view, plan, task, row, wanted);
-  for (const wanted of missing) {
-    const columns = known(view, database, table, Object.assign(withKeys(wanted), wanted.initial?.()));
-    plan.insert(database, table, columns, { why: wanted.why, leader, holder: holder(null) });
+  const { pairs, missing, unmatched } = matchRows(task);
+  const { database, table, leader = false, parent = () => null, verify = [] } = task;
+  for (const row of unmatched)
+    plan.delete(database, table, row, { why: task.deletionReason(row), leader, parent: parent(row), verify });
+  for (const [row, desiredRow] of pairs) updateMatchedRow(view, plan, task, row, desiredRow);
+  for (const desiredRow of missing) {
+    const columns = omitUnknownColumns(
+      view,
+      database,
+      table,
+      Object.assign(mergeMapKeys(desiredRow), desiredRow.initial?.()),
+    );
+    plan.insert(database, table, columns, { why: desiredRow.why, leader, parent: parent(null) });
   }
 }
 
 /** Asks for other values in one row, as far as they differ and the server has such columns. */
 export function updateRow<D extends DatabaseName, T extends TableOf<D>>(
-  view: View,
+  view: ZoneView,
   plan: Plan,
   database: D,
   table: T,
   row: RowOf<D, T>,
-  wanted: Pick<Desired<D, T>, "columns" | "mapKeys" | "why"> & { leader?: boolean },
+  desiredRow: Pick<DesiredRow<D, T>, "columns" | "mapKeys" | "why"> & { leader?: boolean },
 ): void {
-  const columns = changedColumns(row, known(view, database, table, wanted.columns));
-  const keys = changedKeys(row, known(view, database, table, wanted.mapKeys ?? {}));
+  const columns = diffColumns(row, omitUnknownColumns(view, database, table, desiredRow.columns));
+  const keys = diffMapKeys(row, omitUnknownColumns(view, database, table, desiredRow.mapKeys ?? {}));
   if (columns === null && keys === null) return;
-  const aspects = { why: wanted.why, leader: wanted.leader ?? false };
-  plan.update(database, table, row, (columns ?? {}) as Insert<Schemas[D], T>, keys ?? {}, aspects);
+  const metadata = { why: desiredRow.why, leader: desiredRow.leader ?? false };
+  plan.update(database, table, row, (columns ?? {}) as Insert<Schemas[D], T>, keys ?? {}, metadata);
 }
 
 /**
  * Whether a row is as an update has asked for. New rows that it was to refer to have got their uuids since,
  * and are not looked at.
  */
-export function isAsAsked(
+export function isUpdateApplied(
   row: object,
   { columns, keys }: Pick<UpdateOperation, "columns" | "keys">,
 ): boolean {
   const known = Object.entries(columns).filter(
     ([, value]) => !(Array.isArray(value) ? value.some(isPlaceholder) : isPlaceholder(value)),
   );
-  return changedColumns(row, Object.fromEntries(known)) === null && changedKeys(row, keys) === null;
+  return diffColumns(row, Object.fromEntries(known)) === null && diffMapKeys(row, keys) === null;
 }
 
-function update<D extends DatabaseName, T extends TableOf<D>>(
-  view: View,
+function updateMatchedRow<D extends DatabaseName, T extends TableOf<D>>(
+  view: ZoneView,
   plan: Plan,
-  task: Reconciliation<D, T>,
+  task: RowReconciliation<D, T>,
   row: RowOf<D, T>,
-  wanted: Desired<D, T>,
+  desiredRow: DesiredRow<D, T>,
 ): void {
-  updateRow(view, plan, task.database, task.table, row, { ...wanted, leader: task.leader ?? false });
+  updateRow(view, plan, task.database, task.table, row, { ...desiredRow, leader: task.leader ?? false });
 }
 
-interface Pairing<D extends DatabaseName, T extends TableOf<D>> {
-  readonly pairs: readonly (readonly [RowOf<D, T>, Desired<D, T>])[];
-  readonly missing: Iterable<Desired<D, T>>;
-  readonly left: readonly RowOf<D, T>[];
+interface RowMatches<D extends DatabaseName, T extends TableOf<D>> {
+  readonly pairs: readonly (readonly [RowOf<D, T>, DesiredRow<D, T>])[];
+  readonly missing: Iterable<DesiredRow<D, T>>;
+  readonly unmatched: readonly RowOf<D, T>[];
 }
 
-function pairUp<D extends DatabaseName, T extends TableOf<D>>(task: Reconciliation<D, T>): Pairing<D, T> {
-  let left = [...task.existing];
-  const [row] = left;
+function matchRows<D extends DatabaseName, T extends TableOf<D>>(
+  task: RowReconciliation<D, T>,
+): RowMatches<D, T> {
+  let unmatched = [...task.existing];
+  const [row] = unmatched;
   // These are most: a row that is missing, and one that is there.
-  if (row === undefined) return { pairs: [], missing: task.desired, left };
+  if (row === undefined) return { pairs: [], missing: task.desired, unmatched };
   const [only] = task.desired;
-  if (only === undefined) return { pairs: [], missing: [], left };
-  if (left.length === 1 && task.desired.length === 1 && only.keys[0] === task.keysOf(row)[0])
-    return { pairs: [[row, only]], missing: [], left: [] };
+  if (only === undefined) return { pairs: [], missing: [], unmatched };
+  if (unmatched.length === 1 && task.desired.length === 1 && only.keys[0] === task.matchKeys(row)[0])
+    return { pairs: [[row, only]], missing: [], unmatched: [] };
   const missing = new Set(task.desired);
-  const pairs: [RowOf<D, T>, Desired<D, T>][] = [];
-  for (let level = 0; level < only.keys.length && left.length > 0 && missing.size > 0; level++) {
-    const open = grouped(missing, ({ keys }) => [keys[level] ?? ""]);
-    left = left.filter((row) => {
-      const wanted = open.get(task.keysOf(row)[level] ?? "")?.shift();
-      if (wanted === undefined) return true;
-      missing.delete(wanted);
-      pairs.push([row, wanted]);
+  const pairs: [RowOf<D, T>, DesiredRow<D, T>][] = [];
+  for (let level = 0; level < only.keys.length && unmatched.length > 0 && missing.size > 0; level++) {
+    const open = groupByKeys(missing, ({ keys }) => [keys[level] ?? ""]);
+    unmatched = unmatched.filter((row) => {
+      const desiredRow = open.get(task.matchKeys(row)[level] ?? "")?.shift();
+      if (desiredRow === undefined) return true;
+      missing.delete(desiredRow);
+      pairs.push([row, desiredRow]);
       return false;
     });
   }
-  return { pairs, missing, left };
+  return { pairs, missing, unmatched };
 }
 
 /** Leaves out what the server's schema lacks. */
-function known<D extends DatabaseName, T extends TableOf<D>, V extends object>(
-  view: View,
+function omitUnknownColumns<D extends DatabaseName, T extends TableOf<D>, V extends object>(
+  view: ZoneView,
   database: D,
   table: T,
   columns: V,
 ): V {
-  let lacking: Set<string> | null = null;
+  let unknownColumns: Set<string> | null = null;
   for (const column in columns) {
     if (view.has(database, table, column)) continue;
-    lacking ??= new Set();
-    lacking.add(column);
+    unknownColumns ??= new Set();
+    unknownColumns.add(column);
   }
-  if (lacking === null) return columns;
-  const left = Object.entries(columns).filter(([column]) => lacking?.has(column) !== true);
+  if (unknownColumns === null) return columns;
+  const left = Object.entries(columns).filter(([column]) => unknownColumns?.has(column) !== true);
   return Object.fromEntries(left) as V;
 }
 
-function withKeys<D extends DatabaseName, T extends TableOf<D>>(wanted: Desired<D, T>): Columns {
-  const columns: Record<string, DatumInput> = { ...(wanted.columns as Columns) };
-  const { mapKeys = {} } = wanted;
+function mergeMapKeys<D extends DatabaseName, T extends TableOf<D>>(
+  desiredRow: DesiredRow<D, T>,
+): ColumnValues {
+  const columns: Record<string, DatumInput> = { ...(desiredRow.columns as ColumnValues) };
+  const { mapKeys = {} } = desiredRow;
   for (const column in mapKeys) {
     const keys = mapKeys[column] ?? {};
     const map = new Map<string, string>();
@@ -163,25 +172,25 @@ function withKeys<D extends DatabaseName, T extends TableOf<D>>(wanted: Desired<
   return columns;
 }
 
-function changedColumns(row: object, columns: object): Columns | null {
+function diffColumns(row: object, columns: object): ColumnValues | null {
   const current = row as { readonly [column: string]: Datum };
-  const wanted = columns as Columns;
+  const desiredRow = columns as ColumnValues;
   let changed: Record<string, DatumInput> | null = null;
-  for (const column in wanted) {
-    const value = wanted[column] ?? null;
-    if (datumEquals(current[column] ?? null, canonical(value, current[column]))) continue;
+  for (const column in desiredRow) {
+    const value = desiredRow[column] ?? null;
+    if (datumEquals(current[column] ?? null, toDatum(value, current[column]))) continue;
     changed ??= {};
     changed[column] = value;
   }
   return changed;
 }
 
-function changedKeys(row: object, wanted: KeyChanges): KeyChanges | null {
+function diffMapKeys(row: object, desiredRow: MapKeyChanges): MapKeyChanges | null {
   let changes: Record<string, Record<string, string | null>> | null = null;
-  for (const column in wanted) {
+  for (const column in desiredRow) {
     const current = (row as { readonly [column: string]: unknown })[column];
     if (!(current instanceof Map)) continue;
-    const keys = wanted[column] ?? {};
+    const keys = desiredRow[column] ?? {};
     for (const key in keys) {
       const value = keys[key] ?? null;
       if ((current.get(key) ?? null) === value) continue;
@@ -193,7 +202,7 @@ function changedKeys(row: object, wanted: KeyChanges): KeyChanges | null {
 }
 
 /** What planners hand in, in the form that rows have. */
-function canonical(value: DatumInput, like: Datum | undefined): Datum {
+function toDatum(value: DatumInput, like: Datum | undefined): Datum {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value) || value instanceof Set) return makeSet(value);
   if (value instanceof Map) return makeMap(value);

@@ -6,79 +6,84 @@
  * One allocator lives for one round of planning: it knows the keys that the databases hold, and those it gave
  * away in this round.
  */
-import type { View } from "../model/index.ts";
-import { sortedByKey } from "../model/index.ts";
+import type { ZoneView } from "../model/index.ts";
+import { sortByTunnelKey } from "../model/index.ts";
 import type { DatapathBinding } from "../schema/ic-sb.ts";
-import type { Operation } from "./operations.ts";
+import type { PlannedOperation } from "./operations.ts";
 
-interface Range {
+interface KeyRange {
   readonly min: number;
   readonly max: number;
   /** Where the search begins; what lies below is the last resort. */
   readonly start: number;
 }
 
-const DATAPATHS: Range = { min: 16711681, max: 16777215, start: 16711682 };
-const DATAPATHS_VXLAN: Range = { min: 1024, max: 4095, start: 1025 };
-const PORTS: Range = { min: 1, max: 32767, start: 1 };
+const DATAPATH_KEY_RANGE: KeyRange = { min: 16711681, max: 16777215, start: 16711682 };
+const VXLAN_DATAPATH_KEY_RANGE: KeyRange = { min: 1024, max: 4095, start: 1025 };
+const PORT_KEY_RANGE: KeyRange = { min: 1, max: 32767, start: 1 };
 
 /** The option with the key that a switch, router or port has in this zone. */
-const IN_USE = "requested-tnl-key";
+const REQUESTED_KEY_OPTION = "requested-tnl-key";
 
 /** What a switch, router or port has as its options in this zone, if it is there. */
-type Options = ReadonlyMap<string, string> | undefined;
+type RowOptions = ReadonlyMap<string, string> | undefined;
 
-export class TunnelKeys {
-  readonly #view: View;
-  readonly #given = new Map<string, Set<number>>();
-  readonly #from = new Map<string, number>();
-  #shortages = 0;
+export class TunnelKeyAllocator {
+  readonly #view: ZoneView;
+  readonly #allocated = new Map<string, Set<number>>();
+  readonly #nextKey = new Map<string, number>();
+  #failedAllocations = 0;
 
-  constructor(view: View) {
+  constructor(view: ZoneView) {
     this.#view = view;
   }
 
   /** A free key for a transit switch's datapath; null when all are in use. */
-  datapath(vxlanMode: boolean, options: Options): number | null {
-    const range = vxlanMode ? DATAPATHS_VXLAN : DATAPATHS;
+  allocateDatapathKey(vxlanMode: boolean, options: RowOptions): number | null {
+    const range = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
     const used = (key: number) => this.#view.icSbIndexes.datapathByKey.has(key);
     return this.#allocate(`datapath ${range.min}`, range, used, options);
   }
 
   /** A free key for a port on a transit switch, whichever zone's; null when all are in use. */
-  port(transitSwitch: string, options: Options): number | null {
+  allocatePortKey(transitSwitch: string, options: RowOptions): number | null {
     const { portBySwitchAndKey } = this.#view.icSbIndexes;
     const used = (key: number) => portBySwitchAndKey.has(transitSwitch, key);
-    return this.#allocate(`port ${transitSwitch}`, PORTS, used, options);
+    return this.#allocate(`port ${transitSwitch}`, PORT_KEY_RANGE, used, options);
   }
 
-  #allocate(scope: string, range: Range, used: (key: number) => boolean, options: Options): number | null {
-    const given = this.#given.get(scope) ?? new Set();
-    this.#given.set(scope, given);
-    const free = (key: number) => !given.has(key) && !used(key);
-    const inUse = Number(options?.get(IN_USE));
+  #allocate(
+    scope: string,
+    range: KeyRange,
+    used: (key: number) => boolean,
+    options: RowOptions,
+  ): number | null {
+    const allocated = this.#allocated.get(scope) ?? new Set();
+    this.#allocated.set(scope, allocated);
+    const free = (key: number) => !allocated.has(key) && !used(key);
+    const inUse = Number(options?.get(REQUESTED_KEY_OPTION));
     if (Number.isInteger(inUse) && inUse >= range.min && inUse <= range.max && free(inUse)) {
-      given.add(inUse);
+      allocated.add(inUse);
       return inUse;
     }
-    const from = this.#from.get(scope) ?? range.start;
+    const from = this.#nextKey.get(scope) ?? range.start;
     let found: number | null = null;
     for (let key = from; key <= range.max && found === null; key++) if (free(key)) found = key;
-    this.#from.set(scope, found ?? range.max + 1);
+    this.#nextKey.set(scope, found ?? range.max + 1);
     for (let key = range.min; key < range.start && found === null; key++) if (free(key)) found = key;
-    if (found === null) this.#shortages++;
-    else given.add(found);
+    if (found === null) this.#failedAllocations++;
+    else allocated.add(found);
     return found;
   }
 
   /** How often a key was asked for in vain. */
-  get shortages(): number {
-    return this.#shortages;
+  get failedAllocations(): number {
+    return this.#failedAllocations;
   }
 }
 
 /** Whether an operation makes a port with a key that was free when it was planned, and is another's now. */
-export function hasLostKey(view: View, operation: Operation): boolean {
+export function hasTunnelKeyConflict(view: ZoneView, operation: PlannedOperation): boolean {
   if (operation.kind !== "insert" || operation.table !== "Port_Binding") return false;
   const { transit_switch: name, tunnel_key: key } = operation.columns;
   if (typeof name !== "string" || typeof key !== "number") return false;
@@ -90,40 +95,42 @@ export function hasLostKey(view: View, operation: Operation): boolean {
  * has it too (left by a race of controllers that don't take the lock); otherwise a free one, null when there
  * is none.
  */
-export function datapathKey(
-  view: View,
-  keys: TunnelKeys,
+export function selectDatapathKey(
+  view: ZoneView,
+  keys: TunnelKeyAllocator,
   current: DatapathBinding | undefined,
   vxlanMode: boolean,
-  options: Options,
+  options: RowOptions,
 ): number | null {
   const key = current === undefined ? undefined : Number(current.tunnel_key);
-  const stays = key !== undefined && isDatapathKey(key, vxlanMode) && !isTaken(view, current);
+  const canKeep = key !== undefined && isDatapathKey(key, vxlanMode) && !losesKeyConflict(view, current);
   // A key that it must not keep is the one that it has here.
-  return stays ? key : keys.datapath(vxlanMode, current === undefined ? options : undefined);
+  return canKeep ? key : keys.allocateDatapathKey(vxlanMode, current === undefined ? options : undefined);
 }
 
 /**
  * Whether the key that a transit router has here is still that of a datapath which is about to go: the router
  * was made anew, and can have the key then.
  */
-export function willBeFree(view: View, options: Options): boolean {
-  const holders = [...view.icSbIndexes.datapathByKey.find(Number(options?.get(IN_USE)))];
-  return holders.length > 0 && holders.every((row) => row.type === "transit-router" && !isWanted(view, row));
+export function isKeyPendingRelease(view: ZoneView, options: RowOptions): boolean {
+  const holders = [...view.icSbIndexes.datapathByKey.find(Number(options?.get(REQUESTED_KEY_OPTION)))];
+  return (
+    holders.length > 0 && holders.every((row) => row.type === "transit-router" && !hasTransitOwner(view, row))
+  );
 }
 
 /** Whether a transit switch's key may stay in the present mode. */
 function isDatapathKey(key: number, vxlanMode: boolean): boolean {
-  const range = vxlanMode ? DATAPATHS_VXLAN : DATAPATHS;
+  const range = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
   return key >= range.min && key <= range.max;
 }
 
 /** How many keys there are for transit switches and routers in the present mode, and how many are in use. */
-export function datapathKeysInUse({ icSb, vxlanMode }: View): {
+export function getDatapathKeyUsage({ icSb, vxlanMode }: ZoneView): {
   readonly size: number;
   readonly used: number;
 } {
-  const { min, max } = vxlanMode ? DATAPATHS_VXLAN : DATAPATHS;
+  const { min, max } = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
   let used = 0;
   for (const { tunnel_key: key } of icSb.Datapath_Binding) if (isDatapathKey(Number(key), vxlanMode)) used++;
   return { size: max - min + 1, used };
@@ -135,42 +142,51 @@ export function datapathKeysInUse({ icSb, vxlanMode }: View): {
  *
  * @param options what the switch or router here has as its options; asked for only if it makes a difference
  */
-export function inOrder(datapaths: readonly DatapathBinding[], options: () => Options): DatapathBinding[] {
+export function sortDatapathsByPreference(
+  datapaths: readonly DatapathBinding[],
+  options: () => RowOptions,
+): DatapathBinding[] {
   if (datapaths.length < 2) return [...datapaths];
-  const inUse = options()?.get(IN_USE);
-  return sortedByKey(datapaths, ({ tunnel_key: key }) => (String(key) === inUse ? -1 : key));
+  const inUse = options()?.get(REQUESTED_KEY_OPTION);
+  return sortByTunnelKey(datapaths, ({ tunnel_key: key }) => (String(key) === inUse ? -1 : key));
 }
 
 /**
  * Of several datapaths with one key, that with the lowest uuid keeps it. One of nothing doesn't count, nor
  * one of several of the same switch or router: it is about to go, or its change leads here again.
  */
-function isTaken(view: View, datapath: DatapathBinding | undefined): boolean {
+function losesKeyConflict(view: ZoneView, datapath: DatapathBinding | undefined): boolean {
   if (datapath === undefined) return false;
   return [...view.icSbIndexes.datapathByKey.find(datapath.tunnel_key)].some(
-    (row) => row._uuid < datapath._uuid && isOnlyOne(view, row),
+    (row) => row._uuid < datapath._uuid && isSoleDatapath(view, row),
   );
 }
 
-function isOnlyOne(view: View, datapath: DatapathBinding): boolean {
-  return isWanted(view, datapath) && siblingsOf(view, datapath).length === 1;
+function isSoleDatapath(view: ZoneView, datapath: DatapathBinding): boolean {
+  return hasTransitOwner(view, datapath) && listSiblingDatapaths(view, datapath).length === 1;
 }
 
-function isWanted(view: View, { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding): boolean {
+function hasTransitOwner(
+  view: ZoneView,
+  { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
+): boolean {
   return type === "transit-router"
     ? uuid !== null && view.icNb.Transit_Router.get(uuid) !== undefined
     : view.icNbIndexes.transitSwitchByName.has(name);
 }
 
 /** The datapaths of one transit switch or router, this one among them. */
-function siblingsOf(view: View, { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding) {
+function listSiblingDatapaths(
+  view: ZoneView,
+  { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
+) {
   return type === "transit-router"
     ? view.icSbIndexes.datapathByTransitRouter.find(uuid ?? "")
-    : datapathsOfSwitch(view, name);
+    : listSwitchDatapaths(view, name);
 }
 
 /** The datapaths of a transit switch in the global database: one, as a rule. */
-export function datapathsOfSwitch(view: View, name: string): DatapathBinding[] {
+export function listSwitchDatapaths(view: ZoneView, name: string): DatapathBinding[] {
   return view.icSbIndexes.datapathBySwitch.find(name).filter((row) => row.type !== "transit-router");
 }
 
@@ -178,21 +194,24 @@ export function datapathsOfSwitch(view: View, name: string): DatapathBinding[] {
  * All datapaths that have the keys of some, or of others of the same transit switch or router, which may be
  * the only one now.
  */
-export function sharingKeys(view: View, datapaths: readonly DatapathBinding[]): DatapathBinding[] {
-  const found = new Set([...datapaths, ...datapaths.flatMap((one) => siblingsOf(view, one))]);
+export function findDatapathsSharingKeys(
+  view: ZoneView,
+  datapaths: readonly DatapathBinding[],
+): DatapathBinding[] {
+  const found = new Set([...datapaths, ...datapaths.flatMap((one) => listSiblingDatapaths(view, one))]);
   for (const datapath of [...found])
     for (const other of view.icSbIndexes.datapathByKey.find(datapath.tunnel_key)) found.add(other);
   return [...found];
 }
 
 /** The datapaths about whose keys a transit switch or router decides that came or went. */
-export function sharingKeysOf(
-  view: View,
+export function findDatapathsSharingKeysByOwner(
+  view: ZoneView,
   holders: readonly { readonly _uuid: string; readonly name: string }[],
 ): DatapathBinding[] {
   const own = holders.flatMap(({ _uuid: uuid, name }) => [
-    ...datapathsOfSwitch(view, name),
+    ...listSwitchDatapaths(view, name),
     ...view.icSbIndexes.datapathByTransitRouter.find(uuid),
   ]);
-  return sharingKeys(view, own);
+  return findDatapathsSharingKeys(view, own);
 }

@@ -10,40 +10,41 @@ import { isPlaceholder } from "./operations.ts";
 /**
  * What is wrong with a value for a column; null if nothing is. Placeholders are uuids.
  *
- * @example whyImpossible(70000, port); // "70000 is more than 65535"
+ * @example validateColumnValue(70000, port); // "70000 is more than 65535"
  */
-export function whyImpossible(value: DatumInput, column: ColumnSchema): string | null {
+export function validateColumnValue(value: DatumInput, column: ColumnSchema): string | null {
   if (typeof value !== "object") {
-    return column.kind === "map" ? `${shown(value)} is no map` : whyNoElement(value, column.key);
+    return column.kind === "map" ? `${formatValue(value)} is no map` : validateAtom(value, column.key);
   }
-  if (column.kind === "map") return whyNoMap(value, column);
+  if (column.kind === "map") return validateMap(value, column);
   if (value !== null && !(value instanceof Set) && !Array.isArray(value))
-    return `${shown(value)} is no ${column.kind === "set" ? "set" : "single value"}`;
+    return `${formatValue(value)} is no ${column.kind === "set" ? "set" : "single value"}`;
   const elements = new Set<Atom>(value ?? []);
-  return whyWrongCount(elements.size, column) ?? whyNone(elements, column.key);
+  return validateCount(elements.size, column) ?? validateAtoms(elements, column.key);
 }
 
-function whyNoMap(value: object | null, column: ColumnSchema): string | null {
-  if (value === null || value instanceof Set || Array.isArray(value)) return `${shown(value)} is no map`;
+function validateMap(value: object | null, column: ColumnSchema): string | null {
+  if (value === null || value instanceof Set || Array.isArray(value))
+    return `${formatValue(value)} is no map`;
   const pairs: readonly (readonly [Atom, Atom])[] = value instanceof Map ? [...value] : Object.entries(value);
-  const wrong = whyWrongCount(pairs.length, column);
-  if (wrong !== null) return wrong;
+  const countError = validateCount(pairs.length, column);
+  if (countError !== null) return countError;
   for (const [key, one] of pairs) {
-    const why = whyNoElement(key, column.key) ?? (column.value && whyNoElement(one, column.value));
-    if (why !== null) return why;
+    const error = validateAtom(key, column.key) ?? (column.value && validateAtom(one, column.value));
+    if (error !== null) return error;
   }
   return null;
 }
 
-function whyWrongCount(count: number, { min, max }: ColumnSchema): string | null {
+function validateCount(count: number, { min, max }: ColumnSchema): string | null {
   if (count > max) return `${count} elements are more than ${max}`;
   return count < min ? "it must not be empty" : null;
 }
 
-function whyNone(elements: Iterable<Atom>, base: BaseType): string | null {
+function validateAtoms(elements: Iterable<Atom>, base: BaseType): string | null {
   for (const element of elements) {
-    const why = whyNoElement(element, base);
-    if (why !== null) return why;
+    const error = validateAtom(element, base);
+    if (error !== null) return error;
   }
   return null;
 }
@@ -52,24 +53,24 @@ const PRINTABLE_ASCII = /^[ -~]*$/;
 /** What a server can't read in JSON: it drops the connection, and with it all that is under way. */
 const UNSENDABLE = /\0|\p{Surrogate}/u;
 
-function whyNoElement(value: Atom, base: BaseType): string | null {
+function validateAtom(value: Atom, base: BaseType): string | null {
   if (isPlaceholder(value)) return base.type === "uuid" ? null : "a row can't be referred to here";
-  if (!isOfType(value, base)) return `${shown(value)} is no ${base.type}`;
+  if (!isOfType(value, base)) return `${formatValue(value)} is no ${base.type}`;
   if (base.enum !== null && !base.enum.includes(value))
-    return `${shown(value)} is none of ${base.enum.join(", ")}`;
+    return `${formatValue(value)} is none of ${base.enum.join(", ")}`;
   if (typeof value === "string") {
     if (!PRINTABLE_ASCII.test(value) && UNSENDABLE.test(value))
-      return `${shown(value)} has characters that can't be sent`;
+      return `${formatValue(value)} has characters that can't be sent`;
     if (base.type === "uuid" || (base.min === null && base.max === null)) return null;
     // Servers count characters, not halves of surrogate pairs.
-    return whyOutOfRange([...value].length, base, `the length of ${shown(value)}`);
+    return validateRange([...value].length, base, `the length of ${formatValue(value)}`);
   }
-  return typeof value === "boolean" ? null : whyOutOfRange(value, base, shown(value));
+  return typeof value === "boolean" ? null : validateRange(value, base, formatValue(value));
 }
 
-function whyOutOfRange(value: number | bigint, { min, max }: BaseType, what: string): string | null {
-  if (min !== null && value < min) return `${what} is less than ${min}`;
-  return max !== null && value > max ? `${what} is more than ${max}` : null;
+function validateRange(value: number | bigint, { min, max }: BaseType, label: string): string | null {
+  if (min !== null && value < min) return `${label} is less than ${min}`;
+  return max !== null && value > max ? `${label} is more than ${max}` : null;
 }
 
 const INT64_MIN = -(2n ** 63n);
@@ -92,10 +93,10 @@ function isOfType(value: Atom, { type }: BaseType): boolean {
   }
 }
 
-const SHOWN = 60;
+const MAX_VALUE_CHARS = 60;
 
-function shown(value: DatumInput): string {
+function formatValue(value: DatumInput): string {
   const plain = value instanceof Set ? [...value] : value instanceof Map ? Object.fromEntries(value) : value;
   const text = JSON.stringify(plain, (_key, one: unknown) => (typeof one === "bigint" ? String(one) : one));
-  return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text;
+  return text.length > MAX_VALUE_CHARS ? `${text.slice(0, MAX_VALUE_CHARS)}…` : text;
 }

@@ -6,12 +6,12 @@
  * Which keys it takes nobody here asks: any do that are free.
  */
 import type { Uuid } from "ovsdb-client-ts";
-import type { RowOf, View } from "../model/index.ts";
-import type { Copy } from "./copy.ts";
+import type { RowOf, ZoneView } from "../model/index.ts";
+import type { SimulatedZone } from "./copy.ts";
 
 /** Binds all ports of other zones that northd has not bound yet. Returns whether there were any. */
-export async function bindRemotePorts(copy: Copy): Promise<boolean> {
-  const { view } = copy;
+export async function bindRemotePorts(zone: SimulatedZone): Promise<boolean> {
+  const { view } = zone;
   const unbound = view.nbIndexes.switchPortByType
     .find("remote")
     .filter(
@@ -19,22 +19,23 @@ export async function bindRemotePorts(copy: Copy): Promise<boolean> {
         view.nbIndexes.switchByPort.has(uuid) && !view.sbIndexes.portByName.has(name),
     );
   if (unbound.length === 0) return false;
-  const transaction = copy.databases.sb.transaction();
-  const datapaths = datapathsOf(view);
-  const keys = new Keys(view.sb.Datapath_Binding);
-  const portKeys = new Map<Uuid, Keys>();
+  const transaction = zone.databases.sb.transaction();
+  const datapaths = indexDatapathsBySwitch(view);
+  const keys = new SequentialKeyAllocator(view.sb.Datapath_Binding);
+  const portKeys = new Map<Uuid, SequentialKeyAllocator>();
   for (const port of unbound) {
-    const home = view.nbIndexes.switchByPort.get(port._uuid)?._uuid ?? "";
+    const switchUuid = view.nbIndexes.switchByPort.get(port._uuid)?._uuid ?? "";
     const datapath =
-      datapaths.get(home) ??
+      datapaths.get(switchUuid) ??
       transaction.insert("Datapath_Binding", {
         tunnel_key: keys.take(),
         ...(view.has("sb", "Datapath_Binding", "nb_uuid")
-          ? { nb_uuid: home }
-          : { external_ids: { "logical-switch": home } }),
+          ? { nb_uuid: switchUuid }
+          : { external_ids: { "logical-switch": switchUuid } }),
       });
-    datapaths.set(home, datapath);
-    const taken = portKeys.get(datapath) ?? new Keys(view.sbIndexes.portByDatapath.find(datapath));
+    datapaths.set(switchUuid, datapath);
+    const taken =
+      portKeys.get(datapath) ?? new SequentialKeyAllocator(view.sbIndexes.portByDatapath.find(datapath));
     portKeys.set(datapath, taken);
     const uuid = transaction.insert("Port_Binding", {
       logical_port: port.name,
@@ -42,19 +43,19 @@ export async function bindRemotePorts(copy: Copy): Promise<boolean> {
       datapath,
       tunnel_key: taken.take(),
     });
-    copy.expected.set(uuid, "northd has bound the port");
+    zone.preconditions.set(uuid, "northd has bound the port");
   }
   return (await transaction.commit()).status === "committed";
 }
 
 /** By their logical switches. */
-function datapathsOf(view: View): Map<string, Uuid<"Datapath_Binding">> {
-  const switchOf = (row: RowOf<"sb", "Datapath_Binding">) =>
+function indexDatapathsBySwitch(view: ZoneView): Map<string, Uuid<"Datapath_Binding">> {
+  const getSwitchUuid = (row: RowOf<"sb", "Datapath_Binding">) =>
     row.nb_uuid ?? row.external_ids.get("logical-switch");
-  return new Map([...view.sb.Datapath_Binding].map((row) => [switchOf(row) ?? "", row._uuid]));
+  return new Map([...view.sb.Datapath_Binding].map((row) => [getSwitchUuid(row) ?? "", row._uuid]));
 }
 
-class Keys {
+class SequentialKeyAllocator {
   readonly #taken: ReadonlySet<number>;
   #next = 1;
 

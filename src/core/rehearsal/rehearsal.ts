@@ -2,105 +2,111 @@
  * Plays what a controller would do to its end, on copies in memory: plans, writes there, and plans again,
  * until nothing is left.
  */
-import type { Sources, View } from "../model/index.ts";
+import type { ZoneSources, ZoneView } from "../model/index.ts";
 import type {
   FullPassOptions,
   PlannedTransaction,
-  Planner,
-  Problem,
+  Reconciler,
   RowDescription,
-  Unit,
-  UnitOperations,
+  WorkItem,
+  WorkItemOperations,
+  WorkItemProblem,
 } from "../planning/index.ts";
-import { describeRows, planFullPass, unitName } from "../planning/index.ts";
-import { Copy, copyAll } from "./copy.ts";
+import { describeRows, formatWorkItemName, planFullPass } from "../planning/index.ts";
+import { copyDatabases, SimulatedZone } from "./copy.ts";
 import { bindRemotePorts } from "./northd.ts";
 
 /** From a new zone to its end it takes six. */
-const MOST_ROUNDS = 50;
+const MAX_ROUNDS = 50;
 
-export interface Rehearsal {
+export interface Simulation {
   /** What would be committed, in this order. */
   readonly transactions: readonly PlannedTransaction[];
   readonly rows: readonly RowDescription[];
   /** What servers would refuse. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly WorkItemProblem[];
   /** All as it would be in the end. */
-  readonly view: View;
+  readonly view: ZoneView;
   /** Why this is not all: one thing undoes another, and so on. As a rule null. */
   readonly unfinished: string | null;
 }
 
-type RehearsalOptions = Omit<FullPassOptions, "leader">;
+type SimulationOptions = Omit<FullPassOptions, "leader">;
 
 /** @param sources must not change meanwhile: nothing but memory is waited for */
-export function rehearse(
-  sources: Sources,
-  planners: readonly Planner[],
-  options: RehearsalOptions = {},
-): Promise<Rehearsal> {
-  return play(new Copy(copyAll(sources)), planners, options);
+export function simulate(
+  sources: ZoneSources,
+  reconcilers: readonly Reconciler[],
+  options: SimulationOptions = {},
+): Promise<Simulation> {
+  return simulateInPlace(new SimulatedZone(copyDatabases(sources)), reconcilers, options);
 }
 
 /** Does it on copies that somebody has made, and goes on to use. */
-export async function play(
-  copy: Copy,
-  planners: readonly Planner[],
-  options: RehearsalOptions = {},
-): Promise<Rehearsal> {
-  const run = new Run(copy);
+export async function simulateInPlace(
+  zone: SimulatedZone,
+  reconcilers: readonly Reconciler[],
+  options: SimulationOptions = {},
+): Promise<Simulation> {
+  const run = new SimulationRun(zone);
   const { transactions, rows, problems } = run;
-  const { view } = copy;
-  const plan = () => run.withoutRefused(planFullPass(view, planners, { ...options, leader: true }));
+  const { view } = zone;
+  const plan = () => run.omitRejected(planFullPass(view, reconcilers, { ...options, leader: true }));
   let planned = plan();
-  for (let round = 0; round < MOST_ROUNDS; round++) {
+  for (let round = 0; round < MAX_ROUNDS; round++) {
     for (const { database, parts } of planned) await run.write(database, parts);
-    if (planned.length === 0 && !(await bindRemotePorts(copy)))
+    if (planned.length === 0 && !(await bindRemotePorts(zone)))
       return { transactions, rows, problems, view, unfinished: null };
     planned = plan();
   }
-  return { transactions, rows, problems, view, unfinished: describeRest(planned, view) };
+  return { transactions, rows, problems, view, unfinished: describeNonConvergence(planned, view) };
 }
 
-function describeRest(planned: readonly PlannedTransaction[], view: View): string {
-  const units = planned.flatMap(({ parts }) => parts.map(({ unit }) => unitOf(unit, view)));
-  const most = units.slice(0, 5).join("; ");
-  return `the plan has no end: after ${MOST_ROUNDS} rounds there is still something to do for ${most}`;
+function describeNonConvergence(planned: readonly PlannedTransaction[], view: ZoneView): string {
+  const items = planned.flatMap(({ parts }) => parts.map(({ item }) => formatItem(item, view)));
+  const examples = items.slice(0, 5).join("; ");
+  return `the plan has no end: after ${MAX_ROUNDS} rounds there is still something to do for ${examples}`;
 }
 
-function unitOf(unit: Unit, view: View): string {
-  return `${unit.planner.name}: ${unitName(unit, view)}`;
+function formatItem(item: WorkItem, view: ZoneView): string {
+  return `${item.reconciler.name}: ${formatWorkItemName(item, view)}`;
 }
 
-class Run {
-  readonly copy: Copy;
+class SimulationRun {
+  readonly zone: SimulatedZone;
   readonly transactions: PlannedTransaction[] = [];
   readonly rows: RowDescription[] = [];
-  readonly problems: Problem[] = [];
-  readonly #refused = new Set<string>();
+  readonly problems: WorkItemProblem[] = [];
+  readonly #rejectedItems = new Set<string>();
 
-  constructor(copy: Copy) {
-    this.copy = copy;
+  constructor(zone: SimulatedZone) {
+    this.zone = zone;
   }
 
-  withoutRefused(planned: readonly PlannedTransaction[]): PlannedTransaction[] {
-    if (this.#refused.size === 0) return [...planned];
+  omitRejected(planned: readonly PlannedTransaction[]): PlannedTransaction[] {
+    if (this.#rejectedItems.size === 0) return [...planned];
     return planned.flatMap(({ database, parts }) => {
-      const left = parts.filter(({ unit }) => !this.#refused.has(`${unit.planner.name} ${unit.key}`));
+      const left = parts.filter(
+        ({ item }) => !this.#rejectedItems.has(`${item.reconciler.name} ${item.key}`),
+      );
       return left.length === 0 ? [] : [{ database, parts: left }];
     });
   }
 
   /** Writes what some units ask for; what a server would refuse is left out, for good. */
-  async write(database: PlannedTransaction["database"], parts: readonly UnitOperations[]): Promise<void> {
-    const result = await this.copy.write(database, parts);
-    if (result.status === "committed") this.#note({ database, parts });
+  async write(database: PlannedTransaction["database"], parts: readonly WorkItemOperations[]): Promise<void> {
+    const result = await this.zone.write(database, parts);
+    if (result.status === "committed") this.#record({ database, parts });
     if (result.status !== "error") return;
     const [first] = parts;
     if (parts.length === 1 && first !== undefined) {
-      const { unit } = first;
-      this.#refused.add(`${unit.planner.name} ${unit.key}`);
-      this.problems.push({ unit, name: unitName(unit, this.copy.view), text: result.error.message });
+      const { item } = first;
+      this.#rejectedItems.add(`${item.reconciler.name} ${item.key}`);
+      this.problems.push({
+        item,
+        name: formatWorkItemName(item, this.zone.view),
+        text: result.error.message,
+      });
       return;
     }
     const half = parts.length >> 1;
@@ -108,8 +114,8 @@ class Run {
     await this.write(database, parts.slice(half));
   }
 
-  #note(transaction: PlannedTransaction): void {
+  #record(transaction: PlannedTransaction): void {
     this.transactions.push(transaction);
-    for (const row of describeRows([transaction], this.copy.made)) this.rows.push(row);
+    for (const row of describeRows([transaction], this.zone.newRows)) this.rows.push(row);
   }
 }

@@ -2,26 +2,26 @@
 
 import type { Core, ElementDefinition, NodeSingular, StylesheetJson } from "cytoscape";
 import cytoscape from "cytoscape";
-import { FLOW_STATES } from "../model/flows.ts";
-import { hashOf } from "../model/place.ts";
+import { LINK_STATES } from "../model/flows.ts";
+import { formatLocationHash } from "../model/place.ts";
 import type { Palette } from "./palette.ts";
-import type { Box, Line, Scene } from "./scene.ts";
+import type { Scene, SceneBox, SceneEdge } from "./scene.ts";
 import { BOX_KINDS } from "./scene.ts";
-import { curveOf, labelOf, styleOfBox, styleOfLine } from "./style.ts";
+import { computeCurve, getBoxStyle, getLineStyle, layoutLabel } from "./style.ts";
 
-const [SMALLEST, LARGEST] = [0.45, 2.5];
+const [MIN_ZOOM, MAX_ZOOM] = [0.45, 2.5];
 
-export function draw(container: HTMLElement, scene: Scene, palette: Palette): Core {
+export function drawGraph(container: HTMLElement, scene: Scene, palette: Palette): Core {
   const canvas = cytoscape({
     container,
     elements: [
-      ...scene.boxes.map((box) => nodeOf(box, palette)),
-      ...scene.lines.map((line, i) => edgeOf(line, i)),
+      ...scene.boxes.map((box) => toNodeElement(box, palette)),
+      ...scene.lines.map((line, i) => toEdgeElement(line, i)),
     ],
-    style: styles(palette),
+    style: buildStylesheet(palette),
     layout: { name: "preset", fit: false },
-    minZoom: SMALLEST,
-    maxZoom: LARGEST,
+    minZoom: MIN_ZOOM,
+    maxZoom: MAX_ZOOM,
     // A wheel scrolls the page; with Ctrl it zooms (picture.ts).
     userZoomingEnabled: false,
     boxSelectionEnabled: false,
@@ -36,16 +36,16 @@ export function draw(container: HTMLElement, scene: Scene, palette: Palette): Co
   return canvas;
 }
 
-function nodeOf(box: Box, palette: Palette): ElementDefinition {
-  const { id, kind, x, y, width, height, place } = box;
-  const { text, shift } = labelOf(box, palette);
-  const data = { id, label: text, shift, width, height, hash: hashOf(place) };
+function toNodeElement(box: SceneBox, palette: Palette): ElementDefinition {
+  const { id, kind, x, y, width, height, target: viewLocation } = box;
+  const { text, shift } = layoutLabel(box, palette);
+  const data = { id, label: text, shift, width, height, hash: formatLocationHash(viewLocation) };
   return { group: "nodes", data, position: { x, y }, classes: kind };
 }
 
-function edgeOf(line: Line, i: number): ElementDefinition {
+function toEdgeElement(line: SceneEdge, i: number): ElementDefinition {
   const { port, transit, state, toRouter, toTransit } = line;
-  const data = { id: `e${i}`, source: port.id, target: transit.id, ...bendsOf(line) };
+  const data = { id: `e${i}`, source: port.id, target: transit.id, ...computeControlPoints(line) };
   const arrows = [...(toRouter ? ["to-router"] : []), ...(toTransit ? ["to-transit"] : [])];
   return { group: "edges", data, classes: [state, ...arrows] };
 }
@@ -53,11 +53,11 @@ function edgeOf(line: Line, i: number): ElementDefinition {
 /**
  * Cytoscape wants to know how far along the straight line a control point lies, and how far beside it.
  */
-function bendsOf(line: Line): { readonly weights: string; readonly distances: string } {
+function computeControlPoints(line: SceneEdge): { readonly weights: string; readonly distances: string } {
   const { port, transit } = line;
   const [dx, dy] = [transit.x - port.x, transit.y - port.y];
   const length = Math.hypot(dx, dy);
-  const bends = curveOf(line).controls.map(({ x, y }) => {
+  const bends = computeCurve(line).controls.map(({ x, y }) => {
     const [px, py] = [x - port.x, y - port.y];
     return { weight: (px * dx + py * dy) / length ** 2, distance: (py * dx - px * dy) / length };
   });
@@ -67,7 +67,7 @@ function bendsOf(line: Line): { readonly weights: string; readonly distances: st
   };
 }
 
-function styles(palette: Palette): StylesheetJson {
+function buildStylesheet(palette: Palette): StylesheetJson {
   return [
     {
       selector: "node",
@@ -82,7 +82,7 @@ function styles(palette: Palette): StylesheetJson {
       },
     },
     ...BOX_KINDS.map((kind, i) => {
-      const { fill, border, ink, radius, weight, size } = styleOfBox(kind, palette);
+      const { fill, border, ink, radius, weight, size } = getBoxStyle(kind, palette);
       const style = {
         "background-opacity": fill === null ? 0 : 1,
         "background-color": fill ?? ink,
@@ -106,8 +106,8 @@ function styles(palette: Palette): StylesheetJson {
         "arrow-scale": 1.1,
       },
     },
-    ...FLOW_STATES.map((state) => {
-      const { colour, width, dashes } = styleOfLine(state, palette);
+    ...LINK_STATES.map((state) => {
+      const { colour, width, dashes } = getLineStyle(state, palette);
       const style = {
         width,
         "line-color": colour,

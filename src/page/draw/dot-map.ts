@@ -2,99 +2,112 @@
  * Any number of zones and transit switches: a line for each switch, and a mark where a zone is on it. Only
  * what is in sight is drawn, whenever it moves.
  */
-import { count, h } from "../dom.ts";
-import type { Atlas } from "../model/atlas.ts";
-import { placeOfTransit } from "../model/atlas.ts";
-import type { Crossing } from "../model/crossings.ts";
-import { crossingsOf, placeOfCrossing } from "../model/crossings.ts";
-import type { Place } from "../model/place.ts";
-import { hashOf } from "../model/place.ts";
-import type { Grid, Spot } from "./grid.ts";
-import { gridOf } from "./grid.ts";
-import { matrixVector } from "./matrix-vector.ts";
-import type { Subject } from "./paint-matrix.ts";
-import { paintMatrix, Stamps } from "./paint-matrix.ts";
-import { currentPalette } from "./palette.ts";
-import type { Picture } from "./picture.ts";
+import { formatQuantity, h } from "../dom.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import { getTransitLocation } from "../model/atlas.ts";
+import type { MatrixCell } from "../model/crossings.ts";
+import { buildMatrixRow, getCellLocation } from "../model/crossings.ts";
+import type { ViewLocation } from "../model/place.ts";
+import { formatLocationHash } from "../model/place.ts";
+import type { MatrixLayout, MatrixPosition } from "./grid.ts";
+import { computeMatrixLayout } from "./grid.ts";
+import { renderMatrixSvg } from "./matrix-vector.ts";
+import type { MatrixPaintContext } from "./paint-matrix.ts";
+import { MarkerSpriteCache, paintMatrix } from "./paint-matrix.ts";
+import { readPalette } from "./palette.ts";
+import type { Diagram } from "./picture.ts";
 
-const STEPS: Readonly<Record<string, readonly [rows: number, columns: number]>> = {
+const ARROW_KEY_OFFSETS: Readonly<Record<string, readonly [rows: number, columns: number]>> = {
   ArrowUp: [-1, 0],
   ArrowDown: [1, 0],
   ArrowLeft: [0, -1],
   ArrowRight: [0, 1],
 };
 
-export class DotMap implements Picture {
+export class CanvasMatrix implements Diagram {
   readonly element: HTMLElement;
-  readonly #atlas: Atlas;
+  readonly #topologyIndex: TopologyIndex;
   readonly #canvas = h("canvas");
   readonly #sheet = h("div", { class: "sheet" }, this.#canvas);
   readonly #frame: HTMLElement;
-  readonly #told = h("p", { class: "told", role: "status" });
+  readonly #statusLine = h("p", { class: "told", role: "status" });
   /** By row, as far as they were in sight. */
-  readonly #crossings = new Map<number, readonly Crossing[]>();
-  #subject: Subject | null = null;
-  #spot: Spot | null = null;
-  #isDue = false;
+  readonly #cellsByRow = new Map<number, readonly MatrixCell[]>();
+  #paintContext: MatrixPaintContext | null = null;
+  #cursor: MatrixPosition | null = null;
+  #isDrawScheduled = false;
 
-  constructor(atlas: Atlas, legend: HTMLElement) {
-    this.#atlas = atlas;
+  constructor(index: TopologyIndex, legend: HTMLElement) {
+    this.#topologyIndex = index;
     const about = "Zones and the transit switches that they are on. The tables below say the same.";
     const label = `${about} Arrow keys move from one to the next, Enter opens it.`;
     this.#frame = h("div", { class: "dots", role: "group", tabindex: 0, "aria-label": label }, this.#sheet);
-    this.#frame.addEventListener("scroll", () => this.#draw(), { passive: true });
-    this.#frame.addEventListener("pointermove", (event) => this.#point(this.#spotAt(event)));
-    this.#frame.addEventListener("pointerleave", () => this.#point(null));
-    this.#frame.addEventListener("click", (event) => this.#open(this.#spotAt(event)));
+    this.#frame.addEventListener("scroll", () => this.#scheduleDraw(), { passive: true });
+    this.#frame.addEventListener("pointermove", (event) => this.#setCursor(this.#hitTest(event)));
+    this.#frame.addEventListener("pointerleave", () => this.#setCursor(null));
+    this.#frame.addEventListener("click", (event) => this.#open(this.#hitTest(event)));
     this.#frame.addEventListener("keydown", (event) => this.#onKey(event));
-    this.element = h("figure", { class: "overview" }, this.#frame, this.#told, h("figcaption", {}, legend));
+    this.element = h(
+      "figure",
+      { class: "overview" },
+      this.#frame,
+      this.#statusLine,
+      h("figcaption", {}, legend),
+    );
   }
 
   mount(): void {
-    const palette = currentPalette();
-    const grid = gridOf(this.#atlas, palette, this.element.clientWidth);
-    const stamps = new Stamps(palette);
-    this.#subject = { grid, palette, stamps, crossingsOf: (row) => this.#row(row) };
+    const palette = readPalette();
+    const grid = computeMatrixLayout(this.#topologyIndex, palette, this.element.clientWidth);
+    const stamps = new MarkerSpriteCache(palette);
+    this.#paintContext = { grid, palette, sprites: stamps, getRowCells: (row) => this.#getRowCells(row) };
     const { width, height } = grid;
     this.#sheet.style.width = `${width}px`;
     this.#sheet.style.height = `${height}px`;
-    this.#draw();
+    this.#scheduleDraw();
   }
 
   unmount(): void {}
 
-  vector(): SVGSVGElement {
-    return matrixVector(this.#atlas, currentPalette());
+  toSvg(): SVGSVGElement {
+    return renderMatrixSvg(this.#topologyIndex, readPalette());
   }
 
   /** Once for each picture that the screen shows, however often it is asked for. */
-  #draw(): void {
-    if (this.#isDue) return;
-    this.#isDue = true;
+  #scheduleDraw(): void {
+    if (this.#isDrawScheduled) return;
+    this.#isDrawScheduled = true;
     requestAnimationFrame(() => {
-      this.#isDue = false;
-      if (this.#subject === null) return;
+      this.#isDrawScheduled = false;
+      if (this.#paintContext === null) return;
       const { scrollLeft: x, scrollTop: y, clientWidth: width, clientHeight: height } = this.#frame;
-      paintMatrix(this.#canvas, this.#subject, { x, y, width, height }, this.#spot);
+      paintMatrix(this.#canvas, this.#paintContext, { x, y, width, height }, this.#cursor);
     });
   }
 
-  get #grid(): Grid | null {
-    return this.#subject?.grid ?? null;
+  get #grid(): MatrixLayout | null {
+    return this.#paintContext?.grid ?? null;
   }
 
-  #row(row: number): readonly Crossing[] {
-    const known = this.#crossings.get(row);
+  #getRowCells(row: number): readonly MatrixCell[] {
+    const known = this.#cellsByRow.get(row);
     if (known !== undefined) return known;
-    const transit = this.#atlas.topology.transits[row];
-    const made = transit === undefined ? [] : crossingsOf(this.#atlas, transit);
-    this.#crossings.set(row, made);
+    const transit = this.#topologyIndex.topology.transits[row];
+    const made = transit === undefined ? [] : buildMatrixRow(this.#topologyIndex, transit);
+    this.#cellsByRow.set(row, made);
     return made;
   }
 
-  #spotAt({ clientX, clientY }: MouseEvent): Spot | null {
+  #hitTest({ clientX, clientY }: MouseEvent): MatrixPosition | null {
     if (this.#grid === null) return null;
-    const { names, head, cell, line, rows, columns } = this.#grid;
+    const {
+      rowHeaderWidth: names,
+      columnHeaderHeight: head,
+      cellWidth: cell,
+      rowHeight: line,
+      rows,
+      columns,
+    } = this.#grid;
     const { left, top } = this.#frame.getBoundingClientRect();
     const [x, y] = [clientX - left, clientY - top];
     const row = y < head ? null : Math.floor((y + this.#frame.scrollTop - head) / line);
@@ -104,61 +117,74 @@ export class DotMap implements Picture {
     return isOutside ? null : { row, column };
   }
 
-  #point(spot: Spot | null): void {
-    if (spot?.row === this.#spot?.row && spot?.column === this.#spot?.column) return;
-    this.#spot = spot;
-    this.#frame.classList.toggle("over", this.#placeOf(spot) !== null);
-    this.#told.textContent = spot === null ? "" : this.#tell(spot);
-    this.#draw();
+  #setCursor(position: MatrixPosition | null): void {
+    if (position?.row === this.#cursor?.row && position?.column === this.#cursor?.column) return;
+    this.#cursor = position;
+    this.#frame.classList.toggle("over", this.#resolveLocation(position) !== null);
+    this.#statusLine.textContent = position === null ? "" : this.#describePosition(position);
+    this.#scheduleDraw();
   }
 
-  #crossingAt({ row, column }: Spot): Crossing | undefined {
-    return row === null ? undefined : this.#row(row).find((crossing) => crossing.column === column);
+  #findCell({ row, column }: MatrixPosition): MatrixCell | undefined {
+    return row === null
+      ? undefined
+      : this.#getRowCells(row).find((matrixCell) => matrixCell.column === column);
   }
 
-  #tell(spot: Spot): string {
-    const { zones, transits } = this.#atlas.topology;
-    const crossing = this.#crossingAt(spot);
-    const names = [zones[spot.column ?? -1]?.name, transits[spot.row ?? -1]?.name];
-    if (crossing === undefined) return names.every(Boolean) ? `${names[0]} is not on ${names[1]}` : "";
-    const { ports, state, routes, change, found } = crossing;
+  #describePosition(position: MatrixPosition): string {
+    const { zones, transits } = this.#topologyIndex.topology;
+    const matrixCell = this.#findCell(position);
+    const names = [zones[position.column ?? -1]?.name, transits[position.row ?? -1]?.name];
+    if (matrixCell === undefined) return names.every(Boolean) ? `${names[0]} is not on ${names[1]}` : "";
+    const { ports, state, routes, change, found } = matrixCell;
     const facts = [
       ports.flatMap(({ addresses }) => addresses[0] ?? []).join(", "),
-      change === "removed" ? "gone" : state === "idle" ? "bound to no gateway" : count(routes, "route"),
+      change === "removed"
+        ? "gone"
+        : state === "idle"
+          ? "bound to no gateway"
+          : formatQuantity(routes, "route"),
       found ? "with findings" : "",
     ];
     return `${names.join(" on ")}: ${facts.filter((fact) => fact !== "").join(", ")}`;
   }
 
-  #placeOf(spot: Spot | null): Place | null {
-    if (spot === null) return null;
-    const { zones, transits } = this.#atlas.topology;
-    const [zone, transit] = [zones[spot.column ?? -1], transits[spot.row ?? -1]];
-    if (spot.row === null) return zone === undefined ? null : { view: "zone", zone: zone.name };
-    if (spot.column === null) return transit === undefined ? null : placeOfTransit(transit);
-    const crossing = this.#crossingAt(spot);
-    return crossing === undefined ? null : placeOfCrossing(crossing);
+  #resolveLocation(position: MatrixPosition | null): ViewLocation | null {
+    if (position === null) return null;
+    const { zones, transits } = this.#topologyIndex.topology;
+    const [zone, transit] = [zones[position.column ?? -1], transits[position.row ?? -1]];
+    if (position.row === null) return zone === undefined ? null : { view: "zone", zone: zone.name };
+    if (position.column === null) return transit === undefined ? null : getTransitLocation(transit);
+    const matrixCell = this.#findCell(position);
+    return matrixCell === undefined ? null : getCellLocation(matrixCell);
   }
 
-  #open(spot: Spot | null): void {
-    const place = this.#placeOf(spot);
-    if (place !== null) location.hash = hashOf(place);
+  #open(position: MatrixPosition | null): void {
+    const target = this.#resolveLocation(position);
+    if (target !== null) location.hash = formatLocationHash(target);
   }
 
   #onKey(event: KeyboardEvent): void {
-    const step = STEPS[event.key];
-    if (event.key === "Enter") this.#open(this.#spot);
+    const step = ARROW_KEY_OFFSETS[event.key];
+    if (event.key === "Enter") this.#open(this.#cursor);
     if (step === undefined || this.#grid === null) return;
     event.preventDefault();
-    const { names, head, cell, line, rows, columns } = this.#grid;
-    const { row, column } = this.#spot ?? { row: -step[0], column: -step[1] };
-    const spot = {
+    const {
+      rowHeaderWidth: names,
+      columnHeaderHeight: head,
+      cellWidth: cell,
+      rowHeight: line,
+      rows,
+      columns,
+    } = this.#grid;
+    const { row, column } = this.#cursor ?? { row: -step[0], column: -step[1] };
+    const position = {
       row: Math.min(Math.max((row ?? -1) + step[0], 0), rows.length - 1),
       column: Math.min(Math.max((column ?? -1) + step[1], 0), columns.length - 1),
     };
-    this.#point(spot);
+    this.#setCursor(position);
     const { scrollLeft, scrollTop, clientWidth, clientHeight } = this.#frame;
-    const [x, y] = [spot.column * cell, spot.row * line];
+    const [x, y] = [position.column * cell, position.row * line];
     this.#frame.scrollTo(
       Math.max(Math.min(scrollLeft, x), x + cell - (clientWidth - names)),
       Math.max(Math.min(scrollTop, y), y + line - (clientHeight - head)),

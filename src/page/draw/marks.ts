@@ -1,12 +1,12 @@
 /** The marks of the matrix, wherever it is drawn: shapes first, for colours only help. */
 import { s } from "../dom.ts";
-import type { Crossing } from "../model/crossings.ts";
+import type { MatrixCell } from "../model/crossings.ts";
 import type { Palette } from "./palette.ts";
 
-export type Looks = Pick<Crossing, "state" | "found" | "change">;
+export type MarkerState = Pick<MatrixCell, "state" | "found" | "change">;
 
 /** A shape around 0, 0. */
-export interface Mark {
+export interface MarkerShape {
   /** As in SVG. */
   readonly d: string;
   readonly fill: string;
@@ -16,17 +16,17 @@ export interface Mark {
 }
 
 /** From the middle of a mark to the end of all that may be around it. */
-export const REACH = 11;
+export const MARKER_RADIUS_PX = 11;
 
-const DISC = circle(6);
-const RING = circle(9.5);
+const DISC = circlePath(6);
+const RING = circlePath(9.5);
 const DIAMOND = "M0 -6.8L6.8 0L0 6.8L-6.8 0Z";
 
-function circle(r: number): string {
+function circlePath(r: number): string {
   return `M${r} 0A${r} ${r} 0 1 1 ${-r} 0A${r} ${r} 0 1 1 ${r} 0Z`;
 }
 
-export function marksOf({ state, found, change }: Looks, palette: Palette): Mark[] {
+export function getMarkerShapes({ state, found, change }: MarkerState, palette: Palette): MarkerShape[] {
   const { accent, bad, soft, ground } = palette;
   const plain = { fill: ground, width: 2, dashes: [] };
   if (change === "removed") return [{ ...plain, d: DISC, stroke: soft, dashes: [2.5, 2.5] }];
@@ -41,8 +41,8 @@ export function marksOf({ state, found, change }: Looks, palette: Palette): Mark
 }
 
 /** The marks at a place in a picture. */
-export function markAt(looks: Looks, x: number, y: number, palette: Palette): SVGElement[] {
-  return marksOf(looks, palette).map(({ d, fill, stroke, width, dashes }) =>
+export function renderMarkerAt(marker: MarkerState, x: number, y: number, palette: Palette): SVGElement[] {
+  return getMarkerShapes(marker, palette).map(({ d, fill, stroke, width, dashes }) =>
     s("path", {
       d,
       fill,
@@ -55,7 +55,10 @@ export function markAt(looks: Looks, x: number, y: number, palette: Palette): SV
 }
 
 /** The marks as a picture of their own, beside a text that says the same. */
-export function markIcon(looks: Looks, palette: Palette): SVGElement {
-  const attributes = { class: "mark", viewBox: `${-REACH} ${-REACH} ${2 * REACH} ${2 * REACH}` };
-  return s("svg", { ...attributes, "aria-hidden": "true" }, ...markAt(looks, 0, 0, palette));
+export function renderMarkerIcon(marker: MarkerState, palette: Palette): SVGElement {
+  const attributes = {
+    class: "mark",
+    viewBox: `${-MARKER_RADIUS_PX} ${-MARKER_RADIUS_PX} ${2 * MARKER_RADIUS_PX} ${2 * MARKER_RADIUS_PX}`,
+  };
+  return s("svg", { ...attributes, "aria-hidden": "true" }, ...renderMarkerAt(marker, 0, 0, palette));
 }

@@ -1,44 +1,54 @@
 /** The matrix of zones and transit switches as SVG. */
-import type { Transit } from "../../core/insight/topology/model.ts";
+import type { TransitDatapath } from "../../core/insight/topology/model.ts";
 import { s } from "../dom.ts";
-import type { Atlas } from "../model/atlas.ts";
-import { crossingsOf } from "../model/crossings.ts";
-import { markAt } from "./marks.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import { buildMatrixRow } from "../model/crossings.ts";
+import { renderMarkerAt } from "./marks.ts";
 import type { Palette } from "./palette.ts";
-import { fitted } from "./palette.ts";
-import { sheet } from "./vector.ts";
+import { truncateToWidth } from "./palette.ts";
+import { createSvgDocument } from "./vector.ts";
 
-const [CELL, NAMES, SIZE] = [26, 190, 12];
+const [CELL_SIZE_PX, HEADER_SIZE_PX, FONT_SIZE_PX] = [26, 190, 12];
 
-export function matrixVector(atlas: Atlas, palette: Palette): SVGSVGElement {
-  const { zones, transits } = atlas.topology;
+export function renderMatrixSvg(index: TopologyIndex, palette: Palette): SVGSVGElement {
+  const { zones, transits } = index.topology;
   const { ink, font } = palette;
-  const short = (text: string) => fitted(text, `${SIZE}px ${font}`, NAMES - 14);
-  const style = { fill: ink, "font-size": SIZE };
+  const short = (text: string) => truncateToWidth(text, `${FONT_SIZE_PX}px ${font}`, HEADER_SIZE_PX - 14);
+  const style = { fill: ink, "font-size": FONT_SIZE_PX };
   const heads = zones.map(({ name }, column) => {
-    const [x, y] = [NAMES + (column + 0.5) * CELL + SIZE / 3, NAMES - 10];
+    const [x, y] = [HEADER_SIZE_PX + (column + 0.5) * CELL_SIZE_PX + FONT_SIZE_PX / 3, HEADER_SIZE_PX - 10];
     return s("text", { x, y, transform: `rotate(-90 ${x} ${y})`, ...style }, short(name));
   });
   const rows = transits.flatMap((transit, row) => {
-    const y = NAMES + (row + 0.5) * CELL;
+    const y = HEADER_SIZE_PX + (row + 0.5) * CELL_SIZE_PX;
     const name = s(
       "text",
-      { x: NAMES - 10, y: y + SIZE / 3, "text-anchor": "end", ...style },
+      { x: HEADER_SIZE_PX - 10, y: y + FONT_SIZE_PX / 3, "text-anchor": "end", ...style },
       short(transit.name),
     );
-    return [name, ...lineOf(atlas, transit, y, palette)];
+    return [name, ...renderTransitRow(index, transit, y, palette)];
   });
-  return sheet(NAMES + zones.length * CELL, NAMES + transits.length * CELL, palette, [...heads, ...rows]);
+  return createSvgDocument(
+    HEADER_SIZE_PX + zones.length * CELL_SIZE_PX,
+    HEADER_SIZE_PX + transits.length * CELL_SIZE_PX,
+    palette,
+    [...heads, ...rows],
+  );
 }
 
-function lineOf(atlas: Atlas, transit: Transit, y: number, palette: Palette): SVGElement[] {
-  const crossings = crossingsOf(atlas, transit);
-  const at = (column: number) => NAMES + (column + 0.5) * CELL;
-  const [first, last] = [crossings[0], crossings.at(-1)];
+function renderTransitRow(
+  index: TopologyIndex,
+  transit: TransitDatapath,
+  y: number,
+  palette: Palette,
+): SVGElement[] {
+  const matrixCells = buildMatrixRow(index, transit);
+  const at = (column: number) => HEADER_SIZE_PX + (column + 0.5) * CELL_SIZE_PX;
+  const [first, last] = [matrixCells[0], matrixCells.at(-1)];
   if (first === undefined || last === undefined) return [];
   const d = `M${at(first.column)} ${y}H${at(last.column)}`;
   return [
     s("path", { d, stroke: palette.line, "stroke-width": 2 }),
-    ...crossings.flatMap((crossing) => markAt(crossing, at(crossing.column), y, palette)),
+    ...matrixCells.flatMap((matrixCell) => renderMarkerAt(matrixCell, at(matrixCell.column), y, palette)),
   ];
 }

@@ -1,13 +1,13 @@
 /** Paints what is in sight of a matrix. */
-import type { Crossing } from "../model/crossings.ts";
-import type { Grid, Name, Spot } from "./grid.ts";
-import { MARGIN } from "./grid.ts";
-import type { Looks } from "./marks.ts";
-import { marksOf, REACH } from "./marks.ts";
+import type { MatrixCell } from "../model/crossings.ts";
+import type { MatrixLabel, MatrixLayout, MatrixPosition } from "./grid.ts";
+import { LABEL_MARGIN_PX } from "./grid.ts";
+import type { MarkerState } from "./marks.ts";
+import { getMarkerShapes, MARKER_RADIUS_PX } from "./marks.ts";
 import type { Palette } from "./palette.ts";
 
 /** What of it is seen. */
-export interface Sight {
+export interface Viewport {
   readonly x: number;
   readonly y: number;
   readonly width: number;
@@ -15,63 +15,90 @@ export interface Sight {
 }
 
 /** What there is to be seen. */
-export interface Subject {
-  readonly grid: Grid;
+export interface MatrixPaintContext {
+  readonly grid: MatrixLayout;
   readonly palette: Palette;
-  readonly stamps: Stamps;
+  readonly sprites: MarkerSpriteCache;
   /** Those of a row. */
-  readonly crossingsOf: (row: number) => readonly Crossing[];
+  readonly getRowCells: (row: number) => readonly MatrixCell[];
 }
 
-/** @param spot what is pointed at: its row and its column stand out */
+/** @param cursor what is pointed at: its row and its column stand out */
 export function paintMatrix(
   canvas: HTMLCanvasElement,
-  { grid, palette, stamps, crossingsOf }: Subject,
-  sight: Sight,
-  spot: Spot | null,
+  { grid, palette, sprites, getRowCells }: MatrixPaintContext,
+  viewport: Viewport,
+  cursor: MatrixPosition | null,
 ): void {
   const context = canvas.getContext("2d");
   if (context === null) return;
-  clear(canvas, context, sight);
-  const { names, head, cell, line, rows, columns } = grid;
-  const x = (column: number) => names + (column + 0.5) * cell - sight.x;
-  const y = (row: number) => head + (row + 0.5) * line - sight.y;
-  const seenRows = between(sight.y / line, (sight.y + sight.height - head) / line, rows.length);
-  const seenColumns = between(sight.x / cell, (sight.x + sight.width - names) / cell, columns.length);
-  const [firstColumn = 0, lastColumn = -1] = [seenColumns[0], seenColumns.at(-1)];
+  resetCanvas(canvas, context, viewport);
+  const {
+    rowHeaderWidth: names,
+    columnHeaderHeight: head,
+    cellWidth: cell,
+    rowHeight: line,
+    rows,
+    columns,
+  } = grid;
+  const x = (column: number) => names + (column + 0.5) * cell - viewport.x;
+  const y = (row: number) => head + (row + 0.5) * line - viewport.y;
+  const visibleRows = visibleIndexes(
+    viewport.y / line,
+    (viewport.y + viewport.height - head) / line,
+    rows.length,
+  );
+  const visibleColumns = visibleIndexes(
+    viewport.x / cell,
+    (viewport.x + viewport.width - names) / cell,
+    columns.length,
+  );
+  const [firstColumn = 0, lastColumn = -1] = [visibleColumns[0], visibleColumns.at(-1)];
 
-  const [row, column] = [spot?.row ?? null, spot?.column ?? null];
+  const [row, column] = [cursor?.row ?? null, cursor?.column ?? null];
   context.fillStyle = palette.tint;
-  if (row !== null) context.fillRect(0, y(row) - line / 2, Math.min(sight.width, grid.width), line);
-  if (column !== null) context.fillRect(x(column) - cell / 2, 0, cell, Math.min(sight.height, grid.height));
+  if (row !== null) context.fillRect(0, y(row) - line / 2, Math.min(viewport.width, grid.width), line);
+  if (column !== null)
+    context.fillRect(x(column) - cell / 2, 0, cell, Math.min(viewport.height, grid.height));
 
-  for (const one of seenRows) {
-    const crossings = crossingsOf(one);
-    const [first, last] = [crossings[0], crossings.at(-1)];
+  for (const one of visibleRows) {
+    const matrixCells = getRowCells(one);
+    const [first, last] = [matrixCells[0], matrixCells.at(-1)];
     if (first === undefined || last === undefined) continue;
     context.fillStyle = palette.line;
     context.fillRect(x(first.column), y(one) - 1, x(last.column) - x(first.column), 2);
-    for (const crossing of crossings)
-      if (crossing.column >= firstColumn && crossing.column <= lastColumn)
-        stamps.put(context, crossing, x(crossing.column), y(one));
+    for (const matrixCell of matrixCells)
+      if (matrixCell.column >= firstColumn && matrixCell.column <= lastColumn)
+        sprites.draw(context, matrixCell, x(matrixCell.column), y(one));
   }
 
   // Names lie on what has moved below them.
   const pen = { context, grid, palette };
-  for (const one of seenRows) {
+  for (const one of visibleRows) {
     context.fillStyle = one === row ? palette.tint : palette.ground;
     context.fillRect(0, y(one) - line / 2, names - 4, line);
-    writeName(pen, rows[one], 0, y(one), "row", one === row);
+    paintLabel(pen, rows[one], 0, y(one), "row", one === row);
   }
   context.fillStyle = palette.ground;
-  context.fillRect(0, 0, sight.width, head - 4);
-  for (const one of seenColumns)
-    writeName(pen, columns[one], x(one), head, grid.upright ? "upright" : "column", one === column);
+  context.fillRect(0, 0, viewport.width, head - 4);
+  for (const one of visibleColumns)
+    paintLabel(
+      pen,
+      columns[one],
+      x(one),
+      head,
+      grid.rotateColumnLabels ? "upright" : "column",
+      one === column,
+    );
   context.fillStyle = palette.ground;
   context.fillRect(0, 0, names - 4, head - 4);
 }
 
-function clear(canvas: HTMLCanvasElement, context: CanvasRenderingContext2D, { width, height }: Sight): void {
+function resetCanvas(
+  canvas: HTMLCanvasElement,
+  context: CanvasRenderingContext2D,
+  { width, height }: Viewport,
+): void {
   const density = devicePixelRatio;
   const [w, h] = [Math.round(width * density), Math.round(height * density)];
   if (canvas.width !== w || canvas.height !== h) {
@@ -85,36 +112,42 @@ function clear(canvas: HTMLCanvasElement, context: CanvasRenderingContext2D, { w
 }
 
 /** Numbers of what is at least partly between two places. */
-function between(start: number, end: number, count: number): number[] {
+function visibleIndexes(start: number, end: number, count: number): number[] {
   const first = Math.max(Math.floor(start), 0);
   return Array.from({ length: Math.max(Math.min(Math.ceil(end), count) - first, 0) }, (_, i) => first + i);
 }
 
 /** Each mark is drawn once, and copied to wherever it is: a thousand of them in a few milliseconds. */
-export class Stamps {
+export class MarkerSpriteCache {
   readonly #palette: Palette;
-  readonly #made = new Map<string, HTMLCanvasElement>();
+  readonly #sprites = new Map<string, HTMLCanvasElement>();
 
   constructor(palette: Palette) {
     this.#palette = palette;
   }
 
-  put(context: CanvasRenderingContext2D, looks: Looks, x: number, y: number): void {
-    const key = `${looks.state} ${looks.found} ${looks.change} ${devicePixelRatio}`;
-    const stamp = this.#made.get(key) ?? this.#make(looks);
-    this.#made.set(key, stamp);
-    context.drawImage(stamp, x - REACH, y - REACH, 2 * REACH, 2 * REACH);
+  draw(context: CanvasRenderingContext2D, marker: MarkerState, x: number, y: number): void {
+    const key = `${marker.state} ${marker.found} ${marker.change} ${devicePixelRatio}`;
+    const sprite = this.#sprites.get(key) ?? this.#renderSprite(marker);
+    this.#sprites.set(key, sprite);
+    context.drawImage(
+      sprite,
+      x - MARKER_RADIUS_PX,
+      y - MARKER_RADIUS_PX,
+      2 * MARKER_RADIUS_PX,
+      2 * MARKER_RADIUS_PX,
+    );
   }
 
-  #make(looks: Looks): HTMLCanvasElement {
+  #renderSprite(marker: MarkerState): HTMLCanvasElement {
     const canvas = document.createElement("canvas");
-    canvas.width = 2 * REACH * devicePixelRatio;
+    canvas.width = 2 * MARKER_RADIUS_PX * devicePixelRatio;
     canvas.height = canvas.width;
     const context = canvas.getContext("2d");
     if (context === null) return canvas;
     context.scale(devicePixelRatio, devicePixelRatio);
-    context.translate(REACH, REACH);
-    for (const { d, fill, stroke, width, dashes } of marksOf(looks, this.#palette)) {
+    context.translate(MARKER_RADIUS_PX, MARKER_RADIUS_PX);
+    for (const { d, fill, stroke, width, dashes } of getMarkerShapes(marker, this.#palette)) {
       const path = new Path2D(d);
       context.fillStyle = fill;
       if (fill !== "none") context.fill(path);
@@ -127,33 +160,37 @@ export class Stamps {
   }
 }
 
-interface Pen {
+interface LabelPaintContext {
   readonly context: CanvasRenderingContext2D;
-  readonly grid: Grid;
+  readonly grid: MatrixLayout;
   readonly palette: Palette;
 }
 
 /** A name, with a dot between it and the cells if something is wrong with what it names. */
-function writeName(
-  { context, grid: { head, names, size }, palette }: Pen,
-  name: Name | undefined,
+function paintLabel(
+  {
+    context,
+    grid: { columnHeaderHeight: head, rowHeaderWidth: names, fontSize: size },
+    palette,
+  }: LabelPaintContext,
+  name: MatrixLabel | undefined,
   x: number,
   y: number,
-  how: "row" | "column" | "upright",
-  isHere: boolean,
+  orientation: "row" | "column" | "upright",
+  isHighlighted: boolean,
 ): void {
   if (name === undefined) return;
   context.save();
   context.translate(x, y);
-  if (how === "upright") context.rotate(-Math.PI / 2);
-  context.font = `${isHere ? 600 : 400} ${size}px ${palette.font}`;
-  context.fillStyle = name.there ? palette.ink : palette.soft;
-  context.textAlign = how === "column" ? "center" : "left";
-  const below = how === "column" ? size - head : size * 0.35;
-  context.fillText(name.text, how === "upright" ? MARGIN - 4 : 0, below);
-  if (name.found) {
+  if (orientation === "upright") context.rotate(-Math.PI / 2);
+  context.font = `${isHighlighted ? 600 : 400} ${size}px ${palette.font}`;
+  context.fillStyle = name.isPresent ? palette.ink : palette.soft;
+  context.textAlign = orientation === "column" ? "center" : "left";
+  const below = orientation === "column" ? size - head : size * 0.35;
+  context.fillText(name.text, orientation === "upright" ? LABEL_MARGIN_PX - 4 : 0, below);
+  if (name.hasFindings) {
     const places = { row: [names - 11, 0], column: [0, -9], upright: [6, 0] };
-    const [at = 0, up = 0] = places[how];
+    const [at = 0, up = 0] = places[orientation];
     context.beginPath();
     context.arc(at, up, 3, 0, 2 * Math.PI);
     context.fillStyle = palette.bad;

@@ -20,14 +20,14 @@ export interface Palette extends Readonly<Record<Colour, string>> {
 }
 
 /** As they are now, in the light or the dark. */
-export function currentPalette(): Palette {
+export function readPalette(): Palette {
   const probe = document.createElement("i");
   document.body.append(probe);
-  const colourOf = (name: Colour) => {
+  const resolveColour = (name: Colour) => {
     probe.style.color = `var(--${name})`;
     return getComputedStyle(probe).color;
   };
-  const colours = Object.fromEntries(COLOURS.map((name) => [name, colourOf(name)]));
+  const colours = Object.fromEntries(COLOURS.map((name) => [name, resolveColour(name)]));
   const font = getComputedStyle(probe).fontFamily;
   probe.remove();
   return { ...(colours as Record<Colour, string>), font };
@@ -36,16 +36,16 @@ export function currentPalette(): Palette {
 const context = document.createElement("canvas").getContext("2d");
 
 /** How wide a text is, in pixels. */
-export function widthOf(text: string, font: string): number {
+export function measureTextWidth(text: string, font: string): number {
   if (context === null) return 0;
   context.font = font;
   return context.measureText(text).width;
 }
 
 /** A text that is no wider than it may be. */
-export function fitted(text: string, font: string, width: number): string {
-  if (widthOf(text, font) <= width) return text;
+export function truncateToWidth(text: string, font: string, width: number): string {
+  if (measureTextWidth(text, font) <= width) return text;
   let end = text.length - 1;
-  while (end > 1 && widthOf(`${text.slice(0, end)}…`, font) > width) end--;
+  while (end > 1 && measureTextWidth(`${text.slice(0, end)}…`, font) > width) end--;
   return `${text.slice(0, end)}…`;
 }

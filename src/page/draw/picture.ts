@@ -1,43 +1,43 @@
 /** A picture in a view: drawn when there is room for it, and ready to be saved and printed. */
 import type { Core } from "cytoscape";
-import { count, h, icon, s } from "../dom.ts";
-import type { Atlas } from "../model/atlas.ts";
-import type { Flow } from "../model/flows.ts";
-import { draw } from "./canvas.ts";
-import { currentPalette } from "./palette.ts";
-import type { Scene, Sides } from "./scene.ts";
-import { NARROW, sceneOf, WIDE } from "./scene.ts";
-import { styleOfLine } from "./style.ts";
-import { vectorOf } from "./vector.ts";
+import { formatQuantity, h, icon, s } from "../dom.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import type { LinkStatus } from "../model/flows.ts";
+import { drawGraph } from "./canvas.ts";
+import { readPalette } from "./palette.ts";
+import type { GraphSides, Scene } from "./scene.ts";
+import { layoutScene, NARROW_DIMENSIONS, WIDE_DIMENSIONS } from "./scene.ts";
+import { getLineStyle } from "./style.ts";
+import { renderSceneSvg } from "./vector.ts";
 
-export interface Picture {
+export interface Diagram {
   readonly element: HTMLElement;
   /** To be called once the element is in the page. */
   mount(): void;
   unmount(): void;
   /** As it is now, for paper and files. */
-  vector(): SVGSVGElement;
+  toSvg(): SVGSVGElement;
 }
 
 /** Of a phone, say; the style sheet uses the same width. */
 export const NARROW_SCREEN = matchMedia("(max-width: 45rem)");
 
-const MARGIN = 18;
+const MARGIN_PX = 18;
 /** Pixels that an arrow key moves it by. */
-const STEP = 60;
+const PAN_STEP_PX = 60;
 
-export class GraphPicture implements Picture {
+export class GraphDiagram implements Diagram {
   readonly element: HTMLElement;
   readonly #frame = h("div", { class: "canvas" });
   readonly #scene: Scene;
   #canvas: Core | null = null;
 
   /** @param label what it shows, for who can't see it */
-  constructor(atlas: Atlas, sides: Sides, label: string) {
-    this.#scene = sceneOf(atlas, sides, NARROW_SCREEN.matches ? NARROW : WIDE);
-    const button = (name: "plus" | "minus" | "fit", title: string, act: () => void) => {
+  constructor(index: TopologyIndex, sides: GraphSides, label: string) {
+    this.#scene = layoutScene(index, sides, NARROW_SCREEN.matches ? NARROW_DIMENSIONS : WIDE_DIMENSIONS);
+    const button = (name: "plus" | "minus" | "fit", title: string, onClick: () => void) => {
       const made = h("button", { type: "button", title }, icon(name, title));
-      made.addEventListener("click", act);
+      made.addEventListener("click", onClick);
       return made;
     };
     const tools = h(
@@ -45,27 +45,34 @@ export class GraphPicture implements Picture {
       { class: "tools" },
       button("minus", "Smaller", () => this.#zoom(0.8)),
       button("plus", "Larger", () => this.#zoom(1.25)),
-      button("fit", "All of it", () => this.#canvas?.fit(undefined, MARGIN)),
+      button("fit", "All of it", () => this.#canvas?.fit(undefined, MARGIN_PX)),
     );
     const about = `${label}. The tables on this page say the same. Arrow keys move it, + and - zoom.`;
     const group = h("div", { role: "group", tabindex: 0, "aria-label": about, class: "frame" }, this.#frame);
     group.addEventListener("keydown", (event) => this.#onKey(event));
     group.addEventListener("wheel", (event) => this.#onWheel(event), { passive: false });
-    this.element = h("figure", { class: "picture" }, group, h("figcaption", {}, legend(this.#scene), tools));
+    this.element = h(
+      "figure",
+      { class: "picture" },
+      group,
+      h("figcaption", {}, renderLegend(this.#scene), tools),
+    );
   }
 
   mount(): void {
     const scene = this.#scene;
     const largest = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 15;
-    const room = this.#frame.clientWidth - 2 * MARGIN;
-    const zoom = Math.max(Math.min(room / scene.width, largest), 0.5);
-    const height = scene.height * zoom + 2 * MARGIN;
+    const availableWidth = this.#frame.clientWidth - 2 * MARGIN_PX;
+    const zoom = Math.max(Math.min(availableWidth / scene.width, largest), 0.5);
+    const height = scene.height * zoom + 2 * MARGIN_PX;
     this.#frame.style.height = `min(${Math.ceil(height)}px, 68vh)`;
-    const canvas = draw(this.#frame, scene, currentPalette());
+    const canvas = drawGraph(this.#frame, scene, readPalette());
     canvas.zoom(zoom);
-    canvas.pan({ x: Math.max(MARGIN, (this.#frame.clientWidth - scene.width * zoom) / 2), y: MARGIN });
+    canvas.pan({ x: Math.max(MARGIN_PX, (this.#frame.clientWidth - scene.width * zoom) / 2), y: MARGIN_PX });
     // What is there whole doesn't keep a finger from scrolling the page.
-    canvas.userPanningEnabled(scene.width * zoom > room + 1 || height > this.#frame.clientHeight + 1);
+    canvas.userPanningEnabled(
+      scene.width * zoom > availableWidth + 1 || height > this.#frame.clientHeight + 1,
+    );
     this.#canvas = canvas;
   }
 
@@ -74,8 +81,8 @@ export class GraphPicture implements Picture {
     this.#canvas = null;
   }
 
-  vector(): SVGSVGElement {
-    return vectorOf(this.#scene, currentPalette());
+  toSvg(): SVGSVGElement {
+    return renderSceneSvg(this.#scene, readPalette());
   }
 
   #zoom(factor: number, at = { x: this.#frame.clientWidth / 2, y: this.#frame.clientHeight / 2 }): void {
@@ -86,10 +93,10 @@ export class GraphPicture implements Picture {
 
   #onKey(event: KeyboardEvent): void {
     const moves: Readonly<Record<string, () => unknown>> = {
-      ArrowLeft: () => this.#canvas?.panBy({ x: STEP, y: 0 }),
-      ArrowRight: () => this.#canvas?.panBy({ x: -STEP, y: 0 }),
-      ArrowUp: () => this.#canvas?.panBy({ x: 0, y: STEP }),
-      ArrowDown: () => this.#canvas?.panBy({ x: 0, y: -STEP }),
+      ArrowLeft: () => this.#canvas?.panBy({ x: PAN_STEP_PX, y: 0 }),
+      ArrowRight: () => this.#canvas?.panBy({ x: -PAN_STEP_PX, y: 0 }),
+      ArrowUp: () => this.#canvas?.panBy({ x: 0, y: PAN_STEP_PX }),
+      ArrowDown: () => this.#canvas?.panBy({ x: 0, y: -PAN_STEP_PX }),
       "+": () => this.#zoom(1.25),
       "-": () => this.#zoom(0.8),
     };
@@ -108,7 +115,7 @@ export class GraphPicture implements Picture {
 }
 
 /** `plain` lines need no word. */
-const WORDS: Readonly<Partial<Record<Flow["state"], string>>> = {
+const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
   open: "has a route, the way the arrow points",
   stopped: "has no route",
   unknown: "not read",
@@ -118,12 +125,12 @@ const WORDS: Readonly<Partial<Record<Flow["state"], string>>> = {
 };
 
 /** What the lines mean that there are. */
-function legend({ lines, omitted }: Scene): HTMLElement {
-  const palette = currentPalette();
-  const items = Object.entries(WORDS).flatMap(([state, words]) => {
+function renderLegend({ lines, omitted }: Scene): HTMLElement {
+  const palette = readPalette();
+  const items = Object.entries(LEGEND_LABELS).flatMap(([state, words]) => {
     const line = lines.find((one) => one.state === state);
     if (line === undefined) return [];
-    const { colour, width, dashes } = styleOfLine(line.state, palette);
+    const { colour, width, dashes } = getLineStyle(line.state, palette);
     const path = s("path", {
       d: "M1 5H29",
       stroke: colour,
@@ -133,6 +140,7 @@ function legend({ lines, omitted }: Scene): HTMLElement {
     const sample = s("svg", { width: 30, height: 10, "aria-hidden": "true" }, path);
     return [h("li", {}, sample, words)];
   });
-  const more = omitted === 0 ? [] : [h("li", {}, `${count(omitted, "port")} more: the table has all`)];
+  const more =
+    omitted === 0 ? [] : [h("li", {}, `${formatQuantity(omitted, "port")} more: the table has all`)];
   return h("ul", { class: "legend" }, ...items, ...more);
 }

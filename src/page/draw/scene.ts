@@ -3,17 +3,17 @@
  * transit switches that these are on. Places follow from the order of the topology, which was computed when
  * the page was written.
  */
-import type { Change } from "../../core/insight/topology/model.ts";
-import type { Atlas, Placed } from "../model/atlas.ts";
-import { nameOfRouter, placeOfPort, placeOfTransit } from "../model/atlas.ts";
-import type { Flow } from "../model/flows.ts";
-import type { Place } from "../model/place.ts";
+import type { TopologyChangeKind } from "../../core/insight/topology/model.ts";
+import type { AttachedPort, TopologyIndex } from "../model/atlas.ts";
+import { formatRouterName, getPortLocation, getTransitLocation } from "../model/atlas.ts";
+import type { LinkStatus } from "../model/flows.ts";
+import type { ViewLocation } from "../model/place.ts";
 
 /** A card is a frame; `zone`, `router`, `port` and `key` are texts in it; a badge tells of findings. */
 export const BOX_KINDS = ["card", "zone", "router", "port", "key", "badge", "transit"] as const;
 export type BoxKind = (typeof BOX_KINDS)[number];
 
-export interface Box {
+export interface SceneBox {
   readonly id: string;
   readonly kind: BoxKind;
   readonly label: string;
@@ -22,18 +22,18 @@ export interface Box {
   readonly y: number;
   readonly width: number;
   readonly height: number;
-  readonly place: Place;
+  readonly target: ViewLocation;
 }
 
-export interface Line extends Flow {
-  readonly port: Box;
-  readonly transit: Box;
+export interface SceneEdge extends LinkStatus {
+  readonly port: SceneBox;
+  readonly transit: SceneBox;
 }
 
 export interface Scene {
   /** What lies on something else comes after it. */
-  readonly boxes: readonly Box[];
-  readonly lines: readonly Line[];
+  readonly boxes: readonly SceneBox[];
+  readonly lines: readonly SceneEdge[];
   readonly width: number;
   readonly height: number;
   /** Ports that there was no room for. */
@@ -41,7 +41,7 @@ export interface Scene {
 }
 
 /** Sizes in pixels. */
-export interface Measures {
+export interface SceneDimensions {
   readonly card: number;
   readonly transit: number;
   /** Between them, where the lines are. */
@@ -50,64 +50,67 @@ export interface Measures {
   readonly wide: boolean;
 }
 
-export const WIDE: Measures = { card: 232, transit: 168, gap: 170, wide: true };
-export const NARROW: Measures = { card: 108, transit: 80, gap: 28, wide: false };
+export const WIDE_DIMENSIONS: SceneDimensions = { card: 232, transit: 168, gap: 170, wide: true };
+export const NARROW_DIMENSIONS: SceneDimensions = { card: 108, transit: 80, gap: 28, wide: false };
 
-const [HEAD, ROW, FOOT, SPACE] = [28, 21, 7, 14];
-const TRANSIT = 38;
-const HIGHEST = 220;
-const BADGE = 17;
+const [CARD_HEADER_PX, PORT_ROW_PX, CARD_FOOTER_PX, CARD_GAP_PX] = [28, 21, 7, 14];
+const TRANSIT_HEIGHT_PX = 38;
+const MAX_TRANSIT_OFFSET_PX = 220;
+const BADGE_SIZE_PX = 17;
 /** Ports on one side: the table beside the picture has them all. */
-const MOST = 40;
+const MAX_PORTS_PER_SIDE = 40;
 
-export interface Sides {
-  readonly left: readonly Placed[];
-  readonly right: readonly Placed[];
+export interface GraphSides {
+  readonly left: readonly AttachedPort[];
+  readonly right: readonly AttachedPort[];
   /** Default: of no route in particular. */
-  readonly flowOf?: (placed: Placed) => Flow;
+  readonly getLinkStatus?: (attached: AttachedPort) => LinkStatus;
 }
 
-function flowAsBound({ port: { gateway, change } }: Placed): Flow {
+function getDefaultLinkStatus({ port: { gateway, change } }: AttachedPort): LinkStatus {
   const state = change === "added" || change === "removed" ? change : gateway === null ? "idle" : "plain";
   return { state, toRouter: false, toTransit: false };
 }
 
-export function sceneOf(
-  atlas: Atlas,
-  { left, right, flowOf = flowAsBound }: Sides,
-  measures: Measures,
+export function layoutScene(
+  index: TopologyIndex,
+  { left, right, getLinkStatus = getDefaultLinkStatus }: GraphSides,
+  dimensions: SceneDimensions,
 ): Scene {
-  const { card, transit, gap } = measures;
-  const [first, second] = [left.slice(0, MOST), right.slice(0, MOST)];
-  const columns = [new Column(atlas, first, measures), new Column(atlas, second, measures)] as const;
-  const transits = [...new Set([...first, ...second].map((placed) => placed.transit))];
-  const pitch = TRANSIT + SPACE * 2;
-  const middle = transits.length * pitch - SPACE * 2;
+  const { card, transit, gap } = dimensions;
+  const [first, second] = [left.slice(0, MAX_PORTS_PER_SIDE), right.slice(0, MAX_PORTS_PER_SIDE)];
+  const columns = [
+    new RouterColumn(index, first, dimensions),
+    new RouterColumn(index, second, dimensions),
+  ] as const;
+  const transits = [...new Set([...first, ...second].map((attached) => attached.transit))];
+  const pitch = TRANSIT_HEIGHT_PX + CARD_GAP_PX * 2;
+  const middle = transits.length * pitch - CARD_GAP_PX * 2;
   const height = Math.max(middle, ...columns.map((column) => column.height));
   // In sight at first, however many routers there are.
-  const top = Math.min((height - middle) / 2, HIGHEST) + TRANSIT / 2;
+  const top = Math.min((height - middle) / 2, MAX_TRANSIT_OFFSET_PX) + TRANSIT_HEIGHT_PX / 2;
   const nodes = transits.map(
-    (one, i): Box => ({
+    (one, i): SceneBox => ({
       id: `t${i}`,
       kind: "transit",
       label: one.name,
       x: card + gap + transit / 2,
       y: top + i * pitch,
       width: transit,
-      height: TRANSIT,
-      place: placeOfTransit(one),
+      height: TRANSIT_HEIGHT_PX,
+      target: getTransitLocation(one),
     }),
   );
   const far = card + 2 * gap + transit;
-  const placed = [columns[0].placed("l", 0, height), columns[1].placed("r", far, height)];
-  const lines = placed.flatMap(({ ports }) =>
-    [...ports].flatMap(([one, port]): Line[] => {
+  const attached = [columns[0].layout("l", 0, height), columns[1].layout("r", far, height)];
+  const lines = attached.flatMap(({ ports }) =>
+    [...ports].flatMap(([one, port]): SceneEdge[] => {
       const transit = nodes[transits.indexOf(one.transit)];
-      return transit === undefined ? [] : [{ port, transit, ...flowOf(one) }];
+      return transit === undefined ? [] : [{ port, transit, ...getLinkStatus(one) }];
     }),
   );
   return {
-    boxes: [...placed.flatMap(({ boxes }) => boxes), ...nodes],
+    boxes: [...attached.flatMap(({ boxes }) => boxes), ...nodes],
     lines,
     width: second.length === 0 ? card + gap + transit : far + card,
     height,
@@ -115,95 +118,106 @@ export function sceneOf(
   };
 }
 
-interface PlacedColumn {
-  readonly boxes: readonly Box[];
-  readonly ports: ReadonlyMap<Placed, Box>;
+interface ColumnLayout {
+  readonly boxes: readonly SceneBox[];
+  readonly ports: ReadonlyMap<AttachedPort, SceneBox>;
 }
 
 /** Routers below each other. */
-class Column {
+class RouterColumn {
   readonly height: number;
-  readonly #atlas: Atlas;
-  readonly #measures: Measures;
-  readonly #routers = new Map<string, Placed[]>();
+  readonly #topologyIndex: TopologyIndex;
+  readonly #dimensions: SceneDimensions;
+  readonly #routers = new Map<string, AttachedPort[]>();
 
-  constructor(atlas: Atlas, ports: readonly Placed[], measures: Measures) {
-    this.#atlas = atlas;
-    this.#measures = measures;
-    for (const placed of ports) {
-      const { zone, router, name } = placed.port;
+  constructor(index: TopologyIndex, ports: readonly AttachedPort[], dimensions: SceneDimensions) {
+    this.#topologyIndex = index;
+    this.#dimensions = dimensions;
+    for (const attached of ports) {
+      const { zone, router, name } = attached.port;
       const key = JSON.stringify([zone, router ?? name]);
-      this.#routers.set(key, [...(this.#routers.get(key) ?? []), placed]);
+      this.#routers.set(key, [...(this.#routers.get(key) ?? []), attached]);
     }
-    const heights = [...this.#routers.values()].map(heightOf);
-    this.height = heights.reduce((sum, height) => sum + height + SPACE, -SPACE);
+    const heights = [...this.#routers.values()].map(computeCardHeight);
+    this.height = heights.reduce((sum, height) => sum + height + CARD_GAP_PX, -CARD_GAP_PX);
   }
 
   /** @param id what the ids of its boxes begin with; @param x of its left side */
-  placed(id: string, x: number, height: number): PlacedColumn {
-    const boxes: Box[] = [];
-    const ports = new Map<Placed, Box>();
+  layout(id: string, x: number, height: number): ColumnLayout {
+    const boxes: SceneBox[] = [];
+    const ports = new Map<AttachedPort, SceneBox>();
     let top = (height - this.height) / 2;
     for (const own of this.#routers.values()) {
-      const add = (box: Omit<Box, "id">) => {
+      const add = (box: Omit<SceneBox, "id">) => {
         const made = { id: `${id}${boxes.length}`, ...box };
         boxes.push(made);
         return made;
       };
       this.#addCard(own, x, top, add, ports);
-      top += heightOf(own) + SPACE;
+      top += computeCardHeight(own) + CARD_GAP_PX;
     }
     return { boxes, ports };
   }
 
   #addCard(
-    own: readonly Placed[],
+    own: readonly AttachedPort[],
     left: number,
     top: number,
-    add: (box: Omit<Box, "id">) => Box,
-    ports: Map<Placed, Box>,
+    add: (box: Omit<SceneBox, "id">) => SceneBox,
+    ports: Map<AttachedPort, SceneBox>,
   ): void {
     const [first] = own;
     if (first === undefined) return;
-    const { card, wide } = this.#measures;
+    const { card, wide } = this.#dimensions;
     const { zone } = first.port;
-    const place = placeOfPort(first);
+    const target = getPortLocation(first);
     const centre = left + card / 2;
-    const height = heightOf(own);
-    add({ kind: "card", label: "", x: centre, y: top + height / 2, width: card, height, place });
-    const head = { y: top + HEAD / 2 + 2, height: HEAD - 4 };
+    const height = computeCardHeight(own);
+    add({ kind: "card", label: "", x: centre, y: top + height / 2, width: card, height, target });
+    const head = { y: top + CARD_HEADER_PX / 2 + 2, height: CARD_HEADER_PX - 4 };
     const half = wide ? card / 2 : card;
-    const toZone: Place = { view: "zone", zone };
-    add({ kind: "zone", label: zone, x: left + half / 2, width: half, place: toZone, ...head });
+    const toZone: ViewLocation = { view: "zone", zone };
+    add({ kind: "zone", label: zone, x: left + half / 2, width: half, target: toZone, ...head });
     if (wide)
-      add({ kind: "router", label: nameOfRouter(first), x: centre + card / 4, width: half, place, ...head });
-    for (const [i, placed] of own.entries()) {
-      const row = { y: top + HEAD + (i + 0.5) * ROW, height: ROW, place };
-      const label = addressOf(placed);
-      ports.set(placed, add({ kind: "port", label, x: centre, width: card, ...row }));
-      const about = aside(placed);
-      if (wide || placed.port.change !== undefined)
+      add({
+        kind: "router",
+        label: formatRouterName(first),
+        x: centre + card / 4,
+        width: half,
+        target,
+        ...head,
+      });
+    for (const [i, attached] of own.entries()) {
+      const row = { y: top + CARD_HEADER_PX + (i + 0.5) * PORT_ROW_PX, height: PORT_ROW_PX, place: target };
+      const label = getPortLabel(attached);
+      ports.set(attached, add({ kind: "port", label, x: centre, width: card, ...row }));
+      const about = getPortAnnotation(attached);
+      if (wide || attached.port.change !== undefined)
         add({ kind: "key", label: about, x: centre + card / 4, width: card / 2, ...row });
     }
-    const found = this.#atlas.wrongWith(...own.map(({ port }) => port));
+    const found = this.#topologyIndex.getErrorsAndWarnings(...own.map(({ port }) => port));
     if (found[0] === undefined) return;
-    const badge = { x: left + card, y: top, width: BADGE, height: BADGE };
-    const findings: Place = { view: "findings", code: found[0].code };
-    add({ kind: "badge", label: String(found.length), place: findings, ...badge });
+    const badge = { x: left + card, y: top, width: BADGE_SIZE_PX, height: BADGE_SIZE_PX };
+    const findings: ViewLocation = { view: "findings", code: found[0].code };
+    add({ kind: "badge", label: String(found.length), target: findings, ...badge });
   }
 }
 
-function heightOf(ports: readonly Placed[]): number {
-  return HEAD + ports.length * ROW + FOOT;
+function computeCardHeight(ports: readonly AttachedPort[]): number {
+  return CARD_HEADER_PX + ports.length * PORT_ROW_PX + CARD_FOOTER_PX;
 }
 
 /** The first one, which says most. */
-function addressOf({ port: { addresses, name } }: Placed): string {
+function getPortLabel({ port: { addresses, name } }: AttachedPort): string {
   return addresses[0]?.split("/")[0] ?? name;
 }
 
-const CHANGES: Readonly<Record<Change, string>> = { added: "new", removed: "gone", changed: "changed" };
+const CHANGE_LABELS: Readonly<Record<TopologyChangeKind, string>> = {
+  added: "new",
+  removed: "gone",
+  changed: "changed",
+};
 
-function aside({ port: { key, change } }: Placed): string {
-  return change === undefined ? `key ${key}` : CHANGES[change];
+function getPortAnnotation({ port: { key, change } }: AttachedPort): string {
+  return change === undefined ? `key ${key}` : CHANGE_LABELS[change];
 }

@@ -1,8 +1,8 @@
 /** How boxes and lines look, on the canvas and in what is saved. */
 
 import type { Palette } from "./palette.ts";
-import { fitted, widthOf } from "./palette.ts";
-import type { Box, BoxKind, Line } from "./scene.ts";
+import { measureTextWidth, truncateToWidth } from "./palette.ts";
+import type { BoxKind, SceneBox, SceneEdge } from "./scene.ts";
 
 export interface BoxStyle {
   /** null: a text on something else. */
@@ -15,16 +15,23 @@ export interface BoxStyle {
   readonly align: "start" | "middle" | "end";
 }
 
-const PLAIN = { fill: null, border: null, radius: 0, weight: 400, size: 12, align: "start" } as const;
+const BASE_BOX_STYLE = {
+  fill: null,
+  border: null,
+  radius: 0,
+  weight: 400,
+  size: 12,
+  align: "start",
+} as const;
 
-export function styleOfBox(kind: BoxKind, palette: Palette): BoxStyle {
+export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
   const { surface, line, soft, ink, accent, ground, bad } = palette;
   const styles: Readonly<Record<BoxKind, BoxStyle>> = {
-    card: { ...PLAIN, fill: surface, border: line, ink, radius: 9 },
-    zone: { ...PLAIN, ink, weight: 600, size: 13.5 },
-    router: { ...PLAIN, ink: soft, align: "end" },
-    port: { ...PLAIN, ink },
-    key: { ...PLAIN, ink: soft, align: "end" },
+    card: { ...BASE_BOX_STYLE, fill: surface, border: line, ink, radius: 9 },
+    zone: { ...BASE_BOX_STYLE, ink, weight: 600, size: 13.5 },
+    router: { ...BASE_BOX_STYLE, ink: soft, align: "end" },
+    port: { ...BASE_BOX_STYLE, ink },
+    key: { ...BASE_BOX_STYLE, ink: soft, align: "end" },
     badge: { fill: bad, border: ground, ink: ground, radius: 9, weight: 700, size: 10, align: "middle" },
     transit: {
       fill: accent,
@@ -46,8 +53,8 @@ export interface LineStyle {
 }
 
 /** Each state has its own dashes: colours only help. */
-export function styleOfLine(state: Line["state"], { faint, soft, accent, bad }: Palette): LineStyle {
-  const styles: Readonly<Record<Line["state"], LineStyle>> = {
+export function getLineStyle(state: SceneEdge["state"], { faint, soft, accent, bad }: Palette): LineStyle {
+  const styles: Readonly<Record<SceneEdge["state"], LineStyle>> = {
     plain: { colour: faint, width: 1.5, dashes: [] },
     idle: { colour: bad, width: 1.5, dashes: [2, 4] },
     open: { colour: accent, width: 2.2, dashes: [] },
@@ -60,9 +67,9 @@ export function styleOfLine(state: Line["state"], { faint, soft, accent, bad }: 
 }
 
 /** Between the side of a card and its texts. */
-const INSET = 11;
+const TEXT_INSET_PX = 11;
 
-export interface Label {
+export interface BoxLabel {
   readonly text: string;
   readonly width: number;
   /** Of the text's own middle, from that of its box. */
@@ -70,13 +77,13 @@ export interface Label {
 }
 
 /** What fits into a box, and where in it. */
-export function labelOf(box: Box, palette: Palette): Label {
-  const { weight, size, align } = styleOfBox(box.kind, palette);
+export function layoutLabel(box: SceneBox, palette: Palette): BoxLabel {
+  const { weight, size, align } = getBoxStyle(box.kind, palette);
   const font = `${weight} ${size}px ${palette.font}`;
-  const text = fitted(box.label, font, box.width - INSET);
-  const width = widthOf(text, font);
-  const room = box.width / 2 - INSET - width / 2;
-  return { text, width, shift: align === "middle" ? 0 : align === "start" ? -room : room };
+  const text = truncateToWidth(box.label, font, box.width - TEXT_INSET_PX);
+  const width = measureTextWidth(text, font);
+  const maxShift = box.width / 2 - TEXT_INSET_PX - width / 2;
+  return { text, width, shift: align === "middle" ? 0 : align === "start" ? -maxShift : maxShift };
 }
 
 interface Point {
@@ -91,7 +98,7 @@ export interface Curve {
   readonly controls: readonly [Point, Point];
 }
 
-export function curveOf({ port, transit }: Line): Curve {
+export function computeCurve({ port, transit }: SceneEdge): Curve {
   const side = Math.sign(transit.x - port.x);
   const start = { x: port.x + (side * port.width) / 2, y: port.y };
   const end = { x: transit.x - (side * transit.width) / 2, y: transit.y };

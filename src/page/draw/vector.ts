@@ -1,28 +1,28 @@
 /** A scene as SVG: what is saved, and what is printed. */
 import { s } from "../dom.ts";
 import type { Palette } from "./palette.ts";
-import type { Box, Line, Scene } from "./scene.ts";
-import { curveOf, labelOf, styleOfBox, styleOfLine } from "./style.ts";
+import type { Scene, SceneBox, SceneEdge } from "./scene.ts";
+import { computeCurve, getBoxStyle, getLineStyle, layoutLabel } from "./style.ts";
 
-const MARGIN = 16;
+const MARGIN_PX = 16;
 
-export function vectorOf({ boxes, lines, width, height }: Scene, palette: Palette): SVGSVGElement {
-  return sheet(width, height, palette, [
-    ...lines.map((line) => lineOf(line, palette)),
-    ...boxes.map((box) => boxOf(box, palette)),
+export function renderSceneSvg({ boxes, lines, width, height }: Scene, palette: Palette): SVGSVGElement {
+  return createSvgDocument(width, height, palette, [
+    ...lines.map((line) => renderLine(line, palette)),
+    ...boxes.map((box) => renderBox(box, palette)),
   ]);
 }
 
 /** A sheet of paper, with a margin around what is drawn. */
-export function sheet(
+export function createSvgDocument(
   width: number,
   height: number,
   { ground, font }: Palette,
   parts: readonly Node[],
 ): SVGSVGElement {
-  const [w, h] = [width + 2 * MARGIN, height + 2 * MARGIN];
-  const box = `${-MARGIN} ${-MARGIN} ${w} ${h}`;
-  const back = s("rect", { x: -MARGIN, y: -MARGIN, width: w, height: h, fill: ground });
+  const [w, h] = [width + 2 * MARGIN_PX, height + 2 * MARGIN_PX];
+  const box = `${-MARGIN_PX} ${-MARGIN_PX} ${w} ${h}`;
+  const back = s("rect", { x: -MARGIN_PX, y: -MARGIN_PX, width: w, height: h, fill: ground });
   return s(
     "svg",
     { xmlns: "http://www.w3.org/2000/svg", viewBox: box, width: w, height: h, "font-family": font },
@@ -31,10 +31,10 @@ export function sheet(
   );
 }
 
-function boxOf(box: Box, palette: Palette): SVGElement {
+function renderBox(box: SceneBox, palette: Palette): SVGElement {
   const { x, y, width, height } = box;
-  const { fill, border, ink, radius, weight, size, align } = styleOfBox(box.kind, palette);
-  const { text, width: wide, shift } = labelOf(box, palette);
+  const { fill, border, ink, radius, weight, size, align } = getBoxStyle(box.kind, palette);
+  const { text, width: wide, shift } = layoutLabel(box, palette);
   // Anchored where it is aligned, so that other letters keep it in its box.
   const anchor = align === "middle" ? 0 : ((align === "start" ? -1 : 1) * wide) / 2;
   const at = { x: x + shift + anchor, y: y + size * 0.35, "text-anchor": align };
@@ -48,9 +48,9 @@ function boxOf(box: Box, palette: Palette): SVGElement {
   );
 }
 
-function lineOf(line: Line, palette: Palette): SVGElement {
-  const { start, end, controls } = curveOf(line);
-  const { colour, width, dashes } = styleOfLine(line.state, palette);
+function renderLine(line: SceneEdge, palette: Palette): SVGElement {
+  const { start, end, controls } = computeCurve(line);
+  const { colour, width, dashes } = getLineStyle(line.state, palette);
   const [first, second] = controls;
   const middle = { x: (first.x + second.x) / 2, y: (first.y + second.y) / 2 };
   const d = `M${start.x} ${start.y}Q${first.x} ${first.y} ${middle.x} ${middle.y}Q${second.x} ${second.y} ${end.x} ${end.y}`;
@@ -60,13 +60,13 @@ function lineOf(line: Line, palette: Palette): SVGElement {
     "g",
     {},
     s("path", { d, fill: "none", stroke: colour, "stroke-width": width, "stroke-dasharray": dash }),
-    line.toRouter ? arrow(start.x, start.y, -side, colour) : null,
-    line.toTransit ? arrow(end.x, end.y, side, colour) : null,
+    line.toRouter ? renderArrowhead(start.x, start.y, -side, colour) : null,
+    line.toTransit ? renderArrowhead(end.x, end.y, side, colour) : null,
   );
 }
 
 /** @param side 1: it points to the right */
-function arrow(x: number, y: number, side: number, fill: string): SVGElement {
+function renderArrowhead(x: number, y: number, side: number, fill: string): SVGElement {
   const back = x - side * 9;
   return s("path", { d: `M${x} ${y}L${back} ${y - 5}L${back} ${y + 5}Z`, fill });
 }

@@ -1,58 +1,60 @@
 /** A topology, found by what the views ask for. */
 import type {
-  Change,
-  Port,
-  Problem,
-  Thing,
+  DoctorProblem,
   Topology,
+  TopologyChangeKind,
+  TopologyElement,
+  TopologyPort,
   TopologyZone,
-  Transit,
+  TransitDatapath,
   TransitRoute,
 } from "../../core/insight/topology/model.ts";
-import { formatPrefix, networkOf, parsePrefix } from "../../core/net/prefix.ts";
-import type { Place } from "./place.ts";
+import { clearHostBits, formatPrefix, parsePrefix } from "../../core/net/prefix.ts";
+import type { ViewLocation } from "./place.ts";
 
 /** A port, with what it is on. */
-export interface Placed {
-  readonly port: Port;
-  readonly transit: Transit;
+export interface AttachedPort {
+  readonly port: TopologyPort;
+  readonly transit: TransitDatapath;
 }
 
-export interface Router {
+export interface ZoneRouter {
   readonly zone: string;
   readonly name: string;
-  readonly ports: readonly Placed[];
+  readonly ports: readonly AttachedPort[];
 }
 
 /** A route as one router that could learn it sees it. */
-export interface Incoming {
+export interface IncomingRoute {
   readonly route: TransitRoute;
   readonly outcome: TransitRoute["outcomes"][number];
   readonly port: string;
 }
 
-export class Atlas {
+export class TopologyIndex {
   readonly topology: Topology;
   readonly zones: ReadonlyMap<string, TopologyZone>;
   /** By name. */
-  readonly ports: ReadonlyMap<string, Placed>;
-  readonly #byZone: ReadonlyMap<string, readonly Placed[]>;
+  readonly ports: ReadonlyMap<string, AttachedPort>;
+  readonly #byZone: ReadonlyMap<string, readonly AttachedPort[]>;
   readonly #routesByPort: ReadonlyMap<string, readonly TransitRoute[]>;
   #routesByNetwork: ReadonlyMap<string, readonly TransitRoute[]> | null = null;
 
   constructor(topology: Topology) {
     const { zones, transits, routes } = topology;
-    const placed = transits.flatMap((transit) => transit.ports.map((port): Placed => ({ port, transit })));
+    const attached = transits.flatMap((transit) =>
+      transit.ports.map((port): AttachedPort => ({ port, transit })),
+    );
     this.topology = topology;
     this.zones = new Map(zones.map((zone) => [zone.name, zone]));
-    this.ports = new Map(placed.map((one) => [one.port.name, one]));
-    this.#byZone = groupBy(placed, ({ port }) => port.zone);
+    this.ports = new Map(attached.map((one) => [one.port.name, one]));
+    this.#byZone = groupBy(attached, ({ port }) => port.zone);
     this.#routesByPort = groupBy(routes, ({ port }) => port ?? "");
   }
 
   /** Made when it is asked for: there may be many, and the first view needs none. */
   get #byNetwork(): ReadonlyMap<string, readonly TransitRoute[]> {
-    this.#routesByNetwork ??= groupBy(this.topology.routes, ({ prefix }) => networkText(prefix));
+    this.#routesByNetwork ??= groupBy(this.topology.routes, ({ prefix }) => normalizePrefix(prefix));
     return this.#routesByNetwork;
   }
 
@@ -60,17 +62,17 @@ export class Atlas {
     return this.#byNetwork.keys();
   }
 
-  transit(kind: Transit["kind"], name: string): Transit | undefined {
+  findTransit(kind: TransitDatapath["kind"], name: string): TransitDatapath | undefined {
     return this.topology.transits.find((transit) => transit.kind === kind && transit.name === name);
   }
 
-  portsOf(zone: string, router?: string): readonly Placed[] {
+  getPorts(zone: string, router?: string): readonly AttachedPort[] {
     const all = this.#byZone.get(zone) ?? [];
     return router === undefined ? all : all.filter(({ port }) => port.router === router);
   }
 
   /** The ports of others on the same transits. */
-  neighboursOf(ports: readonly Placed[]): Placed[] {
+  getPeerPorts(ports: readonly AttachedPort[]): AttachedPort[] {
     const own = new Set(ports.map(({ port }) => port));
     const transits = new Set(ports.map(({ transit }) => transit));
     return [...transits].flatMap((transit) =>
@@ -78,40 +80,42 @@ export class Atlas {
     );
   }
 
-  routersOf(zone: string): Router[] {
-    const routers = groupBy(this.portsOf(zone), ({ port }) => port.router);
+  getRouters(zone: string): ZoneRouter[] {
+    const routers = groupBy(this.getPorts(zone), ({ port }) => port.router);
     return [...routers].flatMap(([name, ports]) => (name === null ? [] : [{ zone, name, ports }]));
   }
 
   /** Findings about some things, each once, the worst first. */
-  problemsOf(...things: readonly Pick<Thing, "problems">[]): Problem[] {
-    const places = new Set(things.flatMap(({ problems }) => problems));
-    return [...places].sort((a, b) => a - b).flatMap((place) => this.topology.problems[place] ?? []);
+  getFindings(...resources: readonly Pick<TopologyElement, "problems">[]): DoctorProblem[] {
+    const indexes = new Set(resources.flatMap(({ problems }) => problems));
+    return [...indexes]
+      .sort((a, b) => a - b)
+      .flatMap((problemIndex) => this.topology.problems[problemIndex] ?? []);
   }
 
   /** The same without mere notes. */
-  wrongWith(...things: readonly Pick<Thing, "problems">[]): Problem[] {
-    return this.problemsOf(...things).filter(({ severity }) => severity !== "info");
+  getErrorsAndWarnings(...resources: readonly Pick<TopologyElement, "problems">[]): DoctorProblem[] {
+    return this.getFindings(...resources).filter(({ severity }) => severity !== "info");
   }
 
   /** What a port's router offers others there, kept back or not. */
-  routesBy(port: string): readonly TransitRoute[] {
+  getRoutesFromPort(port: string): readonly TransitRoute[] {
     return this.#routesByPort.get(port) ?? [];
   }
 
-  advertisedBy(port: string): number {
-    return this.routesBy(port).filter(isAdvertised).length;
+  countAdvertisedRoutes(port: string): number {
+    return this.getRoutesFromPort(port).filter(isAdvertised).length;
   }
 
-  routesTo(network: string): readonly TransitRoute[] {
+  getRoutesToNetwork(network: string): readonly TransitRoute[] {
     return this.#byNetwork.get(network) ?? [];
   }
 
   /** What others offer some ports. */
-  routesInto(ports: readonly Placed[]): Incoming[] {
+  getIncomingRoutes(ports: readonly AttachedPort[]): IncomingRoute[] {
     const names = new Set(ports.map(({ port }) => port.name));
     const switches = new Set(ports.map(({ transit }) => transit.name));
-    const found: Incoming[] = [];
+    const found: IncomingRoute[] = [];
     for (const route of this.topology.routes) {
       if (!switches.has(route.transitSwitch)) continue;
       for (const outcome of route.outcomes)
@@ -133,32 +137,32 @@ function groupBy<T, K>(all: Iterable<T>, keyOf: (one: T) => K): Map<K, T[]> {
 }
 
 /** What is gone since an earlier look is shown all the same. */
-export function isThere({ change }: { readonly change?: Change }): boolean {
+export function isPresent({ change }: { readonly change?: TopologyChangeKind }): boolean {
   return change !== "removed";
 }
 
 export function isAdvertised(route: TransitRoute): boolean {
-  return route.state === "advertised" && isThere(route);
+  return route.state === "advertised" && isPresent(route);
 }
 
 /** What routes to one network have in common: zones write it with host bits, or without. */
-export function networkText(prefix: string): string {
+export function normalizePrefix(prefix: string): string {
   const parsed = parsePrefix(prefix);
-  return parsed === null ? prefix : formatPrefix(networkOf(parsed));
+  return parsed === null ? prefix : formatPrefix(clearHostBits(parsed));
 }
 
 /** Where more is told of what a port belongs to. */
-export function placeOfPort({ port, transit }: Placed): Place {
+export function getPortLocation({ port, transit }: AttachedPort): ViewLocation {
   const { zone, router } = port;
-  return router === null ? placeOfTransit(transit) : { view: "router", zone, router };
+  return router === null ? getTransitLocation(transit) : { view: "router", zone, router };
 }
 
-export function placeOfTransit({ kind, name }: Transit): Place {
+export function getTransitLocation({ kind, name }: TransitDatapath): ViewLocation {
   return { view: kind === "switch" ? "switch" : "transit-router", name };
 }
 
 /** Of a zone that could not be read only the uuid of a router is known: its beginning tells enough. */
-export function nameOfRouter({ port: { router, routerPort, name } }: Placed): string {
+export function formatRouterName({ port: { router, routerPort, name } }: AttachedPort): string {
   if (router === null) return name;
   return routerPort === null && /^[0-9a-f]{8}-/.test(router) ? `router ${router.slice(0, 8)}` : router;
 }

@@ -1,6 +1,6 @@
 /** Where somebody is in the page. It is in the page's address, so a link leads to what its sender saw. */
 
-export type Place =
+export type ViewLocation =
   | { readonly view: "overview" }
   | { readonly view: "zone"; readonly zone: string }
   | { readonly view: "switch" | "transit-router"; readonly name: string }
@@ -9,63 +9,65 @@ export type Place =
   | { readonly view: "findings"; readonly code: string | null }
   | { readonly view: "changes" };
 
-export const OVERVIEW: Place = { view: "overview" };
+export const OVERVIEW_LOCATION: ViewLocation = { view: "overview" };
 
 /**
  * The fragment of an address.
  *
- * @example hashOf({ view: "router", zone: "az1", router: "lr/1" }); // "#/router/az1/lr%2F1"
+ * @example formatLocationHash({ view: "router", zone: "az1", router: "lr/1" }); // "#/router/az1/lr%2F1"
  */
-export function hashOf(place: Place): string {
-  return `#/${wordsOf(place).map(encoded).join("/")}`;
+export function formatLocationHash(target: ViewLocation): string {
+  return `#/${toPathSegments(target).map(encodeSegment).join("/")}`;
 }
 
 /** Half a surrogate pair, which some name may have, can't be in an address. */
-function encoded(word: string): string {
-  return encodeURIComponent(word.replace(/\p{Cs}/gu, "\ufffd"));
+function encodeSegment(segment: string): string {
+  return encodeURIComponent(segment.replace(/\p{Cs}/gu, "\ufffd"));
 }
 
-function wordsOf(place: Place): string[] {
-  switch (place.view) {
+function toPathSegments(target: ViewLocation): string[] {
+  switch (target.view) {
     case "overview":
       return [];
     case "zone":
-      return [place.view, place.zone];
+      return [target.view, target.zone];
     case "switch":
     case "transit-router":
-      return [place.view, place.name];
+      return [target.view, target.name];
     case "router":
-      return [place.view, place.zone, place.router];
+      return [target.view, target.zone, target.router];
     case "route":
-      return [place.view, place.prefix];
+      return [target.view, target.prefix];
     case "findings":
-      return place.code === null ? [place.view] : [place.view, place.code];
+      return target.code === null ? [target.view] : [target.view, target.code];
     case "changes":
-      return [place.view];
+      return [target.view];
   }
 }
 
 /** What a fragment means; the overview if it means nothing. */
-export function placeOf(hash: string): Place {
-  const [view, first, second] = hash.replace(/^#\/?/, "").split("/").map(decoded);
+export function parseLocationHash(hash: string): ViewLocation {
+  const [view, first, second] = hash.replace(/^#\/?/, "").split("/").map(decodeSegment);
   if (view === "changes") return { view };
   if (view === "findings") return { view, code: first ?? null };
-  if (first === undefined) return OVERVIEW;
+  if (first === undefined) return OVERVIEW_LOCATION;
   if (view === "zone") return { view, zone: first };
   if (view === "switch" || view === "transit-router") return { view, name: first };
   if (view === "route") return { view, prefix: first };
-  return view === "router" && second !== undefined ? { view, zone: first, router: second } : OVERVIEW;
+  return view === "router" && second !== undefined
+    ? { view, zone: first, router: second }
+    : OVERVIEW_LOCATION;
 }
 
-function decoded(word: string): string {
+function decodeSegment(segment: string): string {
   try {
-    return decodeURIComponent(word);
+    return decodeURIComponent(segment);
   } catch {
-    return word;
+    return segment;
   }
 }
 
 /** One level up: where Escape leads. */
-export function parentOf(place: Place): Place {
-  return place.view === "router" ? { view: "zone", zone: place.zone } : OVERVIEW;
+export function getParentLocation(target: ViewLocation): ViewLocation {
+  return target.view === "router" ? { view: "zone", zone: target.zone } : OVERVIEW_LOCATION;
 }

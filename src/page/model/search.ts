@@ -1,67 +1,67 @@
 /** Finds what somebody types: names, addresses and prefixes. */
 import type { Address, Prefix } from "../../core/net/prefix.ts";
 import { formatPrefix, parseAddress, parsePrefix, prefixContains } from "../../core/net/prefix.ts";
-import type { Atlas } from "./atlas.ts";
-import { placeOfPort, placeOfTransit } from "./atlas.ts";
-import type { Place } from "./place.ts";
+import type { TopologyIndex } from "./atlas.ts";
+import { getPortLocation, getTransitLocation } from "./atlas.ts";
+import type { ViewLocation } from "./place.ts";
 
-export interface Hit {
+export interface SearchResult {
   readonly kind: string;
   readonly name: string;
   /** Where it is, or what it has to do with the question. */
   readonly detail: string;
-  readonly place: Place;
+  readonly target: ViewLocation;
 }
 
-interface Entry extends Hit {
+interface SearchEntry extends SearchResult {
   /** What is looked through, in small letters. */
   readonly text: string;
 }
 
-interface Index {
-  readonly entries: readonly Entry[];
+interface SearchIndex {
+  readonly entries: readonly SearchEntry[];
   readonly networks: readonly Prefix[];
 }
 
-const MOST = 12;
+const MAX_RESULTS = 12;
 
-export class Search {
-  readonly #atlas: Atlas;
-  #index: Index | null = null;
+export class TopologySearch {
+  readonly #topologyIndex: TopologyIndex;
+  #index: SearchIndex | null = null;
 
-  constructor(atlas: Atlas) {
-    this.#atlas = atlas;
+  constructor(index: TopologyIndex) {
+    this.#topologyIndex = index;
   }
 
   /** Makes what is looked through, unless it is there: best while nobody waits for it. */
-  prepare(): Index {
+  ensureIndex(): SearchIndex {
     this.#index ??= {
-      entries: [...entriesOf(this.#atlas)],
-      networks: [...this.#atlas.networks].flatMap((network) => parsePrefix(network) ?? []),
+      entries: [...generateEntries(this.#topologyIndex)],
+      networks: [...this.#topologyIndex.networks].flatMap((network) => parsePrefix(network) ?? []),
     };
     return this.#index;
   }
 
   /** The best first; of an address, the longest prefix that covers it. */
-  find(text: string): Hit[] {
-    const asked = text.trim().toLowerCase();
-    if (asked === "") return [];
-    const covering = this.#covering(parsePrefix(asked) ?? parseAddress(asked));
-    const named = this.prepare().entries.flatMap((entry) => {
-      const rank = rankOf(entry, asked);
+  find(text: string): SearchResult[] {
+    const query = text.trim().toLowerCase();
+    if (query === "") return [];
+    const covering = this.#findCoveringPrefixes(parsePrefix(query) ?? parseAddress(query));
+    const named = this.ensureIndex().entries.flatMap((entry) => {
+      const rank = rankMatch(entry, query);
       return rank === null ? [] : [{ entry, rank }];
     });
     const best = named.sort((a, b) => a.rank - b.rank).map(({ entry }) => entry);
     const shown = new Set(covering.map(({ name }) => name));
-    return [...covering, ...best.filter(({ name }) => !shown.has(name))].slice(0, MOST);
+    return [...covering, ...best.filter(({ name }) => !shown.has(name))].slice(0, MAX_RESULTS);
   }
 
-  #covering(asked: Address | Prefix | null): Hit[] {
-    if (asked === null) return [];
-    return this.prepare()
-      .networks.filter((network) => prefixContains(network, asked))
+  #findCoveringPrefixes(query: Address | Prefix | null): SearchResult[] {
+    if (query === null) return [];
+    return this.ensureIndex()
+      .networks.filter((network) => prefixContains(network, query))
       .sort((a, b) => b.length - a.length)
-      .slice(0, MOST / 2)
+      .slice(0, MAX_RESULTS / 2)
       .map((network, i) => {
         const prefix = formatPrefix(network);
         const detail = i === 0 ? "the longest prefix that covers it" : "covers it, too";
@@ -71,52 +71,55 @@ export class Search {
 }
 
 /** The whole name, its beginning, a part of it; null: none of it. */
-function rankOf({ text }: Entry, asked: string): number | null {
-  const at = text.indexOf(asked);
+function rankMatch({ text }: SearchEntry, query: string): number | null {
+  const at = text.indexOf(query);
   if (at < 0) return null;
-  return at > 0 ? 2 : text.length === asked.length || text[asked.length] === " " ? 0 : 1;
+  return at > 0 ? 2 : text.length === query.length || text[query.length] === " " ? 0 : 1;
 }
 
-function* entriesOf(atlas: Atlas): Generator<Entry> {
-  const { zones, transits } = atlas.topology;
+function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {
+  const { zones, transits } = index.topology;
   for (const { name } of zones) {
-    yield entry({ kind: "zone", name, detail: "", place: { view: "zone", zone: name } });
-    for (const { name: router } of atlas.routersOf(name))
-      yield entry({
+    yield createEntry({ kind: "zone", name, detail: "", target: { view: "zone", zone: name } });
+    for (const { name: router } of index.getRouters(name))
+      yield createEntry({
         kind: "router",
         name: router,
         detail: name,
-        place: { view: "router", zone: name, router },
+        target: { view: "router", zone: name, router },
       });
   }
   for (const transit of transits) {
     const kind = transit.kind === "switch" ? "switch" : "transit router";
-    yield entry({ kind, name: transit.name, detail: "", place: placeOfTransit(transit) });
+    yield createEntry({ kind, name: transit.name, detail: "", target: getTransitLocation(transit) });
   }
-  for (const prefix of atlas.networks)
-    yield entry({
+  for (const prefix of index.networks)
+    yield createEntry({
       kind: "route",
       name: prefix,
-      detail: zonesOf(atlas, prefix),
-      place: { view: "route", prefix },
+      detail: formatOriginZones(index, prefix),
+      target: { view: "route", prefix },
     });
-  for (const placed of atlas.ports.values()) {
-    const { name, zone, addresses } = placed.port;
-    const detail = `${zone}, on ${placed.transit.name}`;
-    yield { ...entry({ kind: "port", name, detail, place: placeOfPort(placed) }), ...also(name, addresses) };
+  for (const attached of index.ports.values()) {
+    const { name, zone, addresses } = attached.port;
+    const detail = `${zone}, on ${attached.transit.name}`;
+    yield {
+      ...createEntry({ kind: "port", name, detail, target: getPortLocation(attached) }),
+      ...buildPortSearchText(name, addresses),
+    };
   }
 }
 
 /** Where a network is. */
-function zonesOf(atlas: Atlas, network: string): string {
-  return [...new Set(atlas.routesTo(network).map(({ zone }) => zone))].join(", ");
+function formatOriginZones(index: TopologyIndex, network: string): string {
+  return [...new Set(index.getRoutesToNetwork(network).map(({ zone }) => zone))].join(", ");
 }
 
-function entry(hit: Hit): Entry {
+function createEntry(hit: SearchResult): SearchEntry {
   return { ...hit, text: hit.name.toLowerCase() };
 }
 
 /** A port is found by its addresses, too. */
-function also(name: string, addresses: readonly string[]): Pick<Entry, "text"> {
+function buildPortSearchText(name: string, addresses: readonly string[]): Pick<SearchEntry, "text"> {
   return { text: [name, ...addresses].join(" ").toLowerCase() };
 }

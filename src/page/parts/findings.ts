@@ -1,18 +1,22 @@
 /** What doctor has found, why it matters, and what mends it. */
-import type { Problem } from "../../core/insight/topology/model.ts";
-import { pasted } from "../../core/printable.ts";
-import { count, h, icon } from "../dom.ts";
-import { proseOf } from "./prose.ts";
+import type { DoctorProblem } from "../../core/insight/topology/model.ts";
+import { shellQuote } from "../../core/printable.ts";
+import { formatQuantity, h, icon } from "../dom.ts";
+import { renderMarkdown } from "./prose.ts";
 
 /** Findings of one kind that are shown at once. */
-const SHOWN = 10;
+const MAX_VISIBLE_FINDINGS = 10;
 
 /** null if there are none. */
-export function findings(problems: readonly Problem[], title: string, open = false): HTMLElement | null {
+export function renderFindings(
+  problems: readonly DoctorProblem[],
+  title: string,
+  open = false,
+): HTMLElement | null {
   if (problems.length === 0) return null;
   const codes = [...new Set(problems.map(({ code }) => code))];
   const kinds = codes.map((code) =>
-    kindOf(
+    renderFindingGroup(
       problems.filter((problem) => problem.code === code),
       open,
     ),
@@ -20,16 +24,16 @@ export function findings(problems: readonly Problem[], title: string, open = fal
   return h("section", { class: "findings" }, h("h2", {}, title), ...kinds);
 }
 
-function kindOf(problems: readonly Problem[], open: boolean): HTMLElement | null {
+function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): HTMLElement | null {
   const [first] = problems;
   if (first === undefined) return null;
   const { code, name, severity } = first;
-  const items = problems.map(({ text, remedy }) =>
+  const items = problems.map(({ text, remedy: fixes }) =>
     h(
       "li",
       {},
       h("p", {}, text),
-      ...remedy.map(({ argv, zone, host, when }) => {
+      ...fixes.map(({ argv, zone, host, when }) => {
         const where = [
           ...(host === undefined ? [] : [`on ${host}`]),
           ...(zone === null ? [] : [`in ${zone}`]),
@@ -38,13 +42,13 @@ function kindOf(problems: readonly Problem[], open: boolean): HTMLElement | null
         return h(
           "p",
           { class: "command" },
-          h("code", {}, new Text(pasted(argv))),
+          h("code", {}, new Text(shellQuote(argv))),
           where === "" ? null : h("small", {}, where),
         );
       }),
     ),
   );
-  const more = items.splice(SHOWN);
+  const more = items.splice(MAX_VISIBLE_FINDINGS);
   return h(
     "article",
     { class: `finding ${severity}` },
@@ -61,15 +65,20 @@ function kindOf(problems: readonly Problem[], open: boolean): HTMLElement | null
       : h(
           "details",
           {},
-          h("summary", {}, `${count(more.length, "more", "more")} of the kind`),
+          h("summary", {}, `${formatQuantity(more.length, "more", "more")} of the kind`),
           h("ul", {}, ...more),
         ),
-    h("details", { open }, h("summary", {}, "Why it matters, and what to do"), proseOf(pageOf(code), 4)),
+    h(
+      "details",
+      { open },
+      h("summary", {}, "Why it matters, and what to do"),
+      renderMarkdown(getCheckDocumentation(code), 4),
+    ),
   );
 }
 
 /** The page's title says what stands above it already. */
-function pageOf(code: string): string {
+function getCheckDocumentation(code: string): string {
   const pages: unknown = JSON.parse(__OVN_IC_DOCTOR_PAGES__);
   const page = new Map(Object.entries(pages ?? {})).get(code);
   return typeof page === "string" ? page.replace(/^# .*\n+/, "") : "";

@@ -1,32 +1,35 @@
 /** The rules that a route has to pass, and where it stops. */
 
-import type { Rung } from "../../core/insight/topology/model.ts";
-import { pasted } from "../../core/printable.ts";
+import type { RuleResult } from "../../core/insight/topology/model.ts";
+import { shellQuote } from "../../core/printable.ts";
 import { h, icon } from "../dom.ts";
-import type { Atlas } from "../model/atlas.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
 
-const ICONS = { passed: "ok", stopped: "failed", "not-reached": "off" } as const;
-const WORDS = { passed: "passed", stopped: "stopped here", "not-reached": "not reached" } as const;
+const STATE_ICONS = { passed: "ok", stopped: "failed", "not-reached": "off" } as const;
+const STATE_LABELS = { passed: "passed", stopped: "stopped here", "not-reached": "not reached" } as const;
 
-/** @param place that of the ladder in the topology */
-export function ladder(atlas: Atlas, place: number | null): HTMLElement | null {
-  const found = place === null ? undefined : atlas.topology.ladders[place];
+/** @param evaluationIndex that of the ladder in the topology */
+export function renderRuleEvaluation(
+  index: TopologyIndex,
+  evaluationIndex: number | null,
+): HTMLElement | null {
+  const found = evaluationIndex === null ? undefined : index.topology.ladders[evaluationIndex];
   if (found === undefined) return null;
-  const { rungs, next } = found;
-  const stops = rungs.some(({ reason }) => reason !== undefined);
+  const { rungs: results, next } = found;
+  const stops = results.some(({ reason }) => reason !== undefined);
   const after =
     next === undefined
       ? "After this is mended nothing else stops it."
-      : `After this is mended the next stop would be: ${wordsOf(next)}.`;
+      : `After this is mended the next stop would be: ${humanizeCode(next)}.`;
   return h(
     "div",
     { class: "ladder" },
-    h("ol", {}, ...rungs.map(rungOf)),
+    h("ol", {}, ...results.map(renderRuleResult)),
     stops ? h("p", { class: "next" }, after) : null,
   );
 }
 
-function rungOf({ rule, state, reason, decidedBy, near, mend }: Rung): HTMLElement {
+function renderRuleResult({ rule, state, reason, decidedBy, near, mend: fix }: RuleResult): HTMLElement {
   const { table, name, uuid, option, value } = decidedBy ?? {};
   const row = decidedBy === undefined ? null : `${table} ${name || uuid}`;
   const set =
@@ -34,22 +37,22 @@ function rungOf({ rule, state, reason, decidedBy, near, mend }: Rung): HTMLEleme
   return h(
     "li",
     { class: state },
-    icon(ICONS[state], WORDS[state]),
+    icon(STATE_ICONS[state], STATE_LABELS[state]),
     h(
       "div",
       {},
-      h("strong", {}, wordsOf(rule)),
-      reason === undefined || reason === rule ? null : h("span", { class: "reason" }, wordsOf(reason)),
+      h("strong", {}, humanizeCode(rule)),
+      reason === undefined || reason === rule ? null : h("span", { class: "reason" }, humanizeCode(reason)),
       row === null ? null : h("span", { class: "row" }, row, set === null ? null : " ", set),
       near === undefined ? null : h("span", { class: "row" }, `it allows only ${near.join(", ")} of it`),
-      mend === undefined || state !== "stopped"
+      fix === undefined || state !== "stopped"
         ? null
-        : h("p", { class: "command" }, h("code", {}, new Text(pasted(mend.command)))),
+        : h("p", { class: "command" }, h("code", {}, new Text(shellQuote(fix.command)))),
     ),
   );
 }
 
 /** `deny-list` is `deny list` to people. */
-function wordsOf(code: string): string {
+function humanizeCode(code: string): string {
   return code.replaceAll("-", " ");
 }

@@ -2,42 +2,42 @@
  * Few zones and their transit switches: a line for each switch, and on it the zones, each with what it has
  * there. It is a table, so it needs no other one beside it.
  */
-import type { TopologyZone, Transit } from "../../core/insight/topology/model.ts";
-import { count, h, icon } from "../dom.ts";
-import { markIcon } from "../draw/marks.ts";
-import { matrixVector } from "../draw/matrix-vector.ts";
+import type { TopologyZone, TransitDatapath } from "../../core/insight/topology/model.ts";
+import { formatQuantity, h, icon } from "../dom.ts";
+import { renderMarkerIcon } from "../draw/marks.ts";
+import { renderMatrixSvg } from "../draw/matrix-vector.ts";
 import type { Palette } from "../draw/palette.ts";
-import { currentPalette } from "../draw/palette.ts";
-import type { Picture } from "../draw/picture.ts";
-import type { Atlas } from "../model/atlas.ts";
-import { nameOfRouter, placeOfTransit } from "../model/atlas.ts";
-import type { Crossing } from "../model/crossings.ts";
-import { crossingsOf, placeOfCrossing } from "../model/crossings.ts";
-import { hashOf } from "../model/place.ts";
-import { changeMark, findingsMark, link } from "./link.ts";
-import { matrixLegend } from "./matrix-legend.ts";
+import { readPalette } from "../draw/palette.ts";
+import type { Diagram } from "../draw/picture.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import { formatRouterName, getTransitLocation } from "../model/atlas.ts";
+import type { MatrixCell } from "../model/crossings.ts";
+import { buildMatrixRow, getCellLocation } from "../model/crossings.ts";
+import { formatLocationHash } from "../model/place.ts";
+import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
+import { renderMatrixLegend } from "./matrix-legend.ts";
 
-export class Matrix implements Picture {
+export class TableMatrix implements Diagram {
   readonly element: HTMLElement;
-  readonly #atlas: Atlas;
+  readonly #topologyIndex: TopologyIndex;
 
-  constructor(atlas: Atlas) {
-    const { zones, transits } = atlas.topology;
-    const palette = currentPalette();
+  constructor(index: TopologyIndex) {
+    const { zones, transits } = index.topology;
+    const palette = readPalette();
     const content = h(
       "table",
       { class: "matrix" },
       h("caption", {}, "Zones, and the transit switches and routers that they are on"),
-      h("thead", {}, h("tr", {}, h("td"), ...zones.map((zone) => headOf(atlas, zone)))),
-      h("tbody", {}, ...transits.map((transit) => rowOf(atlas, transit, palette))),
+      h("thead", {}, h("tr", {}, h("td"), ...zones.map((zone) => renderZoneHeader(index, zone)))),
+      h("tbody", {}, ...transits.map((transit) => renderTransitRow(index, transit, palette))),
     );
     const label = "Zones and transit switches";
-    this.#atlas = atlas;
+    this.#topologyIndex = index;
     this.element = h(
       "figure",
       { class: "overview" },
       h("div", { class: "scroll", role: "region", tabindex: 0, "aria-label": label }, content),
-      h("figcaption", {}, matrixLegend(atlas, palette)),
+      h("figcaption", {}, renderMatrixLegend(index, palette)),
     );
   }
 
@@ -45,59 +45,63 @@ export class Matrix implements Picture {
 
   unmount(): void {}
 
-  vector(): SVGSVGElement {
-    return matrixVector(this.#atlas, currentPalette());
+  toSvg(): SVGSVGElement {
+    return renderMatrixSvg(this.#topologyIndex, readPalette());
   }
 }
 
-function headOf(atlas: Atlas, zone: TopologyZone): HTMLElement {
+function renderZoneHeader(index: TopologyIndex, zone: TopologyZone): HTMLElement {
   const { name, state, change } = zone;
-  const found = findingsMark(atlas, zone);
+  const found = renderFindingsBadge(index, zone);
   const content = h(
     "div",
     {},
-    link({ view: "zone", zone: name }, name),
+    renderLink({ view: "zone", zone: name }, name),
     found ?? (state === "failed" ? icon("failed", "not in order") : null),
-    changeMark(change),
+    renderChangeBadge(change),
   );
   return h("th", { scope: "col" }, content);
 }
 
-function rowOf(atlas: Atlas, transit: Transit, palette: Palette): HTMLElement {
+function renderTransitRow(index: TopologyIndex, transit: TransitDatapath, palette: Palette): HTMLElement {
   const { name, kind, key, change } = transit;
-  const crossings = crossingsOf(atlas, transit);
-  const [first, last] = [crossings[0]?.column ?? -1, crossings.at(-1)?.column ?? -1];
-  const cells = atlas.topology.zones.map(() => h("td"));
+  const matrixCells = buildMatrixRow(index, transit);
+  const [first, last] = [matrixCells[0]?.column ?? -1, matrixCells.at(-1)?.column ?? -1];
+  const cells = index.topology.zones.map(() => h("td"));
   for (const cell of cells.slice(Math.max(first, 0), last + 1)) cell.className = "line";
   cells[first]?.classList.add("first");
   cells[last]?.classList.add("last");
-  for (const crossing of crossings) cells[crossing.column]?.append(cellOf(atlas, crossing, palette));
+  for (const matrixCell of matrixCells)
+    cells[matrixCell.column]?.append(renderCell(index, matrixCell, palette));
   const about = `${kind === "router" ? "transit router, " : ""}${key === null ? "no key yet" : `key ${key}`}`;
   const head = h(
     "th",
     { scope: "row" },
-    link(placeOfTransit(transit), name),
-    findingsMark(atlas, transit),
-    changeMark(change),
+    renderLink(getTransitLocation(transit), name),
+    renderFindingsBadge(index, transit),
+    renderChangeBadge(change),
     h("small", {}, about),
   );
   return h("tr", {}, head, ...cells);
 }
 
-function cellOf(atlas: Atlas, crossing: Crossing, palette: Palette): HTMLElement {
-  const { transit, ports, routes, state, change } = crossing;
+function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palette): HTMLElement {
+  const { transit, ports, routes, state, change } = matrixCell;
   const [port] = ports;
   const single = ports.length === 1 ? port : undefined;
-  const facts = change === "removed" ? "gone" : state === "idle" ? "no gateway" : count(routes, "route");
+  const facts =
+    change === "removed" ? "gone" : state === "idle" ? "no gateway" : formatQuantity(routes, "route");
   return h(
     "a",
-    { class: "port", href: hashOf(placeOfCrossing(crossing)) },
-    markIcon(crossing, palette),
+    { class: "port", href: formatLocationHash(getCellLocation(matrixCell)) },
+    renderMarkerIcon(matrixCell, palette),
     h(
       "strong",
       {},
-      single === undefined ? count(ports.length, "port") : nameOfRouter({ port: single, transit }),
-      port === undefined ? null : findingsMark(atlas, port),
+      single === undefined
+        ? formatQuantity(ports.length, "port")
+        : formatRouterName({ port: single, transit }),
+      port === undefined ? null : renderFindingsBadge(index, port),
     ),
     h("span", {}, single?.addresses[0] ?? ""),
     h("small", {}, facts),

@@ -1,30 +1,30 @@
 /** What happens, as it happens: on a page that a running controller serves. */
-import type { News } from "../../core/insight/topology/news.ts";
+import type { ActivityEntry } from "../../core/insight/topology/news.ts";
 import { h } from "../dom.ts";
 
 /** So many are shown, and so many more if somebody asks. */
-const FIRST = 6;
-const KEPT = 200;
+const INITIAL_VISIBLE_EVENTS = 6;
+const MAX_EVENTS = 200;
 
-export class NewsList {
+export class EventLog {
   readonly #list = h("ol");
   readonly #state = h("span", { class: "state", role: "status" });
-  readonly #more = h("button", { type: "button", class: "more" }, "Show earlier ones");
+  readonly #moreButton = h("button", { type: "button", class: "more" }, "Show earlier ones");
   /** Not there unless the page is a live one. */
   readonly element = h(
     "section",
     { class: "news", hidden: true },
     h("h2", {}, "Live", this.#state),
     h("div", { role: "log", "aria-label": "What happens" }, this.#list),
-    this.#more,
+    this.#moreButton,
   );
 
   constructor() {
-    this.#more.addEventListener("click", () => {
+    this.#moreButton.addEventListener("click", () => {
       this.#list.classList.add("all");
-      this.#more.hidden = true;
+      this.#moreButton.hidden = true;
     });
-    this.#count();
+    this.#updateMoreButton();
   }
 
   set connected(isConnected: boolean) {
@@ -34,17 +34,18 @@ export class NewsList {
     this.#state.textContent = isConnected ? "" : `no connection since ${time}: this is how it was then`;
   }
 
-  add(news: readonly News[]): void {
-    for (const { at, kind, text, why } of news) {
+  add(events: readonly ActivityEntry[]): void {
+    for (const { at, kind, text, why } of events) {
       const time = h("time", { datetime: at }, new Date(at).toLocaleTimeString("en-GB"));
       const words = h("span", {}, text, why === "" ? null : h("small", {}, why));
       this.#list.prepend(h("li", { class: kind }, time, words));
     }
-    while (this.#list.children.length > KEPT) this.#list.lastElementChild?.remove();
-    this.#count();
+    while (this.#list.children.length > MAX_EVENTS) this.#list.lastElementChild?.remove();
+    this.#updateMoreButton();
   }
 
-  #count(): void {
-    this.#more.hidden = this.#list.classList.contains("all") || this.#list.children.length <= FIRST;
+  #updateMoreButton(): void {
+    this.#moreButton.hidden =
+      this.#list.classList.contains("all") || this.#list.children.length <= INITIAL_VISIBLE_EVENTS;
   }
 }

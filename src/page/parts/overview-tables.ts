@@ -1,23 +1,23 @@
 /** All zones, and all transit switches and routers, with what the matrix says of them. */
-import type { TopologyZone, Transit } from "../../core/insight/topology/model.ts";
-import { count, icon } from "../dom.ts";
-import type { Atlas } from "../model/atlas.ts";
-import { placeOfTransit } from "../model/atlas.ts";
-import { changeMark, findingsMark, link } from "./link.ts";
-import { table } from "./table.ts";
+import type { TopologyZone, TransitDatapath } from "../../core/insight/topology/model.ts";
+import { formatQuantity, icon } from "../dom.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import { getTransitLocation } from "../model/atlas.ts";
+import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
+import { renderHtmlTable } from "./table.ts";
 
-export function transitTable(atlas: Atlas): HTMLElement {
-  const { transits } = atlas.topology;
-  const advertised = ({ ports }: Transit) =>
-    ports.reduce((sum, port) => sum + atlas.advertisedBy(port.name), 0);
-  return table("Transit switches", transits, [
+export function renderTransitTable(index: TopologyIndex): HTMLElement {
+  const { transits } = index.topology;
+  const advertised = ({ ports }: TransitDatapath) =>
+    ports.reduce((sum, port) => sum + index.countAdvertisedRoutes(port.name), 0);
+  return renderHtmlTable("Transit switches", transits, [
     {
       title: "Name",
       cell: (transit) => [
-        link(placeOfTransit(transit), transit.name),
+        renderLink(getTransitLocation(transit), transit.name),
         transit.kind === "router" ? " (router)" : "",
-        findingsMark(atlas, transit),
-        changeMark(transit.change),
+        renderFindingsBadge(index, transit),
+        renderChangeBadge(transit.change),
       ],
     },
     { title: "Zones", kind: "number", cell: ({ ports }) => new Set(ports.map(({ zone }) => zone)).size },
@@ -26,26 +26,26 @@ export function transitTable(atlas: Atlas): HTMLElement {
   ]);
 }
 
-export function zoneTable(atlas: Atlas): HTMLElement {
-  const stateOf = ({ read, state, steps }: TopologyZone) => {
+export function renderZoneTable(index: TopologyIndex): HTMLElement {
+  const renderState = ({ read, state, steps }: TopologyZone) => {
     if (state === "failed")
       return [icon("failed"), ` ${steps.find((step) => step.state === "failed")?.text ?? "not in order"}`];
     return read ? [icon("ok"), " in order"] : [icon("undetermined"), " databases not read"];
   };
-  return table("Zones", atlas.topology.zones, [
+  return renderHtmlTable("Zones", index.topology.zones, [
     {
       title: "Name",
       cell: (zone) => [
-        link({ view: "zone", zone: zone.name }, zone.name),
-        findingsMark(atlas, zone),
-        changeMark(zone.change),
+        renderLink({ view: "zone", zone: zone.name }, zone.name),
+        renderFindingsBadge(index, zone),
+        renderChangeBadge(zone.change),
       ],
     },
-    { title: "Ports", kind: "number", cell: ({ name }) => atlas.portsOf(name).length },
-    { title: "State", cell: stateOf },
+    { title: "Ports", kind: "number", cell: ({ name }) => index.getPorts(name).length },
+    { title: "State", cell: renderState },
     {
       title: "Gateways",
-      cell: ({ gateways }) => gateways.map(({ name }) => name).join(", ") || count(0, "gateway"),
+      cell: ({ gateways }) => gateways.map(({ name }) => name).join(", ") || formatQuantity(0, "gateway"),
     },
   ]);
 }

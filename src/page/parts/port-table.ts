@@ -1,31 +1,33 @@
 /** Ports on transit switches and routers, with all that the picture says of them. */
 
 import { h } from "../dom.ts";
-import type { Atlas, Placed } from "../model/atlas.ts";
-import { nameOfRouter, placeOfPort, placeOfTransit } from "../model/atlas.ts";
-import { changeMark, findingsMark, link } from "./link.ts";
-import type { Column } from "./table.ts";
-import { table } from "./table.ts";
+import type { AttachedPort, TopologyIndex } from "../model/atlas.ts";
+import { formatRouterName, getPortLocation, getTransitLocation } from "../model/atlas.ts";
+import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
+import type { HtmlTableColumn } from "./table.ts";
+import { renderHtmlTable } from "./table.ts";
 
 /** @param left out what all rows have in common */
-export function portTable(
-  atlas: Atlas,
+export function renderPortTable(
+  index: TopologyIndex,
   caption: string,
-  ports: readonly Placed[],
+  ports: readonly AttachedPort[],
   common: "transit" | "zone",
 ): HTMLElement {
-  const place: Column<Placed> =
+  const scopeColumn: HtmlTableColumn<AttachedPort> =
     common === "transit"
-      ? { title: "Zone", cell: ({ port: { zone } }) => link({ view: "zone", zone }, zone) }
-      : { title: "On", cell: ({ transit }) => link(placeOfTransit(transit), transit.name) };
-  const columns: Column<Placed>[] = [
-    place,
+      ? { title: "Zone", cell: ({ port: { zone } }) => renderLink({ view: "zone", zone }, zone) }
+      : { title: "On", cell: ({ transit }) => renderLink(getTransitLocation(transit), transit.name) };
+  const columns: HtmlTableColumn<AttachedPort>[] = [
+    scopeColumn,
     {
       title: "Router",
-      cell: (placed) => [
-        placed.port.router === null ? placed.port.name : link(placeOfPort(placed), nameOfRouter(placed)),
-        findingsMark(atlas, placed.port),
-        changeMark(placed.port.change),
+      cell: (attached) => [
+        attached.port.router === null
+          ? attached.port.name
+          : renderLink(getPortLocation(attached), formatRouterName(attached)),
+        renderFindingsBadge(index, attached.port),
+        renderChangeBadge(attached.port.change),
       ],
     },
     { title: "Address", cell: ({ port }) => port.addresses.join(" ") },
@@ -34,7 +36,7 @@ export function portTable(
       title: "Gateway",
       cell: ({ port }) => port.gateway ?? h("span", { class: "none" }, "none: no packets"),
     },
-    { title: "Routes", kind: "number", cell: ({ port }) => atlas.advertisedBy(port.name) },
+    { title: "Routes", kind: "number", cell: ({ port }) => index.countAdvertisedRoutes(port.name) },
   ];
-  return table(caption, ports, columns, ({ port }) => port.change);
+  return renderHtmlTable(caption, ports, columns, ({ port }) => port.change);
 }

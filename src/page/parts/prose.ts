@@ -2,29 +2,29 @@
 import { h } from "../dom.ts";
 
 /** @param level that of the page's own title */
-export function proseOf(markdown: string, level: 3 | 4): HTMLElement {
+export function renderMarkdown(markdown: string, level: 3 | 4): HTMLElement {
   const blocks = markdown.trim().split(/\n{2,}/);
-  return h("div", { class: "prose" }, ...joined(blocks).map((block) => elementOf(block, level)));
+  return h("div", { class: "prose" }, ...mergeCodeBlocks(blocks).map((block) => renderBlock(block, level)));
 }
 
 /** An example may have empty lines. */
-function joined(blocks: readonly string[]): string[] {
+function mergeCodeBlocks(blocks: readonly string[]): string[] {
   const all: string[] = [];
   for (const block of blocks) {
     const last = all.at(-1);
-    if (isExample(block) && last !== undefined && isExample(last))
+    if (isCodeBlock(block) && last !== undefined && isCodeBlock(last))
       all[all.length - 1] = `${last}\n\n${block}`;
     else all.push(block);
   }
   return all;
 }
 
-function isExample(block: string): boolean {
+function isCodeBlock(block: string): boolean {
   return block.startsWith("    ");
 }
 
-function elementOf(block: string, level: 3 | 4): HTMLElement {
-  if (isExample(block)) return h("pre", { tabindex: 0 }, new Text(block.replace(/^ {4}/gm, "")));
+function renderBlock(block: string, level: 3 | 4): HTMLElement {
+  if (isCodeBlock(block)) return h("pre", { tabindex: 0 }, new Text(block.replace(/^ {4}/gm, "")));
   const heading = /^(#+) (.*)$/.exec(block);
   if (heading !== null)
     return h(heading[1] === "#" ? `h${level}` : level === 3 ? "h4" : "h5", {}, heading[2] ?? "");

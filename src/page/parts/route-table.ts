@@ -2,87 +2,94 @@
 import type { RouteState, TransitRoute } from "../../core/insight/topology/model.ts";
 import type { Child, IconName } from "../dom.ts";
 import { h, icon } from "../dom.ts";
-import type { Atlas, Incoming } from "../model/atlas.ts";
-import { networkText } from "../model/atlas.ts";
-import { changeMark, link } from "./link.ts";
-import type { Column } from "./table.ts";
-import { table } from "./table.ts";
+import type { IncomingRoute, TopologyIndex } from "../model/atlas.ts";
+import { normalizePrefix } from "../model/atlas.ts";
+import { renderChangeBadge, renderLink } from "./link.ts";
+import type { HtmlTableColumn } from "./table.ts";
+import { renderHtmlTable } from "./table.ts";
 
-const ICONS: Readonly<Record<RouteState, IconName>> = {
+const STATE_ICONS: Readonly<Record<RouteState, IconName>> = {
   advertised: "ok",
   learned: "ok",
   filtered: "failed",
   pending: "undetermined",
 };
-const WORDS: Readonly<Record<RouteState, string>> = {
+const STATE_LABELS: Readonly<Record<RouteState, string>> = {
   advertised: "advertised",
   learned: "learned",
   filtered: "kept back",
   pending: "not done yet",
 };
 
-/** @param place the ladder that says why */
-export function routeState(atlas: Atlas, state: RouteState, place: number | null): Child[] {
-  const rungs = place === null ? undefined : atlas.topology.ladders[place]?.rungs;
-  const stop = rungs?.find((rung) => rung.state === "stopped");
+/** @param evaluationIndex the ladder that says why */
+export function renderRouteState(
+  index: TopologyIndex,
+  state: RouteState,
+  evaluationIndex: number | null,
+): Child[] {
+  const results = evaluationIndex === null ? undefined : index.topology.ladders[evaluationIndex]?.rungs;
+  const stop = results?.find((result) => result.state === "stopped");
   const why =
     state === "filtered" && stop?.reason !== undefined ? `: ${stop.reason.replaceAll("-", " ")}` : "";
-  return [h("span", { class: `state ${state}` }, icon(ICONS[state]), `${WORDS[state]}${why}`)];
+  return [h("span", { class: `state ${state}` }, icon(STATE_ICONS[state]), `${STATE_LABELS[state]}${why}`)];
 }
 
-function prefixLink({ prefix }: TransitRoute): HTMLElement {
-  return link({ view: "route", prefix: networkText(prefix) }, prefix);
+function renderPrefixLink({ prefix }: TransitRoute): HTMLElement {
+  return renderLink({ view: "route", prefix: normalizePrefix(prefix) }, prefix);
 }
 
 /** @param common what all routes have in common, and so needs no column */
-export function outgoingTable(
-  atlas: Atlas,
+export function renderOutgoingRoutes(
+  index: TopologyIndex,
   routes: readonly TransitRoute[],
   common: "transit" | "zone" | "router",
 ): HTMLElement | null {
   if (routes.length === 0) return null;
-  const place: Readonly<Record<typeof common, readonly Column<TransitRoute>[]>> = {
+  const scopeColumns: Readonly<Record<typeof common, readonly HtmlTableColumn<TransitRoute>[]>> = {
     transit: [{ title: "From", cell: ({ zone, router }) => `${zone} / ${router ?? "?"}` }],
-    zone: [{ title: "Router", cell: ({ router }) => router ?? "" }, ON],
-    router: [ON],
+    zone: [{ title: "Router", cell: ({ router }) => router ?? "" }, TRANSIT_SWITCH_COLUMN],
+    router: [TRANSIT_SWITCH_COLUMN],
   };
-  return table(
+  return renderHtmlTable(
     "Routes out",
     routes,
     [
-      { title: "Prefix", cell: (route) => [prefixLink(route), changeMark(route.change)] },
-      ...place[common],
-      { title: "State", cell: ({ state, ladder }) => routeState(atlas, state, ladder) },
+      { title: "Prefix", cell: (route) => [renderPrefixLink(route), renderChangeBadge(route.change)] },
+      ...scopeColumns[common],
+      {
+        title: "State",
+        cell: ({ state, ladder: evaluationIndex }) => renderRouteState(index, state, evaluationIndex),
+      },
       { title: "Origin", cell: ({ origin }) => origin ?? "" },
     ],
     ({ change }) => change,
   );
 }
 
-const ON: Column<TransitRoute> = {
+const TRANSIT_SWITCH_COLUMN: HtmlTableColumn<TransitRoute> = {
   title: "On",
-  cell: ({ transitSwitch: name }) => link({ view: "switch", name }, name),
+  cell: ({ transitSwitch: name }) => renderLink({ view: "switch", name }, name),
 };
 
-export function incomingTable(
-  atlas: Atlas,
-  routes: readonly Incoming[],
+export function renderIncomingRoutes(
+  index: TopologyIndex,
+  routes: readonly IncomingRoute[],
   common: "zone" | "router",
 ): HTMLElement | null {
   if (routes.length === 0) return null;
-  const into: Column<Incoming> = {
+  const into: HtmlTableColumn<IncomingRoute> = {
     title: "Into",
-    cell: ({ port }) => atlas.ports.get(port)?.port.router ?? port,
+    cell: ({ port }) => index.ports.get(port)?.port.router ?? port,
   };
-  return table(
+  return renderHtmlTable(
     "Routes in",
     routes,
     [
-      { title: "Prefix", cell: ({ route }) => [prefixLink(route), changeMark(route.change)] },
-      { title: "From", cell: ({ route: { zone } }) => link({ view: "zone", zone }, zone) },
-      { title: "Over", cell: ({ route }) => ON.cell(route) },
+      { title: "Prefix", cell: ({ route }) => [renderPrefixLink(route), renderChangeBadge(route.change)] },
+      { title: "From", cell: ({ route: { zone } }) => renderLink({ view: "zone", zone }, zone) },
+      { title: "Over", cell: ({ route }) => TRANSIT_SWITCH_COLUMN.cell(route) },
       ...(common === "zone" ? [into] : []),
-      { title: "State", cell: ({ outcome }) => routeState(atlas, outcome.state, outcome.ladder) },
+      { title: "State", cell: ({ outcome }) => renderRouteState(index, outcome.state, outcome.ladder) },
     ],
     ({ route }) => route.change,
   );

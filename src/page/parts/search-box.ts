@@ -1,8 +1,8 @@
 /** A box that looks while somebody types: names, addresses, and prefixes of which the way is shown then. */
 
 import { h, icon } from "../dom.ts";
-import { hashOf } from "../model/place.ts";
-import type { Hit, Search } from "../model/search.ts";
+import { formatLocationHash } from "../model/place.ts";
+import type { SearchResult, TopologySearch } from "../model/search.ts";
 
 export class SearchBox {
   readonly element: HTMLElement;
@@ -18,16 +18,16 @@ export class SearchBox {
     spellcheck: "false",
   });
   readonly #list = h("ul", { id: "hits", role: "listbox", "aria-label": "Found" });
-  #search: Search | null = null;
-  #hits: readonly Hit[] = [];
-  #chosen = 0;
+  #search: TopologySearch | null = null;
+  #results: readonly SearchResult[] = [];
+  #selectedIndex = 0;
 
   constructor() {
     this.#list.hidden = true;
-    this.#input.addEventListener("input", () => this.#look());
+    this.#input.addEventListener("input", () => this.#updateResults());
     this.#input.addEventListener("focus", () => {
-      this.#search?.prepare();
-      this.#look();
+      this.#search?.ensureIndex();
+      this.#updateResults();
     });
     this.#input.addEventListener("blur", () => this.#close());
     this.#input.addEventListener("keydown", (event) => this.#onKey(event));
@@ -35,26 +35,26 @@ export class SearchBox {
     this.#list.addEventListener("pointerdown", (event) => {
       event.preventDefault();
       const row = event.target instanceof Element ? event.target.closest("li") : null;
-      if (row !== null) this.#go([...this.#list.children].indexOf(row));
+      if (row !== null) this.#openResult([...this.#list.children].indexOf(row));
     });
     this.element = h("div", { class: "search", role: "search" }, icon("search"), this.#input, this.#list);
   }
 
   /** What is looked through from now on. */
-  set search(search: Search) {
+  set search(search: TopologySearch) {
     this.#search = search;
-    if (document.activeElement === this.#input) this.#look();
+    if (document.activeElement === this.#input) this.#updateResults();
   }
 
   focus(): void {
     this.#input.select();
   }
 
-  #look(): void {
-    this.#hits = this.#search?.find(this.#input.value) ?? [];
-    this.#chosen = 0;
-    const isAsked = this.#input.value.trim() !== "";
-    const rows = this.#hits.map(({ kind, name, detail }, i) =>
+  #updateResults(): void {
+    this.#results = this.#search?.find(this.#input.value) ?? [];
+    this.#selectedIndex = 0;
+    const hasQuery = this.#input.value.trim() !== "";
+    const rows = this.#results.map(({ kind, name, detail }, i) =>
       h(
         "li",
         { role: "option", id: `hit${i}` },
@@ -69,15 +69,16 @@ export class SearchBox {
       "Nothing of that name, and no prefix that covers it",
     );
     this.#list.replaceChildren(...(rows.length > 0 ? rows : [nothing]));
-    this.#list.hidden = !isAsked;
-    this.#input.setAttribute("aria-expanded", String(isAsked));
-    this.#mark();
+    this.#list.hidden = !hasQuery;
+    this.#input.setAttribute("aria-expanded", String(hasQuery));
+    this.#highlightSelection();
   }
 
-  #mark(): void {
+  #highlightSelection(): void {
     for (const [i, row] of [...this.#list.children].entries())
-      row.setAttribute("aria-selected", String(i === this.#chosen && this.#hits.length > 0));
-    if (this.#hits.length > 0) this.#input.setAttribute("aria-activedescendant", `hit${this.#chosen}`);
+      row.setAttribute("aria-selected", String(i === this.#selectedIndex && this.#results.length > 0));
+    if (this.#results.length > 0)
+      this.#input.setAttribute("aria-activedescendant", `hit${this.#selectedIndex}`);
     else this.#input.removeAttribute("aria-activedescendant");
   }
 
@@ -86,12 +87,12 @@ export class SearchBox {
     this.#input.setAttribute("aria-expanded", "false");
   }
 
-  #go(place: number): void {
-    const hit = this.#hits[place];
+  #openResult(resultIndex: number): void {
+    const hit = this.#results[resultIndex];
     if (hit === undefined) return;
     this.#input.value = "";
     this.#input.blur();
-    location.hash = hashOf(hit.place);
+    location.hash = formatLocationHash(hit.target);
   }
 
   #onKey(event: KeyboardEvent): void {
@@ -99,10 +100,10 @@ export class SearchBox {
     const step = steps[event.key];
     if (step !== undefined) {
       event.preventDefault();
-      const number = this.#hits.length;
-      this.#chosen = number === 0 ? 0 : (this.#chosen + step + number) % number;
-      this.#mark();
-    } else if (event.key === "Enter") this.#go(this.#chosen);
+      const number = this.#results.length;
+      this.#selectedIndex = number === 0 ? 0 : (this.#selectedIndex + step + number) % number;
+      this.#highlightSelection();
+    } else if (event.key === "Enter") this.#openResult(this.#selectedIndex);
     else if (event.key === "Escape") {
       event.stopPropagation();
       this.#input.value = "";

@@ -1,18 +1,18 @@
 /** How far a zone has come. */
 import type { TopologyZone } from "../../core/insight/topology/model.ts";
-import { pasted } from "../../core/printable.ts";
+import { shellQuote } from "../../core/printable.ts";
 import { h, icon } from "../dom.ts";
 
-const WORDS = { ok: "in order", failed: "failed", off: "off", undetermined: "can't be told" } as const;
+const STATE_LABELS = { ok: "in order", failed: "failed", off: "off", undetermined: "can't be told" } as const;
 
-export function steps({ steps: all }: Pick<TopologyZone, "steps">): HTMLElement {
-  const items = all.map(({ rung, state, text, remedy }) =>
+export function renderZoneChecks({ steps: all }: Pick<TopologyZone, "steps">): HTMLElement {
+  const items = all.map(({ rung: check, state, text, remedy: fix }) =>
     h(
       "li",
       { class: state },
-      h("strong", {}, icon(state, WORDS[state]), h("b", {}, rung.replaceAll("-", " "))),
+      h("strong", {}, icon(state, STATE_LABELS[state]), h("b", {}, check.replaceAll("-", " "))),
       h("span", {}, text),
-      remedy === undefined ? null : h("code", {}, new Text(pasted(remedy))),
+      fix === undefined ? null : h("code", {}, new Text(shellQuote(fix))),
     ),
   );
   return h("ol", { class: "steps", "aria-label": "How far it has come" }, ...items);

@@ -1,38 +1,40 @@
 /** Tables that begin short: nobody reads 10,000 rows, and a browser takes long to lay them out. */
 import type { Child } from "../dom.ts";
-import { count, h } from "../dom.ts";
+import { formatQuantity, h } from "../dom.ts";
 
-export interface Column<T> {
+export interface HtmlTableColumn<T> {
   readonly title: string;
   readonly cell: (row: T) => Child | readonly Child[];
   readonly kind?: "number";
 }
 
-const FIRST = 25;
-const MORE = 250;
+const INITIAL_ROWS = 25;
+const ROWS_PER_PAGE = 250;
 
-export function table<T>(
+export function renderHtmlTable<T>(
   caption: string,
   rows: readonly T[],
-  columns: readonly Column<T>[],
-  classOf: (row: T) => string | undefined = () => undefined,
+  columns: readonly HtmlTableColumn<T>[],
+  getRowClass: (row: T) => string | undefined = () => undefined,
 ): HTMLElement {
   const body = h("tbody");
   const rest = h("button", { type: "button", class: "more" });
   const add = (number: number) => {
     const shown = body.rows.length;
-    body.append(...rows.slice(shown, shown + number).map((row) => rowOf(row, columns, classOf(row))));
+    body.append(...rows.slice(shown, shown + number).map((row) => renderRow(row, columns, getRowClass(row))));
     const left = rows.length - body.rows.length;
     rest.hidden = left === 0;
     rest.textContent =
-      left > MORE ? `Show ${MORE} of ${left.toLocaleString("en")} more` : `Show ${left} more`;
+      left > ROWS_PER_PAGE
+        ? `Show ${ROWS_PER_PAGE} of ${left.toLocaleString("en")} more`
+        : `Show ${left} more`;
   };
-  rest.addEventListener("click", () => add(MORE));
+  rest.addEventListener("click", () => add(ROWS_PER_PAGE));
   // One row more is shorter than a button.
-  add(rows.length <= FIRST + 3 ? rows.length : FIRST);
+  add(rows.length <= INITIAL_ROWS + 3 ? rows.length : INITIAL_ROWS);
   const titles = columns.map(({ title, kind }) => h("th", { scope: "col", class: kind }, title));
   const content = h("table", {}, h("caption", {}, caption), h("thead", {}, h("tr", {}, ...titles)), body);
-  const label = `${caption}: ${count(rows.length, "row")}`;
+  const label = `${caption}: ${formatQuantity(rows.length, "row")}`;
   return h(
     "div",
     { class: "table" },
@@ -41,7 +43,11 @@ export function table<T>(
   );
 }
 
-function rowOf<T>(row: T, columns: readonly Column<T>[], className: string | undefined): HTMLElement {
+function renderRow<T>(
+  row: T,
+  columns: readonly HtmlTableColumn<T>[],
+  className: string | undefined,
+): HTMLElement {
   const cells = columns.map(({ cell, kind }, i) => {
     const content = [cell(row)].flat();
     return i === 0

@@ -1,33 +1,33 @@
 /** Light or dark: as the system has it, until somebody says something else. */
 
-const KEY = "ovn-ic-theme";
+const STORAGE_KEY = "ovn-ic-theme";
 
-/** @param changed called whenever colours have become others */
-export function followTheme(changed: () => void): void {
-  apply(remembered());
-  matchMedia("(prefers-color-scheme: dark)").addEventListener("change", changed);
+/** @param onChange called whenever colours have become others */
+export function initTheme(onChange: () => void): void {
+  applyTheme(loadStoredTheme());
+  matchMedia("(prefers-color-scheme: dark)").addEventListener("change", onChange);
 }
 
-export function switchTheme(): void {
+export function toggleTheme(): void {
   const { colorScheme } = document.documentElement.style;
   const isDark =
     colorScheme === "dark" || (colorScheme === "" && matchMedia("(prefers-color-scheme: dark)").matches);
   const next = isDark ? "light" : "dark";
-  apply(next);
+  applyTheme(next);
   try {
-    localStorage.setItem(KEY, next);
+    localStorage.setItem(STORAGE_KEY, next);
   } catch {
     // Some browsers keep nothing for files: then it holds as long as the page is open.
   }
 }
 
-function apply(theme: string | null): void {
+function applyTheme(theme: string | null): void {
   if (theme === "light" || theme === "dark") document.documentElement.style.colorScheme = theme;
 }
 
-function remembered(): string | null {
+function loadStoredTheme(): string | null {
   try {
-    return localStorage.getItem(KEY);
+    return localStorage.getItem(STORAGE_KEY);
   } catch {
     return null;
   }

@@ -1,32 +1,32 @@
-import type { Atlas } from "../model/atlas.ts";
-import type { Place } from "../model/place.ts";
-import { changesView } from "./changes.ts";
-import { findingsView } from "./findings.ts";
-import { overview } from "./overview.ts";
-import { routeView } from "./route.ts";
-import { routerView } from "./router.ts";
-import { transitView } from "./transit.ts";
-import type { View } from "./view.ts";
-import { zoneView } from "./zone.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import type { ViewLocation } from "../model/place.ts";
+import { buildChangesView } from "./changes.ts";
+import { buildFindingsView } from "./findings.ts";
+import { buildOverview } from "./overview.ts";
+import { buildRouteView } from "./route.ts";
+import { buildRouterView } from "./router.ts";
+import { buildTransitView } from "./transit.ts";
+import type { WebView } from "./view.ts";
+import { buildZoneView } from "./zone.ts";
 
 /** What there is to see at a place. */
-export function viewOf(atlas: Atlas, place: Place): View {
-  switch (place.view) {
+export function buildView(index: TopologyIndex, target: ViewLocation): WebView {
+  switch (target.view) {
     case "overview":
-      return overview(atlas);
+      return buildOverview(index);
     case "zone":
-      return zoneView(atlas, place.zone);
+      return buildZoneView(index, target.zone);
     case "switch":
-      return transitView(atlas, "switch", place.name);
+      return buildTransitView(index, "switch", target.name);
     case "transit-router":
-      return transitView(atlas, "router", place.name);
+      return buildTransitView(index, "router", target.name);
     case "router":
-      return routerView(atlas, place.zone, place.router);
+      return buildRouterView(index, target.zone, target.router);
     case "route":
-      return routeView(atlas, place.prefix);
+      return buildRouteView(index, target.prefix);
     case "findings":
-      return findingsView(atlas, place.code);
+      return buildFindingsView(index, target.code);
     case "changes":
-      return changesView(atlas);
+      return buildChangesView(index);
   }
 }

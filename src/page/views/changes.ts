@@ -1,24 +1,24 @@
-import type { Difference } from "../../core/insight/topology/model.ts";
-import { count, h } from "../dom.ts";
-import type { Atlas } from "../model/atlas.ts";
-import { changeMark } from "../parts/link.ts";
-import type { Column } from "../parts/table.ts";
-import { table } from "../parts/table.ts";
-import { dateText } from "../parts/when.ts";
-import type { View } from "./view.ts";
+import type { ResourceDiff } from "../../core/insight/topology/model.ts";
+import { formatQuantity, h } from "../dom.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import { renderChangeBadge } from "../parts/link.ts";
+import type { HtmlTableColumn } from "../parts/table.ts";
+import { renderHtmlTable } from "../parts/table.ts";
+import { formatUtcDate } from "../parts/when.ts";
+import type { WebView } from "./view.ts";
 
-type Thing = Difference["things"][number];
+type ChangedResource = ResourceDiff["things"][number];
 
-export function changesView({ topology }: Atlas): View {
+export function buildChangesView({ topology }: TopologyIndex): WebView {
   const { since = null, differences = [], unknown = [] } = topology.changes ?? {};
-  const number = differences.reduce((sum, { things }) => sum + things.length, 0);
+  const number = differences.reduce((sum, { things: resources }) => sum + resources.length, 0);
   return {
     kind: "Compared with a snapshot",
-    title: number === 0 ? "Nothing has changed" : count(number, "change"),
-    facts: since === null ? [] : [`since ${dateText(since)}`],
-    picture: null,
-    parts: [
-      ...differences.map(section),
+    title: number === 0 ? "Nothing has changed" : formatQuantity(number, "change"),
+    facts: since === null ? [] : [`since ${formatUtcDate(since)}`],
+    diagram: null,
+    sections: [
+      ...differences.map(renderDifference),
       unknown.length === 0
         ? null
         : h("p", { class: "note" }, `Nothing is said of ${unknown.join(", ")}: only one side has it.`),
@@ -26,13 +26,16 @@ export function changesView({ topology }: Atlas): View {
   };
 }
 
-function section({ kind, zone, change, things }: Difference): HTMLElement {
-  const title = `${kind}${zone === null ? "" : ` of ${zone}`}: ${things.length} ${change}`;
-  const before: Column<Thing> = { title: "Before", cell: (thing) => thing.old ?? "" };
-  const now: Column<Thing> = { title: "Now", cell: (thing) => thing.new ?? "" };
-  return table(title, things, [
-    { title: "What", cell: ({ name }) => [name, changeMark(change)] },
-    ...(things.some((thing) => thing.old !== undefined) ? [before] : []),
-    ...(things.some((thing) => thing.new !== undefined) ? [now] : []),
+function renderDifference({ kind, zone, change, things: resources }: ResourceDiff): HTMLElement {
+  const title = `${kind}${zone === null ? "" : ` of ${zone}`}: ${resources.length} ${change}`;
+  const before: HtmlTableColumn<ChangedResource> = {
+    title: "Before",
+    cell: (resource) => resource.old ?? "",
+  };
+  const now: HtmlTableColumn<ChangedResource> = { title: "Now", cell: (resource) => resource.new ?? "" };
+  return renderHtmlTable(title, resources, [
+    { title: "What", cell: ({ name }) => [name, renderChangeBadge(change)] },
+    ...(resources.some((resource) => resource.old !== undefined) ? [before] : []),
+    ...(resources.some((resource) => resource.new !== undefined) ? [now] : []),
   ]);
 }

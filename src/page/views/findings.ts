@@ -1,16 +1,16 @@
-import { count } from "../dom.ts";
-import type { Atlas } from "../model/atlas.ts";
-import { findings } from "../parts/findings.ts";
-import type { View } from "./view.ts";
+import { formatQuantity } from "../dom.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import { renderFindings } from "../parts/findings.ts";
+import type { WebView } from "./view.ts";
 
 /** @param code of one check; null: of all */
-export function findingsView({ topology }: Atlas, code: string | null): View {
+export function buildFindingsView({ topology }: TopologyIndex, code: string | null): WebView {
   const all = topology.problems.filter((problem) => code === null || problem.code === code);
   return {
     kind: "Doctor",
-    title: all.length === 0 ? "Nothing found" : count(all.length, "finding"),
+    title: all.length === 0 ? "Nothing found" : formatQuantity(all.length, "finding"),
     facts: code === null ? [] : [code],
-    picture: null,
-    parts: [findings(all, "By kind", code !== null)],
+    diagram: null,
+    sections: [renderFindings(all, "By kind", code !== null)],
   };
 }

@@ -1,50 +1,51 @@
-import { count, h } from "../dom.ts";
-import { DotMap } from "../draw/dot-map.ts";
-import { currentPalette } from "../draw/palette.ts";
-import type { Picture } from "../draw/picture.ts";
+import { formatQuantity, h } from "../dom.ts";
+import { CanvasMatrix } from "../draw/dot-map.ts";
+import { readPalette } from "../draw/palette.ts";
+import type { Diagram } from "../draw/picture.ts";
 import { NARROW_SCREEN } from "../draw/picture.ts";
-import type { Atlas } from "../model/atlas.ts";
-import { isAdvertised, isThere } from "../model/atlas.ts";
-import { findings } from "../parts/findings.ts";
-import { link } from "../parts/link.ts";
-import { Matrix } from "../parts/matrix.ts";
-import { matrixLegend } from "../parts/matrix-legend.ts";
-import { transitTable, zoneTable } from "../parts/overview-tables.ts";
-import type { View } from "./view.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import { isAdvertised, isPresent } from "../model/atlas.ts";
+import { renderFindings } from "../parts/findings.ts";
+import { renderLink } from "../parts/link.ts";
+import { TableMatrix } from "../parts/matrix.ts";
+import { renderMatrixLegend } from "../parts/matrix-legend.ts";
+import { renderTransitTable, renderZoneTable } from "../parts/overview-tables.ts";
+import type { WebView } from "./view.ts";
 
 /** Findings that are told here; all others are a step away. */
-const TOLD = 3;
+const MAX_OVERVIEW_FINDINGS = 3;
 
 /** Up to there a table has room for what there is to say. */
-const FEW = { zones: 8, ports: 150 };
+const TABLE_MATRIX_LIMITS = { zones: 8, ports: 150 };
 
-function pictureOf(atlas: Atlas): Picture {
-  const few = atlas.topology.zones.length <= FEW.zones && atlas.ports.size <= FEW.ports;
-  if (few && !NARROW_SCREEN.matches) return new Matrix(atlas);
-  return new DotMap(atlas, matrixLegend(atlas, currentPalette()));
+function createMatrixDiagram(index: TopologyIndex): Diagram {
+  const few =
+    index.topology.zones.length <= TABLE_MATRIX_LIMITS.zones && index.ports.size <= TABLE_MATRIX_LIMITS.ports;
+  if (few && !NARROW_SCREEN.matches) return new TableMatrix(index);
+  return new CanvasMatrix(index, renderMatrixLegend(index, readPalette()));
 }
 
-export function overview(atlas: Atlas): View {
-  const { transits, routes, problems, unread, changes } = atlas.topology;
-  const zones = atlas.topology.zones.filter(isThere);
-  const switches = transits.filter((transit) => transit.kind === "switch" && isThere(transit)).length;
-  const routers = transits.filter((transit) => transit.kind === "router" && isThere(transit)).length;
-  const ports = [...atlas.ports.values()].filter(({ port }) => isThere(port)).length;
-  const wrong = problems.filter(({ severity }) => severity !== "info");
-  const more = wrong.length - TOLD;
+export function buildOverview(index: TopologyIndex): WebView {
+  const { transits, routes, problems, unread, changes } = index.topology;
+  const zones = index.topology.zones.filter(isPresent);
+  const switches = transits.filter((transit) => transit.kind === "switch" && isPresent(transit)).length;
+  const routers = transits.filter((transit) => transit.kind === "router" && isPresent(transit)).length;
+  const ports = [...index.ports.values()].filter(({ port }) => isPresent(port)).length;
+  const errorsAndWarnings = problems.filter(({ severity }) => severity !== "info");
+  const more = errorsAndWarnings.length - MAX_OVERVIEW_FINDINGS;
   const unreadZones = [...new Set(unread.flatMap(({ zone }) => zone ?? []))];
-  const picture = transits.length === 0 ? null : pictureOf(atlas);
+  const diagram = transits.length === 0 ? null : createMatrixDiagram(index);
   return {
     kind: "OVN Interconnection",
-    title: `${count(zones.length, "zone")} on ${count(switches, "transit switch", "transit switches")}`,
+    title: `${formatQuantity(zones.length, "zone")} on ${formatQuantity(switches, "transit switch", "transit switches")}`,
     facts: [
-      ...(routers === 0 ? [] : [count(routers, "transit router")]),
-      count(ports, "port"),
-      count(routes.filter(isAdvertised).length, "advertised route"),
-      ...(changes === undefined ? [] : [link({ view: "changes" }, "What has changed")]),
+      ...(routers === 0 ? [] : [formatQuantity(routers, "transit router")]),
+      formatQuantity(ports, "port"),
+      formatQuantity(routes.filter(isAdvertised).length, "advertised route"),
+      ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "What has changed")]),
     ],
-    picture,
-    parts: [
+    diagram,
+    sections: [
       ...unread.flatMap(({ zone, reason }) =>
         zone === null
           ? [h("p", { class: "none" }, `A database of all zones could not be read: ${reason}`)]
@@ -58,16 +59,18 @@ export function overview(atlas: Atlas): View {
             h("code", {}, "ovn-ic-nbctl ts-add ts1"),
           )
         : null,
-      findings(wrong.slice(0, TOLD), "What doctor has found"),
-      more > 0 ? h("p", {}, link({ view: "findings", code: null }, `All ${wrong.length} findings`)) : null,
+      renderFindings(errorsAndWarnings.slice(0, MAX_OVERVIEW_FINDINGS), "What doctor has found"),
+      more > 0
+        ? h("p", {}, renderLink({ view: "findings", code: null }, `All ${errorsAndWarnings.length} findings`))
+        : null,
       // The matrix of few zones is a table itself.
-      ...(picture instanceof DotMap ? [zoneTable(atlas), transitTable(atlas)] : []),
-      unreadZones.length === 0 ? null : h("p", { class: "note" }, tellUnread(unreadZones)),
+      ...(diagram instanceof CanvasMatrix ? [renderZoneTable(index), renderTransitTable(index)] : []),
+      unreadZones.length === 0 ? null : h("p", { class: "note" }, describeUnreadZones(unreadZones)),
     ],
   };
 }
 
-function tellUnread(zones: readonly string[]): string {
-  const whose = zones.length === 1 ? zones[0] : count(zones.length, "zone");
+function describeUnreadZones(zones: readonly string[]): string {
+  const whose = zones.length === 1 ? zones[0] : formatQuantity(zones.length, "zone");
   return `The databases of ${whose} were not read: what is learned there is not known.`;
 }

@@ -1,32 +1,32 @@
-import { count } from "../dom.ts";
-import type { Atlas } from "../model/atlas.ts";
-import { nameOfRouter } from "../model/atlas.ts";
-import { findings } from "../parts/findings.ts";
-import { portTable } from "../parts/port-table.ts";
-import { incomingTable, outgoingTable } from "../parts/route-table.ts";
-import type { View } from "./view.ts";
-import { missing } from "./view.ts";
-import { pictureOf } from "./zone.ts";
+import { formatQuantity } from "../dom.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import { formatRouterName } from "../model/atlas.ts";
+import { renderFindings } from "../parts/findings.ts";
+import { renderPortTable } from "../parts/port-table.ts";
+import { renderIncomingRoutes, renderOutgoingRoutes } from "../parts/route-table.ts";
+import type { WebView } from "./view.ts";
+import { buildNotFoundView } from "./view.ts";
+import { createPortDiagram } from "./zone.ts";
 
-export function routerView(atlas: Atlas, zone: string, router: string): View {
-  const ports = atlas.portsOf(zone, router);
+export function buildRouterView(index: TopologyIndex, zone: string, router: string): WebView {
+  const ports = index.getPorts(zone, router);
   const [first] = ports;
-  if (first === undefined) return missing(`router ${router} of ${zone}`);
-  const name = nameOfRouter(first);
+  if (first === undefined) return buildNotFoundView(`router ${router} of ${zone}`);
+  const name = formatRouterName(first);
   return {
     kind: "Router",
     title: name,
-    facts: [count(ports.length, "port")],
-    picture: pictureOf(atlas, ports, name),
-    parts: [
-      findings(atlas.problemsOf(...ports.map(({ port }) => port)), "Findings"),
-      portTable(atlas, "Ports", ports, "zone"),
-      outgoingTable(
-        atlas,
-        ports.flatMap(({ port }) => atlas.routesBy(port.name)),
+    facts: [formatQuantity(ports.length, "port")],
+    diagram: createPortDiagram(index, ports, name),
+    sections: [
+      renderFindings(index.getFindings(...ports.map(({ port }) => port)), "Findings"),
+      renderPortTable(index, "Ports", ports, "zone"),
+      renderOutgoingRoutes(
+        index,
+        ports.flatMap(({ port }) => index.getRoutesFromPort(port.name)),
         "router",
       ),
-      incomingTable(atlas, atlas.routesInto(ports), "router"),
+      renderIncomingRoutes(index, index.getIncomingRoutes(ports), "router"),
     ],
   };
 }

@@ -1,17 +1,17 @@
-import type { Transit } from "../../core/insight/topology/model.ts";
-import { count } from "../dom.ts";
-import { GraphPicture } from "../draw/picture.ts";
-import type { Atlas } from "../model/atlas.ts";
-import { findings } from "../parts/findings.ts";
-import { changeMark } from "../parts/link.ts";
-import { portTable } from "../parts/port-table.ts";
-import { outgoingTable } from "../parts/route-table.ts";
-import type { View } from "./view.ts";
-import { missing } from "./view.ts";
+import type { TransitDatapath } from "../../core/insight/topology/model.ts";
+import { formatQuantity } from "../dom.ts";
+import { GraphDiagram } from "../draw/picture.ts";
+import type { TopologyIndex } from "../model/atlas.ts";
+import { renderFindings } from "../parts/findings.ts";
+import { renderChangeBadge } from "../parts/link.ts";
+import { renderPortTable } from "../parts/port-table.ts";
+import { renderOutgoingRoutes } from "../parts/route-table.ts";
+import type { WebView } from "./view.ts";
+import { buildNotFoundView } from "./view.ts";
 
-export function transitView(atlas: Atlas, kind: Transit["kind"], name: string): View {
-  const transit = atlas.transit(kind, name);
-  if (transit === undefined) return missing(`transit ${kind} ${name}`);
+export function buildTransitView(index: TopologyIndex, kind: TransitDatapath["kind"], name: string): WebView {
+  const transit = index.findTransit(kind, name);
+  if (transit === undefined) return buildNotFoundView(`transit ${kind} ${name}`);
   const { key, change } = transit;
   const ports = transit.ports.map((port) => ({ port, transit }));
   // Zones at both sides: half as high, and the lines are shorter.
@@ -22,21 +22,21 @@ export function transitView(atlas: Atlas, kind: Transit["kind"], name: string): 
     kind: `Transit ${kind}`,
     title: name,
     facts: [
-      count(zones, "zone"),
-      count(ports.length, "port"),
+      formatQuantity(zones, "zone"),
+      formatQuantity(ports.length, "port"),
       key === null ? "no key yet" : `key ${key}`,
-      ...(change === undefined ? [] : [changeMark(change) ?? ""]),
+      ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
     ],
-    picture:
+    diagram:
       ports.length === 0
         ? null
-        : new GraphPicture(atlas, sides, `Transit ${kind} ${name}, and the routers on it`),
-    parts: [
-      findings(atlas.problemsOf(transit, ...transit.ports), "Findings"),
-      ports.length === 0 ? null : portTable(atlas, "Ports", ports, "transit"),
-      outgoingTable(
-        atlas,
-        ports.flatMap(({ port }) => atlas.routesBy(port.name)),
+        : new GraphDiagram(index, sides, `Transit ${kind} ${name}, and the routers on it`),
+    sections: [
+      renderFindings(index.getFindings(transit, ...transit.ports), "Findings"),
+      ports.length === 0 ? null : renderPortTable(index, "Ports", ports, "transit"),
+      renderOutgoingRoutes(
+        index,
+        ports.flatMap(({ port }) => index.getRoutesFromPort(port.name)),
         "transit",
       ),
     ],

@@ -1,42 +1,42 @@
 /** The databases of several zones, read and written directly by those who judge. */
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
-import { PATIENCE } from "../wait.ts";
-import type { Contents } from "./comparable.ts";
-import { tablesOf } from "./comparable.ts";
-import type { Database } from "./names.ts";
-import { serverNameOf } from "./names.ts";
+import { WAIT_TIMEOUT_MS } from "../wait.ts";
+import type { DatabaseContents } from "./comparable.ts";
+import { getComparedTables } from "./comparable.ts";
+import type { DatabaseId } from "./names.ts";
+import { getSchemaName } from "./names.ts";
 import type { JsonRow } from "./transact.ts";
-import { rowsOf, selectAll, transact } from "./transact.ts";
+import { getSelectedRows, selectAll, transact } from "./transact.ts";
 
-export class Databases {
-  readonly #remotes: ReadonlyMap<Database, string>;
-  readonly #clients = new Map<Database, OvsdbClient<OvsSchema>>();
+export class DatabaseClients {
+  readonly #remotes: ReadonlyMap<DatabaseId, string>;
+  readonly #clients = new Map<DatabaseId, OvsdbClient<OvsSchema>>();
 
-  constructor(remotes: ReadonlyMap<Database, string>) {
+  constructor(remotes: ReadonlyMap<DatabaseId, string>) {
     this.#remotes = remotes;
   }
 
-  get names(): readonly Database[] {
+  get names(): readonly DatabaseId[] {
     return [...this.#remotes.keys()];
   }
 
-  remote(database: Database): string {
+  remote(database: DatabaseId): string {
     const remote = this.#remotes.get(database);
     if (remote === undefined) throw new Error(`no database ${database}`);
     return remote;
   }
 
   /** The file of a database, if it is one of a sandbox. */
-  file(database: Database): string {
-    return fileOf(this.remote(database));
+  file(database: DatabaseId): string {
+    return getDatabaseFile(this.remote(database));
   }
 
   /**
    * Sends operations of RFC 7047, once there is a connection; again when it is lost. @throws Error when one
    * of them fails.
    */
-  async transact(database: Database, operations: readonly JsonValue[]): Promise<JsonRow[]> {
+  async transact(database: DatabaseId, operations: readonly JsonValue[]): Promise<JsonRow[]> {
     const client = this.#client(database);
     for (;;) {
       try {
@@ -48,52 +48,59 @@ export class Databases {
   }
 
   /** All rows of a table. */
-  async select(database: Database, table: string): Promise<JsonRow[]> {
+  async select(database: DatabaseId, table: string): Promise<JsonRow[]> {
     const [result] = await this.transact(database, [selectAll(table)]);
-    return rowsOf(result);
+    return getSelectedRows(result);
   }
 
   /** The tables that a server has. */
-  async tables(database: Database): Promise<readonly string[]> {
+  async listTables(database: DatabaseId): Promise<readonly string[]> {
     const client = this.#client(database);
     await client.ready();
     return [...client.serverSchema.tables.keys()];
   }
 
   /** All rows that are compared, of all databases or of some. */
-  async contents(names: readonly Database[] = this.names): Promise<Contents> {
+  async dumpContents(names: readonly DatabaseId[] = this.names): Promise<DatabaseContents> {
     const entries = names.map(async (database) => {
-      const known = new Set(await this.tables(database));
-      const tables = Object.keys(tablesOf(database)).filter((table) => known.has(table));
+      const known = new Set(await this.listTables(database));
+      const tables = Object.keys(getComparedTables(database)).filter((table) => known.has(table));
       const results = await this.transact(database, tables.map(selectAll));
-      return [database, new Map(tables.map((table, i) => [table, rowsOf(results[i])]))] as const;
+      return [database, new Map(tables.map((table, i) => [table, getSelectedRows(results[i])]))] as const;
     });
     return new Map(await Promise.all(entries));
   }
 
   /** Waits until the servers of these have answered. */
-  async answer(names: readonly Database[]): Promise<void> {
+  async ping(names: readonly DatabaseId[]): Promise<void> {
     await Promise.all(names.map((database) => this.transact(database, [])));
   }
 
   /** Waits until the northd of each of these zones has done what NB asks for, as `--wait=sb` does. */
-  async northd(zones: Iterable<string>): Promise<void> {
-    await Promise.all([...zones].map((zone) => this.#northdOf(`${zone}.nb`)));
+  async waitForNorthd(zones: Iterable<string>): Promise<void> {
+    await Promise.all([...zones].map((zone) => this.#waitForZoneNorthd(`${zone}.nb`)));
   }
 
-  async #northdOf(database: Database): Promise<void> {
+  async #waitForZoneNorthd(database: DatabaseId): Promise<void> {
     const common = { table: "NB_Global", where: [] };
     const select = { op: "select", ...common, columns: ["nb_cfg", "sb_cfg"] };
     const numbers = async (before: JsonValue): Promise<Readonly<Record<string, JsonValue>>> => {
       const [, result] = await this.transact(database, [before, select]);
-      return rowsOf(result)[0] ?? {};
+      return getSelectedRows(result)[0] ?? {};
     };
-    const asked = await numbers({ op: "mutate", ...common, mutations: [["nb_cfg", "+=", 1]] });
-    let done = asked.sb_cfg;
+    const requested = await numbers({ op: "mutate", ...common, mutations: [["nb_cfg", "+=", 1]] });
+    let done = requested.sb_cfg;
     // Others ask, too: it may be at a number before this one, or beyond.
-    while (Number(done) < Number(asked.nb_cfg)) {
+    while (Number(done) < Number(requested.nb_cfg)) {
       const rows = [{ sb_cfg: done ?? 0 }];
-      const wait = { op: "wait", ...common, columns: ["sb_cfg"], until: "!=", rows, timeout: PATIENCE };
+      const wait = {
+        op: "wait",
+        ...common,
+        columns: ["sb_cfg"],
+        until: "!=",
+        rows,
+        timeout: WAIT_TIMEOUT_MS,
+      };
       done = (await numbers(wait)).sb_cfg;
     }
   }
@@ -102,12 +109,12 @@ export class Databases {
     await Promise.all([...this.#clients.values()].map((client) => client.close()));
   }
 
-  #client(database: Database): OvsdbClient<OvsSchema> {
+  #client(database: DatabaseId): OvsdbClient<OvsSchema> {
     const known = this.#clients.get(database);
     if (known !== undefined) return known;
     const client = new OvsdbClient({
       remotes: this.remote(database),
-      database: serverNameOf(database),
+      database: getSchemaName(database),
       backoff: { min: 20, max: 100 },
     });
     client.start();
@@ -117,6 +124,6 @@ export class Databases {
 }
 
 /** The file of a database of a sandbox, by its remote. */
-export function fileOf(remote: string): string {
+export function getDatabaseFile(remote: string): string {
   return remote.replace(/^unix:(.*)\.sock$/, "$1.db");
 }

@@ -5,12 +5,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { fileOf } from "./databases.ts";
+import { getDatabaseFile } from "./databases.ts";
 
 /** What became of rows, null where one was deleted. */
 export type LoggedTransaction = { readonly [table: string]: { readonly [uuid: string]: object | null } };
 
-export interface Logged {
+export interface TransactionLogRecord {
   /** When, in milliseconds since 1970. */
   readonly date: number;
   /** Of our programs and C's: the program's name and the words of its line. */
@@ -19,7 +19,7 @@ export interface Logged {
 }
 
 /** The transactions of a standalone server, by its file. */
-export function readLog(file: string): Logged[] {
+export function readTransactionLog(file: string): TransactionLogRecord[] {
   const lines = readFileSync(file, "utf8").split("\n");
   const [, ...records] = lines.filter((line) => line.startsWith("{")).map((line) => JSON.parse(line));
   return records.map(({ _date = 0, _comment = "", ...tables }) => ({
@@ -30,17 +30,17 @@ export function readLog(file: string): Logged[] {
 }
 
 /** What a standalone server of a sandbox writes from now on. */
-export function followLog(remote: string): () => LoggedTransaction[] {
-  const file = fileOf(remote);
-  const before = readLog(file).length;
+export function followTransactionLog(remote: string): () => LoggedTransaction[] {
+  const file = getDatabaseFile(remote);
+  const before = readTransactionLog(file).length;
   return () =>
-    readLog(file)
+    readTransactionLog(file)
       .slice(before)
       .map(({ tables }) => tables);
 }
 
 /** How many transactions each database of a sandbox has. */
-export function transactionCounts({ dir }: Sandbox): Record<string, number> {
+export function countTransactions({ dir }: Sandbox): Record<string, number> {
   const names = readdirSync(dir, { recursive: true, encoding: "utf8" }).filter((name) =>
     name.endsWith(".db"),
   );

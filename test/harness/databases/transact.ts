@@ -1,7 +1,7 @@
 /** Operations of RFC 7047, and what becomes of them. */
 import type { JsonValue, OvsdbClient, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
-import { insistOn } from "../../../packages/ovsdb-client-ts/src/testing/programs.ts";
+import { assertTransactSucceeded } from "../../../packages/ovsdb-client-ts/src/testing/programs.ts";
 
 /** A row, or what became of an operation, as it is sent. */
 export type JsonRow = { readonly [column: string]: JsonValue };
@@ -12,11 +12,11 @@ export async function transact(
   operations: readonly JsonValue[],
 ): Promise<JsonRow[]> {
   const reply = await client.session.request("transact", [client.database, ...operations], { wait: true });
-  return insistOn(client.database, reply).filter(isJsonObject);
+  return assertTransactSucceeded(client.database, reply).filter(isJsonObject);
 }
 
 /** The rows of a `select`. */
-export function rowsOf(result: JsonRow | undefined): JsonRow[] {
+export function getSelectedRows(result: JsonRow | undefined): JsonRow[] {
   const rows = result?.rows;
   return Array.isArray(rows) ? rows.filter(isJsonObject) : [];
 }
@@ -29,11 +29,14 @@ export function insert(table: string, name: string, row: JsonRow): JsonValue {
   return { op: "insert", table, "uuid-name": name, row: { ...row } };
 }
 
-/** Values as they are sent; `named` refers to what the same transaction inserts by that name. */
-export const map = (pairs: Readonly<Record<string, string>>): JsonValue => ["map", Object.entries(pairs)];
-export const set = (...elements: JsonValue[]): JsonValue => ["set", elements];
-export const named = (name: string): JsonValue => ["named-uuid", name];
+/** Values as they are sent; `namedUuid` refers to what the same transaction inserts by that name. */
+export const ovsdbMap = (pairs: Readonly<Record<string, string>>): JsonValue => [
+  "map",
+  Object.entries(pairs),
+];
+export const ovsdbSet = (...elements: JsonValue[]): JsonValue => ["set", elements];
+export const namedUuid = (name: string): JsonValue => ["named-uuid", name];
 
-export function uuidOf(row: JsonRow): string {
+export function getRowUuid(row: JsonRow): string {
   return Array.isArray(row._uuid) ? String(row._uuid[1]) : "";
 }

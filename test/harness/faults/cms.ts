@@ -9,42 +9,42 @@ import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import type { LogicalRouter } from "../../../src/core/schema/nb.ts";
 import { nb } from "../../../src/core/schema/nb.ts";
 import { sb } from "../../../src/core/schema/sb.ts";
-import type { Model, ZoneModel } from "./model.ts";
-import type { Database } from "./world.ts";
+import type { DesiredState, DesiredZoneState } from "./model.ts";
+import type { FaultDatabaseId } from "./world.ts";
 import { ZONES } from "./world.ts";
 
 type NB = typeof nb;
 type SB = typeof sb;
-type Fill<S extends OvsSchema> = (transaction: Transaction<S>, replica: Replica<S>) => void;
+type ReconcileFunction<S extends OvsSchema> = (transaction: Transaction<S>, replica: Replica<S>) => void;
 
 /** Keeps one database as something wants it. */
-class Keeper<S extends OvsSchema> {
+class DatabaseWriter<S extends OvsSchema> {
   readonly #client: OvsdbClient<S>;
   readonly #replica: Replica<S>;
-  readonly #fill: Fill<S>;
+  readonly #buildTransaction: ReconcileFunction<S>;
   #busy = false;
-  #again = false;
+  #dirty = false;
 
-  constructor(schema: S, remotes: string, tables: TableRequests<S>, fill: Fill<S>) {
+  constructor(schema: S, remotes: string, tables: TableRequests<S>, buildTransaction: ReconcileFunction<S>) {
     this.#client = new OvsdbClient<S>({ remotes, schema, backoff: { min: 20, max: 100 } });
     this.#replica = this.#client.replica(tables);
-    this.#fill = fill;
-    this.#replica.subscribe(() => void this.look());
-    this.#replica.onStateChange(() => void this.look());
+    this.#buildTransaction = buildTransaction;
+    this.#replica.subscribe(() => void this.reconcile());
+    this.#replica.onStateChange(() => void this.reconcile());
     this.#client.start();
   }
 
   /** Writes what is missing, until nothing is. */
-  async look(): Promise<void> {
-    this.#again = true;
+  async reconcile(): Promise<void> {
+    this.#dirty = true;
     if (this.#busy) return;
     this.#busy = true;
-    while (this.#again && this.#replica.complete) {
-      this.#again = false;
+    while (this.#dirty && this.#replica.complete) {
+      this.#dirty = false;
       const transaction = this.#replica.transaction();
-      this.#fill(transaction, this.#replica);
+      this.#buildTransaction(transaction, this.#replica);
       const result = await transaction.commit();
-      if (result.status === "error") this.#refused(result.error.message);
+      if (result.status === "error") this.#handleCommitError(result.error.message);
     }
     this.#busy = false;
   }
@@ -53,9 +53,9 @@ class Keeper<S extends OvsSchema> {
    * A switch that goes while a port is added to it, a disk that is full: the change that ends this leads here
    * again, or else some time does.
    */
-  #refused(message: string): void {
+  #handleCommitError(message: string): void {
     if (!/constraint|referential|I\/O error/.test(message)) throw new Error(message);
-    setTimeout(() => void this.look(), 50).unref();
+    setTimeout(() => void this.reconcile(), 50).unref();
   }
 
   close(): Promise<void> {
@@ -63,42 +63,44 @@ class Keeper<S extends OvsSchema> {
   }
 }
 
-export class Cms {
-  readonly #keepers: readonly { look(): Promise<void>; close(): Promise<void> }[];
+export class FakeCms {
+  readonly #writers: readonly { reconcile(): Promise<void>; close(): Promise<void> }[];
 
   /** @param remotes of `ic.nb`, and for each zone `ZONE.nb` and `ZONE.sb` */
-  constructor(model: Model, remotes: (database: Database) => string) {
-    this.#keepers = [
-      new Keeper(icNb, remotes("ic.nb"), { Transit_Switch: {} }, (transaction, replica) => {
+  constructor(model: DesiredState, remotes: (database: FaultDatabaseId) => string) {
+    this.#writers = [
+      new DatabaseWriter(icNb, remotes("ic.nb"), { Transit_Switch: {} }, (transaction, replica) => {
         const rows = replica.table("Transit_Switch");
         const wanted = new Set([...model.switches].map((k) => `ts${k}`));
         for (const row of rows) if (!wanted.delete(row.name)) transaction.delete("Transit_Switch", row._uuid);
         for (const name of wanted) transaction.insert("Transit_Switch", { name });
       }),
       ...ZONES.flatMap((name) =>
-        this.#keepZone(model.zone(name), remotes(`${name}.nb`), remotes(`${name}.sb`)),
+        this.#createZoneWriters(model.zone(name), remotes(`${name}.nb`), remotes(`${name}.sb`)),
       ),
     ];
-    model.onChange(() => this.look());
-    this.look();
+    model.onChange(() => this.reconcile());
+    this.reconcile();
   }
 
-  #keepZone(zone: ZoneModel, nbRemote: string, sbRemote: string) {
+  #createZoneWriters(zone: DesiredZoneState, nbRemote: string, sbRemote: string) {
     return [
-      new Keeper(nb, nbRemote, NB_TABLES, (transaction, replica) => {
-        keepRouter(zone, transaction, replica);
-        keepSwitchPorts(zone, transaction, replica);
+      new DatabaseWriter(nb, nbRemote, NB_TABLES, (transaction, replica) => {
+        reconcileRouter(zone, transaction, replica);
+        reconcileSwitchPorts(zone, transaction, replica);
       }),
-      new Keeper(sb, sbRemote, SB_TABLES, (transaction, replica) => keepGateways(zone, transaction, replica)),
+      new DatabaseWriter(sb, sbRemote, SB_TABLES, (transaction, replica) =>
+        reconcileGateways(zone, transaction, replica),
+      ),
     ];
   }
 
-  look(): void {
-    for (const keeper of this.#keepers) void keeper.look();
+  reconcile(): void {
+    for (const writer of this.#writers) void writer.reconcile();
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#keepers.map((keeper) => keeper.close()));
+    await Promise.all(this.#writers.map((writer) => writer.close()));
   }
 }
 
@@ -111,12 +113,12 @@ const NB_TABLES = {
 } as const;
 const SB_TABLES = { Chassis: {}, Encap: {} } as const;
 
-function keepRouter(zone: ZoneModel, transaction: Transaction<NB>, replica: Replica<NB>): void {
+function reconcileRouter(zone: DesiredZoneState, transaction: Transaction<NB>, replica: Replica<NB>): void {
   const router = [...replica.table("Logical_Router")].find(({ name }) => name === "lr1");
   const uuid = router?._uuid ?? transaction.insert("Logical_Router", { name: "lr1" });
   const { n } = zone;
   const ports = new Map([["lr1-net", { mac: `aa:aa:aa:00:0${n}:01`, networks: [`10.0.${n}.1/24`] }]]);
-  for (const k of zone.joined)
+  for (const k of zone.attachedSwitches)
     ports.set(`lr1-ts${k}`, { mac: `aa:aa:aa:0${k}:0${n}:02`, networks: [`169.254.${99 + k}.${n}/24`] });
   for (const port of router === undefined ? [] : replica.deref("Logical_Router", router, "ports"))
     if (!ports.delete(port.name)) transaction.mutate("Logical_Router", uuid, "ports", "delete", [port._uuid]);
@@ -125,7 +127,7 @@ function keepRouter(zone: ZoneModel, transaction: Transaction<NB>, replica: Repl
     transaction.mutate("Logical_Router", uuid, "ports", "insert", [port]);
   }
   const wanted = new Set(zone.routes);
-  for (const route of ownRoutes(replica, router))
+  for (const route of listConfiguredRoutes(replica, router))
     if (!wanted.delete(route.ip_prefix))
       transaction.mutate("Logical_Router", uuid, "static_routes", "delete", [route._uuid]);
   for (const prefix of wanted) {
@@ -135,18 +137,22 @@ function keepRouter(zone: ZoneModel, transaction: Transaction<NB>, replica: Repl
   }
 }
 
-function ownRoutes(replica: Replica<NB>, router: LogicalRouter | undefined) {
+function listConfiguredRoutes(replica: Replica<NB>, router: LogicalRouter | undefined) {
   const routes = router === undefined ? [] : replica.deref("Logical_Router", router, "static_routes");
   return routes.filter((route) => !route.external_ids.has("ic-learned-route"));
 }
 
 /** Ports on those switches that the controller has made. */
-function keepSwitchPorts(zone: ZoneModel, transaction: Transaction<NB>, replica: Replica<NB>): void {
+function reconcileSwitchPorts(
+  zone: DesiredZoneState,
+  transaction: Transaction<NB>,
+  replica: Replica<NB>,
+): void {
   for (const row of replica.table("Logical_Switch")) {
     const k = Number(row.other_config.get("interconn-ts")?.slice(2));
     const name = `ts${k}-lr${zone.n}`;
     const port = replica.deref("Logical_Switch", row, "ports").find((one) => one.name === name);
-    const wanted = zone.joined.has(k);
+    const wanted = zone.attachedSwitches.has(k);
     if (wanted === (port !== undefined)) continue;
     if (port !== undefined) {
       transaction.mutate("Logical_Switch", row._uuid, "ports", "delete", [port._uuid]);
@@ -163,7 +169,7 @@ function keepSwitchPorts(zone: ZoneModel, transaction: Transaction<NB>, replica:
   }
 }
 
-function keepGateways(zone: ZoneModel, transaction: Transaction<SB>, replica: Replica<SB>): void {
+function reconcileGateways(zone: DesiredZoneState, transaction: Transaction<SB>, replica: Replica<SB>): void {
   const wanted = new Set(zone.gateways);
   for (const row of replica.table("Chassis")) {
     if (row.other_config.get("is-interconn") !== "true") continue;

@@ -2,28 +2,31 @@
  * The ways of one controller to its databases: a proxy before each, where connections are cut or stalled, and
  * where it is seen what it writes.
  */
-import type { Proxy as Gate, PassedMessage } from "../../../packages/ovsdb-client-ts/test/fixtures/proxy.ts";
+import type {
+  ForwardedMessage,
+  Proxy as Gate,
+} from "../../../packages/ovsdb-client-ts/test/fixtures/proxy.ts";
 import { startProxy } from "../../../packages/ovsdb-client-ts/test/fixtures/proxy.ts";
 import type { DatabaseName } from "../../../src/core/model/databases.ts";
 import { DATABASE_NAMES } from "../../../src/core/model/databases.ts";
-import type { Remotes } from "../databases/names.ts";
-import { databaseOf } from "../databases/names.ts";
-import type { Database, Zone } from "./world.ts";
+import type { ZoneRemotes } from "../databases/names.ts";
+import { toDatabaseId } from "../databases/names.ts";
+import type { FaultDatabaseId, FaultZoneName } from "./world.ts";
 
-export interface Gates {
-  readonly zone: Zone;
+export interface ZoneProxies {
+  readonly zone: FaultZoneName;
   readonly proxies: { readonly [D in DatabaseName]: Gate };
-  readonly remotes: Remotes;
-  onMessage(listener: (database: DatabaseName, message: PassedMessage) => void): void;
+  readonly remotes: ZoneRemotes;
+  onMessage(listener: (database: DatabaseName, message: ForwardedMessage) => void): void;
   stop(): Promise<void>;
 }
 
-export async function openGates(
-  zone: Zone,
-  remote: (database: Database) => string,
+export async function startZoneProxies(
+  zone: FaultZoneName,
+  remote: (database: FaultDatabaseId) => string,
   tcp = false,
-): Promise<Gates> {
-  const start = (name: DatabaseName) => startProxy({ target: remote(databaseOf(zone, name)), tcp });
+): Promise<ZoneProxies> {
+  const start = (name: DatabaseName) => startProxy({ target: remote(toDatabaseId(zone, name)), tcp });
   const [nb, sb, icNb, icSb] = await Promise.all([start("nb"), start("sb"), start("icNb"), start("icSb")]);
   const proxies = { nb, sb, icNb, icSb };
   return {

@@ -5,17 +5,17 @@
  * be withdrawn, whatever happens.
  */
 
-export interface ZoneModel {
+export interface DesiredZoneState {
   /** The number of the zone: addresses have it in them. */
   readonly n: number;
   readonly gateways: Set<string>;
-  readonly joined: Set<number>;
+  readonly attachedSwitches: Set<number>;
   readonly routes: Set<string>;
 }
 
-export class Model {
+export class DesiredState {
   readonly switches = new Set([1]);
-  readonly zones: ReadonlyMap<string, ZoneModel>;
+  readonly zones: ReadonlyMap<string, DesiredZoneState>;
   readonly #listeners = new Set<() => void>();
 
   constructor(zones: readonly string[]) {
@@ -32,7 +32,7 @@ export class Model {
     );
   }
 
-  zone(name: string): ZoneModel {
+  zone(name: string): DesiredZoneState {
     const zone = this.zones.get(name);
     if (zone === undefined) throw new Error(`no zone ${name}`);
     return zone;
@@ -50,7 +50,7 @@ export class Model {
     const kind = random();
     const number = 2 + Math.floor(random() * 3);
     if (kind < 0.15) toggle(this.switches, number);
-    else if (kind < 0.35) toggle(zone.joined, number);
+    else if (kind < 0.35) toggle(zone.attachedSwitches, number);
     else if (kind < 0.45) toggle(zone.gateways, `gw${zone.n}${number}`);
     else toggle(zone.routes, `172.${20 + zone.n}.${Math.floor(random() * 40)}.0/24`);
     for (const listener of this.#listeners) listener();

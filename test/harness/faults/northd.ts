@@ -10,8 +10,8 @@ export interface Northd {
 /** @param sandbox the directory of the sandbox */
 export async function startNorthd(zone: string, sandbox: string, nb: string, sb: string): Promise<Northd> {
   const path = join(sandbox, zone, "northd.ctl");
-  const words = [`--ovnnb-db=${nb}`, `--ovnsb-db=${sb}`, `--unixctl=${path}`, "-vsyslog:off"];
-  const northd = new ServerProcess("ovn-northd", words, join(sandbox, zone, "northd.log"));
+  const args = [`--ovnnb-db=${nb}`, `--ovnsb-db=${sb}`, `--unixctl=${path}`, "-vsyslog:off"];
+  const northd = new ServerProcess("ovn-northd", args, join(sandbox, zone, "northd.log"));
   const listeners = [{ path }];
   await northd.start(listeners);
   return {

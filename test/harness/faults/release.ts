@@ -5,30 +5,30 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { findInstallation, linkPrograms } from "../../../src/sandbox/installation.ts";
-import type { Database } from "../databases/names.ts";
-import { nameOf, SCHEMA_FILES } from "../databases/names.ts";
-import { ours } from "../programs/ours.ts";
-import { ovnSid } from "../programs/ovn-sid.ts";
+import type { DatabaseId } from "../databases/names.ts";
+import { SCHEMA_FILES, toDatabaseName } from "../databases/names.ts";
+import { programCommand } from "../programs/ours.ts";
+import { ensureSidOvn } from "../programs/ovn-sid.ts";
 
-export const IS_C = process.env.OVSDB_TEST_CONTROLLER === "c";
+export const IS_UPSTREAM = process.env.OVSDB_TEST_CONTROLLER === "c";
 
-const sid = IS_C ? await ovnSid() : undefined;
+const sid = IS_UPSTREAM ? await ensureSidOvn() : undefined;
 
 /** What is tried, in words. */
-export const CONTESTANT = sid === undefined ? "ours" : `C ${sid.version}`;
+export const CONTROLLER_LABEL = sid === undefined ? "ours" : `C ${sid.version}`;
 
 /** The directory of the schemas. */
-export const SCHEMAS = join(sid?.root ?? "/", "usr/share/ovn");
+export const SCHEMA_DIRECTORY = join(sid?.root ?? "/", "usr/share/ovn");
 
 /** The controller in the daemon form, to be run in a sandbox. */
-export function controllerCommand(sandbox: string): readonly string[] {
-  if (sid === undefined) return ours("ovn-ic");
+export function getControllerCommand(sandbox: string): readonly string[] {
+  if (sid === undefined) return programCommand("ovn-ic");
   const path = join(sandbox, "c-bin/ovn-ic");
   if (!existsSync(path)) linkPrograms(findInstallation(sid.root), sandbox);
   return [path];
 }
 
 /** The schema of a database. */
-export function schemaOf(database: Database): string {
-  return join(SCHEMAS, `${SCHEMA_FILES[nameOf(database)]}.ovsschema`);
+export function getSchemaPath(database: DatabaseId): string {
+  return join(SCHEMA_DIRECTORY, `${SCHEMA_FILES[toDatabaseName(database)]}.ovsschema`);
 }

@@ -10,14 +10,15 @@ import type { DatabaseName } from "../../../src/core/model/databases.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
 import { nb } from "../../../src/core/schema/nb.ts";
 import { sb } from "../../../src/core/schema/sb.ts";
-import type { Gates } from "./gates.ts";
-import type { Database, Zone } from "./world.ts";
+import type { ZoneProxies } from "./gates.ts";
+import type { FaultDatabaseId, FaultZoneName } from "./world.ts";
 import { ZONES } from "./world.ts";
 
 /** What a route of the core looks like in a row: over the switch that everybody has joined. */
-const CORE = /"(10\.0\.[12]\.1\/24|172\.16\.[12]\.0\/24)".*"nexthop":"169\.254\.100\.[12]"/;
+const PERMANENT_ROUTE_PATTERN =
+  /"(10\.0\.[12]\.1\/24|172\.16\.[12]\.0\/24)".*"nexthop":"169\.254\.100\.[12]"/;
 /** What rows of these tables must not share. */
-const UNIQUE: Readonly<Record<string, readonly (readonly string[])[]>> = {
+const UNIQUE_COLUMNS: Readonly<Record<string, readonly (readonly string[])[]>> = {
   Availability_Zone: [["name"]],
   Gateway: [["name"]],
   Datapath_Binding: [["transit_switch"], ["tunnel_key"]],
@@ -25,13 +26,13 @@ const UNIQUE: Readonly<Record<string, readonly (readonly string[])[]>> = {
   Route: [["transit_switch", "availability_zone", "route_table", "ip_prefix", "nexthop"]],
 };
 
-interface Seen {
+interface ObservedRow {
   readonly table: string;
   row: AnyRow;
 }
 
-interface Written {
-  readonly zone: Zone;
+interface ObservedWrite {
+  readonly zone: FaultZoneName;
   readonly database: DatabaseName;
   readonly operation: Operation;
   /** Whether the transaction asserts the global lock. */
@@ -46,20 +47,20 @@ interface Operation {
   readonly text: string;
 }
 
-export class Witness {
-  readonly #objections = new Set<string>();
+export class InvariantChecker {
+  readonly #violations = new Set<string>();
   readonly #clients: OvsdbClient<OvsSchema>[] = [];
   /** All rows that there ever were, as they were last. */
-  readonly #rows = new Map<string, Seen>();
-  #written: Written[] = [];
+  readonly #rows = new Map<string, ObservedRow>();
+  #written: ObservedWrite[] = [];
   /** The routes that the operators' routers ever had: others may go as they like. */
   readonly #routes = new Set<string>();
   /** The number of transactions that controllers sent. */
   transactions = 0;
 
-  constructor(remote: (database: Database) => string) {
-    this.#follow(icSb, remote("ic.sb"), ["Availability_Zone", "Gateway", "Encap", "Route"]);
-    this.#follow(icSb, remote("ic.sb"), ["Port_Binding", "Datapath_Binding"]);
+  constructor(remote: (database: FaultDatabaseId) => string) {
+    this.#monitorTables(icSb, remote("ic.sb"), ["Availability_Zone", "Gateway", "Encap", "Route"]);
+    this.#monitorTables(icSb, remote("ic.sb"), ["Port_Binding", "Datapath_Binding"]);
     for (const zone of ZONES) {
       const tables = [
         "Logical_Router",
@@ -67,37 +68,37 @@ export class Witness {
         "Logical_Switch",
         "Logical_Switch_Port",
       ];
-      this.#follow(nb, remote(`${zone}.nb`), tables);
-      this.#follow(sb, remote(`${zone}.sb`), ["Chassis", "Port_Binding"]);
+      this.#monitorTables(nb, remote(`${zone}.nb`), tables);
+      this.#monitorTables(sb, remote(`${zone}.sb`), ["Chassis", "Port_Binding"]);
     }
   }
 
   /** Looks at what passes through the gates of a controller. */
-  watch(gates: Gates): void {
-    gates.onMessage((database, { from, text }) => {
+  watch(proxies: ZoneProxies): void {
+    proxies.onMessage((database, { from, text }) => {
       if (from !== "client" || !text.includes('"transact"')) return;
       this.transactions++;
-      const operations = operationsOf(text);
+      const operations = parseOperations(text);
       const leader = operations.some(({ op, text }) => op === "assert" && text.includes("ovn_ic_sb"));
       for (const operation of operations)
-        this.#written.push({ zone: gates.zone, database, operation, leader });
+        this.#written.push({ zone: proxies.zone, database, operation, leader });
     });
   }
 
   /** What was seen since the last call that must never happen. */
-  judge(): string[] {
-    for (const written of this.#written) this.#judgeWritten(written);
+  takeViolations(): string[] {
+    for (const written of this.#written) this.#checkWrite(written);
     this.#written = [];
-    const objections = [...this.#objections];
-    this.#objections.clear();
-    return objections;
+    const violations = [...this.#violations];
+    this.#violations.clear();
+    return violations;
   }
 
   async close(): Promise<void> {
     await Promise.all(this.#clients.map((client) => client.close()));
   }
 
-  #follow<S extends OvsSchema>(schema: S, remotes: string, tables: readonly string[]): void {
+  #monitorTables<S extends OvsSchema>(schema: S, remotes: string, tables: readonly string[]): void {
     const client = new OvsdbClient<OvsSchema>({ remotes, schema, backoff: { min: 5, max: 50 } });
     const requests: TableRequests<OvsSchema> = Object.fromEntries(tables.map((table) => [table, {}]));
     const replica = client.replica(requests);
@@ -106,8 +107,8 @@ export class Witness {
         const row = (change.new ?? change.old) as AnyRow | null;
         if (row === null) continue;
         this.#rows.set(change.uuid, { table: change.table, row });
-        if (change.table === "Logical_Router" && row.name === "lr1") this.#remember(row.static_routes);
-        if (change.new === null) this.#gone(change.table, row);
+        if (change.table === "Logical_Router" && row.name === "lr1") this.#trackRoutes(row.static_routes);
+        if (change.new === null) this.#checkDeletion(change.table, row);
       }
       if (schema.name === icSb.name)
         for (const table of tables) this.#checkUnique(table, replica.table(table));
@@ -116,25 +117,26 @@ export class Witness {
     this.#clients.push(client);
   }
 
-  #remember(routes: unknown): void {
+  #trackRoutes(routes: unknown): void {
     for (const uuid of Array.isArray(routes) ? routes : []) this.#routes.add(String(uuid));
   }
 
-  #gone(table: string, row: AnyRow): void {
+  #checkDeletion(table: string, row: AnyRow): void {
     const isRoute =
       table === "Route" || (table === "Logical_Router_Static_Route" && this.#routes.has(row._uuid));
-    if (isRoute && CORE.test(text(row))) this.#objections.add(`withdrawn: ${table} ${text(row)}`);
+    if (isRoute && PERMANENT_ROUTE_PATTERN.test(toJson(row)))
+      this.#violations.add(`withdrawn: ${table} ${toJson(row)}`);
   }
 
   #checkUnique(table: string, rows: Iterable<unknown>): void {
-    for (const columns of UNIQUE[table] ?? []) {
-      const values = [...(rows as Iterable<AnyRow>)].map((row) => text(columns.map((name) => row[name])));
-      const twice = values.find((value, i) => values.indexOf(value) !== i);
-      if (twice !== undefined) this.#objections.add(`twice: ${table} ${columns.join()} ${twice}`);
+    for (const columns of UNIQUE_COLUMNS[table] ?? []) {
+      const values = [...(rows as Iterable<AnyRow>)].map((row) => toJson(columns.map((name) => row[name])));
+      const duplicate = values.find((value, i) => values.indexOf(value) !== i);
+      if (duplicate !== undefined) this.#violations.add(`twice: ${table} ${columns.join()} ${duplicate}`);
     }
   }
 
-  #judgeWritten({ zone, database, operation, leader }: Written): void {
+  #checkWrite({ zone, database, operation, leader }: ObservedWrite): void {
     const { op, table, uuid } = operation;
     if (!["update", "mutate", "delete"].includes(op)) return;
     const row = this.#rows.get(uuid)?.row;
@@ -142,11 +144,11 @@ export class Witness {
     const allowed =
       database === "icSb"
         ? leader || table === "IC_SB_Global" || this.#isOfZone(zone, table, row)
-        : isController(operation, row, (other) => this.#rows.get(other)?.row);
-    if (!allowed) this.#objections.add(`foreign: ${zone} ${database} ${operation.text} on ${text(row)}`);
+        : isAllowedZoneWrite(operation, row, (other) => this.#rows.get(other)?.row);
+    if (!allowed) this.#violations.add(`foreign: ${zone} ${database} ${operation.text} on ${toJson(row)}`);
   }
 
-  #isOfZone(zone: Zone, table: string, row: AnyRow): boolean {
+  #isOfZone(zone: FaultZoneName, table: string, row: AnyRow): boolean {
     if (table === "Availability_Zone") return row.name === zone;
     if (table === "Encap") return String(row.gateway_name).startsWith(`gw${zone.slice(2)}`);
     return this.#rows.get(String(row.availability_zone))?.row.name === zone;
@@ -154,12 +156,12 @@ export class Witness {
 }
 
 /** Whether a row of NB or SB is one that a controller may touch so. */
-function isController(
+function isAllowedZoneWrite(
   { op, table, text: words }: Operation,
   row: AnyRow,
-  rowOf: (uuid: string) => AnyRow | undefined,
+  findRow: (uuid: string) => AnyRow | undefined,
 ): boolean {
-  const config = text(row.other_config ?? row.options ?? "");
+  const config = toJson(row.other_config ?? row.options ?? "");
   switch (table) {
     case "Logical_Switch":
       return config.includes("interconn-ts");
@@ -170,7 +172,7 @@ function isController(
       );
     case "Logical_Router": {
       const routes = [...words.matchAll(/"static_routes","delete",(.*?\]\]?\]?)/g)].flatMap(([, set = ""]) =>
-        [...set.matchAll(/[0-9a-f]{8}-[-0-9a-f]{27}/g)].map(([uuid]) => rowOf(uuid)),
+        [...set.matchAll(/[0-9a-f]{8}-[-0-9a-f]{27}/g)].map(([uuid]) => findRow(uuid)),
       );
       return op === "mutate" && routes.every((one) => one === undefined || isLearned(one));
     }
@@ -184,14 +186,14 @@ function isController(
 }
 
 function isLearned(row: AnyRow): boolean {
-  return text(row.external_ids).includes("ic-learned-route");
+  return toJson(row.external_ids).includes("ic-learned-route");
 }
 
-function text(value: unknown): string {
+function toJson(value: unknown): string {
   return JSON.stringify(value, (_key, one) => (one instanceof Map ? [...one] : one));
 }
 
-function operationsOf(message: string): Operation[] {
+function parseOperations(message: string): Operation[] {
   const { params }: { params: unknown[] } = JSON.parse(message);
   return params.slice(1).map((one) => {
     const operation: { op?: unknown; table?: unknown; where?: unknown } = Object(one);

@@ -3,55 +3,64 @@
  * hold.
  */
 import type { JsonValue } from "ovsdb-client-ts";
-import { RULES } from "../../../src/core/planners/all.ts";
+import { CONTROLLER_RULES } from "../../../src/core/planners/all.ts";
 import { Controller } from "../../../src/core/sync/run/controller.ts";
 import type { Sandbox, SandboxProcess } from "../../../src/sandbox/index.ts";
 import { startSandbox } from "../../../src/sandbox/index.ts";
-import { leftToDo } from "../controllers.ts";
-import { comparable, difference } from "../databases/comparable.ts";
-import { Databases } from "../databases/databases.ts";
-import { nameOf, remotesIn, remotesOf } from "../databases/names.ts";
+import { listPendingWrites } from "../controllers.ts";
+import { diffRows, normalizeContents } from "../databases/comparable.ts";
+import { DatabaseClients } from "../databases/databases.ts";
+import { getSandboxRemotes, getZoneRemotes, toDatabaseName } from "../databases/names.ts";
 import type { JsonRow } from "../databases/transact.ts";
 import type { Northd } from "./northd.ts";
 import { startNorthd } from "./northd.ts";
-import { SCHEMAS } from "./release.ts";
+import { SCHEMA_DIRECTORY } from "./release.ts";
 
 export const ZONES = ["az1", "az2"] as const;
 export const DATABASES = ["ic.nb", "ic.sb", "az1.nb", "az1.sb", "az2.nb", "az2.sb"] as const;
 
 /** Of the global databases, or of a zone's. */
-export type Database = (typeof DATABASES)[number];
-export type Zone = (typeof ZONES)[number];
+export type FaultDatabaseId = (typeof DATABASES)[number];
+export type FaultZoneName = (typeof ZONES)[number];
 
 /** Milliseconds in which everything has to be in order again. */
-const IN_ORDER_WITHIN = 40_000;
+const CONVERGENCE_TIMEOUT_MS = 40_000;
 /** Milliseconds between two looks at what several servers hold. */
-const PAUSE = 10;
+const POLL_INTERVAL_MS = 10;
 
-export class World {
+export class FaultDeployment {
   readonly sandbox: Sandbox;
-  readonly #databases: Databases;
+  readonly #databases: DatabaseClients;
   readonly #northds = new Map<string, Northd>();
   #lastMissing: string[] = [];
 
-  private constructor(sandbox: Sandbox, foreign: ReadonlyMap<Database, string>) {
+  private constructor(sandbox: Sandbox, externalDatabases: ReadonlyMap<FaultDatabaseId, string>) {
     this.sandbox = sandbox;
-    this.#databases = new Databases(new Map([...remotesIn(sandbox), ...foreign]));
+    this.#databases = new DatabaseClients(new Map([...getSandboxRemotes(sandbox), ...externalDatabases]));
   }
 
-  /** `foreign` are databases that take the place of the sandbox's own. */
-  static async start(foreign: ReadonlyMap<Database, string> = new Map()): Promise<World> {
-    const sandbox = await startSandbox({ azs: ZONES, routes: true, northd: false, schemas: SCHEMAS });
-    const world = new World(sandbox, foreign);
+  /** `externalDatabases` are databases that take the place of the sandbox's own. */
+  static async start(
+    externalDatabases: ReadonlyMap<FaultDatabaseId, string> = new Map(),
+  ): Promise<FaultDeployment> {
+    const sandbox = await startSandbox({
+      azs: ZONES,
+      routes: true,
+      northd: false,
+      schemas: SCHEMA_DIRECTORY,
+    });
+    const deployment = new FaultDeployment(sandbox, externalDatabases);
     try {
-      await Promise.all([...foreign].map(([database, remote]) => initialize(sandbox, database, remote)));
+      await Promise.all(
+        [...externalDatabases].map(([database, remote]) => initializeDatabase(sandbox, database, remote)),
+      );
       for (const zone of ZONES) {
-        const { nb, sb } = world.remotes(zone);
-        world.#northds.set(zone, await startNorthd(zone, sandbox.dir, nb, sb));
+        const { nb, sb } = deployment.remotes(zone);
+        deployment.#northds.set(zone, await startNorthd(zone, sandbox.dir, nb, sb));
       }
-      return world;
+      return deployment;
     } catch (error) {
-      await world.stop();
+      await deployment.stop();
       throw error;
     }
   }
@@ -62,17 +71,17 @@ export class World {
     await this.sandbox.stop();
   }
 
-  remote(database: Database): string {
+  remote(database: FaultDatabaseId): string {
     return this.#databases.remote(database);
   }
 
   /** What a zone's controller connects to where nothing stands between. */
-  remotes(zone: Zone) {
-    return remotesOf(zone, (database) => this.remote(database));
+  remotes(zone: FaultZoneName) {
+    return getZoneRemotes(zone, (database) => this.remote(database));
   }
 
   /** The server of a database of the sandbox. */
-  server(database: Database): SandboxProcess {
+  server(database: FaultDatabaseId): SandboxProcess {
     const name = database.startsWith("ic.") ? database.replace(".", "-") : database.replace(".", "/");
     const process = this.sandbox.processes.get(name);
     if (process === undefined) throw new Error(`no server of ${database}`);
@@ -83,33 +92,33 @@ export class World {
    * Starts northd of a zone anew: a C program waits for up to 8 s before it connects again, and how long is
    * not what is measured here.
    */
-  async restartNorthd(database: Database): Promise<void> {
+  async restartNorthd(database: FaultDatabaseId): Promise<void> {
     await this.#northds.get(database.slice(0, -3))?.restart();
   }
 
   /** The file of a database of the sandbox. */
-  file(database: Database): string {
+  file(database: FaultDatabaseId): string {
     return this.#databases.file(database);
   }
 
   /** Sends operations of RFC 7047, once there is a connection; again when it is lost. */
-  transact(database: Database, operations: readonly JsonValue[]): Promise<JsonRow[]> {
+  transact(database: FaultDatabaseId, operations: readonly JsonValue[]): Promise<JsonRow[]> {
     return this.#databases.transact(database, operations);
   }
 
   /** All rows of a table. */
-  select(database: Database, table: string): Promise<JsonRow[]> {
+  select(database: FaultDatabaseId, table: string): Promise<JsonRow[]> {
     return this.#databases.select(database, table);
   }
 
-  /** What is compared of all databases: see `comparable`. */
+  /** What is compared of all databases: see `normalizeContents`. */
   async rows(): Promise<string[]> {
-    return comparable(await this.#databases.contents());
+    return normalizeContents(await this.#databases.dumpContents());
   }
 
   /** Waits until every northd has done what NB asks for. */
-  northd(): Promise<void> {
-    return this.#databases.northd(ZONES);
+  waitForNorthd(): Promise<void> {
+    return this.#databases.waitForNorthd(ZONES);
   }
 
   /**
@@ -119,52 +128,62 @@ export class World {
    * @returns the milliseconds that it took.
    * @throws Error that says what is not as it should be.
    */
-  async converged(expected: () => Promise<readonly string[]>, patience = IN_ORDER_WITHIN): Promise<number> {
-    const began = performance.now();
-    const observers = ZONES.map((zone) => this.#observer(zone));
+  async waitForConvergence(
+    expected: () => Promise<readonly string[]>,
+    timeoutMs = CONVERGENCE_TIMEOUT_MS,
+  ): Promise<number> {
+    const startedAt = performance.now();
+    const observers = ZONES.map((zone) => this.#startObserver(zone));
     try {
-      for (let missing: string[] = []; performance.now() - began < patience; ) {
-        missing = await this.#leftToDo(observers);
-        if (missing.length === 0) missing = await this.#unlike(expected);
+      for (let missing: string[] = []; performance.now() - startedAt < timeoutMs; ) {
+        missing = await this.#listPendingWrites(observers);
+        if (missing.length === 0) missing = await this.#diffWithExpected(expected);
         if (missing.length === 0) {
-          await this.northd();
-          const all = [...(await this.#leftToDo(observers)), ...(await this.#unlike(expected))];
-          if (all.length === 0) return performance.now() - began;
+          await this.waitForNorthd();
+          const all = [
+            ...(await this.#listPendingWrites(observers)),
+            ...(await this.#diffWithExpected(expected)),
+          ];
+          if (all.length === 0) return performance.now() - startedAt;
         }
         this.#lastMissing = missing;
-        await new Promise((resolve) => setTimeout(resolve, PAUSE));
+        await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
       }
-      throw new Error(`not in order after ${patience} ms:\n${this.#lastMissing.slice(0, 20).join("\n")}`);
+      throw new Error(`not in order after ${timeoutMs} ms:\n${this.#lastMissing.slice(0, 20).join("\n")}`);
     } finally {
       await Promise.all(observers.map((one) => one.close()));
     }
   }
 
-  async #unlike(expected: () => Promise<readonly string[]>): Promise<string[]> {
-    return difference(await this.rows(), await expected(), ["too much", "missing"]);
+  async #diffWithExpected(expected: () => Promise<readonly string[]>): Promise<string[]> {
+    return diffRows(await this.rows(), await expected(), ["too much", "missing"]);
   }
 
-  #observer(zone: Zone): Controller {
-    const observer = new Controller({ remotes: this.remotes(zone), rules: RULES, readOnly: true });
+  #startObserver(zone: FaultZoneName): Controller {
+    const observer = new Controller({ remotes: this.remotes(zone), rules: CONTROLLER_RULES, readOnly: true });
     observer.start();
     return observer;
   }
 
-  async #leftToDo(observers: readonly Controller[]): Promise<string[]> {
+  async #listPendingWrites(observers: readonly Controller[]): Promise<string[]> {
     await Promise.all(
       observers.map((one) =>
-        one.until(() => one.state !== "connecting", AbortSignal.timeout(IN_ORDER_WITHIN)),
+        one.waitUntil(() => one.state !== "connecting", AbortSignal.timeout(CONVERGENCE_TIMEOUT_MS)),
       ),
     );
-    return observers.flatMap((one) => leftToDo(one, { leader: true }));
+    return observers.flatMap((one) => listPendingWrites(one, { leader: true }));
   }
 }
 
 /** What a sandbox does to databases of its own. */
-async function initialize(sandbox: Sandbox, database: Database, remote: string): Promise<void> {
+async function initializeDatabase(
+  sandbox: Sandbox,
+  database: FaultDatabaseId,
+  remote: string,
+): Promise<void> {
   const db = `--db=${remote}`;
   const routes = ["options:ic-route-adv=true", "options:ic-route-learn=true"];
-  switch (nameOf(database)) {
+  switch (toDatabaseName(database)) {
     case "nb":
       await sandbox.run("ovn-nbctl", [
         db,

@@ -6,10 +6,10 @@ import { connect } from "node:net";
 import { RequestError } from "ovsdb-client-ts";
 import { Connection } from "../../../packages/ovsdb-client-ts/src/jsonrpc/connection.ts";
 import { deferred } from "../../../packages/ovsdb-client-ts/src/support/deferred.ts";
-import { PATIENCE } from "../wait.ts";
-import type { Shell } from "./shell.ts";
+import { WAIT_TIMEOUT_MS } from "../wait.ts";
+import type { PersistentShell } from "./shell.ts";
 
-export class CDaemon {
+export class UpstreamDaemon {
   readonly #control: Connection;
   readonly #ended: Promise<void>;
 
@@ -25,20 +25,20 @@ export class CDaemon {
    * @param base path of its files, without the endings `.pid`, `.ctl` and `.log`.
    */
   static async start(
-    shell: Shell,
-    words: readonly string[],
+    shell: PersistentShell,
+    args: readonly string[],
     base: string,
     env: Readonly<Record<string, string>> = {},
-  ): Promise<CDaemon> {
+  ): Promise<UpstreamDaemon> {
     const control = `${base}.ctl`;
     const options = [`--unixctl=${control}`, `--log-file=${base}.log`, "-vconsole:off", "-vsyslog:off"];
-    await shell.startDaemon([...words, ...options], `${base}.pid`, env);
-    return new CDaemon(control);
+    await shell.startDaemon([...args, ...options], `${base}.pid`, env);
+    return new UpstreamDaemon(control);
   }
 
   /** Gives it a command. @throws RequestError with what it says. */
-  async run(command: string, words: readonly string[] = []): Promise<string> {
-    return String(await this.#control.request(command, [...words], { timeout: PATIENCE }));
+  async run(command: string, args: readonly string[] = []): Promise<string> {
+    return String(await this.#control.request(command, [...args], { timeout: WAIT_TIMEOUT_MS }));
   }
 
   /**
@@ -46,7 +46,7 @@ export class CDaemon {
    * everything anew, so that nothing depends on what its incremental engine noticed; releases without one
    * refuse that, which is a reply too.
    */
-  async turns(count: number): Promise<void> {
+  async runMainLoop(count: number): Promise<void> {
     for (let i = 0; i < count; i++) {
       await this.run("inc-engine/recompute").catch((error: unknown) => {
         if (!(error instanceof RequestError)) throw error;

@@ -6,35 +6,41 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { JsonValue } from "ovsdb-client-ts";
-import { capture, ROUTE_NEEDS, World } from "../../../src/core/insight/index.ts";
+import { dumpDatabase, FleetState, ROUTE_TABLES } from "../../../src/core/insight/index.ts";
 import type { DatabaseName } from "../../../src/core/model/databases.ts";
-import { RULES } from "../../../src/core/planners/all.ts";
+import { CONTROLLER_RULES } from "../../../src/core/planners/all.ts";
 import type { PlannedTransaction } from "../../../src/core/planning/transactions.ts";
-import { rehearse } from "../../../src/core/rehearsal/index.ts";
+import { simulate } from "../../../src/core/rehearsal/index.ts";
 import { Controller } from "../../../src/core/sync/run/controller.ts";
-import { zoneEnvironment } from "../../../src/sandbox/environment.ts";
-import type { Sandbox, SandboxOptions, Zone } from "../../../src/sandbox/index.ts";
+import { getZoneEnv } from "../../../src/sandbox/environment.ts";
+import type { Sandbox, SandboxOptions, SandboxZone } from "../../../src/sandbox/index.ts";
 import { startSandbox } from "../../../src/sandbox/index.ts";
-import { caughtUp, describePlan, leftToDo } from "../controllers.ts";
-import type { Contents } from "../databases/comparable.ts";
-import { comparable } from "../databases/comparable.ts";
-import { Databases } from "../databases/databases.ts";
-import type { Database } from "../databases/names.ts";
-import { GLOBAL_TABLES, nameOf, remotesIn, remotesOf, zoneOf } from "../databases/names.ts";
-import { map, set } from "../databases/transact.ts";
-import { PATIENCE } from "../wait.ts";
-import { splitWords } from "../words.ts";
-import { CDaemon } from "./c-daemon.ts";
-import { Shell } from "./shell.ts";
+import { describePlan, listPendingWrites, waitForReplicas } from "../controllers.ts";
+import type { DatabaseContents } from "../databases/comparable.ts";
+import { normalizeContents } from "../databases/comparable.ts";
+import { DatabaseClients } from "../databases/databases.ts";
+import type { DatabaseId } from "../databases/names.ts";
+import {
+  GLOBAL_TABLES,
+  getDatabaseZone,
+  getSandboxRemotes,
+  getZoneRemotes,
+  toDatabaseName,
+} from "../databases/names.ts";
+import { ovsdbMap, ovsdbSet } from "../databases/transact.ts";
+import { WAIT_TIMEOUT_MS } from "../wait.ts";
+import { splitCommandLine } from "../words.ts";
+import { UpstreamDaemon } from "./c-daemon.ts";
+import { PersistentShell } from "./shell.ts";
 
-export type Kind = "ours" | "c";
+export type ControllerImplementation = "ours" | "c";
 
 /**
  * Rounds in which C may change something before it is taken for one that never comes to rest. Where it does,
  * one is usual; where it doesn't, there are more rows after each.
  */
-const RESTLESS = 6;
-const PROGRAMS: Readonly<Record<DatabaseName, string>> = {
+const MAX_UPSTREAM_SETTLE_ROUNDS = 6;
+const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nbctl",
   sb: "ovn-sbctl",
   icNb: "ovn-ic-nbctl",
@@ -55,8 +61,8 @@ const SB_TABLES = new Set([
  * alike: so often each server has answered, and then C's main loop come round so many times. A server carries
  * out first what C sent before, and tells C of changes before it has answered twice more.
  */
-const FENCES = 4;
-const TURNS = 3;
+const SETTLE_BARRIERS = 4;
+const MAIN_LOOP_ITERATIONS = 3;
 
 export class Lab {
   readonly sandbox: Sandbox;
@@ -65,26 +71,28 @@ export class Lab {
   #active: readonly string[];
   /** Whether what only newer controllers write is compared. */
   readonly newer: boolean;
-  readonly #databases: Databases;
-  readonly #ours: Controller[] = [];
+  readonly #databases: DatabaseClients;
+  readonly #controllers: Controller[] = [];
   #written: string[] = [];
-  readonly #c: CDaemon[] = [];
+  readonly #upstreamDaemons: UpstreamDaemon[] = [];
   /** The sandboxes that zones are in: the first has the global databases too. */
   readonly #sandboxes: readonly Sandbox[];
   /** What runs the programs of each sandbox. */
-  readonly #shells: ReadonlyMap<Sandbox, Shell>;
+  readonly #shells: ReadonlyMap<Sandbox, PersistentShell>;
   /** The ctl programs of the zones. */
-  readonly #ctls = new Map<Database, Promise<CDaemon>>();
+  readonly #ctls = new Map<DatabaseId, Promise<UpstreamDaemon>>();
 
   private constructor(sandboxes: readonly [Sandbox, ...Sandbox[]], newer: boolean) {
     [this.sandbox] = sandboxes;
     this.#sandboxes = sandboxes;
-    this.#shells = new Map(sandboxes.map((one) => [one, shellFor(one)]));
+    this.#shells = new Map(sandboxes.map((one) => [one, createShell(one)]));
     this.#zones = sandboxes.flatMap(({ azs }) => [...azs.keys()]);
     this.newer = newer;
     this.#active = this.#zones;
     // The first one's global databases take the place of the others'.
-    this.#databases = new Databases(new Map(sandboxes.toReversed().flatMap((one) => [...remotesIn(one)])));
+    this.#databases = new DatabaseClients(
+      new Map(sandboxes.toReversed().flatMap((one) => [...getSandboxRemotes(one)])),
+    );
   }
 
   /** `others` are sandboxes with zones of another OVN; their own global databases are not used. */
@@ -100,41 +108,45 @@ export class Lab {
   }
 
   /** Starts a controller in every zone. */
-  async startControllers(kindOf: (zone: string) => Kind): Promise<void> {
+  async startControllers(getImplementation: (zone: string) => ControllerImplementation): Promise<void> {
     this.#written = [];
     await Promise.all(
       this.#active.map(async (zone) => {
-        if (kindOf(zone) === "c") this.#c.push(await this.#startC(zone));
-        else this.#ours.push(this.#startOurs(zone));
+        if (getImplementation(zone) === "c") this.#upstreamDaemons.push(await this.#startUpstream(zone));
+        else this.#controllers.push(this.#startController(zone));
       }),
     );
   }
 
-  #home(zone: string): Sandbox {
+  #findSandbox(zone: string): Sandbox {
     const home = this.#sandboxes.find(({ azs }) => azs.has(zone));
     if (home === undefined) throw new Error(`no zone ${zone}`);
     return home;
   }
 
-  #place(zone: string): Zone {
-    const place = this.#home(zone).azs.get(zone);
-    if (place === undefined) throw new Error(`no zone ${zone}`);
-    return place;
+  #findZone(zone: string): SandboxZone {
+    const sandboxZone = this.#findSandbox(zone).azs.get(zone);
+    if (sandboxZone === undefined) throw new Error(`no zone ${zone}`);
+    return sandboxZone;
   }
 
   /** What runs the programs of the OVN that a zone has, or that the global databases have. */
-  #shell(zone: string | null): Shell {
-    const shell = this.#shells.get(zone === null ? this.sandbox : this.#home(zone));
+  #shell(zone: string | null): PersistentShell {
+    const shell = this.#shells.get(zone === null ? this.sandbox : this.#findSandbox(zone));
     if (shell === undefined) throw new Error(`no shell for ${zone}`);
     return shell;
   }
 
   /** Starts a C controller, of the OVN that the zone has; resolves when the zone is registered. */
-  async #startC(zone: string): Promise<CDaemon> {
-    const { dir, nb, sb } = this.#place(zone);
+  async #startUpstream(zone: string): Promise<UpstreamDaemon> {
+    const { dir, nb, sb } = this.#findZone(zone);
     const { icNb, icSb } = this.sandbox;
     const databases = [`--ovnnb-db=${nb}`, `--ovnsb-db=${sb}`, `--ic-nb-db=${icNb}`, `--ic-sb-db=${icSb}`];
-    const controller = await CDaemon.start(this.#shell(zone), ["ovn-ic", ...databases], join(dir, "ovn-ic"));
+    const controller = await UpstreamDaemon.start(
+      this.#shell(zone),
+      ["ovn-ic", ...databases],
+      join(dir, "ovn-ic"),
+    );
     const where = [["name", "==", zone]];
     const rows = [{ name: zone }];
     await this.#databases.transact("ic.sb", [
@@ -145,19 +157,19 @@ export class Lab {
         columns: ["name"],
         until: "==",
         rows,
-        timeout: PATIENCE,
+        timeout: WAIT_TIMEOUT_MS,
       },
     ]);
     return controller;
   }
 
-  #startOurs(zone: string): Controller {
+  #startController(zone: string): Controller {
     const written = (transaction: PlannedTransaction) => this.#written.push(...describePlan([transaction]));
     const controller = new Controller({
-      remotes: remotesOf(zone, (database) => this.#databases.remote(database)),
-      rules: RULES,
-      committed: written,
-      refused: written,
+      remotes: getZoneRemotes(zone, (database) => this.#databases.remote(database)),
+      rules: CONTROLLER_RULES,
+      onCommitted: written,
+      onRejected: written,
     });
     controller.start();
     return controller;
@@ -165,8 +177,8 @@ export class Lab {
 
   async stopControllers(): Promise<void> {
     await Promise.all([
-      ...this.#ours.splice(0).map((one) => one.close()),
-      ...this.#c.splice(0).map((one) => one.stop()),
+      ...this.#controllers.splice(0).map((one) => one.close()),
+      ...this.#upstreamDaemons.splice(0).map((one) => one.stop()),
     ]);
   }
 
@@ -176,54 +188,59 @@ export class Lab {
    * row.
    */
   async run(commands: readonly string[]): Promise<void> {
-    const batches: { database: Database; words: string[] }[] = [];
+    const batches: { database: DatabaseId; words: string[] }[] = [];
     for (const command of commands) {
-      const [target = "", ...words] = splitWords(await this.#filledIn(command));
-      const database = databaseIn(target);
+      const [target = "", ...words] = splitCommandLine(await this.#expandUuidPlaceholders(command));
+      const database = parseDatabaseTarget(target);
       const last = batches.at(-1);
       if (last?.database === database) last.words.push("--", ...words);
       else batches.push({ database, words });
     }
-    for (const { database, words } of batches) await this.#program(database, words);
+    for (const { database, words } of batches) await this.#runCtl(database, words);
   }
 
-  async #program(database: Database, words: readonly string[]): Promise<string> {
-    const program = PROGRAMS[nameOf(database)];
-    const zone = zoneOf(database);
+  async #runCtl(database: DatabaseId, words: readonly string[]): Promise<string> {
+    const program = CTL_PROGRAMS[toDatabaseName(database)];
+    const zone = getDatabaseZone(database);
     // Those of the global databases have no daemon mode.
     if (zone === null) return this.#shell(zone).run([program, ...words]);
     let ctl = this.#ctls.get(database);
     if (ctl === undefined) {
-      const place = this.#place(zone);
-      ctl = CDaemon.start(this.#shell(zone), [program], join(place.dir, program), zoneEnvironment(place));
+      const sandboxZone = this.#findZone(zone);
+      ctl = UpstreamDaemon.start(
+        this.#shell(zone),
+        [program],
+        join(sandboxZone.dir, program),
+        getZoneEnv(sandboxZone),
+      );
       this.#ctls.set(database, ctl);
     }
     return (await ctl).run("run", words);
   }
 
-  async #filledIn(command: string): Promise<string> {
+  async #expandUuidPlaceholders(command: string): Promise<string> {
     const found = command.match(/\{(\S+) (\S+) ([^{}]+)\}/);
     if (found === null) return command;
     const [text, database = "", table = "", condition = ""] = found;
     const words = ["--bare", "--columns=_uuid", "find", table, condition];
-    const uuid = await this.#program(databaseIn(database), words);
-    return this.#filledIn(command.replace(text, uuid.trim()));
+    const uuid = await this.#runCtl(parseDatabaseTarget(database), words);
+    return this.#expandUuidPlaceholders(command.replace(text, uuid.trim()));
   }
 
   /** Waits until every northd has done what NB asks for. */
-  async northd(): Promise<void> {
+  async waitForNorthd(): Promise<void> {
     let over = false;
     // 26.03.1 may fail an assertion when a switch is deleted and made again; it is started again then, as its
     // option --monitor does.
     const watch = async (zone: string): Promise<void> => {
-      const process = this.#home(zone).processes.get(`${zone}/northd`);
+      const process = this.#findSandbox(zone).processes.get(`${zone}/northd`);
       await process?.ended;
       if (over) return;
       await process?.start();
       void watch(zone);
     };
     for (const zone of this.#active) watch(zone).catch(() => {});
-    await this.#databases.northd(this.#active).finally(() => {
+    await this.#databases.waitForNorthd(this.#active).finally(() => {
       over = true;
     });
   }
@@ -236,41 +253,46 @@ export class Lab {
    * many.
    */
   async settle(): Promise<void> {
-    const withC = this.#c.length > 0;
-    const overall = AbortSignal.timeout(PATIENCE);
+    const hasUpstream = this.#upstreamDaemons.length > 0;
+    const overall = AbortSignal.timeout(WAIT_TIMEOUT_MS);
     // Most of what there is to do is done at once, and waits for no northd.
-    await this.#turns(1, overall);
-    let before = await this.#look();
-    for (let changes = 0; changes <= RESTLESS || !withC; changes++) {
+    await this.#drainControllers(1, overall);
+    let before = await this.#sampleActivity();
+    for (let changes = 0; changes <= MAX_UPSTREAM_SETTLE_ROUNDS || !hasUpstream; changes++) {
       // Where C writes for ever it is rounds that are counted, each of which may be slow.
-      const signal = withC ? AbortSignal.timeout(PATIENCE) : overall;
+      const signal = hasUpstream ? AbortSignal.timeout(WAIT_TIMEOUT_MS) : overall;
       signal.throwIfAborted();
-      await this.northd();
-      await this.#turns(FENCES, signal);
-      const now = await this.#look();
-      if (isSame(before, now)) return;
+      await this.waitForNorthd();
+      await this.#drainControllers(SETTLE_BARRIERS, signal);
+      const now = await this.#sampleActivity();
+      if (isSameSample(before, now)) return;
       before = now;
     }
   }
 
   /** Gives the controllers time for what is on its way: C's so many fences, ours until they have settled. */
-  async #turns(fences: number, signal: AbortSignal): Promise<void> {
-    for (let i = 0; this.#c.length > 0 && i < fences; i++) {
-      await this.#databases.answer(this.#taking());
-      await Promise.all(this.#c.map((one) => one.turns(TURNS)));
+  async #drainControllers(barriers: number, signal: AbortSignal): Promise<void> {
+    for (let i = 0; this.#upstreamDaemons.length > 0 && i < barriers; i++) {
+      await this.#databases.ping(this.#listActiveDatabases());
+      await Promise.all(this.#upstreamDaemons.map((one) => one.runMainLoop(MAIN_LOOP_ITERATIONS)));
     }
     await Promise.all(
-      this.#ours.map(async (one) => {
-        await caughtUp(one);
-        await one.until(() => one.settled, signal);
+      this.#controllers.map(async (one) => {
+        await waitForReplicas(one);
+        await one.waitUntil(() => one.settled, signal);
       }),
     );
   }
 
   /** What tells whether something has happened: what ours have committed, and what C may have written. */
-  async #look(): Promise<Look> {
-    const commits = this.#ours.map(({ engine: { counters } }) => `${counters.committed}/${counters.refused}`);
-    return { commits: commits.join(), contents: this.#c.length > 0 ? await this.contents() : null };
+  async #sampleActivity(): Promise<ActivitySample> {
+    const commits = this.#controllers.map(
+      ({ scheduler: { counters } }) => `${counters.committed}/${counters.refused}`,
+    );
+    return {
+      commits: commits.join(),
+      contents: this.#upstreamDaemons.length > 0 ? await this.contents() : null,
+    };
   }
 
   /** What our controllers wrote, or tried to, since they were started. */
@@ -279,23 +301,23 @@ export class Lab {
   }
 
   /** What a full pass of our controllers would still do. */
-  leftToDo(): string[] {
-    return this.#ours.flatMap((one) => leftToDo(one));
+  listPendingWrites(): string[] {
+    return this.#controllers.flatMap((one) => listPendingWrites(one));
   }
 
   /** Returns the operations that `ovn-ic sync --dry-run` plans in each active zone, and any errors. */
   async dryRun(): Promise<string[]> {
     const plans = this.#active.map(async (zone) => {
       const controller = new Controller({
-        remotes: remotesOf(zone, (database) => this.#databases.remote(database)),
-        rules: { ...RULES, needs: [] },
+        remotes: getZoneRemotes(zone, (database) => this.#databases.remote(database)),
+        rules: { ...CONTROLLER_RULES, conditions: [] },
         readOnly: true,
       });
       controller.start();
       try {
         const isLoaded = () => controller.state !== "connecting" && controller.caughtUp;
-        await controller.until(isLoaded, AbortSignal.timeout(PATIENCE));
-        const { transactions, problems } = await rehearse(controller.sources, RULES.planners);
+        await controller.waitUntil(isLoaded, AbortSignal.timeout(WAIT_TIMEOUT_MS));
+        const { transactions, problems } = await simulate(controller.sources, CONTROLLER_RULES.reconcilers);
         return [...describePlan(transactions), ...problems.map(({ text }) => text)];
       } finally {
         await controller.close();
@@ -305,19 +327,19 @@ export class Lab {
   }
 
   /** The databases that take part. */
-  #taking(): Database[] {
+  #listActiveDatabases(): DatabaseId[] {
     const zones = new Set<string | null>([...this.#active, null]);
-    return this.#databases.names.filter((name) => zones.has(zoneOf(name)));
+    return this.#databases.names.filter((name) => zones.has(getDatabaseZone(name)));
   }
 
-  contents(): Promise<Contents> {
-    return this.#databases.contents(this.#taking());
+  contents(): Promise<DatabaseContents> {
+    return this.#databases.dumpContents(this.#listActiveDatabases());
   }
 
   /** The zones that take part, as the commands see them that only look. */
-  async insight(): Promise<World> {
-    const read = (name: DatabaseName, database: Database) =>
-      capture(name, this.#databases.remote(database), { needs: ROUTE_NEEDS[name] });
+  async readFleetState(): Promise<FleetState> {
+    const read = (name: DatabaseName, database: DatabaseId) =>
+      dumpDatabase(name, this.#databases.remote(database), { needs: ROUTE_TABLES[name] });
     const [icNb, icSb, ...zones] = await Promise.all([
       read("icNb", "ic.nb"),
       read("icSb", "ic.sb"),
@@ -326,11 +348,11 @@ export class Lab {
         return { name, nb, sb };
       }),
     ]);
-    return new World({ icNb, icSb, zones });
+    return new FleetState({ icNb, icSb, zones });
   }
 
   async rows(): Promise<string[]> {
-    return comparable(await this.contents(), this.newer);
+    return normalizeContents(await this.contents(), this.newer);
   }
 
   /**
@@ -340,9 +362,9 @@ export class Lab {
   async reset(zones: readonly string[] = this.#zones): Promise<void> {
     await this.stopControllers();
     this.#active = zones;
-    for (const database of this.#taking()) {
-      const name = nameOf(database);
-      const tables = (await this.#databases.tables(database)).filter(
+    for (const database of this.#listActiveDatabases()) {
+      const name = toDatabaseName(database);
+      const tables = (await this.#databases.listTables(database)).filter(
         (table) => table !== GLOBAL_TABLES[name] && (name !== "sb" || SB_TABLES.has(table)),
       );
       await this.#databases.transact(database, [
@@ -350,20 +372,20 @@ export class Lab {
         ...(await this.#resetGlobal(database, GLOBAL_TABLES[name])),
       ]);
     }
-    await this.northd();
+    await this.waitForNorthd();
   }
 
-  async #resetGlobal(database: Database, table: string): Promise<JsonValue[]> {
+  async #resetGlobal(database: DatabaseId, table: string): Promise<JsonValue[]> {
     const [row] = await this.#databases.select(database, table);
     const pairs = Array.isArray(row?.options) && Array.isArray(row.options[1]) ? row.options[1] : [];
-    const ours = pairs.flatMap((pair) =>
+    const icOptionKeys = pairs.flatMap((pair) =>
       Array.isArray(pair) && /^(ic-|vxlan)/.test(String(pair[0])) ? [pair[0] ?? ""] : [],
     );
-    const mutations: JsonValue[] = [["options", "delete", set(...ours)]];
+    const mutations: JsonValue[] = [["options", "delete", ovsdbSet(...icOptionKeys)]];
     const operations: JsonValue[] = [];
     if (table === "NB_Global") {
-      mutations.push(["options", "insert", map({ "ic-route-adv": "true", "ic-route-learn": "true" })]);
-      operations.push({ op: "update", table, where: [], row: { name: zoneOf(database) ?? "" } });
+      mutations.push(["options", "insert", ovsdbMap({ "ic-route-adv": "true", "ic-route-learn": "true" })]);
+      operations.push({ op: "update", table, where: [], row: { name: getDatabaseZone(database) ?? "" } });
     }
     const numbers = ["nb_ic_cfg", "sb_ic_cfg"].filter((column) => row !== undefined && column in row);
     if (numbers.length > 0) {
@@ -374,26 +396,28 @@ export class Lab {
   }
 }
 
-interface Look {
+interface ActivitySample {
   readonly commits: string;
-  readonly contents: Contents | null;
+  readonly contents: DatabaseContents | null;
 }
 
 /** Rows that were deleted and made again, as C does in some states, are the same. */
-function isSame(one: Look, other: Look): boolean {
+function isSameSample(one: ActivitySample, other: ActivitySample): boolean {
   if (one.commits !== other.commits) return false;
   if (isDeepStrictEqual(one.contents, other.contents)) return true;
-  const [before, now] = [one.contents, other.contents].map((contents) => contents && comparable(contents));
+  const [before, now] = [one.contents, other.contents].map(
+    (contents) => contents && normalizeContents(contents),
+  );
   return isDeepStrictEqual(before, now);
 }
 
 /** What a command names: a zone alone is its NB. */
-function databaseIn(target: string): Database {
+function parseDatabaseTarget(target: string): DatabaseId {
   return target.endsWith(".sb") ? `${target.slice(0, -3)}.sb` : `${target.replace(/\.nb$/, "")}.nb`;
 }
 
 /** Another installation's programs that have namesakes in this package are not on the sandbox's PATH. */
-function shellFor(sandbox: Sandbox): Shell {
+function createShell(sandbox: Sandbox): PersistentShell {
   const path = `${join(sandbox.dir, "c-bin")}:${sandbox.env.PATH ?? process.env.PATH ?? ""}`;
-  return new Shell({ ...process.env, ...sandbox.env, PATH: path });
+  return new PersistentShell({ ...process.env, ...sandbox.env, PATH: path });
 }

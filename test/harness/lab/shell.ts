@@ -8,9 +8,9 @@ import { spawn } from "node:child_process";
 import { quoteForShell } from "../../../src/sandbox/index.ts";
 
 /** All that a program wrote, and its exit status. */
-const ENDED = /^([\s\S]*)<ended (\d+)>\n$/;
+const EXIT_MARKER_PATTERN = /^([\s\S]*)<ended (\d+)>\n$/;
 
-export class Shell {
+export class PersistentShell {
   readonly #child: ChildProcessWithoutNullStreams;
   #output = "";
   #last: Promise<unknown> = Promise.resolve();
@@ -32,28 +32,28 @@ export class Shell {
    * Runs a program after those that were asked for before; gives what it writes. @throws Error when its
    * status isn't 0.
    */
-  run(words: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<string> {
-    const result = this.#last.then(() => this.#run(words, env));
+  run(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<string> {
+    const result = this.#last.then(() => this.#run(argv, env));
     this.#last = result.catch(() => {});
     return result;
   }
 
-  async #run(words: readonly string[], env: Readonly<Record<string, string>>): Promise<string> {
+  async #run(argv: readonly string[], env: Readonly<Record<string, string>>): Promise<string> {
     const assignments = Object.entries(env).map(([name, value]) => `${name}=${quoteForShell(value)}`);
-    const line = [...assignments, ...words.map(quoteForShell)].join(" ");
+    const line = [...assignments, ...argv.map(quoteForShell)].join(" ");
     this.#output = "";
     this.#child.stdin.write(`${line} </dev/null 2>&1; printf '<ended %d>\\n' $?\n`);
     for (;;) {
-      const [, text = "", status] = ENDED.exec(this.#output) ?? [];
+      const [, text = "", status] = EXIT_MARKER_PATTERN.exec(this.#output) ?? [];
       if (status === "0") return text;
-      if (status !== undefined) throw new Error(`${words.join(" ")}: ${text.trim()} (status ${status})`);
-      await this.#more();
+      if (status !== undefined) throw new Error(`${argv.join(" ")}: ${text.trim()} (status ${status})`);
+      await this.#waitForOutput();
     }
   }
 
   /** Runs a program of OVN that goes on in the background, until this shell ends. */
   async startDaemon(
-    words: readonly string[],
+    argv: readonly string[],
     pidfile: string,
     env: Readonly<Record<string, string>> = {},
   ): Promise<void> {
@@ -62,10 +62,10 @@ export class Shell {
       const files = [...this.#pidfiles].map(quoteForShell).join(" ");
       await this.run(["trap", `cat ${files} 2>/dev/null | xargs -r kill`, "EXIT", "HUP", "INT", "TERM"]);
     }
-    await this.run([...words, "--detach", `--pidfile=${pidfile}`], env);
+    await this.run([...argv, "--detach", `--pidfile=${pidfile}`], env);
   }
 
-  #more(): Promise<void> {
+  #waitForOutput(): Promise<void> {
     return new Promise((resolve, reject) => {
       const gone = () => reject(new Error(`the shell has ended: ${this.#output}`));
       if (this.#child.exitCode !== null || this.#child.signalCode !== null) return gone();

@@ -2,19 +2,19 @@
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import { parseJson } from "ovsdb-client-ts";
 import { encodeDatum } from "../../../packages/ovsdb-client-ts/src/wire/datum.ts";
-import type { Capture } from "../../../src/core/insight/capture.ts";
-import { World as Insight } from "../../../src/core/insight/index.ts";
-import type { NamedDatabase } from "./database.ts";
-import type { World } from "./rows.ts";
+import type { DatabaseDump } from "../../../src/core/insight/capture.ts";
+import { FleetState as Insight } from "../../../src/core/insight/index.ts";
+import type { FixtureDatabase } from "./database.ts";
+import type { MemoryZone } from "./rows.ts";
 
 /** All zones as somebody sees them who has these databases only: one zone's own, and the global ones. */
-export function insightOf({ databases: { nb, sb, icNb, icSb } }: Pick<World, "databases">): Insight {
-  const zone = { name: null, nb: captureOf(nb), sb: captureOf(sb) };
-  return new Insight({ icNb: captureOf(icNb), icSb: captureOf(icSb), zones: [zone] });
+export function toFleetState({ databases: { nb, sb, icNb, icSb } }: Pick<MemoryZone, "databases">): Insight {
+  const zone = { name: null, nb: toDatabaseDump(nb), sb: toDatabaseDump(sb) };
+  return new Insight({ icNb: toDatabaseDump(icNb), icSb: toDatabaseDump(icSb), zones: [zone] });
 }
 
 /** What a server with these rows would have answered. */
-export function captureOf<S extends OvsSchema>(database: NamedDatabase<S>): Capture {
+export function toDatabaseDump<S extends OvsSchema>(database: FixtureDatabase<S>): DatabaseDump {
   const tables = [...database.serverSchema.tables.values()].map((table) => {
     const columns = [...table.columns.values()];
     const rows = [...database.store(table.name)].map((row): JsonObject => {
@@ -28,7 +28,7 @@ export function captureOf<S extends OvsSchema>(database: NamedDatabase<S>): Capt
     remote: "",
     taken: "",
     // Without what JSON doesn't have.
-    schema: parseJson(JSON.stringify(database.served)) as JsonObject,
+    schema: parseJson(JSON.stringify(database.serverSchemaJson)) as JsonObject,
     server: null,
     tables: Object.fromEntries(tables),
   };

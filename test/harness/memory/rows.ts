@@ -3,22 +3,22 @@
  */
 import type { ChangeSet, ColumnName, Insert, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas, TableKey, TableOf } from "../../../src/core/model/index.ts";
-import { SCHEMAS, sameIdentity, View } from "../../../src/core/model/index.ts";
-import type { Sources } from "../../../src/core/model/view.ts";
+import { isSameIdentity, SCHEMAS, ZoneView } from "../../../src/core/model/index.ts";
+import type { ZoneSources } from "../../../src/core/model/view.ts";
 import type { AnyColumns, AnyEdit } from "./database.ts";
-import { NamedDatabase, uuidFor } from "./database.ts";
+import { FixtureDatabase, labelToUuid } from "./database.ts";
 
 /**
  * A row. `_uuid` is what others call it in their references, `name` or `logical_port` unless it is said:
  * `ports: ["lrp1"]`. A real uuid stays what it is, where the order of uuids matters.
  */
-export type GivenRow<D extends DatabaseName, T extends TableOf<D>> = Insert<Schemas[D], T> & {
+export type FixtureRow<D extends DatabaseName, T extends TableOf<D>> = Insert<Schemas[D], T> & {
   readonly _uuid?: string;
 };
 
 /** Rows by database and table. What is left out of a row has its default. */
-export type Rows = {
-  readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: readonly GivenRow<D, T>[] };
+export type FixtureRows = {
+  readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: readonly FixtureRow<D, T>[] };
 };
 
 type ColumnKey<D extends DatabaseName, T extends TableOf<D>> = `${D}.${T}.${ColumnName<Schemas[D], T>}`;
@@ -27,7 +27,7 @@ type AnyColumnKey = {
 }[DatabaseName];
 type AnyTableKey = { [D in DatabaseName]: `${D}.${TableOf<D>}` }[DatabaseName];
 
-export interface Circumstances {
+export interface MemoryZoneOptions {
   readonly leader?: boolean;
   readonly confirmed?: number | null;
   readonly incomplete?: readonly TableKey[];
@@ -38,43 +38,47 @@ export interface Circumstances {
 }
 
 /** One row's change. */
-export type Edit<D extends DatabaseName> = {
+export type FixtureEdit<D extends DatabaseName> = {
   [T in TableOf<D>]:
-    | { readonly insert: T; readonly row: GivenRow<D, T> }
+    | { readonly insert: T; readonly row: FixtureRow<D, T> }
     | { readonly update: T; readonly uuid: string; readonly row: Insert<Schemas[D], T> }
     | { readonly delete: T; readonly uuid: string };
 }[TableOf<D>];
 
 /** The uuid of a row by what tests call it: for the places that refer to rows in text. */
-export function uuidOf<D extends DatabaseName, T extends TableOf<D>>(
+export function fixtureUuid<D extends DatabaseName, T extends TableOf<D>>(
   database: D,
   table: T,
-  token: string,
+  label: string,
 ): Uuid<T> {
   // The tag says into which table it points, and that is the table that it was made for.
-  return uuidFor(database, table, token) as Uuid<T>;
+  return labelToUuid(database, table, label) as Uuid<T>;
 }
 
-export type Databases = { readonly [D in DatabaseName]: NamedDatabase<Schemas[D]> };
+export type FixtureDatabases = { readonly [D in DatabaseName]: FixtureDatabase<Schemas[D]> };
 
 /** Four databases, and what planners see of them. */
-export class World {
-  readonly databases: Databases;
-  readonly view: View;
+export class MemoryZone {
+  readonly databases: FixtureDatabases;
+  readonly view: ZoneView;
 
   constructor(
-    given: Rows,
-    circumstances: Circumstances = {},
-    watch: (databases: Databases) => Sources = (all) => all,
+    given: FixtureRows,
+    options: MemoryZoneOptions = {},
+    watch: (databases: FixtureDatabases) => ZoneSources = (all) => all,
   ) {
     this.databases = {
-      nb: new NamedDatabase("nb", SCHEMAS.nb, serverSchema("nb", circumstances)),
-      sb: new NamedDatabase("sb", SCHEMAS.sb, serverSchema("sb", circumstances)),
-      icNb: new NamedDatabase("icNb", SCHEMAS.icNb, serverSchema("icNb", circumstances)),
-      icSb: new NamedDatabase("icSb", SCHEMAS.icSb, serverSchema("icSb", circumstances)),
+      nb: new FixtureDatabase("nb", SCHEMAS.nb, buildServerSchema("nb", options)),
+      sb: new FixtureDatabase("sb", SCHEMAS.sb, buildServerSchema("sb", options)),
+      icNb: new FixtureDatabase("icNb", SCHEMAS.icNb, buildServerSchema("icNb", options)),
+      icSb: new FixtureDatabase("icSb", SCHEMAS.icSb, buildServerSchema("icSb", options)),
     };
-    const { leader = true, confirmed = null, incomplete = [] } = circumstances;
-    this.view = new View(watch(this.databases), { leader, confirmed, incomplete: new Set(incomplete) });
+    const { leader = true, confirmed = null, incomplete = [] } = options;
+    this.view = new ZoneView(watch(this.databases), {
+      leader,
+      confirmedNbIcCfg: confirmed,
+      incompleteTables: new Set(incomplete),
+    });
     for (const [database, tables] of Object.entries(given)) {
       const edits = Object.entries(tables).flatMap(([table, rows]) =>
         rows.map((row: AnyColumns) => ({ insert: table, row })),
@@ -84,53 +88,62 @@ export class World {
     this.view.refreshIdentity();
   }
 
-  #database(name: string): NamedDatabase<OvsSchema> {
+  #database(name: string): FixtureDatabase<OvsSchema> {
     const found = Object.values(this.databases).find((database) => database.name === name);
     if (found === undefined) throw new Error(`there is no database ${name}`);
     // What is done with it is checked when it is done.
-    return found as unknown as NamedDatabase<OvsSchema>;
+    return found as unknown as FixtureDatabase<OvsSchema>;
   }
 
   /** Changes rows of one database, as one transaction of a server does. */
-  change<D extends DatabaseName>(database: D, ...edits: readonly Edit<D>[]): Announced {
+  change<D extends DatabaseName>(database: D, ...edits: readonly FixtureEdit<D>[]): AppliedChanges {
     return this.edit(database, edits);
   }
 
   /** The same, of rows whose types are not known. */
-  edit(database: DatabaseName, edits: readonly AnyEdit[]): Announced {
+  edit(database: DatabaseName, edits: readonly AnyEdit[]): AppliedChanges {
     const changes = this.#database(database).edit(edits);
     // As the engine does when it hears of changes.
-    this.view.stolen.changed(database, changes, this.view.zone);
+    this.view.reassignedRows.handleChanges(database, changes, this.view.zone);
     const before = this.view.identity;
-    const isOther =
-      saysWhoWeAre(this.view, database, changes) && !sameIdentity(before, this.view.refreshIdentity());
-    return { database, changes, isOther };
+    const identityChanged =
+      affectsZoneIdentity(this.view, database, changes) &&
+      !isSameIdentity(before, this.view.refreshIdentity());
+    return { database, changes, identityChanged };
   }
 }
 
 /** What a replica announces. */
-export interface Announced {
+export interface AppliedChanges {
   readonly database: DatabaseName;
   readonly changes: ChangeSet<OvsSchema>;
   /** Whether this zone is another one now, whereupon everything is planned anew. */
-  readonly isOther: boolean;
+  readonly identityChanged: boolean;
 }
 
-const IDENTITY: readonly string[] = ["nb.NB_Global", "icSb.Availability_Zone"];
-const DOUBTFUL_IDENTITY: readonly string[] = [...IDENTITY, "sb.Chassis", "icSb.Gateway", "icSb.Port_Binding"];
+const IDENTITY_TABLES: readonly string[] = ["nb.NB_Global", "icSb.Availability_Zone"];
+const UNCERTAIN_IDENTITY_TABLES: readonly string[] = [
+  ...IDENTITY_TABLES,
+  "sb.Chassis",
+  "icSb.Gateway",
+  "icSb.Port_Binding",
+];
 
-function saysWhoWeAre(view: View, database: DatabaseName, changes: ChangeSet<OvsSchema>): boolean {
-  const tables = view.identityInDoubt ? DOUBTFUL_IDENTITY : IDENTITY;
+function affectsZoneIdentity(view: ZoneView, database: DatabaseName, changes: ChangeSet<OvsSchema>): boolean {
+  const tables = view.isIdentityAmbiguous ? UNCERTAIN_IDENTITY_TABLES : IDENTITY_TABLES;
   return changes.some(({ table }) => tables.includes(`${database}.${table}`));
 }
 
 /** What planners see of some rows. */
-export function view(given: Rows, circumstances: Circumstances = {}): View {
-  return new World(given, circumstances).view;
+export function createZoneView(given: FixtureRows, options: MemoryZoneOptions = {}): ZoneView {
+  return new MemoryZone(given, options).view;
 }
 
 /** The schema of a server, which may be older than the description. */
-function serverSchema(database: DatabaseName, { without = [], enums = {} }: Circumstances): OvsSchema {
+function buildServerSchema(
+  database: DatabaseName,
+  { without = [], enums = {} }: MemoryZoneOptions,
+): OvsSchema {
   if (without.length === 0 && Object.keys(enums).length === 0) return SCHEMAS[database];
   const lacks = (key: string) => without.some((one) => one === key);
   const described: OvsSchema = SCHEMAS[database];

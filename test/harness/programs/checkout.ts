@@ -3,14 +3,14 @@ import { cpSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 
 const ROOT = join(import.meta.dirname, "../../..");
-const LEFT = new Set(["node_modules", "dist", ".git", ".cache", "api"]);
+const EXCLUDED_NAMES = new Set(["node_modules", "dist", ".git", ".cache", "api"]);
 
 /** Copies what is in the repository to a directory; Node packages are those of this one. */
 export function copyCheckout(directory: string): void {
   cpSync(ROOT, directory, {
     recursive: true,
     preserveTimestamps: true,
-    filter: (path) => !LEFT.has(basename(path)),
+    filter: (path) => !EXCLUDED_NAMES.has(basename(path)),
   });
   symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
 }

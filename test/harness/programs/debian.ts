@@ -9,9 +9,9 @@ import { join } from "node:path";
 const REPOSITORY = join(import.meta.dirname, "../../..");
 
 /** Milliseconds that an installation may take. A hook that waits for one needs this as its time limit. */
-export const INSTALLATION_PATIENCE = 600_000;
+export const INSTALL_TIMEOUT_MS = 600_000;
 
-export interface Installation {
+export interface DebianInstallation {
   /** For the sandbox's option `ovnRoot`. */
   readonly root: string;
   /** `ovn-ic 26.03.1`. */
@@ -22,13 +22,13 @@ export interface Installation {
  * @param kind `ovn`: what a sandbox needs; `debian`: a machine that can be booted, which only root can make
  * @param root where it is, if not in the usual place
  * @throws Error when it is neither there nor can be installed.
- * @example const { root } = await debianWithOvn("ovn", "sid");
+ * @example const { root } = await ensureDebianOvn("ovn", "sid");
  */
-export function debianWithOvn(
+export function ensureDebianOvn(
   kind: "ovn" | "debian",
   suite: "bookworm" | "sid",
   root = join(REPOSITORY, ".cache", `${kind}-${suite}`),
-): Promise<Installation> {
+): Promise<DebianInstallation> {
   mkdirSync(join(REPOSITORY, ".cache"), { recursive: true });
   // Test files run side by side: the first one installs, the others wait.
   const command = [
@@ -39,14 +39,9 @@ export function debianWithOvn(
     root,
   ];
   return new Promise((resolve, reject) => {
-    execFile(
-      "flock",
-      command,
-      { encoding: "utf8", timeout: INSTALLATION_PATIENCE },
-      (error, stdout, stderr) => {
-        if (error === null) resolve({ root, version: stdout.trim() });
-        else reject(new Error(`OVN of Debian ${suite} in ${root}: ${stderr.trim() || error.message}`));
-      },
-    );
+    execFile("flock", command, { encoding: "utf8", timeout: INSTALL_TIMEOUT_MS }, (error, stdout, stderr) => {
+      if (error === null) resolve({ root, version: stdout.trim() });
+      else reject(new Error(`OVN of Debian ${suite} in ${root}: ${stderr.trim() || error.message}`));
+    });
   });
 }

@@ -4,7 +4,7 @@
  */
 import { join } from "node:path";
 
-export type OurProgram = "ovn-ic" | "ovn-ic-nbctl" | "ovn-ic-sbctl";
+export type BuiltProgram = "ovn-ic" | "ovn-ic-nbctl" | "ovn-ic-sbctl";
 
 /** The repository: this file lies in it, or the bundle of a benchmark in dist/run. */
 export const ROOT = join(
@@ -15,21 +15,21 @@ export const ROOT = join(
 export const IS_NATIVE = process.env.OVSDB_TEST_NATIVE === "1";
 
 /** The directory in which they lie by their names, for a PATH. */
-export const BIN = join(ROOT, IS_NATIVE ? "dist/native" : "bin");
+export const BIN_DIRECTORY = join(ROOT, IS_NATIVE ? "dist/native" : "bin");
 
 /**
  * The words that start a program.
  *
  * @example await runProgram([...ours("ovn-ic"), "status"]);
  */
-export function ours(program: OurProgram): readonly [file: string, ...words: string[]] {
-  const path = join(BIN, program);
+export function programCommand(program: BuiltProgram): readonly [file: string, ...words: string[]] {
+  const path = join(BIN_DIRECTORY, program);
   return IS_NATIVE ? [path] : [process.execPath, path];
 }
 
 /** The same for a line of a shell, whatever is in the paths. */
-export function oursInShell(program: OurProgram): string {
-  return ours(program)
+export function programShellCommand(program: BuiltProgram): string {
+  return programCommand(program)
     .map((word) => `'${word}'`)
     .join(" ");
 }

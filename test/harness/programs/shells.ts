@@ -5,14 +5,14 @@ import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { makeDirectory } from "./ic-daemon.ts";
-import { BIN, ROOT } from "./ours.ts";
+import { createTempDirectory } from "./ic-daemon.ts";
+import { BIN_DIRECTORY, ROOT } from "./ours.ts";
 
 /** The keys that have a shell write all that it offers into the line, and then the line into a file. */
-const [INSERT, TELL] = ["\u0014", "\u0007"];
+const [INSERT_COMPLETIONS_KEY, DUMP_LINE_KEY] = ["\u0014", "\u0007"];
 
 /** How each is told these keys, and where completion lies. */
-const SETTINGS = {
+const SHELL_RC_FILES = {
   bash: (directory: string) => `set +o history
     source '${ROOT}/completion/ovn-ic-tools.bash'
     tell() { printf '%s\\n' "$READLINE_LINE" >> '${directory}/lines'; READLINE_LINE= READLINE_POINT=0; }
@@ -31,46 +31,47 @@ const SETTINGS = {
     `,
 };
 
-export type Shell = keyof typeof SETTINGS | "fish";
+export type CompletionShell = keyof typeof SHELL_RC_FILES | "fish";
 
 export interface CompletionOptions {
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** Seconds for names from databases; null: as people have it. Machines on which tests run are slow. */
-  readonly patience?: number | null;
+  readonly timeoutSeconds?: number | null;
 }
 
 /** Types each line, and returns what the shell offers at its end, sorted. */
-export async function complete(
-  shell: Shell,
+export async function getCompletions(
+  shell: CompletionShell,
   lines: readonly string[],
-  { env: more = {}, patience = 5 }: CompletionOptions = {},
+  { env: more = {}, timeoutSeconds = 5 }: CompletionOptions = {},
 ): Promise<string[][]> {
   const env = {
     ...process.env,
-    ...(patience === null ? {} : { OVN_IC_COMPLETION_TIMEOUT: String(patience) }),
+    ...(timeoutSeconds === null ? {} : { OVN_IC_COMPLETION_TIMEOUT: String(timeoutSeconds) }),
     ...more,
-    PATH: `${BIN}:${process.env["PATH"]}`,
+    PATH: `${BIN_DIRECTORY}:${process.env["PATH"]}`,
   };
-  const told = shell === "fish" ? await askFish(lines, env) : await typeInto(shell, lines, env);
+  const outputs =
+    shell === "fish" ? await completeWithFish(lines, env) : await completeInteractively(shell, lines, env);
   return lines.map((line, i) => {
-    const begun = /\S*$/.exec(line)?.[0] ?? "";
+    const partialWord = /\S*$/.exec(line)?.[0] ?? "";
     // Bash leaves the line up to here, and puts the words that it offers behind.
-    const stem = begun.slice(0, begun.search(/[^=:@]*$/));
-    const words = told[i]?.split(" ").filter((word) => word !== "") ?? [];
+    const stem = partialWord.slice(0, partialWord.search(/[^=:@]*$/));
+    const words = outputs[i]?.split(" ").filter((word) => word !== "") ?? [];
     return words.map((word) => (word.startsWith(stem) ? word.slice(stem.length) : word)).sort();
   });
 }
 
 /** The words that come in the place of the one that was begun, for each line; none if nothing changes. */
-async function typeInto(
-  shell: keyof typeof SETTINGS,
+async function completeInteractively(
+  shell: keyof typeof SHELL_RC_FILES,
   lines: readonly string[],
   env: NodeJS.ProcessEnv,
 ): Promise<string[]> {
-  const directory = makeDirectory();
+  const directory = createTempDirectory();
   const settings = join(directory, ".zshrc");
   writeFileSync(join(directory, "lines"), "");
-  writeFileSync(settings, SETTINGS[shell](directory));
+  writeFileSync(settings, SHELL_RC_FILES[shell](directory));
   const command = shell === "bash" ? `bash --noprofile --rcfile '${settings}' -i` : "zsh -i";
   const process = spawn("script", ["-qec", command, "/dev/null"], {
     env: { ...env, ZDOTDIR: directory },
@@ -78,23 +79,25 @@ async function typeInto(
     stdio: ["pipe", "ignore", "inherit"],
   });
   const ended = new Promise((resolve) => process.once("close", resolve));
-  process.stdin.write(`${lines.map((line) => `${line}${INSERT}${TELL}`).join("")}exit\n`);
+  process.stdin.write(
+    `${lines.map((line) => `${line}${INSERT_COMPLETIONS_KEY}${DUMP_LINE_KEY}`).join("")}exit\n`,
+  );
   await ended;
-  const told = readFileSync(join(directory, "lines"), "utf8").split("\n");
+  const outputs = readFileSync(join(directory, "lines"), "utf8").split("\n");
   return lines.map((line, i) => {
-    const now = told[i] ?? "";
+    const now = outputs[i] ?? "";
     return now === line ? "" : now.slice(line.search(/\S*$/));
   });
 }
 
-async function askFish(lines: readonly string[], env: NodeJS.ProcessEnv): Promise<string[]> {
-  const asked = lines.map((line) => `complete -C '${line}'; echo ---`);
-  const script = ["source completion/ovn-ic-tools.fish", ...asked].join("\n");
+async function completeWithFish(lines: readonly string[], env: NodeJS.ProcessEnv): Promise<string[]> {
+  const queries = lines.map((line) => `complete -C '${line}'; echo ---`);
+  const script = ["source completion/ovn-ic-tools.fish", ...queries].join("\n");
   const process = spawn("fish", ["--no-config", "-c", script], {
     env,
     cwd: ROOT,
     stdio: ["ignore", "pipe", "inherit"],
   });
-  const told = (await text(process.stdout)).split("---\n");
-  return told.map((words) => words.replaceAll("\n", " "));
+  const outputs = (await text(process.stdout)).split("---\n");
+  return outputs.map((words) => words.replaceAll("\n", " "));
 }

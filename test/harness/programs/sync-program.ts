@@ -3,12 +3,12 @@ import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { onTestFinished } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { ours } from "./ours.ts";
+import { programCommand } from "./ours.ts";
 
-export function start(sandbox: Sandbox, args: readonly string[]): ChildProcess {
+export function startSyncCommand(sandbox: Sandbox, args: readonly string[]): ChildProcess {
   const zone = sandbox.azs.get("az1");
   const env = { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
-  const [file, ...words] = ours("ovn-ic");
+  const [file, ...words] = programCommand("ovn-ic");
   const child = spawn(file, [...words, "sync", ...args], {
     env,
     stdio: ["ignore", "pipe", "pipe"],
@@ -17,11 +17,11 @@ export function start(sandbox: Sandbox, args: readonly string[]): ChildProcess {
   return child;
 }
 
-export async function run(sandbox: Sandbox, ...args: string[]) {
-  return end(start(sandbox, args));
+export async function runSyncCommand(sandbox: Sandbox, ...args: string[]) {
+  return collectOutput(startSyncCommand(sandbox, args));
 }
 
-export async function end(
+export async function collectOutput(
   child: ChildProcess,
 ): Promise<{ status: number | null; stdout: string; stderr: string }> {
   const output = { stdout: "", stderr: "" };

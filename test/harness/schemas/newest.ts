@@ -14,25 +14,27 @@ import { sb } from "../../../src/core/schema/sb.ts";
  * zones' as installed, with those tables and columns added that are described here and that the installed
  * release lacks. Its northd works with them.
  */
-export function newestSchemas(): string {
+export function writeNewestSchemas(): string {
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-schemas-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const write = (file: string, schema: object) =>
     writeFileSync(join(directory, file), JSON.stringify(schema));
-  write("ovn-nb.ovsschema", withDescribed("ovn-nb.ovsschema", nb));
-  write("ovn-sb.ovsschema", withDescribed("ovn-sb.ovsschema", sb));
+  write("ovn-nb.ovsschema", extendInstalledSchema("ovn-nb.ovsschema", nb));
+  write("ovn-sb.ovsschema", extendInstalledSchema("ovn-sb.ovsschema", sb));
   write("ovn-ic-nb.ovsschema", icNb);
   write("ovn-ic-sb.ovsschema", icSb);
   return directory;
 }
 
-function withDescribed(file: string, described: OvsSchema): object {
+function extendInstalledSchema(file: string, described: OvsSchema): object {
   const installed: OvsSchema = JSON.parse(readFileSync(`/usr/share/ovn/${file}`, "utf8"));
   const tables = Object.entries(described.tables).map(([name, table]) => {
-    const there = installed.tables[name];
+    const installedTable = installed.tables[name];
     return [
       name,
-      there === undefined ? table : { ...there, columns: { ...table.columns, ...there.columns } },
+      installedTable === undefined
+        ? table
+        : { ...installedTable, columns: { ...table.columns, ...installedTable.columns } },
     ];
   });
   return { ...installed, tables: { ...installed.tables, ...Object.fromEntries(tables) } };

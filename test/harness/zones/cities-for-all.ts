@@ -4,11 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { OURS, ROOT, runProgram } from "../programs/ic-daemon.ts";
-import { PATIENCE } from "../wait.ts";
-import { startCities } from "./cities.ts";
+import { OVN_IC_COMMAND, ROOT, runProgram } from "../programs/ic-daemon.ts";
+import { WAIT_TIMEOUT_MS } from "../wait.ts";
+import { startDemoFleet } from "./cities.ts";
 
-export interface Cities {
+export interface DemoFleet {
   readonly sandbox: Sandbox;
   /** Of all its databases. */
   readonly snapshot: string;
@@ -17,19 +17,21 @@ export interface Cities {
 }
 
 /** @returns what is there once the first test begins */
-export function citiesForAll(): Cities {
+export function useDemoFleet(): DemoFleet {
   let sandbox: Sandbox | undefined;
   const directory = mkdtempSync(join(tmpdir(), "ic-cities-"));
   const snapshot = join(directory, "cities.snap");
   beforeAll(async () => {
-    sandbox = await startCities(ROOT);
+    sandbox = await startDemoFleet(ROOT);
     const env = { ...process.env, ...sandbox.env };
-    expect(await runProgram([...OURS, "snapshot", "save", snapshot], env)).toMatchObject({ status: 0 });
-  }, 2 * PATIENCE);
+    expect(await runProgram([...OVN_IC_COMMAND, "snapshot", "save", snapshot], env)).toMatchObject({
+      status: 0,
+    });
+  }, 2 * WAIT_TIMEOUT_MS);
   afterAll(async () => {
     await sandbox?.stop();
     rmSync(directory, { recursive: true });
-  }, PATIENCE);
+  }, WAIT_TIMEOUT_MS);
   return {
     get sandbox() {
       if (sandbox === undefined) throw new Error("the cities are not there yet");

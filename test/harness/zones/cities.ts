@@ -7,12 +7,12 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
 import { startSandbox } from "../../../src/sandbox/index.ts";
-import { commands } from "../words.ts";
+import { joinCtlCommands } from "../words.ts";
 
 const execute = promisify(execFile);
 
 /** Transit switches, each with the zones on it; zones are numbered in the order of CITIES. */
-const SWITCHES = {
+const ZONES_BY_SWITCH = {
   backbone: ["ams1", "fra1", "lon1", "mad1", "par1", "sto1"],
   storage: ["ams1", "fra1", "sto1"],
   payments: ["fra1", "lon1"],
@@ -20,21 +20,24 @@ const SWITCHES = {
   backup: ["ams1", "sto1"],
 } as const;
 
-export const CITIES = SWITCHES.backbone;
-type City = (typeof CITIES)[number];
+export const DEMO_ZONES = ZONES_BY_SWITCH.backbone;
+type DemoZone = (typeof DEMO_ZONES)[number];
 
 /** @param root of the repository, built */
-export async function startCities(root: string): Promise<Sandbox> {
-  const sandbox = await startSandbox({ azs: CITIES, routes: true });
+export async function startDemoFleet(root: string): Promise<Sandbox> {
+  const sandbox = await startSandbox({ azs: DEMO_ZONES, routes: true });
   try {
-    await sandbox.run("ovn-ic-nbctl", commands(...Object.keys(SWITCHES).map((name) => `ts-add ${name}`)));
-    await Promise.all(CITIES.map((city) => addRouter(sandbox, city)));
-    await syncAll(sandbox, root);
-    await Promise.all(CITIES.map((city) => joinSwitches(sandbox, city)));
+    await sandbox.run(
+      "ovn-ic-nbctl",
+      joinCtlCommands(...Object.keys(ZONES_BY_SWITCH).map((name) => `ts-add ${name}`)),
+    );
+    await Promise.all(DEMO_ZONES.map((zone) => addRouter(sandbox, zone)));
+    await syncAllZones(sandbox, root);
+    await Promise.all(DEMO_ZONES.map((zone) => attachToSwitches(sandbox, zone)));
     // Madrid learns nothing of Stockholm, and on one transit switch it has lost its gateway.
     const deny = "options:ic-route-denylist=10.6.0.0/16";
     await sandbox.run("ovn-nbctl", ["--wait=sb", "set", "NB_Global", ".", deny], "mad1");
-    for (let round = 0; round < 3; round++) await syncAll(sandbox, root);
+    for (let round = 0; round < 3; round++) await syncAllZones(sandbox, root);
     return sandbox;
   } catch (error) {
     await sandbox.stop();
@@ -43,61 +46,61 @@ export async function startCities(root: string): Promise<Sandbox> {
 }
 
 /** Each zone's controller does once what it can. */
-export async function syncAll(sandbox: Sandbox, root: string): Promise<void> {
-  for (const city of CITIES) {
-    const env = { ...process.env, ...sandbox.env, ...environmentOf(sandbox, city) };
+export async function syncAllZones(sandbox: Sandbox, root: string): Promise<void> {
+  for (const zone of DEMO_ZONES) {
+    const env = { ...process.env, ...sandbox.env, ...getZoneEnv(sandbox, zone) };
     await execute(process.execPath, [join(root, "bin/ovn-ic"), "sync"], { env });
   }
 }
 
-function environmentOf(sandbox: Sandbox, city: City): NodeJS.ProcessEnv {
-  const { nb, sb } = sandbox.azs.get(city) ?? {};
+function getZoneEnv(sandbox: Sandbox, zone: DemoZone): NodeJS.ProcessEnv {
+  const { nb, sb } = sandbox.azs.get(zone) ?? {};
   return { OVN_NB_DB: nb, OVN_SB_DB: sb };
 }
 
-const numberOf = (city: City) => CITIES.indexOf(city) + 1;
+const getZoneNumber = (zone: DemoZone) => DEMO_ZONES.indexOf(zone) + 1;
 
 /** A gateway, and a router with two networks of the zone and a route to a third one. */
-async function addRouter(sandbox: Sandbox, city: City): Promise<void> {
-  const n = numberOf(city);
+async function addRouter(sandbox: Sandbox, zone: DemoZone): Promise<void> {
+  const n = getZoneNumber(zone);
   await sandbox.run(
     "ovn-sbctl",
-    commands(
-      `chassis-add gw-${city} geneve 192.0.2.${n}`,
-      `set Chassis gw-${city} hostname=gw-${city}.example.net other_config:is-interconn=true`,
+    joinCtlCommands(
+      `chassis-add gw-${zone} geneve 192.0.2.${n}`,
+      `set Chassis gw-${zone} hostname=gw-${zone}.example.net other_config:is-interconn=true`,
     ),
-    city,
+    zone,
   );
   await sandbox.run(
     "ovn-nbctl",
-    commands(
+    joinCtlCommands(
       "lr-add edge",
       `lrp-add edge edge-web 0a:00:00:0${n}:01:01 10.${n}.0.1/22`,
       `lrp-add edge edge-data 0a:00:00:0${n}:02:01 10.${n}.16.1/24 2001:db8:${n}::1/64`,
       `lr-route-add edge 172.16.${n}.0/24 10.${n}.0.254`,
     ),
-    city,
+    zone,
   );
 }
 
-async function joinSwitches(sandbox: Sandbox, city: City): Promise<void> {
-  const n = numberOf(city);
-  for (const [i, [name, cities]] of Object.entries(SWITCHES).entries()) {
-    if (!(cities as readonly string[]).includes(city)) continue;
-    const [routerPort, switchPort] = [`edge-${name}`, `${name}-${city}`];
-    const isBound = !(city === "mad1" && name === "voice");
+async function attachToSwitches(sandbox: Sandbox, zone: DemoZone): Promise<void> {
+  const n = getZoneNumber(zone);
+  for (const [i, [name, zones]] of Object.entries(ZONES_BY_SWITCH).entries()) {
+    if (!(zones as readonly string[]).includes(zone)) continue;
+    const [routerPort, switchPort] = [`edge-${name}`, `${name}-${zone}`];
+    const isBound = !(zone === "mad1" && name === "voice");
     await sandbox.run(
       "ovn-nbctl",
-      commands(
+      joinCtlCommands(
         `--wait=sb lrp-add edge ${routerPort} aa:00:00:00:0${i}:0${n} 169.254.${100 + i}.${n}/24 fd00:${100 + i}::${n}/64`,
-        ...(isBound ? [`lrp-set-gateway-chassis ${routerPort} gw-${city}`] : []),
+        ...(isBound ? [`lrp-set-gateway-chassis ${routerPort} gw-${zone}`] : []),
         `lsp-add ${name} ${switchPort}`,
         `lsp-set-type ${switchPort} router`,
         `lsp-set-addresses ${switchPort} router`,
         `lsp-set-options ${switchPort} router-port=${routerPort}`,
       ),
-      city,
+      zone,
     );
-    if (isBound) await sandbox.run("ovn-sbctl", ["lsp-bind", `cr-${routerPort}`, `gw-${city}`], city);
+    if (isBound) await sandbox.run("ovn-sbctl", ["lsp-bind", `cr-${routerPort}`, `gw-${zone}`], zone);
   }
 }

@@ -6,20 +6,20 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Row } from "ovsdb-client-ts";
 import { Dropped } from "../../../src/commands/ovn-ic/daemon/dropped.ts";
-import type { Note } from "../../../src/core/model/subject.ts";
+import type { Diagnostic } from "../../../src/core/model/subject.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
 import { sb } from "../../../src/core/schema/sb.ts";
-import { newestSchemas } from "../schemas/newest.ts";
-import { controller, settle, write, zones } from "./zones.ts";
+import { writeNewestSchemas } from "../schemas/newest.ts";
+import { createTestController, settle, startTestSandbox, writeDatabase } from "./zones.ts";
 
-type Monitor = Row<typeof icSb, "Service_Monitor">;
+type ServiceMonitorRow = Row<typeof icSb, "Service_Monitor">;
 
 /**
  * The newest schemas, but that the global southbound database takes any port and protocol: as a server might
  * that is none of ours.
  */
-export function laxSchemas(): string {
-  const directory = newestSchemas();
+export function writePermissiveSchemas(): string {
+  const directory = writeNewestSchemas();
   const file = join(directory, "ovn-ic-sb.ovsschema");
   const schema = JSON.parse(readFileSync(file, "utf8"));
   Object.assign(schema.tables.Service_Monitor.columns, {
@@ -34,17 +34,18 @@ export function laxSchemas(): string {
  * Zone az2 with ports vm2 (10.0.2.5), vm3 (10.0.2.6), and vm4, whose address is not known. There is no
  * northd: the installed one deletes what it did not make.
  */
-export async function monitoredZone(schemas = newestSchemas()) {
-  const sandbox = await zones({ azs: ["az2"], northd: false, schemas });
-  const warned: Note[] = [];
+export async function startServiceMonitorZone(schemas = writeNewestSchemas()) {
+  const sandbox = await startTestSandbox({ azs: ["az2"], northd: false, schemas });
+  const warned: Diagnostic[] = [];
   const dropped = new Dropped();
-  const told = { warn: (note: Note) => warned.push(note), explain: dropped.explain };
-  const az2 = controller(sandbox, "az2", { ...told, observers: [dropped] });
+  const callbacks = { warn: (diagnostic: Diagnostic) => warned.push(diagnostic), explain: dropped.explain };
+  const az2 = createTestController(sandbox, "az2", { ...callbacks, observers: [dropped] });
   az2.start();
-  const southbound = (fill: Parameters<typeof write<typeof sb>>[2]) =>
-    write(sb, sandbox.azs.get("az2")?.sb ?? "", fill);
-  const global = (fill: Parameters<typeof write<typeof icSb>>[2]) => write(icSb, sandbox.icSb, fill);
-  await southbound((transaction, replica) => {
+  const writeSb = (fill: Parameters<typeof writeDatabase<typeof sb>>[2]) =>
+    writeDatabase(sb, sandbox.azs.get("az2")?.sb ?? "", fill);
+  const writeIcSb = (fill: Parameters<typeof writeDatabase<typeof icSb>>[2]) =>
+    writeDatabase(icSb, sandbox.icSb, fill);
+  await writeSb((transaction, replica) => {
     const options = { svc_monitor_mac: "0a:00:00:00:00:02" };
     const [there] = [...replica.table("SB_Global")];
     if (there === undefined) transaction.insert("SB_Global", { options });
@@ -65,8 +66,8 @@ export async function monitoredZone(schemas = newestSchemas()) {
   });
   await settle(sandbox, az2);
   /** What a zone asks for: by default the health of vm2. */
-  const ask = (zone: string, ...monitors: Partial<Omit<Monitor, "_uuid">>[]) =>
-    global((transaction) => {
+  const requestMonitors = (zone: string, ...monitors: Partial<Omit<ServiceMonitorRow, "_uuid">>[]) =>
+    writeIcSb((transaction) => {
       for (const monitor of monitors)
         transaction.insert("Service_Monitor", {
           type: "load-balancer",
@@ -81,11 +82,22 @@ export async function monitoredZone(schemas = newestSchemas()) {
         });
     });
   /** Logical port and port of what is monitored, in order. */
-  const monitored = () =>
+  const listMonitored = () =>
     [...az2.view.sb.Service_Monitor].map((row) => `${row.logical_port}:${row.port}`).sort();
   const settled = () => settle(sandbox, az2);
   const nbctl = (...args: string[]) => sandbox.run("ovn-nbctl", args, "az2");
   const warnings = (reason: string) =>
-    warned.filter((note) => note.reason === reason).map(({ text }) => text);
-  return { sandbox, az2, southbound, global, ask, monitored, settled, nbctl, warnings, dropped };
+    warned.filter((diagnostic) => diagnostic.reason === reason).map(({ text }) => text);
+  return {
+    sandbox,
+    az2,
+    southbound: writeSb,
+    global: writeIcSb,
+    ask: requestMonitors,
+    monitored: listMonitored,
+    settled,
+    nbctl,
+    warnings,
+    dropped,
+  };
 }

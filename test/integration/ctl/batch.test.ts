@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { ours } from "../../harness/programs/ours.ts";
-import type { Ended } from "./programs.ts";
+import { programCommand } from "../../harness/programs/ours.ts";
+import type { CtlProcessResult } from "./programs.ts";
 import { nbctl } from "./programs.ts";
 
 async function startServer() {
@@ -16,7 +16,7 @@ async function startServer() {
   return server;
 }
 
-function fileOf(text: string): string {
+function writeTempFile(text: string): string {
   const directory = mkdtempSync(join(tmpdir(), "batch-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const path = join(directory, "lines");
@@ -24,7 +24,7 @@ function fileOf(text: string): string {
   return path;
 }
 
-async function names(remote: string): Promise<string[]> {
+async function listSwitchNames(remote: string): Promise<string[]> {
   const { stdout } = await nbctl(remote, "ts-list");
   return stdout
     .split("\n")
@@ -32,12 +32,12 @@ async function names(remote: string): Promise<string[]> {
     .map((line) => /\((.*)\)$/.exec(line)?.[1] ?? line);
 }
 
-/** Runs a batch whose lines are written to stdin; `feed` decides when. */
+/** Runs a batch whose lines are written to stdin; `writeInput` decides when. */
 function batchFromStdin(
   remote: string,
-  feed: (write: (text: string) => void, output: () => Promise<string>) => Promise<void>,
-): Promise<Ended> {
-  const [file, ...words] = ours("ovn-ic-nbctl");
+  writeInput: (write: (text: string) => void, output: () => Promise<string>) => Promise<void>,
+): Promise<CtlProcessResult> {
+  const [file, ...words] = programCommand("ovn-ic-nbctl");
   const child = spawn(file, [...words, `--db=${remote}`, "--batch", "-"], {
     timeout: 25_000,
   });
@@ -52,13 +52,13 @@ function batchFromStdin(
   const output = () => new Promise<string>((resolve) => child.stdout.once("data", resolve));
   return new Promise((resolve, reject) => {
     child.once("close", (status, signal) => resolve({ stdout, stderr, status, signal }));
-    feed((text) => child.stdin.write(text), output).then(() => child.stdin.end(), reject);
+    writeInput((text) => child.stdin.write(text), output).then(() => child.stdin.end(), reject);
   });
 }
 
 test("the lines of a batch run in order, each sees what those before it did, and prints when it is committed", async () => {
   const { remote } = await startServer();
-  const path = fileOf(
+  const path = writeTempFile(
     [
       "# switches",
       "",
@@ -77,30 +77,30 @@ test("the lines of a batch run in order, each sees what those before it did, and
     `ovn-ic-nbctl: ${path}:8: option '--bare' is for the whole batch: put it before --batch, not in a line\n`,
   );
   expect(status).toBe(1);
-  expect(await names(remote)).toEqual(["ts 2", "ts1"]);
+  expect(await listSwitchNames(remote)).toEqual(["ts 2", "ts1"]);
 });
 
 test("the options of the batch's own line hold for all lines", async () => {
   const { remote } = await startServer();
-  const path = fileOf("ts-add ts1\nts-add ts2 -- ts-add ts3\n");
+  const path = writeTempFile("ts-add ts1\nts-add ts2 -- ts-add ts3\n");
   expect(await nbctl(remote, "--batch", path, "--dry-run")).toMatchObject({ status: 0, stderr: "" });
-  expect(await names(remote)).toEqual([]);
+  expect(await listSwitchNames(remote)).toEqual([]);
   expect((await nbctl(remote, "--oneline", `--batch=${path}`)).stdout).toBe("\n\n\n");
-  const list = fileOf("--columns=name find Transit_Switch name=ts1\nlist Transit_Switch ts2\n");
+  const list = writeTempFile("--columns=name find Transit_Switch name=ts1\nlist Transit_Switch ts2\n");
   const { stdout } = await nbctl(remote, "-f", "csv", "--no-headings", "--batch", list);
   expect(stdout).toMatch(/^ts1\n[-0-9a-f]{36},.*ts2.*\n$/);
 });
 
 test("the first error ends a batch; what was committed before stays", async () => {
   const { remote } = await startServer();
-  const path = fileOf("ts-add ts1\nts-add ts1\nts-add ts2\n");
+  const path = writeTempFile("ts-add ts1\nts-add ts1\nts-add ts2\n");
   expect(await nbctl(remote, "--batch", path)).toEqual({
     stdout: "",
     stderr: `ovn-ic-nbctl: ${path}:2: ts1: a transit switch with this name already exists\n`,
     status: 1,
     signal: null,
   });
-  expect(await names(remote)).toEqual(["ts1"]);
+  expect(await listSwitchNames(remote)).toEqual(["ts1"]);
 });
 
 test("--batch --keep-going reports each line that fails, with its number, and runs the others", async () => {
@@ -119,7 +119,7 @@ test("--batch --keep-going reports each line that fails, with its number, and ru
     'get Transit_Switch "ts1"x name',
     "ts-add ts5",
   ];
-  const path = fileOf(lines.join("\r\n"));
+  const path = writeTempFile(lines.join("\r\n"));
   const { stderr, status } = await nbctl(remote, "--batch", path, "--keep-going");
   expect(status).toBe(1);
   expect(stderr.split("\n")).toEqual([
@@ -134,26 +134,28 @@ test("--batch --keep-going reports each line that fails, with its number, and ru
     `ovn-ic-nbctl: ${path}:11: no row "ts1x" in table Transit_Switch`,
     "",
   ]);
-  expect(await names(remote)).toEqual(["ts1", "ts5"]);
+  expect(await listSwitchNames(remote)).toEqual(["ts1", "ts5"]);
 });
 
 test("--batch --single-transaction: all lines or none, and the line that is to blame is named", async () => {
   const { remote } = await startServer();
-  const failing = fileOf("ts-add ts1\n\nts-add ts2 -- ts-add ts3\nts-add ts4 -- ts-add ts1\nts-add ts5\n");
+  const failing = writeTempFile(
+    "ts-add ts1\n\nts-add ts2 -- ts-add ts3\nts-add ts4 -- ts-add ts1\nts-add ts5\n",
+  );
   expect(await nbctl(remote, "--batch", failing, "--single-transaction")).toMatchObject({
     stderr: `ovn-ic-nbctl: ${failing}:4: ts1: a transit switch with this name already exists\n`,
     status: 1,
   });
-  const unknownTable = fileOf("ts-add ts1\nts-add ts2\nlist Nothing\n");
+  const unknownTable = writeTempFile("ts-add ts1\nts-add ts2\nlist Nothing\n");
   expect((await nbctl(remote, "--batch", unknownTable, "--single-transaction")).stderr).toBe(
     `ovn-ic-nbctl: ${unknownTable}:3: unknown table "Nothing"\n`,
   );
-  const unfinished = fileOf("ts-add ts1\nts-add 'ts2\n");
+  const unfinished = writeTempFile("ts-add ts1\nts-add 'ts2\n");
   expect((await nbctl(remote, "--batch", unfinished, "--single-transaction")).stderr).toContain(
     `${unfinished}:2: unterminated`,
   );
-  expect(await names(remote)).toEqual([]);
-  const good = fileOf("ts-add ts1\nts-add ts2\nget Transit_Switch ts2 name\n");
+  expect(await listSwitchNames(remote)).toEqual([]);
+  const good = writeTempFile("ts-add ts1\nts-add ts2\nget Transit_Switch ts2 name\n");
   expect(await nbctl(remote, "--batch", good, "--single-transaction")).toMatchObject({
     stdout: "ts2\n",
     stderr: "",
@@ -186,7 +188,7 @@ test("2,000 lines of a batch end in the same state, with the same output, as eac
   ];
   const all = Array.from({ length: 500 }, (_, i) => commands(i)).flat();
   expect(all).toHaveLength(2000);
-  const batch = await nbctl(one.remote, "--batch", fileOf(all.join("\n")));
+  const batch = await nbctl(one.remote, "--batch", writeTempFile(all.join("\n")));
   expect(batch).toMatchObject({ stderr: "", status: 0 });
   // Each for itself: as the commands of long lines, since 2,000 processes would take minutes.
   let stdout = "";
@@ -208,25 +210,25 @@ test("a batch with a line of a megabyte, and one of 5,000 commands", async () =>
   const { remote } = await startServer();
   const value = "x".repeat(1_000_000);
   const many = Array.from({ length: 5000 }, (_, i) => `ts-add t${i}`).join(" -- ");
-  const path = fileOf(
+  const path = writeTempFile(
     `ts-add ts1\nset Transit_Switch ts1 external_ids:a="${value}"\n${many}\nget Transit_Switch ts1 external_ids:a\n`,
   );
   const { stdout, stderr, status } = await nbctl(remote, "--batch", path);
   expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
   expect(stdout.trim()).toBe(value);
-  expect(await names(remote)).toHaveLength(5001);
+  expect(await listSwitchNames(remote)).toHaveLength(5001);
 });
 
 test("a batch without commands does nothing, and one that can't be read is an error", async () => {
   const remote = "unix:/nonexistent/socket";
-  const empty = fileOf("\n  \n# nothing\n");
+  const empty = writeTempFile("\n  \n# nothing\n");
   const done = { stdout: "", stderr: "", status: 0, signal: null };
   expect(await nbctl(remote, "--batch", empty)).toEqual(done);
   expect(await nbctl(remote, "--batch", empty, "--single-transaction")).toEqual(done);
   const { stderr, status } = await nbctl(remote, "--batch", "/nonexistent/lines");
   expect(status).toBe(1);
   expect(stderr).toMatch(/^ovn-ic-nbctl: \/nonexistent\/lines: .*no such file.*\n$/);
-  expect(await nbctl(remote, "--batch", fileOf("ts-list\n"))).toMatchObject({
+  expect(await nbctl(remote, "--batch", writeTempFile("ts-list\n"))).toMatchObject({
     stderr: expect.stringMatching(
       /lines:1: unix:\/nonexistent\/socket: database connection failed \(No such file/,
     ),

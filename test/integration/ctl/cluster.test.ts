@@ -18,8 +18,8 @@ import {
   transact,
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { ours } from "../../harness/programs/ours.ts";
-import { until } from "../../harness/wait.ts";
+import { programCommand } from "../../harness/programs/ours.ts";
+import { waitUntil } from "../../harness/wait.ts";
 import { nbctl } from "./programs.ts";
 
 const SHELLS = 4;
@@ -31,15 +31,15 @@ const { Transit_Switch } = icNb.tables;
 const schema = { ...icNb, tables: { ...icNb.tables, Transit_Switch: { ...Transit_Switch, indexes: [] } } };
 
 /** What a shell was told in the end of its line that makes (or names) `id`. */
-interface Told {
+interface ReportedOutcome {
   readonly id: string;
-  readonly kind: Kind;
+  readonly kind: CommandKind;
   readonly outcome: "done" | "there, uuid unknown" | "unknown";
 }
 
-type Kind = "create" | "ts-add" | "add";
+type CommandKind = "create" | "ts-add" | "add";
 
-const words: Readonly<Record<Kind, (id: string) => string[]>> = {
+const ARGS_BY_KIND: Readonly<Record<CommandKind, (id: string) => string[]>> = {
   create: (id) => ["create", "Transit_Switch", `name=${id}`],
   "ts-add": (id) => ["ts-add", id],
   add: (id) => ["add", "Transit_Switch", "common", "external_ids", `${id}=1`],
@@ -49,16 +49,21 @@ interface Progress {
   over: boolean;
   done: number;
   failures: number;
-  readonly told: Told[];
+  readonly told: ReportedOutcome[];
 }
 
-const NOT_DONE = /^ovn-ic-nbctl: \S+: database connection failed \([^)]*\)\n$/;
-const IN_FLIGHT = "ovn-ic-nbctl: the connection was lost while the transaction was under way: ";
+const CONNECT_FAILED_PATTERN = /^ovn-ic-nbctl: \S+: database connection failed \([^)]*\)\n$/;
+const CONNECTION_LOST_MESSAGE = "ovn-ic-nbctl: the connection was lost while the transaction was under way: ";
 
 /** Runs a line until it is told what came of it. */
-async function insist(cluster: Cluster, id: string, kind: Kind, progress: Progress): Promise<void> {
+async function retryUntilDone(
+  cluster: Cluster,
+  id: string,
+  kind: CommandKind,
+  progress: Progress,
+): Promise<void> {
   for (;;) {
-    const { status, stdout, stderr, signal } = await nbctl(cluster.remotes, ...words[kind](id));
+    const { status, stdout, stderr, signal } = await nbctl(cluster.remotes, ...ARGS_BY_KIND[kind](id));
     expect(signal).toBeNull();
     if (status === 0) {
       expect({ id, stderr, stdout }).toEqual({
@@ -71,27 +76,27 @@ async function insist(cluster: Cluster, id: string, kind: Kind, progress: Progre
       return;
     }
     progress.failures += 1;
-    if (stderr.startsWith(IN_FLIGHT)) {
+    if (stderr.startsWith(CONNECTION_LOST_MESSAGE)) {
       const outcome = stderr.includes("the new rows are there") ? "there, uuid unknown" : "unknown";
       progress.told.push({ id, kind, outcome });
       return;
     }
-    expect(stderr, `${words[kind](id).join(" ")}`).toMatch(NOT_DONE);
+    expect(stderr, `${ARGS_BY_KIND[kind](id).join(" ")}`).toMatch(CONNECT_FAILED_PATTERN);
     await delay(50);
   }
 }
 
-async function shell(cluster: Cluster, number: number, progress: Progress): Promise<void> {
-  const kinds: readonly Kind[] = ["create", "ts-add", "add"];
+async function runCommandLoop(cluster: Cluster, number: number, progress: Progress): Promise<void> {
+  const kinds: readonly CommandKind[] = ["create", "ts-add", "add"];
   for (let count = 0; !progress.over; count++) {
     const kind = kinds[count % kinds.length] ?? "add";
-    await insist(cluster, `shell${number}-${count}`, kind, progress);
+    await retryUntilDone(cluster, `shell${number}-${count}`, kind, progress);
   }
 }
 
 /** Runs a batch to its end, whatever becomes of its lines. */
 function nbctlBatch(remotes: string, input: string): Promise<{ stdout: string; stderr: string }> {
-  const [file, ...words] = ours("ovn-ic-nbctl");
+  const [file, ...words] = programCommand("ovn-ic-nbctl");
   const args = [...words, `--db=${remotes}`, "--batch=-", "--keep-going"];
   const options = { encoding: "utf8", timeout: 60_000, killSignal: "SIGKILL" } as const;
   return new Promise((resolve, reject) => {
@@ -106,7 +111,7 @@ function nbctlBatch(remotes: string, input: string): Promise<{ stdout: string; s
 /**
  * Runs batches, so that hardly a moment passes without a transaction under way; lines that failed come again.
  */
-async function batches(cluster: Cluster, number: number, progress: Progress): Promise<void> {
+async function runBatchLoop(cluster: Cluster, number: number, progress: Progress): Promise<void> {
   let next = 0;
   let ids: string[] = [];
   while (!progress.over || ids.length > 0) {
@@ -127,9 +132,10 @@ async function batches(cluster: Cluster, number: number, progress: Progress): Pr
       if (message === undefined) progress.done += 1;
       else progress.failures += 1;
       if (message === undefined) progress.told.push({ id, kind: "ts-add", outcome: "done" });
-      else if (message.startsWith(IN_FLIGHT)) progress.told.push({ id, kind: "ts-add", outcome: "unknown" });
+      else if (message.startsWith(CONNECTION_LOST_MESSAGE))
+        progress.told.push({ id, kind: "ts-add", outcome: "unknown" });
       else {
-        expect(message).toMatch(NOT_DONE);
+        expect(message).toMatch(CONNECT_FAILED_PATTERN);
         again.push(id);
       }
     }
@@ -143,7 +149,7 @@ async function replaceLeader(cluster: Cluster, progress: Progress): Promise<void
   const before = progress.done;
   const leader = await cluster.leader();
   await leader.kill("SIGKILL");
-  await until(
+  await waitUntil(
     () => progress.done >= before + SHELLS + 2,
     "lines succeed again, since the leader was killed",
     30_000,
@@ -152,7 +158,7 @@ async function replaceLeader(cluster: Cluster, progress: Progress): Promise<void
   await ovsdbClient("wait", leader.remote, cluster.database, "connected");
 }
 
-async function contents(cluster: Cluster): Promise<{ names: string[]; keys: string[] }> {
+async function readContents(cluster: Cluster): Promise<{ names: string[]; keys: string[] }> {
   const { remote } = await cluster.leader();
   const select = { op: "select", table: "Transit_Switch", where: [], columns: ["name", "external_ids"] };
   const [result] = await transact(remote, cluster.database, select);
@@ -170,8 +176,8 @@ test(
     onTestFinished(() => cluster.stop());
     await nbctl(cluster.remotes, "ts-add", "common");
     const progress: Progress = { over: false, done: 0, failures: 0, told: [] };
-    const shells = Array.from({ length: SHELLS }, (_, number) => shell(cluster, number, progress));
-    for (let number = 0; number < 2; number++) shells.push(batches(cluster, number, progress));
+    const shells = Array.from({ length: SHELLS }, (_, number) => runCommandLoop(cluster, number, progress));
+    for (let number = 0; number < 2; number++) shells.push(runBatchLoop(cluster, number, progress));
     const kill = async () => {
       for (let count = 0; count < KILLS; count++) await replaceLeader(cluster, progress);
     };
@@ -180,8 +186,9 @@ test(
     });
     await Promise.all(shells);
 
-    const { names, keys } = await contents(cluster);
-    const there = (one: Told) => (one.kind === "add" ? keys : names).filter((id) => id === one.id).length;
+    const { names, keys } = await readContents(cluster);
+    const there = (one: ReportedOutcome) =>
+      (one.kind === "add" ? keys : names).filter((id) => id === one.id).length;
     const counts = { done: 0, "there, uuid unknown": 0, unknown: 0 };
     for (const one of progress.told) {
       counts[one.outcome] += 1;

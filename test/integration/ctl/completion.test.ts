@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { formatCompletions } from "../../../scripts/completion/completions.ts";
 import { runProgram } from "../../harness/programs/ic-daemon.ts";
-import { ours } from "../../harness/programs/ours.ts";
-import { complete } from "../../harness/programs/shells.ts";
-import { zones } from "../../harness/zones/zones.ts";
+import { programCommand } from "../../harness/programs/ours.ts";
+import { getCompletions } from "../../harness/programs/shells.ts";
+import { startTestSandbox } from "../../harness/zones/zones.ts";
 
 test("the files for completion are as `npm run completion` writes them", async () => {
   for (const [file, text] of await formatCompletions())
@@ -57,7 +57,7 @@ const cases: readonly (readonly [line: string, offered: readonly string[]])[] = 
 ];
 
 test.each(["bash", "zsh", "fish"] as const)("what %s offers at the end of a line", async (shell) => {
-  const offered = await complete(
+  const offered = await getCompletions(
     shell,
     cases.map(([line]) => line),
   );
@@ -67,21 +67,21 @@ test.each(["bash", "zsh", "fish"] as const)("what %s offers at the end of a line
 });
 
 test("completion misses no option of the daemon", async () => {
-  const { stdout } = await runProgram([...ours("ovn-ic"), "--options"]);
+  const { stdout } = await runProgram([...programCommand("ovn-ic"), "--options"]);
   const names = [...stdout.matchAll(/^(--[a-z-]+)/gm)].map(([, name]) => name);
-  const [all = []] = await complete("bash", ["ovn-ic --detach --"]);
+  const [all = []] = await getCompletions("bash", ["ovn-ic --detach --"]);
   const offered = all.map((word) => word.replace(/=$/, ""));
   expect(offered.sort()).toEqual([...new Set(names)].sort());
 });
 
 test("completion misses no command", async () => {
-  const { stdout } = await runProgram([...ours("ovn-ic-sbctl"), "--commands"]);
+  const { stdout } = await runProgram([...programCommand("ovn-ic-sbctl"), "--commands"]);
   const names = [...stdout.matchAll(/^[^,]*,([^,]+),/gm)].map(([, name]) => name);
-  expect(await complete("bash", ["ovn-ic-sbctl "])).toEqual([names.sort()]);
+  expect(await getCompletions("bash", ["ovn-ic-sbctl "])).toEqual([names.sort()]);
 });
 
 test("names come from the databases; those that a shell would take for more than a word don't", async () => {
-  const sandbox = await zones({ northd: false });
+  const sandbox = await startTestSandbox({ northd: false });
   await sandbox.run("ovn-ic-nbctl", [
     "ts-add",
     "ts1",
@@ -128,7 +128,7 @@ test("names come from the databases; those that a shell would take for more than
     ["ovn-ic doctor mute IC030", ["IC0301", "IC0302", "IC0303", "IC0304"]],
   ];
   for (const shell of ["bash", "zsh", "fish"] as const) {
-    const offered = await complete(
+    const offered = await getCompletions(
       shell,
       expected.map(([line]) => line),
       { env: sandbox.env },
@@ -144,7 +144,11 @@ test("names come from the databases; those that a shell would take for more than
   server?.kill("SIGSTOP");
   const began = performance.now();
   const lines = ["ovn-ic-nbctl ts-del ", "ovn-ic-nbctl --db=unix:/nowhere ts-del ", "ovn-ic-nbctl ts-d"];
-  expect(await complete("bash", lines, { env: sandbox.env, patience: null })).toEqual([[], [], ["ts-del"]]);
+  expect(await getCompletions("bash", lines, { env: sandbox.env, timeoutSeconds: null })).toEqual([
+    [],
+    [],
+    ["ts-del"],
+  ]);
   expect(performance.now() - began).toBeLessThan(2000);
   server?.kill("SIGCONT");
 });

@@ -11,8 +11,8 @@
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { readLog } from "../../harness/databases/log.ts";
-import { pick, random, SEED } from "../../harness/random.ts";
+import { readTransactionLog } from "../../harness/databases/log.ts";
+import { createRandom, pickRandom, SEED } from "../../harness/random.ts";
 import { nbctl } from "./programs.ts";
 
 const SHELLS = 20;
@@ -35,9 +35,9 @@ interface Line {
   run(model: Model): boolean;
 }
 
-class Refusal extends Error {}
+class ExpectedError extends Error {}
 
-interface Told {
+interface ReportedOutcome {
   readonly line: Line;
   readonly started: number;
   readonly ended: number;
@@ -47,7 +47,7 @@ interface Told {
 
 function find(model: Model, name: string, otherwise: string): Switch {
   const found = model.get(name);
-  if (found === undefined) throw new Refusal(otherwise);
+  if (found === undefined) throw new ExpectedError(otherwise);
   return found;
 }
 
@@ -58,13 +58,13 @@ function create(model: Model, name: string): true {
 
 const noRow = (name: string) => `no row "${name}" in table Transit_Switch`;
 
-type Kind = (id: string, name: string, mine: string[]) => Omit<Line, "id">;
+type LineFactory = (id: string, name: string, mine: string[]) => Omit<Line, "id">;
 
-const kinds: readonly Kind[] = [
+const LINE_FACTORIES: readonly LineFactory[] = [
   (_, name) => ({
     words: ["ts-add", name],
     run: (model) => {
-      if (model.has(name)) throw new Refusal(`${name}: a transit switch with this name already exists`);
+      if (model.has(name)) throw new ExpectedError(`${name}: a transit switch with this name already exists`);
       return create(model, name);
     },
   }),
@@ -124,21 +124,21 @@ const kinds: readonly Kind[] = [
   }),
 ];
 
-async function shell(number: number, remote: string, told: Told[]): Promise<void> {
-  const next = random(SEED * 1000 + number);
+async function runCommandLoop(number: number, remote: string, outcomes: ReportedOutcome[]): Promise<void> {
+  const next = createRandom(SEED * 1000 + number);
   const mine: string[] = [];
   for (let count = 0; count < LINES; count++) {
     const id = `shell${number}-${count}`;
-    const kind = pick(next, kinds);
-    const line = { id, ...kind(id, pick(next, SHARED), mine) };
+    const kind = pickRandom(next, LINE_FACTORIES);
+    const line = { id, ...kind(id, pickRandom(next, SHARED), mine) };
     const started = Date.now();
     const { status, stderr } = await nbctl(remote, ...line.words, "--", "comment", id);
-    told.push({ line, started, ended: Date.now(), status, stderr });
+    outcomes.push({ line, started, ended: Date.now(), status, stderr });
   }
 }
 
 /** The state of the model from `since` on until the next one's. */
-interface Moment {
+interface ModelSnapshot {
   readonly since: number;
   readonly model: Model;
 }
@@ -153,36 +153,39 @@ function copy(model: Model): Model {
 }
 
 /** What the model says of a line: "changes", "nothing to do", or the message on stderr. */
-function verdict(line: Line, model: Model): string {
+function predictOutcome(line: Line, model: Model): string {
   try {
     return line.run(model) ? "changes" : "nothing to do";
   } catch (error) {
-    if (error instanceof Refusal) return `ovn-ic-nbctl: ${error.message}\n`;
+    if (error instanceof ExpectedError) return `ovn-ic-nbctl: ${error.message}\n`;
     throw error;
   }
 }
 
 /** Runs what was committed, in this order, on the model. */
-function replay(committed: readonly (readonly [date: number, line: Line])[], begin: Model): Moment[] {
-  const moments: Moment[] = [{ since: 0, model: begin }];
+function replay(committed: readonly (readonly [date: number, line: Line])[], begin: Model): ModelSnapshot[] {
+  const snapshots: ModelSnapshot[] = [{ since: 0, model: begin }];
   let model = begin;
   for (const [since, line] of committed) {
     model = copy(model);
-    expect(`${line.id}: ${verdict(line, model)}`).toBe(`${line.id}: changes`);
-    moments.push({ since, model });
+    expect(`${line.id}: ${predictOutcome(line, model)}`).toBe(`${line.id}: changes`);
+    snapshots.push({ since, model });
   }
-  return moments;
+  return snapshots;
 }
 
 /** What the model says of a line at the moments while it ran. */
-function possibleVerdicts({ line, started, ended }: Told, moments: readonly Moment[]): Set<string> {
-  const during = moments.filter(
-    ({ since }, index) => since <= ended + 1 && (moments[index + 1]?.since ?? Infinity) >= started - 1,
+function listPossibleOutcomes(
+  { line, started, ended }: ReportedOutcome,
+  snapshots: readonly ModelSnapshot[],
+): Set<string> {
+  const during = snapshots.filter(
+    ({ since }, index) => since <= ended + 1 && (snapshots[index + 1]?.since ?? Infinity) >= started - 1,
   );
-  return new Set(during.map(({ model }) => verdict(line, copy(model))));
+  return new Set(during.map(({ model }) => predictOutcome(line, copy(model))));
 }
 
-async function contents(remote: string): Promise<unknown> {
+async function readContents(remote: string): Promise<unknown> {
   const columns = ["name", "external_ids", "other_config"];
   const [result] = await transact(remote, "OVN_IC_Northbound", {
     op: "select",
@@ -194,17 +197,17 @@ async function contents(remote: string): Promise<unknown> {
 }
 
 /** The model as the server answers for it. */
-function rowsOf(model: Model): unknown {
+function toRows(model: Model): unknown {
   const map = (pairs: Iterable<readonly [string, string]>) => ["map", [...pairs].sort()];
   const rows = [...model].map(([name, { external_ids, other_config }]) => ({
     name,
     external_ids: map([...external_ids].map((key) => [key, "1"] as const)),
     other_config: map(other_config),
   }));
-  return { rows: expect.toSatisfy((got: unknown) => sameRows(got, rows)) };
+  return { rows: expect.toSatisfy((got: unknown) => hasSameRows(got, rows)) };
 }
 
-function sameRows(got: unknown, rows: readonly object[]): boolean {
+function hasSameRows(got: unknown, rows: readonly object[]): boolean {
   const sorted = (list: readonly unknown[]) =>
     list.map((row) => JSON.stringify(Object.entries(row ?? {}).sort())).sort();
   if (!Array.isArray(got)) return false;
@@ -218,11 +221,13 @@ test(
     const server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
     onTestFinished(() => server.stop());
     await nbctl(server.remote, "ts-add", "common");
-    const told: Told[] = [];
-    await Promise.all(Array.from({ length: SHELLS }, (_, number) => shell(number, server.remote, told)));
+    const outcomes: ReportedOutcome[] = [];
+    await Promise.all(
+      Array.from({ length: SHELLS }, (_, number) => runCommandLoop(number, server.remote, outcomes)),
+    );
 
-    const lines = new Map(told.map(({ line }) => [line.id, line]));
-    const history = readLog(join(server.dir, "s.db")).flatMap(({ date, comment }) => {
+    const lines = new Map(outcomes.map(({ line }) => [line.id, line]));
+    const history = readTransactionLog(join(server.dir, "s.db")).flatMap(({ date, comment }) => {
       const line = lines.get(/ -- comment (shell\d+-\d+)$/.exec(comment)?.[1] ?? "");
       return line === undefined ? [] : [[date, line] as const];
     });
@@ -232,9 +237,9 @@ test(
 
     const begin: Model = new Map();
     create(begin, "common");
-    const moments = replay(history, begin);
+    const snapshots = replay(history, begin);
     const counts = { changes: 0, nothing: 0, refused: 0 };
-    for (const one of told) {
+    for (const one of outcomes) {
       const { line, status, stderr } = one;
       if (status === 0 && committed.has(line.id)) {
         expect({ line: line.id, stderr }).toEqual({ line: line.id, stderr: "" });
@@ -245,11 +250,13 @@ test(
         false,
       );
       counts[status === 0 ? "nothing" : "refused"] += 1;
-      const said = status === 0 ? "nothing to do" : stderr;
-      expect([...possibleVerdicts(one, moments)], `${line.id} ${line.words.join(" ")}`).toContain(said);
+      const output = status === 0 ? "nothing to do" : stderr;
+      expect([...listPossibleOutcomes(one, snapshots)], `${line.id} ${line.words.join(" ")}`).toContain(
+        output,
+      );
     }
-    const last = moments.at(-1);
-    expect(await contents(server.remote)).toEqual(rowsOf(last?.model ?? new Map()));
+    const last = snapshots.at(-1);
+    expect(await readContents(server.remote)).toEqual(toRows(last?.model ?? new Map()));
     console.log(`${SHELLS} × ${LINES} lines: ${JSON.stringify(counts)}`);
     for (const count of Object.values(counts)) expect(count).toBeGreaterThan(0);
   },

@@ -8,14 +8,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { Server } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { startFilter, startStandalone } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { ours } from "../../harness/programs/ours.ts";
-import { ended, isAlive } from "../../harness/programs/process.ts";
-import { until } from "../../harness/wait.ts";
-import type { Ended } from "./programs.ts";
+import {
+  startRewritingProxy,
+  startStandalone,
+} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { programCommand } from "../../harness/programs/ours.ts";
+import { isAlive, waitForProcessExit } from "../../harness/programs/process.ts";
+import { waitUntil } from "../../harness/wait.ts";
+import type { CtlProcessResult } from "./programs.ts";
 import { nbctl } from "./programs.ts";
 
-const program = ours("ovn-ic-nbctl");
+const program = programCommand("ovn-ic-nbctl");
 
 async function startServer(): Promise<Server> {
   const server = await startStandalone({ schema: "/usr/share/ovn/ovn-ic-nb.ovsschema" });
@@ -30,7 +33,7 @@ function makeEnvironment(): { readonly directory: string; readonly env: NodeJS.P
   return { directory, env: { ...process.env, OVN_RUNDIR: directory } };
 }
 
-function run(env: NodeJS.ProcessEnv, file: string, ...args: string[]): Promise<Ended> {
+function run(env: NodeJS.ProcessEnv, file: string, ...args: string[]): Promise<CtlProcessResult> {
   return new Promise((resolve) => {
     const child: ChildProcess = execFile(
       file,
@@ -41,10 +44,10 @@ function run(env: NodeJS.ProcessEnv, file: string, ...args: string[]): Promise<E
   });
 }
 
-const runOurs = (env: NodeJS.ProcessEnv, ...args: string[]) => run(env, ...program, ...args);
+const runNbctl = (env: NodeJS.ProcessEnv, ...args: string[]) => run(env, ...program, ...args);
 
 /** The process that a pidfile names, or a control socket does. */
-function pidOf(text: string): number {
+function parsePid(text: string): number {
   const digits = /(\d+)(\.ctl)?\s*$/.exec(text)?.[1];
   if (digits === undefined) throw new Error(`there is no process id in ${text}`);
   return Number(digits);
@@ -56,14 +59,14 @@ interface Daemon {
   readonly directory: string;
   readonly env: NodeJS.ProcessEnv;
   /** Runs a line through it. */
-  run(...args: string[]): Promise<Ended>;
+  run(...args: string[]): Promise<CtlProcessResult>;
   /** Has `ovs-appctl` speak to it. */
-  appctl(...args: string[]): Promise<Ended>;
+  appctl(...args: string[]): Promise<CtlProcessResult>;
 }
 
 async function startDaemon(remote: string, ...options: string[]): Promise<Daemon> {
   const { directory, env } = makeEnvironment();
-  const { stdout, stderr, status } = await runOurs(
+  const { stdout, stderr, status } = await runNbctl(
     env,
     `--db=${remote}`,
     "--detach",
@@ -71,11 +74,11 @@ async function startDaemon(remote: string, ...options: string[]): Promise<Daemon
     ...options,
   );
   expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
-  const pid = pidOf(readFileSync(join(directory, "ovn-ic-nbctl.pid"), "utf8"));
+  const pid = parsePid(readFileSync(join(directory, "ovn-ic-nbctl.pid"), "utf8"));
   const socket = stdout.trimEnd();
   onTestFinished(async () => {
     if (isAlive(pid)) process.kill(pid, "SIGKILL");
-    await ended(pid);
+    await waitForProcessExit(pid);
   });
   const withDaemon = { ...env, OVN_IC_NB_DAEMON: socket };
   return {
@@ -83,13 +86,13 @@ async function startDaemon(remote: string, ...options: string[]): Promise<Daemon
     pid,
     directory,
     env,
-    run: (...args) => runOurs(withDaemon, ...args),
+    run: (...args) => runNbctl(withDaemon, ...args),
     appctl: (...args) => run(env, "ovs-appctl", "-t", socket, ...args),
   };
 }
 
-const done = (stdout: string): Ended => ({ stdout, stderr: "", status: 0, signal: null });
-const failed = (message: string): Ended => ({
+const successResult = (stdout: string): CtlProcessResult => ({ stdout, stderr: "", status: 0, signal: null });
+const failureResult = (message: string): CtlProcessResult => ({
   stdout: "",
   stderr: `ovn-ic-nbctl: ${message}\n`,
   status: 1,
@@ -101,13 +104,13 @@ test("--detach prints the control socket, and `run` does what the program itself
   const daemon = await startDaemon(remote);
   expect(daemon.socket).toBe(join(daemon.directory, `ovn-ic-nbctl.${daemon.pid}.ctl`));
   const { appctl } = daemon;
-  expect(await appctl("run", "ts-add", "ts1")).toEqual(done(""));
-  expect(await appctl("run", "get", "Transit_Switch", "ts1", "name")).toEqual(done("ts1\n"));
+  expect(await appctl("run", "ts-add", "ts1")).toEqual(successResult(""));
+  expect(await appctl("run", "get", "Transit_Switch", "ts1", "name")).toEqual(successResult("ts1\n"));
   const again = await appctl("run", "ts-add", "ts1");
   expect(again.status).toBe(2);
   expect(again.stderr).toContain("ts1: a transit switch with this name already exists\n");
   expect(await appctl("run", "--oneline", "--may-exist", "ts-add", "ts1", "--", "init")).toEqual(
-    done("\n\n"),
+    successResult("\n\n"),
   );
   expect((await appctl("version")).stdout).toMatch(/^ovn-ic-nbctl \d/);
   expect((await appctl("run", "--db=tcp:1.2.3.4", "ts-list")).stderr).toContain("unrecognized option '--db=");
@@ -158,9 +161,9 @@ test("a ctl daemon's -u SOCKET is absolute or relative to the run directory", as
   const { remote } = await startServer();
   const daemon = await startDaemon(remote, "-u", "my.ctl");
   expect(daemon.socket).toBe(join(daemon.directory, "my.ctl"));
-  expect(await runOurs(daemon.env, "-u", "my.ctl", "ts-add", "ts1")).toEqual(done(""));
+  expect(await runNbctl(daemon.env, "-u", "my.ctl", "ts-add", "ts1")).toEqual(successResult(""));
   const line = ["get", "Transit_Switch", "ts1", "name"];
-  expect(await runOurs(daemon.env, `--unixctl=${daemon.socket}`, ...line)).toEqual(done("ts1\n"));
+  expect(await runNbctl(daemon.env, `--unixctl=${daemon.socket}`, ...line)).toEqual(successResult("ts1\n"));
 });
 
 test("without a daemon at the socket the line fails; --db goes past the daemon", async () => {
@@ -170,20 +173,22 @@ test("without a daemon at the socket the line fails; --db goes past the daemon",
   const message =
     "/nonexistent/x.ctl: could not connect to ovn-ic-nbctl daemon (No such file or directory); " +
     "unset OVN_IC_NB_DAEMON to avoid using daemon";
-  expect(await runOurs(nowhere, "ts-list")).toEqual(failed(message));
-  expect(await runOurs(env, "-u", "/nonexistent/x.ctl", "ts-list")).toEqual(failed(message));
-  const direct = await runOurs(nowhere, `--db=${remote}`, "ts-list");
+  expect(await runNbctl(nowhere, "ts-list")).toEqual(failureResult(message));
+  expect(await runNbctl(env, "-u", "/nonexistent/x.ctl", "ts-list")).toEqual(failureResult(message));
+  const direct = await runNbctl(nowhere, `--db=${remote}`, "ts-list");
   expect(direct).toMatchObject({ stdout: "", status: 0 });
   expect(direct.stderr).toMatch(/WARN\|not using ovn-ic-nbctl daemon because of db option\n$/);
-  expect(await runOurs({ ...env, OVN_IC_NB_DAEMON: "", OVN_IC_NB_DB: remote }, "ts-list")).toEqual(done(""));
+  expect(await runNbctl({ ...env, OVN_IC_NB_DAEMON: "", OVN_IC_NB_DB: remote }, "ts-list")).toEqual(
+    successResult(""),
+  );
 });
 
 test.each(["exit", "SIGTERM", "SIGINT"] as const)("%s ends a ctl daemon, and its files go", async (how) => {
   const { remote } = await startServer();
   const { socket, pid, directory, appctl } = await startDaemon(remote);
-  if (how === "exit") expect(await appctl("exit")).toEqual(done(""));
+  if (how === "exit") expect(await appctl("exit")).toEqual(successResult(""));
   else process.kill(pid, how);
-  await ended(pid);
+  await waitForProcessExit(pid);
   expect([existsSync(socket), existsSync(join(directory, "ovn-ic-nbctl.pid"))]).toEqual([false, false]);
 });
 
@@ -195,8 +200,8 @@ test("a ctl daemon lets go of stdin, stdout and stderr, and of the directory", a
     'cd "$OVN_RUNDIR"; sock=$("$@" --db="$0" --detach --pidfile 2>&1) && echo "<$sock>" && cat *.pid';
   const { stdout, stderr } = await run(env, "sh", "-c", script, remote, ...program);
   expect(stderr).toBe("");
-  const pid = pidOf(stdout);
-  onTestFinished(() => ended(pid));
+  const pid = parsePid(stdout);
+  onTestFinished(() => waitForProcessExit(pid));
   expect(stdout).toBe(`<${directory}/ovn-ic-nbctl.${pid}.ctl>\n${pid}\n`);
   expect(readlinkSync(`/proc/${pid}/cwd`)).toBe("/");
   expect([0, 1, 2].map((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`))).toEqual(Array(3).fill("/dev/null"));
@@ -205,18 +210,18 @@ test("a ctl daemon lets go of stdin, stdout and stderr, and of the directory", a
 
 test("what keeps a ctl daemon from starting is reported by the process that the user started", async () => {
   const { env } = makeEnvironment();
-  const start = (...options: string[]) => runOurs(env, "--db=unix:/nonexistent/db", "--detach", ...options);
+  const start = (...options: string[]) => runNbctl(env, "--db=unix:/nonexistent/db", "--detach", ...options);
   expect(await start("-u", "/nonexistent/x.ctl")).toEqual(
-    failed(
+    failureResult(
       "/nonexistent/x.ctl: could not initialize control socket (No such file or directory): there is no " +
         "directory /nonexistent: make it, or name another one in OVN_RUNDIR, or another socket by --unixctl=FILE",
     ),
   );
   expect(await start("--pidfile=/nonexistent/x.pid")).toEqual(
-    failed("/nonexistent/x.pid.tmp: create failed (No such file or directory)"),
+    failureResult("/nonexistent/x.pid.tmp: create failed (No such file or directory)"),
   );
   expect(await start("ts-list")).toEqual(
-    failed("non-option arguments not supported with --detach (use --help for help)"),
+    failureResult("non-option arguments not supported with --detach (use --help for help)"),
   );
 });
 
@@ -224,31 +229,31 @@ test("a second ctl daemon with the same pidfile, or at the same socket, is refus
   const { remote } = await startServer();
   const { pid, directory, env, run } = await startDaemon(remote, "-u", "x.ctl");
   const second = (...options: string[]) =>
-    runOurs(env, `--db=${remote}`, "--detach", "-u", "x.ctl", ...options);
+    runNbctl(env, `--db=${remote}`, "--detach", "-u", "x.ctl", ...options);
   expect(await second("--pidfile")).toEqual(
-    failed(`${directory}/ovn-ic-nbctl.pid: already running as pid ${pid}, aborting`),
+    failureResult(`${directory}/ovn-ic-nbctl.pid: already running as pid ${pid}, aborting`),
   );
   expect(await second()).toEqual(
-    failed(`${directory}/x.ctl: could not initialize control socket (another process listens there)`),
+    failureResult(`${directory}/x.ctl: could not initialize control socket (another process listens there)`),
   );
   expect(await second("--pidfile", "--overwrite-pidfile")).toMatchObject({ status: 1 });
-  expect(await run("ts-list")).toEqual(done(""));
+  expect(await run("ts-list")).toEqual(successResult(""));
 });
 
 test("after SIGKILL a ctl daemon's socket and pidfile are stale, and the next one replaces them", async () => {
   const { remote } = await startServer();
   const first = await startDaemon(remote, "-u", "x.ctl");
   process.kill(first.pid, "SIGKILL");
-  await ended(first.pid);
+  await waitForProcessExit(first.pid);
   expect(await first.run("ts-list")).toEqual(
-    failed(
+    failureResult(
       `${first.socket}: could not connect to ovn-ic-nbctl daemon (Connection refused); ` +
         "unset OVN_IC_NB_DAEMON to avoid using daemon",
     ),
   );
   // A process that has nothing to do with it may have got the same process id.
   writeFileSync(join(first.directory, "ovn-ic-nbctl.pid"), `${process.pid}\n`);
-  const { stdout, stderr } = await runOurs(
+  const { stdout, stderr } = await runNbctl(
     first.env,
     `--db=${remote}`,
     "--detach",
@@ -257,17 +262,17 @@ test("after SIGKILL a ctl daemon's socket and pidfile are stale, and the next on
     "x.ctl",
   );
   expect({ stdout, stderr }).toEqual({ stdout: `${first.socket}\n`, stderr: "" });
-  const pid = pidOf(readFileSync(join(first.directory, "ovn-ic-nbctl.pid"), "utf8"));
-  onTestFinished(() => ended(pid));
-  expect(await first.run("ts-add", "ts1")).toEqual(done(""));
-  expect(await first.appctl("exit")).toEqual(done(""));
+  const pid = parsePid(readFileSync(join(first.directory, "ovn-ic-nbctl.pid"), "utf8"));
+  onTestFinished(() => waitForProcessExit(pid));
+  expect(await first.run("ts-add", "ts1")).toEqual(successResult(""));
+  expect(await first.appctl("exit")).toEqual(successResult(""));
 });
 
 test("20 callers of a ctl daemon at once: each line is done once, and what others write is seen", async () => {
   const { remote } = await startServer();
   const { run } = await startDaemon(remote);
   const callers = Array.from({ length: 20 }, async (_, i) => {
-    const results: Ended[] = [];
+    const results: CtlProcessResult[] = [];
     for (let n = 0; n < 3; n++) results.push(await run("ts-add", `c${i}-${n}`, "--", "ts-list"));
     results.push(await run("ts-add", "same"));
     return results;
@@ -290,8 +295,8 @@ test("a line that waits in a ctl daemon doesn't keep others from what it waits f
   const waiting = run("wait-until", "Transit_Switch", "ts1", "--", "get", "Transit_Switch", "ts1", "name");
   await run("ts-add", "ts0");
   await run("get", "IC_NB_Global", ".", "connections");
-  expect(await run("ts-add", "ts1")).toEqual(done(""));
-  expect(await waiting).toEqual(done("ts1\n"));
+  expect(await run("ts-add", "ts1")).toEqual(successResult(""));
+  expect(await waiting).toEqual(successResult("ts1\n"));
   expect((await appctl("run", "--timeout=1", "wait-until", "Transit_Switch", "ts2")).stderr).toContain(
     "timeout expired",
   );
@@ -304,13 +309,13 @@ test("a line that waits in a ctl daemon doesn't keep others from what it waits f
 test("a ctl daemon's copy grows with what lines need, and stays current", async () => {
   const { remote } = await startServer();
   const { run } = await startDaemon(remote);
-  expect(await run("ts-list")).toEqual(done(""));
+  expect(await run("ts-list")).toEqual(successResult(""));
   await nbctl(remote, "ts-add", "ts1", "--", "set-connection", "ptcp:0:127.0.0.1");
   const name = ["get", "Transit_Switch", "ts1", "name"];
-  expect(await run(...name)).toEqual(done("ts1\n"));
-  expect(await run("get-connection")).toEqual(done("ptcp:0:127.0.0.1\n"));
+  expect(await run(...name)).toEqual(successResult("ts1\n"));
+  expect(await run("get-connection")).toEqual(successResult("ptcp:0:127.0.0.1\n"));
   await nbctl(remote, "set", "Transit_Switch", "ts1", "other_config:a=b");
-  expect(await run("get", "Transit_Switch", "ts1", "other_config")).toEqual(done("{a=b}\n"));
+  expect(await run("get", "Transit_Switch", "ts1", "other_config")).toEqual(successResult("{a=b}\n"));
   await nbctl(remote, "ts-del", "ts1");
   expect((await run(...name)).stderr).toContain('no row "ts1"');
 });
@@ -318,19 +323,19 @@ test("a ctl daemon's copy grows with what lines need, and stays current", async 
 test("while the server is away lines of a ctl daemon wait, and go on when it is back", async () => {
   const server = await startServer();
   const { run, appctl } = await startDaemon(server.remote);
-  expect(await run("ts-add", "ts1")).toEqual(done(""));
+  expect(await run("ts-add", "ts1")).toEqual(successResult(""));
   await server.kill("SIGKILL");
   const waiting = run("get", "Transit_Switch", "ts1", "name");
   expect(await run("-t", "1", "ts-list")).toMatchObject({ signal: "SIGALRM" });
   expect((await appctl("version")).status).toBe(0);
   await server.restart();
-  expect(await waiting).toEqual(done("ts1\n"));
+  expect(await waiting).toEqual(successResult("ts1\n"));
 }, 120_000);
 
 test("a ctl daemon reports a server that never was there", async () => {
   const { run } = await startDaemon("unix:/nonexistent/db");
   expect(await run("ts-list")).toEqual(
-    failed("unix:/nonexistent/db: database connection failed (No such file or directory)"),
+    failureResult("unix:/nonexistent/db: database connection failed (No such file or directory)"),
   );
 });
 
@@ -342,8 +347,8 @@ test("`exit` ends a ctl daemon at once, also while lines wait and the server is 
   const waiting = run("ts-list");
   const forever = run("wait-until", "Transit_Switch", "ts1");
   expect(await run("-t", "1", "ts-list")).toMatchObject({ signal: "SIGALRM" });
-  expect(await appctl("exit")).toEqual(done(""));
-  await ended(pid);
+  expect(await appctl("exit")).toEqual(successResult(""));
+  await waitForProcessExit(pid);
   for (const { status } of [await waiting, await forever]) expect(status).toBe(1);
   await server.restart();
 });
@@ -358,7 +363,7 @@ test("what is no request does a ctl daemon no harm", async () => {
       connection.resume();
     });
   }
-  expect(await run("ts-add", "ts1")).toEqual(done(""));
+  expect(await run("ts-add", "ts1")).toEqual(successResult(""));
   expect((await run("ts-list")).stdout).toMatch(/\(ts1\)\n$/);
 });
 
@@ -372,7 +377,7 @@ test("a caller of a ctl daemon that is killed takes no other with it", async () 
   await run("ts-add", "ts0");
   child.kill("SIGKILL");
   await new Promise((resolve) => child.once("close", resolve));
-  expect(await run("ts-add", "ts1")).toEqual(done(""));
+  expect(await run("ts-add", "ts1")).toEqual(successResult(""));
 });
 
 test("the --log-file of a ctl daemon says what it ran", async () => {
@@ -383,7 +388,7 @@ test("the --log-file of a ctl daemon says what it ran", async () => {
   await run("ts-add", "ts1");
   await run("set-connection", "frob:1");
   await appctl("exit");
-  await ended(pid);
+  await waitForProcessExit(pid);
   const text = readFileSync(log, "utf8");
   expect(text).toMatch(/^\S+\|00001\|vlog\|INFO\|opened log file \S+\n/);
   expect(text).toMatch(/\|ovn_dbctl\|INFO\|Running command run -- ts-add ts1\n/);
@@ -395,18 +400,18 @@ test("--monitor starts a ctl daemon again when it dies of a mistake, and ends wi
   const { pid, directory, run, appctl } = await startDaemon(remote, "--monitor", "-u", "x.ctl");
   const monitor = Number(/^PPid:\s*(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
   expect(monitor).toBeGreaterThan(1);
-  onTestFinished(() => ended(monitor));
-  expect(await run("ts-add", "ts1")).toEqual(done(""));
+  onTestFinished(() => waitForProcessExit(monitor));
+  expect(await run("ts-add", "ts1")).toEqual(successResult(""));
   process.kill(pid, "SIGSEGV");
   const pidfile = join(directory, "ovn-ic-nbctl.pid");
-  await until(() => pidOf(readFileSync(pidfile, "utf8")) !== pid, "there is another");
+  await waitUntil(() => parsePid(readFileSync(pidfile, "utf8")) !== pid, "there is another");
   // The pidfile comes before the socket.
-  await until(async () => (await appctl("version")).status === 0, "it answers");
-  expect(await run("get", "Transit_Switch", "ts1", "name")).toEqual(done("ts1\n"));
-  const second = pidOf(readFileSync(pidfile, "utf8"));
+  await waitUntil(async () => (await appctl("version")).status === 0, "it answers");
+  expect(await run("get", "Transit_Switch", "ts1", "name")).toEqual(successResult("ts1\n"));
+  const second = parsePid(readFileSync(pidfile, "utf8"));
   process.kill(second, "SIGTERM");
-  await ended(second);
-  await ended(monitor);
+  await waitForProcessExit(second);
+  await waitForProcessExit(monitor);
   expect(existsSync(pidfile)).toBe(false);
 }, 120_000);
 
@@ -418,7 +423,7 @@ test("a line sees what somebody else has committed before it", async () => {
     held.push(text);
     return text.includes('"update3"') ? "" : held.splice(0).join("");
   };
-  const filter = await startFilter({ target: remote, toClient });
+  const filter = await startRewritingProxy({ target: remote, toClient });
   onTestFinished(() => filter.stop());
   const daemon = await startDaemon(filter.remote);
   await daemon.run("ts-list");

@@ -1,7 +1,7 @@
 // What a line asks the server for: only what it needs. Seen from between the two.
 
 import { expect, onTestFinished, test } from "vitest";
-import type { PassedMessage } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import type { ForwardedMessage } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import {
   startProxy,
   startStandalone,
@@ -9,26 +9,26 @@ import {
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { start } from "./programs.ts";
+import { startCtl } from "./programs.ts";
 
 const SWITCHES = 400;
 
 /** A server with many rows, and what passes between it and the program. */
-async function observe(program: "ovn-ic-nbctl" | "ovn-ic-sbctl") {
+async function startObservedServer(program: "ovn-ic-nbctl" | "ovn-ic-sbctl") {
   const nb = program === "ovn-ic-nbctl";
   const server = await startStandalone({ schema: nb ? icNb : icSb });
   onTestFinished(() => server.stop());
   const [database, ...operations] = nb
     ? ["OVN_IC_Northbound", ...Array.from({ length: SWITCHES }, (_, i) => transitSwitch(i))]
-    : ["OVN_IC_Southbound", ...southbound()];
+    : ["OVN_IC_Southbound", ...buildSouthboundRows()];
   await transact(server.remote, String(database), ...operations.filter((one) => typeof one === "object"));
   const proxy = await startProxy({ target: server.remote });
   onTestFinished(() => proxy.stop());
-  const messages: PassedMessage[] = [];
+  const messages: ForwardedMessage[] = [];
   proxy.onMessage((message) => messages.push(message));
   return async (...args: string[]) => {
     messages.length = 0;
-    const { stdout, stderr, status } = await start(program, proxy.remote, ...args).ended;
+    const { stdout, stderr, status } = await startCtl(program, proxy.remote, ...args).ended;
     expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
     const received = messages.filter(({ from }) => from === "server").map(({ text }) => text);
     return { stdout, received: received.join("\n"), sent: messages.filter(({ from }) => from === "client") };
@@ -41,7 +41,7 @@ const transitSwitch = (i: number) => ({
   row: { name: `ts-number-${i}`, external_ids: ["map", [["subnet", `net-${i}`]]] },
 });
 
-function southbound(): object[] {
+function buildSouthboundRows(): object[] {
   const insert = (table: string, row: object, name?: string) => ({
     op: "insert",
     table,
@@ -76,14 +76,14 @@ test.each([
     ["wait-until", "Transit_Switch", "ts-number-7", "--", "get", "Transit_Switch", "ts-number-7", "name"],
   ],
 ])("%s: the server sends the rows that fit only", async (_, words) => {
-  const run = await observe("ovn-ic-nbctl");
+  const run = await startObservedServer("ovn-ic-nbctl");
   const { stdout, received } = await run(...words);
   expect(stdout).toContain("ts-number-7");
   expect(received.match(/ts-number-\d+/g)?.filter((name) => name !== "ts-number-7")).toEqual([]);
 });
 
 test("a uuid asks for one row; a part of one, `.` and several conditions get what they need", async () => {
-  const run = await observe("ovn-ic-nbctl");
+  const run = await startObservedServer("ovn-ic-nbctl");
   const uuid = (await run("get", "Transit_Switch", "ts-number-9", "_uuid")).stdout.trim();
   const { stdout, received } = await run("get", "Transit_Switch", uuid, "name");
   expect(stdout).toBe("ts-number-9\n");
@@ -115,7 +115,7 @@ test("a uuid asks for one row; a part of one, `.` and several conditions get wha
 });
 
 test("show of the southbound database downloads no routes", async () => {
-  const run = await observe("ovn-ic-sbctl");
+  const run = await startObservedServer("ovn-ic-sbctl");
   const { stdout, received, sent } = await run("show");
   expect(stdout).toBe("availability-zone az1\n");
   expect(received).not.toContain("10.0.7.0/24");

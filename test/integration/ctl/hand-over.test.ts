@@ -5,21 +5,21 @@ import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import {
-  makeDirectory,
+  makeTempDirectory,
   startProxy,
   startStandalone,
   transact,
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { runProgram } from "../../harness/programs/ic-daemon.ts";
-import { BIN, IS_NATIVE } from "../../harness/programs/ours.ts";
+import { BIN_DIRECTORY, IS_NATIVE } from "../../harness/programs/ours.ts";
 
 test.runIf(IS_NATIVE)(
   "what is long is handed over before anything is done, what is short is not",
   async () => {
-    const directory = makeDirectory();
+    const directory = makeTempDirectory();
     const program = join(directory, "ovn-ic-nbctl");
-    copyFileSync(join(BIN, "ovn-ic-nbctl"), program);
+    copyFileSync(join(BIN_DIRECTORY, "ovn-ic-nbctl"), program);
     const server = await startStandalone({ schema: icNb });
     onTestFinished(() => server.stop());
     const run = (...words: string[]) => runProgram([program, `--db=${server.remote}`, ...words], {});
@@ -61,7 +61,7 @@ test.runIf(IS_NATIVE)(
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const both = (...words: string[]) =>
-      runProgram([join(BIN, "ovn-ic-nbctl"), `--db=${proxy.remote}`, ...words], {});
+      runProgram([join(BIN_DIRECTORY, "ovn-ic-nbctl"), `--db=${proxy.remote}`, ...words], {});
     expect(await both("get", "Transit_Switch", "ts1", "external_ids:a")).toMatchObject({
       status: 0,
       stderr: "",
@@ -77,13 +77,13 @@ test.runIf(IS_NATIVE)(
   },
 );
 
-const LONG = "x".repeat(100_000);
+const LONG_VALUE = "x".repeat(100_000);
 
-/** A server whose ts1 is more than the small program reads: its `external_ids:a` is {@link LONG}. */
-async function startWithLongAnswer() {
+/** A server whose ts1 is more than the small program reads: its `external_ids:a` is {@link LONG_VALUE}. */
+async function startWithLargeReply() {
   const server = await startStandalone({
     schema: icNb,
-    seed: (txn) => txn.insert("Transit_Switch", { name: "ts1", external_ids: { a: LONG } }),
+    seed: (txn) => txn.insert("Transit_Switch", { name: "ts1", external_ids: { a: LONG_VALUE } }),
   });
   onTestFinished(() => server.stop());
   return server;
@@ -93,7 +93,7 @@ test.runIf(IS_NATIVE).for([
   ["its second connection", "cut"],
   ["a connection on which it has probed a silent server", "probed"],
 ] as const)("a long answer on %s is asked for anew", async ([, what]) => {
-  const server = await startWithLongAnswer();
+  const server = await startWithLargeReply();
   const proxy = await startProxy({ target: server.remote });
   onTestFinished(() => proxy.stop());
   let remotes = `${proxy.remote},${proxy.remote}`;
@@ -103,21 +103,21 @@ test.runIf(IS_NATIVE).for([
     proxy.stall();
     const front = await startProxy({ target: proxy.remote, tcp: true });
     onTestFinished(() => front.stop());
-    front.onMessage(({ text }) => text.includes('"echo"') && proxy.pass());
+    front.onMessage(({ text }) => text.includes('"echo"') && proxy.resume());
     remotes = front.remote;
   }
   const words = [`--db=${remotes}`, "get", "Transit_Switch", "ts1", "external_ids:a"];
-  const { stdout, stderr } = await runProgram([join(BIN, "ovn-ic-nbctl"), ...words], {});
-  expect({ stderr, isRight: stdout === `${LONG}\n` }).toEqual({ stderr: "", isRight: true });
+  const { stdout, stderr } = await runProgram([join(BIN_DIRECTORY, "ovn-ic-nbctl"), ...words], {});
+  expect({ stderr, isRight: stdout === `${LONG_VALUE}\n` }).toEqual({ stderr: "", isRight: true });
   expect(proxy.connections).toBe(what === "cut" ? 3 : 2);
 });
 
 test.runIf(IS_NATIVE)("--timeout counts the time before it was handed over", async () => {
-  const server = await startWithLongAnswer();
+  const server = await startWithLargeReply();
   // In between, the milliseconds that were spent become days.
-  const directory = makeDirectory();
-  copyFileSync(join(BIN, "ovn-ic-nbctl"), join(directory, "ovn-ic-nbctl"));
-  const later = `OVN_IC_TOOLS_SPENT=\${OVN_IC_TOOLS_SPENT}e10 exec ${join(BIN, "ovn-ic")} nbctl "$@"`;
+  const directory = makeTempDirectory();
+  copyFileSync(join(BIN_DIRECTORY, "ovn-ic-nbctl"), join(directory, "ovn-ic-nbctl"));
+  const later = `OVN_IC_TOOLS_SPENT=\${OVN_IC_TOOLS_SPENT}e10 exec ${join(BIN_DIRECTORY, "ovn-ic")} nbctl "$@"`;
   writeFileSync(join(directory, "ovn-ic"), `#!/bin/sh\n${later}\n`, { mode: 0o755 });
   const words = ["--timeout=3600", "wait-until", "Transit_Switch", "ts1", "external_ids:never=true"];
   const { stderr } = await runProgram(

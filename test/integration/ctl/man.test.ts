@@ -4,12 +4,12 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { formatPages } from "../../../scripts/man/page.ts";
+import { formatManPages } from "../../../scripts/man/page.ts";
 import { formatArguments } from "../../../scripts/man/synopsis.ts";
-import { ours } from "../../harness/programs/ours.ts";
+import { programCommand } from "../../harness/programs/ours.ts";
 
 const root = join(import.meta.dirname, "../../..");
-const pages = await formatPages(join(root, "scripts/man"));
+const pages = await formatManPages(join(root, "scripts/man"));
 
 function output(program: string, ...args: string[]): string {
   const { stdout, status, stderr } = spawnSync(program, args, { encoding: "utf8" });
@@ -19,7 +19,7 @@ function output(program: string, ...args: string[]): string {
 
 describe.each(["ovn-ic-nbctl", "ovn-ic-sbctl"] as const)("%s(8)", (program) => {
   const page = join(root, "man", `${program}.8`);
-  const says = (option: string) => output(...ours(program), option);
+  const says = (option: string) => output(...programCommand(program), option);
 
   test("is as `npm run man` writes it", () => {
     expect(readFileSync(page, "utf8")).toBe(pages.get(`${program}.8`));

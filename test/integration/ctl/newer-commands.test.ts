@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Server } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { startStandalone } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { splitWords } from "../../harness/words.ts";
+import { splitCommandLine } from "../../harness/words.ts";
 import { nbctl } from "./programs.ts";
 
 let server: Server;
@@ -21,10 +21,10 @@ const mac = "00:00:00:00:00:01";
 /** Lines in order, each with what it prints; an error stands without the program's name. */
 async function expectLines(lines: readonly (readonly [string, string])[]): Promise<void> {
   for (const [line, output] of lines) {
-    const { stdout, stderr, status } = await nbctl(server.remote, ...splitWords(line));
-    const said = status === 0 ? `${stderr}${stdout}` : `${stderr.replace(/^ovn-ic-nbctl: /, "")}${stdout}`;
+    const { stdout, stderr, status } = await nbctl(server.remote, ...splitCommandLine(line));
+    const printed = status === 0 ? `${stderr}${stdout}` : `${stderr.replace(/^ovn-ic-nbctl: /, "")}${stdout}`;
     const uuids = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
-    expect({ line, said: said.replace(uuids, "UUID").trimEnd() }).toEqual({ line, said: output });
+    expect({ line, said: printed.replace(uuids, "UUID").trimEnd() }).toEqual({ line, said: output });
   }
 }
 

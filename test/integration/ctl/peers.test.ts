@@ -7,17 +7,17 @@ import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { MessageBorders, runProgram } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { MessageSplitter, runProgram } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { IS_NATIVE } from "../../harness/programs/ours.ts";
-import { ourRunner } from "../../oracle/ctl/contender.ts";
+import { builtProgramRunner } from "../../oracle/ctl/contender.ts";
 
-type Peer = (socket: Socket) => void;
+type SocketHandler = (socket: Socket) => void;
 
 /** Answers each request. */
-const answering =
-  (answer: (method: string) => object): Peer =>
+const replyWith =
+  (answer: (method: string) => object): SocketHandler =>
   (socket) => {
-    const borders = new MessageBorders();
+    const borders = new MessageSplitter();
     socket.on("data", (chunk) => {
       for (let rest = chunk; rest.length > 0; ) {
         const { bytes, text } = borders.take(rest);
@@ -30,17 +30,17 @@ const answering =
   };
 
 /** Says something when it is spoken to, and nothing else. */
-const saying =
-  (text: string | Buffer): Peer =>
+const sendText =
+  (text: string | Buffer): SocketHandler =>
   (socket) => {
     socket.once("data", () => socket.write(text));
   };
 
 /** Has a schema with a column of some type, as a JSON text. */
-const describing =
-  (type: string): Peer =>
+const replyWithSchema =
+  (type: string): SocketHandler =>
   (socket) => {
-    const borders = new MessageBorders();
+    const borders = new MessageSplitter();
     socket.on("data", (chunk) => {
       for (let rest = chunk; rest.length > 0; ) {
         const { bytes, text } = borders.take(rest);
@@ -56,19 +56,19 @@ const describing =
     });
   };
 
-const peers: Readonly<Record<string, Peer>> = {
-  "an HTTP server": saying("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n"),
+const BAD_SERVERS: Readonly<Record<string, SocketHandler>> = {
+  "an HTTP server": sendText("HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n"),
   "an SSH server": (socket) => socket.write("SSH-2.0-OpenSSH_9.2\r\n"),
-  "a TLS server": saying(Buffer.from([21, 3, 3, 0, 2, 2, 22])),
-  "JSON that is no JSON-RPC": saying('{"a":1}'),
-  "a list": saying("[1,2]"),
-  "escapes for a terminal": saying("\u001b[31mred\nline"),
-  "a reply to nothing": answering(() => ({ id: "x", result: null, error: null })),
+  "a TLS server": sendText(Buffer.from([21, 3, 3, 0, 2, 2, 22])),
+  "JSON that is no JSON-RPC": sendText('{"a":1}'),
+  "a list": sendText("[1,2]"),
+  "escapes for a terminal": sendText("\u001b[31mred\nline"),
+  "a reply to nothing": replyWith(() => ({ id: "x", result: null, error: null })),
   "an end at once": (socket) => socket.end(),
-  "a server that knows no method": answering(() => ({ result: null, error: "unknown method" })),
-  "a server that answers with a number": answering(() => ({ result: 42, error: null })),
-  "a server that answers with an empty object": answering(() => ({ result: {}, error: null })),
-  "a server whose schema is none": answering((method) =>
+  "a server that knows no method": replyWith(() => ({ result: null, error: "unknown method" })),
+  "a server that answers with a number": replyWith(() => ({ result: 42, error: null })),
+  "a server that answers with an empty object": replyWith(() => ({ result: {}, error: null })),
+  "a server whose schema is none": replyWith((method) =>
     method === "list_dbs"
       ? { result: ["OVN_IC_Northbound", "OVN_IC_Southbound"], error: null }
       : {
@@ -84,14 +84,14 @@ const peers: Readonly<Record<string, Peer>> = {
       escapes: '"\\u001b[31m\\n"',
       much: JSON.stringify({ key: "x".repeat(100_000) }),
       deep: `${"[".repeat(900)}${"]".repeat(900)}`,
-    }).map(([what, type]): [string, Peer] => [
+    }).map(([what, type]): [string, SocketHandler] => [
       `a server with a schema where a type is ${what}`,
-      describing(type),
+      replyWithSchema(type),
     ]),
   ),
 };
 
-async function listen(peer: Peer): Promise<{ directory: string; remote: string }> {
+async function listen(peer: SocketHandler): Promise<{ directory: string; remote: string }> {
   const directory = mkdtempSync(join(tmpdir(), "peer-"));
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
@@ -109,11 +109,11 @@ async function listen(peer: Peer): Promise<{ directory: string; remote: string }
 }
 
 /** One line: that the connection failed, and why. */
-function failed(name: string, remote: string, where = ""): RegExp {
+function failurePattern(name: string, remote: string, where = ""): RegExp {
   return new RegExp(`^${name}: ${where}${remote}: database connection failed \\([ -~…]+\\)\n$`);
 }
 
-describe.each(Object.entries(peers))("a peer: %s", (_, peer) => {
+describe.each(Object.entries(BAD_SERVERS))("a peer: %s", (_, peer) => {
   test("is told in one line, for either program, in a batch and through a daemon", async () => {
     const { directory, remote } = await listen(peer);
     const environment = {
@@ -123,19 +123,23 @@ describe.each(Object.entries(peers))("a peer: %s", (_, peer) => {
       OVN_IC_SB_DB: remote,
     };
     const error = (stderr: RegExp) => ({ stdout: "", stderr: expect.stringMatching(stderr), status: 1 });
-    expect(await ourRunner("nb", ["show"], environment)).toEqual(error(failed("ovn-ic-nbctl", remote)));
-    expect(await ourRunner("sb", ["show"], environment)).toEqual(error(failed("ovn-ic-sbctl", remote)));
+    expect(await builtProgramRunner("nb", ["show"], environment)).toEqual(
+      error(failurePattern("ovn-ic-nbctl", remote)),
+    );
+    expect(await builtProgramRunner("sb", ["show"], environment)).toEqual(
+      error(failurePattern("ovn-ic-sbctl", remote)),
+    );
     const file = join(directory, "lines");
     writeFileSync(file, "show\n");
-    const batch = await ourRunner("nb", ["--batch", file], environment);
-    expect(batch).toEqual(error(failed("ovn-ic-nbctl", remote, `${file}:1: `)));
-    const { stdout } = await ourRunner("nb", ["--detach"], environment);
+    const batch = await builtProgramRunner("nb", ["--batch", file], environment);
+    expect(batch).toEqual(error(failurePattern("ovn-ic-nbctl", remote, `${file}:1: `)));
+    const { stdout } = await builtProgramRunner("nb", ["--detach"], environment);
     const daemon = stdout.trim();
     onTestFinished(async () => {
       await runProgram("ovs-appctl", ["-t", daemon, "exit"]);
     });
-    const through = await ourRunner("nb", ["-u", daemon, "show"], environment);
-    expect(through).toEqual(error(failed("ovn-ic-nbctl", remote)));
+    const through = await builtProgramRunner("nb", ["-u", daemon, "show"], environment);
+    expect(through).toEqual(error(failurePattern("ovn-ic-nbctl", remote)));
   });
 });
 
@@ -156,7 +160,7 @@ test.skipIf(IS_NATIVE)(
       writeFileSync(file, `setImmediate(() => { ${mistake} });`);
       for (const which of ["nb", "sb"] as const) {
         const environment = { PATH: process.env.PATH ?? "", NODE_OPTIONS: `--require=${file}` };
-        const { stderr, status } = await ourRunner(which, [`--db=${remote}`, "show"], environment);
+        const { stderr, status } = await builtProgramRunner(which, [`--db=${remote}`, "show"], environment);
         expect(stderr).toMatch(
           new RegExp(`^ovn-ic-${which}ctl: internal error: TypeError: no\\\\nsense; ${report}`),
         );

@@ -8,8 +8,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { runProgram } from "../../harness/programs/ic-daemon.ts";
-import { ours, oursInShell, ROOT } from "../../harness/programs/ours.ts";
-import { nbctl, start } from "./programs.ts";
+import { programCommand, programShellCommand, ROOT } from "../../harness/programs/ours.ts";
+import { nbctl, startCtl } from "./programs.ts";
 
 async function startServer(schema: string | object = "/usr/share/ovn/ovn-ic-nb.ovsschema") {
   const server = await startStandalone({ schema });
@@ -18,7 +18,7 @@ async function startServer(schema: string | object = "/usr/share/ovn/ovn-ic-nb.o
 }
 
 /** Node's own modules that a command line loads, beyond those that every process has. */
-function loadedModules(...words: string[]): string {
+function listLoadedModules(...words: string[]): string {
   const script = `
     process.argv = ${JSON.stringify([process.execPath, "ovn-ic-nbctl", ...words])};
     const known = new Set(process.moduleLoadList);
@@ -34,21 +34,21 @@ function loadedModules(...words: string[]): string {
 
 test.each([["--version"], ["--help"], ["--commands"], ["--options"], ["no-such-command"], ["ts-add"]])(
   "%s loads neither sockets nor TLS nor the client",
-  (word) => expect(loadedModules(word)).not.toMatch(/NativeModule (net|tls|crypto|stream)\b/),
+  (word) => expect(listLoadedModules(word)).not.toMatch(/NativeModule (net|tls|crypto|stream)\b/),
 );
 
 test.each([["ts-list"], ["ts-add"]])(
   "%s on a unix socket loads neither TLS nor names nor what measures performance",
   async (command) => {
     const { remote } = await startServer();
-    const loaded = loadedModules(`--db=${remote}`, command, ...(command === "ts-add" ? ["ts1"] : []));
+    const loaded = listLoadedModules(`--db=${remote}`, command, ...(command === "ts-add" ? ["ts1"] : []));
     expect(loaded).toMatch(/NativeModule net\b/);
     expect(loaded).not.toMatch(/NativeModule (tls|crypto|dns|perf_hooks)\b/);
   },
 );
 
 test("--version names the program, its version and the schema's", async () => {
-  const { stdout: text } = await runProgram([...ours("ovn-ic-nbctl"), "--version"]);
+  const { stdout: text } = await runProgram([...programCommand("ovn-ic-nbctl"), "--version"]);
   expect(text).toMatch(/^ovn-ic-nbctl \d+\.\d+\.\d+ \(ovn-ic-tools\)\nDB Schema 1\.4\.0\n$/);
 });
 
@@ -59,7 +59,7 @@ test("files in the working directory say nothing to a program", () => {
   writeFileSync(join(directory, ".env"), "OVN_IC_NB_DB=unix:/of-a-file\n");
   writeFileSync(join(directory, "bunfig.toml"), 'preload = ["./code.js"]\n');
   writeFileSync(join(directory, "code.js"), 'require("node:fs").writeSync(2, "code of a file\\n");\n');
-  const [file, ...words] = ours("ovn-ic");
+  const [file, ...words] = programCommand("ovn-ic");
   const env = { ...process.env, OVN_RUNDIR: directory };
   const { stderr } = spawnSync(file, [...words, "nbctl", "ts-list"], {
     cwd: directory,
@@ -71,7 +71,7 @@ test("files in the working directory say nothing to a program", () => {
 
 // What runs for long starts itself once more in its own place, if it is the executable.
 test("a file may be one that a shell makes of a command's output", () => {
-  const line = `${oursInShell("ovn-ic")} status --watch --config <(echo "no-such-key = 1")`;
+  const line = `${programShellCommand("ovn-ic")} status --watch --config <(echo "no-such-key = 1")`;
   const { stderr } = spawnSync("bash", ["-c", line], { encoding: "utf8" });
   expect(stderr).toMatch(/^ovn-ic status: \/dev\/fd\/\d+: "no-such-key" is nothing that is known there/);
 });
@@ -90,7 +90,7 @@ test.each([
 ] as const)("%s ends the process, after a line in the log", async (name, description) => {
   const { remote } = await startServer();
   const words = ["wait-until", "Transit_Switch", "x"];
-  const waiting = start("ovn-ic-nbctl", remote, "-vic_nbctl:console:dbg", ...words);
+  const waiting = startCtl("ovn-ic-nbctl", remote, "-vic_nbctl:console:dbg", ...words);
   await new Promise((resolve) => waiting.process.stderr?.once("data", resolve));
   waiting.process.kill(name);
   const { signal, stderr } = await waiting.ended;
@@ -106,13 +106,13 @@ test("output of a program is whole for a reader that is slow, and one that leave
   for (let at = 0; at < operations.length; at += 500) {
     await transact(remote, "OVN_IC_Northbound", ...operations.slice(at, at + 500));
   }
-  const slow = start("ovn-ic-nbctl", remote, "ts-list");
+  const slow = startCtl("ovn-ic-nbctl", remote, "ts-list");
   slow.process.stdout?.pause();
   await new Promise((resolve) => slow.process.stdout?.once("readable", resolve));
   slow.process.stdout?.resume();
   const { stdout, status } = await slow.ended;
   expect({ status, lines: stdout.split("\n").length }).toEqual({ status: 0, lines: names.length + 1 });
-  const leaving = start("ovn-ic-nbctl", remote, "ts-list");
+  const leaving = startCtl("ovn-ic-nbctl", remote, "ts-list");
   leaving.process.stdout?.destroy();
   expect(await leaving.ended).toMatchObject({ status: 0, stderr: "" });
 });
@@ -148,7 +148,7 @@ test("a program refuses a server of another database", async () => {
 });
 
 test("a word that is nearly a command is followed by a suggestion", async () => {
-  const { status, stderr } = await runProgram([...ours("ovn-ic-nbctl"), "ts-ad", "x"]);
+  const { status, stderr } = await runProgram([...programCommand("ovn-ic-nbctl"), "ts-ad", "x"]);
   expect(status).toBe(1);
   expect(stderr).toBe("ovn-ic-nbctl: unknown command 'ts-ad'; use --help for help\nDid you mean 'ts-add'?\n");
 });

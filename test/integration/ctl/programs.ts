@@ -2,29 +2,33 @@
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
-import { ours } from "../../harness/programs/ours.ts";
+import { programCommand } from "../../harness/programs/ours.ts";
 
-export interface Ended {
+export interface CtlProcessResult {
   readonly stdout: string;
   readonly stderr: string;
   readonly status: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
-export interface Started {
+export interface CtlProcess {
   readonly process: ChildProcess;
-  readonly ended: Promise<Ended>;
+  readonly ended: Promise<CtlProcessResult>;
 }
 
 /** Starts a program on a database; it is killed after 25 s. */
-export function start(program: "ovn-ic-nbctl" | "ovn-ic-sbctl", remote: string, ...args: string[]): Started {
-  const [file, ...words] = ours(program);
+export function startCtl(
+  program: "ovn-ic-nbctl" | "ovn-ic-sbctl",
+  remote: string,
+  ...args: string[]
+): CtlProcess {
+  const [file, ...words] = programCommand(program);
   const child = spawn(file, [...words, `--db=${remote}`, ...args], {
     stdio: ["ignore", "pipe", "pipe"],
     timeout: 25_000,
     killSignal: "SIGKILL",
   });
-  const ended = new Promise<Ended>((resolve, reject) => {
+  const ended = new Promise<CtlProcessResult>((resolve, reject) => {
     let stdout = "";
     let stderr = "";
     child.stdout.setEncoding("utf8").on("data", (text: string) => {
@@ -40,6 +44,6 @@ export function start(program: "ovn-ic-nbctl" | "ovn-ic-sbctl", remote: string, 
 }
 
 /** Runs `ovn-ic-nbctl` to its end. */
-export function nbctl(remote: string, ...args: string[]): Promise<Ended> {
-  return start("ovn-ic-nbctl", remote, ...args).ended;
+export function nbctl(remote: string, ...args: string[]): Promise<CtlProcessResult> {
+  return startCtl("ovn-ic-nbctl", remote, ...args).ended;
 }

@@ -4,11 +4,11 @@ import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
 import {
   startCluster,
-  startFilter,
+  startRewritingProxy,
   startStandalone,
   transact,
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { nbctl, start } from "./programs.ts";
+import { nbctl, startCtl } from "./programs.ts";
 
 const schema = "/usr/share/ovn/ovn-ic-nb.ovsschema";
 const database = "OVN_IC_Northbound";
@@ -38,7 +38,7 @@ test.each([
       execFileSync("/usr/bin/ovn-ic-nbctl", [`--db=${remote}`, "--may-exist", "ts-add", "ts7"]);
     return text;
   };
-  const filter = await startFilter({ target: remote, toServer });
+  const filter = await startRewritingProxy({ target: remote, toServer });
   onTestFinished(() => filter.stop());
   const words = Array.from({ length: 120 }, (_, n) => ["--", ...options, "ts-add", `ts${n}`]).flat();
   expect(await nbctl(filter.remote, ...words)).toMatchObject({ stderr });
@@ -81,7 +81,7 @@ test("wait-until goes on when the record comes, and the commands after it see it
     "ts1",
     "name",
   ];
-  const waiting = start("ovn-ic-nbctl", remote, ...words).ended;
+  const waiting = startCtl("ovn-ic-nbctl", remote, ...words).ended;
   await nbctl(remote, "ts-add", "ts0");
   await nbctl(remote, "ts-add", "ts1");
   await nbctl(remote, "set", "Transit_Switch", "ts1", "other_config:go=no");

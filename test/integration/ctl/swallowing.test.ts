@@ -3,10 +3,10 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import {
-  deafPort,
   makeCertificates,
-  makeDirectory,
-  silentPort,
+  makeTempDirectory,
+  openBlackholePort,
+  openSilentPort,
   startStandalone,
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { nbctl } from "./programs.ts";
@@ -14,8 +14,8 @@ import { nbctl } from "./programs.ts";
 const CALLS = 8;
 
 test.each([
-  ["drop connections", "tcp", deafPort],
-  ["never begin TLS", "ssl", silentPort],
+  ["drop connections", "tcp", openBlackholePort],
+  ["never begin TLS", "ssl", openSilentPort],
 ] as const)(
   "two remotes that %s before a good one: every call with -t 5 ends well",
   async (_, method, port) => {
@@ -26,7 +26,7 @@ test.each([
       `${method}:127.0.0.1:${await port()}`,
       server.remote,
     ];
-    const { clientKey, clientCert, ca } = await makeCertificates(makeDirectory());
+    const { clientKey, clientCert, ca } = await makeCertificates(makeTempDirectory());
     const tls = ["-p", clientKey, "-c", clientCert, "-C", ca];
     const good = { stdout: "", stderr: "", status: 0, signal: null };
     // Few at a time: it is the remotes that are to be slow, not the machine.

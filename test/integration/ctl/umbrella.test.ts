@@ -5,8 +5,8 @@ import type { Server } from "../../../packages/ovsdb-client-ts/test/fixtures/ind
 import { startStandalone } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import type { OurProgram } from "../../harness/programs/ours.ts";
-import { ours } from "../../harness/programs/ours.ts";
+import type { BuiltProgram } from "../../harness/programs/ours.ts";
+import { programCommand } from "../../harness/programs/ours.ts";
 
 let nb: Server;
 let sb: Server;
@@ -18,21 +18,21 @@ beforeAll(async () => {
 afterAll(() => Promise.all([nb?.stop(), sb?.stop()]));
 
 /** What a program did, with uuids and times left out. */
-function run(program: OurProgram, args: readonly string[]): Promise<object> {
-  const [file, ...words] = ours(program);
+function run(program: BuiltProgram, args: readonly string[]): Promise<object> {
+  const [file, ...words] = programCommand(program);
   return new Promise((resolve, reject) => {
     const child = spawn(file, [...words, ...args], {
       env: { ...process.env, OVN_IC_NB_DB: nb.remote, OVN_IC_SB_DB: sb.remote },
       stdio: ["ignore", "pipe", "pipe"],
     });
-    const said = { stdout: "", stderr: "" };
+    const output = { stdout: "", stderr: "" };
     for (const stream of ["stdout", "stderr"] as const) {
       child[stream].setEncoding("utf8").on("data", (text: string) => {
-        said[stream] += text.replace(/^\d{4}-\S+Z\|/gm, "TIME|");
+        output[stream] += text.replace(/^\d{4}-\S+Z\|/gm, "TIME|");
       });
     }
     child.once("error", reject);
-    child.once("close", (status, signal) => resolve({ ...said, status, signal }));
+    child.once("close", (status, signal) => resolve({ ...output, status, signal }));
   });
 }
 

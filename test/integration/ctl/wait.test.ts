@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { nbctl, start } from "./programs.ts";
+import { nbctl, startCtl } from "./programs.ts";
 
 async function startServer(schema: string | object = icNb) {
   const server = await startStandalone({ schema });
@@ -12,14 +12,14 @@ async function startServer(schema: string | object = icNb) {
 }
 
 /** Says, as the controllers do, that the southbound database is as far as `value`. */
-function catchUp(remote: string, value: number) {
+function setSbIcCfg(remote: string, value: number) {
   const row = { sb_ic_cfg: value };
   return transact(remote, "OVN_IC_Northbound", { op: "update", table: "IC_NB_Global", where: [], row });
 }
 
 test("--wait: the output comes when the line is committed, the end when the southbound database has caught up", async () => {
   const { remote } = await startServer();
-  const { process: child, ended } = start(
+  const { process: child, ended } = startCtl(
     "ovn-ic-nbctl",
     remote,
     "--wait=sb",
@@ -33,7 +33,7 @@ test("--wait: the output comes when the line is committed, the end when the sout
   expect(first?.toString()).toMatch(/^[0-9a-f-]{36}\n$/);
   expect(child.exitCode).toBe(null);
   expect((await nbctl(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("1\n");
-  await catchUp(remote, 1);
+  await setSbIcCfg(remote, 1);
   expect(await ended).toMatchObject({ status: 0, stderr: "" });
 });
 
@@ -53,7 +53,7 @@ test("--wait: a line that changes nothing counts nothing and waits for nothing; 
   expect((await nbctl(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("0\n");
   const waiting = await nbctl(remote, "-t", "1", "--wait=sb", "sync");
   expect(waiting.signal).toBe("SIGALRM");
-  await catchUp(remote, 5);
+  await setSbIcCfg(remote, 5);
   expect(await nbctl(remote, "--wait=sb", "sync")).toMatchObject({ status: 0, stderr: "" });
   expect((await nbctl(remote, "get", "IC_NB_Global", ".", "nb_ic_cfg")).stdout).toBe("2\n");
 });

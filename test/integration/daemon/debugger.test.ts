@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
 import { startSandbox } from "../../../src/sandbox/index.ts";
-import { environment, makeDirectory, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { buildDaemonEnv, createTempDirectory, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
 import { isAlive } from "../../harness/programs/process.ts";
-import { until } from "../../harness/wait.ts";
+import { waitUntil } from "../../harness/wait.ts";
 
 let sandbox: Sandbox;
 beforeAll(async () => {
@@ -19,7 +19,7 @@ beforeAll(async () => {
 afterAll(() => sandbox?.stop());
 
 /** Sends the signal right after a handler for it is there, in every process of the program. */
-const EARLY = `
+const SIGNAL_AFTER_HANDLER_SCRIPT = `
   const { on } = process;
   process.on = function (name, listener) {
     on.call(this, name, listener);
@@ -29,32 +29,32 @@ const EARLY = `
 `;
 
 /** Sends it before the program's first line, and waits until the port is open. */
-const TOO_EARLY = `
+const SIGNAL_BEFORE_HANDLER_SCRIPT = `
   process.kill(process.pid, "SIGUSR1");
   const { url } = require("node:inspector");
   while (url() === undefined);
 `;
 
 /** One form, in a directory of its own. */
-interface Form {
+interface LaunchMode {
   readonly name: string;
   readonly program: string;
   readonly args: readonly string[];
   /** Whether it does its work. */
-  works(running: Running): Promise<boolean>;
+  works(running: RunningProgram): Promise<boolean>;
 }
 
-interface Running {
+interface RunningProgram {
   readonly directory: string;
   readonly env: NodeJS.ProcessEnv;
   readonly stderr: () => string;
   readonly stdout: () => string;
 }
 
-const appctl = async ({ env }: Running, ...words: string[]) =>
+const appctl = async ({ env }: RunningProgram, ...words: string[]) =>
   (await runProgram(["ovn-appctl", "-t", "ovn-ic", ...words], env)).stdout;
 
-const forms: readonly Form[] = [
+const LAUNCH_MODES: readonly LaunchMode[] = [
   {
     name: "the daemon",
     program: "ovn-ic",
@@ -91,31 +91,31 @@ const forms: readonly Form[] = [
 ];
 
 /** Starts a form; `first` runs in each of its Node.js processes before the program does. */
-async function start(form: Form, first: string): Promise<Running> {
-  const directory = makeDirectory();
+async function start(mode: LaunchMode, first: string): Promise<RunningProgram> {
+  const directory = createTempDirectory();
   const hook = join(directory, "first.cjs");
   writeFileSync(hook, first);
   const zone = sandbox.azs.get("az1");
   const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb, TMPDIR: directory };
-  const env = environment(directory, databases);
-  const words = ["--inspect-port=0", "--require", hook, join(ROOT, `dist/${form.program}.cjs`), ...form.args];
+  const env = buildDaemonEnv(directory, databases);
+  const words = ["--inspect-port=0", "--require", hook, join(ROOT, `dist/${mode.program}.cjs`), ...mode.args];
   const child = spawn(process.execPath, words, { env, stdio: ["ignore", "pipe", "pipe"] });
   const output = { stdout: "", stderr: "" };
   for (const name of ["stdout", "stderr"] as const)
     child[name].on("data", (chunk: Buffer) => (output[name] += chunk.toString()));
-  onTestFinished(() => end(child, directory));
+  onTestFinished(() => stopProcesses(child, directory));
   const running = { directory, env, stdout: () => output.stdout, stderr: () => output.stderr };
-  await until(() => form.works(running), `${form.name} works: ${output.stderr}`);
+  await waitUntil(() => mode.works(running), `${mode.name} works: ${output.stderr}`);
   // What started one in the background has nothing more to do, but may be a while about it.
-  if (form.args.includes("--detach")) await until(() => child.exitCode !== null, "the starter has ended");
+  if (mode.args.includes("--detach")) await waitUntil(() => child.exitCode !== null, "the starter has ended");
   return running;
 }
 
-async function end(child: ChildProcess, directory: string): Promise<void> {
+async function stopProcesses(child: ChildProcess, directory: string): Promise<void> {
   child.kill("SIGTERM");
-  const pids = () => processesOf(directory);
+  const pids = () => findProcesses(directory);
   for (const pid of pids()) if (pid !== child.pid) tryKill(pid);
-  await until(() => pids().length === 0, "all of them have ended");
+  await waitUntil(() => pids().length === 0, "all of them have ended");
 }
 
 function tryKill(pid: number): void {
@@ -127,14 +127,14 @@ function tryKill(pid: number): void {
 }
 
 /** The Node.js processes that were started with the hook of a directory. */
-function processesOf(directory: string): number[] {
+function findProcesses(directory: string): number[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
     .map(Number)
-    .filter((pid) => isAlive(pid) && words(pid).includes(join(directory, "first.cjs")));
+    .filter((pid) => isAlive(pid) && readCommandLine(pid).includes(join(directory, "first.cjs")));
 }
 
-function words(pid: number): string[] {
+function readCommandLine(pid: number): string[] {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");
   } catch {
@@ -143,7 +143,7 @@ function words(pid: number): string[] {
 }
 
 /** The TCP sockets at which a process listens. */
-function listening(pid: number): string[] {
+function listListeningPorts(pid: number): string[] {
   const own = new Set(
     readdirSync(`/proc/${pid}/fd`).flatMap((fd) => {
       try {
@@ -160,22 +160,22 @@ function listening(pid: number): string[] {
   });
 }
 
-describe.each(forms)("SIGUSR1 opens no port for debuggers of $name", (form) => {
+describe.each(LAUNCH_MODES)("SIGUSR1 opens no port for debuggers of $name", (mode) => {
   test("a signal that comes at once, and one that comes late", async () => {
-    const running = await start(form, EARLY);
-    const pids = processesOf(running.directory);
+    const running = await start(mode, SIGNAL_AFTER_HANDLER_SCRIPT);
+    const pids = findProcesses(running.directory);
     expect(pids.length).toBeGreaterThan(0);
     for (const pid of pids) process.kill(pid, "SIGUSR1");
-    expect(await form.works(running)).toBe(true);
-    expect(processesOf(running.directory)).toEqual(pids);
-    expect(pids.flatMap(listening)).toEqual([]);
+    expect(await mode.works(running)).toBe(true);
+    expect(findProcesses(running.directory)).toEqual(pids);
+    expect(pids.flatMap(listListeningPorts)).toEqual([]);
     expect(running.stderr()).not.toContain("Debugger");
   });
 
   test("one that came before the program's first line", async () => {
-    const running = await start(form, TOO_EARLY);
-    const pids = processesOf(running.directory);
-    await until(() => pids.flatMap(listening).length === 0, "the ports are closed");
-    expect(await form.works(running)).toBe(true);
+    const running = await start(mode, SIGNAL_BEFORE_HANDLER_SCRIPT);
+    const pids = findProcesses(running.directory);
+    await waitUntil(() => pids.flatMap(listListeningPorts).length === 0, "the ports are closed");
+    expect(await mode.works(running)).toBe(true);
   });
 });

@@ -5,11 +5,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { formatPages } from "../../../scripts/man/page.ts";
+import { formatManPages } from "../../../scripts/man/page.ts";
 import { TLS_OPTIONS } from "../../../src/commands/cli/index.ts";
 import { METRICS } from "../../../src/commands/ovn-ic/daemon/metrics.ts";
 import { readConfig } from "../../../src/commands/ovn-ic/insight/config.ts";
-import { Background, OURS, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { DetachedDaemon, OVN_IC_COMMAND, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
 
 const page = join(ROOT, "man/ovn-ic.8");
 /** Of files, and written by hand. */
@@ -27,7 +27,7 @@ beforeAll(async () => {
 
 test("the pages of ovn-ic are as `npm run man` writes them, correct, and in the package", async () => {
   const written = FORMATS.map((name) => [name, readFileSync(join(ROOT, "man", name), "utf8")] as const);
-  const pages = [...(await formatPages(join(ROOT, "scripts/man"))), ...written];
+  const pages = [...(await formatManPages(join(ROOT, "scripts/man"))), ...written];
   const { man } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   expect([...man].sort()).toEqual(pages.map(([name]) => `./man/${name}`).sort());
   for (const [name, expected] of pages) {
@@ -63,7 +63,7 @@ test("ovn-ic(8) lists the options of the daemon and of the subcommands", async (
     [["sync", "--help"], /^ +(?:-\w, )?--[a-z-]+/gm],
     [["sandbox", "--help"], /^ +(?:-\w, )?--[a-z-]+/gm],
   ] as const) {
-    const { stdout } = await runProgram([...OURS, ...words]);
+    const { stdout } = await runProgram([...OVN_IC_COMMAND, ...words]);
     const options = [...stdout.matchAll(pattern)].flatMap(
       ([found]) => found.match(/--?[A-Za-z][a-z-]*/g) ?? [],
     );
@@ -78,7 +78,7 @@ test("ovn-ic(8) lists the options of the daemon and of the subcommands", async (
 });
 
 test("ovn-ic(8) lists the commands of the control socket, the metrics and the exit statuses of sync", async () => {
-  const daemon = await Background.start(OURS, { args: ["-vconsole:off"] });
+  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args: ["-vconsole:off"] });
   const { stdout } = await daemon.appctl("list-commands");
   const lines = text.split("\n").map((line) => line.trim());
   for (const line of stdout.trimEnd().split("\n").slice(1)) {

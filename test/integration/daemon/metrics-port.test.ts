@@ -6,25 +6,25 @@ import { connect } from "node:net";
 import { hostname } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
 import { startSandbox } from "../../../src/sandbox/index.ts";
-import { Background, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { ours } from "../../harness/programs/ours.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { until } from "../../harness/wait.ts";
+import { DetachedDaemon, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { programCommand } from "../../harness/programs/ours.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { waitUntil } from "../../harness/wait.ts";
 
 /** Without databases: it can be asked all the same. */
-async function start(...args: string[]): Promise<{ daemon: Background; port: number }> {
+async function start(...args: string[]): Promise<{ daemon: DetachedDaemon; port: number }> {
   return await startWith({}, ...args);
 }
 
 async function startWith(databases: NodeJS.ProcessEnv, ...args: string[]) {
   const words = ["-vconsole:off", "--metrics-listen=0", ...args];
-  const daemon = await Background.start(OURS, { args: words, databases });
-  const said = daemon.log.find((line) => line.includes("metrics at http://127.0.0.1:")) ?? "";
-  return { daemon, port: Number(/:(\d+)\/metrics$/.exec(said)?.[1]) };
+  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args: words, databases });
+  const output = daemon.log.find((line) => line.includes("metrics at http://127.0.0.1:")) ?? "";
+  return { daemon, port: Number(/:(\d+)\/metrics$/.exec(output)?.[1]) };
 }
 
 /** One connection, and all that comes over it. */
-class Peer {
+class RawHttpClient {
   readonly socket: Socket;
   readonly connected: Promise<void>;
   readonly closed: Promise<void>;
@@ -48,8 +48,8 @@ class Peer {
 }
 
 /** What is answered to a text, until the connection is closed. */
-async function ask(port: number, text: string): Promise<Peer> {
-  const peer = new Peer(port);
+async function sendRequest(port: number, text: string): Promise<RawHttpClient> {
+  const peer = new RawHttpClient(port);
   peer.socket.write(text);
   await peer.closed;
   return peer;
@@ -57,17 +57,17 @@ async function ask(port: number, text: string): Promise<Peer> {
 
 const request = (path: string, host = "127.0.0.1") => `GET ${path} HTTP/1.1\r\nHost: ${host}\r\n\r\n`;
 const isAlive = async (port: number) =>
-  (await ask(port, request("/healthz"))).received.endsWith("\r\n\r\nok\n");
+  (await sendRequest(port, request("/healthz"))).received.endsWith("\r\n\r\nok\n");
 
 test("the metrics' port takes one request a connection: the second is not answered, be it in one piece or later", async () => {
   const { port } = await start();
-  const inOne = await ask(port, request("/healthz").repeat(3));
+  const inOne = await sendRequest(port, request("/healthz").repeat(3));
   expect(inOne.statuses).toEqual([200]);
   expect(inOne.received).toMatch(/^connection: close\r$/im);
 
-  const later = new Peer(port);
+  const later = new RawHttpClient(port);
   later.socket.write(request("/healthz"));
-  await until(() => later.received.endsWith("ok\n"), "it is answered");
+  await waitUntil(() => later.received.endsWith("ok\n"), "it is answered");
   later.socket.write(request("/healthz"));
   await later.closed;
   expect(later.statuses).toEqual([200]);
@@ -75,7 +75,7 @@ test("the metrics' port takes one request a connection: the second is not answer
 
 test("at the metrics' port who asks and asks and reads nothing is closed, and a probe beside it is answered", async () => {
   const { port } = await start();
-  const deaf = new Peer(port);
+  const deaf = new RawHttpClient(port);
   deaf.socket.pause();
   const many = request("/metrics").repeat(2000);
   const askOn = () => {
@@ -94,8 +94,8 @@ test("at the metrics' port who asks and asks and reads nothing is closed, and a 
 
 test("at the metrics' port who says nothing, or half of a head, is closed", async () => {
   const { port } = await start();
-  const silent = new Peer(port);
-  const half = new Peer(port);
+  const silent = new RawHttpClient(port);
+  const half = new RawHttpClient(port);
   half.socket.write("GET /metrics HTT");
   await Promise.all([silent.closed, half.closed]);
   expect([silent.received, half.received]).toEqual(["", ""]);
@@ -103,9 +103,9 @@ test("at the metrics' port who says nothing, or half of a head, is closed", asyn
 
 test("when the metrics' port has too many connections, the oldest goes, and the newest is answered", async () => {
   const { port } = await start();
-  const first = new Peer(port);
+  const first = new RawHttpClient(port);
   await first.connected;
-  const others = Array.from({ length: 1100 }, () => new Peer(port));
+  const others = Array.from({ length: 1100 }, () => new RawHttpClient(port));
   expect(await isAlive(port)).toBe(true);
   await first.closed;
   for (const { socket } of others) socket.destroy();
@@ -113,7 +113,7 @@ test("when the metrics' port has too many connections, the oldest goes, and the 
 
 test("at the metrics' port what is no request, or too long, is refused", async () => {
   const { port } = await start();
-  const statuses = async (text: string) => (await ask(port, text)).statuses;
+  const statuses = async (text: string) => (await sendRequest(port, text)).statuses;
   expect(await statuses("x\r\n\r\n")).toEqual([400]);
   expect(await statuses("GET /healthz HTTP/1.1\r\n\r\n")).toEqual([400]);
   expect(await statuses("GET /healthz HTTP/1.0\r\n\r\n")).toEqual([200]);
@@ -124,13 +124,13 @@ test("at the metrics' port what is no request, or too long, is refused", async (
   expect(
     await statuses(`GET /healthz HTTP/1.1\r\nHost: 127.0.0.1\r\nX: ${"x".repeat(9000)}\r\n\r\n`),
   ).toEqual([431]);
-  const head = await ask(port, "HEAD /healthz HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+  const head = await sendRequest(port, "HEAD /healthz HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
   expect(head.received).toMatch(/^HTTP\/1\.1 200 OK\r\n.*content-length: 3\r\n.*\r\n\r\n$/is);
 });
 
 test("a web page that has a name of its own lead to the metrics' port is not answered; names that are ours are", async () => {
   const { port } = await start("--metrics-host=zone1.example");
-  const statusFor = async (host: string) => (await ask(port, request("/metrics", host))).statuses;
+  const statusFor = async (host: string) => (await sendRequest(port, request("/metrics", host))).statuses;
   for (const host of [
     "127.0.0.1",
     "[::1]",
@@ -144,7 +144,7 @@ test("a web page that has a name of its own lead to the metrics' port is not ans
   }
   for (const host of ["rebound.example", "127.0.0.1.rebound.example", "localhost.rebound.example"])
     expect(await statusFor(`${host}:${port}`), host).toEqual([421]);
-  expect((await ask(port, request("/metrics", "rebound.example"))).received).toContain(
+  expect((await sendRequest(port, request("/metrics", "rebound.example"))).received).toContain(
     '"rebound.example" is no name of this server: ask for its address, or start it with --metrics-host=rebound.example\n',
   );
   expect(await statusFor("a b")).toEqual([400]);
@@ -155,7 +155,7 @@ test("one text of metrics serves many", async () => {
   const bodies = await Promise.all(
     Array.from(
       { length: 20 },
-      async () => (await ask(port, request("/metrics"))).received.split("\r\n\r\n")[1],
+      async () => (await sendRequest(port, request("/metrics"))).received.split("\r\n\r\n")[1],
     ),
   );
   // Each text that is made has another CPU time.
@@ -164,7 +164,7 @@ test("one text of metrics serves many", async () => {
 });
 
 test("however many zones there are, and whatever they are called: a metric has 1000 series, and the rest is counted", async () => {
-  const sandbox = await startSandbox({ azs: ["az1"], northd: false, schemas: newestSchemas() });
+  const sandbox = await startSandbox({ azs: ["az1"], northd: false, schemas: writeNewestSchemas() });
   onTestFinished(() => sandbox.stop());
   const az1 = sandbox.azs.get("az1");
   const { port } = await startWith({ ...sandbox.env, OVN_NB_DB: az1?.nb, OVN_SB_DB: az1?.sb });
@@ -178,15 +178,15 @@ test("however many zones there are, and whatever they are called: a metric has 1
   ]);
   await sandbox.run("ovn-ic-sbctl", words.slice(1));
   // The system's program doesn't know the column.
-  const nbctl = [...ours("ovn-ic-nbctl"), `--db=${sandbox.icNb}`];
+  const nbctl = [...programCommand("ovn-ic-nbctl"), `--db=${sandbox.icNb}`];
   expect(await runProgram([...nbctl, "set", "IC_NB_Global", ".", "nb_ic_cfg=7"])).toMatchObject({
     status: 0,
   });
-  const text = async () => (await ask(port, request("/metrics"))).received;
+  const text = async () => (await sendRequest(port, request("/metrics"))).received;
   const leftOut = /^ovn_ic_series_left_out\{metric="ovn_ic_az_config_lag"\} 6$/m;
-  await until(async () => leftOut.test(await text()), "six are left out");
+  await waitUntil(async () => leftOut.test(await text()), "six are left out");
   // Those that lag are shown.
-  await until(
+  await waitUntil(
     async () => ((await text()).match(/^ovn_ic_az_config_lag\{.*\} 7$/gm) ?? []).length === 1000,
     "lags",
   );

@@ -8,15 +8,15 @@ import { METRICS } from "../../../src/commands/ovn-ic/daemon/metrics.ts";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
 import { startSandbox } from "../../../src/sandbox/index.ts";
 import {
-  Background,
-  environment,
-  makeDirectory,
-  OURS,
+  buildDaemonEnv,
+  createTempDirectory,
+  DetachedDaemon,
+  OVN_IC_COMMAND,
   ROOT,
   runProgram,
 } from "../../harness/programs/ic-daemon.ts";
-import { until } from "../../harness/wait.ts";
-import { commands } from "../../harness/words.ts";
+import { waitUntil } from "../../harness/wait.ts";
+import { joinCtlCommands } from "../../harness/words.ts";
 
 const contrib = join(ROOT, "contrib");
 let sandbox: Sandbox;
@@ -27,13 +27,16 @@ beforeAll(async () => {
 afterAll(() => sandbox?.stop());
 
 /** Starts a daemon; gives the address of its metrics. */
-async function start(databases: NodeJS.ProcessEnv): Promise<{ daemon: Background; address: string }> {
-  const daemon = await Background.start(OURS, { args: ["-vconsole:off", "--metrics-listen=0"], databases });
-  const said = daemon.log.find((line) => line.startsWith("ovn_ic|INFO|metrics at http://127.0.0.1:")) ?? "";
-  return { daemon, address: said.replace(/^.*http:\/\/([^/]*)\/metrics$/, "$1") };
+async function start(databases: NodeJS.ProcessEnv): Promise<{ daemon: DetachedDaemon; address: string }> {
+  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, {
+    args: ["-vconsole:off", "--metrics-listen=0"],
+    databases,
+  });
+  const output = daemon.log.find((line) => line.startsWith("ovn_ic|INFO|metrics at http://127.0.0.1:")) ?? "";
+  return { daemon, address: output.replace(/^.*http:\/\/([^/]*)\/metrics$/, "$1") };
 }
 
-function zone(): NodeJS.ProcessEnv {
+function getZoneEnv(): NodeJS.ProcessEnv {
   const az1 = sandbox.azs.get("az1");
   return { ...sandbox.env, OVN_NB_DB: az1?.nb, OVN_SB_DB: az1?.sb };
 }
@@ -44,42 +47,50 @@ async function get(address: string, path: string): Promise<readonly [status: num
 }
 
 /** The value of one series. */
-async function value(address: string, series: string): Promise<number> {
+async function readMetric(address: string, series: string): Promise<number> {
   const [, body] = await get(address, "/metrics");
   const line = body.split("\n").find((one) => one.startsWith(`${series} `));
   return line === undefined ? Number.NaN : Number(line.slice(series.length));
 }
 
 test("the metrics of an active controller", async () => {
-  const { daemon, address } = await start(zone());
-  await until(async () => (await get(address, "/readyz"))[0] === 200, "it is ready");
-  await until(async () => (await value(address, "ovn_ic_status")) === 1, "it is active");
+  const { daemon, address } = await start(getZoneEnv());
+  await waitUntil(async () => (await get(address, "/readyz"))[0] === 200, "it is ready");
+  await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 1, "it is active");
   for (const database of ["nb", "sb", "ic_nb", "ic_sb"])
-    expect(await value(address, `ovn_ic_${database}_connection_status`)).toBe(1);
-  await until(async () => (await value(address, 'ovn_ic_zone_info{az="az1"}')) === 1, "the zone has a name");
+    expect(await readMetric(address, `ovn_ic_${database}_connection_status`)).toBe(1);
+  await waitUntil(
+    async () => (await readMetric(address, 'ovn_ic_zone_info{az="az1"}')) === 1,
+    "the zone has a name",
+  );
   const [, body] = await get(address, "/metrics");
   for (const name of Object.keys(METRICS)) expect(body).toContain(`# HELP ${name} `);
   const { version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
-  expect(await value(address, `ovn_ic_build_info{version="${version}"}`)).toBe(1);
-  await until(async () => (await value(address, "ovn_ic_txn_success_total")) > 0, "it has written");
-  expect(await value(address, 'ovn_ic_units_planned_total{planner="availability-zone"}')).toBeGreaterThan(0);
+  expect(await readMetric(address, `ovn_ic_build_info{version="${version}"}`)).toBe(1);
+  await waitUntil(async () => (await readMetric(address, "ovn_ic_txn_success_total")) > 0, "it has written");
   expect(
-    await value(address, 'ovn_ic_pass_duration_seconds_count{stage="availability-zone"}'),
+    await readMetric(address, 'ovn_ic_units_planned_total{planner="availability-zone"}'),
   ).toBeGreaterThan(0);
-  const answers = await value(address, 'ovn_ic_txn_duration_seconds_count{database="OVN_IC_Southbound"}');
+  expect(
+    await readMetric(address, 'ovn_ic_pass_duration_seconds_count{stage="availability-zone"}'),
+  ).toBeGreaterThan(0);
+  const answers = await readMetric(
+    address,
+    'ovn_ic_txn_duration_seconds_count{database="OVN_IC_Southbound"}',
+  );
   expect(answers).toBeGreaterThan(0);
   expect(await daemon.appctl("pause")).toMatchObject({ status: 0 });
-  await until(async () => (await value(address, "ovn_ic_status")) === 2, "it is paused");
+  await waitUntil(async () => (await readMetric(address, "ovn_ic_status")) === 2, "it is paused");
   expect(await get(address, "/readyz")).toEqual([200, "ok\n"]);
 });
 
 test("metrics of routes, and of why some aren't there", async () => {
-  const { address } = await start(zone());
+  const { address } = await start(getZoneEnv());
   const nbctl = (...words: string[]) => sandbox.run("ovn-nbctl", words, "az1");
   await sandbox.run("ovn-ic-nbctl", ["--may-exist", "ts-add", "ts1"]);
-  await until(async () => (await nbctl("ls-list")).includes("ts1"), "there is a switch ts1");
+  await waitUntil(async () => (await nbctl("ls-list")).includes("ts1"), "there is a switch ts1");
   await nbctl(
-    ...commands(
+    ...joinCtlCommands(
       "lr-add lr1",
       "lrp-add lr1 lr1-ts1 aa:aa:aa:aa:aa:01 169.254.100.1/24",
       "lrp-add lr1 lr1-ls1 aa:aa:aa:aa:aa:02 10.0.1.1/24",
@@ -91,9 +102,9 @@ test("metrics of routes, and of why some aren't there", async () => {
     ),
   );
   const advertised = 'ovn_ic_routes{az="az1",transit_switch="ts1",direction="advertised",origin="connected"}';
-  await until(async () => (await value(address, advertised)) === 1, "one route is advertised");
+  await waitUntil(async () => (await readMetric(address, advertised)) === 1, "one route is advertised");
   const dropped = /^ovn_ic_dropped_candidates\{reason="[a-z-]*default[a-z-]*"\} 1$/m;
-  await until(async () => dropped.test((await get(address, "/metrics"))[1]), "one is left out");
+  await waitUntil(async () => dropped.test((await get(address, "/metrics"))[1]), "one is left out");
 });
 
 test("without databases the daemon is alive, and not ready", async () => {
@@ -103,22 +114,25 @@ test("without databases the daemon is alive, and not ready", async () => {
     503,
     "waiting for OVN_Northbound, OVN_Southbound, OVN_IC_Northbound, OVN_IC_Southbound\n",
   ]);
-  expect(await value(address, "ovn_ic_status")).toBe(0);
+  expect(await readMetric(address, "ovn_ic_status")).toBe(0);
   expect((await get(address, "/etc/passwd"))[0]).toBe(404);
   expect((await fetch(`http://${address}/metrics`, { method: "POST" })).status).toBe(405);
 });
 
 test("an address for metrics that can't be had, or is none, keeps the daemon from starting", async () => {
   const { daemon, address } = await start({});
-  const env = environment(makeDirectory());
+  const env = buildDaemonEnv(createTempDirectory());
   for (const [where, reason] of [
     [address, `${address}: could not listen there (Address already in use)`],
     ["host:port", '"host:port": expected PORT, ADDRESS:PORT or [ADDRESS]:PORT'],
   ]) {
-    const ended = await runProgram([...OURS, "--detach", "-vconsole:off", `--metrics-listen=${where}`], env);
+    const ended = await runProgram(
+      [...OVN_IC_COMMAND, "--detach", "-vconsole:off", `--metrics-listen=${where}`],
+      env,
+    );
     expect(ended).toEqual({ stdout: "", stderr: `ovn-ic: ${reason}\n`, status: 1 });
   }
-  await daemon.end();
+  await daemon.stop();
 });
 
 test("Prometheus's rules in contrib say what they should", async () => {
@@ -131,7 +145,7 @@ test("Prometheus's rules in contrib say what they should", async () => {
 });
 
 /** Every name of a metric in the rules and the dashboard. */
-function namesUsed(): Set<string> {
+function findReferencedMetrics(): Set<string> {
   const text = ["prometheus/ovn-ic.rules.yml", "grafana/ovn-ic.json"].map((name) =>
     readFileSync(join(contrib, name), "utf8"),
   );
@@ -140,13 +154,15 @@ function namesUsed(): Set<string> {
 
 test("Prometheus's rules and the dashboard use metrics that there are", () => {
   const known = Object.keys(METRICS);
-  const unknown = [...namesUsed()].filter((name) => !known.includes(name.replace(/_bucket$/, "")));
+  const unknown = [...findReferencedMetrics()].filter(
+    (name) => !known.includes(name.replace(/_bucket$/, "")),
+  );
   expect(unknown).toEqual([]);
 });
 
 test("a Prometheus reads a running controller, and can evaluate every expression of the dashboard", async () => {
-  const { address } = await start(zone());
-  const directory = makeDirectory();
+  const { address } = await start(getZoneEnv());
+  const directory = createTempDirectory();
   const config = {
     global: { scrape_interval: "1s", evaluation_interval: "1s" },
     scrape_configs: [
@@ -155,7 +171,7 @@ test("a Prometheus reads a running controller, and can evaluate every expression
     rule_files: [join(contrib, "prometheus/ovn-ic.rules.yml")],
   };
   writeFileSync(join(directory, "prometheus.yml"), JSON.stringify(config));
-  const port = await freePort();
+  const port = await findFreePort();
   const child = spawn(
     "prometheus",
     [
@@ -170,7 +186,7 @@ test("a Prometheus reads a running controller, and can evaluate every expression
     child.kill("SIGKILL");
     await ended;
   });
-  const query = async (expression: string): Promise<Answer> => {
+  const query = async (expression: string): Promise<PrometheusResponse> => {
     const url = `http://127.0.0.1:${port}/api/v1/query?query=${encodeURIComponent(expression)}`;
     return JSON.parse(await (await fetch(url)).text());
   };
@@ -179,7 +195,7 @@ test("a Prometheus reads a running controller, and can evaluate every expression
       ({ data }) => data.result.length === 1,
       () => false,
     );
-  await until(up, "Prometheus knows that it is active");
+  await waitUntil(up, "Prometheus knows that it is active");
   const dashboard: { panels: { targets: { expr: string }[] }[] } = JSON.parse(
     readFileSync(join(contrib, "grafana/ovn-ic.json"), "utf8"),
   );
@@ -189,13 +205,13 @@ test("a Prometheus reads a running controller, and can evaluate every expression
 });
 
 /** Of Prometheus' HTTP API. */
-interface Answer {
+interface PrometheusResponse {
   readonly status: string;
   readonly data: { readonly result: readonly unknown[] };
 }
 
 /** A port that nobody listens at now. */
-async function freePort(): Promise<number> {
+async function findFreePort(): Promise<number> {
   const { createServer } = await import("node:net");
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", () => resolve()));

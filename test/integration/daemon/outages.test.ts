@@ -9,13 +9,13 @@ import { makeCertificates } from "../../../packages/ovsdb-client-ts/test/fixture
 import type { Sandbox } from "../../../src/sandbox/index.ts";
 import { startSandbox } from "../../../src/sandbox/index.ts";
 import {
-  Background,
-  environment,
-  makeDirectory,
-  OURS,
+  buildDaemonEnv,
+  createTempDirectory,
+  DetachedDaemon,
+  OVN_IC_COMMAND,
   runProgram,
 } from "../../harness/programs/ic-daemon.ts";
-import { until } from "../../harness/wait.ts";
+import { waitUntil } from "../../harness/wait.ts";
 
 let sandbox: Sandbox;
 
@@ -24,32 +24,32 @@ beforeAll(async () => {
 });
 afterAll(() => sandbox?.stop());
 
-function databases(): NodeJS.ProcessEnv {
+function getDatabaseEnv(): NodeJS.ProcessEnv {
   const az1 = sandbox.azs.get("az1");
   return { ...sandbox.env, OVN_NB_DB: az1?.nb, OVN_SB_DB: az1?.sb };
 }
 
-const warnings = (daemon: Background) =>
+const warnings = (daemon: DetachedDaemon) =>
   daemon.log.filter((line) => /^[a-z_]+\|(WARN|ERR|EMER)\|/.test(line));
 
 test("a database that is away is one warning, which says what is stopped by it; `status` says it too", async () => {
-  const directory = makeDirectory();
+  const directory = createTempDirectory();
   const socket = join(directory, "ic-sb.sock");
   const args = ["-vconsole:off", `--ic-sb-db=unix:${socket}`];
-  const daemon = await Background.start(OURS, { args, databases: databases() });
-  await until(() => warnings(daemon).length > 0, "there is a warning");
-  const said = /^ovn_ic\|WARN\|(OVN_IC_Southbound is not connected for \d+ s \(.*\)): (.*)$/.exec(
+  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args, databases: getDatabaseEnv() });
+  await waitUntil(() => warnings(daemon).length > 0, "there is a warning");
+  const output = /^ovn_ic\|WARN\|(OVN_IC_Southbound is not connected for \d+ s \(.*\)): (.*)$/.exec(
     warnings(daemon)[0] ?? "",
   );
-  expect(said?.[1]).toContain(`(unix:${socket}: No such file or directory)`);
-  expect(said?.[2]).toBe("synchronization and gateway failover are suspended");
+  expect(output?.[1]).toContain(`(unix:${socket}: No such file or directory)`);
+  expect(output?.[2]).toBe("synchronization and gateway failover are suspended");
   const { stdout } = await daemon.appctl("status");
   expect(stdout).toMatch(
     /^Status: active\nnot connected: OVN_IC_Southbound \(unix:.*: No such file or directory\)\n$/,
   );
   const attempts = () => daemon.log.filter((line) => line.includes(`${socket}: connecting...`)).length;
   symlinkSync(sandbox.icSb.replace("unix:", ""), socket);
-  await until(
+  await waitUntil(
     () => daemon.log.some((line) => /^ovn_ic\|INFO\|OVN_IC_Southbound is connected again/.test(line)),
     "it is back",
   );
@@ -61,12 +61,12 @@ test("a database that is away is one warning, which says what is stopped by it; 
 test("`status` and a metric say that nothing is written, since the interconnection is another one", async () => {
   const nbctl = (...args: readonly string[]) => sandbox.run("ovn-nbctl", [...args], "az1");
   const mark = ["--", "set", "Logical_Switch", "ts1", "other_config:interconn-ts=ts1"];
-  const note = ["--", "set", "NB_Global", ".", "external_ids:interconn-nb=another"];
-  await nbctl("ls-add", "ts1", ...mark, ...note);
+  const diagnostic = ["--", "set", "NB_Global", ".", "external_ids:interconn-nb=another"];
+  await nbctl("ls-add", "ts1", ...mark, ...diagnostic);
   const args = ["-vconsole:off", "--metrics-listen=0"];
-  const daemon = await Background.start(OURS, { args, databases: databases() });
+  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args, databases: getDatabaseEnv() });
   const status = async () => (await daemon.appctl("status")).stdout;
-  await until(
+  await waitUntil(
     async () => /^Status: active\n.* lacks its transit switch ts1: /.test(await status()),
     "it is said",
   );
@@ -74,24 +74,24 @@ test("`status` and a metric say that nothing is written, since the interconnecti
   const metrics = await (await fetch(address)).text();
   expect(metrics).toContain('ovn_ic_findings{reason="interconnection-made-anew"} 1');
   await nbctl("remove", "NB_Global", ".", "external_ids", "interconn-nb");
-  await until(async () => (await status()) === "Status: active\n", "it is over");
+  await waitUntil(async () => (await status()) === "Status: active\n", "it is over");
 });
 
 /** Runs the daemon in the foreground, or in the background, and `sync`. */
-async function inBothForms(args: readonly string[], detach: boolean) {
-  const env = environment(makeDirectory(), databases());
+async function runDaemonAndSync(args: readonly string[], detach: boolean) {
+  const env = buildDaemonEnv(createTempDirectory(), getDatabaseEnv());
   const forms = [detach ? ["--detach"] : [], ["sync"]];
   return Promise.all(
     forms.map(async (form) => {
-      const ended = await runProgram([...OURS, ...form, ...args], env);
+      const ended = await runProgram([...OVN_IC_COMMAND, ...form, ...args], env);
       return { ...ended, name: form[0] === "sync" ? "ovn-ic sync" : "ovn-ic" };
     }),
   );
 }
 
 test("TLS files that can't be used are errors at the start", async () => {
-  const { ca, clientKey, clientCert, otherClientKey } = await makeCertificates(makeDirectory());
-  const garbage = join(makeDirectory(), "garbage.pem");
+  const { ca, clientKey, clientCert, otherClientKey } = await makeCertificates(createTempDirectory());
+  const garbage = join(createTempDirectory(), "garbage.pem");
   writeFileSync(garbage, "no PEM\n");
   const remote = "ssl:127.0.0.1:1";
   const files = (key: string, certificate: string, authority: string) => [
@@ -125,16 +125,19 @@ test("TLS files that can't be used are errors at the start", async () => {
     [[], "a private key must be configured to use TLS"],
   ];
   for (const [index, [tls, message]] of wrong.entries()) {
-    for (const { name, ...ended } of await inBothForms([...tls, `--ovnsb-db=${remote}`], index % 2 === 0))
+    for (const { name, ...ended } of await runDaemonAndSync(
+      [...tls, `--ovnsb-db=${remote}`],
+      index % 2 === 0,
+    ))
       expect(ended).toEqual({ stdout: "", stderr: `${name}: ${remote}: ${message}\n`, status: 1 });
   }
   // Who uses no TLS needs no files.
-  const daemon = await Background.start(OURS, { args: ["-vconsole:off", "-p", "/nix/key"] });
-  expect(daemon.started).toMatchObject({ status: 0 });
+  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args: ["-vconsole:off", "-p", "/nix/key"] });
+  expect(daemon.startResult).toMatchObject({ status: 0 });
 });
 
 /** Something that is no OVSDB server. */
-async function speakHttp(): Promise<string> {
+async function startHttpPeer(): Promise<string> {
   const server: Server = createServer((_, response) => response.end("hello\n"));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void server.close());
@@ -143,23 +146,23 @@ async function speakHttp(): Promise<string> {
 }
 
 test("a peer that speaks no OVSDB is named, in one line", async () => {
-  const remote = await speakHttp();
-  const said = `${remote}: the peer does not speak OVSDB: `;
-  const env = environment(makeDirectory(), { ...databases(), OVN_IC_SB_DB: remote });
+  const remote = await startHttpPeer();
+  const output = `${remote}: the peer does not speak OVSDB: `;
+  const env = buildDaemonEnv(createTempDirectory(), { ...getDatabaseEnv(), OVN_IC_SB_DB: remote });
   for (const form of [["sync"], ["sync", "--dry-run"], ["sync", "--timeout=0"]]) {
-    const { stdout, stderr, status } = await runProgram([...OURS, ...form], env);
+    const { stdout, stderr, status } = await runProgram([...OVN_IC_COMMAND, ...form], env);
     expect({ stdout, status }).toEqual({ stdout: "", status: 1 });
     expect(stderr).toMatch(
       /^ovn-ic sync: not connected: OVN_IC_Southbound \(tcp:.*\); nothing was written\n$/,
     );
-    expect(stderr).toContain(said);
+    expect(stderr).toContain(output);
   }
-  const daemon = await Background.start(OURS, {
+  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, {
     args: ["-vconsole:off"],
-    databases: { ...databases(), OVN_IC_SB_DB: remote },
+    databases: { ...getDatabaseEnv(), OVN_IC_SB_DB: remote },
   });
-  await until(() => warnings(daemon).length > 0, "there is a warning");
+  await waitUntil(() => warnings(daemon).length > 0, "there is a warning");
   expect(warnings(daemon)[0]).toMatch(/^ovn_ic\|WARN\|OVN_IC_Southbound is not connected/);
-  expect(warnings(daemon)[0]).toContain(said);
+  expect(warnings(daemon)[0]).toContain(output);
   expect(daemon.log.filter((line) => /^\s+at /.test(line))).toEqual([]);
 });

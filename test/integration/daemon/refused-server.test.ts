@@ -4,8 +4,8 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { startProxy, startRelay } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
 import { startSandbox } from "../../../src/sandbox/index.ts";
-import { Background, OURS } from "../../harness/programs/ic-daemon.ts";
-import { until } from "../../harness/wait.ts";
+import { DetachedDaemon, OVN_IC_COMMAND } from "../../harness/programs/ic-daemon.ts";
+import { waitUntil } from "../../harness/wait.ts";
 
 let sandbox: Sandbox;
 
@@ -27,18 +27,18 @@ test("at a relay the daemon does nothing, says why in C's words, tries ever more
     OVN_SB_DB: zone?.sb,
     OVN_IC_SB_DB: proxy.remote,
   };
-  const daemon = await Background.start(OURS, { databases });
+  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { databases });
   const suppressed = `reconnect|INFO|${proxy.remote}: continuing to reconnect in the background but suppressing further logging`;
-  await until(() => daemon.log.includes(suppressed), `${suppressed}:\n${daemon.log.join("\n")}`);
-  const said = daemon.log.filter((line) => line.includes(proxy.remote));
-  expect(said).toContain(
+  await waitUntil(() => daemon.log.includes(suppressed), `${suppressed}:\n${daemon.log.join("\n")}`);
+  const output = daemon.log.filter((line) => line.includes(proxy.remote));
+  expect(output).toContain(
     `ovsdb_cs|INFO|${proxy.remote}: relay database server cannot be a leader; trying another server`,
   );
-  expect(said.length).toBeLessThan(30);
+  expect(output.length).toBeLessThan(30);
   const { connections } = proxy;
-  await until(() => proxy.connections > connections, "it tries again");
-  await until(() => proxy.connections > connections + 1, "and again");
-  expect(daemon.log.filter((line) => line.includes(proxy.remote))).toEqual(said);
+  await waitUntil(() => proxy.connections > connections, "it tries again");
+  await waitUntil(() => proxy.connections > connections + 1, "and again");
+  expect(daemon.log.filter((line) => line.includes(proxy.remote))).toEqual(output);
   const { stdout } = await daemon.appctl("ic-sb-connection-status");
   expect(stdout).toBe("not connected\n");
 });

@@ -9,18 +9,26 @@ import { expect, onTestFinished, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { DAEMON_OPTIONS } from "../../../src/commands/ovn-ic/daemon/options.ts";
 import { receiveDatagrams } from "../../harness/programs/datagrams.ts";
-import { environment, makeDirectory, OURS, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { until } from "../../harness/wait.ts";
+import {
+  buildDaemonEnv,
+  createTempDirectory,
+  OVN_IC_COMMAND,
+  ROOT,
+  runProgram,
+} from "../../harness/programs/ic-daemon.ts";
+import { waitUntil } from "../../harness/wait.ts";
 
 const contrib = join(ROOT, "contrib");
 
 /** What systemd does. */
-async function listen(directory: string): Promise<{ socket: string; messages: () => string[] }> {
+async function listenForNotifications(
+  directory: string,
+): Promise<{ socket: string; messages: () => string[] }> {
   const socket = join(directory, "notify");
   return { socket, messages: await receiveDatagrams(socket) };
 }
 
-async function ending(child: ChildProcess): Promise<void> {
+async function waitForExit(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const ended = new Promise((resolve) => child.once("exit", resolve));
   child.kill("SIGKILL");
@@ -30,33 +38,33 @@ async function ending(child: ChildProcess): Promise<void> {
 /** The daemon in the foreground, as a unit starts it. */
 function start(command: readonly string[], directory: string, env: NodeJS.ProcessEnv): ChildProcess {
   const [file = "", ...args] = [...command, "-vconsole:off", "--pidfile"];
-  const child = spawn(file, args, { env: { ...environment(directory), ...env }, stdio: "inherit" });
-  onTestFinished(() => ending(child));
+  const child = spawn(file, args, { env: { ...buildDaemonEnv(directory), ...env }, stdio: "inherit" });
+  onTestFinished(() => waitForExit(child));
   return child;
 }
 
 test("the daemon tells systemd when it is ready, that it is alive, and when it ends", async () => {
-  const directory = makeDirectory();
-  const { socket, messages } = await listen(directory);
-  const child = start(OURS, directory, { NOTIFY_SOCKET: socket, WATCHDOG_USEC: "100000" });
-  await until(() => messages().filter((one) => one === "WATCHDOG=1").length > 2, "it is alive");
+  const directory = createTempDirectory();
+  const { socket, messages } = await listenForNotifications(directory);
+  const child = start(OVN_IC_COMMAND, directory, { NOTIFY_SOCKET: socket, WATCHDOG_USEC: "100000" });
+  await waitUntil(() => messages().filter((one) => one === "WATCHDOG=1").length > 2, "it is alive");
   expect(messages()).toContain("READY=1 STATUS=standby");
   expect(existsSync(join(directory, "ovn-ic.pid"))).toBe(true);
 
   child.kill("SIGTERM");
-  await until(() => messages().includes("STOPPING=1"), "it says that it ends");
+  await waitUntil(() => messages().includes("STOPPING=1"), "it says that it ends");
 });
 
 test("without koffi the daemon has systemd-notify tell", async () => {
-  const directory = makeDirectory();
+  const directory = createTempDirectory();
   cpSync(join(ROOT, "dist"), join(directory, "dist"), { recursive: true });
-  const { socket, messages } = await listen(directory);
+  const { socket, messages } = await listenForNotifications(directory);
   start([process.execPath, join(directory, "dist/ovn-ic.cjs")], directory, { NOTIFY_SOCKET: socket });
-  await until(() => messages().some((one) => one.includes("READY=1 STATUS=standby")), "it is ready");
+  await waitUntil(() => messages().some((one) => one.includes("READY=1 STATUS=standby")), "it is ready");
 });
 
 test("the unit for systemd is correct, and lets the service do little", async () => {
-  const directory = makeDirectory();
+  const directory = createTempDirectory();
   const unit = readFileSync(join(contrib, "systemd/ovn-ic.service"), "utf8");
   const file = join(directory, "ovn-ic.service");
   writeFileSync(file, unit.replace("/usr/local/bin/ovn-ic", join(ROOT, "bin/ovn-ic")));
@@ -116,7 +124,7 @@ test("the image is built from what .dockerignore lets through, and from nothing 
     .split("\n")
     .filter((line) => line !== "" && !line.startsWith("#"));
   expect(lines[0]).toBe("*");
-  const directory = makeDirectory();
+  const directory = createTempDirectory();
   const left = lines.filter((line) => line.startsWith("**/")).map((line) => line.slice(3));
   expect(left).toContain("node_modules");
   for (const line of lines.filter((one) => one.startsWith("!"))) {
@@ -149,7 +157,7 @@ interface Workflow {
 }
 
 /** The objects of the Kubernetes example. */
-function kubernetes(): readonly [Deployment, NetworkPolicy] {
+function readKubernetesManifests(): readonly [Deployment, NetworkPolicy] {
   const text = readFileSync(join(contrib, "kubernetes/ovn-ic.yaml"), "utf8");
   const [deployment, policy, ...others] = parseAllDocuments(text).map((document) => document.toJS());
   expect(others).toEqual([]);
@@ -181,7 +189,7 @@ interface Container {
 }
 
 test("the Kubernetes example runs two, with options and paths that there are", () => {
-  const [{ spec }] = kubernetes();
+  const [{ spec }] = readKubernetesManifests();
   expect(spec.replicas).toBe(2);
   const [container] = spec.template.spec.containers;
   if (container === undefined) throw new Error("there is no container");
@@ -195,7 +203,7 @@ test("the Kubernetes example runs two, with options and paths that there are", (
 });
 
 test("in the Kubernetes example only Prometheus reaches the pods, and only the metrics", () => {
-  const [deployment, { kind, metadata, spec }] = kubernetes();
+  const [deployment, { kind, metadata, spec }] = readKubernetesManifests();
   expect([kind, metadata.namespace]).toEqual(["NetworkPolicy", deployment.metadata.namespace]);
   expect(spec.podSelector).toEqual(deployment.spec.selector);
   expect(spec.policyTypes).toEqual(["Ingress"]);

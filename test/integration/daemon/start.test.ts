@@ -6,20 +6,21 @@ import { existsSync, readFileSync, readlinkSync, statSync, writeFileSync } from 
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import {
-  Background,
-  environment,
-  makeDirectory,
-  OURS,
+  buildDaemonEnv,
+  createTempDirectory,
+  DetachedDaemon,
+  OVN_IC_COMMAND,
   runProgram,
 } from "../../harness/programs/ic-daemon.ts";
-import { ended, isAlive } from "../../harness/programs/process.ts";
-import { until } from "../../harness/wait.ts";
+import { isAlive, waitForProcessExit } from "../../harness/programs/process.ts";
+import { waitUntil } from "../../harness/wait.ts";
 
-const start = (options: Parameters<typeof Background.start>[1] = {}) => Background.start(OURS, options);
+const start = (options: Parameters<typeof DetachedDaemon.start>[1] = {}) =>
+  DetachedDaemon.start(OVN_IC_COMMAND, options);
 
 test("--detach returns when the pidfile is locked and the socket listens; modes are those of C", async () => {
   const daemon = await start({ args: ["-vconsole:off"] });
-  expect(daemon.started).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(daemon.startResult).toEqual({ stdout: "", stderr: "", status: 0 });
   expect(await daemon.appctl("status")).toEqual({ stdout: "Status: standby\n", stderr: "", status: 0 });
   const modes = ["ovn-ic.pid", "ovn-ic.log", `ovn-ic.${daemon.pid}.ctl`].map((name) => daemon.mode(name));
   expect(modes).toEqual(["644", "640", "750"]);
@@ -38,7 +39,7 @@ test("without databases `exit` ends the daemon at once", async () => {
   const { pid, socket } = daemon;
   expect(await daemon.appctl("ic-sb-connection-status")).toMatchObject({ stdout: "not connected\n" });
   expect(await daemon.appctl("exit")).toEqual({ stdout: "", stderr: "", status: 0 });
-  await ended(pid);
+  await waitForProcessExit(pid);
   expect([existsSync(daemon.pidfile), existsSync(socket)]).toEqual([false, false]);
 });
 
@@ -50,14 +51,14 @@ test("the daemon logs its reconnect backoff until it reaches the limit of 1 s", 
       return seconds === undefined ? [] : [Number(seconds)];
     });
   const last = "ovnsb_db.sock: continuing to reconnect in the background but suppressing further logging";
-  await until(() => daemon.log.some((line) => line.endsWith(last)), "it has tried several times");
+  await waitUntil(() => daemon.log.some((line) => line.endsWith(last)), "it has tried several times");
   // Jitter shortens each pause by up to a quarter.
   expect(pauses().map((seconds) => Math.ceil(seconds * 4) / 4)).toEqual([0.25, 0.5]);
 });
 
 test("a locked pidfile keeps other daemons from starting; what a dead one left is replaced", async () => {
   const daemon = await start({ args: ["-vconsole:off"] });
-  const again = [...OURS, "--pidfile", "--detach", "-vconsole:off"];
+  const again = [...OVN_IC_COMMAND, "--pidfile", "--detach", "-vconsole:off"];
   expect(await runProgram(again, daemon.env)).toEqual({
     stdout: "",
     status: 1,
@@ -65,12 +66,12 @@ test("a locked pidfile keeps other daemons from starting; what a dead one left i
   });
   const { pid, socket } = daemon;
   process.kill(pid, "SIGKILL");
-  await ended(pid);
+  await waitForProcessExit(pid);
   expect([existsSync(daemon.pidfile), existsSync(socket)]).toEqual([true, true]);
   // The number of a living process that has no lock on the file means nothing.
   writeFileSync(daemon.pidfile, `${process.pid}\n`);
   const next = await start({ args: ["-vconsole:off"], directory: daemon.directory });
-  expect(next.started).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(next.startResult).toEqual({ stdout: "", stderr: "", status: 0 });
   expect(next.pid).not.toBe(process.pid);
 });
 
@@ -80,7 +81,7 @@ test("--overwrite-pidfile takes the file of a running daemon, which then leaves 
   const second = await start({ args: ["-vconsole:off", "--overwrite-pidfile"], directory: first.directory });
   expect(second.pid).not.toBe(pid);
   process.kill(pid, "SIGTERM");
-  await until(() => !isAlive(pid), "the first has ended");
+  await waitUntil(() => !isAlive(pid), "the first has ended");
   expect(await second.appctl("is-paused")).toMatchObject({ stdout: "false\n" });
 });
 
@@ -96,7 +97,14 @@ test.each([
     const inode = () => statSync(first.pidfile).ino;
     const before = inode();
     for (const form of [[], ["--detach"]]) {
-      const words = [...OURS, ...form, ...wrong, "--pidfile", "--overwrite-pidfile", "-vconsole:off"];
+      const words = [
+        ...OVN_IC_COMMAND,
+        ...form,
+        ...wrong,
+        "--pidfile",
+        "--overwrite-pidfile",
+        "-vconsole:off",
+      ];
       expect(await runProgram(words, first.env)).toMatchObject({ status: 1 });
       expect([first.pid, inode()]).toEqual([pid, before]);
     }
@@ -105,10 +113,10 @@ test.each([
 );
 
 test("of ten daemons that start at once with one pidfile, one runs", async () => {
-  const directory = makeDirectory();
-  const env = environment(directory);
+  const directory = createTempDirectory();
+  const env = buildDaemonEnv(directory);
   writeFileSync(join(directory, "ovn-ic.pid"), "999999\n");
-  const words = [...OURS, "--pidfile", "--detach", "-vconsole:off"];
+  const words = [...OVN_IC_COMMAND, "--pidfile", "--detach", "-vconsole:off"];
   const ended = await Promise.all(Array.from({ length: 10 }, () => runProgram(words, env)));
   const pid = Number(readFileSync(join(directory, "ovn-ic.pid"), "utf8"));
   onTestFinished(() => void process.kill(pid, "SIGTERM"));
@@ -133,20 +141,20 @@ test.each([
   [["--user=nobody:nix"], "ovn-ic: group nix not found, aborting."],
   [["--pidfile", "word"], 'ovn-ic: "word" is one word too many: the daemon takes options only'],
 ])("the daemon refuses %j, in the foreground and in the background", async (args, message) => {
-  const env = environment(makeDirectory());
+  const env = buildDaemonEnv(createTempDirectory());
   for (const form of [[], ["--detach"]]) {
-    const { stdout, stderr, status } = await runProgram([...OURS, ...form, ...args], env);
+    const { stdout, stderr, status } = await runProgram([...OVN_IC_COMMAND, ...form, ...args], env);
     expect({ stdout, status }).toEqual({ stdout: "", status: 1 });
     expect(stderr.trimEnd().replace(/^\S+Z\|\d+\|/, "")).toBe(message);
   }
 });
 
 test("--user: files belong to that user, and the process has no more rights than that one", async () => {
-  const directory = makeDirectory();
+  const directory = createTempDirectory();
   const { status } = await runProgram(["chmod", "777", directory]);
   expect(status).toBe(0);
   const daemon = await start({ args: ["-vconsole:off", "--user=nobody"], directory });
-  expect(daemon.started).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(daemon.startResult).toEqual({ stdout: "", stderr: "", status: 0 });
   const ids = readFileSync(`/proc/${daemon.pid}/status`, "utf8");
   const { uid, gid } = statSync(daemon.pidfile);
   expect(ids).toMatch(new RegExp(`^Uid:\\t${uid}\\t${uid}\\t${uid}\\t${uid}$`, "m"));
@@ -163,41 +171,41 @@ test("--monitor starts the daemon again when it dies of a mistake, with the same
   const { pid } = daemon;
   const parent = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
   process.kill(pid, "SIGSEGV");
-  await until(() => daemon.log.some((line) => line.includes("restarting")), "the monitor has seen it");
+  await waitUntil(() => daemon.log.some((line) => line.includes("restarting")), "the monitor has seen it");
   expect(daemon.log).toContain(
     `daemon_unix|ERR|1 crashes: pid ${pid} died, killed (Segmentation fault), restarting`,
   );
-  await until(() => existsSync(daemon.pidfile) && daemon.pid !== pid, "there is another");
-  await until(async () => (await daemon.appctl("status")).status === 0, "it answers");
+  await waitUntil(() => existsSync(daemon.pidfile) && daemon.pid !== pid, "there is another");
+  await waitUntil(async () => (await daemon.appctl("status")).status === 0, "it answers");
   expect(await daemon.appctl("exit")).toMatchObject({ status: 0 });
-  await until(() => !isAlive(parent), "the monitor has ended too");
+  await waitUntil(() => !isAlive(parent), "the monitor has ended too");
 });
 
 test("in the foreground the daemon runs until a signal; what it says goes to stderr", async () => {
-  const env = environment(makeDirectory());
-  const child = spawn(OURS[0] ?? "", [...OURS.slice(1), "--unixctl=none"], {
+  const env = buildDaemonEnv(createTempDirectory());
+  const child = spawn(OVN_IC_COMMAND[0] ?? "", [...OVN_IC_COMMAND.slice(1), "--unixctl=none"], {
     env,
     stdio: ["ignore", "pipe", "pipe"],
   });
   onTestFinished(() => void child.kill("SIGKILL"));
-  let said = "";
+  let output = "";
   child.stderr.on("data", (chunk: Buffer) => {
-    said += chunk.toString();
+    output += chunk.toString();
   });
-  await until(() => said.includes("ovn_ic_sb_db.sock: connecting"), "it connects");
+  await waitUntil(() => output.includes("ovn_ic_sb_db.sock: connecting"), "it connects");
   const status = new Promise((resolve) => child.once("exit", resolve));
   child.kill("SIGINT");
   expect(await status).toBe(0);
-  expect(said).toMatch(
+  expect(output).toMatch(
     /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ\|00001\|reconnect\|INFO\|unix:\S+ovnnb_db.sock: connecting\.\.\.$/m,
   );
 });
 
 test("--dump-inc-proc-graph: what feeds which planner", async () => {
-  const { stdout } = await runProgram([...OURS, "--dump-inc-proc-graph=gateways"]);
+  const { stdout } = await runProgram([...OVN_IC_COMMAND, "--dump-inc-proc-graph=gateways"]);
   expect(stdout).toMatch(/^digraph "Incremental-Processing-Engine" \{\n\trankdir=LR;\n/);
   expect(stdout).toContain('\t"SB_chassis" -> "gateways" [label=""];\n');
   expect(stdout).not.toContain("learned-routes");
-  const { stdout: none } = await runProgram([...OURS, "--dump-inc-proc-graph=nix"]);
+  const { stdout: none } = await runProgram([...OVN_IC_COMMAND, "--dump-inc-proc-graph=nix"]);
   expect(none).toBe('digraph "Incremental-Processing-Engine" {\n\trankdir=LR;\n}\n');
 });

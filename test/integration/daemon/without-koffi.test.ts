@@ -3,20 +3,20 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { Background, makeDirectory, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { createTempDirectory, DetachedDaemon, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
 
 test("without koffi the daemon runs, says what is missing, and its pidfile still keeps others of its kind from starting", async () => {
-  const place = makeDirectory();
+  const place = createTempDirectory();
   cpSync(join(ROOT, "dist"), join(place, "dist"), { recursive: true });
   const ours = [process.execPath, join(place, "dist/ovn-ic.cjs")];
-  const daemon = await Background.start(ours, { args: ["-vconsole:off"] });
+  const daemon = await DetachedDaemon.start(ours, { args: ["-vconsole:off"] });
   // On a slow machine it warns of the databases, too, which are not there.
   expect(daemon.log.filter((line) => line.startsWith("daemon_unix|WARN|"))).toEqual([
     `daemon_unix|WARN|${daemon.pidfile} will not be locked, so ovn-appctl by name takes it for stale: ` +
       "install the package koffi beside ovn-ic-tools (npm install koffi)",
   ]);
   const words = ["-vconsole:off", "--syslog-method=unix:/nowhere"];
-  const other = await Background.start(ours, { args: words });
+  const other = await DetachedDaemon.start(ours, { args: words });
   expect(other.log).toContain(
     "vlog|WARN|nothing is sent to syslog (unix:/nowhere): install the package koffi beside ovn-ic-tools (npm install koffi)",
   );

@@ -3,7 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { played } from "./played.ts";
+import { runPageExamples } from "./played.ts";
 
 const PAGES = ["tutorial", "production", "operations", "troubleshooting", "migration", "scripting"].map(
   (name) => `docs/${name}.md`,
@@ -11,9 +11,9 @@ const PAGES = ["tutorial", "production", "operations", "troubleshooting", "migra
 
 test.each(PAGES)("%s", { timeout: 600_000 }, async (page) => {
   const path = join(import.meta.dirname, "../../..", page);
-  await expect(await played(await readFile(path, "utf8"))).toMatchFileSnapshot(path);
+  await expect(await runPageExamples(await readFile(path, "utf8"))).toMatchFileSnapshot(path);
 });
 
 test("a block that a shell can't read is named", async () => {
-  await expect(played("```sh\necho it's\n```\n")).rejects.toThrow("echo it's");
+  await expect(runPageExamples("```sh\necho it's\n```\n")).rejects.toThrow("echo it's");
 });

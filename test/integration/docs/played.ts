@@ -8,11 +8,11 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { quoteForShell } from "../../../src/sandbox/index.ts";
-import { BIN } from "../../harness/programs/ours.ts";
-import { settled } from "./settled.ts";
+import { BIN_DIRECTORY } from "../../harness/programs/ours.ts";
+import { waitForControllers } from "./settled.ts";
 
 /** Commands, and what they are said to print. */
-const EXAMPLE = /^```sh\n(?<commands>.*?)^```\n(?:\n```text\n(?<output>.*?)^```\n)?/gms;
+const EXAMPLE_PATTERN = /^```sh\n(?<commands>.*?)^```\n(?:\n```text\n(?<output>.*?)^```\n)?/gms;
 
 /**
  * Addresses that pages give to servers with fixed ports. Each run has its own in their place, so that two
@@ -22,11 +22,11 @@ const NETWORK = "127.0.1.";
 const OWN_NETWORK = `127.${1 + (process.pid % 254)}.${(process.pid >> 8) & 255}.`;
 
 /** After each block the shell tells how it went, between characters that no program prints. */
-const MARK = "\u001e";
-const REPORT = `printf '${MARK}%s${MARK}%s${MARK}%s${MARK}' "$?" "$OVN_IC_SANDBOX" "$OVN_IC_CONFIG"`;
+const SEPARATOR = "\u001e";
+const REPORT_COMMAND = `printf '${SEPARATOR}%s${SEPARATOR}%s${SEPARATOR}%s${SEPARATOR}' "$?" "$OVN_IC_SANDBOX" "$OVN_IC_CONFIG"`;
 
 /** What is another one each time. */
-const VOLATILE: readonly [RegExp, string][] = [
+const VOLATILE_PATTERNS: readonly [RegExp, string][] = [
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "UUID"],
   [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?/g, "TIME"],
   [/\d+(\.\d+)? (ms|s|KiB|kB)\b/g, "SIZE"],
@@ -36,8 +36,8 @@ const VOLATILE: readonly [RegExp, string][] = [
   [/^ovn-ic az \w+: waiting: .*\n/gm, ""],
 ];
 
-const steady = (output: string): string =>
-  VOLATILE.reduce((kept, [pattern, name]) => kept.replace(pattern, name), output);
+const maskVolatileOutput = (output: string): string =>
+  VOLATILE_PATTERNS.reduce((kept, [pattern, name]) => kept.replace(pattern, name), output);
 
 /**
  * The page with what its commands print now.
@@ -45,12 +45,14 @@ const steady = (output: string): string =>
  * @returns the same text, if nothing but times, uuids and the like has changed
  * @throws Error when a block fails whose output the page doesn't show: a reader would be left with it.
  */
-export async function played(page: string): Promise<string> {
-  const outcomes = await run([...page.matchAll(EXAMPLE)].map(({ groups }) => groups?.["commands"] ?? ""));
-  return page.replace(EXAMPLE, (whole, commands: string, shown: string | undefined) => {
+export async function runPageExamples(page: string): Promise<string> {
+  const outcomes = await runBlocks(
+    [...page.matchAll(EXAMPLE_PATTERN)].map(({ groups }) => groups?.["commands"] ?? ""),
+  );
+  return page.replace(EXAMPLE_PATTERN, (whole, commands: string, shown: string | undefined) => {
     const { output = "", status } = outcomes.shift() ?? {};
     if (shown === undefined && status !== "0") throw new Error(`status ${status}: ${commands}${output}`);
-    if (shown === undefined || steady(shown) === steady(output)) return whole;
+    if (shown === undefined || maskVolatileOutput(shown) === maskVolatileOutput(output)) return whole;
     return `\`\`\`sh\n${commands}\`\`\`\n\n\`\`\`text\n${output}\`\`\`\n`;
   });
 }
@@ -61,11 +63,11 @@ interface Outcome {
 }
 
 /** Types each block when all has come to rest that the one before has set going. */
-async function run(blocks: readonly string[]): Promise<Outcome[]> {
+async function runBlocks(blocks: readonly string[]): Promise<Outcome[]> {
   const home = await mkdtemp(join(tmpdir(), "page-"));
   const shell = spawn("bash", ["--noprofile", "--norc"], {
     cwd: home,
-    env: { ...process.env, HOME: home, PATH: `${BIN}:${process.env["PATH"]}` },
+    env: { ...process.env, HOME: home, PATH: `${BIN_DIRECTORY}:${process.env["PATH"]}` },
     stdio: ["pipe", "pipe", "inherit"],
   });
   const ended = once(shell, "exit");
@@ -77,16 +79,16 @@ async function run(blocks: readonly string[]): Promise<Outcome[]> {
     );
     for (const commands of blocks) {
       const block = quoteForShell(commands.replaceAll(NETWORK, OWN_NETWORK));
-      shell.stdin.write(`eval ${block} 2>&1 </dev/null; ${REPORT}\n`);
+      shell.stdin.write(`eval ${block} 2>&1 </dev/null; ${REPORT_COMMAND}\n`);
       let printed = "";
-      while (printed.split(MARK).length < REPORT.split(MARK).length) {
+      while (printed.split(SEPARATOR).length < REPORT_COMMAND.split(SEPARATOR).length) {
         const { done, value } = await chunks.next();
         if (done) throw new Error(`the shell has ended: ${commands}${printed}`);
         printed += value;
       }
-      const [output = "", status = "", sandbox, config] = printed.split(MARK);
+      const [output = "", status = "", sandbox, config] = printed.split(SEPARATOR);
       outcomes.push({ output: output.replaceAll(OWN_NETWORK, NETWORK), status });
-      if (sandbox && config) await settled(sandbox, config);
+      if (sandbox && config) await waitForControllers(sandbox, config);
     }
     return outcomes;
   } finally {

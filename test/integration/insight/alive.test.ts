@@ -6,27 +6,33 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { oursInShell } from "../../harness/programs/ours.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { until } from "../../harness/wait.ts";
-import { twoZones, zones } from "../../harness/zones/zones.ts";
+import { OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { programShellCommand } from "../../harness/programs/ours.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { waitUntil } from "../../harness/wait.ts";
+import { startTestSandbox, startTwoZones } from "../../harness/zones/zones.ts";
 
 test("--probe asks each controller: one that runs answers, one that doesn't is named", async () => {
-  const { sandbox, az2 } = await twoZones({}, { schemas: newestSchemas() });
+  const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   await az2.close();
   const args = ["status", "--probe", "--timeout=1", "-v"];
-  const { stdout, stderr, status } = await runProgram([...OURS, ...args], { ...process.env, ...sandbox.env });
+  const { stdout, stderr, status } = await runProgram([...OVN_IC_COMMAND, ...args], {
+    ...process.env,
+    ...sandbox.env,
+  });
   expect([stderr, status]).toEqual(["", 2]);
   expect(stdout).toMatch(/^az1 .*\n.*\n {6}controller +ok +answered within \d+ ms$/m);
   expect(stdout).toMatch(/^az2 .*\n.*\n {6}controller +FAILED +its controller did not answer in time/m);
 });
 
 test("whether a controller runs can't be told without sequence numbers, and that is what is said", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const controller = await sandbox.startController("az1", "c");
   const run = async (...args: string[]) => {
-    const { stdout, stderr } = await runProgram([...OURS, ...args], { ...process.env, ...sandbox.env });
+    const { stdout, stderr } = await runProgram([...OVN_IC_COMMAND, ...args], {
+      ...process.env,
+      ...sandbox.env,
+    });
     expect(stderr).toBe("");
     return stdout;
   };
@@ -42,9 +48,9 @@ test("whether a controller runs can't be told without sequence numbers, and that
 });
 
 test("--watch prints again what has changed, until it is told to end", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const env = { ...process.env, ...sandbox.env };
-  const [file = "", ...args] = [...OURS, "status", "--watch"];
+  const [file = "", ...args] = [...OVN_IC_COMMAND, "status", "--watch"];
   const watching = spawn(file, args, { env, stdio: ["ignore", "pipe", "inherit"] });
   onTestFinished(() => void watching.kill("SIGKILL"));
   const ended = once(watching, "exit");
@@ -59,14 +65,14 @@ test("--watch prints again what has changed, until it is told to end", async () 
 });
 
 test("--watch goes on into a file, and ends at once though a server doesn't answer", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const env = { ...process.env, ...sandbox.env };
   const file = join(sandbox.dir, "watched");
-  const [program = "", ...args] = [...OURS, "status", "--watch"];
+  const [program = "", ...args] = [...OVN_IC_COMMAND, "status", "--watch"];
   const watching = spawn(program, args, { env, stdio: ["ignore", openSync(file, "w"), "inherit"] });
   onTestFinished(() => void watching.kill("SIGKILL"));
   const ended = once(watching, "exit");
-  const says = (text: string) => until(async () => readFileSync(file, "utf8").includes(text), text);
+  const says = (text: string) => waitUntil(async () => readFileSync(file, "utf8").includes(text), text);
   await says("0 transit switches");
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
   await says("1 transit switch,");
@@ -80,14 +86,17 @@ test("--watch goes on into a file, and ends at once though a server doesn't answ
 }, 20_000);
 
 test("a terminal gets colours, and nothing of what somebody has put into a name", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", 'name="a\\u001b[2Jz"']);
-  const { stdout } = await runProgram(["script", "-qec", `${oursInShell("ovn-ic")} status`, "/dev/null"], {
-    ...process.env,
-    ...sandbox.env,
-    TERM: "xterm",
-    NO_COLOR: "",
-  });
+  const { stdout } = await runProgram(
+    ["script", "-qec", `${programShellCommand("ovn-ic")} status`, "/dev/null"],
+    {
+      ...process.env,
+      ...sandbox.env,
+      TERM: "xterm",
+      NO_COLOR: "",
+    },
+  );
   expect(stdout).toContain("\u001b[1mNext, in a\\x1b[2Jz: ovs-vsctl set");
   expect(stdout).toContain("a\\x1b[2Jz");
   expect(stdout).not.toContain("\u001b[2J");

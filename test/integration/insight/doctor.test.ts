@@ -2,21 +2,21 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { zoneEnvironment } from "../../../src/sandbox/environment.ts";
+import { getZoneEnv } from "../../../src/sandbox/environment.ts";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { readOutput } from "../../harness/json-output.ts";
-import type { Ended } from "../../harness/programs/ic-daemon.ts";
-import { makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { BIN } from "../../harness/programs/ours.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { syncOnce, twoQuietZones, zones } from "../../harness/zones/zones.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import type { ProgramResult } from "../../harness/programs/ic-daemon.ts";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { BIN_DIRECTORY } from "../../harness/programs/ours.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { startTestSandbox, startTwoSyncedZones, syncOnce } from "../../harness/zones/zones.ts";
 
 /** Without the notes on what these servers are too old for. */
-const doctor = (sandbox: Sandbox, ...args: string[]): Promise<Ended> =>
-  runProgram([...OURS, "doctor", "--skip=IC0901", ...args], { ...process.env, ...sandbox.env });
+const doctor = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, "doctor", "--skip=IC0901", ...args], { ...process.env, ...sandbox.env });
 
 /** Runs commands as they are printed, each where the comment behind it says. Returns how many. */
-async function follow(sandbox: Sandbox, text: string): Promise<number> {
+async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<number> {
   const lines = text.split("\n").filter((line) => /^ {4,}ov[ns]/.test(line));
   const zoneOf = (line: string) => / {2}# .*in (\w+)/.exec(line)?.[1] ?? "";
   for (let done = 0; done < lines.length; ) {
@@ -28,18 +28,18 @@ async function follow(sandbox: Sandbox, text: string): Promise<number> {
     const { stderr, status } = await runProgram(["bash", "-ec", pasted.join("\n")], {
       ...process.env,
       ...sandbox.env,
-      ...(place === undefined ? {} : zoneEnvironment(place)),
-      PATH: `${BIN}:${sandbox.env["PATH"]}`,
+      ...(place === undefined ? {} : getZoneEnv(place)),
+      PATH: `${BIN_DIRECTORY}:${sandbox.env["PATH"]}`,
     });
     expect(status, `${pasted.join("\n")}\n${stderr}`).toBe(0);
     done += pasted.length;
   }
-  await answered(sandbox);
+  await syncAndClaimPorts(sandbox);
   return lines.length;
 }
 
 /** Has northd answer, and each gateway's ovn-controller take its port: there is none in a sandbox. */
-async function answered(sandbox: Sandbox): Promise<void> {
+async function syncAndClaimPorts(sandbox: Sandbox): Promise<void> {
   for (const [i, zone] of [...sandbox.azs.keys()].entries()) {
     await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
     const columns = ["--bare", "--columns=logical_port", "find", "Port_Binding", "type=chassisredirect"];
@@ -49,38 +49,41 @@ async function answered(sandbox: Sandbox): Promise<void> {
 }
 
 /** Follows the advice until there is none, as one thing may be hidden behind another. */
-async function mend(sandbox: Sandbox): Promise<string> {
+async function applyFixes(sandbox: Sandbox): Promise<string> {
   for (let round = 1; ; round++) {
     const { stdout } = await doctor(sandbox);
-    if ((await follow(sandbox, stdout)) === 0 || round === 5) return stdout;
+    if ((await runSuggestedCommands(sandbox, stdout)) === 0 || round === 5) return stdout;
   }
 }
 
 test("two empty zones join by the steps that are printed", async () => {
-  const sandbox = await zones({ routes: false });
+  const sandbox = await startTestSandbox({ routes: false });
   for (const [i, zone] of ["az1", "az2"].entries()) {
     const gateway = ["chassis-add", `gw${i + 1}`, "geneve", `10.255.0.${i + 1}`];
     const isGateway = ["--", "set", "Chassis", `gw${i + 1}`, "other_config:is-interconn=true"];
     await sandbox.run("ovn-sbctl", [...gateway, ...isGateway], zone);
     const { stdout, status } = await doctor(sandbox, "--join", zone);
     expect([stdout.split("\n")[0], status]).toEqual([expect.stringContaining("more steps"), 2]);
-    await follow(sandbox, stdout);
+    await runSuggestedCommands(sandbox, stdout);
     const joined = await doctor(sandbox, "--join", zone);
     expect([joined.stdout.split("\n")[0], joined.status]).toEqual([`Zone ${zone} has all that it takes.`, 0]);
   }
-  readOutput((await doctor(sandbox, "--join=az1", "--json")).stdout);
-  expect(await mend(sandbox)).toMatch(/^Nothing found, but not everything could be told\.\n/);
+  parseJsonOutput((await doctor(sandbox, "--join=az1", "--json")).stdout);
+  expect(await applyFixes(sandbox)).toMatch(/^Nothing found, but not everything could be told\.\n/);
 });
 
 test("a zone that has no name yet joins under the one that it is to have", async () => {
-  const sandbox = await zones({ routes: false });
+  const sandbox = await startTestSandbox({ routes: false });
   const place = sandbox.azs.get("az1");
   if (place === undefined) throw new Error("there is no az1");
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", 'name=""'], "az1");
   const named = async (zone: string) => {
     // Without the sandbox's configuration nobody knows how the zone is called.
-    const env = { ...process.env, ...sandbox.env, ...zoneEnvironment(place), HOME: makeDirectory() };
-    const { stdout } = await runProgram([...OURS, "doctor", "--join", zone], { ...env, OVN_IC_CONFIG: "" });
+    const env = { ...process.env, ...sandbox.env, ...getZoneEnv(place), HOME: createTempDirectory() };
+    const { stdout } = await runProgram([...OVN_IC_COMMAND, "doctor", "--join", zone], {
+      ...env,
+      OVN_IC_CONFIG: "",
+    });
     return /ovn-nbctl set NB_Global \. .*name=.*/.exec(stdout)?.[0];
   };
   expect(await named("az1")).toBe("ovn-nbctl set NB_Global . name=az1  # in az1");
@@ -88,15 +91,15 @@ test("a zone that has no name yet joins under the one that it is to have", async
 });
 
 /** What is broken, and the check that sees it. */
-type Mistake = readonly [
+type Misconfiguration = readonly [
   code: string,
   zone: string,
   program: "ovn-nbctl" | "ovn-sbctl" | "ovn-ic-sbctl",
   args: string,
 ];
 
-async function make(sandbox: Sandbox, mistakes: readonly Mistake[]): Promise<void> {
-  for (const [, zone, program, args] of mistakes)
+async function misconfigure(sandbox: Sandbox, misconfigurations: readonly Misconfiguration[]): Promise<void> {
+  for (const [, zone, program, args] of misconfigurations)
     await sandbox.run(
       program,
       args.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", "")) ?? [],
@@ -104,7 +107,7 @@ async function make(sandbox: Sandbox, mistakes: readonly Mistake[]): Promise<voi
     );
 }
 
-const MISTAKES: readonly Mistake[] = [
+const MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0301", "az1", "ovn-nbctl", "create Logical_Switch name=ts1"],
   ["IC0403", "az1", "ovn-nbctl", "lrp-del-gateway-chassis lr1-ts1 gw1"],
   ["IC0409", "az1", "ovn-nbctl", "lsp-set-addresses ts1-az1 aa:aa:aa:aa:aa:77"],
@@ -131,30 +134,30 @@ const MISTAKES: readonly Mistake[] = [
 ];
 
 test("a sandbox that is broken in eight ways: each is found, and the printed commands mend all", async () => {
-  const sandbox = await twoQuietZones();
+  const sandbox = await startTwoSyncedZones();
   for (const [i, zone] of ["az1", "az2"].entries())
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
-  await answered(sandbox);
-  expect(await mend(sandbox)).toMatch(/^Nothing found, but not everything could be told\.\n/);
+  await syncAndClaimPorts(sandbox);
+  expect(await applyFixes(sandbox)).toMatch(/^Nothing found, but not everything could be told\.\n/);
 
-  await make(sandbox, MISTAKES);
-  await answered(sandbox);
+  await misconfigure(sandbox, MISCONFIGURATIONS);
+  await syncAndClaimPorts(sandbox);
   const { stdout, stderr, status } = await doctor(sandbox);
   expect([stderr, status]).toEqual(["", 2]);
-  for (const [code] of MISTAKES) expect(stdout, code).toContain(` ${code} `);
+  for (const [code] of MISCONFIGURATIONS) expect(stdout, code).toContain(` ${code} `);
 
-  const file = join(makeDirectory(), "a.snap");
-  await runProgram([...OURS, "snapshot", "save", file], { ...process.env, ...sandbox.env });
+  const file = join(createTempDirectory(), "a.snap");
+  await runProgram([...OVN_IC_COMMAND, "snapshot", "save", file], { ...process.env, ...sandbox.env });
   for (const args of [[], ["--json"]])
     expect(await doctor(sandbox, "--from", file, ...args), args.join()).toEqual(
       await doctor(sandbox, ...args),
     );
 
-  expect(await mend(sandbox)).toMatch(/^Nothing found|^Nothing wrong/);
+  expect(await applyFixes(sandbox)).toMatch(/^Nothing found|^Nothing wrong/);
 });
 
 test("a zone whose databases don't answer is the first that is said, and never that nothing is wrong", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const { stdout, status } = await doctor(sandbox, "--az=az9,nb=unix:/none/nb,sb=unix:/none/sb");
   expect(status).not.toBe(0);
   expect(stdout).toMatch(/^Not everything could be read\. In the rest: /);
@@ -162,7 +165,7 @@ test("a zone whose databases don't answer is the first that is said, and never t
 });
 
 /** Those that controllers pass on. */
-const ROUTING: readonly Mistake[] = [
+const ROUTING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   [
     "IC0411",
     "az1",
@@ -178,44 +181,44 @@ const ROUTING: readonly Mistake[] = [
 ];
 
 /** Those that they would take away. */
-const LEFT: readonly Mistake[] = [
+const LEFTOVER_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0707", "az2", "ovn-nbctl", "create Logical_Router name=tr9 options:interconn-tr=tr9"],
   ["IC0708", "az2", "ovn-ic-sbctl", "create Datapath_Binding transit_switch=ts9 tunnel_key=16711999"],
 ];
 
 /** Nothing gets into the southbound database any more. */
-const STUCK: readonly Mistake[] = [
+const BLOCKING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
   ["IC0806", "az1", "ovn-nbctl", "set Logical_Switch ls1 other_config:requested-tnl-key=99999999"],
 ];
 
 test("routes that go astray, and leftovers: the printed commands mend these, too", async () => {
-  const sandbox = await twoQuietZones({ schemas: newestSchemas() });
+  const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
   for (const [i, zone] of ["az1", "az2"].entries())
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
-  await answered(sandbox);
-  await mend(sandbox);
-  const see = async (mistakes: readonly Mistake[]) => {
+  await syncAndClaimPorts(sandbox);
+  await applyFixes(sandbox);
+  const see = async (misconfigurations: readonly Misconfiguration[]) => {
     const { stdout } = await doctor(sandbox, "-v");
-    for (const [code] of mistakes) expect(stdout, code).toContain(` ${code} `);
-    const left = await mend(sandbox);
-    for (const [code] of mistakes) expect(left, code).not.toContain(` ${code} `);
+    for (const [code] of misconfigurations) expect(stdout, code).toContain(` ${code} `);
+    const left = await applyFixes(sandbox);
+    for (const [code] of misconfigurations) expect(left, code).not.toContain(` ${code} `);
   };
-  await make(sandbox, ROUTING);
-  await answered(sandbox);
+  await misconfigure(sandbox, ROUTING_MISCONFIGURATIONS);
+  await syncAndClaimPorts(sandbox);
   for (const zone of ["az1", "az2", "az1"]) await syncOnce(sandbox, zone);
-  await make(sandbox, LEFT);
-  await see([...ROUTING, ...LEFT]);
-  await make(sandbox, STUCK);
-  await see(STUCK);
+  await misconfigure(sandbox, LEFTOVER_MISCONFIGURATIONS);
+  await see([...ROUTING_MISCONFIGURATIONS, ...LEFTOVER_MISCONFIGURATIONS]);
+  await misconfigure(sandbox, BLOCKING_MISCONFIGURATIONS);
+  await see(BLOCKING_MISCONFIGURATIONS);
 });
 
 test("--fix, after asking; what is muted or in a baseline is not told again", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
   const options = ["options:ic-route-denylist=10.0.0.0/8", "options:ic-route-blacklist=11.0.0.0/8"];
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", ...options], "az1");
   const problems = async (...args: string[]) => {
-    const output = readOutput((await doctor(sandbox, "--json", ...args)).stdout);
+    const output = parseJsonOutput((await doctor(sandbox, "--json", ...args)).stdout);
     if (typeof output !== "object" || output === null || !("problems" in output))
       throw new Error("no output");
     return JSON.stringify(output.problems).match(/IC0\d+(?=","name")/g) ?? [];
@@ -230,10 +233,10 @@ test("--fix, after asking; what is muted or in a baseline is not told again", as
   expect(fixed.stdout).toContain("$ ovn-nbctl remove NB_Global . options ic-route-blacklist\n");
   expect(fixed.stdout).toContain("Nothing found.");
 
-  const baseline = join(makeDirectory(), "before.json");
+  const baseline = join(createTempDirectory(), "before.json");
   writeFileSync(baseline, (await doctor(sandbox, "--json")).stdout);
   const mute = (...args: string[]) =>
-    runProgram([...OURS, "doctor", ...args], { ...process.env, ...sandbox.env });
+    runProgram([...OVN_IC_COMMAND, "doctor", ...args], { ...process.env, ...sandbox.env });
   expect(await mute("mute", "switch-unused=ts1", "--for=2h")).toMatchObject({ status: 0, stderr: "" });
   expect(await problems()).toEqual(["IC0204"]);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
@@ -248,7 +251,8 @@ test("--fix, after asking; what is muted or in a baseline is not told again", as
 });
 
 test("a check's page needs no database; a check that there isn't is an error", async () => {
-  const run = (...args: string[]) => runProgram([...OURS, "doctor", ...args], { PATH: process.env["PATH"] });
+  const run = (...args: string[]) =>
+    runProgram([...OVN_IC_COMMAND, "doctor", ...args], { PATH: process.env["PATH"] });
   const page = await run("--explain", "gateway-missing");
   expect(page).toMatchObject({ status: 0, stderr: "" });
   expect(page.stdout).toMatch(/^# IC0101 gateway-missing\n\nA zone has no interconnection gateway/);
@@ -258,10 +262,13 @@ test("a check's page needs no database; a check that there isn't is an error", a
 });
 
 test("--if tells what a command would cause, and runs nothing", async () => {
-  const sandbox = await twoQuietZones();
+  const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-nbctl", ["ls-add", "vpc1"], "az1");
   const judge = (...args: string[]) =>
-    runProgram([...OURS, "doctor", "--fail-on=warning", ...args], { ...process.env, ...sandbox.env });
+    runProgram([...OVN_IC_COMMAND, "doctor", "--fail-on=warning", ...args], {
+      ...process.env,
+      ...sandbox.env,
+    });
   const clash = await judge("--check=switch-name-taken", "--if", "ts-add ts2 -- ts-add vpc1");
   expect(clash).toMatchObject({ status: 2, stderr: "" });
   expect(clash.stdout).toContain("two logical switches are called vpc1");

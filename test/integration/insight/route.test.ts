@@ -2,16 +2,16 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { readOutput } from "../../harness/json-output.ts";
-import type { Ended } from "../../harness/programs/ic-daemon.ts";
-import { makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { twoZones } from "../../harness/zones/zones.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import type { ProgramResult } from "../../harness/programs/ic-daemon.ts";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { startTwoZones } from "../../harness/zones/zones.ts";
 
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<Ended> =>
-  runProgram([...OURS, ...args], { ...process.env, ...sandbox.env });
+const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
 
 test("a route that is kept back is followed to where it stops, and what is said to do lets it through", async () => {
-  const { sandbox, nbctl, settled } = await twoZones();
+  const { sandbox, nbctl, settled } = await startTwoZones();
   const learned = await ovnIc(sandbox, "route", "explain", "10.0.1.7");
   expect(learned).toMatchObject({ status: 0, stderr: "" });
   expect(learned.stdout).toMatch(/^10\.0\.1\.7 \(10\.0\.1\.0\/24\) is learned by az2\/lr1\.\n/);
@@ -27,7 +27,7 @@ test("a route that is kept back is followed to where it stops, and what is said 
   );
   expect(kept.stdout).toMatch(/next stop +allow-list \(.*\): it allows only 10\.0\.1\.0\/25 of it$/m);
 
-  const file = join(makeDirectory(), "a.snap");
+  const file = join(createTempDirectory(), "a.snap");
   expect(await ovnIc(sandbox, "snapshot", "save", file)).toMatchObject({ status: 0 });
   const questions = [
     asked,
@@ -38,8 +38,10 @@ test("a route that is kept back is followed to where it stops, and what is said 
   ];
   for (const args of questions) {
     const live = await ovnIc(sandbox, ...args);
-    expect(await runProgram([...OURS, ...args, "--from", file], { PATH: process.env["PATH"] })).toEqual(live);
-    if (args.includes("--json")) readOutput(live.stdout);
+    expect(
+      await runProgram([...OVN_IC_COMMAND, ...args, "--from", file], { PATH: process.env["PATH"] }),
+    ).toEqual(live);
+    if (args.includes("--json")) parseJsonOutput(live.stdout);
   }
 
   // Each answer says the next command, until it is learned.
@@ -57,19 +59,19 @@ test("a route that is kept back is followed to where it stops, and what is said 
 });
 
 test("what no option mends leads to doctor; what the servers have no place for is said", async () => {
-  const { sandbox, nbctl, settled } = await twoZones();
+  const { sandbox, nbctl, settled } = await startTwoZones();
   await nbctl("az1", "lb-add", "web", "192.0.2.10:80", "10.0.1.9:80", "--", "lr-lb-add", "lr1", "web");
   await nbctl("az1", "set", "NB_Global", ".", "options:ic-route-adv-lb=true");
   await nbctl("az2", "set", "Logical_Router_Port", "lr1-ts1", "networks=192.168.9.2/24");
   await settled();
-  const balancer = await ovnIc(sandbox, "route", "explain", "192.0.2.10");
-  expect(balancer.stdout).toMatch(/^192\.0\.2\.10 .* is not advertised by az1\/lr1: schema-too-old/);
+  const loadBalancer = await ovnIc(sandbox, "route", "explain", "192.0.2.10");
+  expect(loadBalancer.stdout).toMatch(/^192\.0\.2\.10 .* is not advertised by az1\/lr1: schema-too-old/);
   const { stdout } = await ovnIc(sandbox, "route", "explain", "10.0.1.0/24", "--to=az2");
   expect(stdout).toMatch(/^10\.0\.1\.0\/24 .*: nexthop-not-on-network .*^Next: ovn-ic doctor$/ms);
 });
 
 test("nobody has it, or nobody can tell: these are verdicts of their own", async () => {
-  const { sandbox } = await twoZones();
+  const { sandbox } = await startTwoZones();
   const none = await ovnIc(sandbox, "route", "explain", "10.0.0.0/16");
   expect(none.status).toBe(2);
   expect(none.stdout).toMatch(

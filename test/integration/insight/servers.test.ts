@@ -7,23 +7,23 @@ import {
   makeCertificates,
   NO_ELECTIONS,
   ovsdbClient,
-  slowLink,
   startCluster,
+  startSlowLink,
   startStandalone,
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { capture } from "../../../src/core/insight/index.ts";
+import { dumpDatabase } from "../../../src/core/insight/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { readOutput } from "../../harness/json-output.ts";
-import { makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { until } from "../../harness/wait.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { waitUntil } from "../../harness/wait.ts";
 
 /** Codes and texts of what is found about servers. */
-async function found(...args: string[]): Promise<string[]> {
-  const command = [...OURS, "doctor", "--check=servers", "--skip=IC0901", "--json", ...args];
+async function listServerFindings(...args: string[]): Promise<string[]> {
+  const command = [...OVN_IC_COMMAND, "doctor", "--check=servers", "--skip=IC0901", "--json", ...args];
   const { stdout, stderr } = await runProgram(command, { PATH: process.env["PATH"], HOME: "/nonexistent" });
   expect(stderr).toBe("");
-  const output = readOutput(stdout);
+  const output = parseJsonOutput(stdout);
   if (typeof output !== "object" || output === null || !("problems" in output)) throw new Error(stdout);
   const { problems } = output;
   if (!Array.isArray(problems)) throw new Error(stdout);
@@ -42,7 +42,7 @@ test("a cluster that loses one server after the other, and certificates that end
   onTestFinished(() => north.stop());
   const own = ["--private-key", tls.clientKey, "--certificate", tls.clientCert];
   const ask = (ca: string) =>
-    found("--ic-nb-db", north.remote, "--ic-sb-db", cluster.ssl, "--ca-cert", ca, ...own);
+    listServerFindings("--ic-nb-db", north.remote, "--ic-sb-db", cluster.ssl, "--ca-cert", ca, ...own);
   const remotes = cluster.members.map(({ remotes: { ssl = "" } }) => ssl);
 
   // They are made for 30 days.
@@ -61,7 +61,7 @@ test("a cluster that loses one server after the other, and certificates that end
   );
   await second?.kill("SIGKILL");
   const lost = `IC0903 OVN_IC_Southbound: ${leader.remotes.ssl} has lost its cluster, or its source: no change is taken`;
-  await until(async () => (await ask(tls.ca)).includes(lost), "it has lost the others");
+  await waitUntil(async () => (await ask(tls.ca)).includes(lost), "it has lost the others");
 
   await tls.expire();
   await leader.restart();
@@ -79,18 +79,18 @@ test("a server that hangs holds up nobody who can ask another one", async () => 
   await follower?.kill("SIGSTOP");
   const began = performance.now();
   for (const remotes of [cluster.remotes, cluster.remotes.split(",").reverse().join(",")])
-    expect(await capture("icSb", remotes, { needs: {} })).toMatchObject({ tables: {} });
+    expect(await dumpDatabase("icSb", remotes, { needs: {} })).toMatchObject({ tables: {} });
   expect(performance.now() - began).toBeLessThan(20_000);
   await follower?.kill("SIGCONT");
 }, 30_000);
 
 test("a server that takes longer than a second to answer is there all the same", async () => {
-  const tls = await makeCertificates(makeDirectory());
+  const tls = await makeCertificates(createTempDirectory());
   const server = await startStandalone({ schema: icNb, tls });
   onTestFinished(() => server.stop());
-  const remote = await slowLink(server.remotes.ssl ?? "", { start: 1200 });
+  const remote = await startSlowLink(server.remotes.ssl ?? "", { start: 1200 });
   const own = { privateKey: tls.clientKey, certificate: tls.clientCert, caCert: tls.ca };
-  expect(await capture("icNb", remote, { tls: own })).toMatchObject({
+  expect(await dumpDatabase("icNb", remote, { tls: own })).toMatchObject({
     remote,
     survey: { servers: [{ remote, reason: null, state: { model: "standalone" } }] },
   });
@@ -99,9 +99,9 @@ test("a server that takes longer than a second to answer is there all the same",
 test("a server that was converted while it ran tells C programs so only when it is started again", async () => {
   const server = await startStandalone({ schema: { ...icNb, version: "1.3.0" } });
   onTestFinished(() => server.stop());
-  const ask = () => found("--ic-nb-db", server.remote, "--ic-sb-db", server.remote);
+  const ask = () => listServerFindings("--ic-nb-db", server.remote, "--ic-sb-db", server.remote);
   expect(await ask()).toEqual([]);
-  const schema = join(makeDirectory(), "new.ovsschema");
+  const schema = join(createTempDirectory(), "new.ovsschema");
   writeFileSync(schema, JSON.stringify(icNb));
   await ovsdbClient("convert", server.remote, schema);
   expect(await ask()).toEqual([

@@ -3,18 +3,18 @@ import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { readOutput } from "../../harness/json-output.ts";
-import type { Ended } from "../../harness/programs/ic-daemon.ts";
-import { makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { oursInShell } from "../../harness/programs/ours.ts";
-import { commands } from "../../harness/words.ts";
-import { twoQuietZones, zones } from "../../harness/zones/zones.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import type { ProgramResult } from "../../harness/programs/ic-daemon.ts";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { programShellCommand } from "../../harness/programs/ours.ts";
+import { joinCtlCommands } from "../../harness/words.ts";
+import { startTestSandbox, startTwoSyncedZones } from "../../harness/zones/zones.ts";
 
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<Ended> =>
-  runProgram([...OURS, ...args], { ...process.env, ...sandbox.env });
+const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
 
 test("a new sandbox: nobody has registered, and what to do next is said", async () => {
-  const sandbox = await zones();
+  const sandbox = await startTestSandbox();
   const { stdout, stderr, status } = await ovnIc(sandbox, "status");
   expect([stderr, status]).toEqual(["", 2]);
   expect(stdout).toContain("2 of 2 zones are not in order.\n");
@@ -25,8 +25,8 @@ test("a new sandbox: nobody has registered, and what to do next is said", async 
 });
 
 test("live and from a file it says the same; nobody else may read the file", async () => {
-  const sandbox = await twoQuietZones();
-  const file = join(makeDirectory(), "a.snap");
+  const sandbox = await startTwoSyncedZones();
+  const file = join(createTempDirectory(), "a.snap");
   const saved = await ovnIc(sandbox, "snapshot", "save", file);
   expect(saved).toEqual({
     stdout: expect.stringMatching(/^.*a\.snap: 6 databases, \d+ KiB\n$/),
@@ -36,12 +36,12 @@ test("live and from a file it says the same; nobody else may read the file", asy
   expect(statSync(file).mode & 0o777).toBe(0o600);
   for (const args of [[], ["-v"], ["az2"], ["--json"], ["--fail-on=never"], ["--fail-on=info", "az1"]]) {
     const live = await ovnIc(sandbox, "status", ...args);
-    const stored = await runProgram([...OURS, "status", "--from", file, ...args], {
+    const stored = await runProgram([...OVN_IC_COMMAND, "status", "--from", file, ...args], {
       PATH: process.env["PATH"],
     });
     expect(stored, args.join(" ")).toEqual(live);
   }
-  expect(readOutput((await ovnIc(sandbox, "status", "-v", "--json")).stdout)).toMatchObject({
+  expect(parseJsonOutput((await ovnIc(sandbox, "status", "-v", "--json")).stdout)).toMatchObject({
     version: 1,
     command: "status",
     zones: [
@@ -57,15 +57,15 @@ test("live and from a file it says the same; nobody else may read the file", asy
 });
 
 test("diff tells what has changed since: status 2; nothing: 0", async () => {
-  const sandbox = await twoQuietZones();
-  const file = join(makeDirectory(), "a.snap");
+  const sandbox = await startTwoSyncedZones();
+  const file = join(createTempDirectory(), "a.snap");
   await ovnIc(sandbox, "snapshot", "save", file);
   expect(await ovnIc(sandbox, "snapshot", "diff", file)).toEqual({
     stdout: "Nothing is different.\n",
     stderr: "",
     status: 0,
   });
-  await sandbox.run("ovn-ic-nbctl", commands("ts-add ts2", "ts-add ts3"));
+  await sandbox.run("ovn-ic-nbctl", joinCtlCommands("ts-add ts2", "ts-add ts3"));
   await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az1", "gateway=gw1"]);
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-route-adv=false"], "az2");
   const { stdout, status } = await ovnIc(sandbox, "snapshot", "diff", file, "-v");
@@ -80,12 +80,12 @@ test("diff tells what has changed since: status 2; nothing: 0", async () => {
     ].join("\n"),
     2,
   ]);
-  readOutput((await ovnIc(sandbox, "snapshot", "diff", file, "--json")).stdout);
+  parseJsonOutput((await ovnIc(sandbox, "snapshot", "diff", file, "--json")).stdout);
 });
 
 test("a file that is there stays; one that is none is an error; tables of one can be read", async () => {
-  const sandbox = await zones({ azs: ["az1"] });
-  const directory = makeDirectory();
+  const sandbox = await startTestSandbox({ azs: ["az1"] });
+  const directory = createTempDirectory();
   const file = join(directory, "a.snap");
   writeFileSync(file, "mine\n");
   const again = await ovnIc(sandbox, "snapshot", "save", file);
@@ -96,7 +96,7 @@ test("a file that is there stays; one that is none is an error; tables of one ca
   expect(none).toMatchObject({ status: 1, stdout: "" });
   expect(none.stderr).toMatch(/^ovn-ic status: .*a\.snap: it is no snapshot, or cut off \(.*\)\n$/);
   expect(await ovnIc(sandbox, "snapshot", "save", "--force", file)).toMatchObject({ status: 0 });
-  readOutput((await ovnIc(sandbox, "snapshot", "show", file, "--json")).stdout);
+  parseJsonOutput((await ovnIc(sandbox, "snapshot", "show", file, "--json")).stdout);
   const shown = await ovnIc(sandbox, "snapshot", "show", file);
   expect(shown.stdout).toMatch(/^Taken 20\S+Z, SHA-256 [0-9a-f]{64}\n\nZONE +DATABASE +SCHEMA +FROM +ROWS\n/);
   const table = await ovnIc(sandbox, "snapshot", "show", file, "--table=NB_Global");
@@ -108,7 +108,7 @@ test("a file that is there stays; one that is none is an error; tables of one ca
 });
 
 test("what can't be read is said, and never a verdict on a zone", async () => {
-  const sandbox = await twoQuietZones();
+  const sandbox = await startTwoSyncedZones();
   await sandbox.processes.get("az2/sb")?.stop();
   const zone = await ovnIc(sandbox, "status");
   expect(zone.status).toBe(2);
@@ -122,15 +122,23 @@ test("what can't be read is said, and never a verdict on a zone", async () => {
   await sandbox.processes.get("ic-nb")?.stop();
   const { stdout } = await ovnIc(sandbox, "status", "--fail-on=never");
   expect(stdout).toContain("Next: say where they are (OVN_IC_NB_DB and OVN_IC_SB_DB, or ");
-  const file = join(makeDirectory(), "away.snap");
+  const file = join(createTempDirectory(), "away.snap");
   await ovnIc(sandbox, "snapshot", "save", file);
   expect((await ovnIc(sandbox, "status", "--from", file)).stdout).not.toContain("Next:");
 });
 
 test("a zone that asks for no port is broken for neither status nor doctor", async () => {
-  const ovnIc = oursInShell("ovn-ic");
+  const ovnIc = programShellCommand("ovn-ic");
   const script = `${ovnIc} detach --yes az2/lr2 ts1 && ${ovnIc} status && ${ovnIc} doctor`;
-  const { stdout, status } = await runProgram([...OURS, "sandbox", "--example", "--", "sh", "-c", script]);
+  const { stdout, status } = await runProgram([
+    ...OVN_IC_COMMAND,
+    "sandbox",
+    "--example",
+    "--",
+    "sh",
+    "-c",
+    script,
+  ]);
   expect(stdout).toMatch(
     /^az2 +off +ports: no port on a transit switch or router, and none is asked for$[\s\S]*^Nothing wrong/m,
   );
@@ -138,7 +146,7 @@ test("a zone that asks for no port is broken for neither status nor doctor", asy
 });
 
 test("without a global database no zone is said to be in order", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.processes.get("ic-sb")?.stop();
   const { stdout, status } = await ovnIc(sandbox, "status");
   expect(status).toBe(1);
@@ -161,11 +169,11 @@ test.each<[what: string, args: string[], said: RegExp]>([
     ["status", "--fail-on=nix"],
     /Allowed choices are info, warning, error, never/,
   ],
-])("%s: an error, status 1", async (_, args, said) => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+])("%s: an error, status 1", async (_, args, output) => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const result = await ovnIc(sandbox, ...args);
   expect(result).toMatchObject({ status: 1, stdout: "" });
-  expect(result.stderr).toMatch(said);
+  expect(result.stderr).toMatch(output);
 });
 
 test.each<[what: string, text: string, said: string]>([
@@ -177,12 +185,14 @@ test.each<[what: string, text: string, said: string]>([
   ],
   ["a number for a text", "[zones.az1]\nnb = 3\n", "zones.az1.nb must be a text"],
   ["a text for a table", 'zones = "az1"\n', "zones must be a table"],
-])("a config with %s: the file and what is wrong", async (_, text, said) => {
-  const file = join(makeDirectory(), "config.toml");
+])("a config with %s: the file and what is wrong", async (_, text, output) => {
+  const file = join(createTempDirectory(), "config.toml");
   writeFileSync(file, text);
-  const result = await runProgram([...OURS, "status", "--config", file], { PATH: process.env["PATH"] });
+  const result = await runProgram([...OVN_IC_COMMAND, "status", "--config", file], {
+    PATH: process.env["PATH"],
+  });
   expect(result).toMatchObject({ status: 1, stdout: "" });
   expect(result.stderr).toMatch(/^ovn-ic status: /);
   expect(result.stderr).toContain(file);
-  expect(result.stderr).toContain(said);
+  expect(result.stderr).toContain(output);
 });

@@ -1,40 +1,46 @@
 // `ovn-ic topology` on real servers, in all formats: live and from a file.
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
-import { readOutput } from "../../harness/json-output.ts";
-import type { Ended } from "../../harness/programs/ic-daemon.ts";
-import { OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { CITIES } from "../../harness/zones/cities.ts";
-import { citiesForAll } from "../../harness/zones/cities-for-all.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import type { ProgramResult } from "../../harness/programs/ic-daemon.ts";
+import { OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { DEMO_ZONES } from "../../harness/zones/cities.ts";
+import { useDemoFleet } from "../../harness/zones/cities-for-all.ts";
 
-const cities = citiesForAll();
+const demoFleet = useDemoFleet();
 
-const topology = (...args: string[]): Promise<Ended> =>
-  runProgram([...OURS, "topology", ...args], { ...process.env, ...cities.sandbox.env });
-const stored = (...args: string[]): Promise<Ended> =>
-  runProgram([...OURS, "topology", "--from", cities.snapshot, ...args], { PATH: process.env["PATH"] });
+const runTopology = (...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, "topology", ...args], { ...process.env, ...demoFleet.sandbox.env });
+const runTopologyFromSnapshot = (...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, "topology", "--from", demoFleet.snapshot, ...args], {
+    PATH: process.env["PATH"],
+  });
 
 describe("six zones on five transit switches", () => {
   it.each(["tree", "dot", "mermaid", "svg", "html"])(
     "%s: live and from a file it is the same",
     async (format) => {
-      const live = await topology("--format", format);
+      const live = await runTopology("--format", format);
       expect(live).toMatchObject({ status: 0, stderr: "" });
       // The page says when it was read.
       const withoutData = (text: string) => text.replace(/(octet-stream">)[^<]*/, "$1");
-      expect(withoutData((await stored("--format", format)).stdout)).toBe(withoutData(live.stdout));
+      expect(withoutData((await runTopologyFromSnapshot("--format", format)).stdout)).toBe(
+        withoutData(live.stdout),
+      );
     },
   );
 
   it("json is what its schema says, compared with an earlier snapshot as well", async () => {
-    const { stdout } = await stored("--format=json");
-    expect(readOutput(stdout)).toMatchObject({ command: "topology", unread: [] });
-    const compared = readOutput((await stored("--format=json", "--compare", cities.snapshot)).stdout);
+    const { stdout } = await runTopologyFromSnapshot("--format=json");
+    expect(parseJsonOutput(stdout)).toMatchObject({ command: "topology", unread: [] });
+    const compared = parseJsonOutput(
+      (await runTopologyFromSnapshot("--format=json", "--compare", demoFleet.snapshot)).stdout,
+    );
     expect(compared).toMatchObject({ changes: { differences: [], unknown: [] } });
   });
 
   it("the tree names each port once, and what is wrong with it", async () => {
-    const { stdout } = await stored();
+    const { stdout } = await runTopologyFromSnapshot();
     expect(stdout).toMatch(/^6 zones, 5 transit switches, 16 ports, 64 advertised routes\.$/m);
     expect(stdout).toMatch(/^├─ mad1 {2}edge {2}169\.254\.103\.4\/24 .* NO GATEWAY .* IC0403$/m);
     expect(stdout.match(/^[├└]─ /gm)).toHaveLength(16);
@@ -42,43 +48,45 @@ describe("six zones on five transit switches", () => {
   });
 
   it("a part of it: by zone, by transit switch; what there isn't is a mistake", async () => {
-    const { stdout } = await stored("--zone", "fra1", "--switch", "payments", "voice");
+    const { stdout } = await runTopologyFromSnapshot("--zone", "fra1", "--switch", "payments", "voice");
     expect(stdout.match(/^\w+ {2}key \d+$/gm)).toEqual([expect.stringMatching(/^payments /)]);
-    expect(await stored("--zone", "rom1")).toMatchObject({
+    expect(await runTopologyFromSnapshot("--zone", "rom1")).toMatchObject({
       status: 1,
       stdout: "",
       stderr: expect.stringMatching(/^ovn-ic topology: there is no zone rom1: there are ams1, /),
     });
-    expect((await stored("--compare", cities.snapshot)).stderr).toMatch(
+    expect((await runTopologyFromSnapshot("--compare", demoFleet.snapshot)).stderr).toMatch(
       /--compare needs --format html or json/,
     );
   });
 
   it("the picture has all zones and transit switches as texts", async () => {
-    const { stdout } = await stored("--format=svg");
+    const { stdout } = await runTopologyFromSnapshot("--format=svg");
     const texts = [...stdout.matchAll(/<text [^>]*>([^<]*)</g)].map(([, text]) => text);
-    expect(texts).toEqual(expect.arrayContaining([...CITIES.map((city) => `${city} / edge`), "backbone"]));
+    expect(texts).toEqual(
+      expect.arrayContaining([...DEMO_ZONES.map((city) => `${city} / edge`), "backbone"]),
+    );
   });
 });
 
 describe("names that were made to do harm", () => {
   const name = `"];x[label="<script>alert(1)</script>\\`;
-  const file = () => join(cities.directory, "hostile.snap");
+  const file = () => join(demoFleet.directory, "hostile.snap");
 
   beforeAll(async () => {
-    await cities.sandbox.run("ovn-ic-nbctl", ["ts-add", name]);
-    const { status } = await runProgram([...OURS, "snapshot", "save", file()], {
+    await demoFleet.sandbox.run("ovn-ic-nbctl", ["ts-add", name]);
+    const { status } = await runProgram([...OVN_IC_COMMAND, "snapshot", "save", file()], {
       ...process.env,
-      ...cities.sandbox.env,
+      ...demoFleet.sandbox.env,
     });
     expect(status).toBe(0);
-    await cities.sandbox.run("ovn-ic-nbctl", ["ts-del", name]);
+    await demoFleet.sandbox.run("ovn-ic-nbctl", ["ts-del", name]);
   });
 
   it("stay names in each format", async () => {
     const show = async (format: string) => {
       const { stdout, status } = await runProgram([
-        ...OURS,
+        ...OVN_IC_COMMAND,
         "topology",
         "--from",
         file(),
@@ -90,7 +98,9 @@ describe("names that were made to do harm", () => {
     };
     // Graphviz reads the graph, and has one node more, not two.
     const nodes = (svg: string) => svg.match(/class="node"/g)?.length;
-    expect(nodes(await show("svg"))).toBe((nodes((await stored("--format=svg")).stdout) ?? 0) + 1);
+    expect(nodes(await show("svg"))).toBe(
+      (nodes((await runTopologyFromSnapshot("--format=svg")).stdout) ?? 0) + 1,
+    );
     expect(await show("svg")).not.toContain("<script");
     expect(await show("mermaid")).not.toContain("<script");
     expect((await show("html")).match(/<script/g)).toHaveLength(2);
@@ -99,9 +109,12 @@ describe("names that were made to do harm", () => {
 
 it("without the global databases it tells so, and ends with 1", async () => {
   const nowhere = "unix:/nonexistent.sock";
-  const ended = await runProgram([...OURS, "topology", "--ic-nb-db", nowhere, "--ic-sb-db", nowhere], {
-    PATH: process.env["PATH"],
-  });
+  const ended = await runProgram(
+    [...OVN_IC_COMMAND, "topology", "--ic-nb-db", nowhere, "--ic-sb-db", nowhere],
+    {
+      PATH: process.env["PATH"],
+    },
+  );
   expect(ended.status).toBe(1);
   expect(ended.stdout).toMatch(/^Not all of the global databases could be read\.$/m);
   expect(ended.stderr).toMatch(/^ovn-ic topology: global databases: .*nonexistent\.sock/m);

@@ -2,16 +2,16 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { readOutput } from "../../harness/json-output.ts";
-import type { Ended } from "../../harness/programs/ic-daemon.ts";
-import { makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { twoZones } from "../../harness/zones/zones.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import type { ProgramResult } from "../../harness/programs/ic-daemon.ts";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { startTwoZones } from "../../harness/zones/zones.ts";
 
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<Ended> =>
-  runProgram([...OURS, ...args], { ...process.env, ...sandbox.env });
+const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
 
 test("what it says to do makes the way free, and a file answers as the databases do", async () => {
-  const { sandbox, nbctl, settled } = await twoZones();
+  const { sandbox, nbctl, settled } = await startTwoZones();
   const asked = ["trace", "az1/lr1", "az2/lr1"];
   const stopped = await ovnIc(sandbox, ...asked);
   expect(stopped).toMatchObject({ status: 2, stderr: "" });
@@ -25,13 +25,13 @@ test("what it says to do makes the way free, and a file answers as the databases
   // What ovn-controller does on a gateway.
   for (const n of [1, 2]) await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", `gw${n}`], `az${n}`);
   await settled();
-  const file = join(makeDirectory(), "a.snap");
+  const file = join(createTempDirectory(), "a.snap");
   expect(await ovnIc(sandbox, "snapshot", "save", file)).toMatchObject({ status: 0 });
   for (const more of [[], ["-v"], ["--json"], ["--json", "--tcp=443"]]) {
     const live = await ovnIc(sandbox, ...asked, ...more);
     expect(live).toMatchObject({ status: 0, stderr: "" });
-    if (more.includes("--json")) expect(readOutput(live.stdout)).toMatchObject({ verdict: "reachable" });
-    const saved = [...OURS, ...asked, ...more, "--from", file];
+    if (more.includes("--json")) expect(parseJsonOutput(live.stdout)).toMatchObject({ verdict: "reachable" });
+    const saved = [...OVN_IC_COMMAND, ...asked, ...more, "--from", file];
     expect(await runProgram(saved, { PATH: process.env["PATH"] })).toEqual(live);
   }
 
@@ -47,7 +47,7 @@ test("what it says to do makes the way free, and a file answers as the databases
 });
 
 test("what can't be told, or was not said clearly, is no verdict", async () => {
-  const { sandbox } = await twoZones();
+  const { sandbox } = await startTwoZones();
   const refused = async (...args: string[]) => {
     const { status, stderr, stdout } = await ovnIc(sandbox, "trace", ...args);
     expect([status, stdout]).toEqual([1, ""]);
@@ -62,6 +62,6 @@ test("what can't be told, or was not said clearly, is no verdict", async () => {
   await sandbox.processes.get("az2/nb")?.stop();
   const { status, stdout } = await ovnIc(sandbox, "trace", "az1/lr1", "10.0.2.1", "--json");
   expect(status).toBe(2);
-  expect(readOutput(stdout)).toMatchObject({ return: { verdict: "undetermined" } });
+  expect(parseJsonOutput(stdout)).toMatchObject({ return: { verdict: "undetermined" } });
   expect(await refused("az1/lr1", "vm2")).toMatch(/: it can't be told where vm2 is, .* az2 \(/);
 });

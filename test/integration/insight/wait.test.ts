@@ -3,17 +3,17 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { readOutput } from "../../harness/json-output.ts";
-import type { Ended } from "../../harness/programs/ic-daemon.ts";
-import { OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { twoQuietZones, zones } from "../../harness/zones/zones.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import type { ProgramResult } from "../../harness/programs/ic-daemon.ts";
+import { OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { startTestSandbox, startTwoSyncedZones } from "../../harness/zones/zones.ts";
 
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<Ended> =>
-  runProgram([...OURS, ...args], { ...process.env, ...sandbox.env });
+const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
 
 test("what is there already: at once; what is not: named, status 4", async () => {
-  const sandbox = await twoQuietZones();
+  const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az1", "gateway=gw1"]);
   const there = await ovnIc(
     sandbox,
@@ -25,7 +25,7 @@ test("what is there already: at once; what is not: named, status 4", async () =>
     ovnIc(sandbox, "wait", "az1", "--gone=az2", "--timeout=0.5", "--json"),
     ovnIc(sandbox, "wait", "az9", "--gone=az2", "--route=10.9.9.0/24@az2", "--timeout=0.5"),
   ]);
-  expect(readOutput(json.stdout)).toMatchObject({
+  expect(parseJsonOutput(json.stdout)).toMatchObject({
     met: false,
     goals: [{ state: "reached" }, { name: "az2 gone", state: "missing" }],
   });
@@ -41,7 +41,7 @@ test("what is there already: at once; what is not: named, status 4", async () =>
 });
 
 test("a port of a transit router never has a gateway in the interconnection database: its zone has made it", async () => {
-  const sandbox = await twoQuietZones({ schemas: newestSchemas() });
+  const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
   const wait = () => ovnIc(sandbox, "wait", "--port=ts1-az1", "--timeout=1");
   expect(await wait()).toMatchObject({ status: 4 });
   await ovnIc(sandbox, "sbctl", "set", "Port_Binding", "ts1-az1", "type=transit-router-port");
@@ -52,7 +52,7 @@ test("a port of a transit router never has a gateway in the interconnection data
 });
 
 test("it ends as soon as the route comes, which is said to be missing until then", async () => {
-  const sandbox = await twoQuietZones();
+  const sandbox = await startTwoSyncedZones();
   const waiting = ovnIc(sandbox, "wait", "--route=172.16.0.0/16@az2/lr1", "--timeout=60");
   await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"], "az2");
   expect(await waiting).toMatchObject({
@@ -62,7 +62,7 @@ test("it ends as soon as the route comes, which is said to be missing until then
 });
 
 test("a route that a filter keeps back is not waited for: status 5, and the option is named", async () => {
-  const sandbox = await twoQuietZones();
+  const sandbox = await startTwoSyncedZones();
   await sandbox.run(
     "ovn-nbctl",
     ["set", "Logical_Router", "lr1", "options:ic-route-deny-learn=10.0.0.0/8"],
@@ -77,7 +77,7 @@ test("a route that a filter keeps back is not waited for: status 5, and the opti
 });
 
 test("nor one that is kept back only after a while", async () => {
-  const sandbox = await twoQuietZones();
+  const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-nbctl", ["lr-route-del", "lr1"], "az1");
   const wait = (seconds: number) => ovnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", `--timeout=${seconds}`);
   const waiting = wait(0);
@@ -87,7 +87,7 @@ test("nor one that is kept back only after a while", async () => {
 });
 
 test("a database that can't be read is named, and no verdict", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.processes.get("ic-sb")?.stop();
   const result = await ovnIc(sandbox, "wait", "az1", "--timeout=1.5");
   expect(result.status).toBe(1);
@@ -112,18 +112,18 @@ test.each<[what: string, args: string[], said: RegExp]>([
   ["a route to what is no network", ["--route=ten@az1"], /--route ten@az1: ten is no address or prefix/],
   ["--except a zone that there isn't", ["--all", "--except=az9"], /--except az9: there is no such zone/],
   ["--except without --all", ["--except=az1"], /--except leaves a zone out of --all/],
-])("%s: an error, status 1", async (_, args, said) => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+])("%s: an error, status 1", async (_, args, output) => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const result = await ovnIc(sandbox, "wait", ...args);
   expect(result).toMatchObject({ status: 1, stdout: "" });
-  expect(result.stderr).toMatch(said);
+  expect(result.stderr).toMatch(output);
 });
 
 test("reached is the end, also while it still asks a server that doesn't answer why a route didn't come", async () => {
-  const sandbox = await twoQuietZones();
+  const sandbox = await startTwoSyncedZones();
   const [nb, sb] = [sandbox.processes.get("az2/nb"), sandbox.processes.get("az2/sb")];
   for (const server of [nb, sb]) server?.kill("SIGSTOP");
-  const [file = "", ...args] = [...OURS, "wait", "--route=10.0.1.0/24@az2", "--timeout=600"];
+  const [file = "", ...args] = [...OVN_IC_COMMAND, "wait", "--route=10.0.1.0/24@az2", "--timeout=600"];
   const env = { ...process.env, ...sandbox.env };
   const waiting = spawn(file, args, { env, stdio: ["ignore", "ignore", "pipe"] });
   onTestFinished(() => {

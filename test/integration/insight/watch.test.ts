@@ -6,15 +6,15 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { readOutput } from "../../harness/json-output.ts";
-import type { Ended } from "../../harness/programs/ic-daemon.ts";
-import { makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { until } from "../../harness/wait.ts";
-import { twoZones, zones } from "../../harness/zones/zones.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import type { ProgramResult } from "../../harness/programs/ic-daemon.ts";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { waitUntil } from "../../harness/wait.ts";
+import { startTestSandbox, startTwoZones } from "../../harness/zones/zones.ts";
 
 /** `ovn-ic watch` in the background, and its lines without the time. */
-async function watching(sandbox: Sandbox, ...args: string[]) {
-  const [program = "", ...words] = [...OURS, "watch", ...args];
+async function startWatch(sandbox: Sandbox, ...args: string[]) {
+  const [program = "", ...words] = [...OVN_IC_COMMAND, "watch", ...args];
   const env = { ...process.env, ...sandbox.env };
   const child = spawn(program, words, { env, stdio: ["ignore", "pipe", "pipe"] });
   onTestFinished(() => void child.kill("SIGKILL"));
@@ -24,7 +24,10 @@ async function watching(sandbox: Sandbox, ...args: string[]) {
   const [first] = await once(createInterface(child.stderr), "line");
   expect(first).toMatch(/^ovn-ic watch: following \d databases$/);
   const says = (...texts: string[]) =>
-    until(() => texts.every((text) => lines.includes(text)), `${texts.join("\n")}\nin ${lines.join("\n")}`);
+    waitUntil(
+      () => texts.every((text) => lines.includes(text)),
+      `${texts.join("\n")}\nin ${lines.join("\n")}`,
+    );
   const end = async () => {
     child.kill("SIGINT");
     expect(await ended).toEqual([0, null]);
@@ -32,8 +35,8 @@ async function watching(sandbox: Sandbox, ...args: string[]) {
   return { lines, says, end };
 }
 
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<Ended> =>
-  runProgram([...OURS, ...args], { ...process.env, ...sandbox.env });
+const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
 
 const WITHDRAWN = [
   "az2: option lr1 ic-route-deny-adv (10.0.0.0/8) is set",
@@ -42,10 +45,10 @@ const WITHDRAWN = [
 ];
 
 test("a filter is set: what follows is told with its cause, and again from the recording", async () => {
-  const { sandbox, nbctl, settled } = await twoZones();
-  const file = join(makeDirectory(), "rec");
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  const file = join(createTempDirectory(), "rec");
   writeFileSync(file, "what was there before");
-  const { lines, says, end } = await watching(sandbox, "--record", file);
+  const { lines, says, end } = await startWatch(sandbox, "--record", file);
   expect(readFileSync(`${file}.1`, "utf8")).toBe("what was there before");
   expect(statSync(file).mode & 0o777).toBe(0o600);
   await nbctl("az2", "set", "Logical_Router", "lr1", "options:ic-route-deny-adv=10.0.0.0/8");
@@ -59,7 +62,7 @@ test("a filter is set: what follows is told with its cause, and again from the r
   // What was recorded is what there is.
   expect(await ovnIc(sandbox, "route", "list", "--json", "--from", file)).toEqual(live);
   const events = (await ovnIc(sandbox, "replay", file, "--json", "--kind=advertised-route")).stdout;
-  expect(events.trimEnd().split("\n").map(readOutput)).toMatchObject([
+  expect(events.trimEnd().split("\n").map(parseJsonOutput)).toMatchObject([
     { kind: "advertised route", zone: "az2", change: "removed", cause: { reason: "deny-list" } },
   ]);
   const at = JSON.parse(events).at;
@@ -69,19 +72,19 @@ test("a filter is set: what follows is told with its cause, and again from the r
 });
 
 test("a recording that was cut off tells what was written whole; at any place", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
-  const file = join(makeDirectory(), "rec");
-  const { says, end } = await watching(sandbox, "--record", file);
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const file = join(createTempDirectory(), "rec");
+  const { says, end } = await startWatch(sandbox, "--record", file);
   const sizes = [statSync(file).size];
   for (const name of ["ts1", "ts2"]) {
     await sandbox.run("ovn-ic-nbctl", ["ts-add", name]);
     await says(`transit switch ${name} was added`);
-    await until(() => statSync(file).size > (sizes.at(-1) ?? 0), "it is written");
+    await waitUntil(() => statSync(file).size > (sizes.at(-1) ?? 0), "it is written");
     sizes.push(statSync(file).size);
   }
   await end();
   const whole = readFileSync(file);
-  const cut = join(makeDirectory(), "cut");
+  const cut = join(createTempDirectory(), "cut");
   for (const [i, size] of sizes.entries()) {
     for (const [length, count] of [
       [size, i],
@@ -95,15 +98,15 @@ test("a recording that was cut off tells what was written whole; at any place", 
 });
 
 test("a database goes away and comes back: that is told, and only what has changed meanwhile", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-  const { lines, says, end } = await watching(sandbox, "--zone=!az7");
+  const { lines, says, end } = await startWatch(sandbox, "--zone=!az7");
   const server = sandbox.processes.get("ic-nb");
   if (server === undefined) throw new Error("no such server");
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   await says("transit switch ts2 was added");
   await server.stop();
-  await until(
+  await waitUntil(
     () => lines.some((line) => line.startsWith("database OVN_IC_Northbound can't be read: ")),
     "away",
   );

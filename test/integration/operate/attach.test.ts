@@ -3,32 +3,32 @@ import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "../../../src/core/model/index.ts";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { readOutput } from "../../harness/json-output.ts";
-import type { Ended } from "../../harness/programs/ic-daemon.ts";
-import { OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { commands } from "../../harness/words.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import type { ProgramResult } from "../../harness/programs/ic-daemon.ts";
+import { OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { joinCtlCommands } from "../../harness/words.ts";
 import {
   addRouter,
-  controller,
-  rows,
+  createTestController,
+  selectRows,
   settle,
+  startTestSandbox,
+  startTwoZones,
   syncOnce,
-  twoZones,
-  write,
-  zones,
+  writeDatabase,
 } from "../../harness/zones/zones.ts";
 
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<Ended> =>
-  runProgram([...OURS, ...args], { ...process.env, ...sandbox.env });
+const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
 
-const NOTHING = { stdout: "Nothing is left to be done.\n", stderr: "", status: 0 };
+const NO_CHANGES = { stdout: "Nothing is left to be done.\n", stderr: "", status: 0 };
 
 /** What a plan says to type. */
-const linesOf = (plan: string): string => plan.split("\n").slice(1).join("\n");
+const getPlanCommands = (plan: string): string => plan.split("\n").slice(1).join("\n");
 
 test("a database that isn't there is said at once", { timeout: 20_000 }, async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const nowhere = ["--ic-nb-db=unix:/nowhere.sock", "--timeout=60"];
   expect(await ovnIc(sandbox, "attach", "az1/lr1", "ts1", ...nowhere)).toEqual({
     stdout: "",
@@ -38,7 +38,7 @@ test("a database that isn't there is said at once", { timeout: 20_000 }, async (
 });
 
 test("two routers are attached: each learns the other's routes; again there is nothing to be done", async () => {
-  const { sandbox } = await twoZones();
+  const { sandbox } = await startTwoZones();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   const args = ["az1/lr1", "ts2"];
   const planned = await ovnIc(sandbox, "attach", ...args, "--dry-run");
@@ -49,7 +49,7 @@ test("two routers are attached: each learns the other's routes; again there is n
     stderr: expect.stringContaining("see --yes"),
   });
   expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toMatchObject({ stderr: "", status: 0 });
-  expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toEqual(NOTHING);
+  expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
   const alone = await ovnIc(sandbox, "attach", ...args, "--yes", "--wait");
   expect(alone.stdout).toMatch(
     /\n10\.0\.1\.0\/24 is advertised by az1\/lr1, and there is no other router that could learn it\.\n$/,
@@ -58,7 +58,7 @@ test("two routers are attached: each learns the other's routes; again there is n
   const second = await ovnIc(sandbox, "attach", "az2/lr1", "ts2", "--yes", "--wait");
   expect(second.stdout).toMatch(/Done\.\n10\.0\.2\.0\/24 is learned by az1\/lr1\.\n$/);
   expect(second.status).toBe(0);
-  const json = readOutput(
+  const json = parseJsonOutput(
     (await ovnIc(sandbox, "attach", ...args, "--mac=0a:00:00:00:00:99", "--dry-run", "--json")).stdout,
   );
   expect(json).toEqual({
@@ -73,34 +73,34 @@ test("two routers are attached: each learns the other's routes; again there is n
     ],
   });
   expect(await ovnIc(sandbox, "detach", ...args, "--yes")).toMatchObject({ stderr: "", status: 0 });
-  expect(await ovnIc(sandbox, "detach", ...args, "--yes")).toEqual(NOTHING);
+  expect(await ovnIc(sandbox, "detach", ...args, "--yes")).toEqual(NO_CHANGES);
 });
 
 test("what goes without saying can be said; another address takes the place of the one that was reserved", async () => {
-  const { sandbox } = await twoZones();
+  const { sandbox } = await startTwoZones();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   const attach = (...options: string[]) => ovnIc(sandbox, "attach", "az1/lr1", "ts2", "--yes", ...options);
   const port = async () =>
-    (await rows(sandbox, "az1.nb", "Logical_Router_Port", "name,networks,mac,options")).find(
+    (await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name,networks,mac,options")).find(
       ([name]) => name === "lrp-lr1-ts2",
     );
   const auto = ["--address=auto", "--mac=auto", "--gateway=auto", "--advertise=all", "--learn=all"];
   expect(await attach(...auto)).toMatchObject({ status: 0, stderr: "" });
   const made = ["lrp-lr1-ts2", "169.254.101.1/24", "0a:00:a9:fe:65:01", {}];
   expect(await port()).toEqual(made);
-  expect(await attach(...auto)).toEqual(NOTHING);
+  expect(await attach(...auto)).toEqual(NO_CHANGES);
   const address = "--address=169.254.101.9/24";
   expect(await attach(address, "--advertise=10.0.0.0/8")).toMatchObject({ status: 0 });
   expect(await attach(address, "--advertise=all")).toMatchObject({ status: 0 });
   expect(await port()).toEqual(made.with(1, "169.254.101.9/24"));
-  const [ids] = await rows(sandbox, "ic.nb", "Transit_Switch", "external_ids,name").then((all) =>
+  const [ids] = await selectRows(sandbox, "ic.nb", "Transit_Switch", "external_ids,name").then((all) =>
     all.filter(([, name]) => name === "ts2"),
   );
   expect(ids?.[0]).toEqual({ "ovn-ic-address:169.254.101.9/24": "az1/lr1" });
 });
 
 test("what is shown can be typed, and does the same", async () => {
-  const { sandbox } = await twoZones();
+  const { sandbox } = await startTwoZones();
   await sandbox.run("ovn-ic-nbctl", [
     "ts-add",
     "ts2",
@@ -114,16 +114,16 @@ test("what is shown can be typed, and does the same", async () => {
   const { stdout } = await ovnIc(sandbox, "attach", ...args, "--dry-run");
   const type = (script: string) =>
     execFileSync("in_az1", ["bash", "-ec", script], { env: { ...process.env, ...sandbox.env } });
-  type(linesOf(stdout));
-  expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toEqual(NOTHING);
+  type(getPlanCommands(stdout));
+  expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
   const away = await ovnIc(sandbox, "detach", "az1/lr1", "ts2", "--dry-run");
   expect(away.stdout).toContain("--id=@old1 get Logical_Router_Port lrp-lr1-ts2 \\\n");
-  type(linesOf(away.stdout));
-  expect(await ovnIc(sandbox, "detach", "az1/lr1", "ts2", "--yes")).toEqual(NOTHING);
+  type(getPlanCommands(away.stdout));
+  expect(await ovnIc(sandbox, "detach", "az1/lr1", "ts2", "--yes")).toEqual(NO_CHANGES);
 });
 
 test("20 callers at once get 20 addresses, and each its own again", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.run("ovn-ic-nbctl", [
     "ts-add",
     "ts1",
@@ -150,35 +150,35 @@ test("20 callers at once get 20 addresses, and each its own again", async () => 
 });
 
 test("what can't be done is said in one line, and nothing is written", async () => {
-  const sandbox = await zones({ azs: ["az1", "az2"] });
-  const az1 = controller(sandbox, "az1");
+  const sandbox = await startTestSandbox({ azs: ["az1", "az2"] });
+  const az1 = createTestController(sandbox, "az1");
   az1.start();
   await addRouter(sandbox, "az1", 1);
   await settle(sandbox, az1);
-  const said = async (...args: string[]) => (await ovnIc(sandbox, ...args)).stderr;
+  const output = async (...args: string[]) => (await ovnIc(sandbox, ...args)).stderr;
   // Which zone is meant follows from the router, if only one has it.
   for (const router of ["lr1", "az1/lr1"])
-    expect(await said("attach", router, "ts1", "--yes")).toMatch(
+    expect(await output("attach", router, "ts1", "--yes")).toMatch(
       /^ovn-ic attach: there is no transit switch ts1: .*\n$/,
     );
-  expect(await said("attach", "lr9", "ts1")).toBe(
+  expect(await output("attach", "lr9", "ts1")).toBe(
     "ovn-ic attach: no zone has a router lr9: there are az1, az2\n",
   );
   await sandbox.run("ovn-nbctl", ["lr-add", "lr1"], "az2");
-  expect(await said("attach", "lr1", "ts1")).toBe(
+  expect(await output("attach", "lr1", "ts1")).toBe(
     "ovn-ic attach: in which zone? lr1 is in az1, az2: write ZONE/ROUTER\n",
   );
-  expect(await said("attach", "az1/lr9", "ts1", "--yes")).toMatch(/^ovn-ic attach: there is no .*\n$/);
-  expect(await said("attach", "az9/lr1", "ts1", "--yes")).toMatch(
+  expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(/^ovn-ic attach: there is no .*\n$/);
+  expect(await output("attach", "az9/lr1", "ts1", "--yes")).toMatch(
     /^ovn-ic attach: nobody said where the databases of zone az9 are: .*\n$/,
   );
-  expect(await said("attach", "az1/lr1", "ts1", "--address=10.0.0.1")).toContain(
+  expect(await output("attach", "az1/lr1", "ts1", "--address=10.0.0.1")).toContain(
     "10.0.0.1 is no address with a length",
   );
 });
 
 test("it makes the same rows as the commands of OVN's tutorial", async () => {
-  const sandbox = await zones({ azs: ["az1"], routes: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], routes: false });
   await addRouter(sandbox, "az1", 1);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
   await syncOnce(sandbox, "az1");
@@ -191,9 +191,9 @@ test("it makes the same rows as the commands of OVN's tutorial", async () => {
     Logical_Switch_Port: "name,type,addresses,options,external_ids,port_security",
   };
   const all = () =>
-    Promise.all(Object.entries(columns).map(([table, names]) => rows(sandbox, "az1.nb", table, names)));
+    Promise.all(Object.entries(columns).map(([table, names]) => selectRows(sandbox, "az1.nb", table, names)));
   const before = await all();
-  const nbctl = (...lines: string[]) => sandbox.run("ovn-nbctl", commands(...lines), "az1");
+  const nbctl = (...lines: string[]) => sandbox.run("ovn-nbctl", joinCtlCommands(...lines), "az1");
   const tutorial = [
     "lrp-add lr1 lrp-lr1-ts1 aa:aa:aa:aa:aa:01 169.254.100.1/24",
     "lsp-add ts1 lsp-ts1-lr1",
@@ -220,7 +220,7 @@ test("it makes the same rows as the commands of OVN's tutorial", async () => {
 });
 
 test("routers that are attached at once get an address each; other switches have other networks", async () => {
-  const sandbox = await zones({ azs: ["az1"], northd: false });
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const routers = ["r1", "r2", "r3", "r 4"];
   for (const router of routers) await sandbox.run("ovn-nbctl", ["lr-add", router], "az1");
   for (const ts of ["ts1", "ts2"]) await sandbox.run("ovn-ic-nbctl", ["ts-add", ts]);
@@ -228,27 +228,27 @@ test("routers that are attached at once get an address each; other switches have
   const all = await Promise.all(routers.map((router) => ovnIc(sandbox, "attach", router, "ts1", "--yes")));
   expect(all.map(({ status }) => status)).toEqual([0, 0, 0, 0]);
   expect(await ovnIc(sandbox, "attach", "r1", "ts2", "--yes")).toMatchObject({ status: 0 });
-  const networks = await rows(sandbox, "az1.nb", "Logical_Router_Port", "networks");
+  const networks = await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "networks");
   const expected = [100, 100, 100, 100, 101].map((third, i) => [`169.254.${third}.${(i % 4) + 1}/24`]);
   expect(networks).toEqual(expected);
 });
 
 test("what a router can't have is refused before anything is written", async () => {
-  const { sandbox } = await twoZones();
-  const said = async (option: string) =>
+  const { sandbox } = await startTwoZones();
+  const output = async (option: string) =>
     (await ovnIc(sandbox, "attach", "az1/lr1", "ts1", option, "--dry-run")).stderr;
-  expect(await said("--mac=nonsense")).toContain("it is no Ethernet address");
-  expect(await said("--gateway=gw1:99999")).toContain("up to 32767");
-  expect(await said("--gateway=gw9")).toContain("zone az1 has no chassis gw9");
-  expect(await said("--advertise=all,10.0.0.0/8")).toContain("it is no list of prefixes");
-  expect(await said("--address=169.254.100.2/24")).toContain("169.254.100.2/24 is taken by ts1-az2");
-  expect(await said("--address=10.0.1.7/24")).toContain("lr1 has the network of 10.0.1.7/24 at lr1-ls1");
-  expect(await said("--router-port=other")).toContain("its port is called lr1-ts1 already");
+  expect(await output("--mac=nonsense")).toContain("it is no Ethernet address");
+  expect(await output("--gateway=gw1:99999")).toContain("up to 32767");
+  expect(await output("--gateway=gw9")).toContain("zone az1 has no chassis gw9");
+  expect(await output("--advertise=all,10.0.0.0/8")).toContain("it is no list of prefixes");
+  expect(await output("--address=169.254.100.2/24")).toContain("169.254.100.2/24 is taken by ts1-az2");
+  expect(await output("--address=10.0.1.7/24")).toContain("lr1 has the network of 10.0.1.7/24 at lr1-ls1");
+  expect(await output("--router-port=other")).toContain("its port is called lr1-ts1 already");
 });
 
 test("switches are attached to a transit router: each zone has the ports of all, and the way to them", async () => {
-  const { sandbox, settled } = await twoZones({}, { schemas: newestSchemas() });
-  await write(SCHEMAS.icNb, sandbox.icNb, (txn) => {
+  const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (txn) => {
     txn.insert("Transit_Router", { name: "tr1" });
   });
   const attach = (zone: string, ...options: string[]) =>
@@ -256,10 +256,10 @@ test("switches are attached to a transit router: each zone has the ports of all,
   expect((await attach("az1")).stderr).toContain("tr1 needs an address in the switch's network");
   for (const n of [1, 2])
     expect(await attach(`az${n}`, `--address=10.0.${n}.254/24`)).toMatchObject({ status: 0, stderr: "" });
-  expect(await attach("az1")).toEqual(NOTHING);
+  expect(await attach("az1")).toEqual(NO_CHANGES);
   await settled();
   for (const zone of ["az1", "az2"]) {
-    const ports = await rows(sandbox, `${zone}.nb`, "Logical_Router_Port", "name,networks");
+    const ports = await selectRows(sandbox, `${zone}.nb`, "Logical_Router_Port", "name,networks");
     expect(ports).toContainEqual(["trp-tr1-az1-ls1", "10.0.1.254/24"]);
     expect(ports).toContainEqual(["trp-tr1-az2-ls1", "10.0.2.254/24"]);
   }
@@ -274,14 +274,14 @@ test("switches are attached to a transit router: each zone has the ports of all,
   );
   expect(trace).toContain("icmp4.type = 0");
   expect(await ovnIc(sandbox, "detach", "az1/ls1", "tr1", "--yes")).toMatchObject({ status: 0, stderr: "" });
-  expect(await ovnIc(sandbox, "detach", "az1/ls1", "tr1", "--yes")).toEqual(NOTHING);
+  expect(await ovnIc(sandbox, "detach", "az1/ls1", "tr1", "--yes")).toEqual(NO_CHANGES);
   await settled();
-  const left = await rows(sandbox, "az2.nb", "Logical_Router_Port", "name");
+  const left = await selectRows(sandbox, "az2.nb", "Logical_Router_Port", "name");
   expect(left.flat().filter((name) => String(name).startsWith("trp-"))).toEqual(["trp-tr1-az2-ls1"]);
 });
 
 test("what others don't take is said, with what keeps it away", async () => {
-  const { sandbox, nbctl } = await twoZones();
+  const { sandbox, nbctl } = await startTwoZones();
   await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-filter-learn=192.0.2.0/24");
   const { stdout, status } = await ovnIc(sandbox, "attach", "az2/lr1", "ts1", "--yes", "--wait");
   expect(stdout).toContain("\n10.0.2.0/24 of az2/lr1 is not learned by az1/lr1: allow-list (");
@@ -289,8 +289,8 @@ test("what others don't take is said, with what keeps it away", async () => {
 });
 
 test("routers are attached to a transit router: their ports are peers, and controllers leave them so", async () => {
-  const { sandbox, settled } = await twoZones({}, { schemas: newestSchemas() });
-  await write(SCHEMAS.icNb, sandbox.icNb, (txn) => {
+  const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (txn) => {
     txn.insert("Transit_Router", { name: "tr1" });
   });
   const run = (command: string, zone: string, ...options: string[]) =>
@@ -302,13 +302,13 @@ test("routers are attached to a transit router: their ports are peers, and contr
   await settled();
   const networks: unknown[] = [];
   for (const zone of ["az1", "az2"]) {
-    expect(await run("attach", zone)).toEqual(NOTHING);
-    const ports = await rows(sandbox, `${zone}.nb`, "Logical_Router_Port", "name,peer,networks");
+    expect(await run("attach", zone)).toEqual(NO_CHANGES);
+    const ports = await selectRows(sandbox, `${zone}.nb`, "Logical_Router_Port", "name,peer,networks");
     const own = ports.find(([name]) => name === "lrp-lr1-tr1");
     expect(own?.[1]).toBe(`trp-tr1-${zone}-lr1`);
     expect(ports.find(([name]) => name === own?.[1])?.[1]).toBe("lrp-lr1-tr1");
     networks.push(own?.[2]);
-    const bindings = await rows(sandbox, `${zone}.sb`, "Port_Binding", "logical_port,type,options");
+    const bindings = await selectRows(sandbox, `${zone}.sb`, "Port_Binding", "logical_port,type,options");
     expect(bindings).toContainEqual([own?.[1], "patch", { peer: "lrp-lr1-tr1" }]);
   }
   expect(networks[0]).not.toEqual(networks[1]);
@@ -316,8 +316,8 @@ test("routers are attached to a transit router: their ports are peers, and contr
   expect((await run("attach", "az2", `--address=${others}.9/24`)).stderr).toMatch(/has the network of/);
   for (const zone of ["az1", "az2"])
     expect(await run("detach", zone)).toMatchObject({ status: 0, stderr: "" });
-  expect(await run("detach", "az1")).toEqual(NOTHING);
+  expect(await run("detach", "az1")).toEqual(NO_CHANGES);
   await settled();
-  const left = await rows(sandbox, "az1.nb", "Logical_Router_Port", "name");
+  const left = await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name");
   expect(left).toEqual([["lr1-ls1"], ["lr1-ts1"]]);
 });

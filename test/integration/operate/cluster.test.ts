@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { NO_ELECTIONS, startCluster } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
 
 test("snapshot restore writes to the leader, with followers named first and after it has changed", async () => {
   const [north, south] = await Promise.all([
@@ -26,9 +26,9 @@ test("snapshot restore writes to the leader, with followers named first and afte
   const leader = await north.leader();
   const order = [...north.members.filter((member) => member !== leader), leader].map(({ remote }) => remote);
   const databases = ["--ic-nb-db", order.join(","), "--ic-sb-db", south.remotes];
-  const file = join(makeDirectory(), "a.snap");
+  const file = join(createTempDirectory(), "a.snap");
   const snapshot = async (...args: string[]) => {
-    const { status, stderr } = await runProgram([...OURS, "snapshot", ...args, ...databases]);
+    const { status, stderr } = await runProgram([...OVN_IC_COMMAND, "snapshot", ...args, ...databases]);
     return { status, stderr };
   };
   expect(await snapshot("save", file)).toEqual({ status: 0, stderr: "" });

@@ -9,18 +9,18 @@ import { setTimeout as delay } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { comparable } from "../../harness/databases/comparable.ts";
-import { Databases } from "../../harness/databases/databases.ts";
-import { remotesIn } from "../../harness/databases/names.ts";
-import { makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { random, SEED } from "../../harness/random.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { HOUR } from "../../harness/wait.ts";
-import { commands } from "../../harness/words.ts";
-import { settle, syncOnce, twoQuietZones, twoZones } from "../../harness/zones/zones.ts";
+import { normalizeContents } from "../../harness/databases/comparable.ts";
+import { DatabaseClients } from "../../harness/databases/databases.ts";
+import { getSandboxRemotes } from "../../harness/databases/names.ts";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { createRandom, SEED } from "../../harness/random.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { HOUR_MS } from "../../harness/wait.ts";
+import { joinCtlCommands } from "../../harness/words.ts";
+import { settle, startTwoSyncedZones, startTwoZones, syncOnce } from "../../harness/zones/zones.ts";
 
 const KILLS = Number(process.env.OVSDB_TEST_KILLS ?? 2);
-const chance = random(SEED);
+const random = createRandom(SEED);
 
 const table: {
   readonly command: string;
@@ -35,7 +35,7 @@ afterAll(() => {
   if (KILLS > 2) console.table(table);
 });
 
-interface Trial {
+interface InterruptionCase {
   readonly sandbox: Sandbox;
   readonly args: readonly string[];
   /** Makes all as it was before. */
@@ -45,12 +45,17 @@ interface Trial {
 }
 
 /** Kills a command at some time of its run, again and again, and compares the ends. */
-async function endure({ sandbox, args, undo, settled = async () => {} }: Trial): Promise<void> {
+async function killAndRerun({
+  sandbox,
+  args,
+  undo,
+  settled = async () => {},
+}: InterruptionCase): Promise<void> {
   const env = { ...process.env, ...sandbox.env };
-  const databases = new Databases(remotesIn(sandbox));
-  const rows = async () => comparable(await databases.contents());
+  const databases = new DatabaseClients(getSandboxRemotes(sandbox));
+  const rows = async () => normalizeContents(await databases.dumpContents());
   const finish = async () => {
-    expect(await runProgram([...OURS, ...args], env)).toMatchObject({ status: 0 });
+    expect(await runProgram([...OVN_IC_COMMAND, ...args], env)).toMatchObject({ status: 0 });
     await settled();
     return rows();
   };
@@ -69,11 +74,11 @@ async function endure({ sandbox, args, undo, settled = async () => {} }: Trial):
   await undo();
   await settled();
   while (row.killed < KILLS) {
-    const [program = "", ...words] = [...OURS, ...args];
+    const [program = "", ...words] = [...OVN_IC_COMMAND, ...args];
     const child = spawn(program, words, { env, stdio: "ignore" });
     const ended = once(child, "exit");
     // Not a wait for something: this is when the fault strikes.
-    await delay(chance() * duration);
+    await delay(random() * duration);
     child.kill("SIGKILL");
     const [, signal] = await ended;
     if (signal === "SIGKILL") row.killed++;
@@ -92,86 +97,92 @@ async function endure({ sandbox, args, undo, settled = async () => {} }: Trial):
 test(
   "az drain",
   async () => {
-    const { sandbox, settled, nbctl } = await twoZones();
+    const { sandbox, settled, nbctl } = await startTwoZones();
     const undo = () =>
       nbctl(
         "az2",
-        ...commands("remove NB_Global . options ovn-ic-drained", "set NB_Global . options:ic-route-adv=true"),
+        ...joinCtlCommands(
+          "remove NB_Global . options ovn-ic-drained",
+          "set NB_Global . options:ic-route-adv=true",
+        ),
       );
-    await endure({ sandbox, settled, undo, args: ["az", "drain", "az2", "--yes"] });
+    await killAndRerun({ sandbox, settled, undo, args: ["az", "drain", "az2", "--yes"] });
   },
-  HOUR,
+  HOUR_MS,
 );
 
 test(
   "az rename",
   async () => {
-    const { sandbox, settled, nbctl } = await twoZones();
+    const { sandbox, settled, nbctl } = await startTwoZones();
     const undo = () => nbctl("az2", "set", "NB_Global", ".", "name=az2");
-    await endure({ sandbox, settled, undo, args: ["az", "rename", "az2", "new name", "--yes"] });
+    await killAndRerun({ sandbox, settled, undo, args: ["az", "rename", "az2", "new name", "--yes"] });
   },
-  HOUR,
+  HOUR_MS,
 );
 
 test(
   "az decommission",
   async () => {
-    const { sandbox, az1, az2 } = await twoZones();
+    const { sandbox, az1, az2 } = await startTwoZones();
     await az2.close();
     const settled = () => settle(sandbox, az1);
     const undo = () => syncOnce(sandbox, "az2");
-    await endure({ sandbox, settled, undo, args: ["az", "decommission", "az2", "--force", "--yes"] });
+    await killAndRerun({ sandbox, settled, undo, args: ["az", "decommission", "az2", "--force", "--yes"] });
   },
-  HOUR,
+  HOUR_MS,
 );
 
 test(
   "az adopt",
   async () => {
-    const { sandbox, az1, az2, nbctl } = await twoZones();
+    const { sandbox, az1, az2, nbctl } = await startTwoZones();
     await az2.close();
     await nbctl("az2", "set", "NB_Global", ".", "name=rome");
-    const sbctl = (...lines: string[]) => sandbox.run("ovn-ic-sbctl", commands(...lines));
+    const sbctl = (...lines: string[]) => sandbox.run("ovn-ic-sbctl", joinCtlCommands(...lines));
     // It has registered anew already, beside what it had before.
     const register = "create Availability_Zone name=rome";
     await sbctl(register);
     const settled = () => settle(sandbox, az1);
     const undo = () => sbctl("set Availability_Zone rome name=az2", register);
-    await endure({ sandbox, settled, undo, args: ["az", "adopt", "az2", "rome", "--force", "--yes"] });
+    await killAndRerun({ sandbox, settled, undo, args: ["az", "adopt", "az2", "rome", "--force", "--yes"] });
   },
-  HOUR,
+  HOUR_MS,
 );
 
 test(
   "attach",
   async () => {
-    const { sandbox, settled, nbctl } = await twoZones();
+    const { sandbox, settled, nbctl } = await startTwoZones();
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     await settled();
     const undo = async () => {
-      await nbctl("az1", ...commands("--if-exists lrp-del lrp-lr1-ts2", "--if-exists lsp-del lsp-ts2-lr1"));
+      await nbctl(
+        "az1",
+        ...joinCtlCommands("--if-exists lrp-del lrp-lr1-ts2", "--if-exists lsp-del lsp-ts2-lr1"),
+      );
       await sandbox.run("ovn-ic-nbctl", ["clear", "Transit_Switch", "ts2", "external_ids"]);
     };
-    await endure({ sandbox, settled, undo, args: ["attach", "az1/lr1", "ts2", "--yes"] });
+    await killAndRerun({ sandbox, settled, undo, args: ["attach", "az1/lr1", "ts2", "--yes"] });
   },
-  HOUR,
+  HOUR_MS,
 );
 
 test(
   "detach",
   async () => {
-    const { sandbox, settled } = await twoZones();
+    const { sandbox, settled } = await startTwoZones();
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     const env = { ...process.env, ...sandbox.env };
-    const undo = () => runProgram([...OURS, "attach", "az1/lr1", "ts2", "--yes"], env);
+    const undo = () => runProgram([...OVN_IC_COMMAND, "attach", "az1/lr1", "ts2", "--yes"], env);
     await undo();
     await settled();
-    await endure({ sandbox, settled, undo, args: ["detach", "az1/lr1", "ts2", "--yes"] });
+    await killAndRerun({ sandbox, settled, undo, args: ["detach", "az1/lr1", "ts2", "--yes"] });
   },
-  HOUR,
+  HOUR_MS,
 );
 
-const FILE = `version: 1
+const MANIFEST = `version: 1
 transit_switches: { ts2: , ts3: { other_config: { subnet: 169.254.3.0/24 } } }
 zones:
   az1: { routers: { lr1: { transit_switches: { ts2: { networks: [169.254.2.1/24] } } } } }
@@ -181,38 +192,38 @@ zones:
 test(
   "apply",
   async () => {
-    const { sandbox, settled, nbctl } = await twoZones();
-    const file = join(makeDirectory(), "ic.yaml");
-    writeFileSync(file, FILE);
+    const { sandbox, settled, nbctl } = await startTwoZones();
+    const file = join(createTempDirectory(), "ic.yaml");
+    writeFileSync(file, MANIFEST);
     const undo = async () => {
       await nbctl("az1", "--if-exists", "lrp-del", "lrp-lr1-ts2");
       await nbctl("az2", "--if-exists", "lrp-del", "lrp-lr1-ts2");
-      await sandbox.run("ovn-ic-nbctl", commands("--if-exists ts-del ts2", "--if-exists ts-del ts3"));
+      await sandbox.run("ovn-ic-nbctl", joinCtlCommands("--if-exists ts-del ts2", "--if-exists ts-del ts3"));
     };
-    await endure({ sandbox, settled, undo, args: ["apply", file, "--yes"] });
+    await killAndRerun({ sandbox, settled, undo, args: ["apply", file, "--yes"] });
   },
-  HOUR,
+  HOUR_MS,
 );
 
 test(
   "snapshot restore",
   async () => {
-    const sandbox = await twoQuietZones({ schemas: newestSchemas() });
-    const file = join(makeDirectory(), "a.snap");
+    const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
+    const file = join(createTempDirectory(), "a.snap");
     const env = { ...process.env, ...sandbox.env };
-    expect(await runProgram([...OURS, "snapshot", "save", file], env)).toMatchObject({ status: 0 });
-    const databases = new Databases(remotesIn(sandbox));
+    expect(await runProgram([...OVN_IC_COMMAND, "snapshot", "save", file], env)).toMatchObject({ status: 0 });
+    const databases = new DatabaseClients(getSandboxRemotes(sandbox));
     const undo = async () => {
       const empty = (table: string) => ({ op: "delete", table, where: [] });
       await databases.transact("ic.nb", [empty("Transit_Switch")]);
       const tables = ["Gateway", "Port_Binding", "Route", "Datapath_Binding", "Availability_Zone"];
       await databases.transact("ic.sb", tables.map(empty));
     };
-    const whole = comparable(await databases.contents());
+    const whole = normalizeContents(await databases.dumpContents());
     await undo();
-    await endure({ sandbox, undo, args: ["snapshot", "restore", file, "--yes"] });
-    expect(comparable(await databases.contents())).toEqual(whole);
+    await killAndRerun({ sandbox, undo, args: ["snapshot", "restore", file, "--yes"] });
+    expect(normalizeContents(await databases.dumpContents())).toEqual(whole);
     await databases.close();
   },
-  HOUR,
+  HOUR_MS,
 );

@@ -4,23 +4,23 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "../../../src/core/model/index.ts";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import type { Ended } from "../../harness/programs/ic-daemon.ts";
-import { makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
+import type { ProgramResult } from "../../harness/programs/ic-daemon.ts";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
 import {
-  advertisedRoutes,
-  joinSwitch,
-  learnedRoutes,
-  rows,
-  twoZones,
-  write,
+  attachToSwitch,
+  listAdvertisedRoutes,
+  listLearnedRoutes,
+  selectRows,
+  startTwoZones,
+  writeDatabase,
 } from "../../harness/zones/zones.ts";
 
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<Ended> =>
-  runProgram([...OURS, ...args], { ...process.env, ...sandbox.env });
+const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
 
 test("a zone is drained, comes back, is drained and decommissioned; others have nothing left of it", async () => {
-  const { sandbox, az2 } = await twoZones({}, { schemas: newestSchemas() });
+  const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const az = (...args: string[]) => ovnIc(sandbox, "az", ...args);
   expect(await az("safe-to-remove", "az2")).toMatchObject({
     status: 2,
@@ -33,7 +33,7 @@ test("a zone is drained, comes back, is drained and decommissioned; others have 
     status: 0,
     stdout: expect.stringContaining("All others have let go.\n"),
   });
-  expect(await learnedRoutes(sandbox, "az1")).toEqual([]);
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual([]);
   expect((await ovnIc(sandbox, "route", "explain", "10.0.2.0/24")).stdout).toContain(
     "Next, in az2: ovn-ic az drain az2 --undo\n",
   );
@@ -60,34 +60,34 @@ test("a zone is drained, comes back, is drained and decommissioned; others have 
 });
 
 test("a command that fails while it is connecting ends", async () => {
-  const { sandbox } = await twoZones();
+  const { sandbox } = await startTwoZones();
   const environment = { ...process.env, ...sandbox.env, OVN_IC_CONFIG: undefined };
   const { nb, sb } = sandbox.azs.get("az1") ?? {};
   const args = ["az", "rename", "az2", "rome", "--dry-run", `--az=az1,nb=${nb},sb=${sb}`];
-  expect(await runProgram([...OURS, ...args], environment)).toMatchObject({
+  expect(await runProgram([...OVN_IC_COMMAND, ...args], environment)).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("nobody said where the databases of zone az2 are"),
   });
 });
 
 test("a zone is renamed, and what it had under its old name is its own again", async () => {
-  const { sandbox, az2, nbctl } = await twoZones({}, { schemas: newestSchemas() });
+  const { sandbox, az2, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const az = (...args: string[]) => ovnIc(sandbox, "az", ...args);
   expect((await az("rename", "az2", "az1", "--yes")).stderr).toContain("az1 is another zone's name");
   expect((await az("rename", "az2", "", "--yes")).stderr).toContain("a zone without a name takes no part");
   expect((await az("adopt", "az1", "az2", "--yes")).stderr).toContain("az1: its controller runs");
   expect(await az("rename", "az2", "rome", "--yes")).toMatchObject({ status: 0 });
-  expect(await advertisedRoutes(sandbox, "rome")).toHaveLength(1);
+  expect(await listAdvertisedRoutes(sandbox, "rome")).toHaveLength(1);
   await az2.close();
   await nbctl("az2", "set", "NB_Global", ".", "name=paris");
   expect(await az("adopt", "rome", "paris", "--yes", "--timeout=3")).toMatchObject({ status: 0 });
-  expect(await advertisedRoutes(sandbox, "paris")).toHaveLength(1);
+  expect(await listAdvertisedRoutes(sandbox, "paris")).toHaveLength(1);
   expect((await az("adopt", "rome", "london", "--yes")).stderr).toContain(
     "there is neither a zone rome nor a zone london",
   );
 });
 
-const FILE = `version: 1
+const MANIFEST = `version: 1
 transit_switches:
   ts2: { other_config: { subnet: 169.254.2.0/24 } }
   ts3:
@@ -106,9 +106,9 @@ zones:
 `;
 
 test("a file is applied, drift is noticed, and what is in it no more goes", async () => {
-  const { sandbox, nbctl } = await twoZones();
-  const file = join(makeDirectory(), "ic.yaml");
-  writeFileSync(file, FILE);
+  const { sandbox, nbctl } = await startTwoZones();
+  const file = join(createTempDirectory(), "ic.yaml");
+  writeFileSync(file, MANIFEST);
   expect(await ovnIc(sandbox, "apply", file, "--yes")).toMatchObject({ status: 0, stderr: "" });
   const check = () => ovnIc(sandbox, "apply", file, "--check");
   expect(await check()).toEqual({ stdout: "", stderr: "", status: 0 });
@@ -123,8 +123,8 @@ test("a file is applied, drift is noticed, and what is in it no more goes", asyn
 });
 
 test("what no file has made stays, and so does the switch that it is on", async () => {
-  const { sandbox, nbctl } = await twoZones();
-  const file = join(makeDirectory(), "ic.yaml");
+  const { sandbox, nbctl } = await startTwoZones();
+  const file = join(createTempDirectory(), "ic.yaml");
   const apply = (text: string, ...args: string[]) => {
     writeFileSync(file, text);
     return ovnIc(sandbox, "apply", file, ...args);
@@ -146,12 +146,12 @@ zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { trans
   expect(await ovnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
   expect(await apply(nothing, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
   expect(await apply(nothing, "--prune", "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
-  expect(await rows(sandbox, "az1.nb", "HA_Chassis_Group", "name")).toEqual([]);
+  expect(await selectRows(sandbox, "az1.nb", "HA_Chassis_Group", "name")).toEqual([]);
 });
 
 test("what is exported is what there is; a mistake in a file is told with its place", async () => {
-  const { sandbox } = await twoZones();
-  const directory = makeDirectory();
+  const { sandbox } = await startTwoZones();
+  const directory = createTempDirectory();
   const exported = await ovnIc(sandbox, "export");
   const file = join(directory, "all.yaml");
   writeFileSync(file, exported.stdout);
@@ -170,11 +170,11 @@ test("what is exported is what there is; a mistake in a file is told with its pl
 });
 
 test("a snapshot is restored: the same rows with the same uuids and keys, and a sequence number that never goes back", async () => {
-  const { sandbox } = await twoZones({}, { schemas: newestSchemas() });
-  const file = join(makeDirectory(), "a.snap");
-  const asked = () => rows(sandbox, "ic.nb", "IC_NB_Global", "nb_ic_cfg");
+  const { sandbox } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  const file = join(createTempDirectory(), "a.snap");
+  const asked = () => selectRows(sandbox, "ic.nb", "IC_NB_Global", "nb_ic_cfg");
   const ask = (nb_ic_cfg: number) =>
-    write(SCHEMAS.icNb, sandbox.icNb, (txn) => {
+    writeDatabase(SCHEMAS.icNb, sandbox.icNb, (txn) => {
       for (const { _uuid } of txn.rows("IC_NB_Global")) txn.update("IC_NB_Global", _uuid, { nb_ic_cfg });
     });
   await ask(7);
@@ -195,7 +195,7 @@ test("a snapshot is restored: the same rows with the same uuids and keys, and a 
 });
 
 test("old databases can't tell whether a controller runs: then nothing is taken from a zone, unless forced", async () => {
-  const { sandbox, settled } = await twoZones();
+  const { sandbox, settled } = await startTwoZones();
   expect(await ovnIc(sandbox, "az", "drain", "az2", "--yes")).toMatchObject({ status: 0 });
   for (const args of [
     ["decommission", "az2"],
@@ -210,12 +210,12 @@ test("old databases can't tell whether a controller runs: then nothing is taken 
 });
 
 test("a transit switch that came after the snapshot stays while a zone has ports on it", async () => {
-  const { sandbox, settled } = await twoZones();
-  const file = join(makeDirectory(), "a.snap");
+  const { sandbox, settled } = await startTwoZones();
+  const file = join(createTempDirectory(), "a.snap");
   await ovnIc(sandbox, "snapshot", "save", file);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   await settled();
-  await joinSwitch(sandbox, "az1", 1, "ts2");
+  await attachToSwitch(sandbox, "az1", 1, "ts2");
   await settled();
   expect(await ovnIc(sandbox, "snapshot", "restore", file, "--yes")).toEqual({
     stdout: "",
@@ -227,14 +227,14 @@ test("a transit switch that came after the snapshot stays while a zone has ports
 });
 
 test("a zone that was decommissioned since the snapshot is named before it comes back, and can be left out", async () => {
-  const { sandbox, az2 } = await twoZones({}, { schemas: newestSchemas() });
-  const file = join(makeDirectory(), "a.snap");
+  const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  const file = join(createTempDirectory(), "a.snap");
   await ovnIc(sandbox, "snapshot", "save", file);
   await az2.close();
   expect(await ovnIc(sandbox, "az", "decommission", "az2", "--force", "--yes")).toMatchObject({ status: 0 });
   const restore = (...args: string[]) => ovnIc(sandbox, "snapshot", "restore", file, ...args);
   expect(await restore("--except=az2", "--yes")).toMatchObject({ stderr: "", status: 0 });
-  expect(await advertisedRoutes(sandbox, "az2")).toEqual([]);
+  expect(await listAdvertisedRoutes(sandbox, "az2")).toEqual([]);
   expect((await restore("--except=az9", "--yes")).stderr).toContain(
     "--except az9: the snapshot has az1, az2",
   );
@@ -244,11 +244,11 @@ test("a zone that was decommissioned since the snapshot is named before it comes
   );
   expect(planned.status).toBe(2);
   expect(await restore("--yes")).toMatchObject({ status: 0 });
-  expect(await advertisedRoutes(sandbox, "az2")).toHaveLength(1);
+  expect(await listAdvertisedRoutes(sandbox, "az2")).toHaveLength(1);
 });
 
 test("databases that are away are named, and nothing is said of what they would have", async () => {
-  const { sandbox } = await twoZones();
+  const { sandbox } = await startTwoZones();
   const away = "--ic-sb-db=unix:/nonexistent";
   for (const args of [
     ["az", "list"],
@@ -264,8 +264,8 @@ test("databases that are away are named, and nothing is said of what they would 
 });
 
 test("of two who apply a file at once one does it, and the other has nothing left to do", async () => {
-  const { sandbox } = await twoZones();
-  const file = join(makeDirectory(), "ic.yaml");
+  const { sandbox } = await startTwoZones();
+  const file = join(createTempDirectory(), "ic.yaml");
   writeFileSync(
     file,
     "version: 1\ntransit_switches: { ts5: , ts6: }\nzones:\n  az1: { options: { ic-route-denylist: 192.0.2.0/24 } }\n",

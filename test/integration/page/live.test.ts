@@ -7,32 +7,37 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { readOutput } from "../../harness/json-output.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
 import { startBrowser } from "../../harness/programs/browser.ts";
-import { Background, makeDirectory, OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { ended } from "../../harness/programs/process.ts";
-import { run, start } from "../../harness/programs/sync-program.ts";
-import { until } from "../../harness/wait.ts";
-import { twoQuietZones, zones } from "../../harness/zones/zones.ts";
+import {
+  createTempDirectory,
+  DetachedDaemon,
+  OVN_IC_COMMAND,
+  runProgram,
+} from "../../harness/programs/ic-daemon.ts";
+import { waitForProcessExit } from "../../harness/programs/process.ts";
+import { runSyncCommand, startSyncCommand } from "../../harness/programs/sync-program.ts";
+import { waitUntil } from "../../harness/wait.ts";
+import { startTestSandbox, startTwoSyncedZones } from "../../harness/zones/zones.ts";
 
 /** The controller of zone az1, and the address of its page. */
-async function serving(sandbox: Sandbox, ...args: string[]) {
-  const program = start(sandbox, ["--watch", "--http=0", ...args]);
+async function startWebServer(sandbox: Sandbox, ...args: string[]) {
+  const program = startSyncCommand(sandbox, ["--watch", "--http=0", ...args]);
   if (program.stderr === null) throw new Error("it has no stderr");
-  const [said] = await once(createInterface(program.stderr), "line");
-  const address = /http:\S+$/.exec(String(said))?.[0] ?? String(said);
+  const [printed] = await once(createInterface(program.stderr), "line");
+  const address = /http:\S+$/.exec(String(printed))?.[0] ?? String(printed);
   return { program, address };
 }
 
 /** The processes that a process has started. */
-function childrenOf(pid: number): number[] {
+function listChildPids(pid: number): number[] {
   const text = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8");
   return text.split(" ").flatMap((word) => (word === "" ? [] : Number(word)));
 }
 
 test("a change arrives in the browser, with what the controller wrote and why; what it doesn't touch stays", async () => {
-  const sandbox = await twoQuietZones();
-  const { program, address } = await serving(sandbox);
+  const sandbox = await startTwoSyncedZones();
+  const { program, address } = await startWebServer(sandbox);
   const browser = await startBrowser();
   onTestFinished(() => browser.close());
   // For axe, in the end.
@@ -55,7 +60,7 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   await titled("az2");
   await page.locator("h1").evaluate((title) => title.setAttribute("data-seen", ""));
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts3"]);
-  await until(async () => {
+  await waitUntil(async () => {
     await page.getByRole("combobox").fill("");
     await page.getByRole("combobox").fill("ts3");
     return (await page.getByRole("option", { name: "ts3" }).count()) > 0;
@@ -72,17 +77,17 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   expect(violations).toEqual([]);
 
   // The server of the page is gone: another one takes its place, and the page goes on.
-  const [server = 0] = childrenOf(program.pid ?? 0);
+  const [server = 0] = listChildPids(program.pid ?? 0);
   process.kill(server, "SIGKILL");
-  await ended(server);
+  await waitForProcessExit(server);
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts4"]);
   await titled("2 zones on 4 transit switches");
   expect(complaints.filter((text) => !text.includes("ERR_INCOMPLETE_CHUNKED"))).toEqual([]);
 });
 
 test("each path has the JSON of its command", async () => {
-  const sandbox = await twoQuietZones();
-  const { address } = await serving(sandbox);
+  const sandbox = await startTwoSyncedZones();
+  const { address } = await startWebServer(sandbox);
   const env = { ...process.env, ...sandbox.env };
   for (const [path, ...words] of [
     ["status", "status", "-v"],
@@ -95,10 +100,10 @@ test("each path has the JSON of its command", async () => {
     const answer = async () => (await fetch(`${address}api/v1/${path}`)).text();
     // Servers are asked about themselves a little later.
     const isEarly = /says nothing of servers|no answer yet/;
-    await until(async () => !isEarly.test(await answer()), "all is known");
+    await waitUntil(async () => !isEarly.test(await answer()), "all is known");
     const served = await answer();
-    const { stdout } = await runProgram([...OURS, ...words, "--json"], env);
-    expect(readOutput(served), path).toEqual({ ...Object(readOutput(stdout)), ...timeOf(served) });
+    const { stdout } = await runProgram([...OVN_IC_COMMAND, ...words, "--json"], env);
+    expect(parseJsonOutput(served), path).toEqual({ ...Object(parseJsonOutput(stdout)), ...timeOf(served) });
   }
   expect((await fetch(`${address}api/v1/route/nonsense`)).status).toBe(400);
   expect((await fetch(`${address}api/v2`)).status).toBe(404);
@@ -112,11 +117,11 @@ function timeOf(text: string): object {
 }
 
 test("with a token only who knows it is answered; without one nobody else can reach it", async () => {
-  const sandbox = await zones({ northd: false });
-  const file = join(makeDirectory(), "token");
+  const sandbox = await startTestSandbox({ northd: false });
+  const file = join(createTempDirectory(), "token");
   const token = "correct-horse-battery";
   writeFileSync(file, `${token}\n`);
-  const { address, program } = await serving(sandbox, `--http-token-file=${file}`);
+  const { address, program } = await startWebServer(sandbox, `--http-token-file=${file}`);
   const ask = async (authorization?: string) => {
     const options = authorization === undefined ? {} : { headers: { authorization } };
     const { status } = await fetch(`${address}api/v1/status`, options);
@@ -126,30 +131,33 @@ test("with a token only who knows it is answered; without one nobody else can re
   expect(await ask("Bearer wrong-horse-battery")).toBe(401);
   expect(await ask(`Bearer ${token}x`)).toBe(401);
   // Who may not ask has nobody work for them.
-  expect(childrenOf(program.pid ?? 0)).toEqual([]);
+  expect(listChildPids(program.pid ?? 0)).toEqual([]);
   expect(await ask(`Bearer ${token}`)).toBe(200);
   expect(await ask(`Basic ${Buffer.from(`anybody:${token}`).toString("base64")}`)).toBe(200);
 
-  const refused = await run(sandbox, "--watch", "--http=0.0.0.0:0");
+  const refused = await runSyncCommand(sandbox, "--watch", "--http=0.0.0.0:0");
   expect(refused).toMatchObject({ status: 1, stdout: "" });
   expect(refused.stderr).toContain("other machines can reach this address: say --http-token-file, too");
   writeFileSync(file, "short\n");
-  const short = await run(sandbox, "--watch", "--http=0", `--http-token-file=${file}`);
+  const short = await runSyncCommand(sandbox, "--watch", "--http=0", `--http-token-file=${file}`);
   expect(short.stderr).toContain("a token has 16 characters or more");
-  expect((await run(sandbox, "--http=0")).stderr).toContain("say --watch, too");
+  expect((await runSyncCommand(sandbox, "--http=0")).stderr).toContain("say --watch, too");
 });
 
 test("the daemon has the page at its metrics' port, and ends it", async () => {
-  const sandbox = await zones({ northd: false });
+  const sandbox = await startTestSandbox({ northd: false });
   const zone = sandbox.azs.get("az1");
   const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
-  const daemon = await Background.start(OURS, { args: ["-vconsole:off", "--metrics-listen=0"], databases });
+  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, {
+    args: ["-vconsole:off", "--metrics-listen=0"],
+    databases,
+  });
   const address = /http:\S+(?=metrics$)/.exec(
     daemon.log.find((line) => line.includes("metrics at")) ?? "",
   )?.[0];
   expect(await (await fetch(`${address}`)).text()).toContain("data-live=");
   expect((await fetch(`${address}healthz`)).status).toBe(200);
-  const [server = 0] = childrenOf(daemon.pid);
+  const [server = 0] = listChildPids(daemon.pid);
   process.kill(daemon.pid, "SIGKILL");
-  await ended(server);
+  await waitForProcessExit(server);
 });

@@ -1,21 +1,29 @@
 /** Address sets across zones, which need the newest schemas. */
 import { describe, expect, it } from "vitest";
 import { Dropped } from "../../../src/commands/ovn-ic/daemon/dropped.ts";
-import type { Note } from "../../../src/core/model/subject.ts";
+import type { Diagnostic } from "../../../src/core/model/subject.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
 import { sb } from "../../../src/core/schema/sb.ts";
 import type { ControllerOptions } from "../../../src/core/sync/run/controller.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { controller, rows, settle, syncOnce, twoZones, write, zones } from "../../harness/zones/zones.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import {
+  createTestController,
+  selectRows,
+  settle,
+  startTestSandbox,
+  startTwoZones,
+  syncOnce,
+  writeDatabase,
+} from "../../harness/zones/zones.ts";
 
 /** @param second of the controller of az2 */
-async function withSets(second: Partial<ControllerOptions> = {}) {
-  const world = await twoZones({}, { schemas: newestSchemas() }, second);
-  const { sandbox, settled, nbctl, az1 } = world;
+async function startWithAddressSets(second: Partial<ControllerOptions> = {}) {
+  const deployment = await startTwoZones({}, { schemas: writeNewestSchemas() }, second);
+  const { sandbox, settled, nbctl, az1 } = deployment;
   /** Marks sets as those that are to be known elsewhere: what a newer northd does. */
   const mark = (zone: string, ...names: string[]) =>
-    write(sb, sandbox.azs.get(zone)?.sb ?? "", (transaction, replica) => {
+    writeDatabase(sb, sandbox.azs.get(zone)?.sb ?? "", (transaction, replica) => {
       for (const row of replica.table("Address_Set"))
         if (names.includes(row.name))
           transaction.setKey("Address_Set", row._uuid, "options", "ic-adv", "true");
@@ -32,7 +40,7 @@ async function withSets(second: Partial<ControllerOptions> = {}) {
     await mark(zone, name);
   };
   const learnt = async (zone: string) => {
-    const sets = await rows(sandbox, `${zone}.nb`, "Address_Set", "name,addresses,external_ids");
+    const sets = await selectRows(sandbox, `${zone}.nb`, "Address_Set", "name,addresses,external_ids");
     return sets.filter(([, , ids]) => JSON.stringify(ids).includes("ic-learnt")).map(([a, b]) => [a, b]);
   };
   const known = () =>
@@ -44,12 +52,12 @@ async function withSets(second: Partial<ControllerOptions> = {}) {
   await nbctl("az1", "set", "NB_Global", ".", "options:ic-as-adv=true");
   await nbctl("az2", "set", "NB_Global", ".", "options:ic-as-adv=true", "options:ic-as-learn=true");
   await settled();
-  return { ...world, add, learnt, known };
+  return { ...deployment, add, learnt, known };
 }
 
-describe("address sets", { timeout: 2 * PATIENCE }, () => {
+describe("address sets", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("are made known and learnt, and follow their source", async () => {
-    const { sandbox, az1, az2, settled, nbctl, add, learnt, known } = await withSets();
+    const { sandbox, az1, az2, settled, nbctl, add, learnt, known } = await startWithAddressSets();
     await nbctl("az1", "create", "Address_Set", "name=private", "addresses=10.9.9.9");
     await add("az1", "as1", "10.0.1.5", "10.0.1.6");
     await settled();
@@ -68,7 +76,7 @@ describe("address sets", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("of several zones are merged, and go with the last of them", async () => {
-    const { settled, nbctl, add, learnt, az1 } = await withSets();
+    const { settled, nbctl, add, learnt, az1 } = await startWithAddressSets();
     await add("az1", "both", "10.0.1.5");
     await settled();
     const zone = az1.view.zone;
@@ -86,11 +94,11 @@ describe("address sets", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("never overwrite a set that the zone has itself", async () => {
-    const { sandbox, settled, nbctl, add, learnt } = await withSets();
+    const { sandbox, settled, nbctl, add, learnt } = await startWithAddressSets();
     await nbctl("az2", "create", "Address_Set", "name=as1", "addresses=1.1.1.1");
     await add("az1", "as1", "10.0.1.5");
     await settled();
-    expect(await rows(sandbox, "az2.nb", "Address_Set", "name,addresses,external_ids")).toEqual([
+    expect(await selectRows(sandbox, "az2.nb", "Address_Set", "name,addresses,external_ids")).toEqual([
       ["as1", "1.1.1.1", {}],
     ]);
     await nbctl("az2", "destroy", "Address_Set", "as1");
@@ -102,11 +110,14 @@ describe("address sets", { timeout: 2 * PATIENCE }, () => {
   });
 });
 
-describe("address sets of other zones", { timeout: 2 * PATIENCE }, () => {
+describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("don't take the names of those that northd makes itself", async () => {
-    const warned: Note[] = [];
+    const warned: Diagnostic[] = [];
     const dropped = new Dropped();
-    const { sandbox, az1, az2, settled, nbctl, sbctl, learnt, offer } = await withOffers(warned, dropped);
+    const { sandbox, az1, az2, settled, nbctl, sbctl, learnt, offer } = await startWithRemoteAddressSets(
+      warned,
+      dropped,
+    );
     await nbctl("az2", "pg-add", "pg1");
     await nbctl("az2", "--wait=sb", "sync");
     const names = (await sbctl("az2", "--bare", "--columns=name", "list", "Address_Set")).trim().split(/\s+/);
@@ -118,7 +129,7 @@ describe("address sets of other zones", { timeout: 2 * PATIENCE }, () => {
       ["as1", "10.9.9.9"],
       ["pg2_ip4", "10.9.9.9"],
     ]);
-    const { reason, text } = warned.find((note) => note.text.includes("pg1_ip4")) ?? {};
+    const { reason, text } = warned.find((diagnostic) => diagnostic.text.includes("pg1_ip4")) ?? {};
     expect(reason).toBe("address-set-name-taken");
     expect(text).toBe(
       "address set pg1_ip4 of other zones is not learnt: northd makes the one of that name, of port group pg1",
@@ -127,7 +138,9 @@ describe("address sets of other zones", { timeout: 2 * PATIENCE }, () => {
 
     // A port group comes, and takes its name back; and goes.
     const addresses = async (name: string) =>
-      (await rows(sandbox, "az2.sb", "Address_Set", "name,addresses")).find(([one]) => one === name)?.[1];
+      (await selectRows(sandbox, "az2.sb", "Address_Set", "name,addresses")).find(
+        ([one]) => one === name,
+      )?.[1];
     await nbctl("az2", "--wait=sb", "pg-add", "pg2");
     await settled();
     expect((await learnt("az2")).map(([name]) => name)).toEqual(["as1"]);
@@ -141,17 +154,17 @@ describe("address sets of other zones", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("don't take the place of an SB set that comes from no set of NB, whoever made it", async () => {
-    const found: Note[] = [];
-    const sandbox = await zones({ azs: ["az2"], northd: false, schemas: newestSchemas() });
-    const az2 = controller(sandbox, "az2", { finding: (note) => found.push(note) });
+    const found: Diagnostic[] = [];
+    const sandbox = await startTestSandbox({ azs: ["az2"], northd: false, schemas: writeNewestSchemas() });
+    const az2 = createTestController(sandbox, "az2", { finding: (diagnostic) => found.push(diagnostic) });
     az2.start();
-    const southbound = (fill: Parameters<typeof write<typeof sb>>[2]) =>
-      write(sb, sandbox.azs.get("az2")?.sb ?? "", fill);
+    const southbound = (fill: Parameters<typeof writeDatabase<typeof sb>>[2]) =>
+      writeDatabase(sb, sandbox.azs.get("az2")?.sb ?? "", fill);
     await southbound((transaction) =>
       transaction.insert("Address_Set", { name: "own", addresses: ["1.1.1.1"] }),
     );
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-as-learn=true"], "az2");
-    await write(icSb, sandbox.icSb, (transaction) => {
+    await writeDatabase(icSb, sandbox.icSb, (transaction) => {
       const availability_zone = transaction.insert("Availability_Zone", { name: "az9" });
       transaction.insert("Address_Set", { name: "own", availability_zone, addresses: ["10.9.9.9"] });
     });
@@ -172,8 +185,8 @@ describe("address sets of other zones", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("lose invalid elements when ic-strict is set", async () => {
-    const warned: Note[] = [];
-    const { sandbox, settled, learnt, offer } = await withOffers(warned, new Dropped());
+    const warned: Diagnostic[] = [];
+    const { sandbox, settled, learnt, offer } = await startWithRemoteAddressSets(warned, new Dropped());
     const good = ["10.0.0.0/8", "10.0.0.1", "aa:aa:aa:aa:aa:01", "fd00::/64", "fd00::1"];
     await offer("as1", ...good, "10.0.0", "$other", "all of it");
     await offer("as2", "nothing");
@@ -196,18 +209,18 @@ describe("address sets of other zones", { timeout: 2 * PATIENCE }, () => {
  * The same, with a zone az2 that tells what it leaves out, and rows of az1 that were not made by its
  * controller.
  */
-async function withOffers(warned: Note[], dropped: Dropped) {
-  const world = await withSets({
-    warn: (note) => warned.push(note),
+async function startWithRemoteAddressSets(warned: Diagnostic[], dropped: Dropped) {
+  const deployment = await startWithAddressSets({
+    warn: (diagnostic) => warned.push(diagnostic),
     explain: dropped.explain,
     observers: [dropped],
   });
-  await world.az1.close();
+  await deployment.az1.close();
   const offer = (name: string, ...addresses: string[]) =>
-    write(icSb, world.sandbox.icSb, (transaction, replica) => {
+    writeDatabase(icSb, deployment.sandbox.icSb, (transaction, replica) => {
       const zone = [...replica.table("Availability_Zone")].find((row) => row.name === "az1");
       if (zone === undefined) throw new Error("az1 is not registered");
       transaction.insert("Address_Set", { name, availability_zone: zone._uuid, addresses });
     });
-  return { ...world, offer, settled: () => settle(world.sandbox, world.az2) };
+  return { ...deployment, offer, settled: () => settle(deployment.sandbox, deployment.az2) };
 }

@@ -3,36 +3,43 @@ import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { transactionCounts } from "../../harness/databases/log.ts";
-import { readOutput } from "../../harness/json-output.ts";
-import { oursInShell } from "../../harness/programs/ours.ts";
-import { end, run, start } from "../../harness/programs/sync-program.ts";
-import { PATIENCE, until } from "../../harness/wait.ts";
-import { commands } from "../../harness/words.ts";
-import { addRouter, controller, joinSwitch, rows, settle, zones } from "../../harness/zones/zones.ts";
+import { countTransactions } from "../../harness/databases/log.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import { programShellCommand } from "../../harness/programs/ours.ts";
+import { collectOutput, runSyncCommand, startSyncCommand } from "../../harness/programs/sync-program.ts";
+import { WAIT_TIMEOUT_MS, waitUntil } from "../../harness/wait.ts";
+import { joinCtlCommands } from "../../harness/words.ts";
+import {
+  addRouter,
+  attachToSwitch,
+  createTestController,
+  selectRows,
+  settle,
+  startTestSandbox,
+} from "../../harness/zones/zones.ts";
 
 /** A watching instance that is active. */
-async function watching(sandbox: Sandbox): Promise<ChildProcess> {
-  const child = start(sandbox, ["--watch"]);
+async function startSyncWatch(sandbox: Sandbox): Promise<ChildProcess> {
+  const child = startSyncCommand(sandbox, ["--watch"]);
   await new Promise<void>((resolve) =>
     child.stdout?.on("data", (data) => String(data).includes("active") && resolve()),
   );
   return child;
 }
 
-describe("ovn-ic sync", { timeout: 2 * PATIENCE }, () => {
+describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("shows what it would do, does it, and has nothing left to do", async () => {
-    const sandbox = await zones({ azs: ["az1"] });
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
     await addRouter(sandbox, "az1", 1);
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
-    const before = transactionCounts(sandbox);
-    const plan = await run(sandbox, "--dry-run");
+    const before = countTransactions(sandbox);
+    const plan = await runSyncCommand(sandbox, "--dry-run");
     expect(plan).toMatchObject({ status: 2, stderr: "" });
     expect(plan.stdout).toContain(
       "OVN_IC_Southbound\n  + Availability_Zone az1\n      name: az1\n      (availability-zone: NB_Global.name is az1)\n",
     );
-    const json = await run(sandbox, "--dry-run", "--json");
-    expect(readOutput(json.stdout)).toMatchObject({
+    const json = await runSyncCommand(sandbox, "--dry-run", "--json");
+    expect(parseJsonOutput(json.stdout)).toMatchObject({
       version: 1,
       zone: "az1",
       status: "changes",
@@ -41,60 +48,60 @@ describe("ovn-ic sync", { timeout: 2 * PATIENCE }, () => {
         expect.objectContaining({ table: "Logical_Switch", action: "insert", name: "ts1" }),
       ]),
     });
-    expect(transactionCounts(sandbox)).toEqual(before);
+    expect(countTransactions(sandbox)).toEqual(before);
 
-    const done = await run(sandbox);
+    const done = await runSyncCommand(sandbox);
     expect(done).toMatchObject({ status: 0, stderr: "" });
     expect(done.stdout).toMatch(
       /^az1: \d+ inserted, \d+ changed in \d+ transactions\n {2}OVN_IC_Southbound Availability_Zone: 1 inserted\n/,
     );
-    expect((await rows(sandbox, "ic.sb", "Gateway", "name")).flat()).toEqual(["gw1"]);
+    expect((await selectRows(sandbox, "ic.sb", "Gateway", "name")).flat()).toEqual(["gw1"]);
 
-    const after = transactionCounts(sandbox);
-    expect(await run(sandbox, "--once")).toEqual({
+    const after = countTransactions(sandbox);
+    expect(await runSyncCommand(sandbox, "--once")).toEqual({
       status: 0,
       stdout: "az1: in sync, nothing to do\n",
       stderr: "",
     });
-    expect(await run(sandbox, "--quiet")).toEqual({ status: 0, stdout: "", stderr: "" });
-    expect(await run(sandbox, "--dry-run")).toEqual({
+    expect(await runSyncCommand(sandbox, "--quiet")).toEqual({ status: 0, stdout: "", stderr: "" });
+    expect(await runSyncCommand(sandbox, "--dry-run")).toEqual({
       status: 0,
       stdout: "az1: in sync, nothing to do\n",
       stderr: "",
     });
-    const report = readOutput((await run(sandbox, "--json")).stdout);
+    const report = parseJsonOutput((await runSyncCommand(sandbox, "--json")).stdout);
     expect(report).toMatchObject({ version: 1, zone: "az1", status: "in-sync", transactions: 0 });
-    expect(transactionCounts(sandbox)).toEqual(after);
+    expect(countTransactions(sandbox)).toEqual(after);
   });
 
   it("leaves the zone to the instance that is active, and follows when that ends", async () => {
-    const sandbox = await zones({ azs: ["az1"] });
-    const active = await watching(sandbox);
-    const refused = await run(sandbox);
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
+    const active = await startSyncWatch(sandbox);
+    const refused = await runSyncCommand(sandbox);
     expect(refused).toEqual({
       status: 3,
       stdout: "",
       stderr:
         "ovn-ic sync: another instance is active for this availability zone: if it does nothing, restart it\n",
     });
-    const ended = end(active);
+    const ended = collectOutput(active);
     active.kill("SIGTERM");
     expect((await ended).status).toBe(0);
-    expect((await run(sandbox)).status).toBe(0);
+    expect((await runSyncCommand(sandbox)).status).toBe(0);
   });
 
   it("leaves no lock behind when it is killed", async () => {
-    const sandbox = await zones({ azs: ["az1"] });
-    const active = await watching(sandbox);
-    const ended = end(active);
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
+    const active = await startSyncWatch(sandbox);
+    const ended = collectOutput(active);
     active.kill("SIGKILL");
     await ended;
-    expect((await run(sandbox)).status).toBe(0);
+    expect((await runSyncCommand(sandbox)).status).toBe(0);
   });
 
   it("says which database it can't reach", async () => {
-    const sandbox = await zones({ azs: ["az1"] });
-    const result = await run(sandbox, "--timeout=1", "--ic-sb-db=unix:/nonexistent");
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
+    const result = await runSyncCommand(sandbox, "--timeout=1", "--ic-sb-db=unix:/nonexistent");
     expect(result.status).toBe(4);
     expect(result.stderr).toMatch(
       /^ovn-ic sync: not connected after 1 seconds: OVN_IC_Southbound \(.*unix:\/nonexistent.*No such file or directory\); nothing was written\n$/,
@@ -102,38 +109,38 @@ describe("ovn-ic sync", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("ends when only what servers refuse is left, names that, and has done everything else", async () => {
-    const sandbox = await zones({ azs: ["az1"] });
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
     await addRouter(sandbox, "az1", 1);
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     await sandbox.run(
       "ovn-ic-sbctl",
-      commands(
+      joinCtlCommands(
         "--id=@e create Encap type=geneve ip=10.255.0.1 gateway_name=foreign",
         "--id=@z create Availability_Zone name=az3",
         "create Gateway name=foreign availability_zone=@z encaps=@e",
       ),
     );
-    const result = await run(sandbox, "--timeout=60");
+    const result = await runSyncCommand(sandbox, "--timeout=60");
     expect(result.status).toBe(1);
     expect(result.stderr).toMatch(/can't be brought in order: gateways: gw1: icSb: .*constraint violation/s);
     expect(result.stdout).toContain("OVN_IC_Southbound Datapath_Binding: 1 inserted");
-    expect((await rows(sandbox, "az1.nb", "Logical_Switch", "name")).flat()).toContain("ts1");
-    const json = await run(sandbox, "--json");
+    expect((await selectRows(sandbox, "az1.nb", "Logical_Switch", "name")).flat()).toContain("ts1");
+    const json = await runSyncCommand(sandbox, "--json");
     expect(json.status).toBe(1);
-    expect(readOutput(json.stdout)).toMatchObject({
+    expect(parseJsonOutput(json.stdout)).toMatchObject({
       status: "error",
       problems: [{ planner: "gateways" }],
     });
   });
 
   it("ends when northd has bound new ports of other zones, and these have their gateways", async () => {
-    const sandbox = await zones();
-    const az2 = controller(sandbox, "az2");
+    const sandbox = await startTestSandbox();
+    const az2 = createTestController(sandbox, "az2");
     az2.start();
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     await addRouter(sandbox, "az2", 2);
     await settle(sandbox, az2);
-    await joinSwitch(sandbox, "az2", 2);
+    await attachToSwitch(sandbox, "az2", 2);
     await sandbox.run("ovn-nbctl", ["--wait=sb", "lrp-set-gateway-chassis", "lr1-ts1", "gw2"], "az2");
     await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", "gw2"], "az2");
     await settle(sandbox, az2);
@@ -141,27 +148,27 @@ describe("ovn-ic sync", { timeout: 2 * PATIENCE }, () => {
     // First it has made the zone's own rows, which tell that there is one.
     await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], "az1");
     northd?.kill("SIGSTOP");
-    const syncing = end(start(sandbox, []));
-    const ports = () => rows(sandbox, "az1.nb", "Logical_Switch_Port", "type");
-    await until(async () => (await ports()).flat().includes("remote"), "the port of az2 is in NB");
+    const syncing = collectOutput(startSyncCommand(sandbox, []));
+    const ports = () => selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "type");
+    await waitUntil(async () => (await ports()).flat().includes("remote"), "the port of az2 is in NB");
     northd?.kill("SIGCONT");
     expect(await syncing).toMatchObject({ status: 0, stderr: "" });
-    const bound = await rows(sandbox, "az1.sb", "Port_Binding", "type,chassis");
+    const bound = await selectRows(sandbox, "az1.sb", "Port_Binding", "type,chassis");
     expect(bound).toContainEqual(["remote", expect.stringMatching(/^[0-9a-f-]{36}$/)]);
   });
 
   it("paints on a terminal, unless it is told not to", async () => {
-    const sandbox = await zones({ azs: ["az1"] });
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
     const onTerminal = async (env: NodeJS.ProcessEnv) => {
       const zone = sandbox.azs.get("az1");
       const remotes = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
-      const line = `${oursInShell("ovn-ic")} sync --dry-run`;
+      const line = `${programShellCommand("ovn-ic")} sync --dry-run`;
       const child = spawn("script", ["-qec", line, "/dev/null"], {
         env: { ...process.env, TERM: "xterm", ...remotes, ...env },
         stdio: ["ignore", "pipe", "pipe"],
       });
       onTestFinished(() => void child.kill("SIGKILL"));
-      return (await end(child)).stdout;
+      return (await collectOutput(child)).stdout;
     };
     const painted = await onTerminal({ NO_COLOR: "" });
     expect(painted).toContain("\u001b[1mOVN_IC_Southbound\u001b[22m");

@@ -9,39 +9,39 @@ import { describe, expect, it } from "vitest";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { nb } from "../../../src/core/schema/nb.ts";
 import { sb } from "../../../src/core/schema/sb.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { commands } from "../../harness/words.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { joinCtlCommands } from "../../harness/words.ts";
 import type { TestController } from "../../harness/zones/zones.ts";
-import { twoZones, write } from "../../harness/zones/zones.ts";
+import { startTwoZones, writeDatabase } from "../../harness/zones/zones.ts";
 
-const SIZES = (process.env.OVSDB_TEST_ROUTES ?? "100,2000").split(",").map(Number);
+const ROUTE_COUNTS = (process.env.OVSDB_TEST_ROUTES ?? "100,2000").split(",").map(Number);
 /** For what hangs only; the largest sizes are for whoever asks for them. */
-const LIMIT = Math.max(4 * PATIENCE, Math.max(...SIZES) * 50);
+const TEST_TIMEOUT_MS = Math.max(4 * WAIT_TIMEOUT_MS, Math.max(...ROUTE_COUNTS) * 50);
 
 interface Cost {
   planned: number;
   rows: number;
 }
 
-type World = Awaited<ReturnType<typeof twoZones>>;
+type TwoZones = Awaited<ReturnType<typeof startTwoZones>>;
 
-interface Kind {
+interface ChangeKind {
   readonly name: string;
-  readonly change: (world: World, round: number) => Promise<unknown>;
+  readonly change: (deployment: TwoZones, round: number) => Promise<unknown>;
   /** What becomes of all routes: they are planned, or their prefixes are read. */
   readonly all?: "planned" | "read";
 }
 
 /** Writes for whoever it is that changes something. */
-function remote(world: World, zone: string, database: "nb" | "sb"): string {
-  return world.sandbox.azs.get(zone)?.[database] ?? "";
+function remote(deployment: TwoZones, zone: string, database: "nb" | "sb"): string {
+  return deployment.sandbox.azs.get(zone)?.[database] ?? "";
 }
 
 /**
  * Routes of a third zone on ts1: adds those from one number up to another, or deletes them; some thousands at
  * a time.
  */
-async function foreignRoutes({ az1 }: World, from: number, to: number, add = true): Promise<void> {
+async function writeRemoteRoutes({ az1 }: TwoZones, from: number, to: number, add = true): Promise<void> {
   const { replica } = az1.connections.icSb;
   const routes = replica.table("Route").index(["ip_prefix"]);
   const zoneRow = () => [...replica.table("Availability_Zone")].find(({ name }) => name === "az3");
@@ -55,8 +55,8 @@ async function foreignRoutes({ az1 }: World, from: number, to: number, add = tru
       if (add) transaction.insert("Route", { ...route, origin: "static", ip_prefix });
       else if (existing !== undefined) transaction.delete("Route", existing._uuid);
     }
-    expect(await transaction.commit({ timeout: LIMIT })).toMatchObject({ status: "committed" });
-    await az1.until(() => zoneRow() !== undefined);
+    expect(await transaction.commit({ timeout: TEST_TIMEOUT_MS })).toMatchObject({ status: "committed" });
+    await az1.waitUntil(() => zoneRow() !== undefined);
   }
 }
 
@@ -64,9 +64,9 @@ async function foreignRoutes({ az1 }: World, from: number, to: number, add = tru
  * What northd makes of a router port and its peer on ts2: it is stopped, since so many routes take it
  * minutes.
  */
-function bindPort(world: World, round: number): Promise<void> {
+function bindPort(deployment: TwoZones, round: number): Promise<void> {
   const { router } = names(round);
-  return write(sb, remote(world, "az1", "sb"), (transaction) => {
+  return writeDatabase(sb, remote(deployment, "az1", "sb"), (transaction) => {
     const datapath = transaction.insert("Datapath_Binding", { tunnel_key: 9000 + round });
     const common = { datapath, type: "patch" };
     transaction.insert("Port_Binding", {
@@ -89,14 +89,14 @@ function names(round: number) {
   return { router: `r${round}`, network: `10.77.${round}.1/24`, static: `172.16.${round}.0/24` };
 }
 
-const KINDS: readonly Kind[] = [
+const CHANGE_KINDS: readonly ChangeKind[] = [
   {
     name: "a route in ISB",
-    change: (world, round) => foreignRoutes(world, 200_000 + round, 200_001 + round),
+    change: (deployment, round) => writeRemoteRoutes(deployment, 200_000 + round, 200_001 + round),
   },
   {
     name: "a route in ISB removed",
-    change: (world, round) => foreignRoutes(world, 200_000 + round, 200_001 + round, false),
+    change: (deployment, round) => writeRemoteRoutes(deployment, 200_000 + round, 200_001 + round, false),
   },
   {
     name: "a static route",
@@ -108,8 +108,8 @@ const KINDS: readonly Kind[] = [
   },
   {
     name: "a learned route deleted",
-    change: (world, round) =>
-      write(nb, remote(world, "az2", "nb"), (transaction, replica) => {
+    change: (deployment, round) =>
+      writeDatabase(nb, remote(deployment, "az2", "nb"), (transaction, replica) => {
         const learned = [...replica.table("Logical_Router_Static_Route")];
         const victim = learned.filter((row) => row.external_ids.has("ic-learned-route"))[round];
         const [router] = replica.table("Logical_Router");
@@ -133,17 +133,17 @@ const KINDS: readonly Kind[] = [
   {
     name: "a transit switch",
     change: ({ sandbox }, round) =>
-      write(icNb, sandbox.icNb, (transaction) => {
+      writeDatabase(icNb, sandbox.icNb, (transaction) => {
         transaction.insert("Transit_Switch", { name: `other${round}` });
       }),
   },
   {
     name: "a port on another transit switch",
-    change: async (world, round) => {
+    change: async (deployment, round) => {
       const { router } = names(round);
-      await world.nbctl(
+      await deployment.nbctl(
         "az1",
-        ...commands(
+        ...joinCtlCommands(
           `lr-add ${router}`,
           `lrp-add ${router} ${router}-ts2 aa:aa:aa:aa:bb:01 169.254.101.9/24`,
           `lsp-add ts2 ts2-${router}`,
@@ -151,7 +151,7 @@ const KINDS: readonly Kind[] = [
           `lsp-set-options ts2-${router} router-port=${router}-ts2`,
         ),
       );
-      await bindPort(world, round);
+      await bindPort(deployment, round);
     },
   },
   {
@@ -181,58 +181,60 @@ const KINDS: readonly Kind[] = [
   },
 ];
 
-async function costOf(world: World, change: () => Promise<unknown>): Promise<Cost[]> {
-  const zones = [world.az1, world.az2];
+async function measureCost(deployment: TwoZones, change: () => Promise<unknown>): Promise<Cost[]> {
+  const zones = [deployment.az1, deployment.az2];
   const read = () =>
-    zones.map((one) => ({ planned: one.engine.counters.planned, rows: one.view.reads.rows }));
+    zones.map((one) => ({ planned: one.scheduler.counters.planned, rows: one.view.reads.rows }));
   const before = read();
   await change();
   // The full pass that ends `settled` reads everything, so the counters are read before it.
-  await settledWithoutFullPass(zones);
+  await settleWithoutFullPass(zones);
   return read().map(({ planned, rows }, i) => ({
     planned: planned - (before[i]?.planned ?? 0),
     rows: rows - (before[i]?.rows ?? 0),
   }));
 }
 
-async function settledWithoutFullPass(zones: readonly TestController[]): Promise<void> {
+async function settleWithoutFullPass(zones: readonly TestController[]): Promise<void> {
   for (let same = 0, before = ""; same < 3; ) {
     for (const zone of zones) {
       const names = ["nb", "sb", "icNb", "icSb"] as const;
       await Promise.all(
         names.map((name) => zone.connections[name].client.session.request("echo", [], { wait: true })),
       );
-      await zone.until(() => zone.settled, AbortSignal.timeout(LIMIT));
+      await zone.waitUntil(() => zone.settled, AbortSignal.timeout(TEST_TIMEOUT_MS));
     }
-    const now = zones.map((zone) => `${zone.engine.counters.planned} ${zone.written.length}`).join();
+    const now = zones.map((zone) => `${zone.scheduler.counters.planned} ${zone.written.length}`).join();
     same = now === before && zones.every((zone) => zone.settled) ? same + 1 : 0;
     before = now;
   }
 }
 
 describe("the cost of a change", () => {
-  it("in a controller is that of the change, whatever there is already", { timeout: LIMIT }, async () => {
-    const world = await twoZones();
-    await world.sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-    await world.settled();
-    for (const zone of ["az1", "az2"]) await world.sandbox.processes.get(`${zone}/northd`)?.stop();
-    const costs = new Map<string, Cost[][]>(KINDS.map(({ name }) => [name, []]));
-    for (const [round, size] of SIZES.entries()) {
-      await foreignRoutes(world, SIZES[round - 1] ?? 0, size);
-      await settledWithoutFullPass([world.az1, world.az2]);
-      for (const { name, change } of KINDS)
-        costs.get(name)?.push(await costOf(world, () => change(world, round)));
-      await world.settled();
+  it("in a controller is that of the change, whatever there is already", {
+    timeout: TEST_TIMEOUT_MS,
+  }, async () => {
+    const deployment = await startTwoZones();
+    await deployment.sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+    await deployment.settled();
+    for (const zone of ["az1", "az2"]) await deployment.sandbox.processes.get(`${zone}/northd`)?.stop();
+    const costs = new Map<string, Cost[][]>(CHANGE_KINDS.map(({ name }) => [name, []]));
+    for (const [round, size] of ROUTE_COUNTS.entries()) {
+      await writeRemoteRoutes(deployment, ROUTE_COUNTS[round - 1] ?? 0, size);
+      await settleWithoutFullPass([deployment.az1, deployment.az2]);
+      for (const { name, change } of CHANGE_KINDS)
+        costs.get(name)?.push(await measureCost(deployment, () => change(deployment, round)));
+      await deployment.settled();
     }
-    const table = KINDS.map(({ name }) => `${name}: ${JSON.stringify(costs.get(name))}`).join("\n");
+    const table = CHANGE_KINDS.map(({ name }) => `${name}: ${JSON.stringify(costs.get(name))}`).join("\n");
     if (process.env.OVSDB_TEST_ROUTES !== undefined) console.log(table);
-    for (const { name, all } of KINDS) {
+    for (const { name, all } of CHANGE_KINDS) {
       const [small = []] = costs.get(name) ?? [];
       for (const [round, list] of (costs.get(name) ?? []).entries()) {
         for (const [i, cost] of list.entries()) {
           // A filter is about all routes of its port, but about these once.
-          const routes = all !== undefined && i === 1 ? (SIZES[round] ?? 0) : 0;
-          const text = `${name}, az${i + 1}, ${SIZES[round]} routes\n${table}`;
+          const routes = all !== undefined && i === 1 ? (ROUTE_COUNTS[round] ?? 0) : 0;
+          const text = `${name}, az${i + 1}, ${ROUTE_COUNTS[round]} routes\n${table}`;
           expect(cost.planned, text).toBeLessThanOrEqual(12 + (all === "planned" ? routes : 0));
           expect(cost.rows, text).toBeLessThanOrEqual(230 + 25 * routes);
           if (all === undefined) expect(cost.rows, text).toBeLessThanOrEqual((small[i]?.rows ?? 0) + 40);

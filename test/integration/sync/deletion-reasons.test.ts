@@ -1,16 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { run } from "../../harness/programs/sync-program.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { twoQuietZones } from "../../harness/zones/zones.ts";
+import { runSyncCommand } from "../../harness/programs/sync-program.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { startTwoSyncedZones } from "../../harness/zones/zones.ts";
 
-describe("sync --dry-run", { timeout: 2 * PATIENCE }, () => {
+describe("sync --dry-run", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("names the rule, row and option of each filter that removes a route", async () => {
-    const sandbox = await twoQuietZones();
+    const sandbox = await startTwoSyncedZones();
     const nbctl = (line: string) => sandbox.run("ovn-nbctl", line.split(" "), "az1");
     await nbctl("set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.0.0/8");
     await nbctl("set Logical_Router lr1 options:ic-route-filter-adv=172.16.0.0/12");
 
-    const { status, stdout } = await run(sandbox, "--dry-run");
+    const { status, stdout } = await runSyncCommand(sandbox, "--dry-run");
     expect(status).toBe(2);
     expect(stdout).toContain(
       "ISB Route 10.0.2.1/24 via 169.254.100.2 on ts1 for router lr1 is rejected: " +

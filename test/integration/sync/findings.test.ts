@@ -4,14 +4,14 @@
  */
 import { describe, expect, it } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { Background, OURS } from "../../harness/programs/ic-daemon.ts";
-import { run } from "../../harness/programs/sync-program.ts";
-import { PATIENCE, until } from "../../harness/wait.ts";
-import { learnedRoutes, syncOnce, twoQuietZones } from "../../harness/zones/zones.ts";
+import { DetachedDaemon, OVN_IC_COMMAND } from "../../harness/programs/ic-daemon.ts";
+import { runSyncCommand } from "../../harness/programs/sync-program.ts";
+import { WAIT_TIMEOUT_MS, waitUntil } from "../../harness/wait.ts";
+import { listLearnedRoutes, startTwoSyncedZones, syncOnce } from "../../harness/zones/zones.ts";
 
 /** Two zones with a router each on ts1, in order: their gateways have taken the ports. */
-async function twoZonesInOrder(): Promise<Sandbox> {
-  const sandbox = await twoQuietZones();
+async function startHealthyZones(): Promise<Sandbox> {
+  const sandbox = await startTwoSyncedZones();
   for (const [zone, gateway] of [
     ["az1", "gw1"],
     ["az2", "gw2"],
@@ -28,7 +28,7 @@ async function setGateway(sandbox: Sandbox, zone: string, chassis: string): Prom
 }
 
 /** Mistakes, one after the other: what is done wrong, what is said of it, and what mends it. */
-const MISTAKES: readonly {
+const MISCONFIGURATIONS: readonly {
   readonly reason: string;
   readonly make: (sandbox: Sandbox) => Promise<unknown>;
   readonly text: RegExp;
@@ -79,43 +79,43 @@ function nbctl(sandbox: Sandbox, ...args: string[]): Promise<string> {
 }
 
 /** What `ovn-ic sync` finds: on standard error, and in its JSON. */
-async function findings(
+async function collectFindings(
   sandbox: Sandbox,
 ): Promise<[said: string[], notes: [reason: string, text: string][]]> {
-  const { status, stderr } = await run(sandbox);
-  const json = await run(sandbox, "--json");
+  const { status, stderr } = await runSyncCommand(sandbox);
+  const json = await runSyncCommand(sandbox, "--json");
   expect([status, json.status]).toEqual([0, 0]);
   const { notes }: { notes: { reason: string; text: string }[] } = JSON.parse(json.stdout);
-  const said = stderr.split("\n").filter((line) => line !== "");
+  const output = stderr.split("\n").filter((line) => line !== "");
   return [
-    said.map((line) => line.replace(/^ovn-ic sync: /, "")),
+    output.map((line) => line.replace(/^ovn-ic sync: /, "")),
     notes.map(({ reason, text }) => [reason, text]),
   ];
 }
 
-describe("findings", { timeout: 3 * PATIENCE }, () => {
+describe("findings", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   it("are said by sync, until the mistake is mended", async () => {
-    const sandbox = await twoZonesInOrder();
-    expect(await findings(sandbox)).toEqual([[], []]);
-    for (const { reason, make, text, mend } of MISTAKES) {
+    const sandbox = await startHealthyZones();
+    expect(await collectFindings(sandbox)).toEqual([[], []]);
+    for (const { reason, make, text, mend } of MISCONFIGURATIONS) {
       await make(sandbox);
-      const [said, notes] = await findings(sandbox);
-      expect(said, reason).toEqual([expect.stringMatching(text)]);
-      expect(notes, reason).toEqual([[reason, said[0]]]);
-      expect(await run(sandbox, "--quiet")).toEqual({ status: 0, stdout: "", stderr: "" });
-      const plan = await run(sandbox, "--dry-run");
-      expect(plan.stderr, reason).toBe(`ovn-ic sync: ${said[0]}\n`);
+      const [output, notes] = await collectFindings(sandbox);
+      expect(output, reason).toEqual([expect.stringMatching(text)]);
+      expect(notes, reason).toEqual([[reason, output[0]]]);
+      expect(await runSyncCommand(sandbox, "--quiet")).toEqual({ status: 0, stdout: "", stderr: "" });
+      const plan = await runSyncCommand(sandbox, "--dry-run");
+      expect(plan.stderr, reason).toBe(`ovn-ic sync: ${output[0]}\n`);
       await mend(sandbox);
-      await run(sandbox);
+      await runSyncCommand(sandbox);
     }
-    expect(await findings(sandbox)).toEqual([[], []]);
-    expect(await learnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
+    expect(await collectFindings(sandbox)).toEqual([[], []]);
+    expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
   });
 
   it("are in the daemon's log once and in its metrics, and what is mended soon is in neither", async () => {
-    const sandbox = await twoZonesInOrder();
+    const sandbox = await startHealthyZones();
     const az1 = sandbox.azs.get("az1");
-    const daemon = await Background.start(OURS, {
+    const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, {
       args: ["-vconsole:off", "--metrics-listen=0"],
       databases: { ...sandbox.env, OVN_NB_DB: az1?.nb, OVN_SB_DB: az1?.sb },
     });
@@ -126,24 +126,24 @@ describe("findings", { timeout: 3 * PATIENCE }, () => {
       return lines.map((line) => line.replace(/^ovn_ic_findings\{reason="(.*)"\} /, "$1 ")).sort();
     };
     const active = "ovn_ic|INFO|ovn-ic lock acquired. This ovn-ic instance is now active.";
-    await until(() => daemon.log.includes(active), "it is active");
-    const [first, second] = [MISTAKES[2], MISTAKES[5]];
+    await waitUntil(() => daemon.log.includes(active), "it is active");
+    const [first, second] = [MISCONFIGURATIONS[2], MISCONFIGURATIONS[5]];
     if (first === undefined || second === undefined) throw new Error("there are fewer mistakes");
     await first.make(sandbox);
-    await until(async () => (await metric()).join() === `${first.reason} 1`, "the first is counted");
+    await waitUntil(async () => (await metric()).join() === `${first.reason} 1`, "the first is counted");
     await first.mend(sandbox);
-    await until(async () => (await metric()).length === 0, "the first is gone");
+    await waitUntil(async () => (await metric()).length === 0, "the first is gone");
     await second.make(sandbox);
-    await until(async () => (await metric()).join() === `${second.reason} 1`, "the second is counted");
-    const said = () => daemon.log.filter((line) => line.startsWith("ovn_ic|INFO|zone az1: "));
-    await until(() => said().length > 0, "the second is said");
-    expect(said().map((line) => line.replace("ovn_ic|INFO|", ""))).toEqual([
+    await waitUntil(async () => (await metric()).join() === `${second.reason} 1`, "the second is counted");
+    const output = () => daemon.log.filter((line) => line.startsWith("ovn_ic|INFO|zone az1: "));
+    await waitUntil(() => output().length > 0, "the second is said");
+    expect(output().map((line) => line.replace("ovn_ic|INFO|", ""))).toEqual([
       expect.stringMatching(second.text),
     ]);
     await daemon.appctl("inc-engine/recompute");
     await second.mend(sandbox);
-    await until(async () => (await metric()).length === 0, "the second is gone");
-    expect(said()).toHaveLength(1);
+    await waitUntil(async () => (await metric()).length === 0, "the second is gone");
+    expect(output()).toHaveLength(1);
     expect(daemon.log.filter((line) => /\|(WARN|ERR|EMER)\|/.test(line))).toEqual([]);
   });
 });

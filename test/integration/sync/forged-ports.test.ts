@@ -1,25 +1,27 @@
 /** Rows of the global database that name ports of this zone which are on no transit switch. */
 import { expect, it } from "vitest";
-import type { Note } from "../../../src/core/model/subject.ts";
-import { followLog } from "../../harness/databases/log.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { commands } from "../../harness/words.ts";
-import { stranger } from "../../harness/zones/stranger.ts";
-import { learnedRoutes, rows, twoZones } from "../../harness/zones/zones.ts";
+import type { Diagnostic } from "../../../src/core/model/subject.ts";
+import { followTransactionLog } from "../../harness/databases/log.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { joinCtlCommands } from "../../harness/words.ts";
+import { createFakeRemoteZone } from "../../harness/zones/stranger.ts";
+import { listLearnedRoutes, selectRows, startTwoZones } from "../../harness/zones/zones.ts";
 
-const TIMEOUT = 2 * PATIENCE;
+const TEST_TIMEOUT_MS = 2 * WAIT_TIMEOUT_MS;
 
 it("a port that others say is on a transit switch, and isn't, is nothing to routes", {
-  timeout: TIMEOUT,
+  timeout: TEST_TIMEOUT_MS,
 }, async () => {
-  const warned: Note[] = [];
-  const { sandbox, az1, settled, nbctl } = await twoZones({ warn: (note) => warned.push(note) });
+  const warned: Diagnostic[] = [];
+  const { sandbox, az1, settled, nbctl } = await startTwoZones({
+    warn: (diagnostic) => warned.push(diagnostic),
+  });
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   await settled();
   // Another router of az1 is on ts2, so that what is advertised there is known to its controller.
   await nbctl(
     "az1",
-    ...commands(
+    ...joinCtlCommands(
       "lr-add lr3",
       "lrp-add lr3 lr3-ts2 aa:aa:aa:aa:03:01 169.254.101.1/24",
       "lsp-add ts2 ts2-lr3",
@@ -29,15 +31,15 @@ it("a port that others say is on a transit switch, and isn't, is nothing to rout
     ),
   );
   await settled();
-  const before = await learnedRoutes(sandbox, "az1");
-  const router = String((await rows(sandbox, "az1.nb", "Logical_Router", "name,_uuid")).sort()[0]?.[1]);
-  const other = await stranger(sandbox);
+  const before = await listLearnedRoutes(sandbox, "az1");
+  const router = String((await selectRows(sandbox, "az1.nb", "Logical_Router", "name,_uuid")).sort()[0]?.[1]);
+  const other = await createFakeRemoteZone(sandbox);
   await other.sbctl("create", "Availability_Zone", "name=az8");
   const forge = async (zone: string) => {
-    const zones = await rows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid");
+    const zones = await selectRows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid");
     const owner = zones.find(([name]) => name === zone)?.[1];
     await other.sbctl(
-      ...commands(
+      ...joinCtlCommands(
         `create Port_Binding logical_port=ls1-lr1 transit_switch=ts2 availability_zone=${owner} tunnel_key=77`,
       ),
       `external_ids:router-id=${router}`,
@@ -48,20 +50,20 @@ it("a port that others say is on a transit switch, and isn't, is nothing to rout
   // By such a port the router would learn to send packets to a machine of its own zone.
   await forge("az8");
   await other.sbctl(
-    ...commands(`create Route availability_zone=${other.zone} transit_switch=ts2 origin=static`),
+    ...joinCtlCommands(`create Route availability_zone=${other.zone} transit_switch=ts2 origin=static`),
     'ip_prefix="8.8.8.0/24"',
     'nexthop="10.0.1.2"',
   );
   await settled();
-  expect(await learnedRoutes(sandbox, "az1")).toEqual(before);
+  expect(await listLearnedRoutes(sandbox, "az1")).toEqual(before);
   expect(warned.map(({ reason }) => reason)).not.toContain("former-zone-holds-rows");
-  await other.gone("Port_Binding", "logical_port", "ls1-lr1");
+  await other.deleteRow("Port_Binding", "logical_port", "ls1-lr1");
 
   // One that is said to be the zone's own is deleted, and the network behind it stays advertised.
-  const log = followLog(sandbox.icSb);
+  const log = followTransactionLog(sandbox.icSb);
   await forge("az1");
   await settled();
-  expect(await rows(sandbox, "ic.sb", "Port_Binding", "logical_port")).not.toContainEqual(["ls1-lr1"]);
+  expect(await selectRows(sandbox, "ic.sb", "Port_Binding", "logical_port")).not.toContainEqual(["ls1-lr1"]);
   expect(log().filter((one) => one["Route"] !== undefined)).toEqual([]);
-  expect(az1.engine.problems).toEqual([]);
+  expect(az1.scheduler.problems).toEqual([]);
 });

@@ -3,22 +3,28 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { DATABASE_NAMES } from "../../../src/core/model/databases.ts";
 import type { Sandbox, SandboxProcess } from "../../../src/sandbox/index.ts";
-import { remotesIn } from "../../harness/databases/names.ts";
-import { DaemonForm } from "../../harness/faults/daemons.ts";
-import { openGates } from "../../harness/faults/gates.ts";
-import { ours } from "../../harness/programs/ours.ts";
-import { eventually, PATIENCE, until } from "../../harness/wait.ts";
-import { commands } from "../../harness/words.ts";
+import { getSandboxRemotes } from "../../harness/databases/names.ts";
+import { DaemonInstance } from "../../harness/faults/daemons.ts";
+import { startZoneProxies } from "../../harness/faults/gates.ts";
+import { programCommand } from "../../harness/programs/ours.ts";
+import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "../../harness/wait.ts";
+import { joinCtlCommands } from "../../harness/words.ts";
 import type { TestController } from "../../harness/zones/zones.ts";
-import { advertisedRoutes, controller, rows, settle, twoZones } from "../../harness/zones/zones.ts";
+import {
+  createTestController,
+  listAdvertisedRoutes,
+  selectRows,
+  settle,
+  startTwoZones,
+} from "../../harness/zones/zones.ts";
 
 /** The transit port of az1. */
 const PORT = "ts1-az1";
 
-const deadline = () => AbortSignal.timeout(PATIENCE);
+const deadline = () => AbortSignal.timeout(WAIT_TIMEOUT_MS);
 
 function addGateway(sandbox: Sandbox, name: string, ip: string): Promise<string> {
-  const words = commands(
+  const words = joinCtlCommands(
     `chassis-add ${name} geneve ${ip}`,
     `set Chassis ${name} other_config:is-interconn=true`,
   );
@@ -26,24 +32,24 @@ function addGateway(sandbox: Sandbox, name: string, ip: string): Promise<string>
 }
 
 /** Binds the port to a gateway in az1's SB, as ovn-controller does when it claims the port. */
-function moveTo(sandbox: Sandbox, gateway: string): Promise<string> {
-  const words = commands(`--id=@c get Chassis ${gateway}`, "set Port_Binding cr-lr1-ts1 chassis=@c");
+function moveGatewayPort(sandbox: Sandbox, gateway: string): Promise<string> {
+  const words = joinCtlCommands(`--id=@c get Chassis ${gateway}`, "set Port_Binding cr-lr1-ts1 chassis=@c");
   return sandbox.run("ovn-sbctl", words, "az1");
 }
 
 /** Waits until az2's SB binds the port to a gateway. */
-async function appliedInAz2(sandbox: Sandbox, gateway: string): Promise<void> {
+async function waitForGatewayInAz2(sandbox: Sandbox, gateway: string): Promise<void> {
   const sbctl = (...words: string[]) => sandbox.run("ovn-sbctl", ["--timeout=60", ...words], "az2");
   const uuid = await sbctl("wait-until", "Chassis", gateway, "--", "get", "Chassis", gateway, "_uuid");
   await sbctl("wait-until", "Port_Binding", PORT, `chassis=${uuid.trim()}`);
 }
 
 async function publishedGateway(sandbox: Sandbox) {
-  const ports = await rows(sandbox, "ic.sb", "Port_Binding", "logical_port,gateway");
+  const ports = await selectRows(sandbox, "ic.sb", "Port_Binding", "logical_port,gateway");
   return ports.find(([name]) => name === PORT)?.[1];
 }
 
-function processOf(sandbox: Sandbox, name: string): SandboxProcess {
+function getProcess(sandbox: Sandbox, name: string): SandboxProcess {
   const found = sandbox.processes.get(name);
   if (found === undefined) throw new Error(`the sandbox has no process ${name}`);
   return found;
@@ -51,47 +57,53 @@ function processOf(sandbox: Sandbox, name: string): SandboxProcess {
 
 /** Returns the path of the IC-SB server's database file or control socket. */
 function icSbPath(sandbox: Sandbox, extension: "db" | "ctl"): string {
-  const remote = remotesIn(sandbox).get("ic.sb") ?? "";
+  const remote = getSandboxRemotes(sandbox).get("ic.sb") ?? "";
   return remote.replace(/^unix:(.*)\.sock$/, `$1.${extension}`);
 }
 
 /** Returns the names of the reconcilers whose operations a controller has committed, one per work item. */
-function writers({ written }: TestController): string[] {
-  return written.flatMap(({ parts }) => parts.map(({ unit }) => unit.planner.name));
+function listWritingReconcilers({ written }: TestController): string[] {
+  return written.flatMap(({ parts }) => parts.map(({ item: unit }) => unit.reconciler.name));
 }
 
 /** Two zones in sync. The port of az1 is on gw1 and can move to gw1b. */
-async function zonesWithBackupGateways() {
+async function startZonesWithBackupGateways() {
   const problems: string[] = [];
   const options = { problem: ({ text }: { text: string }) => problems.push(text) };
-  const zones = await twoZones(options, {}, options);
+  const zones = await startTwoZones(options, {}, options);
   const { sandbox, az1, az2, nbctl, settled } = zones;
   await addGateway(sandbox, "gw1b", "10.255.0.11");
   const gateways = ["gw1", "gw1b"].map((name) => `lrp-set-gateway-chassis lr1-ts1 ${name}`);
-  await nbctl("az1", "--wait=sb", ...commands(...gateways));
-  await moveTo(sandbox, "gw1");
+  await nbctl("az1", "--wait=sb", ...joinCtlCommands(...gateways));
+  await moveGatewayPort(sandbox, "gw1");
   await settled();
-  await appliedInAz2(sandbox, "gw1");
+  await waitForGatewayInAz2(sandbox, "gw1");
   az1.written.length = 0;
   az2.written.length = 0;
   return { ...zones, problems };
 }
 
 /** Opens a proxy to each database of a zone, so that a test can stall single connections. */
-async function proxiesFor(sandbox: Sandbox, zone: "az1" | "az2") {
-  const gates = await openGates(zone, (database) => remotesIn(sandbox).get(database) ?? "");
-  onTestFinished(() => gates.stop());
-  return gates;
+async function startProxies(sandbox: Sandbox, zone: "az1" | "az2") {
+  const zoneProxies = await startZoneProxies(
+    zone,
+    (database) => getSandboxRemotes(sandbox).get(database) ?? "",
+  );
+  onTestFinished(() => zoneProxies.stop());
+  return zoneProxies;
 }
 
 /** Starts an instance behind proxies and waits until it reaches a state. */
 async function startInstance(sandbox: Sandbox, zone: "az1" | "az2", state: "active" | "standby") {
-  const gates = await proxiesFor(sandbox, zone);
-  const instance = controller(sandbox, zone, { remotes: gates.remotes });
+  const zoneProxies = await startProxies(sandbox, zone);
+  const instance = createTestController(sandbox, zone, { remotes: zoneProxies.remotes });
   instance.start();
-  await instance.until(() => (state === "active" ? instance.settled : instance.state === state), deadline());
+  await instance.waitUntil(
+    () => (state === "active" ? instance.settled : instance.state === state),
+    deadline(),
+  );
   instance.written.length = 0;
-  return { instance, proxies: gates.proxies };
+  return { instance, proxies: zoneProxies.proxies };
 }
 
 /** Starts a daemon for az1 behind proxies and waits until it reaches a state. */
@@ -100,10 +112,10 @@ async function startDaemon(
   command: string | readonly string[],
   state: "active" | "standby",
 ) {
-  const { remotes, proxies } = await proxiesFor(sandbox, "az1");
-  const daemon = new DaemonForm(remotes, sandbox.dir, { command: [command].flat() });
+  const { remotes, proxies } = await startProxies(sandbox, "az1");
+  const daemon = new DaemonInstance(remotes, sandbox.dir, { command: [command].flat() });
   onTestFinished(() => daemon.kill());
-  await daemon.reaches(state);
+  await daemon.waitForState(state);
   return { daemon, proxies };
 }
 
@@ -111,127 +123,131 @@ describe("while a northbound database is down", () => {
   const outages = [[["ic-nb"]], [["az1/nb", "az2/nb"]], [["ic-nb", "az1/nb", "az2/nb"]]];
 
   it.each(outages)("%s stopped: a move reaches the other zone", async (servers) => {
-    const { sandbox, az1, az2 } = await zonesWithBackupGateways();
-    for (const name of servers) await processOf(sandbox, name).stop();
-    for (const zone of [az1, az2]) await zone.until(() => zone.state === "connecting", deadline());
-    await moveTo(sandbox, "gw1b");
-    await appliedInAz2(sandbox, "gw1b");
+    const { sandbox, az1, az2 } = await startZonesWithBackupGateways();
+    for (const name of servers) await getProcess(sandbox, name).stop();
+    for (const zone of [az1, az2]) await zone.waitUntil(() => zone.state === "connecting", deadline());
+    await moveGatewayPort(sandbox, "gw1b");
+    await waitForGatewayInAz2(sandbox, "gw1b");
   });
 
   it.each(outages)(
     "%s stopped before the controllers start: a move reaches the other zone",
     async (servers) => {
-      const { sandbox, az1, az2 } = await zonesWithBackupGateways();
+      const { sandbox, az1, az2 } = await startZonesWithBackupGateways();
       await Promise.all([az1.close(), az2.close()]);
-      for (const name of servers) await processOf(sandbox, name).stop();
-      await moveTo(sandbox, "gw1b");
-      const restarted = ["az1", "az2"].map((zone) => controller(sandbox, zone));
+      for (const name of servers) await getProcess(sandbox, name).stop();
+      await moveGatewayPort(sandbox, "gw1b");
+      const restarted = ["az1", "az2"].map((zone) => createTestController(sandbox, zone));
       for (const zone of restarted) zone.start();
-      await appliedInAz2(sandbox, "gw1b");
+      await waitForGatewayInAz2(sandbox, "gw1b");
 
-      for (const name of servers) await processOf(sandbox, name).start();
+      for (const name of servers) await getProcess(sandbox, name).start();
       await settle(sandbox, ...restarted);
-      expect(restarted.map(writers)).toEqual([["gateway-moves"], ["gateway-moves"]]);
+      expect(restarted.map(listWritingReconcilers)).toEqual([["gateway-moves"], ["gateway-moves"]]);
     },
   );
 
   it("a move to a new gateway reaches the other zone, and a removed gateway stays until IC-NB is back", async () => {
-    const { sandbox, az1, az2, sbctl, settled } = await zonesWithBackupGateways();
-    const icNb = processOf(sandbox, "ic-nb");
+    const { sandbox, az1, az2, sbctl, settled } = await startZonesWithBackupGateways();
+    const icNb = getProcess(sandbox, "ic-nb");
     await icNb.stop();
-    for (const zone of [az1, az2]) await zone.until(() => zone.state === "connecting", deadline());
+    for (const zone of [az1, az2]) await zone.waitUntil(() => zone.state === "connecting", deadline());
     await sbctl("az1", "chassis-del", "gw1");
     await addGateway(sandbox, "gw1d", "10.255.0.13");
-    await moveTo(sandbox, "gw1d");
-    await appliedInAz2(sandbox, "gw1d");
-    expect(await rows(sandbox, "ic.sb", "Gateway", "name")).toContainEqual(["gw1"]);
+    await moveGatewayPort(sandbox, "gw1d");
+    await waitForGatewayInAz2(sandbox, "gw1d");
+    expect(await selectRows(sandbox, "ic.sb", "Gateway", "name")).toContainEqual(["gw1"]);
 
     await icNb.start();
     await settled();
-    expect(await rows(sandbox, "az2.sb", "Chassis", "name")).not.toContainEqual(["gw1"]);
+    expect(await selectRows(sandbox, "az2.sb", "Chassis", "name")).not.toContainEqual(["gw1"]);
   });
 
   it("a move is published again if IC-SB restarts without it", async () => {
-    const { sandbox, az1 } = await zonesWithBackupGateways();
-    await processOf(sandbox, "ic-nb").stop();
-    await az1.until(() => az1.state === "connecting", deadline());
+    const { sandbox, az1 } = await startZonesWithBackupGateways();
+    await getProcess(sandbox, "ic-nb").stop();
+    await az1.waitUntil(() => az1.state === "connecting", deadline());
     const beforeMove = readFileSync(icSbPath(sandbox, "db"));
-    await moveTo(sandbox, "gw1b");
-    await appliedInAz2(sandbox, "gw1b");
+    await moveGatewayPort(sandbox, "gw1b");
+    await waitForGatewayInAz2(sandbox, "gw1b");
 
-    await processOf(sandbox, "ic-sb").stop();
+    await getProcess(sandbox, "ic-sb").stop();
     writeFileSync(icSbPath(sandbox, "db"), beforeMove);
-    await processOf(sandbox, "ic-sb").start();
-    await eventually(() => publishedGateway(sandbox), "gw1b");
-    await appliedInAz2(sandbox, "gw1b");
+    await getProcess(sandbox, "ic-sb").start();
+    await expectEventually(() => publishedGateway(sandbox), "gw1b");
+    await waitForGatewayInAz2(sandbox, "gw1b");
   });
 
   it("a move that a read-only IC-SB refuses is retried steadily until IC-SB accepts it", async () => {
-    const { sandbox, az1 } = await zonesWithBackupGateways();
+    const { sandbox, az1 } = await startZonesWithBackupGateways();
     await az1.close();
-    await processOf(sandbox, "ic-nb").stop();
+    await getProcess(sandbox, "ic-nb").stop();
     const appctl = (...words: string[]) =>
       sandbox.run("ovs-appctl", ["-t", icSbPath(sandbox, "ctl"), ...words]);
     await appctl("ovsdb-server/set-active-ovsdb-server", "unix:missing");
     await appctl("ovsdb-server/connect-active-ovsdb-server");
-    await moveTo(sandbox, "gw1b");
+    await moveGatewayPort(sandbox, "gw1b");
     let refusals = 0;
-    const instance = controller(sandbox, "az1", { refused: () => refusals++ });
+    const instance = createTestController(sandbox, "az1", { onRejected: () => refusals++ });
     instance.start();
     // With the scheduler's backoff, this many attempts would outlast the deadline.
-    await instance.until(() => refusals >= 11, deadline());
+    await instance.waitUntil(() => refusals >= 11, deadline());
     await appctl("ovsdb-server/disconnect-active-ovsdb-server");
-    await appliedInAz2(sandbox, "gw1b");
+    await waitForGatewayInAz2(sandbox, "gw1b");
   });
 
   it("a remote port with requested-chassis keeps its chassis", async () => {
-    const { sandbox, az2, nbctl, settled } = await zonesWithBackupGateways();
+    const { sandbox, az2, nbctl, settled } = await startZonesWithBackupGateways();
     await nbctl("az2", "set", "Logical_Switch_Port", PORT, "options:requested-chassis=gw1");
     await settled();
-    await processOf(sandbox, "az2/nb").stop();
-    await moveTo(sandbox, "gw1b");
-    await az2.until(() => az2.view.icSbIndexes.portByName.get(PORT)?.gateway === "gw1b", deadline());
-    await processOf(sandbox, "az2/nb").start();
+    await getProcess(sandbox, "az2/nb").stop();
+    await moveGatewayPort(sandbox, "gw1b");
+    await az2.waitUntil(() => az2.view.icSbIndexes.portByName.get(PORT)?.gateway === "gw1b", deadline());
+    await getProcess(sandbox, "az2/nb").start();
     await settled();
-    expect(writers(az2)).toEqual([]);
+    expect(listWritingReconcilers(az2)).toEqual([]);
   });
 });
 
 it("a move made while IC-SB is down reaches the other zone when IC-SB returns", async () => {
-  const { sandbox } = await zonesWithBackupGateways();
-  await processOf(sandbox, "ic-sb").stop();
-  await moveTo(sandbox, "gw1b");
-  await processOf(sandbox, "ic-sb").start();
-  await appliedInAz2(sandbox, "gw1b");
+  const { sandbox } = await startZonesWithBackupGateways();
+  await getProcess(sandbox, "ic-sb").stop();
+  await moveGatewayPort(sandbox, "gw1b");
+  await getProcess(sandbox, "ic-sb").start();
+  await waitForGatewayInAz2(sandbox, "gw1b");
 });
 
 it("50 moves in a row take one write each per zone and bypass the scheduler's dampening", async () => {
-  const { sandbox, az1, az2, settled, problems } = await zonesWithBackupGateways();
+  const { sandbox, az1, az2, settled, problems } = await startZonesWithBackupGateways();
   for (let move = 0; move < 50; move++) {
     const gateway = move % 2 === 0 ? "gw1b" : "gw1";
-    await moveTo(sandbox, gateway);
-    await appliedInAz2(sandbox, gateway);
+    await moveGatewayPort(sandbox, gateway);
+    await waitForGatewayInAz2(sandbox, gateway);
   }
   await settled();
   const expected = Array(50).fill("gateway-moves");
-  expect([writers(az1), writers(az2), problems]).toEqual([expected, expected, []]);
+  expect([listWritingReconcilers(az1), listWritingReconcilers(az2), problems]).toEqual([
+    expected,
+    expected,
+    [],
+  ]);
 });
 
 it("a move is applied while a transaction that learns routes is unanswered", async () => {
-  const { sandbox, az2, nbctl } = await zonesWithBackupGateways();
+  const { sandbox, az2, nbctl } = await startZonesWithBackupGateways();
   await az2.close();
   const { instance, proxies } = await startInstance(sandbox, "az2", "active");
   proxies.nb.stall();
   await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
-  await instance.until(() => instance.status.left > 0, deadline());
-  await moveTo(sandbox, "gw1b");
-  await appliedInAz2(sandbox, "gw1b");
-  expect(writers(instance)).not.toContain("learned-routes");
+  await instance.waitUntil(() => instance.status.left > 0, deadline());
+  await moveGatewayPort(sandbox, "gw1b");
+  await waitForGatewayInAz2(sandbox, "gw1b");
+  expect(listWritingReconcilers(instance)).not.toContain("learned-routes");
 });
 
 describe("a standby", () => {
   it("publishes and applies a move while the active instances hang and keep their locks", async () => {
-    const { sandbox, az1, az2 } = await zonesWithBackupGateways();
+    const { sandbox, az1, az2 } = await startZonesWithBackupGateways();
     await Promise.all([az1.close(), az2.close()]);
     const standbys = [];
     for (const zone of ["az1", "az2"] as const) {
@@ -240,96 +256,105 @@ describe("a standby", () => {
       for (const name of DATABASE_NAMES) proxies[name].stall();
     }
     for (const gateway of ["gw1b", "gw1"]) {
-      await moveTo(sandbox, gateway);
-      await appliedInAz2(sandbox, gateway);
+      await moveGatewayPort(sandbox, gateway);
+      await waitForGatewayInAz2(sandbox, gateway);
     }
     expect(standbys.map(({ state }) => state)).toEqual(["standby", "standby"]);
   });
 
   it("is not overwritten by an active instance whose SB connection is stalled", async () => {
-    const { sandbox, az1, az2 } = await zonesWithBackupGateways();
+    const { sandbox, az1, az2 } = await startZonesWithBackupGateways();
     await az1.close();
     const { instance: active, proxies } = await startInstance(sandbox, "az1", "active");
     const { instance: standby } = await startInstance(sandbox, "az1", "standby");
     proxies.sb.stall();
-    await moveTo(sandbox, "gw1b");
-    await active.until(() => active.view.icSbIndexes.portByName.get(PORT)?.gateway === "gw1b", deadline());
-    proxies.sb.pass();
+    await moveGatewayPort(sandbox, "gw1b");
+    await active.waitUntil(
+      () => active.view.icSbIndexes.portByName.get(PORT)?.gateway === "gw1b",
+      deadline(),
+    );
+    proxies.sb.resume();
     await settle(sandbox, active, az2);
-    expect([writers(active), writers(standby)]).toEqual([[], ["gateway-moves"]]);
+    expect([listWritingReconcilers(active), listWritingReconcilers(standby)]).toEqual([
+      [],
+      ["gateway-moves"],
+    ]);
   });
 
   it("with a stalled SB connection does not overwrite a newer move", async () => {
-    const { sandbox, settled } = await zonesWithBackupGateways();
+    const { sandbox, settled } = await startZonesWithBackupGateways();
     const { instance: stale, proxies } = await startInstance(sandbox, "az1", "standby");
     const sync = vi.spyOn(stale.connections.sb.client, "sync");
     proxies.sb.stall();
-    await moveTo(sandbox, "gw1b");
-    await until(() => sync.mock.calls.length > 0, "the standby checks SB before it writes gw1");
-    proxies.sb.pass();
+    await moveGatewayPort(sandbox, "gw1b");
+    await waitUntil(() => sync.mock.calls.length > 0, "the standby checks SB before it writes gw1");
+    proxies.sb.resume();
     await sync.mock.results[0]?.value;
     await settled();
-    expect([await publishedGateway(sandbox), writers(stale)]).toEqual(["gw1b", []]);
+    expect([await publishedGateway(sandbox), listWritingReconcilers(stale)]).toEqual(["gw1b", []]);
   });
 
   it("writes nothing while it is paused", async () => {
-    const { sandbox, az1 } = await zonesWithBackupGateways();
+    const { sandbox, az1 } = await startZonesWithBackupGateways();
     await az1.close();
     const { proxies } = await startInstance(sandbox, "az1", "active");
     const { instance: paused } = await startInstance(sandbox, "az1", "standby");
     paused.pause();
     for (const name of DATABASE_NAMES) proxies[name].stall();
-    await moveTo(sandbox, "gw1b");
+    await moveGatewayPort(sandbox, "gw1b");
     // This standby starts later, so the paused one would have written first.
     await startInstance(sandbox, "az1", "standby");
-    await appliedInAz2(sandbox, "gw1b");
-    expect(writers(paused)).toEqual([]);
+    await waitForGatewayInAz2(sandbox, "gw1b");
+    expect(listWritingReconcilers(paused)).toEqual([]);
   });
 
   it.each([
     ["OVN's controller", "ovn-ic"],
-    ["this controller", ours("ovn-ic")],
+    ["this controller", programCommand("ovn-ic")],
   ])("publishes a move while %s is stopped, and the move stays when it continues", async (_name, command) => {
-    const { sandbox, az1, nbctl } = await zonesWithBackupGateways();
+    const { sandbox, az1, nbctl } = await startZonesWithBackupGateways();
     await az1.close();
     const { daemon: active } = await startDaemon(sandbox, command, "active");
-    const { daemon: standby } = await startDaemon(sandbox, ours("ovn-ic"), "standby");
+    const { daemon: standby } = await startDaemon(sandbox, programCommand("ovn-ic"), "standby");
     active.signal("SIGSTOP");
-    await moveTo(sandbox, "gw1b");
-    await appliedInAz2(sandbox, "gw1b");
-    await until(
+    await moveGatewayPort(sandbox, "gw1b");
+    await waitForGatewayInAz2(sandbox, "gw1b");
+    await waitUntil(
       () => readFileSync(standby.logFile, "utf8").includes(`port ${PORT} moved to gateway "gw1b"`),
       "the standby logs it",
     );
 
     active.signal("SIGCONT");
     await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
-    await until(
-      async () => (await advertisedRoutes(sandbox)).some((route) => route.startsWith("172.16.0.0/16")),
+    await waitUntil(
+      async () => (await listAdvertisedRoutes(sandbox)).some((route) => route.startsWith("172.16.0.0/16")),
       "the active instance has caught up",
     );
     expect(await publishedGateway(sandbox)).toBe("gw1b");
   });
 
   it("writes a move only once if OVN's controller has a stalled SB connection and reverts it", async () => {
-    const { sandbox, az1 } = await zonesWithBackupGateways();
+    const { sandbox, az1 } = await startZonesWithBackupGateways();
     await az1.close();
     const { proxies } = await startDaemon(sandbox, "ovn-ic", "active");
     await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9"], "az1");
-    await until(async () => (await advertisedRoutes(sandbox, "az1")).length === 2, "OVN's controller works");
+    await waitUntil(
+      async () => (await listAdvertisedRoutes(sandbox, "az1")).length === 2,
+      "OVN's controller works",
+    );
     proxies.sb.stall();
-    await moveTo(sandbox, "gw1b");
+    await moveGatewayPort(sandbox, "gw1b");
     // The second standby's delay elapses while the first one sees the reverted value.
     const standbys = [];
     for (let count = 0; count < 2; count++) {
-      const standby = controller(sandbox, "az1");
+      const standby = createTestController(sandbox, "az1");
       standby.start();
       standbys.push(standby);
-      await standby.until(() => standby.written.length > 0, deadline());
-      await eventually(() => publishedGateway(sandbox), "gw1");
+      await standby.waitUntil(() => standby.written.length > 0, deadline());
+      await expectEventually(() => publishedGateway(sandbox), "gw1");
     }
-    proxies.sb.pass();
-    await appliedInAz2(sandbox, "gw1b");
-    expect(standbys.map(writers)).toEqual([["gateway-moves"], ["gateway-moves"]]);
+    proxies.sb.resume();
+    await waitForGatewayInAz2(sandbox, "gw1b");
+    expect(standbys.map(listWritingReconcilers)).toEqual([["gateway-moves"], ["gateway-moves"]]);
   });
 });

@@ -3,16 +3,18 @@
  * that is another one.
  */
 import { describe, expect, it } from "vitest";
-import { PATIENCE } from "../../harness/wait.ts";
-import { laxSchemas, monitoredZone } from "../../harness/zones/monitored-zone.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { startServiceMonitorZone, writePermissiveSchemas } from "../../harness/zones/monitored-zone.ts";
 
-describe("values that a server would refuse", { timeout: 2 * PATIENCE }, () => {
+describe("values that a server would refuse", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("are not sent to it, but warned about, and all else is written", async () => {
-    const { az2, ask, global, monitored, settled, warnings, dropped } = await monitoredZone(laxSchemas());
+    const { az2, ask, global, monitored, settled, warnings, dropped } = await startServiceMonitorZone(
+      writePermissiveSchemas(),
+    );
     await ask("az9", { port: 70_000 }, { port: 81, logical_port: "vm3", ip: "10.0.2.6" });
     await settled();
-    expect(az2.engine.problems).toEqual([]);
-    expect(az2.engine.counters.refused).toBe(0);
+    expect(az2.scheduler.problems).toEqual([]);
+    expect(az2.scheduler.counters.refused).toBe(0);
     expect(monitored()).toEqual(["vm3:81"]);
     const [text, ...more] = [...new Set(warnings("impossible-value"))];
     expect(more).toEqual([]);

@@ -2,17 +2,24 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { runProgram } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { ORPHANED } from "../../../src/core/model/interconnection.ts";
-import type { Note } from "../../../src/core/model/subject.ts";
+import { IC_NB_RESET_REASON } from "../../../src/core/model/interconnection.ts";
+import type { Diagnostic } from "../../../src/core/model/subject.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import type { Controller } from "../../../src/core/sync/run/controller.ts";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { controller, learnedRoutes, rows, settle, twoZones, write } from "../../harness/zones/zones.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import {
+  createTestController,
+  listLearnedRoutes,
+  selectRows,
+  settle,
+  startTwoZones,
+  writeDatabase,
+} from "../../harness/zones/zones.ts";
 
 /** What happens to a server whose disk is lost: it is back, and its database is empty. */
-async function makeAnew(sandbox: Sandbox, which: "nb" | "sb"): Promise<void> {
+async function resetDatabase(sandbox: Sandbox, which: "nb" | "sb"): Promise<void> {
   const server = sandbox.processes.get(`ic-${which}`);
   const remote = which === "nb" ? sandbox.icNb : sandbox.icSb;
   const file = join(sandbox.dir, "ic", `ovn_ic_${which}_db.db`);
@@ -26,16 +33,16 @@ async function makeAnew(sandbox: Sandbox, which: "nb" | "sb"): Promise<void> {
 }
 
 /** What a zone has of its interconnection, and what others can't make again. */
-async function has(sandbox: Sandbox, zone: string) {
+async function readZoneState(sandbox: Sandbox, zone: string) {
   return {
-    switches: (await rows(sandbox, `${zone}.nb`, "Logical_Switch", "name")).flat(),
-    ports: (await rows(sandbox, `${zone}.nb`, "Logical_Switch_Port", "name,options")).sort(),
-    routes: await learnedRoutes(sandbox, zone),
+    switches: (await selectRows(sandbox, `${zone}.nb`, "Logical_Switch", "name")).flat(),
+    ports: (await selectRows(sandbox, `${zone}.nb`, "Logical_Switch_Port", "name,options")).sort(),
+    routes: await listLearnedRoutes(sandbox, zone),
   };
 }
 
 /** What is deleted in a zone from now on. */
-function lossesOf(one: Controller): string[] {
+function recordDeletions(one: Controller): string[] {
   const lost: string[] = [];
   for (const name of ["nb", "sb"] as const)
     one.connections[name].replica.subscribe((changes) => {
@@ -44,45 +51,47 @@ function lossesOf(one: Controller): string[] {
   return lost;
 }
 
-describe("a northbound interconnection database that was made anew", { timeout: 3 * PATIENCE }, () => {
+describe("a northbound interconnection database that was made anew", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   const held = (one: Controller) =>
-    one.until(() => one.engine.isHeld && one.stuck, AbortSignal.timeout(PATIENCE));
+    one.waitUntil(() => one.scheduler.isBlocked && one.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
 
   it("is no reason to delete transit switches; once they are there again, all goes on as before", async () => {
     const warned: string[] = [];
-    const warn = ({ reason, text }: Note) => reason === ORPHANED && warned.push(text);
-    const { sandbox, az1, az2 } = await twoZones({ warn });
-    const before = [await has(sandbox, "az1"), await has(sandbox, "az2")];
-    const lost = lossesOf(az2);
-    await Promise.all([makeAnew(sandbox, "nb"), makeAnew(sandbox, "sb")]);
+    const warn = ({ reason, text }: Diagnostic) => reason === IC_NB_RESET_REASON && warned.push(text);
+    const { sandbox, az1, az2 } = await startTwoZones({ warn });
+    const before = [await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")];
+    const lost = recordDeletions(az2);
+    await Promise.all([resetDatabase(sandbox, "nb"), resetDatabase(sandbox, "sb")]);
     await Promise.all([held(az1), held(az2)]);
-    expect([await has(sandbox, "az1"), await has(sandbox, "az2")]).toEqual(before);
+    expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
     expect(warned[0]).toMatch(/lacks its transit switch ts1: nothing is deleted.*ovn-ic-nbctl ts-add ts1\./);
 
     // Whoever starts now is as careful.
     await az1.close();
-    const restarted = controller(sandbox, "az1");
+    const restarted = createTestController(sandbox, "az1");
     restarted.start();
     await held(restarted);
     expect(restarted.written).toEqual([]);
 
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     await settle(sandbox, restarted, az2);
-    expect([await has(sandbox, "az1"), await has(sandbox, "az2")]).toEqual(before);
+    expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
     expect(lost).toEqual([]);
 
     // It is the one that they belong to now.
     await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
     await settle(sandbox, restarted, az2);
-    expect((await has(sandbox, "az1")).switches).toEqual(["ls1"]);
+    expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1"]);
   });
 
   it("is no reason to delete ports of transit routers either, while these are made again", async () => {
-    const { sandbox, az1, az2, settled } = await twoZones({}, { schemas: newestSchemas() });
+    const { sandbox, az1, az2, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     const addRouter = () =>
-      write(icNb, sandbox.icNb, (transaction) => transaction.insert("Transit_Router", { name: "tr1" }));
+      writeDatabase(icNb, sandbox.icNb, (transaction) =>
+        transaction.insert("Transit_Router", { name: "tr1" }),
+      );
     const addPort = () =>
-      write(icNb, sandbox.icNb, (transaction, replica) => {
+      writeDatabase(icNb, sandbox.icNb, (transaction, replica) => {
         for (const { _uuid: router } of replica.table("Transit_Router")) {
           const port = transaction.insert("Transit_Router_Port", {
             name: "trp1",
@@ -94,17 +103,19 @@ describe("a northbound interconnection database that was made anew", { timeout: 
           transaction.mutate("Transit_Router", router, "ports", "insert", [port]);
         }
       });
-    const ports = () => rows(sandbox, "az2.nb", "Logical_Router_Port", "_uuid,name,options");
+    const ports = () => selectRows(sandbox, "az2.nb", "Logical_Router_Port", "_uuid,name,options");
     await addRouter();
     await addPort();
     await settled();
     const before = await ports();
     expect(before.map(([, name]) => name)).toContain("trp1");
-    await makeAnew(sandbox, "nb");
+    await resetDatabase(sandbox, "nb");
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     await addRouter();
     const all = (one: Controller) => one.view.icNb.Transit_Router.size === 1 && (one.settled || one.stuck);
-    await Promise.all([az1, az2].map((one) => one.until(() => all(one), AbortSignal.timeout(PATIENCE))));
+    await Promise.all(
+      [az1, az2].map((one) => one.waitUntil(() => all(one), AbortSignal.timeout(WAIT_TIMEOUT_MS))),
+    );
     expect(await ports()).toEqual(before);
     await addPort();
     await settled();
@@ -112,24 +123,24 @@ describe("a northbound interconnection database that was made anew", { timeout: 
   });
 
   it("lets go of them when it is told to", async () => {
-    const { sandbox, az1, az2, nbctl } = await twoZones();
-    await makeAnew(sandbox, "nb");
+    const { sandbox, az1, az2, nbctl } = await startTwoZones();
+    await resetDatabase(sandbox, "nb");
     await Promise.all([held(az1), held(az2)]);
     await nbctl("az1", "remove", "NB_Global", ".", "external_ids", "interconn-nb");
     await settle(sandbox, az1);
-    expect((await has(sandbox, "az1")).switches).toEqual(["ls1"]);
-    expect((await has(sandbox, "az2")).switches).toEqual(["ls1", "ts1"]);
+    expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1"]);
+    expect((await readZoneState(sandbox, "az2")).switches).toEqual(["ls1", "ts1"]);
   });
 });
 
-describe("a southbound interconnection database that was made anew", { timeout: 3 * PATIENCE }, () => {
+describe("a southbound interconnection database that was made anew", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   it("takes no packet from its way: what zones know of each other stays while they register again", async () => {
-    const { sandbox, az1, settled } = await twoZones();
-    const before = await has(sandbox, "az1");
-    const lost = lossesOf(az1);
-    await makeAnew(sandbox, "sb");
+    const { sandbox, az1, settled } = await startTwoZones();
+    const before = await readZoneState(sandbox, "az1");
+    const lost = recordDeletions(az1);
+    await resetDatabase(sandbox, "sb");
     await settled();
-    expect(await has(sandbox, "az1")).toEqual(before);
+    expect(await readZoneState(sandbox, "az1")).toEqual(before);
     expect(lost).toEqual([]);
   });
 });

@@ -2,7 +2,7 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
 
 test("a database that is larger than --max-message-size says is given up, and that is said", async () => {
   const schemas = ["ovn-ic-nb", "ovn-ic-sb", "ovn-nb", "ovn-sb"].map(
@@ -18,7 +18,7 @@ test("a database that is larger than --max-message-size says is given up, and th
   }
   const remotes = ["ic-nb", "ic-sb", "ovnnb", "ovnsb"].map((name) => `--${name}-db=${server.remote}`);
   const sync = (...args: string[]) =>
-    runProgram([...OURS, "sync", "--dry-run", "--timeout=3", ...remotes, ...args]);
+    runProgram([...OVN_IC_COMMAND, "sync", "--dry-run", "--timeout=3", ...remotes, ...args]);
   const small = await sync("--max-message-size=1");
   expect(small.stderr).toContain("message exceeds the limit of 1048576 bytes");
   expect(small.status).not.toBe(0);

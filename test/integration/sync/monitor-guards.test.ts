@@ -1,13 +1,13 @@
 /** What other zones may ask to be monitored here. */
 import { describe, expect, it } from "vitest";
-import { PATIENCE } from "../../harness/wait.ts";
-import { monitoredZone } from "../../harness/zones/monitored-zone.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { startServiceMonitorZone } from "../../harness/zones/monitored-zone.ts";
 import { syncOnce } from "../../harness/zones/zones.ts";
 
-describe("service monitors that other zones ask for", { timeout: 2 * PATIENCE }, () => {
+describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("must probe an address of the port from a remote address in strict mode", async () => {
     const { sandbox, az2, southbound, ask, monitored, settled, nbctl, warnings, dropped } =
-      await monitoredZone();
+      await startServiceMonitorZone();
     await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
     await ask("az1", {}, { port: 81, ip: "10.0.2.9" }, { port: 82, ip: "fd00:2:0::5", src_ip: "fd00:1::1" });
     await ask(
@@ -56,7 +56,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * PATIENCE },
   });
 
   it("lose unknown options when ic-strict is set", async () => {
-    const { az2, ask, settled, nbctl, warnings } = await monitoredZone();
+    const { az2, ask, settled, nbctl, warnings } = await startServiceMonitorZone();
     const known = { interval: "5", timeout: "2", success_count: "3", failure_count: "4", "az-name": "az2" };
     await ask("az1", { options: new Map(Object.entries({ ...known, run: "me" })) });
     await ask("az1", { port: 81, options: new Map([["az-name", "az7"]]) });
@@ -74,7 +74,8 @@ describe("service monitors that other zones ask for", { timeout: 2 * PATIENCE },
   });
 
   it("are off where the administrator says so, for all zones or for some", async () => {
-    const { az2, southbound, ask, monitored, settled, nbctl, warnings, dropped } = await monitoredZone();
+    const { az2, southbound, ask, monitored, settled, nbctl, warnings, dropped } =
+      await startServiceMonitorZone();
     await ask("az1", {});
     await ask("az3", {}, { port: 81 });
     await settled();
@@ -106,7 +107,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * PATIENCE },
 
   it("are no more of each zone than is allowed, and those that are run stay", async () => {
     const { sandbox, az2, global, southbound, ask, monitored, settled, nbctl, warnings, dropped } =
-      await monitoredZone();
+      await startServiceMonitorZone();
     // Strict mode rejects a monitor below, which must not count towards the limit.
     await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
     await nbctl("set", "NB_Global", ".", "options:ic-max-svc-monitors=2");
@@ -165,7 +166,7 @@ describe("service monitors that other zones ask for", { timeout: 2 * PATIENCE },
   });
 
   it("of one backend are one here, which serves all who ask, whoever was first and whoever goes", async () => {
-    const { az2, global, ask, settled, southbound } = await monitoredZone();
+    const { az2, global, ask, settled, southbound } = await startServiceMonitorZone();
     await ask("az1", { src_ip: "10.66.6.6" });
     await settled();
     await ask("az3", { src_ip: "10.77.7.7" });

@@ -2,14 +2,20 @@
 import type { Uuid } from "ovsdb-client-ts";
 import { describe, expect, it } from "vitest";
 import { sb } from "../../../src/core/schema/sb.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { advertisedRoutes, learnedRoutes, rows, twoZones, write } from "../../harness/zones/zones.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import {
+  listAdvertisedRoutes,
+  listLearnedRoutes,
+  selectRows,
+  startTwoZones,
+  writeDatabase,
+} from "../../harness/zones/zones.ts";
 
-describe("with the newest schemas", { timeout: 2 * PATIENCE }, () => {
+describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("rows carry type and identity of what they are for", async () => {
-    const { sandbox } = await twoZones({}, { schemas: newestSchemas() });
-    const [transitSwitch] = (await rows(sandbox, "ic.nb", "Transit_Switch", "_uuid")).flat();
+    const { sandbox } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+    const [transitSwitch] = (await selectRows(sandbox, "ic.nb", "Transit_Switch", "_uuid")).flat();
     const client = sandbox.run("ovsdb-client", [
       "dump",
       sandbox.icSb,
@@ -31,7 +37,7 @@ describe("with the newest schemas", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("addresses of load balancers are advertised and learned where that is wanted", async () => {
-    const { sandbox, settled, nbctl, az1 } = await twoZones({}, { schemas: newestSchemas() });
+    const { sandbox, settled, nbctl, az1 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     // The installed ovn-ic-sbctl does not know this origin.
     const origins = () =>
       [...az1.connections.icSb.replica.table("Route")].map(
@@ -40,20 +46,20 @@ describe("with the newest schemas", { timeout: 2 * PATIENCE }, () => {
     const vip = "172.30.0.1/32 169.254.100.1";
     await nbctl("az1", "lb-add", "lb1", "172.30.0.1:80", "10.0.1.5:80", "--", "lr-lb-add", "lr1", "lb1");
     await settled();
-    expect(await advertisedRoutes(sandbox, "az1")).toHaveLength(1);
+    expect(await listAdvertisedRoutes(sandbox, "az1")).toHaveLength(1);
     await nbctl("az1", "set", "NB_Global", ".", "options:ic-route-adv-lb=true");
     await settled();
     expect(origins()).toContain(`${vip} loadbalancer`);
-    expect(await learnedRoutes(sandbox, "az2")).not.toContain(vip);
+    expect(await listLearnedRoutes(sandbox, "az2")).not.toContain(vip);
     await nbctl("az2", "set", "NB_Global", ".", "options:ic-route-learn-lb=true");
     await settled();
-    expect(await learnedRoutes(sandbox, "az2")).toContain(vip);
+    expect(await listLearnedRoutes(sandbox, "az2")).toContain(vip);
     await nbctl("az2", "lb-add", "mine", "172.30.0.1:81", "10.0.2.5:80", "--", "lr-lb-add", "lr1", "mine");
     await settled();
-    expect(await learnedRoutes(sandbox, "az2")).not.toContain(vip);
+    expect(await listLearnedRoutes(sandbox, "az2")).not.toContain(vip);
     await nbctl("az2", "lb-del", "mine");
     await settled();
-    expect(await learnedRoutes(sandbox, "az2")).toContain(vip);
+    expect(await listLearnedRoutes(sandbox, "az2")).toContain(vip);
 
     await nbctl(
       "az1",
@@ -67,26 +73,26 @@ describe("with the newest schemas", { timeout: 2 * PATIENCE }, () => {
       "load_balancer=[]",
     );
     await settled();
-    expect(await learnedRoutes(sandbox, "az2")).not.toContain(vip);
-    const [balancer] = (await rows(sandbox, "az1.nb", "Load_Balancer", "_uuid")).flat();
-    const [group] = (await rows(sandbox, "az1.nb", "Load_Balancer_Group", "_uuid")).flat();
-    await nbctl("az1", "set", "Load_Balancer_Group", "g", `load_balancer=${String(balancer)}`);
+    expect(await listLearnedRoutes(sandbox, "az2")).not.toContain(vip);
+    const [loadBalancer] = (await selectRows(sandbox, "az1.nb", "Load_Balancer", "_uuid")).flat();
+    const [group] = (await selectRows(sandbox, "az1.nb", "Load_Balancer_Group", "_uuid")).flat();
+    await nbctl("az1", "set", "Load_Balancer_Group", "g", `load_balancer=${String(loadBalancer)}`);
     await nbctl("az1", "add", "Logical_Router", "lr1", "load_balancer_group", String(group));
     await settled();
-    expect(await learnedRoutes(sandbox, "az2")).toContain(vip);
+    expect(await listLearnedRoutes(sandbox, "az2")).toContain(vip);
     await nbctl("az1", "lb-del", "lb1");
     await settled();
-    expect(await learnedRoutes(sandbox, "az2")).not.toContain(vip);
+    expect(await listLearnedRoutes(sandbox, "az2")).not.toContain(vip);
   });
 
   it("a network that northd learned is not learned from others, whatever its host bits", async () => {
-    const { sandbox, settled, sbctl } = await twoZones({}, { schemas: newestSchemas() });
-    expect(await learnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.1"]);
+    const { sandbox, settled, sbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+    expect(await listLearnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.1"]);
     const uuid = async (table: string, condition: string) =>
       (await sbctl("az2", "--bare", "--columns=_uuid", "find", table, condition)).trim();
     const datapath = await uuid("Datapath_Binding", "external_ids:name=lr1");
     const port = await uuid("Port_Binding", "logical_port=lr1-ls1");
-    await write(sb, sandbox.azs.get("az2")?.sb ?? "", (transaction) => {
+    await writeDatabase(sb, sandbox.azs.get("az2")?.sb ?? "", (transaction) => {
       const where = {
         datapath: datapath as Uuid<"Datapath_Binding">,
         logical_port: port as Uuid<"Port_Binding">,
@@ -94,16 +100,16 @@ describe("with the newest schemas", { timeout: 2 * PATIENCE }, () => {
       transaction.insert("Learned_Route", { ...where, ip_prefix: "10.0.1.0/24", nexthop: "10.0.2.77" });
     });
     await settled();
-    expect(await learnedRoutes(sandbox, "az2")).toEqual([]);
-    await write(sb, sandbox.azs.get("az2")?.sb ?? "", (transaction, replica) => {
+    expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
+    await writeDatabase(sb, sandbox.azs.get("az2")?.sb ?? "", (transaction, replica) => {
       for (const route of replica.table("Learned_Route")) transaction.delete("Learned_Route", route._uuid);
     });
     await settled();
-    expect(await learnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.1"]);
+    expect(await listLearnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.1"]);
   });
 
   it("virtual addresses are advertised if northd takes them for addresses", async () => {
-    const { settled, nbctl, sbctl, az1 } = await twoZones({}, { schemas: newestSchemas() });
+    const { settled, nbctl, sbctl, az1 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     // With backends of the same family, with a port where the address has one: else northd refuses these.
     const v4 = [
       "172.30.0.1:80",
@@ -170,7 +176,7 @@ describe("with the newest schemas", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("tunnels of VXLAN get small keys", async () => {
-    const { sandbox, settled, nbctl, sbctl } = await twoZones({}, { schemas: newestSchemas() });
+    const { sandbox, settled, nbctl, sbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     const keys = async () => {
       const southbound = await sandbox.run("ovsdb-client", [
         "dump",
@@ -178,7 +184,7 @@ describe("with the newest schemas", { timeout: 2 * PATIENCE }, () => {
         "Datapath_Binding",
         "tunnel_key",
       ]);
-      const switches = await rows(sandbox, "az2.nb", "Logical_Switch", "other_config");
+      const switches = await selectRows(sandbox, "az2.nb", "Logical_Switch", "other_config");
       return [
         Number(southbound.split("\n")[3]),
         switches.find(([config]) => JSON.stringify(config).includes("interconn-ts"))?.[0],
@@ -216,11 +222,11 @@ describe("with the newest schemas", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("a route table of the port gets connected networks once more, to go before connected ones", async () => {
-    const { sandbox, settled, nbctl } = await twoZones({}, { schemas: newestSchemas() });
+    const { sandbox, settled, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:route_table=blue");
     await nbctl("az2", "set", "Logical_Router_Port", "lr1-ts1", "options:route_table=blue");
     await settled();
-    const learned = await rows(
+    const learned = await selectRows(
       sandbox,
       "az2.nb",
       "Logical_Router_Static_Route",

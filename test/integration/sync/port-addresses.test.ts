@@ -1,43 +1,50 @@
 /** What other zones say of the addresses of their ports. */
 import { describe, expect, it } from "vitest";
 import { Dropped } from "../../../src/commands/ovn-ic/daemon/dropped.ts";
-import type { Note } from "../../../src/core/model/subject.ts";
+import type { Diagnostic } from "../../../src/core/model/subject.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { controller, rows, settle, syncOnce, twoQuietZones, write } from "../../harness/zones/zones.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import {
+  createTestController,
+  selectRows,
+  settle,
+  startTwoSyncedZones,
+  syncOnce,
+  writeDatabase,
+} from "../../harness/zones/zones.ts";
 
 const ADDRESS = "aa:aa:aa:aa:aa:02 169.254.100.2/24";
 
 /** Zone az1 runs a controller; az2 has router port ts1-az2 on ts1, and none. */
-async function oneZone() {
-  const sandbox = await twoQuietZones();
-  const warned: Note[] = [];
+async function startSingleController() {
+  const sandbox = await startTwoSyncedZones();
+  const warned: Diagnostic[] = [];
   const dropped = new Dropped();
-  const told = { warn: (note: Note) => warned.push(note), explain: dropped.explain };
-  const az1 = controller(sandbox, "az1", { ...told, observers: [dropped] });
+  const told = { warn: (diagnostic: Diagnostic) => warned.push(diagnostic), explain: dropped.explain };
+  const az1 = createTestController(sandbox, "az1", { ...told, observers: [dropped] });
   az1.start();
   const settled = () => settle(sandbox, az1);
   await settled();
   /** The port of az2 has another address. */
   const say = (address: string) =>
-    write(icSb, sandbox.icSb, (transaction, replica) => {
+    writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       for (const row of replica.table("Port_Binding"))
         if (row.logical_port === "ts1-az2") transaction.update("Port_Binding", row._uuid, { address });
     });
   /** What its port in az1 has; null if there is none. */
   const remote = async () => {
-    const ports = await rows(sandbox, "az1.nb", "Logical_Switch_Port", "name,addresses");
+    const ports = await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name,addresses");
     return ports.find(([name]) => name === "ts1-az2")?.[1] ?? null;
   };
   const nbctl = (...args: string[]) => sandbox.run("ovn-nbctl", ["--wait=sb", ...args], "az1");
   const warnings = (reason: string) =>
-    warned.filter((note) => note.reason === reason).map(({ text }) => text);
+    warned.filter((diagnostic) => diagnostic.reason === reason).map(({ text }) => text);
   return { sandbox, az1, settled, say, remote, nbctl, warned, warnings, dropped };
 }
 
-describe("addresses of ports of other zones", { timeout: 2 * PATIENCE }, () => {
+describe("addresses of ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("are copied unchanged until ic-strict is set", async () => {
-    const { settled, say, remote, nbctl } = await oneZone();
+    const { settled, say, remote, nbctl } = await startSingleController();
     await say("nonsense");
     await settled();
     expect(await remote()).toBe("nonsense");
@@ -47,7 +54,7 @@ describe("addresses of ports of other zones", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("are replaced with unknown in strict mode if they are invalid", async () => {
-    const { settled, say, remote, nbctl, warned, warnings, dropped } = await oneZone();
+    const { settled, say, remote, nbctl, warned, warnings, dropped } = await startSingleController();
     await nbctl("set", "NB_Global", ".", "options:ic-strict=true");
     expect(await remote()).toBe(ADDRESS);
     for (const address of [
@@ -88,7 +95,7 @@ describe("addresses of ports of other zones", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("that a port of the switch here has are warned about, and refused if the zone wants that", async () => {
-    const { sandbox, az1, settled, say, remote, nbctl, warnings, dropped } = await oneZone();
+    const { sandbox, az1, settled, say, remote, nbctl, warnings, dropped } = await startSingleController();
     const taken = () => dropped.counts.get("port-address-taken") ?? 0;
     const both = "aa:aa:aa:aa:aa:09 169.254.100.2/24 169.254.100.1/24";
     await say(both);

@@ -6,24 +6,30 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
 import { nb } from "../../../src/core/schema/nb.ts";
-import { followLog, transactionCounts } from "../../harness/databases/log.ts";
-import { PATIENCE } from "../../harness/wait.ts";
+import { countTransactions, followTransactionLog } from "../../harness/databases/log.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
 import type { TestController } from "../../harness/zones/zones.ts";
-import { controller, learnedRoutes, syncOnce, twoZones, write } from "../../harness/zones/zones.ts";
+import {
+  createTestController,
+  listLearnedRoutes,
+  startTwoZones,
+  syncOnce,
+  writeDatabase,
+} from "../../harness/zones/zones.ts";
 
 const SWITCHES = Array.from({ length: 450 }, (_, n) => ({ n, name: `net${n}` }));
 
 /** A zone that has learned one route on each of the switches. Its controller has ended. */
-async function attachedToAll() {
-  const world = await twoZones();
-  const { sandbox, az1, settled } = world;
+async function startAttachedToAllSwitches() {
+  const deployment = await startTwoZones();
+  const { sandbox, az1, settled } = deployment;
   // Link-local, so that the network of one switch is not advertised on the others.
   const address = (n: number, host: number) => `169.254.${n >> 5}.${(n & 31) * 8 + host}`;
-  await write(icNb, sandbox.icNb, (transaction) => {
+  await writeDatabase(icNb, sandbox.icNb, (transaction) => {
     for (const { name } of SWITCHES) transaction.insert("Transit_Switch", { name });
   });
   await settled();
-  await write(nb, sandbox.azs.get("az1")?.nb ?? "", (transaction, replica) => {
+  await writeDatabase(nb, sandbox.azs.get("az1")?.nb ?? "", (transaction, replica) => {
     const [router] = replica.table("Logical_Router");
     if (router === undefined) throw new Error("no router");
     const byName = new Map([...replica.table("Logical_Switch")].map((row) => [row.name, row._uuid]));
@@ -43,7 +49,7 @@ async function attachedToAll() {
     }
   });
   await settled();
-  await write(icSb, sandbox.icSb, (transaction) => {
+  await writeDatabase(icSb, sandbox.icSb, (transaction) => {
     const availability_zone = transaction.insert("Availability_Zone", { name: "az3" });
     for (const { n, name: transit_switch } of SWITCHES) {
       const route = {
@@ -55,22 +61,22 @@ async function attachedToAll() {
     }
   });
   await settled();
-  expect(await learnedRoutes(sandbox, "az1")).toHaveLength(451);
+  expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(451);
   await az1.close();
   return sandbox;
 }
 
-describe("a controller of a zone on hundreds of transit switches", { timeout: 3 * PATIENCE }, () => {
+describe("a controller of a zone on hundreds of transit switches", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   it("takes back none of the routes while it reads them", async () => {
-    const sandbox = await attachedToAll();
-    const before = transactionCounts(sandbox);
+    const sandbox = await startAttachedToAllSwitches();
+    const before = countTransactions(sandbox);
     expect(await syncOnce(sandbox, "az1")).toEqual([]);
-    expect(transactionCounts(sandbox)).toEqual(before);
+    expect(countTransactions(sandbox)).toEqual(before);
   });
 
   it("learns what is new as it comes, and leaves alone what is there until it knows all", async () => {
-    const sandbox = await attachedToAll();
-    await write(icSb, sandbox.icSb, (transaction, replica) => {
+    const sandbox = await startAttachedToAllSwitches();
+    await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       for (const row of [...replica.table("Route")].filter(({ ip_prefix }) =>
         ip_prefix.startsWith("172.18."),
       )) {
@@ -82,45 +88,45 @@ describe("a controller of a zone on hundreds of transit switches", { timeout: 3 
         if (ip_prefix === "172.18.0.20/32") transaction.insert("Route", { ...columns, ip_prefix });
       }
     });
-    const nbLog = followLog(sandbox.azs.get("az1")?.nb ?? "");
+    const nbLog = followTransactionLog(sandbox.azs.get("az1")?.nb ?? "");
     const written = () => nbLog().flatMap((one) => Object.values(one.Logical_Router_Static_Route ?? {}));
     const server = sandbox.processes.get("ic-sb");
     onTestFinished(() => server?.kill("SIGCONT"));
-    const limit = AbortSignal.timeout(PATIENCE);
+    const limit = AbortSignal.timeout(WAIT_TIMEOUT_MS);
     const freshOf = (zone: TestController) =>
       [...zone.view.icSb.Route].filter(({ ip_prefix }) => ip_prefix.startsWith("172.20."));
     /** Starts a controller, and stops the server when it has sent some of the routes. */
     const startWithPart = async (zone: TestController) => {
       zone.start();
-      await zone.until(() => {
+      await zone.waitUntil(() => {
         // What else this server was asked for has come. It may be on its way with one more portion, of five.
-        const missing = [...zone.view.incomplete].filter((table) => table.startsWith("icSb."));
+        const missing = [...zone.view.incompleteTables].filter((table) => table.startsWith("icSb."));
         const begun = freshOf(zone).length > 0 && missing.join() === "icSb.Route";
         if (begun) server?.kill("SIGSTOP");
         return begun;
       }, limit);
     };
 
-    const observer = controller(sandbox, "az1", { readOnly: true });
+    const observer = createTestController(sandbox, "az1", { readOnly: true });
     await startWithPart(observer);
-    await observer.until(() => [...observer.view.incomplete].join() === "icSb.Route", limit);
+    await observer.waitUntil(() => [...observer.view.incompleteTables].join() === "icSb.Route", limit);
     expect(observer.state).toBe("connecting");
     server?.kill("SIGCONT");
-    await observer.until(() => observer.state === "standby", limit);
+    await observer.waitUntil(() => observer.state === "standby", limit);
     expect(freshOf(observer)).toHaveLength(450);
     await observer.close();
 
-    const again = controller(sandbox, "az1");
+    const again = createTestController(sandbox, "az1");
     await startWithPart(again);
     const fresh = () => freshOf(again);
     const isLearned = ({ ip_prefix }: { ip_prefix: string }) =>
       again.view.nbIndexes.routeByNetwork.has(ip_prefix);
-    await again.until(() => fresh().every(isLearned), limit);
+    await again.waitUntil(() => fresh().every(isLearned), limit);
     expect(fresh().length).toBeLessThan(450);
     expect(written()).toHaveLength(fresh().length);
     expect(written()).not.toContain(null);
     server?.kill("SIGCONT");
-    await again.until(() => again.settled, limit);
+    await again.waitUntil(() => again.settled, limit);
     await again.close();
     expect(written().filter((row) => row === null)).toHaveLength(1);
     expect(written().filter((row) => row !== null && "ip_prefix" in row)).toHaveLength(450);

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { parseProbeInterval } from "../../../src/core/sync/run/probes.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { twoZones } from "../../harness/zones/zones.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { startTwoZones } from "../../harness/zones/zones.ts";
 
-describe("a controller's probes", { timeout: 2 * PATIENCE }, () => {
+describe("a controller's probes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it.each([
     [undefined, null],
     ["", null],
@@ -17,19 +17,19 @@ describe("a controller's probes", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("find out that a server is silent", async () => {
-    const { sandbox, az1, nbctl } = await twoZones();
+    const { sandbox, az1, nbctl } = await startTwoZones();
     await nbctl("az1", "set", "NB_Global", ".", "options:ic_probe_interval=1000");
     const known = () => az1.view.options.get("ic_probe_interval") === "1000";
-    await az1.until(known, AbortSignal.timeout(PATIENCE));
+    await az1.waitUntil(known, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     const server = sandbox.processes.get("az1/nb");
     if (server === undefined || server.pid === 0) throw new Error("no server of NB");
     process.kill(server.pid, "SIGSTOP");
     try {
-      await az1.until(() => az1.state === "connecting", AbortSignal.timeout(PATIENCE));
+      await az1.waitUntil(() => az1.state === "connecting", AbortSignal.timeout(WAIT_TIMEOUT_MS));
     } finally {
       process.kill(server.pid, "SIGCONT");
     }
     // On a slow machine probes so frequent may be missed again and again, but there is always a time between.
-    await az1.until(() => az1.settled, AbortSignal.timeout(PATIENCE));
+    await az1.waitUntil(() => az1.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
   });
 });

@@ -5,22 +5,22 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startRelay } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { PlannedTransaction, Problem } from "../../../src/core/planning/index.ts";
+import type { PlannedTransaction, WorkItemProblem } from "../../../src/core/planning/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
 import type { LoggedTransaction } from "../../harness/databases/log.ts";
-import { followLog } from "../../harness/databases/log.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { PATIENCE } from "../../harness/wait.ts";
+import { followTransactionLog } from "../../harness/databases/log.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
 import {
   addRouter,
-  controller,
-  joinSwitch,
+  attachToSwitch,
+  createTestController,
   settle,
+  startTestSandbox,
   syncOnce,
-  write,
-  zones,
+  writeDatabase,
 } from "../../harness/zones/zones.ts";
 
 const ZONES = ["az1", "az2", "az3", "az4", "az5"];
@@ -45,34 +45,34 @@ function checkUnique(
 }
 
 function addSwitches(sandbox: Sandbox, names: readonly string[]): Promise<void> {
-  return write(icNb, sandbox.icNb, (transaction) => {
+  return writeDatabase(icNb, sandbox.icNb, (transaction) => {
     for (const name of names) transaction.insert("Transit_Switch", { name });
   });
 }
 
 const schemas: [string, () => { schemas?: string }][] = [
   ["the installed schemas", () => ({})],
-  ["the newest schemas", () => ({ schemas: newestSchemas() })],
+  ["the newest schemas", () => ({ schemas: writeNewestSchemas() })],
 ];
 
 describe.each(schemas)("controllers that start at once, with %s", (_, options) => {
-  it("agree on one key for each switch and port", { timeout: 4 * PATIENCE }, async () => {
-    const sandbox = await zones({ azs: ZONES, ...options() });
-    const log = followLog(sandbox.icSb);
+  it("agree on one key for each switch and port", { timeout: 4 * WAIT_TIMEOUT_MS }, async () => {
+    const sandbox = await startTestSandbox({ azs: ZONES, ...options() });
+    const log = followTransactionLog(sandbox.icSb);
     await addSwitches(sandbox, SWITCHES);
     await Promise.all(ZONES.map((zone, i) => addRouter(sandbox, zone, i + 1)));
-    const controllers = ZONES.map((zone) => controller(sandbox, zone));
+    const controllers = ZONES.map((zone) => createTestController(sandbox, zone));
     for (const one of controllers) one.start();
     await settle(sandbox, ...controllers);
     await Promise.all(
       ZONES.map(async (zone, i) => {
-        for (const name of ["ts1", "ts2", "ts3"]) await joinSwitch(sandbox, zone, i + 1, name);
+        for (const name of ["ts1", "ts2", "ts3"]) await attachToSwitch(sandbox, zone, i + 1, name);
       }),
     );
     await settle(sandbox, ...controllers);
 
     // Everything at once, from nothing, while the leader goes away.
-    await write(icSb, sandbox.icSb, (transaction, replica) => {
+    await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       for (const row of replica.table("Datapath_Binding")) transaction.delete("Datapath_Binding", row._uuid);
       for (const row of replica.table("Port_Binding")) transaction.delete("Port_Binding", row._uuid);
     });
@@ -90,17 +90,17 @@ describe.each(schemas)("controllers that start at once, with %s", (_, options) =
     const ports = checkUnique(written, "Port_Binding", (row) => text(row, "logical_port"));
     checkUnique(written, "Port_Binding", (row) => text(row, "transit_switch", "tunnel_key"));
     expect(ports).toBeGreaterThanOrEqual(12);
-    for (const one of others) expect(one.engine.problems).toEqual([]);
+    for (const one of others) expect(one.scheduler.problems).toEqual([]);
   });
 });
 
 it.each(["the server", "a relay"])(
   "a zone that reads from %s loses one key after the other: it doesn't give up, and all else goes on",
   async (feed) => {
-    const sandbox = await zones({ azs: ["az1"] });
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
     await Promise.all([addSwitches(sandbox, ["ts1", "ts2"]), addRouter(sandbox, "az1", 1)]);
     await syncOnce(sandbox, "az1");
-    for (const name of ["ts1", "ts2"]) await joinSwitch(sandbox, "az1", 1, name);
+    for (const name of ["ts1", "ts2"]) await attachToSwitch(sandbox, "az1", 1, name);
     const other = (await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", "name=az2"])).trim();
     const relay = await startRelay({ of: { database: icSb.name, remote: sandbox.icSb } });
     onTestFinished(() => relay.stop());
@@ -110,7 +110,7 @@ it.each(["the server", "a relay"])(
      * nothing of it: ten times, and until the port on ts2 is there.
      */
     const beFaster = ({ database, parts }: PlannedTransaction) => {
-      const isRace = database === "icSb" && parts.some(({ unit }) => unit.key === "ts1-az1");
+      const isRace = database === "icSb" && parts.some(({ item: unit }) => unit.key === "ts1-az1");
       if (!isRace || (taken >= 10 && az1.view.icSbIndexes.portByName.has("ts2-az1"))) return null;
       const port = { logical_port: `other${++taken}`, transit_switch: "ts1", tunnel_key: taken };
       const row = { ...port, availability_zone: ["uuid", other] };
@@ -118,24 +118,26 @@ it.each(["the server", "a relay"])(
       execFileSync("ovsdb-client", ["transact", sandbox.icSb, insert]);
       return null;
     };
-    const problems: Problem[] = [];
-    const az1 = controller(sandbox, "az1", {
+    const problems: WorkItemProblem[] = [];
+    const az1 = createTestController(sandbox, "az1", {
       forbid: beFaster,
       problem: (problem) => problems.push(problem),
       readFrom: feed === "a relay" ? { icSb: relay.remote } : {},
     });
     az1.start();
     // As `ovn-ic sync` does.
-    await az1.until(() => az1.settled || az1.stuck, AbortSignal.timeout(PATIENCE));
+    await az1.waitUntil(() => az1.settled || az1.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     expect(problems.map(({ text }) => text)).toEqual([]);
     expect(taken).toBeGreaterThanOrEqual(10);
     expect(az1.view.icSbIndexes.portByName.get("ts1-az1")?.tunnel_key).toBe(taken + 1);
   },
 );
 
-it("what an older controller wrote without asking is put in order", { timeout: 2 * PATIENCE }, async () => {
-  const sandbox = await zones({ azs: ["az1", "az2"], schemas: newestSchemas() });
-  const [az1, az2] = [controller(sandbox, "az1"), controller(sandbox, "az2")];
+it("what an older controller wrote without asking is put in order", {
+  timeout: 2 * WAIT_TIMEOUT_MS,
+}, async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1", "az2"], schemas: writeNewestSchemas() });
+  const [az1, az2] = [createTestController(sandbox, "az1"), createTestController(sandbox, "az2")];
   az1.start();
   az2.start();
   for (const [round, name] of SWITCHES.entries()) {
@@ -145,7 +147,7 @@ it("what an older controller wrote without asking is put in order", { timeout: 2
     const key = 16711682 + round;
     await Promise.all([
       addSwitches(sandbox, [name]),
-      write(icSb, sandbox.icSb, (transaction) => {
+      writeDatabase(icSb, sandbox.icSb, (transaction) => {
         transaction.insert("Datapath_Binding", { transit_switch: name, tunnel_key: key });
         if (round % 2 === 0)
           transaction.insert("Datapath_Binding", { transit_switch: name, tunnel_key: key + 1000 });

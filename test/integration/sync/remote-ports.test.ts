@@ -1,24 +1,30 @@
 /** How many transactions remote ports cost: before 26.09, northd computes everything anew for each. */
 import { describe, expect, it } from "vitest";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { followLog } from "../../harness/databases/log.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { addRouter, controller, settle, write, zones } from "../../harness/zones/zones.ts";
+import { followTransactionLog } from "../../harness/databases/log.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import {
+  addRouter,
+  createTestController,
+  settle,
+  startTestSandbox,
+  writeDatabase,
+} from "../../harness/zones/zones.ts";
 
 const PORTS = 300;
 
-describe("remote ports", { timeout: 2 * PATIENCE }, () => {
+describe("remote ports", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("of one pass are written to NB in one transaction", async () => {
-    const sandbox = await zones();
-    const az1 = controller(sandbox, "az1");
-    const az2 = controller(sandbox, "az2");
+    const sandbox = await startTestSandbox();
+    const az1 = createTestController(sandbox, "az1");
+    const az2 = createTestController(sandbox, "az2");
     az1.start();
     await addRouter(sandbox, "az1", 1);
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     await settle(sandbox, az1);
     await az1.close();
     const add = (from: number) =>
-      write(icSb, sandbox.icSb, (transaction, replica) => {
+      writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
         const zone = [...replica.table("Availability_Zone")].find(({ name }) => name === "az1")?._uuid;
         if (zone === undefined) throw new Error("az1 is not registered");
         for (let i = from; i < from + PORTS; i++)
@@ -31,7 +37,7 @@ describe("remote ports", { timeout: 2 * PATIENCE }, () => {
             gateway: "gw1",
           });
       });
-    const log = followLog(sandbox.azs.get("az2")?.nb ?? "");
+    const log = followTransactionLog(sandbox.azs.get("az2")?.nb ?? "");
     /** So many ports each transaction of the zone's NB has made. */
     const made = () =>
       log()

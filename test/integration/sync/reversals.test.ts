@@ -5,17 +5,17 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import type { PortBinding } from "../../../src/core/schema/ic-sb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { commands } from "../../harness/words.ts";
-import { twoZones, write } from "../../harness/zones/zones.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { joinCtlCommands } from "../../harness/words.ts";
+import { startTwoZones, writeDatabase } from "../../harness/zones/zones.ts";
 
 const PORT = "ts1-az1";
 
-type Spoil = (transaction: ReturnType<Replica<typeof icSb>["transaction"]>, port: PortBinding) => void;
+type PortMutation = (transaction: ReturnType<Replica<typeof icSb>["transaction"]>, port: PortBinding) => void;
 
 /** Spoils a port in one way after the other, each time when it is as it was at first. */
-async function spoil(remotes: string, ways: readonly Spoil[]): Promise<void> {
+async function keepOverwritingPort(remotes: string, mutations: readonly PortMutation[]): Promise<void> {
   const client = await OvsdbClient.connect({ remotes, schema: icSb });
   onTestFinished(() => client.close());
   const replica = await client.replica({ Port_Binding: {} }).synced();
@@ -26,56 +26,59 @@ async function spoil(remotes: string, ways: readonly Spoil[]): Promise<void> {
     const port = find();
     if (port === undefined || port.address !== first?.address || port.gateway !== first.gateway) return;
     const transaction = replica.transaction();
-    ways[turn++ % ways.length]?.(transaction, port);
+    mutations[turn++ % mutations.length]?.(transaction, port);
     void transaction.commit();
   };
   replica.subscribe(next);
   next();
 }
 
-const address: Spoil = (transaction, port) =>
+const changeAddress: PortMutation = (transaction, port) =>
   transaction.update("Port_Binding", port._uuid, { address: "unknown" });
-const gateway: Spoil = (transaction, port) =>
+const changeGateway: PortMutation = (transaction, port) =>
   transaction.update("Port_Binding", port._uuid, { gateway: "nobody" });
-const row: Spoil = (transaction, port) => transaction.delete("Port_Binding", port._uuid);
+const deleteBinding: PortMutation = (transaction, port) => transaction.delete("Port_Binding", port._uuid);
 
-describe("a controller whose port somebody keeps spoiling", { timeout: 3 * PATIENCE }, () => {
+describe("a controller whose port somebody keeps spoiling", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   it.each([
-    ["in one column", [address], 3000],
-    ["in two columns by turns", [address, gateway], 500],
-    ["in its columns, and whole", [address, gateway, row], 500],
-  ] as const)("%s writes less soon, and what is new all the same", async (_name, ways, longest) => {
+    ["in one column", [changeAddress], 3000],
+    ["in two columns by turns", [changeAddress, changeGateway], 500],
+    ["in its columns, and whole", [changeAddress, changeGateway, deleteBinding], 500],
+  ] as const)("%s writes less soon, and what is new all the same", async (_name, mutations, longest) => {
     const times: number[] = [];
-    const { sandbox, az1, sbctl } = await twoZones({
-      answered: ({ database }) => database === "icSb" && times.push(performance.now()),
+    const { sandbox, az1, sbctl } = await startTwoZones({
+      onOutcome: ({ database }) => database === "icSb" && times.push(performance.now()),
     });
     times.length = 0;
-    await spoil(sandbox.icSb, ways);
+    await keepOverwritingPort(sandbox.icSb, mutations);
     const pauses = () => times.filter((time, i) => time - (times[i - 1] ?? time) >= longest).length;
-    await az1.until(() => pauses() >= 2, AbortSignal.timeout(PATIENCE));
+    await az1.waitUntil(() => pauses() >= 2, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     expect(times.length).toBeLessThan(150);
 
     await sbctl("az1", "chassis-add", "gw9", "geneve", "10.255.0.9");
     await sbctl("az1", "set", "Chassis", "gw9", "other_config:is-interconn=true");
-    await az1.until(() => az1.view.icSbIndexes.gatewayByName.has("gw9"), AbortSignal.timeout(PATIENCE));
+    await az1.waitUntil(
+      () => az1.view.icSbIndexes.gatewayByName.has("gw9"),
+      AbortSignal.timeout(WAIT_TIMEOUT_MS),
+    );
   });
 });
 
-describe("what an operator changes to and fro", { timeout: 3 * PATIENCE }, () => {
+describe("what an operator changes to and fro", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   it("is written at once each time, and nobody is blamed", async () => {
-    const said: string[] = [];
-    const options = { problem: ({ text }: { text: string }) => said.push(text) };
-    const { sandbox, az2, sbctl } = await twoZones(options, { schemas: newestSchemas() }, options);
-    const signal = AbortSignal.timeout(2 * PATIENCE);
+    const output: string[] = [];
+    const options = { problem: ({ text }: { text: string }) => output.push(text) };
+    const { sandbox, az2, sbctl } = await startTwoZones(options, { schemas: writeNewestSchemas() }, options);
+    const signal = AbortSignal.timeout(2 * WAIT_TIMEOUT_MS);
     for (let turn = 0; turn < 12; turn++) {
       const ip = `10.255.0.${turn % 2 === 1 ? 1 : 11}`;
       const encap = `--id=@e create Encap type=geneve ip=${ip} chassis_name=gw1`;
-      await sbctl("az1", ...commands(encap, "set Chassis gw1 encaps=@e"));
-      await az2.until(() => [...az2.view.sb.Encap].some((row) => row.ip === ip), signal);
+      await sbctl("az1", ...joinCtlCommands(encap, "set Chassis gw1 encaps=@e"));
+      await az2.waitUntil(() => [...az2.view.sb.Encap].some((row) => row.ip === ip), signal);
     }
 
     const onPort = (chassis: string) =>
-      write(icNb, sandbox.icNb, (transaction, replica) => {
+      writeDatabase(icNb, sandbox.icNb, (transaction, replica) => {
         const [ts1] = [...replica.table("Transit_Switch")];
         const [port] = [...replica.table("Transit_Switch_Port")];
         if (port !== undefined) transaction.update("Transit_Switch_Port", port._uuid, { chassis });
@@ -88,8 +91,8 @@ describe("what an operator changes to and fro", { timeout: 3 * PATIENCE }, () =>
     for (let turn = 0; turn < 12; turn++) {
       const gateway = `gw${2 - (turn % 2)}`;
       await onPort(gateway);
-      await az2.until(() => az2.view.icSbIndexes.portByName.get("p1")?.gateway === gateway, signal);
+      await az2.waitUntil(() => az2.view.icSbIndexes.portByName.get("p1")?.gateway === gateway, signal);
     }
-    expect(said).toEqual([]);
+    expect(output).toEqual([]);
   });
 });

@@ -1,12 +1,19 @@
 import { describe, expect, it } from "vitest";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { reasons, stranger, warnings } from "../../harness/zones/stranger.ts";
-import { controller, learnedRoutes, rows, settle, twoZones, write } from "../../harness/zones/zones.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { createFakeRemoteZone, listRejectionReasons, listWarnings } from "../../harness/zones/stranger.ts";
+import {
+  createTestController,
+  listLearnedRoutes,
+  selectRows,
+  settle,
+  startTwoZones,
+  writeDatabase,
+} from "../../harness/zones/zones.ts";
 
 /** What az1 has learned of az2, in all of these tests. */
-const FROM_AZ2 = "10.0.2.1/24 169.254.100.2";
+const ROUTE_FROM_AZ2 = "10.0.2.1/24 169.254.100.2";
 
 const STRICT_ON = ["set", "NB_Global", ".", "options:ic-strict=true"];
 const STRICT_OFF = ["remove", "NB_Global", ".", "options", "ic-strict"];
@@ -15,7 +22,10 @@ const STRICT_OFF = ["remove", "NB_Global", ".", "options", "ic-strict"];
  * A route of another zone; what the administrator of az1 has done to it, in which options; and why it is not
  * learned.
  */
-const guarded: [string, { route: string[]; steps: string[][]; reason: string; undo?: string[][] }][] = [
+const REJECTED_ROUTE_CASES: [
+  string,
+  { route: string[]; steps: string[][]; reason: string; undo?: string[][] },
+][] = [
   ["loopback", { route: ["127.0.0.0/8"], steps: [STRICT_ON], undo: [STRICT_OFF], reason: "loopback-prefix" }],
   [
     "a part of it",
@@ -130,56 +140,56 @@ const guarded: [string, { route: string[]; steps: string[][]; reason: string; un
   ],
 ];
 
-describe("what is not learned", { timeout: 2 * PATIENCE }, () => {
+describe("what is not learned", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("is said with its reason, and learned as soon as nothing forbids it", async () => {
-    const { sandbox, az1, settled, nbctl } = await twoZones();
-    const az9 = await stranger(sandbox);
+    const { sandbox, az1, settled, nbctl } = await startTwoZones();
+    const az9 = await createFakeRemoteZone(sandbox);
     const perform = async (steps: readonly string[][]) => {
       for (const step of steps) await nbctl("az1", ...step);
       await settled();
     };
-    for (const [name, { route, steps, reason, undo = [] }] of guarded) {
+    for (const [name, { route, steps, reason, undo = [] }] of REJECTED_ROUTE_CASES) {
       const [prefix = "", ...nexthop] = route;
       await az9.route(prefix, ...nexthop);
       await perform(steps);
-      expect(await learnedRoutes(sandbox, "az1"), name).toEqual([FROM_AZ2]);
-      expect(reasons(az1), name).toEqual([reason]);
+      expect(await listLearnedRoutes(sandbox, "az1"), name).toEqual([ROUTE_FROM_AZ2]);
+      expect(listRejectionReasons(az1), name).toEqual([reason]);
       if (undo.length > 0) {
         await perform(undo);
-        expect(await learnedRoutes(sandbox, "az1"), name).toHaveLength(2);
+        expect(await listLearnedRoutes(sandbox, "az1"), name).toHaveLength(2);
         // And taken back, when the guard comes after the route.
         await perform(steps);
-        expect(await learnedRoutes(sandbox, "az1"), name).toEqual([FROM_AZ2]);
+        expect(await listLearnedRoutes(sandbox, "az1"), name).toEqual([ROUTE_FROM_AZ2]);
       }
-      await az9.gone("Route", "ip_prefix", prefix);
+      await az9.deleteRow("Route", "ip_prefix", prefix);
       await perform(undo);
     }
   });
 
   it("a next hop, until the zone has a port of that address", async () => {
-    const { sandbox, settled, nbctl } = await twoZones();
+    const { sandbox, settled, nbctl } = await startTwoZones();
     await nbctl("az1", "set", "NB_Global", ".", "options:ic-route-learn-check-nexthop=true");
-    const az9 = await stranger(sandbox);
+    const az9 = await createFakeRemoteZone(sandbox);
     await az9.route("10.9.0.0/16", "169.254.100.99");
     await settled();
-    expect(await learnedRoutes(sandbox, "az1")).toEqual([FROM_AZ2]);
+    expect(await listLearnedRoutes(sandbox, "az1")).toEqual([ROUTE_FROM_AZ2]);
     await az9.port("ts1-az9", 99);
     await settled();
-    expect(await learnedRoutes(sandbox, "az1")).toEqual([FROM_AZ2, "10.9.0.0/16 169.254.100.99"]);
-    await az9.gone("Port_Binding", "logical_port", "ts1-az9");
+    expect(await listLearnedRoutes(sandbox, "az1")).toEqual([ROUTE_FROM_AZ2, "10.9.0.0/16 169.254.100.99"]);
+    await az9.deleteRow("Port_Binding", "logical_port", "ts1-az9");
     await settled();
-    expect(await learnedRoutes(sandbox, "az1")).toEqual([FROM_AZ2]);
+    expect(await listLearnedRoutes(sandbox, "az1")).toEqual([ROUTE_FROM_AZ2]);
   });
 
   it("but not its options alone: override-connected is ignored if that is asked for", async () => {
-    const { sandbox, settled, nbctl } = await twoZones({}, { schemas: newestSchemas() });
-    const az9 = await stranger(sandbox);
+    const { sandbox, settled, nbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+    const az9 = await createFakeRemoteZone(sandbox);
     const options = async () =>
-      (await rows(sandbox, "az1.nb", "Logical_Router_Static_Route", "ip_prefix,options")).find(
+      (await selectRows(sandbox, "az1.nb", "Logical_Router_Static_Route", "ip_prefix,options")).find(
         ([prefix]) => prefix === "10.9.0.0/16",
       )?.[1];
     // The installed ovn-ic-sbctl does not know this column.
-    await write(icSb, sandbox.icSb, (transaction) =>
+    await writeDatabase(icSb, sandbox.icSb, (transaction) =>
       transaction.insert("Route", {
         availability_zone: az9.zone,
         transit_switch: "ts1",
@@ -197,8 +207,8 @@ describe("what is not learned", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("what a number forbids that is none", async () => {
-    const { sandbox, az1, settled, nbctl } = await twoZones();
-    await (await stranger(sandbox)).route("11.0.0.0/8");
+    const { sandbox, az1, settled, nbctl } = await startTwoZones();
+    await (await createFakeRemoteZone(sandbox)).route("11.0.0.0/8");
     await nbctl(
       "az1",
       "set",
@@ -208,8 +218,8 @@ describe("what is not learned", { timeout: 2 * PATIENCE }, () => {
       "options:ic-max-routes=-1",
     );
     await settled();
-    expect(await learnedRoutes(sandbox, "az1")).toHaveLength(2);
-    expect(warnings(az1)).toEqual(
+    expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(2);
+    expect(listWarnings(az1)).toEqual(
       expect.arrayContaining([
         expect.stringContaining('ic-route-learn-min-plen: "x" is no length'),
         expect.stringContaining('ic-max-routes: "-1" is no whole number'),
@@ -218,13 +228,13 @@ describe("what is not learned", { timeout: 2 * PATIENCE }, () => {
   });
 });
 
-describe("the most routes of a zone", { timeout: 2 * PATIENCE }, () => {
+describe("the most routes of a zone", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("are those that came first, and when one goes, the next gets its place", async () => {
-    const { sandbox, az1, az2, settled, nbctl } = await twoZones();
-    const az9 = await stranger(sandbox);
+    const { sandbox, az1, az2, settled, nbctl } = await startTwoZones();
+    const az9 = await createFakeRemoteZone(sandbox);
     const learned = async () =>
-      (await learnedRoutes(sandbox, "az1"))
-        .filter((route) => route !== FROM_AZ2)
+      (await listLearnedRoutes(sandbox, "az1"))
+        .filter((route) => route !== ROUTE_FROM_AZ2)
         .map((one) => one.slice(0, 4));
     for (const n of [3, 1]) await az9.route(`10.${n}.0.0/16`);
     await settled();
@@ -232,18 +242,18 @@ describe("the most routes of a zone", { timeout: 2 * PATIENCE }, () => {
     for (const n of [2, 5, 4]) await az9.route(`10.${n}.0.0/16`);
     await settled();
     expect(await learned()).toEqual(["10.1", "10.3"]);
-    expect(reasons(az1)).toEqual(Array(3).fill("too-many-routes ic-max-routes"));
+    expect(listRejectionReasons(az1)).toEqual(Array(3).fill("too-many-routes ic-max-routes"));
     // One warning for all of them.
-    expect(warnings(az1)).toEqual([
+    expect(listWarnings(az1)).toEqual([
       "zone az9 has more routes than NB_Global.options:ic-max-routes=2 allows: those that came first stay, the others are left out",
     ]);
     // A controller that starts keeps what is there, whatever comes first then.
     await az1.close();
-    const again = controller(sandbox, "az1");
+    const again = createTestController(sandbox, "az1");
     again.start();
     await settle(sandbox, again, az2);
     expect(await learned()).toEqual(["10.1", "10.3"]);
-    await az9.gone("Route", "ip_prefix", "10.1.0.0/16");
+    await az9.deleteRow("Route", "ip_prefix", "10.1.0.0/16");
     await settle(sandbox, again, az2);
     expect(await learned()).toContain("10.3");
     expect(await learned()).toHaveLength(2);

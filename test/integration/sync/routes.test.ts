@@ -1,25 +1,31 @@
 import { describe, expect, it } from "vitest";
-import type { Note } from "../../../src/core/model/subject.ts";
-import { PLANNERS } from "../../../src/core/planners/all.ts";
+import type { Diagnostic } from "../../../src/core/model/subject.ts";
+import { RECONCILERS } from "../../../src/core/planners/all.ts";
 import { planFullPass } from "../../../src/core/planning/full-pass.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { advertisedRoutes, learnedRoutes, rows, twoZones } from "../../harness/zones/zones.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import {
+  listAdvertisedRoutes,
+  listLearnedRoutes,
+  selectRows,
+  startTwoZones,
+} from "../../harness/zones/zones.ts";
 
-type Zones = Awaited<ReturnType<typeof twoZones>>;
+type TwoZones = Awaited<ReturnType<typeof startTwoZones>>;
 
 /** Why a zone's planners drop routes: reason and the option that decided. */
-function reasons(zone: Zones["az1"]): string[] {
-  const notes: Note[] = [];
-  planFullPass(zone.view, PLANNERS, { explain: (note) => notes.push(note) });
+function listRejectionReasons(zone: TwoZones["az1"]): string[] {
+  const notes: Diagnostic[] = [];
+  planFullPass(zone.view, RECONCILERS, { explain: (diagnostic) => notes.push(diagnostic) });
   const routes = notes.filter(({ subject }) => /Route|Port/.test(subject.table));
-  for (const note of routes) expect(note.decidedBy?.uuid ?? "", JSON.stringify(note)).toMatch(/-/);
+  for (const diagnostic of routes)
+    expect(diagnostic.decidedBy?.uuid ?? "", JSON.stringify(diagnostic)).toMatch(/-/);
   return routes.map(({ reason, decidedBy }) => [reason, decidedBy?.option].filter(Boolean).join(" ")).sort();
 }
 
 const CONNECTED = "10.0.1.1/24 169.254.100.1 connected";
 
 /** What is done in az1, what az1 advertises then, and why what is missing is missing. */
-const advertising: [string, string[][], string[], string[]][] = [
+const ADVERTISE_CASES: [string, string[][], string[], string[]][] = [
   ["nothing more", [], [CONNECTED], []],
   [
     "a static route",
@@ -147,22 +153,22 @@ const advertising: [string, string[][], string[], string[]][] = [
   ],
 ];
 
-describe("advertised routes", { timeout: 2 * PATIENCE }, () => {
-  it.each(advertising)("%s", async (_name, steps, expected, dropped) => {
-    const zones = await twoZones();
+describe("advertised routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it.each(ADVERTISE_CASES)("%s", async (_name, steps, expected, dropped) => {
+    const zones = await startTwoZones();
     for (const step of steps) await zones.nbctl("az1", ...step);
     await zones.settled();
-    expect(await advertisedRoutes(zones.sandbox, "az1")).toEqual(expected);
-    expect(reasons(zones.az1).filter((reason) => reason !== "own-route")).toEqual(dropped);
+    expect(await listAdvertisedRoutes(zones.sandbox, "az1")).toEqual(expected);
+    expect(listRejectionReasons(zones.az1).filter((reason) => reason !== "own-route")).toEqual(dropped);
   });
 
   it("say where they come from, and carry the port's tag", async () => {
-    const { sandbox, settled, nbctl } = await twoZones();
+    const { sandbox, settled, nbctl } = await startTwoZones();
     await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-tag=blue");
     await settled();
-    const ports = await rows(sandbox, "az1.nb", "Logical_Router_Port", "name,_uuid");
-    const [router] = await rows(sandbox, "az1.nb", "Logical_Router", "_uuid");
-    const routes = await rows(sandbox, "ic.sb", "Route", "ip_prefix,external_ids");
+    const ports = await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name,_uuid");
+    const [router] = await selectRows(sandbox, "az1.nb", "Logical_Router", "_uuid");
+    const routes = await selectRows(sandbox, "ic.sb", "Route", "ip_prefix,external_ids");
     expect(routes[0]?.[1]).toEqual({
       "ic-route-tag": "blue",
       "lr-id": router?.[0],
@@ -170,14 +176,14 @@ describe("advertised routes", { timeout: 2 * PATIENCE }, () => {
     });
     await nbctl("az1", "remove", "Logical_Router_Port", "lr1-ts1", "options", "ic-route-tag");
     await settled();
-    expect((await rows(sandbox, "ic.sb", "Route", "ip_prefix,external_ids"))[0]?.[1]).not.toHaveProperty(
-      "ic-route-tag",
-    );
+    expect(
+      (await selectRows(sandbox, "ic.sb", "Route", "ip_prefix,external_ids"))[0]?.[1],
+    ).not.toHaveProperty("ic-route-tag");
   });
 
   it("that are unparsable, or of nobody, are deleted; those of others are not", async () => {
-    const { sandbox, settled } = await twoZones();
-    const zones = await rows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid");
+    const { sandbox, settled } = await startTwoZones();
+    const zones = await selectRows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid");
     const uuid = String(zones.find(([name]) => name === "az1")?.[1]);
     // The last two: a route that is advertised by another address than its port has, and one on a switch that
     // is gone.
@@ -212,7 +218,7 @@ describe("advertised routes", { timeout: 2 * PATIENCE }, () => {
       "origin=static",
     ]);
     await settled();
-    expect(await advertisedRoutes(sandbox)).toEqual([
+    expect(await listAdvertisedRoutes(sandbox)).toEqual([
       CONNECTED,
       "10.0.2.1/24 169.254.100.2 connected",
       "nonsense 1.2.3.4 static",
@@ -220,7 +226,7 @@ describe("advertised routes", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("follow the address of the port", async () => {
-    const { sandbox, settled, nbctl } = await twoZones();
+    const { sandbox, settled, nbctl } = await startTwoZones();
     await nbctl(
       "az1",
       "set",
@@ -230,11 +236,11 @@ describe("advertised routes", { timeout: 2 * PATIENCE }, () => {
     );
     await nbctl("az1", "lr-route-add", "lr1", "fd01::/64", "fd00::9");
     await settled();
-    expect(await advertisedRoutes(sandbox, "az1")).toEqual([
+    expect(await listAdvertisedRoutes(sandbox, "az1")).toEqual([
       "10.0.1.1/24 169.254.100.11 connected",
       "fd01::/64 fd99::11 static",
     ]);
-    expect(await learnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.11"]);
+    expect(await listLearnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.11"]);
   });
 });
 
@@ -242,9 +248,9 @@ describe("advertised routes", { timeout: 2 * PATIENCE }, () => {
  * What is done (in az2 unless said otherwise), and what az2 has learned then of 10.0.1.1/24 and
  * 172.16.0.0/16.
  */
-const BOTH = ["10.0.1.1/24 169.254.100.1", "172.16.0.0/16 169.254.100.1"];
-const learning: [string, string[][], string[], string[]][] = [
-  ["everything", [], BOTH, []],
+const BOTH_ROUTES = ["10.0.1.1/24 169.254.100.1", "172.16.0.0/16 169.254.100.1"];
+const LEARN_CASES: [string, string[][], string[], string[]][] = [
+  ["everything", [], BOTH_ROUTES, []],
   [
     "nothing when off",
     [["remove", "NB_Global", ".", "options", "ic-route-learn"]],
@@ -255,19 +261,19 @@ const learning: [string, string[][], string[], string[]][] = [
   [
     "nothing that the port denies",
     [["set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-deny-learn=172.16.0.0/12"]],
-    BOTH.slice(0, 1),
+    BOTH_ROUTES.slice(0, 1),
     ["deny-list ic-route-deny-learn"],
   ],
   [
     "only what the router allows",
     [["set", "Logical_Router", "lr1", "options:ic-route-filter-learn=172.16.0.0/12"]],
-    BOTH.slice(1),
+    BOTH_ROUTES.slice(1),
     ["allow-list ic-route-filter-learn"],
   ],
   [
     "nothing that it has itself",
     [["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"]],
-    BOTH.slice(0, 1),
+    BOTH_ROUTES.slice(0, 1),
     ["own-static-route-wins"],
   ],
   [
@@ -284,14 +290,14 @@ const learning: [string, string[][], string[], string[]][] = [
   ],
 ];
 
-describe("learned routes", { timeout: 2 * PATIENCE }, () => {
-  it.each(learning)("%s", async (_name, steps, expected, dropped) => {
-    const zones = await twoZones();
+describe("learned routes", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it.each(LEARN_CASES)("%s", async (_name, steps, expected, dropped) => {
+    const zones = await startTwoZones();
     await zones.nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
     for (const step of steps) await zones.nbctl("az2", ...step);
     await zones.settled();
-    expect(await learnedRoutes(zones.sandbox, "az2")).toEqual(expected);
-    expect(reasons(zones.az2).filter((reason) => reason !== "own-route")).toEqual(dropped);
+    expect(await listLearnedRoutes(zones.sandbox, "az2")).toEqual(expected);
+    expect(listRejectionReasons(zones.az2).filter((reason) => reason !== "own-route")).toEqual(dropped);
     for (const step of steps) {
       const [verb, , , option] = step;
       if (verb === "lr-route-add")
@@ -305,19 +311,24 @@ describe("learned routes", { timeout: 2 * PATIENCE }, () => {
       else await zones.nbctl("az2", "set", ...step.slice(1, 3), "networks=169.254.100.2/24");
     }
     await zones.settled();
-    expect(await learnedRoutes(zones.sandbox, "az2")).toEqual(BOTH);
+    expect(await listLearnedRoutes(zones.sandbox, "az2")).toEqual(BOTH_ROUTES);
   });
 
   it("point back to the route that they come from, in place when that is made anew", async () => {
-    const { sandbox, settled, az1, az2 } = await twoZones();
+    const { sandbox, settled, az1, az2 } = await startTwoZones();
     const learned = async () => {
-      const all = await rows(sandbox, "az2.nb", "Logical_Router_Static_Route", "_uuid,external_ids,options");
+      const all = await selectRows(
+        sandbox,
+        "az2.nb",
+        "Logical_Router_Static_Route",
+        "_uuid,external_ids,options",
+      );
       return all[0] ?? [];
     };
-    const source = async () => (await rows(sandbox, "ic.sb", "Route", "ip_prefix,_uuid"))[0]?.[1];
+    const source = async () => (await selectRows(sandbox, "ic.sb", "Route", "ip_prefix,_uuid"))[0]?.[1];
     const before = await learned();
     expect(before.slice(1)).toEqual([{ "ic-learned-route": await source() }, { origin: "connected" }]);
-    const zone = String((await rows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid"))[0]?.[1]);
+    const zone = String((await selectRows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid"))[0]?.[1]);
     await sandbox.run("ovn-ic-sbctl", [
       "destroy",
       "Route",
@@ -332,19 +343,19 @@ describe("learned routes", { timeout: 2 * PATIENCE }, () => {
       "origin=connected",
     ]);
     await settled();
-    expect(az1.engine.problems).toEqual([]);
+    expect(az1.scheduler.problems).toEqual([]);
     const after = await learned();
     expect(after[0]).toBe(before[0]);
     expect(after[1]).toEqual({ "ic-learned-route": await source() });
-    expect(az2.engine.problems).toEqual([]);
+    expect(az2.scheduler.problems).toEqual([]);
   });
 
   it("that somebody changes or deletes come back; foreign keys in them stay", async () => {
-    const { sandbox, settled, nbctl } = await twoZones();
+    const { sandbox, settled, nbctl } = await startTwoZones();
     await nbctl("az2", "lr-route-del", "lr1", "10.0.1.1/24");
     await settled();
-    expect(await learnedRoutes(sandbox, "az2")).toEqual(BOTH.slice(0, 1));
-    const [uuid] = (await rows(sandbox, "az2.nb", "Logical_Router_Static_Route", "_uuid")).flat();
+    expect(await listLearnedRoutes(sandbox, "az2")).toEqual(BOTH_ROUTES.slice(0, 1));
+    const [uuid] = (await selectRows(sandbox, "az2.nb", "Logical_Router_Static_Route", "_uuid")).flat();
     await nbctl(
       "az2",
       "set",
@@ -354,6 +365,6 @@ describe("learned routes", { timeout: 2 * PATIENCE }, () => {
       "ip_prefix=10.99.0.0/16",
     );
     await settled();
-    expect(await learnedRoutes(sandbox, "az2")).toEqual(BOTH.slice(0, 1));
+    expect(await listLearnedRoutes(sandbox, "az2")).toEqual(BOTH_ROUTES.slice(0, 1));
   });
 });

@@ -2,10 +2,16 @@
 import { describe, expect, it } from "vitest";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
 import { sb } from "../../../src/core/schema/sb.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { PATIENCE } from "../../harness/wait.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
 import type { TestController } from "../../harness/zones/zones.ts";
-import { controller, settle, syncOnce, write, zones } from "../../harness/zones/zones.ts";
+import {
+  createTestController,
+  settle,
+  startTestSandbox,
+  syncOnce,
+  writeDatabase,
+} from "../../harness/zones/zones.ts";
 
 const MONITOR = {
   type: "load-balancer",
@@ -20,13 +26,13 @@ const MONITOR = {
  * Zone az1 asks for a backend that is a port of az2. There is no northd: the installed one deletes what it
  * did not make.
  */
-async function withMonitor() {
-  const sandbox = await zones({ northd: false, schemas: newestSchemas() });
-  const [az1, az2] = [controller(sandbox, "az1"), controller(sandbox, "az2")];
+async function startWithServiceMonitor() {
+  const sandbox = await startTestSandbox({ northd: false, schemas: writeNewestSchemas() });
+  const [az1, az2] = [createTestController(sandbox, "az1"), createTestController(sandbox, "az2")];
   az1.start();
   az2.start();
-  const southbound = (zone: string, fill: Parameters<typeof write<typeof sb>>[2]) =>
-    write(sb, sandbox.azs.get(zone)?.sb ?? "", fill);
+  const southbound = (zone: string, fill: Parameters<typeof writeDatabase<typeof sb>>[2]) =>
+    writeDatabase(sb, sandbox.azs.get(zone)?.sb ?? "", fill);
   for (const [zone, key] of [
     ["az1", 1],
     ["az2", 2],
@@ -62,7 +68,7 @@ async function withMonitor() {
   return { sandbox, az1, az2, settled, southbound, nbctl, bind };
 }
 
-function global(zone: TestController) {
+function listIcMonitors(zone: TestController) {
   return [...zone.view.icSb.Service_Monitor].map((row) => [
     `${row.source_availability_zone} → ${row.target_availability_zone}`,
     row.logical_port,
@@ -71,7 +77,7 @@ function global(zone: TestController) {
   ]);
 }
 
-function local(zone: TestController) {
+function listLocalMonitors(zone: TestController) {
   return [...zone.view.sb.Service_Monitor].map((row) => [
     row.logical_port,
     row.ic_learned,
@@ -83,12 +89,12 @@ function local(zone: TestController) {
 
 const OPTIONS = { "az-name": "az2", interval: "5" };
 
-describe("service monitors", { timeout: 2 * PATIENCE }, () => {
+describe("service monitors", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("go to the zone of the backend, and its health comes back", async () => {
-    const { sandbox, az1, az2, settled, southbound, bind } = await withMonitor();
-    expect(global(az1)).toEqual([["az1 → az2", "vm2", OPTIONS, null]]);
+    const { sandbox, az1, az2, settled, southbound, bind } = await startWithServiceMonitor();
+    expect(listIcMonitors(az1)).toEqual([["az1 → az2", "vm2", OPTIONS, null]]);
     expect([...az1.view.icSb.Service_Monitor][0]).toMatchObject({ ...MONITOR, src_mac: "0a:00:00:00:00:01" });
-    expect(local(az2)).toEqual([["vm2", true, "", OPTIONS, null]]);
+    expect(listLocalMonitors(az2)).toEqual([["vm2", true, "", OPTIONS, null]]);
     expect([...az2.view.sb.Service_Monitor][0]).toMatchObject({ ...MONITOR, src_mac: "0a:00:00:00:00:02" });
 
     await bind("gw2");
@@ -97,22 +103,22 @@ describe("service monitors", { timeout: 2 * PATIENCE }, () => {
         transaction.update("Service_Monitor", row._uuid, { status: "offline" });
     });
     await settled();
-    expect(local(az2)).toEqual([["vm2", true, "gw2", OPTIONS, "offline"]]);
-    expect(global(az1)).toEqual([["az1 → az2", "vm2", OPTIONS, "offline"]]);
-    expect(local(az1)).toEqual([["vm2", false, "", OPTIONS, "offline"]]);
+    expect(listLocalMonitors(az2)).toEqual([["vm2", true, "gw2", OPTIONS, "offline"]]);
+    expect(listIcMonitors(az1)).toEqual([["az1 → az2", "vm2", OPTIONS, "offline"]]);
+    expect(listLocalMonitors(az1)).toEqual([["vm2", false, "", OPTIONS, "offline"]]);
 
     await southbound("az1", (transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
         transaction.setKey("Service_Monitor", row._uuid, "options", "interval", "9");
     });
     await settled();
-    expect(local(az2)[0]?.[3]).toEqual({ ...OPTIONS, interval: "9" });
+    expect(listLocalMonitors(az2)[0]?.[3]).toEqual({ ...OPTIONS, interval: "9" });
     await Promise.all([az1.close(), az2.close()]);
     expect([...(await syncOnce(sandbox, "az1")), ...(await syncOnce(sandbox, "az2"))]).toEqual([]);
   });
 
   it("copy an empty status unless ic-strict is set", async () => {
-    const { sandbox, az1, az2, settled, southbound } = await withMonitor();
+    const { sandbox, az1, az2, settled, southbound } = await startWithServiceMonitor();
     const status = (zone: string, value: "offline" | "online" | null) =>
       southbound(zone, (transaction, replica) => {
         for (const row of replica.table("Service_Monitor"))
@@ -120,79 +126,79 @@ describe("service monitors", { timeout: 2 * PATIENCE }, () => {
       });
     await status("az1", "offline");
     await settled();
-    expect(local(az1)[0]?.[4]).toBeNull();
+    expect(listLocalMonitors(az1)[0]?.[4]).toBeNull();
     await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-strict=true"], "az1");
     await settled();
     await status("az1", "offline");
     await settled();
-    expect(global(az1)[0]?.[3]).toBeNull();
-    expect(local(az1)[0]?.[4]).toBe("offline");
+    expect(listIcMonitors(az1)[0]?.[3]).toBeNull();
+    expect(listLocalMonitors(az1)[0]?.[4]).toBe("offline");
     await status("az2", "online");
     await settled();
-    expect(local(az1)[0]?.[4]).toBe("online");
+    expect(listLocalMonitors(az1)[0]?.[4]).toBe("online");
     // The other zone's northd has begun anew: what was found out last counts.
     await status("az2", null);
     await settled();
-    expect(local(az2)[0]?.[4]).toBeNull();
-    expect(local(az1)[0]?.[4]).toBe("online");
+    expect(listLocalMonitors(az2)[0]?.[4]).toBeNull();
+    expect(listLocalMonitors(az1)[0]?.[4]).toBe("online");
     await sandbox.run("ovn-nbctl", ["remove", "NB_Global", ".", "options", "ic-strict"], "az1");
     await settled();
-    expect(local(az1)[0]?.[4]).toBeNull();
+    expect(listLocalMonitors(az1)[0]?.[4]).toBeNull();
   });
 
   it("go away with the port, and with who asked", async () => {
-    const { az1, az2, settled, southbound, bind } = await withMonitor();
+    const { az1, az2, settled, southbound, bind } = await startWithServiceMonitor();
     await southbound("az2", (transaction, replica) => {
       for (const row of replica.table("Port_Binding")) transaction.delete("Port_Binding", row._uuid);
     });
     await settled();
-    expect(local(az2)).toEqual([]);
-    expect(global(az1)).toHaveLength(1);
+    expect(listLocalMonitors(az2)).toEqual([]);
+    expect(listIcMonitors(az1)).toHaveLength(1);
     await bind(null);
     await settled();
-    expect(local(az2)).toHaveLength(1);
+    expect(listLocalMonitors(az2)).toHaveLength(1);
     await southbound("az1", (transaction, replica) => {
       for (const row of replica.table("Service_Monitor")) transaction.delete("Service_Monitor", row._uuid);
     });
     await settled();
-    expect(global(az1)).toEqual([]);
-    expect(local(az2)).toEqual([]);
+    expect(listIcMonitors(az1)).toEqual([]);
+    expect(listLocalMonitors(az2)).toEqual([]);
   });
 
   it("that northd made here are only read, and come back when they are deleted behind our back", async () => {
-    const { sandbox, az1, az2, settled, southbound } = await withMonitor();
+    const { sandbox, az1, az2, settled, southbound } = await startWithServiceMonitor();
     await southbound("az2", (transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
         transaction.update("Service_Monitor", row._uuid, { ic_learned: false, status: "online" });
     });
     await settled();
-    expect(local(az2)).toEqual([["vm2", false, "", OPTIONS, "online"]]);
-    expect(local(az1)[0]?.[4]).toBe("online");
-    await write(icSb, sandbox.icSb, (transaction, replica) => {
+    expect(listLocalMonitors(az2)).toEqual([["vm2", false, "", OPTIONS, "online"]]);
+    expect(listLocalMonitors(az1)[0]?.[4]).toBe("online");
+    await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       for (const row of replica.table("Service_Monitor")) transaction.delete("Service_Monitor", row._uuid);
     });
     await settled();
-    expect(global(az1)).toEqual([["az1 → az2", "vm2", OPTIONS, "online"]]);
+    expect(listIcMonitors(az1)).toEqual([["az1 → az2", "vm2", OPTIONS, "online"]]);
     // A name that the CMS gives to no zone: nobody will ever pull it.
     await southbound("az1", (transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
         transaction.setKey("Service_Monitor", row._uuid, "options", "az-name", "az1");
     });
     await settled();
-    expect(global(az1)).toEqual([]);
+    expect(listIcMonitors(az1)).toEqual([]);
   });
 
   it("follow the zone's name", async () => {
-    const { az1, az2, settled, nbctl } = await withMonitor();
+    const { az1, az2, settled, nbctl } = await startWithServiceMonitor();
     const [before] = [...az1.view.icSb.Service_Monitor];
     await nbctl("az1", "set", "NB_Global", ".", "name=paris");
     await settled();
-    expect(global(az1)).toEqual([["paris → az2", "vm2", OPTIONS, null]]);
+    expect(listIcMonitors(az1)).toEqual([["paris → az2", "vm2", OPTIONS, null]]);
     expect(before && az1.view.icSb.Service_Monitor.get(before._uuid)).toBeDefined();
-    expect(local(az2)).toHaveLength(1);
+    expect(listLocalMonitors(az2)).toHaveLength(1);
     await nbctl("az1", "set", "NB_Global", ".", 'name=""');
     await settled();
-    expect(global(az1)).toEqual([]);
-    expect(local(az2)).toEqual([]);
+    expect(listIcMonitors(az1)).toEqual([]);
+    expect(listLocalMonitors(az2)).toEqual([]);
   });
 });

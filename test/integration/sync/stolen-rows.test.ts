@@ -1,47 +1,53 @@
 /** What somebody else changes in the rows by which other zones know this one. */
 import { describe, expect, it } from "vitest";
 import { Dropped } from "../../../src/commands/ovn-ic/daemon/dropped.ts";
-import type { Note } from "../../../src/core/model/subject.ts";
+import type { Diagnostic } from "../../../src/core/model/subject.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { followLog } from "../../harness/databases/log.ts";
-import { PATIENCE } from "../../harness/wait.ts";
+import { followTransactionLog } from "../../harness/databases/log.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
 import {
-  advertisedRoutes,
-  learnedRoutes,
-  rows,
+  listAdvertisedRoutes,
+  listLearnedRoutes,
+  selectRows,
+  startTwoZones,
   syncOnce,
-  twoZones,
-  write,
+  writeDatabase,
 } from "../../harness/zones/zones.ts";
 
-async function watchedZones() {
-  const warned: Note[] = [];
+async function startObservedZones() {
+  const warned: Diagnostic[] = [];
   const problems: string[] = [];
   const dropped = new Dropped();
-  const world = await twoZones({
-    warn: (note) => warned.push(note),
+  const deployment = await startTwoZones({
+    warn: (diagnostic) => warned.push(diagnostic),
     problem: ({ text }) => problems.push(text),
     explain: dropped.explain,
     observers: [dropped],
   });
-  const { sandbox } = world;
-  const global = (fill: Parameters<typeof write<typeof icSb>>[2]) => write(icSb, sandbox.icSb, fill);
+  const { sandbox } = deployment;
+  const global = (fill: Parameters<typeof writeDatabase<typeof icSb>>[2]) =>
+    writeDatabase(icSb, sandbox.icSb, fill);
   const list = async () => ({
-    zones: await rows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid"),
-    gateways: await rows(sandbox, "ic.sb", "Gateway", "name,_uuid,availability_zone"),
-    ports: await rows(sandbox, "ic.sb", "Port_Binding", "logical_port,_uuid,availability_zone,tunnel_key"),
-    routes: await advertisedRoutes(sandbox),
-    learned: await Promise.all(["az1", "az2"].map((zone) => learnedRoutes(sandbox, zone))),
+    zones: await selectRows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid"),
+    gateways: await selectRows(sandbox, "ic.sb", "Gateway", "name,_uuid,availability_zone"),
+    ports: await selectRows(
+      sandbox,
+      "ic.sb",
+      "Port_Binding",
+      "logical_port,_uuid,availability_zone,tunnel_key",
+    ),
+    routes: await listAdvertisedRoutes(sandbox),
+    learned: await Promise.all(["az1", "az2"].map((zone) => listLearnedRoutes(sandbox, zone))),
   });
   const warnings = (reason: string) =>
-    warned.filter((note) => note.reason === reason).map(({ text }) => text);
-  return { ...world, global, list, warned, warnings, problems, dropped };
+    warned.filter((diagnostic) => diagnostic.reason === reason).map(({ text }) => text);
+  return { ...deployment, global, list, warned, warnings, problems, dropped };
 }
 
-describe("a zone's rows", { timeout: 2 * PATIENCE }, () => {
+describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("get the zone's name back when somebody else has renamed it", async () => {
     const { sandbox, az1, az2, settled, nbctl, global, list, warned, warnings, problems, dropped } =
-      await watchedZones();
+      await startObservedZones();
     const before = await list();
     const rename = (from: string, to: string) =>
       global((transaction, replica) => {
@@ -88,7 +94,7 @@ describe("a zone's rows", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("are the zone's again when somebody else has given them to another one", async () => {
-    const { sandbox, az1, az2, settled, global, list, problems, dropped } = await watchedZones();
+    const { sandbox, az1, az2, settled, global, list, problems, dropped } = await startObservedZones();
     const before = await list();
     await global((transaction, replica) => {
       const zones = [...replica.table("Availability_Zone")];
@@ -118,7 +124,7 @@ describe("a zone's rows", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("stay the zone's when its name and its gateways are given to a new row at once", async () => {
-    const { az1, settled, nbctl, global, list, problems } = await watchedZones();
+    const { az1, settled, nbctl, global, list, problems } = await startObservedZones();
     const before = await list();
     await global((transaction, replica) => {
       const ours = [...replica.table("Availability_Zone")].find((row) => row.name === "az1")?._uuid;
@@ -150,10 +156,10 @@ describe("a zone's rows", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("given to a zone that runs no controller are taken back in place, with growing pauses if that goes on", async () => {
-    const { sandbox, az1, az2, global, list, warnings, problems, dropped } = await watchedZones();
+    const { sandbox, az1, az2, global, list, warnings, problems, dropped } = await startObservedZones();
     await az2.close();
     const before = await list();
-    const log = followLog(sandbox.icSb);
+    const log = followTransactionLog(sandbox.icSb);
     const give = () =>
       global((transaction, replica) => {
         const theirs = [...replica.table("Availability_Zone")].find((row) => row.name === "az2")?._uuid;
@@ -170,7 +176,7 @@ describe("a zone's rows", { timeout: 2 * PATIENCE }, () => {
       az1.view.icSbIndexes.portByName.get("ts1-az1")?.availability_zone === az1.view.zone;
     const first = az1.written.length;
     await give();
-    await az1.until(() => az1.written.length > first && isOurs(), AbortSignal.timeout(PATIENCE));
+    await az1.waitUntil(() => az1.written.length > first && isOurs(), AbortSignal.timeout(WAIT_TIMEOUT_MS));
     expect(await list()).toEqual(before);
     expect(warnings("row-given-away").sort()).toEqual([
       "somebody else has given Gateway gw1 to zone az2: it was this zone's since its controller was started, " +
@@ -189,7 +195,10 @@ describe("a zone's rows", { timeout: 2 * PATIENCE }, () => {
     for (let i = 0; i < 4; i++) {
       const written = az1.written.length;
       await give();
-      await az1.until(() => az1.written.length > written && isOurs(), AbortSignal.timeout(PATIENCE));
+      await az1.waitUntil(
+        () => az1.written.length > written && isOurs(),
+        AbortSignal.timeout(WAIT_TIMEOUT_MS),
+      );
     }
     expect(problems.some((text) => text.includes("keeps changing back"))).toBe(true);
     expect(await list()).toEqual(before);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { describeRows } from "../../../src/core/planning/index.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { commands } from "../../harness/words.ts";
-import { twoZones } from "../../harness/zones/zones.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { joinCtlCommands } from "../../harness/words.ts";
+import { startTwoZones } from "../../harness/zones/zones.ts";
 
 // The network is not link-local, because link-local prefixes are never advertised.
 const ROUTER_PORT = ["lrp-add lr1 lr1-ts2 aa:aa:aa:aa:bb:01 192.168.2.1/24"];
@@ -11,17 +11,17 @@ const SWITCH_PORT = [
   "set Logical_Switch_Port ts2-az1 type=router addresses=router options:router-port=lr1-ts2",
 ];
 
-describe("the network of a new transit port", { timeout: 2 * PATIENCE }, () => {
+describe("the network of a new transit port", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it.each([
     ["both ports are added in one transaction", [[...ROUTER_PORT, ...SWITCH_PORT]]],
     ["the switch port is added first", [SWITCH_PORT, ROUTER_PORT]],
   ])("is never advertised if %s", async (_name, transactions) => {
-    const { sandbox, az1, settled, nbctl } = await twoZones();
+    const { sandbox, az1, settled, nbctl } = await startTwoZones();
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     await settled();
     const start = az1.written.length;
     for (const lines of transactions) {
-      await nbctl("az1", ...commands(...lines));
+      await nbctl("az1", ...joinCtlCommands(...lines));
       await settled();
     }
 

@@ -2,17 +2,18 @@
 import { describe, expect, it } from "vitest";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { PATIENCE } from "../../harness/wait.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
 import type { TestController } from "../../harness/zones/zones.ts";
-import { rows, syncOnce, twoZones, write } from "../../harness/zones/zones.ts";
+import { selectRows, startTwoZones, syncOnce, writeDatabase } from "../../harness/zones/zones.ts";
 
 const MAC = "aa:aa:aa:00:00:01";
 
-async function withTransitRouter() {
-  const world = await twoZones({}, { schemas: newestSchemas() });
-  const { sandbox, settled } = world;
-  const inb = (fill: Parameters<typeof write<typeof icNb>>[2]) => write(icNb, sandbox.icNb, fill);
+async function startWithTransitRouter() {
+  const deployment = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  const { sandbox, settled } = deployment;
+  const inb = (fill: Parameters<typeof writeDatabase<typeof icNb>>[2]) =>
+    writeDatabase(icNb, sandbox.icNb, fill);
   await inb((transaction) => {
     const router = transaction.insert("Transit_Router", { name: "tr1" });
     const port = transaction.insert("Transit_Router_Port", {
@@ -26,17 +27,17 @@ async function withTransitRouter() {
   });
   await settled();
   const routers = async (zone: string) => {
-    const all = await rows(sandbox, `${zone}.nb`, "Logical_Router", "name,options");
+    const all = await selectRows(sandbox, `${zone}.nb`, "Logical_Router", "name,options");
     return all.filter(([, options]) => JSON.stringify(options).includes("interconn-tr"));
   };
   const port = async (zone: string, wanted = "trp1") => {
-    const all = await rows(sandbox, `${zone}.nb`, "Logical_Router_Port", "name,mac,networks,options");
+    const all = await selectRows(sandbox, `${zone}.nb`, "Logical_Router_Port", "name,mac,networks,options");
     return all.find(([name]) => name === wanted);
   };
-  return { ...world, inb, routers, port };
+  return { ...deployment, inb, routers, port };
 }
 
-function bindings(zone: TestController) {
+function listPortBindings(zone: TestController) {
   return [...zone.view.icSb.Port_Binding]
     .filter((row) => row.type === "transit-router-port")
     .map((row) => [
@@ -47,17 +48,17 @@ function bindings(zone: TestController) {
     ]);
 }
 
-function datapaths(zone: TestController) {
+function listDatapaths(zone: TestController) {
   return [...zone.view.icSb.Datapath_Binding]
     .filter((row) => row.type === "transit-router")
     .map((row) => [row.transit_switch, row.nb_ic_uuid, row.tunnel_key]);
 }
 
-describe("transit routers", { timeout: 2 * PATIENCE }, () => {
+describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("are routers in every zone, with the key of their datapath", async () => {
-    const { sandbox, az1, az2, inb, routers, port } = await withTransitRouter();
+    const { sandbox, az1, az2, inb, routers, port } = await startWithTransitRouter();
     const [uuid] = [...az1.view.icNb.Transit_Router].map((row) => row._uuid);
-    expect(datapaths(az1)).toEqual([["", uuid, 16711683]]);
+    expect(listDatapaths(az1)).toEqual([["", uuid, 16711683]]);
     for (const zone of ["az1", "az2"]) {
       expect(await routers(zone)).toEqual([
         ["tr1", { "interconn-tr": "tr1", "requested-tnl-key": "16711683" }],
@@ -69,7 +70,7 @@ describe("transit routers", { timeout: 2 * PATIENCE }, () => {
         { "interconn-tr": "trp1", "requested-chassis": "gw1", "requested-tnl-key": "1" },
       ]);
     }
-    expect(bindings(az1)).toEqual([["trp1", "tr1", MAC, "az1"]]);
+    expect(listPortBindings(az1)).toEqual([["trp1", "tr1", MAC, "az1"]]);
     await Promise.all([az1.close(), az2.close()]);
     expect([...(await syncOnce(sandbox, "az1")), ...(await syncOnce(sandbox, "az2"))]).toEqual([]);
 
@@ -84,7 +85,7 @@ describe("transit routers", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("follow what is changed in INB, and come back when somebody deletes them", async () => {
-    const { sandbox, az1, inb, routers, port, settled, nbctl } = await withTransitRouter();
+    const { sandbox, az1, inb, routers, port, settled, nbctl } = await startWithTransitRouter();
     await inb((transaction, replica) => {
       for (const row of replica.table("Transit_Router_Port"))
         transaction.update("Transit_Router_Port", row._uuid, {
@@ -94,7 +95,7 @@ describe("transit routers", { timeout: 2 * PATIENCE }, () => {
     });
     await settled();
     expect((await port("az2"))?.slice(1, 3)).toEqual(["aa:aa:aa:00:00:02", ["10.98.0.1/24", "fd00::1/64"]]);
-    expect(bindings(az1)).toEqual([["trp1", "tr1", "aa:aa:aa:00:00:02", "az1"]]);
+    expect(listPortBindings(az1)).toEqual([["trp1", "tr1", "aa:aa:aa:00:00:02", "az1"]]);
 
     const before = await port("az2");
     await nbctl("az2", "lrp-del", "trp1");
@@ -108,7 +109,7 @@ describe("transit routers", { timeout: 2 * PATIENCE }, () => {
 
     await sandbox.run("ovn-ic-sbctl", ["--all", "destroy", "Datapath_Binding"]);
     await settled();
-    expect(datapaths(az1)).toHaveLength(1);
+    expect(listDatapaths(az1)).toHaveLength(1);
 
     await inb((transaction, replica) => {
       for (const row of replica.table("Transit_Router_Port"))
@@ -118,7 +119,7 @@ describe("transit routers", { timeout: 2 * PATIENCE }, () => {
     await settled();
     expect(await port("az1")).toBeUndefined();
     expect(await port("az2")).toBeUndefined();
-    expect(bindings(az1)).toEqual([]);
+    expect(listPortBindings(az1)).toEqual([]);
     expect(await routers("az1")).toHaveLength(1);
 
     await inb((transaction, replica) => {
@@ -127,11 +128,11 @@ describe("transit routers", { timeout: 2 * PATIENCE }, () => {
     await settled();
     expect(await routers("az1")).toEqual([]);
     expect(await routers("az2")).toEqual([]);
-    expect(datapaths(az1)).toEqual([]);
+    expect(listDatapaths(az1)).toEqual([]);
   });
 
   it("keep their key when they are made anew", async () => {
-    const { inb, routers, settled } = await withTransitRouter();
+    const { inb, routers, settled } = await startWithTransitRouter();
     const before = await routers("az2");
     await inb((transaction, replica) => {
       for (const row of replica.table("Transit_Router")) transaction.delete("Transit_Router", row._uuid);
@@ -142,7 +143,7 @@ describe("transit routers", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("have ports only where a zone has their chassis, and follow it to another zone", async () => {
-    const { az1, inb, port, settled, nbctl } = await withTransitRouter();
+    const { az1, inb, port, settled, nbctl } = await startWithTransitRouter();
     const move = (chassis: string) =>
       inb((transaction, replica) => {
         for (const row of replica.table("Transit_Router_Port"))
@@ -150,7 +151,7 @@ describe("transit routers", { timeout: 2 * PATIENCE }, () => {
       });
     await move("gw2");
     await settled();
-    expect(bindings(az1)).toEqual([["trp1", "tr1", MAC, "az2"]]);
+    expect(listPortBindings(az1)).toEqual([["trp1", "tr1", MAC, "az2"]]);
     expect((await port("az1"))?.[3]).toMatchObject({ "requested-chassis": "gw2" });
 
     // A name that the CMS of a zone has given to a port of its own stays that port's.
@@ -169,7 +170,7 @@ describe("transit routers", { timeout: 2 * PATIENCE }, () => {
       }
     });
     await settled();
-    const names = () => bindings(az1).map(([name]) => String(name));
+    const names = () => listPortBindings(az1).map(([name]) => String(name));
     expect(names().sort()).toEqual(["taken", "trp1"]);
     expect((await port("az1", "taken"))?.[2]).toBe("10.97.0.1/24");
     expect((await port("az2", "taken"))?.[2]).toBe("10.96.0.1/24");
@@ -179,10 +180,12 @@ describe("transit routers", { timeout: 2 * PATIENCE }, () => {
   });
 });
 
-describe("datapaths that were converted to an older schema and back", { timeout: 2 * PATIENCE }, () => {
+describe("datapaths that were converted to an older schema and back", {
+  timeout: 2 * WAIT_TIMEOUT_MS,
+}, () => {
   it("and so are of nothing, are deleted by the leader", async () => {
-    const { sandbox, settled } = await twoZones({}, { schemas: newestSchemas() });
-    await write(icSb, sandbox.icSb, (transaction) => {
+    const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+    await writeDatabase(icSb, sandbox.icSb, (transaction) => {
       transaction.insert("Datapath_Binding", { transit_switch: "", tunnel_key: 16711900 });
       transaction.insert("Datapath_Binding", {
         transit_switch: "",
@@ -191,7 +194,7 @@ describe("datapaths that were converted to an older schema and back", { timeout:
       });
     });
     await settled();
-    const left = await rows(sandbox, "ic.sb", "Datapath_Binding", "transit_switch,tunnel_key");
+    const left = await selectRows(sandbox, "ic.sb", "Datapath_Binding", "transit_switch,tunnel_key");
     expect(left).toEqual([["ts1", 16711682]]);
   });
 });

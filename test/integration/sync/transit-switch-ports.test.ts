@@ -1,17 +1,18 @@
 /** Ports of transit switches that INB asks for, which need the newest schemas. */
 import { describe, expect, it } from "vitest";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { rows, syncOnce, twoZones, write } from "../../harness/zones/zones.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { selectRows, startTwoZones, syncOnce, writeDatabase } from "../../harness/zones/zones.ts";
 
-type Asked = { name: string; type?: string; chassis?: string; peer?: string; addresses?: string[] };
+type RequestedPort = { name: string; type?: string; chassis?: string; peer?: string; addresses?: string[] };
 
-async function withPorts(...asked: Asked[]) {
-  const world = await twoZones({}, { schemas: newestSchemas() });
-  const { sandbox, settled, az1 } = world;
-  const inb = (fill: Parameters<typeof write<typeof icNb>>[2]) => write(icNb, sandbox.icNb, fill);
-  const add = (...ports: Asked[]) =>
+async function startWithPorts(...requested: RequestedPort[]) {
+  const deployment = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  const { sandbox, settled, az1 } = deployment;
+  const inb = (fill: Parameters<typeof writeDatabase<typeof icNb>>[2]) =>
+    writeDatabase(icNb, sandbox.icNb, fill);
+  const add = (...ports: RequestedPort[]) =>
     inb((transaction, replica) => {
       const [ts1] = [...replica.table("Transit_Switch")];
       if (ts1 === undefined) throw new Error("no transit switch");
@@ -20,12 +21,12 @@ async function withPorts(...asked: Asked[]) {
         transaction.mutate("Transit_Switch", ts1._uuid, "ports", "insert", [uuid]);
       }
     });
-  const set = (columns: Omit<Asked, "name">) =>
+  const set = (columns: Omit<RequestedPort, "name">) =>
     inb((transaction, replica) => {
       for (const row of replica.table("Transit_Switch_Port"))
         transaction.update("Transit_Switch_Port", row._uuid, columns);
     });
-  await add(...asked);
+  await add(...requested);
   await settled();
   /** A port of the global database. */
   const binding = (name: string) => {
@@ -38,17 +39,17 @@ async function withPorts(...asked: Asked[]) {
    * `peer`.
    */
   const port = (zone: "az1" | "az2", name: string) => {
-    const row = world[zone].view.nbIndexes.switchPortByName.get(name);
+    const row = deployment[zone].view.nbIndexes.switchPortByName.get(name);
     return row && [row.type, row.addresses, row.peer, Object.fromEntries(row.options)];
   };
-  return { ...world, inb, add, set, binding, port };
+  return { ...deployment, inb, add, set, binding, port };
 }
 
 const ADDRESS = "aa:aa:aa:00:00:09 169.254.100.9";
 
-describe("ports of transit switches in INB", { timeout: 2 * PATIENCE }, () => {
+describe("ports of transit switches in INB", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("without a chassis are local to every zone", async () => {
-    const { sandbox, az1, az2, binding, port } = await withPorts({ name: "p1", addresses: [ADDRESS] });
+    const { sandbox, az1, az2, binding, port } = await startWithPorts({ name: "p1", addresses: [ADDRESS] });
     expect(binding("p1")?.slice(0, 3)).toEqual(["ts1", ADDRESS, ""]);
     for (const zone of ["az1", "az2"] as const) {
       expect(port(zone, "p1")).toEqual([
@@ -63,7 +64,7 @@ describe("ports of transit switches in INB", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("are of the zone that has their chassis, and remote to all others", async () => {
-    const { binding, port, set, settled } = await withPorts({
+    const { binding, port, set, settled } = await startWithPorts({
       name: "p1",
       chassis: "gw2",
       addresses: [ADDRESS, "unknown"],
@@ -87,7 +88,7 @@ describe("ports of transit switches in INB", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("wait for the zone that has their chassis", async () => {
-    const { sandbox, binding, port, settled } = await withPorts({ name: "p1", chassis: "gw9" });
+    const { sandbox, binding, port, settled } = await startWithPorts({ name: "p1", chassis: "gw9" });
     expect(binding("p1")).toBeUndefined();
     expect(port("az1", "p1")).toBeUndefined();
     const add = ["chassis-add", "gw9", "geneve", "10.255.0.9"];
@@ -98,7 +99,7 @@ describe("ports of transit switches in INB", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("of type router name their router port, others their peer", async () => {
-    const { port, set, settled, binding, inb } = await withPorts({
+    const { port, set, settled, binding, inb } = await startWithPorts({
       name: "p1",
       type: "router",
       peer: "lrp9",
@@ -128,7 +129,7 @@ describe("ports of transit switches in INB", { timeout: 2 * PATIENCE }, () => {
   });
 
   it("leave other ports of the switch alone, and come back when somebody deletes or changes them", async () => {
-    const { sandbox, port, settled, nbctl, add, binding } = await withPorts({ name: "p1" });
+    const { sandbox, port, settled, nbctl, add, binding } = await startWithPorts({ name: "p1" });
     const before = port("az2", "p1");
     await nbctl("az2", "lsp-del", "p1");
     await nbctl("az1", "lsp-set-type", "p1", "localnet");
@@ -144,7 +145,7 @@ describe("ports of transit switches in INB", { timeout: 2 * PATIENCE }, () => {
     await settled();
     expect(port("az1", "mine")?.[3]).toEqual({});
     expect(port("az2", "mine")?.[3]).toMatchObject({ "interconn-tsp": "mine" });
-    expect((await rows(sandbox, "ic.sb", "Port_Binding", "logical_port")).flat()).toEqual([
+    expect((await selectRows(sandbox, "ic.sb", "Port_Binding", "logical_port")).flat()).toEqual([
       "mine",
       "p1",
       "ts1-az1",

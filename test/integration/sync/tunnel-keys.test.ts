@@ -3,28 +3,28 @@ import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { newestSchemas } from "../../harness/schemas/newest.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { controller, settle, write, zones } from "../../harness/zones/zones.ts";
+import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { createTestController, settle, startTestSandbox, writeDatabase } from "../../harness/zones/zones.ts";
 
 /** Zone az1 without northd, which would take minutes for so many switches. */
-async function alone() {
-  const sandbox = await zones({ azs: ["az1"], northd: false, schemas: newestSchemas() });
+async function startZoneWithoutNorthd() {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false, schemas: writeNewestSchemas() });
   const warnings = new Set<string>();
-  const az1 = controller(sandbox, "az1", { warn: ({ text }) => warnings.add(text) });
+  const az1 = createTestController(sandbox, "az1", { warn: ({ text }) => warnings.add(text) });
   return { sandbox, az1, warnings };
 }
 
-describe("tunnel keys", { timeout: 4 * PATIENCE }, () => {
+describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
   it("of VXLAN are given to the last one; who gets none is named, and gets the first that is free again", async () => {
-    const { sandbox, az1, warnings } = await alone();
+    const { sandbox, az1, warnings } = await startZoneWithoutNorthd();
     const gateway = ["chassis-add", "gw1", "vxlan", "10.255.0.1"];
     const interconn = ["set", "Chassis", "gw1", "other_config:is-interconn=true"];
     await sandbox.run("ovn-sbctl", [...gateway, "--", ...interconn], "az1");
     az1.start();
     await settle(sandbox, az1);
     const names = Array.from({ length: 3072 }, (_, i) => `ts${i}`);
-    await write(icNb, sandbox.icNb, (transaction, replica) => {
+    await writeDatabase(icNb, sandbox.icNb, (transaction, replica) => {
       const options = { vxlan_mode: "true" };
       const [global] = replica.table("IC_NB_Global");
       if (global === undefined) transaction.insert("IC_NB_Global", { options });
@@ -48,11 +48,11 @@ describe("tunnel keys", { timeout: 4 * PATIENCE }, () => {
   });
 
   it("of ports, likewise", async () => {
-    const { sandbox, az1, warnings } = await alone();
+    const { sandbox, az1, warnings } = await startZoneWithoutNorthd();
     await sandbox.run("ovn-sbctl", ["chassis-add", "gw1", "geneve", "10.255.0.1"], "az1");
     az1.start();
     await settle(sandbox, az1);
-    await write(icNb, sandbox.icNb, (transaction) => {
+    await writeDatabase(icNb, sandbox.icNb, (transaction) => {
       const port = { name: "trp1", chassis: "gw1", mac: "00:00:00:00:00:01", networks: ["169.254.50.1/24"] };
       const ports = [transaction.insert("Transit_Router_Port", port)];
       transaction.insert("Transit_Router", { name: "tr1", ports });
@@ -61,7 +61,7 @@ describe("tunnel keys", { timeout: 4 * PATIENCE }, () => {
     const binding = () => az1.view.icSbIndexes.portByName.get("trp1");
     expect(binding()?.tunnel_key).toBe(1);
     // All other keys are those of ports of another zone.
-    await write(icSb, sandbox.icSb, (transaction, replica) => {
+    await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       const [own] = replica.table("Port_Binding");
       const zone = transaction.insert("Availability_Zone", { name: "az9" });
       if (own !== undefined) transaction.delete("Port_Binding", own._uuid);
@@ -77,7 +77,7 @@ describe("tunnel keys", { timeout: 4 * PATIENCE }, () => {
     await settle(sandbox, az1);
     expect(binding()).toBeUndefined();
     expect([...warnings]).toEqual(["Transit_Router_Port trp1: no free tunnel key on tr1"]);
-    await write(icSb, sandbox.icSb, (transaction, replica) => {
+    await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       const other = [...replica.table("Port_Binding")].find((row) => row.logical_port === "other4711");
       if (other !== undefined) transaction.delete("Port_Binding", other._uuid);
     });
@@ -86,8 +86,8 @@ describe("tunnel keys", { timeout: 4 * PATIENCE }, () => {
   });
 
   it("that are in use stay, whatever datapaths somebody adds", async () => {
-    const { sandbox, az1, warnings } = await alone();
-    await write(icNb, sandbox.icNb, (transaction) => {
+    const { sandbox, az1, warnings } = await startZoneWithoutNorthd();
+    await writeDatabase(icNb, sandbox.icNb, (transaction) => {
       for (const name of ["ts1", "ts2"]) transaction.insert("Transit_Switch", { name });
       transaction.insert("Transit_Router", { name: "tr1" });
     });
@@ -100,7 +100,7 @@ describe("tunnel keys", { timeout: 4 * PATIENCE }, () => {
     const before = datapaths();
     expect(before).toHaveLength(3);
     const keys = [...az1.view.icSb.Datapath_Binding].map((row) => Number(row.tunnel_key));
-    await write(icSb, sandbox.icSb, (transaction) => {
+    await writeDatabase(icSb, sandbox.icSb, (transaction) => {
       const add = (transit_switch: string, tunnel_key: number) =>
         transaction.insert("Datapath_Binding", {
           transit_switch,

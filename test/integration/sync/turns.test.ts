@@ -7,11 +7,11 @@ import {
   startStandalone,
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { TURN_LOCK, Turns } from "../../../src/core/sync/run/turns.ts";
+import { INITIAL_SYNC_LOCK, InitialSyncLock } from "../../../src/core/sync/run/turns.ts";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { remotesIn, remotesOf } from "../../harness/databases/names.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import { controller, twoQuietZones, write } from "../../harness/zones/zones.ts";
+import { getSandboxRemotes, getZoneRemotes } from "../../harness/databases/names.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { createTestController, startTwoSyncedZones, writeDatabase } from "../../harness/zones/zones.ts";
 
 async function connect(remotes: string) {
   const client = await OvsdbClient.connect({ schema: icSb, remotes, probeInterval: 0, relays: true });
@@ -20,15 +20,15 @@ async function connect(remotes: string) {
 }
 
 /** One who has the turn, and one who stands in line while the clock stands still. */
-async function line() {
+async function createLockQueue() {
   const server = await startStandalone({ schema: icSb });
   onTestFinished(() => server.stop());
   const [first, second] = [await connect(server.remote), await connect(server.remote)];
-  await first.lock(TURN_LOCK).acquire();
+  await first.lock(INITIAL_SYNC_LOCK).acquire();
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   const work = vi.fn();
-  const done = new Turns(second.session).take(work);
+  const done = new InitialSyncLock(second.session).runExclusive(work);
   await second.sync();
   return { server, first, second, work, done };
 }
@@ -36,9 +36,9 @@ async function line() {
 it.each(["the first is done", "its patience has ended", "its connection has ended"])(
   "the second begins when %s",
   async (when) => {
-    const { first, second, work, done } = await line();
+    const { first, second, work, done } = await createLockQueue();
     expect(work).not.toHaveBeenCalled();
-    if (when === "the first is done") await first.lock(TURN_LOCK).release();
+    if (when === "the first is done") await first.lock(INITIAL_SYNC_LOCK).release();
     else if (when === "its connection has ended") second.session.forceReconnect("test");
     else
       for (let waited = 0; waited < 5000; waited += 100) {
@@ -51,7 +51,7 @@ it.each(["the first is done", "its patience has ended", "its connection has ende
 );
 
 it("patience lasts while the server answers nobody", async () => {
-  const { server, work } = await line();
+  const { server, work } = await createLockQueue();
   await server.kill("SIGSTOP");
   onTestFinished(() => server.kill("SIGCONT"));
   await vi.advanceTimersByTimeAsync(60_000);
@@ -61,25 +61,25 @@ it("patience lasts while the server answers nobody", async () => {
 it("a turn lasts until all is done that has shared it", async () => {
   await using server = await startStandalone({ schema: icSb });
   const [client, next] = [await connect(server.remote), await connect(server.remote)];
-  const turns = new Turns(client.session);
-  await turns.take(async () => {
-    next.lock(TURN_LOCK).request();
-    await turns.take(() => client.sync());
+  const turns = new InitialSyncLock(client.session);
+  await turns.runExclusive(async () => {
+    next.lock(INITIAL_SYNC_LOCK).request();
+    await turns.runExclusive(() => client.sync());
     await client.sync();
     await next.sync();
-    expect(next.lock(TURN_LOCK).held).toBe(false);
+    expect(next.lock(INITIAL_SYNC_LOCK).held).toBe(false);
   });
-  await next.lock(TURN_LOCK).acquire({ timeout: PATIENCE });
+  await next.lock(INITIAL_SYNC_LOCK).acquire({ timeout: WAIT_TIMEOUT_MS });
 });
 
 it("a turn ends though its work doesn't", async () => {
-  const { first, second, done } = await line();
-  await first.lock(TURN_LOCK).release();
+  const { first, second, done } = await createLockQueue();
+  await first.lock(INITIAL_SYNC_LOCK).release();
   await done;
-  const turns = new Turns(second.session);
-  await new Promise<void>((begun) => void turns.take(() => new Promise(() => begun())));
+  const turns = new InitialSyncLock(second.session);
+  await new Promise<void>((begun) => void turns.runExclusive(() => new Promise(() => begun())));
   await vi.advanceTimersByTimeAsync(5000);
-  await first.lock(TURN_LOCK).acquire();
+  await first.lock(INITIAL_SYNC_LOCK).acquire();
   expect(turns.busy).toBe(true);
 });
 
@@ -87,20 +87,20 @@ it("a backup, which has no locks, is read without, on the same connection", asyn
   await using server = await startStandalone({ schema: icSb, extraArgs: ["--sync-from=unix:nobody"] });
   const client = await connect(server.remote);
   const { connection } = client.session;
-  await new Turns(client.session).take(async () => {
-    await client.replica({ Route: {} }).synced({ timeout: PATIENCE });
+  await new InitialSyncLock(client.session).runExclusive(async () => {
+    await client.replica({ Route: {} }).synced({ timeout: WAIT_TIMEOUT_MS });
   });
   await client.sync();
   expect(client.session.connection).toBe(connection);
 });
 
-describe.each(["the server", "a relay"])("a controller that reads from %s", (feed) => {
+describe.each(["the server", "a relay"])("a controller that reads from %s", (source) => {
   /** Whose turn never comes. `asked` has what it has said there about turns and routes. */
   async function behindOthers(sandbox: Sandbox) {
     const relay = await startRelay({ of: { database: icSb.name, remote: sandbox.icSb } });
     onTestFinished(() => relay.stop());
-    const target = feed === "a relay" ? relay.remote : sandbox.icSb;
-    await (await connect(target)).lock(TURN_LOCK).acquire();
+    const target = source === "a relay" ? relay.remote : sandbox.icSb;
+    await (await connect(target)).lock(INITIAL_SYNC_LOCK).acquire();
     const proxy = await startProxy({ target });
     onTestFinished(() => proxy.stop());
     const asked: string[] = [];
@@ -108,16 +108,16 @@ describe.each(["the server", "a relay"])("a controller that reads from %s", (fee
       const [, method = ""] = /"method":"(\w+)"/.exec(text) ?? [];
       if (from === "client" && /ovn_ic_dump|"transit_switch","=="/.test(text)) asked.push(method);
     });
-    const remotes = remotesOf("az1", (name) => remotesIn(sandbox).get(name) ?? "");
-    const az1 = controller(
+    const remotes = getZoneRemotes("az1", (name) => getSandboxRemotes(sandbox).get(name) ?? "");
+    const az1 = createTestController(
       sandbox,
       "az1",
-      feed === "a relay"
+      source === "a relay"
         ? { readFrom: { icSb: proxy.remote } }
         : { remotes: { ...remotes, icSb: proxy.remote } },
     );
     const settled = async () => {
-      await az1.until(() => az1.settled, AbortSignal.timeout(PATIENCE));
+      await az1.waitUntil(() => az1.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
       await az1.connections.icSb.client.sync();
       return asked.splice(0);
     };
@@ -126,14 +126,14 @@ describe.each(["the server", "a relay"])("a controller that reads from %s", (fee
   }
 
   it("stands in line when it starts, deletes nothing meanwhile, and goes on without its turn", async () => {
-    const { az1, settled } = await behindOthers(await twoQuietZones());
+    const { az1, settled } = await behindOthers(await startTwoSyncedZones());
     expect(await settled()).toEqual(["lock", "monitor_cond_change", "unlock"]);
     expect(az1.view.icSb.Route.size).toBeGreaterThan(0);
     expect(az1.written).toEqual([]);
   });
 
   it("stands in line when it connects again, if it has many routes to read", async () => {
-    const sandbox = await twoQuietZones();
+    const sandbox = await startTwoSyncedZones();
     const { az1, settled } = await behindOthers(sandbox);
     await settled();
     const again = () => {
@@ -141,7 +141,7 @@ describe.each(["the server", "a relay"])("a controller that reads from %s", (fee
       return settled();
     };
     expect(await again()).toEqual(["monitor_cond_change"]);
-    await write(icSb, sandbox.icSb, (transaction, replica) => {
+    await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       const [route] = [...replica.table("Route")].filter((row) => row.availability_zone !== az1.view.zone);
       if (route === undefined) throw new Error("az2 advertises nothing");
       const { availability_zone, transit_switch, nexthop, origin } = route;
@@ -149,7 +149,7 @@ describe.each(["the server", "a relay"])("a controller that reads from %s", (fee
       for (let n = 0; n < 2000; n++)
         transaction.insert("Route", { ...columns, ip_prefix: `172.16.${n >> 8}.${n & 255}/32` });
     });
-    await az1.until(() => az1.view.icSb.Route.size > 2000, AbortSignal.timeout(PATIENCE));
+    await az1.waitUntil(() => az1.view.icSb.Route.size > 2000, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     await settled();
     az1.written.length = 0;
     expect(await again()).toEqual(["lock", "monitor_cond_change", "unlock"]);

@@ -3,10 +3,10 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 
 /** What a line prints, by file descriptor. */
-export const capture = new AsyncLocalStorage<Record<1 | 2, string>>();
+export const outputCapture = new AsyncLocalStorage<Record<1 | 2, string>>();
 
-export function write(descriptor: 1 | 2, text: string): void {
-  const texts = capture.getStore();
+export function writeStdio(descriptor: 1 | 2, text: string): void {
+  const texts = outputCapture.getStore();
   if (texts === undefined) throw new Error(`output outside of a captured line: ${text}`);
   texts[descriptor] += text;
 }

@@ -1,8 +1,8 @@
-import type { Release } from "../../harness/programs/ovn-sid.ts";
-import type { Which } from "./fixture.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import type { IcDatabaseKind } from "./fixture.ts";
 
 /** What a program is to do other than its oracle. */
-export interface Otherwise {
+export interface ExpectedDeviation {
   readonly stdout?: string;
   readonly stderr?: string;
   readonly status?: number;
@@ -11,8 +11,8 @@ export interface Otherwise {
 }
 
 /** A command line to be run by both programs. */
-export interface Case {
-  readonly program: Which;
+export interface CtlCase {
+  readonly program: IcDatabaseKind;
   /** The words, as a shell would split them. */
   readonly line: string;
   /** The words themselves, where `line` can't say them. */
@@ -24,15 +24,15 @@ export interface Case {
    * What 26.03.1 does otherwise than 23.03.1: there we follow the newer, on any server. Explained in
    * differences.md.
    */
-  readonly newer?: Otherwise;
+  readonly newer?: ExpectedDeviation;
   /** What we do otherwise than both. Explained in differences.md. */
-  readonly ours?: Otherwise;
+  readonly ours?: ExpectedDeviation;
   /** Only the oracle of this release has it. */
-  readonly since?: Release;
+  readonly since?: OvnRelease;
 }
 
 /** Cases from lines of text, one each; `~` at the beginning of a line: it prints several rows. */
-export function cases(program: Which, lines: string): Case[] {
+export function parseCases(program: IcDatabaseKind, lines: string): CtlCase[] {
   return lines
     .split("\n")
     .map((line) => line.trim())

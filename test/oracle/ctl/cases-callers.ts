@@ -1,13 +1,13 @@
 // What programs and manuals are known to call: kube-ovn's controller and start scripts, and OVN's tutorial on
 // interconnection.
-import type { Case } from "./case.ts";
-import { cases } from "./case.ts";
-import { id } from "./fixture.ts";
+import type { CtlCase } from "./case.ts";
+import { parseCases } from "./case.ts";
+import { FIXTURE_UUIDS } from "./fixture.ts";
 
 /** Where no log file can be opened. */
 const unwritable = { OVS_LOGDIR: "/nonexistent" };
 
-export const callerCases: readonly Case[] = [
+export const callerCases: readonly CtlCase[] = [
   ...[
     "--log-file",
     "--log-file --log-file",
@@ -16,7 +16,7 @@ export const callerCases: readonly Case[] = [
   ].map((options) => ({ program: "nb" as const, line: `${options} ts-add a`, environment: unwritable })),
   { program: "sb", line: "--log-file show az1", environment: unwritable },
   { program: "nb", line: "-vconsole:off --log-file ts-add a", environment: unwritable },
-  ...cases(
+  ...parseCases(
     "nb",
     `
     --timeout=30 --no-heading --data=bare --format=csv --columns=name find transit_switch name=ts1
@@ -44,26 +44,26 @@ export const callerCases: readonly Case[] = [
     set ic_nb_global . options:vxlan_mode=false
     `,
   ),
-  ...cases(
+  ...parseCases(
     "sb",
     `
     --format=csv --data=bare --no-heading --columns=_uuid find availability_zone name=az1
     --format=csv --data=bare --no-heading --columns=_uuid find availability_zone name=nope
     --timeout=30 --format=csv --data=bare --no-heading --columns=_uuid find gateway name=gw1
-    ~ --columns=_uuid find gateway availability_zone=${id.az1}
+    ~ --columns=_uuid find gateway availability_zone=${FIXTURE_UUIDS.az1}
     --columns=_uuid find gateway name=gw1
-    ~ --format=csv --data=bare --no-heading --columns=_uuid find Port_Binding availability_zone=${id.az1}
+    ~ --format=csv --data=bare --no-heading --columns=_uuid find Port_Binding availability_zone=${FIXTURE_UUIDS.az1}
     ~ --columns=_uuid find port_binding gateway=gw1
-    --columns=_uuid find route availability_zone=${id.az1}
+    --columns=_uuid find route availability_zone=${FIXTURE_UUIDS.az1}
     --format=csv --data=bare --no-heading --columns=_uuid find route transit_switch=ts1
     --format=csv --data=bare --no-heading --columns=ip find encap type=geneve ip=10.0.0.1
     --columns=_uuid find encap ip=10.0.0.1 type=vxlan
-    destroy gateway ${id.gw1}
-    destroy gateway ${id.gw1} -- destroy port_binding p1 -- destroy port_binding p2
+    destroy gateway ${FIXTURE_UUIDS.gw1}
+    destroy gateway ${FIXTURE_UUIDS.gw1} -- destroy port_binding p1 -- destroy port_binding p2
     destroy route 00000071-0000-4000-8000-000000000071
-    destroy availability_zone ${id.az3}
-    destroy availability_zone ${id.az1}
-    destroy chassis ${id.gw1}
+    destroy availability_zone ${FIXTURE_UUIDS.az3}
+    destroy availability_zone ${FIXTURE_UUIDS.az1}
+    destroy chassis ${FIXTURE_UUIDS.gw1}
     --no-leader-only set-ssl /var/run/tls/key /var/run/tls/cert /var/run/tls/cacert
     --no-leader-only --inactivity-probe=60000 set-connection pssl:6646:[::]
     set-connection ptcp:6646:[::]

@@ -1,9 +1,9 @@
 // The generic database commands.
-import type { Case } from "./case.ts";
-import { cases } from "./case.ts";
-import { id } from "./fixture.ts";
+import type { CtlCase } from "./case.ts";
+import { parseCases } from "./case.ts";
+import { FIXTURE_UUIDS } from "./fixture.ts";
 
-const names = cases(
+const nameCases = parseCases(
   "nb",
   `
   list Transit_Switch ts1
@@ -23,9 +23,9 @@ const names = cases(
   list Transit_Switch ts1 ts1
   --if-exists list Transit_Switch nope ts1
   --if-exists list Transit_Switch nope
-  list Transit_Switch ${id.ts1}
-  list Transit_Switch ${id.ts1.toUpperCase()}
-  list Transit_Switch ${id.missing}
+  list Transit_Switch ${FIXTURE_UUIDS.ts1}
+  list Transit_Switch ${FIXTURE_UUIDS.ts1.toUpperCase()}
+  list Transit_Switch ${FIXTURE_UUIDS.missing}
   list Transit_Switch 00000011
   list Transit_Switch 000
   list Transit_Switch abcd1
@@ -58,7 +58,7 @@ const names = cases(
   `,
 );
 
-const gets = cases(
+const getCases = parseCases(
   "nb",
   `
   get Transit_Switch ts1
@@ -102,7 +102,7 @@ const gets = cases(
   `,
 );
 
-const sets = cases(
+const setCases = parseCases(
   "nb",
   `
   set Transit_Switch ts1 other_config:a=c
@@ -181,7 +181,7 @@ const sets = cases(
   set Transit_Switch ts2 other_config:a=[b]
   set Transit_Switch ts2 other_config:a='"x" y'
   set Transit_Switch ts2 other_config:a=10.0.0.0/16
-  set Transit_Switch ts2 other_config:a=true other_config:b=-5 other_config:c=${id.ts1}
+  set Transit_Switch ts2 other_config:a=true other_config:b=-5 other_config:c=${FIXTURE_UUIDS.ts1}
   set Transit_Switch ts2 other_config:__proto__=x other_config:constructor=y
   set Transit_Switch ts2 other_config:a=b -- get Transit_Switch ts2 other_config
   set Connection . inactivity_probe=5
@@ -217,11 +217,11 @@ const sets = cases(
   set IC_NB_Global . ssl:a=b
   set IC_NB_Global . ssl=[]
   set IC_NB_Global . connections=00000002
-  set IC_NB_Global . connections=${id.missing}
+  set IC_NB_Global . connections=${FIXTURE_UUIDS.missing}
   `,
 );
 
-const collections = cases(
+const collectionCases = parseCases(
   "nb",
   `
   add Transit_Switch ts1 other_config x=y
@@ -277,8 +277,8 @@ const collections = cases(
   `,
 );
 
-const rows = [
-  ...cases(
+const rowCases = [
+  ...parseCases(
     "nb",
     `
   create Transit_Switch name=new
@@ -326,48 +326,48 @@ const rows = [
   -t 5 ts-add x -- wait-until Transit_Switch x
   `,
   ),
-  ...cases(
+  ...parseCases(
     "sb",
     `
   set Gateway gw1 encaps=[]
   set Gateway gw1 encaps=x
-  set Gateway gw1 encaps=${id.encap1}
-  set Gateway gw1 encaps=${id.encap1},${id.encap1}
-  set Gateway gw1 encaps=${id.missing}
+  set Gateway gw1 encaps=${FIXTURE_UUIDS.encap1}
+  set Gateway gw1 encaps=${FIXTURE_UUIDS.encap1},${FIXTURE_UUIDS.encap1}
+  set Gateway gw1 encaps=${FIXTURE_UUIDS.missing}
   set Gateway gw1 name=gw0
-  set Gateway gw1 availability_zone=${id.az2}
+  set Gateway gw1 availability_zone=${FIXTURE_UUIDS.az2}
   set Gateway gw1 availability_zone=az2
   set Gateway gw1 availability_zone=[]
-  set Encap ${id.encap1} type=foo
-  set Encap ${id.encap1} type=stt
-  set Encap ${id.encap1} type=vxlan
+  set Encap ${FIXTURE_UUIDS.encap1} type=foo
+  set Encap ${FIXTURE_UUIDS.encap1} type=stt
+  set Encap ${FIXTURE_UUIDS.encap1} type=vxlan
   set Encap 10.0.0.1 type=stt
   set Port_Binding p1 tunnel_key=0
   set Port_Binding p1 tunnel_key=32767
   set Port_Binding p1 tunnel_key=32768
   set Port_Binding p1 tunnel_key=-1
   set Port_Binding p1 tunnel_key=2
-  set Port_Binding p1 encap=${id.encap2} -- get Port_Binding p1 encap
-  set Port_Binding p1 encap=${id.missing}
+  set Port_Binding p1 encap=${FIXTURE_UUIDS.encap2} -- get Port_Binding p1 encap
+  set Port_Binding p1 encap=${FIXTURE_UUIDS.missing}
   set Port_Binding p1 encap=[]
   clear Port_Binding p1 encap
   clear Gateway gw1 encaps
   clear Port_Binding p1 tunnel_key
-  remove Gateway gw1 encaps ${id.encap2}
-  remove Gateway gw1 encaps ${id.encap1} ${id.encap2}
-  remove Gateway gw1 encaps ${id.missing}
+  remove Gateway gw1 encaps ${FIXTURE_UUIDS.encap2}
+  remove Gateway gw1 encaps ${FIXTURE_UUIDS.encap1} ${FIXTURE_UUIDS.encap2}
+  remove Gateway gw1 encaps ${FIXTURE_UUIDS.missing}
   remove Port_Binding p1 tunnel_key 1
   remove Port_Binding p1 tunnel_key 7
-  add Gateway gw1 encaps ${id.encap1}
-  add Gateway gw2 encaps ${id.encap1}
-  add Encap ${id.encap1} options a=b
+  add Gateway gw1 encaps ${FIXTURE_UUIDS.encap1}
+  add Gateway gw2 encaps ${FIXTURE_UUIDS.encap1}
+  add Encap ${FIXTURE_UUIDS.encap1} options a=b
   create Route origin=foo
-  create Route ip_prefix='"10.0.0.0/8"' nexthop='"1.1.1.1"' origin=static transit_switch=ts1 availability_zone=${id.az2}
+  create Route ip_prefix='"10.0.0.0/8"' nexthop='"1.1.1.1"' origin=static transit_switch=ts1 availability_zone=${FIXTURE_UUIDS.az2}
   create Port_Binding logical_port=x tunnel_key=9
-  create Port_Binding logical_port=x transit_switch=ts1 tunnel_key=1 availability_zone=${id.az1}
+  create Port_Binding logical_port=x transit_switch=ts1 tunnel_key=1 availability_zone=${FIXTURE_UUIDS.az1}
   create Availability_Zone name=az1
   create Availability_Zone name=az9
-  --id=@e create Encap type=geneve ip=1.1.1.1 -- create Gateway name=gw9 encaps=@e availability_zone=${id.az1}
+  --id=@e create Encap type=geneve ip=1.1.1.1 -- create Gateway name=gw9 encaps=@e availability_zone=${FIXTURE_UUIDS.az1}
   --id=@e create Encap type=geneve ip=1.1.1.1 -- set Port_Binding p1 encap=@e
   create Gateway name=gw9 encaps=@e availability_zone=@a -- --id=@e create Encap type=geneve ip=1.1.1.1 -- --id=@a create Availability_Zone name=az9
   create Encap type=geneve ip=9.9.9.9
@@ -375,8 +375,8 @@ const rows = [
   destroy Availability_Zone az3
   destroy Availability_Zone 'AZ three'
   destroy Gateway gw1
-  destroy Gateway ${id.gw1}
-  destroy Encap ${id.encap1}
+  destroy Gateway ${FIXTURE_UUIDS.gw1}
+  destroy Encap ${FIXTURE_UUIDS.encap1}
   list Datapath_Binding ts1
   list Datapath_Binding ts2
   list Datapath_Binding nope
@@ -406,8 +406,8 @@ const operators = [
   "{not-in}",
 ];
 
-const finds = [
-  ...cases(
+const findCases = [
+  ...parseCases(
     "sb",
     `
   ~ --columns=name find Gateway
@@ -430,9 +430,9 @@ const finds = [
   find Gateway external_ids:a~b
   find Gateway external_ids:='""'
   find Gateway external_ids:a={}
-  find Gateway _uuid=${id.gw1}
+  find Gateway _uuid=${FIXTURE_UUIDS.gw1}
   find Gateway availability_zone=az1
-  ~ --bare --columns=name find Gateway availability_zone=${id.az1}
+  ~ --bare --columns=name find Gateway availability_zone=${FIXTURE_UUIDS.az1}
   find Encap type=foo
   find Encap 'type>g'
   ~ --columns=ip find Encap type=geneve
@@ -442,7 +442,7 @@ const finds = [
   find Port_Binding tunnel_key=0
   find Port_Binding tunnel_key=x
   ~ --columns=logical_port find Port_Binding encap=[]
-  --columns=logical_port find Port_Binding encap=${id.encap1}
+  --columns=logical_port find Port_Binding encap=${FIXTURE_UUIDS.encap1}
   --columns=logical_port find Port_Binding 'encap!=[]'
   --format=csv --data=bare --no-heading --columns=_uuid find availability_zone name=az1
   --columns=_uuid find Gateway name=gw1
@@ -452,7 +452,7 @@ const finds = [
   ),
   ...operators.flatMap((operator) =>
     ["a=b", "a=b,c=d", "{}", "a=c"].map(
-      (value): Case => ({
+      (value): CtlCase => ({
         program: "sb",
         line: `--bare --columns=name find Gateway external_ids${operator}${value}`,
         unordered: true,
@@ -461,7 +461,7 @@ const finds = [
   ),
   ...operators.flatMap((operator) =>
     ["a%b", "a%c", "zz%b", "a%[]", "a%b,c"].map(
-      (value): Case => ({
+      (value): CtlCase => ({
         program: "sb",
         line: `--bare --columns=name find Gateway external_ids:${value.replace("%", operator)}`,
         unordered: true,
@@ -469,8 +469,12 @@ const finds = [
     ),
   ),
   ...operators.flatMap((operator) =>
-    ["name%gw1", `encaps%${id.encap1}`, `encaps%${id.encap1},${id.encap2}`].map(
-      (value): Case => ({
+    [
+      "name%gw1",
+      `encaps%${FIXTURE_UUIDS.encap1}`,
+      `encaps%${FIXTURE_UUIDS.encap1},${FIXTURE_UUIDS.encap2}`,
+    ].map(
+      (value): CtlCase => ({
         program: "sb",
         line: `--bare --columns=name find Gateway ${value.replace("%", operator)}`,
         unordered: true,
@@ -480,7 +484,7 @@ const finds = [
 ];
 
 /** Where 26.03.1 does or words it otherwise, and we with it. */
-const newer: readonly Case[] = [
+const newerReleaseCases: readonly CtlCase[] = [
   {
     program: "nb",
     line: "add Transit_Switch ts1 other_config a=c",
@@ -504,12 +508,12 @@ const newer: readonly Case[] = [
   },
 ];
 
-export const databaseCases: readonly Case[] = [
-  ...names,
-  ...gets,
-  ...sets,
-  ...collections,
-  ...rows,
-  ...finds,
-  ...newer,
+export const databaseCases: readonly CtlCase[] = [
+  ...nameCases,
+  ...getCases,
+  ...setCases,
+  ...collectionCases,
+  ...rowCases,
+  ...findCases,
+  ...newerReleaseCases,
 ];

@@ -1,13 +1,13 @@
 // Output formats: each of --format with each of --data, and what goes with them.
-import type { Case } from "./case.ts";
-import { cases } from "./case.ts";
+import type { CtlCase } from "./case.ts";
+import { parseCases } from "./case.ts";
 
 const formats = ["table", "list", "html", "csv", "json"];
 const data = ["string", "bare", "json"];
 
 const combinations = formats.flatMap((format) =>
   data.flatMap((cell) => [
-    ...cases(
+    ...parseCases(
       "nb",
       `
       -f ${format} -d ${cell} list Transit_Switch ts1
@@ -18,7 +18,7 @@ const combinations = formats.flatMap((format) =>
       -f ${format} -d ${cell} --no-headings --columns=name,other_config list Transit_Switch ts1 ts2
       `,
     ),
-    ...cases(
+    ...parseCases(
       "sb",
       `
       ~ -f ${format} -d ${cell} list Gateway
@@ -30,10 +30,10 @@ const combinations = formats.flatMap((format) =>
   ]),
 );
 
-export const formatCases: readonly Case[] = [
+export const formatCases: readonly CtlCase[] = [
   ...combinations,
   ...formats.flatMap((format) =>
-    cases(
+    parseCases(
       "nb",
       `
       -f ${format} list Transit_Switch ts1
@@ -45,7 +45,7 @@ export const formatCases: readonly Case[] = [
       `,
     ),
   ),
-  ...cases(
+  ...parseCases(
     "nb",
     `
     --bare list Transit_Switch ts1

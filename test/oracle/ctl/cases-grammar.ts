@@ -1,12 +1,12 @@
 // Options, `--`, numbers of arguments, connections.
 
-import { splitWords } from "../../harness/words.ts";
-import type { Case } from "./case.ts";
-import { cases } from "./case.ts";
+import { splitCommandLine } from "../../harness/words.ts";
+import type { CtlCase } from "./case.ts";
+import { parseCases } from "./case.ts";
 
-export const grammarCases: readonly Case[] = [
+export const grammarCases: readonly CtlCase[] = [
   { program: "nb", line: "", args: [] },
-  ...cases(
+  ...parseCases(
     "nb",
     `
     --
@@ -131,17 +131,17 @@ export const grammarCases: readonly Case[] = [
   {
     program: "nb",
     line: "OVS_CTL_TIMEOUT=1 wait-until",
-    args: splitWords("wait-until Transit_Switch x"),
+    args: splitCommandLine("wait-until Transit_Switch x"),
     environment: { OVS_CTL_TIMEOUT: "1" },
   },
   {
     program: "nb",
     line: "OVS_CTL_TIMEOUT=x get",
-    args: splitWords("get Transit_Switch ts1 name"),
+    args: splitCommandLine("get Transit_Switch ts1 name"),
     environment: { OVS_CTL_TIMEOUT: "x" },
   },
   ...["--no", "--no=3"].map(
-    (option): Case => ({
+    (option): CtlCase => ({
       program: "nb",
       line: `${option} ts-list`,
       newer: {

@@ -1,12 +1,12 @@
 // Commands and options that 26.03.1 has and 23.03.1 has not.
-import type { Case } from "./case.ts";
-import { cases } from "./case.ts";
-import { id } from "./fixture.ts";
+import type { CtlCase } from "./case.ts";
+import { parseCases } from "./case.ts";
+import { FIXTURE_UUIDS } from "./fixture.ts";
 
 const mac = "00:00:00:00:00:07";
 
-const all: readonly Case[] = [
-  ...cases(
+const all: readonly CtlCase[] = [
+  ...parseCases(
     "nb",
     `
     sync
@@ -65,15 +65,15 @@ const all: readonly Case[] = [
     tr-del tr2
     tr-del nope
     --if-exists tr-del nope
-    tr-del ${id.tr1}
-    tr-del ${id.missing}
-    --if-exists tr-del ${id.missing}
+    tr-del ${FIXTURE_UUIDS.tr1}
+    tr-del ${FIXTURE_UUIDS.missing}
+    --if-exists tr-del ${FIXTURE_UUIDS.missing}
     tr-add a -- tr-del a
     trp-add
     trp-add tr1 p9 ${mac} 10.0.0.1/24
     trp-add tr1 p9 ${mac} 10.0.0.1/24 chassis=c
     trp-add tr1 p9 ${mac} 10.0.0.1/24 fd00::1/64
-    trp-add ${id.tr1} p9 ${mac} 10.0.0.1/24 fd00::1/64 chassis=c other_config:a=b
+    trp-add ${FIXTURE_UUIDS.tr1} p9 ${mac} 10.0.0.1/24 fd00::1/64 chassis=c other_config:a=b
     trp-add nope p9 ${mac} 10.0.0.1/24 chassis=c
     trp-add tr1 p9 xx 10.0.0.1/24 chassis=c
     trp-add tr1 p9 0:0:0:0:0:1 10.0.0.1/24 chassis=c
@@ -94,16 +94,16 @@ const all: readonly Case[] = [
     --may-exist trp-add tr1 p9 ${mac} 10.0.0.1/24 chassis=c
     trp-del p1
     trp-del p9
-    trp-del ${id.missing}
+    trp-del ${FIXTURE_UUIDS.missing}
     --if-exists trp-del p9
     trp-add tr2 q ${mac} 10.0.0.1/24 chassis=c -- get Transit_Router_Port q mac networks chassis
     trp-del p1 -- trp-add tr1 p1 ${mac} 10.0.0.1/24 chassis=c
     list Transit_Router tr1
     list Transit_Router_Port p1
     list Transit_Router_Port 00:00:00:00:00:01
-    list Transit_Router_Port ${id.tr1}
+    list Transit_Router_Port ${FIXTURE_UUIDS.tr1}
     get Transit_Router_Port p1 tr_uuid
-    set Transit_Router_Port p1 tr_uuid=${id.missing}
+    set Transit_Router_Port p1 tr_uuid=${FIXTURE_UUIDS.missing}
     set Transit_Router_Port p1 networks=10.0.0.5/24,10.0.0.6/24
     add Transit_Router_Port p1 networks 10.0.0.5/24
     remove Transit_Router_Port p1 networks 10.0.0.1/24
@@ -117,15 +117,15 @@ const all: readonly Case[] = [
     set IC_NB_Global . options:a=b
     get IC_NB_Global . nb_ic_cfg sb_ic_cfg
     --id=00000099-0000-4000-8000-000000000099 create Transit_Switch name=chosen
-    --id=${id.ts1} create Transit_Switch name=chosen
+    --id=${FIXTURE_UUIDS.ts1} create Transit_Switch name=chosen
     --id=00000099-0000-4000-8000-00000000009A create Transit_Switch name=chosen
     --id=00000099-0000-4000-8000-000000000099 create Connection target=x
     --id=00000099-0000-4000-8000-000000000099 create Connection target=x -- set IC_NB_Global . connections=00000099-0000-4000-8000-000000000099
     --id=00000099 create Transit_Switch name=chosen
-    --id=${id.ts1} get Transit_Switch ts1
+    --id=${FIXTURE_UUIDS.ts1} get Transit_Switch ts1
     `,
   ),
-  ...cases(
+  ...parseCases(
     "sb",
     `
     list Service_Monitor
@@ -138,7 +138,7 @@ const all: readonly Case[] = [
     set Service_Monitor . type=[]
     clear Service_Monitor . protocol
     create Service_Monitor ip=1.1.1.1 port=1
-    set Datapath_Binding 00000061-0000-4000-8000-000000000061 type=transit-router nb_ic_uuid=${id.ts1}
+    set Datapath_Binding 00000061-0000-4000-8000-000000000061 type=transit-router nb_ic_uuid=${FIXTURE_UUIDS.ts1}
     find Datapath_Binding type=[]
     find Port_Binding type=transit-switch-port
     set Availability_Zone az1 nb_ic_cfg=5
@@ -152,4 +152,4 @@ const all: readonly Case[] = [
 ];
 
 /** The tables and columns of these are missing from the older schema. */
-export const newerCases: readonly Case[] = all.map((one) => ({ since: "26.03.1", ...one }));
+export const newerCases: readonly CtlCase[] = all.map((one) => ({ since: "26.03.1", ...one }));

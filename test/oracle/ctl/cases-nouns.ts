@@ -1,10 +1,10 @@
 // Commands that know what the tables mean.
-import type { Case } from "./case.ts";
-import { cases } from "./case.ts";
-import { id } from "./fixture.ts";
+import type { CtlCase } from "./case.ts";
+import { parseCases } from "./case.ts";
+import { FIXTURE_UUIDS } from "./fixture.ts";
 
-export const nounCases: readonly Case[] = [
-  ...cases(
+export const icCommandCases: readonly CtlCase[] = [
+  ...parseCases(
     "nb",
     `
     init
@@ -34,11 +34,11 @@ export const nounCases: readonly Case[] = [
     --may-exist ts-add new -- set Transit_Switch new external_ids:subnet="10.0.0.0/16" external_ids:vendor="kube-ovn"
     ts-del ts1
     ts-del nope
-    ts-del ${id.ts1}
-    ts-del ${id.missing}
+    ts-del ${FIXTURE_UUIDS.ts1}
+    ts-del ${FIXTURE_UUIDS.missing}
     ts-del ''
     --if-exists ts-del nope
-    --if-exists ts-del ${id.missing}
+    --if-exists ts-del ${FIXTURE_UUIDS.missing}
     --if-exists ts-del ts1
     ts-del ts1 -- ts-del ts1
     ts-del ts1 -- ts-add ts1
@@ -77,7 +77,7 @@ export const nounCases: readonly Case[] = [
     get-ssl -- set-ssl a b c -- get-ssl -- del-ssl -- get-ssl
     `,
   ),
-  ...cases(
+  ...parseCases(
     "sb",
     `
     init
@@ -87,8 +87,8 @@ export const nounCases: readonly Case[] = [
     show 'AZ three'
     show nope
     show ''
-    show ${id.az1}
-    show ${id.missing}
+    show ${FIXTURE_UUIDS.az1}
+    show ${FIXTURE_UUIDS.missing}
     show az
     show az1 az2
     show az1 -- show az2

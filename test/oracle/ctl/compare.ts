@@ -2,8 +2,8 @@
 // compared without it.
 
 /** A form of an output in which rows have one order. */
-export function withoutOrder(text: string): unknown {
-  if (text.startsWith('{"data":')) return text.split("\n").map(jsonWithoutOrder);
+export function normalizeRowOrder(text: string): unknown {
+  if (text.startsWith('{"data":')) return text.split("\n").map(normalizeJsonRowOrder);
   if (text.startsWith("<table"))
     return text
       .replace(/<\/table>\n$/, "")
@@ -13,7 +13,7 @@ export function withoutOrder(text: string): unknown {
   return text.split("\n").sort();
 }
 
-function jsonWithoutOrder(line: string): unknown {
+function normalizeJsonRowOrder(line: string): unknown {
   if (line === "") return line;
   const { data, headings }: { data: unknown[]; headings: unknown } = JSON.parse(line);
   return { data: data.map((row) => JSON.stringify(row)).sort(), headings };
@@ -32,7 +32,7 @@ export function anyOrder(value: string | number | readonly string[]): unknown {
       .split("\n")
       .flatMap((line): unknown[] =>
         // With --oneline the lines of a command stand in one.
-        line.startsWith('{"data":') ? [jsonWithoutOrder(line)] : line.replace(/,$/, "").split("\\n"),
+        line.startsWith('{"data":') ? [normalizeJsonRowOrder(line)] : line.replace(/,$/, "").split("\\n"),
       )
       .map((line) => JSON.stringify(line))
       .sort()

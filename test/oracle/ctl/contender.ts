@@ -6,47 +6,47 @@ import { rmSync } from "node:fs";
 import { constants } from "node:os";
 import { join } from "node:path";
 import { ServerProcess } from "../../../packages/ovsdb-client-ts/src/testing/process.ts";
-import { makeDirectory, runProgram } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { ours } from "../../harness/programs/ours.ts";
-import type { Release } from "../../harness/programs/ovn-sid.ts";
-import type { Answer } from "./answer.ts";
-import { plainAnswer } from "./answer.ts";
-import type { Which } from "./fixture.ts";
-import { contentsOf, databases, tablesOf } from "./fixture.ts";
+import { makeTempDirectory, runProgram } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { programCommand } from "../../harness/programs/ours.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import type { CtlResult } from "./answer.ts";
+import { normalizeResult } from "./answer.ts";
+import type { IcDatabaseKind } from "./fixture.ts";
+import { databases, getFixtureOperations, getFixtureTables } from "./fixture.ts";
 import type { ReleaseFiles } from "./release.ts";
-import { Rpc } from "./rpc.ts";
+import { RpcConnection } from "./rpc.ts";
 
 /** What a program printed, and how it ended. */
-export type Ended = Omit<Answer, "contents">;
+export type CtlOutput = Omit<CtlResult, "contents">;
 
 /** Runs a command line to its end. */
-export type Runner = (
-  which: Which,
+export type CtlRunner = (
+  which: IcDatabaseKind,
   args: readonly string[],
   environment: Readonly<Record<string, string>>,
-) => Promise<Ended>;
+) => Promise<CtlOutput>;
 
 /** Runs the C programs of a release. */
-export function oracleRunner(files: ReleaseFiles): Runner {
+export function createUpstreamRunner(files: ReleaseFiles): CtlRunner {
   return (which, args, environment) =>
     run([files.program(databases[which].program), ...args], environment, databases[which].program);
 }
 
 /** Runs our programs as they are published. */
-export const ourRunner: Runner = (which, args, environment) =>
-  run([...ours(databases[which].program), ...args], environment);
+export const builtProgramRunner: CtlRunner = (which, args, environment) =>
+  run([...programCommand(databases[which].program), ...args], environment);
 
 /** Two databases, and a program that is run on them, always from the same contents. */
-export class Contender {
-  readonly #release: Release;
-  readonly #runner: Runner;
-  readonly #directory = makeDirectory();
+export class CtlImplementation {
+  readonly #release: OvnRelease;
+  readonly #runner: CtlRunner;
+  readonly #directory = makeTempDirectory();
   readonly #server: ServerProcess;
-  #rpc: Rpc | undefined;
+  #rpc: RpcConnection | undefined;
   /** What a database is filled with, as the server tells it. */
-  readonly #initial = new Map<Which, string>();
+  readonly #initial = new Map<IcDatabaseKind, string>();
 
-  constructor(release: Release, files: ReleaseFiles, runner: Runner) {
+  constructor(release: OvnRelease, files: ReleaseFiles, runner: CtlRunner) {
     this.#release = release;
     this.#runner = runner;
     const args = [`--remote=punix:${this.#socket}`, `--unixctl=${this.#path("ctl")}`, "-vsyslog:off"];
@@ -61,7 +61,7 @@ export class Contender {
       await runProgram(files.program("ovsdb-tool"), ["create", this.#path(which), schema]);
     }
     await this.#server.start([{ path: this.#socket }]);
-    this.#rpc = new Rpc(`unix:${this.#socket}`);
+    this.#rpc = new RpcConnection(`unix:${this.#socket}`);
     for (const which of ["nb", "sb"] as const) {
       await this.#fill(which);
       this.#initial.set(which, (await this.#dump(which)).join("\n"));
@@ -75,10 +75,10 @@ export class Contender {
   }
 
   async answer(
-    which: Which,
+    which: IcDatabaseKind,
     args: readonly string[],
     environment: Readonly<Record<string, string>> = {},
-  ): Promise<Answer> {
+  ): Promise<CtlResult> {
     const ended = await this.#runner(which, args, {
       PATH: process.env.PATH ?? "",
       [databases[which].variable]: `unix:${this.#socket}`,
@@ -87,7 +87,7 @@ export class Contender {
     });
     const contents = await this.#dump(which);
     if (contents.join("\n") !== this.#initial.get(which)) await this.#reset(which);
-    return plainAnswer({ ...ended, contents });
+    return normalizeResult({ ...ended, contents });
   }
 
   get #socket(): string {
@@ -98,24 +98,24 @@ export class Contender {
     return join(this.#directory, name);
   }
 
-  async #transact(which: Which, operations: readonly object[]): Promise<unknown[]> {
+  async #transact(which: IcDatabaseKind, operations: readonly object[]): Promise<unknown[]> {
     if (this.#rpc === undefined) throw new Error("not started");
     return await this.#rpc.transact(databases[which].database, operations);
   }
 
   /** All rows of a database, a line each. */
-  async #dump(which: Which): Promise<string[]> {
-    const tables = tablesOf(which, this.#release);
+  async #dump(which: IcDatabaseKind): Promise<string[]> {
+    const tables = getFixtureTables(which, this.#release);
     const results = await this.#transact(
       which,
       tables.map((table) => ({ op: "select", table, where: [] })),
     );
-    const rows = tables.flatMap((table, index) => rowsOf(table, results[index]));
-    return rows.map((row) => withoutDangling(row, rows)).sort();
+    const rows = tables.flatMap((table, index) => formatRows(table, results[index]));
+    return rows.map((row) => removeDanglingReferences(row, rows)).sort();
   }
 
-  async #reset(which: Which): Promise<void> {
-    const tables = tablesOf(which, this.#release);
+  async #reset(which: IcDatabaseKind): Promise<void> {
+    const tables = getFixtureTables(which, this.#release);
     await this.#transact(
       which,
       tables.map((table) => ({ op: "delete", table, where: [] })),
@@ -124,8 +124,8 @@ export class Contender {
     await this.#fill(which);
   }
 
-  async #fill(which: Which): Promise<void> {
-    await this.#transact(which, contentsOf(which, this.#release));
+  async #fill(which: IcDatabaseKind): Promise<void> {
+    await this.#transact(which, getFixtureOperations(which, this.#release));
   }
 }
 
@@ -136,7 +136,7 @@ function run(
   command: readonly string[],
   environment: Readonly<Record<string, string>>,
   argv0?: string,
-): Promise<Ended> {
+): Promise<CtlOutput> {
   const [program = "", ...args] = command;
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, { env: environment, stdio: ["ignore", "pipe", "pipe"], argv0 });
@@ -161,7 +161,7 @@ function run(
  * makes the other row go writes this one before that, and clears it if after; the order of operations is
  * nobody's promise.
  */
-function withoutDangling(row: string, rows: readonly string[]): string {
+function removeDanglingReferences(row: string, rows: readonly string[]): string {
   return row.replace(/(\["encap",)\["uuid",("[^"]+")\]/, (reference, column, uuid) =>
     rows.some((other) => other.startsWith("Encap ") && other.includes(`["_uuid",["uuid",${uuid}]]`))
       ? reference
@@ -169,7 +169,7 @@ function withoutDangling(row: string, rows: readonly string[]): string {
   );
 }
 
-function rowsOf(table: string, result: unknown): string[] {
+function formatRows(table: string, result: unknown): string[] {
   if (typeof result !== "object" || result === null || !("rows" in result) || !Array.isArray(result.rows)) {
     throw new Error(`no rows of ${table} in ${JSON.stringify(result)}`);
   }

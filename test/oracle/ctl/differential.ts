@@ -2,22 +2,22 @@
 // status and the database afterwards must be equal.
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Release } from "../../harness/programs/ovn-sid.ts";
-import { INSTALLATION_PATIENCE } from "../../harness/programs/ovn-sid.ts";
-import { splitWords } from "../../harness/words.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
+import { splitCommandLine } from "../../harness/words.ts";
 import { callerCases } from "./cases-callers.ts";
 import { databaseCases } from "./cases-database.ts";
 import { formatCases } from "./cases-format.ts";
 import { grammarCases } from "./cases-grammar.ts";
 import { newerCases } from "./cases-newer.ts";
-import { nounCases } from "./cases-nouns.ts";
-import { withoutOrder } from "./compare.ts";
-import type { Runner } from "./contender.ts";
-import { Lanes } from "./lanes.ts";
+import { icCommandCases } from "./cases-nouns.ts";
+import { normalizeRowOrder } from "./compare.ts";
+import type { CtlRunner } from "./contender.ts";
+import { ComparisonPool } from "./lanes.ts";
 
-const groups = {
+const CASE_GROUPS = {
   grammar: grammarCases,
-  nouns: nounCases,
+  nouns: icCommandCases,
   "database commands": databaseCases,
   formats: formatCases,
   callers: callerCases,
@@ -27,24 +27,24 @@ const groups = {
 const identity = (contents: readonly string[]) => contents;
 
 /** Compares all cases with the C programs of a release. */
-export function compareWith(release: Release, runner: Runner): void {
-  let lanes: Lanes | undefined;
+export function defineDifferentialTests(release: OvnRelease, runner: CtlRunner): void {
+  let pool: ComparisonPool | undefined;
 
   beforeAll(async () => {
-    lanes = await Lanes.start(release, runner, 3);
-  }, INSTALLATION_PATIENCE);
+    pool = await ComparisonPool.start(release, runner, 3);
+  }, INSTALL_TIMEOUT_MS);
 
-  afterAll(() => lanes?.stop());
+  afterAll(() => pool?.stop());
 
-  const relevant = Object.entries(groups)
+  const relevant = Object.entries(CASE_GROUPS)
     .map(([name, all]) => ({ name, cases: all.filter(({ since = release }) => since === release) }))
     .filter(({ cases }) => cases.length > 0);
   describe.concurrent.each(relevant)("$name", ({ cases }) => {
     for (const { program, line, args, environment, newer, ours, unordered } of cases) {
       test.concurrent(`${program} ${line}`, async () => {
-        if (lanes === undefined) throw new Error("the servers didn't start");
-        const { expected, actual } = await lanes.answers(program, args ?? splitWords(line), environment);
-        const form = unordered === true ? withoutOrder : (text: string) => text;
+        if (pool === undefined) throw new Error("the servers didn't start");
+        const { expected, actual } = await pool.answers(program, args ?? splitCommandLine(line), environment);
+        const form = unordered === true ? normalizeRowOrder : (text: string) => text;
         const wanted = { ...expected, stdout: form(expected.stdout) };
         const otherwise = [...(release === "23.03.1" ? [newer] : []), ours];
         for (const { contents = identity, ...rest } of otherwise.filter((one) => one !== undefined)) {

@@ -8,49 +8,49 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { parseSchema } from "ovsdb-client-ts";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { makeDirectory } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { Release } from "../../harness/programs/ovn-sid.ts";
-import { INSTALLATION_PATIENCE } from "../../harness/programs/ovn-sid.ts";
+import { makeTempDirectory } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
 import { SEED } from "../../harness/random.ts";
-import type { Answer } from "./answer.ts";
+import type { CtlResult } from "./answer.ts";
 import { anyOrder } from "./compare.ts";
-import { ourRunner } from "./contender.ts";
-import type { Which } from "./fixture.ts";
+import { builtProgramRunner } from "./contender.ts";
+import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
 import type { GeneratedLine } from "./generator.ts";
 import { lineArbitrary } from "./generator.ts";
 import { inProcessRunner } from "./in-process.ts";
-import { Lanes } from "./lanes.ts";
+import { ComparisonPool } from "./lanes.ts";
 import { findRelease } from "./release.ts";
 
 vi.mock("../../../src/daemon/write.ts", () => import("./captured-output.ts"));
 
 const count = Number(process.env.OVSDB_TEST_LINES ?? 1500);
 
-const shares: readonly { release: Release; runner: "in process" | "published"; share: number }[] = [
+const shares: readonly { release: OvnRelease; runner: "in process" | "published"; share: number }[] = [
   { release: "26.03.1", runner: "in process", share: 0.65 },
   { release: "26.03.1", runner: "published", share: 0.05 },
   { release: "23.03.1", runner: "in process", share: 0.3 },
 ];
 
-let lanes: readonly Lanes[] = [];
+let pools: readonly ComparisonPool[] = [];
 
 beforeAll(async () => {
-  lanes = await Promise.all(
+  pools = await Promise.all(
     shares.map(({ release, runner }) =>
-      Lanes.start(release, runner === "published" ? ourRunner : inProcessRunner, 2),
+      ComparisonPool.start(release, runner === "published" ? builtProgramRunner : inProcessRunner, 2),
     ),
   );
-}, INSTALLATION_PATIENCE);
+}, INSTALL_TIMEOUT_MS);
 
-afterAll(() => Promise.all(lanes.map((some) => some.stop())));
+afterAll(() => Promise.all(pools.map((some) => some.stop())));
 
 test.each(shares.map((share, index) => ({ ...share, index })))(
   `lines of seed ${SEED}, $runner, against $release`,
   async ({ release, share, index }) => {
-    const lane = lanes[index];
+    const lane = pools[index];
     if (lane === undefined) throw new Error("the servers didn't start");
-    const lines = await inventedLines(release, Math.round(share * count), SEED + index);
+    const lines = await generateLines(release, Math.round(share * count), SEED + index);
     const found = await Promise.all(lines.map((line) => compareLine(lane, line, release)));
     const differences = found.filter((one) => one !== null);
     expect(differences.slice(0, 20).join("\n"), `${differences.length} of ${lines.length} lines`).toBe("");
@@ -58,9 +58,9 @@ test.each(shares.map((share, index) => ({ ...share, index })))(
   600_000,
 );
 
-async function inventedLines(release: Release, number: number, from: number): Promise<GeneratedLine[]> {
-  const files = await findRelease(release, makeDirectory());
-  const schemaOf = (which: Which) =>
+async function generateLines(release: OvnRelease, number: number, from: number): Promise<GeneratedLine[]> {
+  const files = await findRelease(release, makeTempDirectory());
+  const schemaOf = (which: IcDatabaseKind) =>
     parseSchema(JSON.parse(readFileSync(files.schema(databases[which].schema), "utf8")));
   const lines = fc.oneof(lineArbitrary("nb", schemaOf("nb")), lineArbitrary("sb", schemaOf("sb")));
   return fc.sample(lines, { seed: from, numRuns: number });
@@ -68,29 +68,29 @@ async function inventedLines(release: Release, number: number, from: number): Pr
 
 /** What differs, as text; null if nothing does. */
 async function compareLine(
-  lane: Lanes,
+  lane: ComparisonPool,
   { which, args }: GeneratedLine,
-  release: Release,
+  release: OvnRelease,
 ): Promise<string | null> {
   const { expected, actual } = await lane.answers(which, args);
   const parts = (["stdout", "stderr", "status", "contents"] as const).filter(
     (part) => JSON.stringify(anyOrder(expected[part])) !== JSON.stringify(anyOrder(actual[part])),
   );
-  if (parts.length === 0 || isKnown(release, args, expected.status)) return null;
-  const show = (one: Answer, other: Answer) =>
+  if (parts.length === 0 || isKnownDifference(release, args, expected.status)) return null;
+  const show = (one: CtlResult, other: CtlResult) =>
     JSON.stringify(
-      parts.map((part) => (part === "contents" ? onlyIn(one.contents, other.contents) : one[part])),
+      parts.map((part) => (part === "contents" ? subtractRows(one.contents, other.contents) : one[part])),
     );
   return `${which} ${JSON.stringify(args)}\n  C    ${show(expected, actual)}\n  ours ${show(actual, expected)}`;
 }
 
 /** The rows that the other database has not. */
-function onlyIn(rows: readonly string[], others: readonly string[]): string[] {
+function subtractRows(rows: readonly string[], others: readonly string[]): string[] {
   return rows.filter((row) => !others.includes(row));
 }
 
 /** Combinations whose differences are in differences.md. */
-function isKnown(release: Release, args: readonly string[], status: number): boolean {
+function isKnownDifference(release: OvnRelease, args: readonly string[], status: number): boolean {
   const has = (...words: readonly string[]) => words.every((word) => args.includes(word));
   // C has crashed, or an assertion of its has failed.
   if (status === 139 || status === 134) return true;

@@ -4,20 +4,20 @@
 
 import fc from "fast-check";
 import type { BaseType, ColumnSchema, DatabaseSchema, TableSchema } from "ovsdb-client-ts";
-import type { Which } from "./fixture.ts";
-import { id } from "./fixture.ts";
+import type { IcDatabaseKind } from "./fixture.ts";
+import { FIXTURE_UUIDS } from "./fixture.ts";
 
 /** Draws a value. */
 type Draw = <T>(arbitrary: fc.Arbitrary<T>) => T;
 
 /** A command line to be run by both sides. */
 export interface GeneratedLine {
-  readonly which: Which;
+  readonly which: IcDatabaseKind;
   readonly args: readonly string[];
 }
 
 /** Words that are hard to get right. */
-const HARD_TEXTS = [
+const EDGE_CASE_STRINGS = [
   "",
   '""',
   "a b",
@@ -90,11 +90,11 @@ const HARD_TEXTS = [
   "a.b_c-d",
 ] as const;
 
-const hardText = fc.constantFrom(...HARD_TEXTS);
+const edgeCaseString = fc.constantFrom(...EDGE_CASE_STRINGS);
 const randomText = fc.string({ unit: "grapheme", maxLength: 6 }).filter((text) => !text.includes("\0"));
-const text = fc.oneof({ weight: 4, arbitrary: hardText }, { weight: 1, arbitrary: randomText });
-const uuid = fc.constantFrom<string>(...Object.values(id), "abcdef00-1111-4222-8333-444444444444");
-const garbageName = fc.constantFrom("", "foo", "_uuid", "_version", "n@me", "x y", "é", "-", "a:b");
+const text = fc.oneof({ weight: 4, arbitrary: edgeCaseString }, { weight: 1, arbitrary: randomText });
+const uuid = fc.constantFrom<string>(...Object.values(FIXTURE_UUIDS), "abcdef00-1111-4222-8333-444444444444");
+const invalidName = fc.constantFrom("", "foo", "_uuid", "_version", "n@me", "x y", "é", "-", "a:b");
 
 const NAMES: Readonly<Record<string, readonly string[]>> = {
   Transit_Switch: ["ts1", "ts2", "-5", "true", "ünï€😀", 'a "quoted" <name>&'],
@@ -125,12 +125,12 @@ const NETWORKS = [
   "010.0.0.1/24",
 ];
 /** What a new row may be told to be called. */
-const CHOSEN = "00000099-0000-4000-8000-00000000009a";
+const EXPLICIT_UUID = "00000099-0000-4000-8000-00000000009a";
 
-const TEN = { minLength: 1, maxLength: 3 };
+const SHORT_ARRAY = { minLength: 1, maxLength: 3 };
 
 /** Command lines for a program whose server has this schema. */
-export function lineArbitrary(which: Which, schema: DatabaseSchema): fc.Arbitrary<GeneratedLine> {
+export function lineArbitrary(which: IcDatabaseKind, schema: DatabaseSchema): fc.Arbitrary<GeneratedLine> {
   return fc.gen().map((generate) => {
     const draw: Draw = (arbitrary) => generate(() => arbitrary);
     return { which, args: new LineGenerator(which, schema, draw).line() };
@@ -138,11 +138,11 @@ export function lineArbitrary(which: Which, schema: DatabaseSchema): fc.Arbitrar
 }
 
 class LineGenerator {
-  readonly #which: Which;
+  readonly #which: IcDatabaseKind;
   readonly #schema: DatabaseSchema;
   readonly #draw: Draw;
 
-  constructor(which: Which, schema: DatabaseSchema, draw: Draw) {
+  constructor(which: IcDatabaseKind, schema: DatabaseSchema, draw: Draw) {
     this.#which = which;
     this.#schema = schema;
     this.#draw = draw;
@@ -151,12 +151,12 @@ class LineGenerator {
   line(): string[] {
     const count = this.#pick([1, 1, 1, 1, 2, 2, 3, 4]);
     const commands = Array.from({ length: count }, () => this.#command());
-    if (this.#chance(6)) commands.splice(this.#draw(fc.nat(commands.length)), 0, ...this.#symbolPair());
+    if (this.#random(6)) commands.splice(this.#draw(fc.nat(commands.length)), 0, ...this.#symbolPair());
     const words = commands.flatMap((command, index) => (index === 0 ? command : ["--", ...command]));
-    return [...this.#globalOptions(), ...(this.#chance(10) ? ["--"] : []), ...words];
+    return [...this.#globalOptions(), ...(this.#random(10) ? ["--"] : []), ...words];
   }
 
-  #chance(oneIn: number): boolean {
+  #random(oneIn: number): boolean {
     return this.#draw(fc.nat(oneIn - 1)) === 0;
   }
 
@@ -188,7 +188,7 @@ class LineGenerator {
     ];
     const count = this.#pick([0, 0, 0, 1, 1, 2, 3]);
     // The last, which is a mistake, seldom.
-    return Array.from({ length: count }, () => this.#pick(this.#chance(8) ? pool : pool.slice(0, -1))).flat();
+    return Array.from({ length: count }, () => this.#pick(this.#random(8) ? pool : pool.slice(0, -1))).flat();
   }
 
   #command(): string[] {
@@ -204,9 +204,9 @@ class LineGenerator {
     ];
     const rest = [this.#create, this.#create, this.#destroy, this.#noun];
     const words = this.#pick([...generic, ...rest]).call(this);
-    if (!this.#chance(25)) return words;
+    if (!this.#random(25)) return words;
     // A word too many or too few.
-    return this.#chance(2) ? [...words, this.#draw(text)] : words.slice(0, -1);
+    return this.#random(2) ? [...words, this.#draw(text)] : words.slice(0, -1);
   }
 
   #noun(): string[] {
@@ -219,7 +219,7 @@ class LineGenerator {
       ["comment", "x"],
     ];
     const target = this.#pick(["ptcp:1", "pssl:2:[::]", "tcp:x", "foo", "ptcp:6645:[::]"]);
-    const probe = this.#chance(2) ? [] : [`--inactivity-probe=${this.#pick(["5", "x", "-1", "7x"])}`];
+    const probe = this.#random(2) ? [] : [`--inactivity-probe=${this.#pick(["5", "x", "-1", "7x"])}`];
     const settings = [
       [...probe, "set-connection", target],
       [...probe, "set-connection", target, this.#pick(["ptcp:6646", "ptcp:6645:[::]", "unix:x", target])],
@@ -227,14 +227,18 @@ class LineGenerator {
       [...this.#flag("--bootstrap"), "set-ssl", "k", "c", "a", this.#draw(text), this.#draw(text)],
     ];
     const own =
-      this.#which === "nb" ? this.#switches() : [["show"], ["show", this.#pick(["az1", "az2", "x", id.az1])]];
+      this.#which === "nb"
+        ? this.#switches()
+        : [["show"], ["show", this.#pick(["az1", "az2", "x", FIXTURE_UUIDS.az1])]];
     // 23.03.1 has no such commands, and ours do not ask which release is served.
     if (this.#isNewer && this.#which === "nb") own.push(...this.#routers());
     return this.#pick([...common, ...settings, ...own, ...own]);
   }
 
   #switches(): string[][] {
-    const name = this.#draw(fc.oneof(fc.constantFrom("ts1", "ts2", "new", "-5", id.ts1, id.missing), text));
+    const name = this.#draw(
+      fc.oneof(fc.constantFrom("ts1", "ts2", "new", "-5", FIXTURE_UUIDS.ts1, FIXTURE_UUIDS.missing), text),
+    );
     return [
       [...this.#flag("--may-exist"), "ts-add", name],
       [...this.#flag("--if-exists"), "ts-del", name],
@@ -244,14 +248,22 @@ class LineGenerator {
   }
 
   #routers(): string[][] {
-    const known = fc.constantFrom("tr1", "tr1", "tr2", "new", id.tr1, id.tr1.slice(0, 8), id.missing);
+    const known = fc.constantFrom(
+      "tr1",
+      "tr1",
+      "tr2",
+      "new",
+      FIXTURE_UUIDS.tr1,
+      FIXTURE_UUIDS.tr1.slice(0, 8),
+      FIXTURE_UUIDS.missing,
+    );
     const router = this.#draw(fc.oneof({ weight: 4, arbitrary: known }, { weight: 1, arbitrary: text }));
     const port = this.#draw(fc.oneof(fc.constantFrom("p1", "p2", "p9", "new"), text));
     const macs = [MAC, MAC, "00:00:00:00:00:0A", "0:0:0:0:0:1", "ff:ff:ff:ff:ff:ff", "00:00:00:00:00:01 "];
     const networks = this.#draw(fc.array(fc.constantFrom(...NETWORKS), { maxLength: 3 }));
     const table = this.#schema.tables.get("Transit_Router_Port");
     const settings = this.#draw(fc.array(fc.constant(null), { maxLength: 2 })).map(() =>
-      table === undefined || this.#chance(2) ? "chassis=c" : this.#setting(this.#column(table), "="),
+      table === undefined || this.#random(2) ? "chassis=c" : this.#setting(this.#column(table), "="),
     );
     const mac = this.#pick(macs);
     return [
@@ -268,17 +280,19 @@ class LineGenerator {
   /** Words for `--filter`: texts to be found in what is shown, of all tables or of one. */
   #filter(): string {
     const texts = () =>
-      this.#draw(fc.array(fc.oneof(fc.constantFrom("ts", "tr", "p1", "1", "00"), text), TEN)).join("|");
+      this.#draw(fc.array(fc.oneof(fc.constantFrom("ts", "tr", "p1", "1", "00"), text), SHORT_ARRAY)).join(
+        "|",
+      );
     // One table may be wrong: of several C names any.
-    const words = this.#draw(fc.array(fc.constant(null), TEN)).map((_, i) => {
+    const words = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map((_, i) => {
       const { name } = this.#table();
-      return this.#chance(2) ? texts() : `${i === 0 ? this.#spell(name) : name}(${texts()})`;
+      return this.#random(2) ? texts() : `${i === 0 ? this.#spell(name) : name}(${texts()})`;
     });
     return words.join(",");
   }
 
   #flag(option: string): string[] {
-    return this.#chance(2) ? [] : [option];
+    return this.#random(2) ? [] : [option];
   }
 
   /** Whether the schema is one of 26.03.1. */
@@ -297,7 +311,7 @@ class LineGenerator {
     if (other < 7) return name.toLowerCase();
     if (other < 8) return name.toUpperCase().replaceAll("_", "-");
     if (other < 11) return name.slice(0, 1 + this.#draw(fc.nat(name.length - 1)));
-    return this.#draw(garbageName);
+    return this.#draw(invalidName);
   }
 
   #column(table: TableSchema): ColumnSchema {
@@ -325,13 +339,13 @@ class LineGenerator {
   }
 
   #ifExists(): string[] {
-    return this.#chance(4) ? [this.#pick(["--if-exists", "--if-exists", "--if-exists", "--may-exist"])] : [];
+    return this.#random(4) ? [this.#pick(["--if-exists", "--if-exists", "--if-exists", "--may-exist"])] : [];
   }
 
   #columns(table: TableSchema): string[] {
-    if (this.#chance(2)) return [];
-    const names = this.#draw(fc.array(fc.constant(null), TEN)).map(() =>
-      this.#chance(5) ? "_uuid" : this.#spell(this.#column(table).name),
+    if (this.#random(2)) return [];
+    const names = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map(() =>
+      this.#random(5) ? "_uuid" : this.#spell(this.#column(table).name),
     );
     return [`--columns=${names.join(this.#pick([",", ",", " ", ", "]))}`];
   }
@@ -360,7 +374,7 @@ class LineGenerator {
       "{<=}",
       "{>=}",
     ];
-    const conditions = this.#draw(fc.array(fc.constant(null), TEN)).map(() => {
+    const conditions = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map(() => {
       const operator = this.#pick([...operators, "{in}", "{not-in}", "~"]);
       return this.#setting(this.#column(table), operator);
     });
@@ -370,18 +384,18 @@ class LineGenerator {
   #get(): string[] {
     const table = this.#table();
     const columns = this.#draw(fc.array(fc.constant(null), { maxLength: 3 })).map(() => {
-      if (this.#chance(8)) return this.#pick(["_uuid", "_UUID", "_version"]);
+      if (this.#random(8)) return this.#pick(["_uuid", "_UUID", "_version"]);
       const column = this.#column(table);
-      const key = this.#chance(column.value === null ? 12 : 2) ? `:${this.#key(column)}` : "";
+      const key = this.#random(column.value === null ? 12 : 2) ? `:${this.#key(column)}` : "";
       return `${this.#spell(column.name)}${key}`;
     });
-    const symbol = this.#chance(12) ? [`--id=${this.#pick(["@a", "@b", "x"])}`] : [];
+    const symbol = this.#random(12) ? [`--id=${this.#pick(["@a", "@b", "x"])}`] : [];
     return [...this.#ifExists(), ...symbol, "get", this.#spell(table.name), this.#record(table), ...columns];
   }
 
   #set(): string[] {
     const table = this.#table();
-    const columns = this.#draw(fc.array(fc.constant(null), TEN)).map(() => this.#column(table));
+    const columns = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map(() => this.#column(table));
     // Each once: to write a key and the whole of one map is a difference, see differences.md.
     const settings = [...new Set(columns)].map((column) => this.#setting(column, "="));
     return [...this.#ifExists(), "set", this.#spell(table.name), this.#record(table), ...settings];
@@ -391,31 +405,38 @@ class LineGenerator {
     const table = this.#table();
     const count = this.#pick([1, 2, 3, 5]);
     const settings = Array.from({ length: count }, () => this.#setting(this.#column(table), "="));
-    const names = ["@a", "@b", "@c", "x", "@", ...(this.#isNewer ? [CHOSEN, CHOSEN, id.ts1, id.az1] : [])];
-    const symbol = this.#chance(5) ? [`--id=${this.#pick(names)}`] : [];
+    const names = [
+      "@a",
+      "@b",
+      "@c",
+      "x",
+      "@",
+      ...(this.#isNewer ? [EXPLICIT_UUID, EXPLICIT_UUID, FIXTURE_UUIDS.ts1, FIXTURE_UUIDS.az1] : []),
+    ];
+    const symbol = this.#random(5) ? [`--id=${this.#pick(names)}`] : [];
     return [...symbol, "create", this.#spell(table.name), ...settings];
   }
 
   #destroy(): string[] {
     const table = this.#table();
-    if (this.#chance(8)) return ["--all", "destroy", this.#spell(table.name)];
-    const records = this.#draw(fc.array(fc.constant(null), TEN)).map(() => this.#record(table));
+    if (this.#random(8)) return ["--all", "destroy", this.#spell(table.name)];
+    const records = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map(() => this.#record(table));
     return [...this.#ifExists(), "destroy", this.#spell(table.name), ...records];
   }
 
   #add(): string[] {
     const table = this.#table();
-    const column = this.#chance(4) ? this.#column(table) : this.#collection(table);
-    const values = this.#draw(fc.array(fc.constant(null), TEN)).map(() => this.#datum(column));
+    const column = this.#random(4) ? this.#column(table) : this.#collection(table);
+    const values = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map(() => this.#datum(column));
     const words = ["add", this.#spell(table.name), this.#record(table), this.#spell(column.name), ...values];
     return [...this.#ifExists(), ...words];
   }
 
   #remove(): string[] {
     const table = this.#table();
-    const column = this.#chance(4) ? this.#column(table) : this.#collection(table);
-    const values = this.#draw(fc.array(fc.constant(null), TEN)).map(() =>
-      column.value !== null && this.#chance(2) ? this.#key(column) : this.#datum(column),
+    const column = this.#random(4) ? this.#column(table) : this.#collection(table);
+    const values = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map(() =>
+      column.value !== null && this.#random(2) ? this.#key(column) : this.#datum(column),
     );
     const words = [
       "remove",
@@ -429,7 +450,7 @@ class LineGenerator {
 
   #clear(): string[] {
     const table = this.#table();
-    const columns = this.#draw(fc.array(fc.constant(null), TEN)).map(() =>
+    const columns = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map(() =>
       this.#spell(this.#collection(table).name),
     );
     return [...this.#ifExists(), "clear", this.#spell(table.name), this.#record(table), ...columns];
@@ -465,27 +486,27 @@ class LineGenerator {
     const [first = [], [verb = "", ...rest] = []] = this.#pick(pairs);
     const column = rest.at(-1) ?? "";
     const words = verb === "add" ? [verb, ...rest, "@s"] : [verb, ...rest.slice(0, -1), `${column}=@s`];
-    return this.#chance(2) ? [first, words] : [words, first];
+    return this.#random(2) ? [first, words] : [words, first];
   }
 
   /** `COLUMN[:KEY]OPERATOR VALUE`. */
   #setting(column: ColumnSchema, operator: string): string {
     const name = this.#spell(column.name);
-    if (column.value !== null && this.#chance(2)) {
+    if (column.value !== null && this.#random(2)) {
       return `${name}:${this.#key(column)}${operator}${this.#atoms(column.value, 5)}`;
     }
-    const key = column.value === null && this.#chance(30) ? `:${this.#draw(text)}` : "";
+    const key = column.value === null && this.#random(30) ? `:${this.#draw(text)}` : "";
     return `${name}${key}${operator}${this.#datum(column)}`;
   }
 
   #key(column: ColumnSchema): string {
     const known = this.#pick(["a", "n", "t", "subnet", "vendor", "u", '"c d"', "é", "x", "csum"]);
-    return this.#chance(4) ? this.#atom(column.key) : known;
+    return this.#random(4) ? this.#atom(column.key) : known;
   }
 
   #datum(column: ColumnSchema): string {
     if (column.value === null) return this.#atoms(column.key, column.kind === "scalar" ? 12 : 3);
-    if (this.#chance(8)) return this.#draw(text);
+    if (this.#random(8)) return this.#draw(text);
     const { value } = column;
     const pairs = this.#draw(fc.array(fc.constant(null), { maxLength: 3 })).map(
       () => `${this.#key(column)}${this.#pick(["=", "=", "=", " = ", ":"])}${this.#atom(value)}`,
@@ -495,7 +516,7 @@ class LineGenerator {
 
   /** One atom, and one time in `oneIn` any number of them. */
   #atoms(base: BaseType, oneIn: number): string {
-    if (!this.#chance(oneIn)) return this.#atom(base);
+    if (!this.#random(oneIn)) return this.#atom(base);
     const atoms = this.#draw(fc.array(fc.constant(null), { maxLength: 3 })).map(() => this.#atom(base));
     return this.#bracket(atoms, "[", "]");
   }
@@ -510,7 +531,7 @@ class LineGenerator {
   }
 
   #atom(base: BaseType): string {
-    if (this.#chance(10)) return this.#draw(text);
+    if (this.#random(10)) return this.#draw(text);
     switch (base.type) {
       case "integer":
         return this.#pick([
@@ -540,8 +561,8 @@ class LineGenerator {
   }
 
   #string(base: BaseType): string {
-    if (base.enum !== null && !this.#chance(6)) return String(this.#pick(base.enum));
+    if (base.enum !== null && !this.#random(6)) return String(this.#pick(base.enum));
     const value = this.#draw(fc.oneof(fc.constantFrom("a", "b", "ts1", "gw1", "x", "p1"), text));
-    return this.#chance(4) ? JSON.stringify(value) : value;
+    return this.#random(4) ? JSON.stringify(value) : value;
   }
 }

@@ -6,18 +6,18 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import {
-  makeDirectory,
+  makeTempDirectory,
   runProgram,
   startStandalone,
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { Release } from "../../harness/programs/ovn-sid.ts";
-import { INSTALLATION_PATIENCE } from "../../harness/programs/ovn-sid.ts";
-import type { Ended } from "./contender.ts";
-import { oracleRunner, ourRunner } from "./contender.ts";
-import type { Which } from "./fixture.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
+import type { CtlOutput } from "./contender.ts";
+import { builtProgramRunner, createUpstreamRunner } from "./contender.ts";
+import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
 import { findRelease } from "./release.ts";
-import { Rpc } from "./rpc.ts";
+import { RpcConnection } from "./rpc.ts";
 
 const ROWS = Number(process.env.OVSDB_TEST_ROWS ?? 20);
 
@@ -27,55 +27,56 @@ const tables = {
   sb: { table: "Datapath_Binding", name: "transit_switch", more: { tunnel_key: 1 } },
 } as const;
 
-type Run = (words: readonly string[]) => Promise<Ended>;
-type Contender = (which: Which, environment: Readonly<Record<string, string>>) => Promise<Run>;
+type Run = (words: readonly string[]) => Promise<CtlOutput>;
+type RunnerFactory = (which: IcDatabaseKind, environment: Readonly<Record<string, string>>) => Promise<Run>;
 
-const c =
-  (release: Release): Contender =>
+const upstream =
+  (release: OvnRelease): RunnerFactory =>
   async (which, environment) => {
-    const run = oracleRunner(await findRelease(release, makeDirectory()));
+    const run = createUpstreamRunner(await findRelease(release, makeTempDirectory()));
     return (words) => run(which, words, environment);
   };
 
-const direct: Contender = async (which, environment) => (words) => ourRunner(which, words, environment);
+const direct: RunnerFactory = async (which, environment) => (words) =>
+  builtProgramRunner(which, words, environment);
 
-const batch: Contender = async (which, environment) => {
-  const file = join(makeDirectory(), "lines");
+const batch: RunnerFactory = async (which, environment) => {
+  const file = join(makeTempDirectory(), "lines");
   return (words) => {
     writeFileSync(file, words.join(" "));
-    return ourRunner(which, ["--batch", file], environment);
+    return builtProgramRunner(which, ["--batch", file], environment);
   };
 };
 
-const daemon: Contender = async (which, environment) => {
-  const { stdout } = await ourRunner(which, ["--detach"], environment);
+const daemon: RunnerFactory = async (which, environment) => {
+  const { stdout } = await builtProgramRunner(which, ["--detach"], environment);
   const socket = stdout.trim();
   onTestFinished(async () => {
     await runProgram("ovs-appctl", ["-t", socket, "exit"]);
   });
-  return (words) => ourRunner(which, ["-u", socket, ...words], environment);
+  return (words) => builtProgramRunner(which, ["-u", socket, ...words], environment);
 };
 
 test.each([
-  { who: "C 23.03.1", which: "nb", release: "23.03.1", contender: c("23.03.1") },
-  { who: "C 26.03.1", which: "nb", release: "26.03.1", contender: c("26.03.1") },
+  { who: "C 23.03.1", which: "nb", release: "23.03.1", contender: upstream("23.03.1") },
+  { who: "C 26.03.1", which: "nb", release: "26.03.1", contender: upstream("26.03.1") },
   { who: "our ovn-ic-nbctl", which: "nb", release: "23.03.1", contender: direct },
   { who: "our ovn-ic-sbctl", which: "sb", release: "23.03.1", contender: direct },
   { who: "ours, --batch", which: "nb", release: "23.03.1", contender: batch },
   { who: "ours, through a daemon", which: "nb", release: "23.03.1", contender: daemon },
 ] as const)(
   "$who: no row is destroyed in another state than printed",
-  async ({ which, release, contender }) => {
+  async ({ which, release, contender: implementation }) => {
     const { database, schema, variable } = databases[which];
-    const directory = makeDirectory();
+    const directory = makeTempDirectory();
     const files = await findRelease(release, directory);
     const server = await startStandalone({ schema: files.schema(schema) });
     onTestFinished(() => server.stop());
     const environment = { PATH: process.env.PATH ?? "", OVN_RUNDIR: directory, [variable]: server.remote };
-    const run = await contender(which, environment);
+    const run = await implementation(which, environment);
     const { table, name, more } = tables[which];
     const words = `get ${table} U ${name} external_ids -- wait-until ${table} U external_ids:o=A -- destroy ${table} U`;
-    const rpc = new Rpc(server.remote);
+    const rpc = new RpcConnection(server.remote);
     onTestFinished(() => rpc.close());
     const wrong: string[] = [];
     for (let row = 0; row < ROWS; row++) {
@@ -86,13 +87,13 @@ test.each([
         expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
         return stdout;
       });
-      const [stdout, last] = await Promise.all([printed, flip(rpc, database, table, name)]);
+      const [stdout, last] = await Promise.all([printed, flipOwner(rpc, database, table, name)]);
       if (stdout !== `U\n{o=${last}}\n`)
         wrong.push(`printed ${JSON.stringify(stdout)}, destroyed with o=${last}`);
     }
     expect(wrong, `${wrong.length} of ${ROWS}`).toEqual([]);
   },
-  INSTALLATION_PATIENCE,
+  INSTALL_TIMEOUT_MS,
 );
 
 function owner(value: string) {
@@ -100,7 +101,7 @@ function owner(value: string) {
 }
 
 /** Changes `o` to and fro until the row is gone. @returns what it was last */
-async function flip(rpc: Rpc, database: string, table: string, name: string): Promise<string> {
+async function flipOwner(rpc: RpcConnection, database: string, table: string, name: string): Promise<string> {
   for (let last = "B"; ; ) {
     const next = last === "A" ? "B" : "A";
     const row = { external_ids: owner(next) };

@@ -7,14 +7,14 @@ import { runProgram } from "../../../src/commands/ctl/main.ts";
 import { nbctl } from "../../../src/commands/nbctl/program.ts";
 import { sbctl } from "../../../src/commands/sbctl/program.ts";
 import { IS_NATIVE } from "../../harness/programs/ours.ts";
-import { capture } from "./captured-output.ts";
-import type { Runner } from "./contender.ts";
-import { ourRunner } from "./contender.ts";
+import { outputCapture } from "./captured-output.ts";
+import type { CtlRunner } from "./contender.ts";
+import { builtProgramRunner } from "./contender.ts";
 
 /** Runs our programs in this process. A line must not wait for what never comes: there is nothing to kill. */
-export const inProcessRunner: Runner = async (which, args, environment) => {
+export const inProcessRunner: CtlRunner = async (which, args, environment) => {
   const texts = { 1: "", 2: "" };
-  const status = await capture.run(texts, async () => {
+  const status = await outputCapture.run(texts, async () => {
     try {
       return await runProgram(which === "nb" ? nbctl : sbctl, args, environment);
     } catch (error) {
@@ -32,10 +32,10 @@ const NEEDS_PROCESS = /^(-t|--timeout|wait-until|--wait|sync)/;
  * Runs lines in this process where nothing has to end it, but one in so many as our programs are published:
  * always the same ones.
  */
-export function mostlyInProcess(oneIn: number): Runner {
+export function createSamplingRunner(oneIn: number): CtlRunner {
   return (which, args, environment) => {
     const published =
       IS_NATIVE || args.some((word) => NEEDS_PROCESS.test(word)) || args.join(" ").length % oneIn === 0;
-    return (published ? ourRunner : inProcessRunner)(which, args, environment);
+    return (published ? builtProgramRunner : inProcessRunner)(which, args, environment);
   };
 }

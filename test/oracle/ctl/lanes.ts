@@ -1,60 +1,60 @@
 // Several pairs of contenders, so that cases run at the same time and each from untouched contents.
 
-import { makeDirectory } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { Release } from "../../harness/programs/ovn-sid.ts";
-import type { Answer } from "./answer.ts";
-import type { Runner } from "./contender.ts";
-import { Contender, oracleRunner } from "./contender.ts";
-import type { Which } from "./fixture.ts";
+import { makeTempDirectory } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import type { CtlResult } from "./answer.ts";
+import type { CtlRunner } from "./contender.ts";
+import { CtlImplementation, createUpstreamRunner } from "./contender.ts";
+import type { IcDatabaseKind } from "./fixture.ts";
 import { findRelease } from "./release.ts";
 
 /** What both sides did. */
-export interface Answers {
-  readonly expected: Answer;
-  readonly actual: Answer;
+export interface ResultPair {
+  readonly expected: CtlResult;
+  readonly actual: CtlResult;
 }
 
-interface Lane {
-  readonly oracle: Contender;
-  readonly ours: Contender;
+interface ImplementationPair {
+  readonly oracle: CtlImplementation;
+  readonly ours: CtlImplementation;
 }
 
-export class Lanes {
-  readonly #all: readonly Lane[];
-  readonly #free: Lane[];
-  readonly #waiting: ((lane: Lane) => void)[] = [];
+export class ComparisonPool {
+  readonly #all: readonly ImplementationPair[];
+  readonly #free: ImplementationPair[];
+  readonly #waiting: ((pair: ImplementationPair) => void)[] = [];
 
-  private constructor(lanes: readonly Lane[]) {
-    this.#all = lanes;
-    this.#free = [...lanes];
+  private constructor(pool: readonly ImplementationPair[]) {
+    this.#all = pool;
+    this.#free = [...pool];
   }
 
   /** Starts `count` pairs of servers of a release. */
-  static async start(release: Release, ourRunner: Runner, count: number): Promise<Lanes> {
-    const files = await findRelease(release, makeDirectory());
-    const lanes = Array.from({ length: count }, () => ({
-      oracle: new Contender(release, files, oracleRunner(files)),
-      ours: new Contender(release, files, ourRunner),
+  static async start(release: OvnRelease, ourRunner: CtlRunner, count: number): Promise<ComparisonPool> {
+    const files = await findRelease(release, makeTempDirectory());
+    const pool = Array.from({ length: count }, () => ({
+      oracle: new CtlImplementation(release, files, createUpstreamRunner(files)),
+      ours: new CtlImplementation(release, files, ourRunner),
     }));
-    await Promise.all(lanes.flatMap(({ oracle, ours }) => [oracle.start(files), ours.start(files)]));
-    return new Lanes(lanes);
+    await Promise.all(pool.flatMap(({ oracle, ours }) => [oracle.start(files), ours.start(files)]));
+    return new ComparisonPool(pool);
   }
 
   /** Runs a line on both sides. */
   async answers(
-    which: Which,
+    which: IcDatabaseKind,
     args: readonly string[],
     environment: Readonly<Record<string, string>> = {},
-  ): Promise<Answers> {
-    const lane = await this.#take();
+  ): Promise<ResultPair> {
+    const pair = await this.#acquire();
     try {
       const [expected, actual] = await Promise.all([
-        lane.oracle.answer(which, args, environment),
-        lane.ours.answer(which, args, environment),
+        pair.oracle.answer(which, args, environment),
+        pair.ours.answer(which, args, environment),
       ]);
       return { expected, actual };
     } finally {
-      this.#giveBack(lane);
+      this.#release(pair);
     }
   }
 
@@ -62,15 +62,15 @@ export class Lanes {
     await Promise.all(this.#all.flatMap(({ oracle, ours }) => [oracle.stop(), ours.stop()]));
   }
 
-  #take(): Promise<Lane> {
-    const lane = this.#free.pop();
-    if (lane !== undefined) return Promise.resolve(lane);
+  #acquire(): Promise<ImplementationPair> {
+    const pair = this.#free.pop();
+    if (pair !== undefined) return Promise.resolve(pair);
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  #giveBack(lane: Lane): void {
+  #release(pair: ImplementationPair): void {
     const next = this.#waiting.shift();
-    if (next === undefined) this.#free.push(lane);
-    else next(lane);
+    if (next === undefined) this.#free.push(pair);
+    else next(pair);
   }
 }

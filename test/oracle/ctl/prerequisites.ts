@@ -6,20 +6,20 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import {
-  makeDirectory,
+  makeTempDirectory,
   runProgram,
   startProxy,
   startStandalone,
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { Release } from "../../harness/programs/ovn-sid.ts";
-import { INSTALLATION_PATIENCE } from "../../harness/programs/ovn-sid.ts";
-import { splitWords } from "../../harness/words.ts";
-import type { Runner } from "./contender.ts";
-import { oracleRunner, ourRunner } from "./contender.ts";
-import type { Which } from "./fixture.ts";
-import { contentsOf, databases, id } from "./fixture.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
+import { splitCommandLine } from "../../harness/words.ts";
+import type { CtlRunner } from "./contender.ts";
+import { builtProgramRunner, createUpstreamRunner } from "./contender.ts";
+import type { IcDatabaseKind } from "./fixture.ts";
+import { databases, FIXTURE_UUIDS, getFixtureOperations } from "./fixture.ts";
 import { findRelease } from "./release.ts";
-import { Rpc } from "./rpc.ts";
+import { RpcConnection } from "./rpc.ts";
 
 /** Makes a line write something, since only then there is a transaction. */
 const WRITE = {
@@ -31,14 +31,14 @@ const WRITE = {
  * What each line reads is to be the same when it is committed. `set` and `add` of keys are not here: C
  * overwrites the whole column and must have it unchanged, ours touches only the key.
  */
-const LINES: Readonly<Record<Which, string>> = {
+const LINES: Readonly<Record<IcDatabaseKind, string>> = {
   nb: `
     get Transit_Switch ts1 name external_ids
     get Transit_Switch ts1 external_ids:vendor
     --if-exists get Transit_Switch ts1 external_ids:nope
     --if-exists get Transit_Switch nope external_ids
     get Transit_Switch ts1 _uuid
-    get Transit_Switch ${id.ts1} other_config
+    get Transit_Switch ${FIXTURE_UUIDS.ts1} other_config
     get Transit_Switch abcd1 other_config
     get IC_NB_Global . external_ids
     --id=@x get Transit_Switch ts1 name
@@ -53,7 +53,7 @@ const LINES: Readonly<Record<Which, string>> = {
     remove Transit_Switch ts1 external_ids vendor
     remove Transit_Switch ts1 external_ids nope
     remove Transit_Switch ts1 external_ids vendor=kube-ovn
-    remove Transit_Switch ${id.ts1} external_ids vendor
+    remove Transit_Switch ${FIXTURE_UUIDS.ts1} external_ids vendor
     --if-exists remove Transit_Switch ts1 external_ids nope
     --if-exists remove Transit_Switch nope external_ids a
     remove IC_NB_Global . external_ids a
@@ -95,12 +95,12 @@ const LINES: Readonly<Record<Which, string>> = {
     get Availability_Zone az1 name
     get Gateway gw1 hostname encaps external_ids
     remove Gateway gw1 external_ids a
-    remove Gateway gw1 encaps ${id.encap1}
+    remove Gateway gw1 encaps ${FIXTURE_UUIDS.encap1}
     get Port_Binding p1 gateway address encap
-    remove Port_Binding p1 encap ${id.encap1}
+    remove Port_Binding p1 encap ${FIXTURE_UUIDS.encap1}
     get Datapath_Binding ts1 tunnel_key
-    get Encap ${id.encap1} ip options:csum
-    remove Encap ${id.encap1} options csum
+    get Encap ${FIXTURE_UUIDS.encap1} ip options:csum
+    remove Encap ${FIXTURE_UUIDS.encap1} options csum
     get Gateway gw1 external_ids -- wait-until Gateway gw1 external_ids:a=b -- destroy Gateway gw1
     list Gateway gw1
     get-connection
@@ -122,41 +122,47 @@ const NEWER_LINES = `
     trp-del p1`;
 
 /** That a row is there, or is called as when it was found; and what is listed in differences.md. */
-const OURS =
+const EXTRA_PREREQUISITES =
   /^\S+ \S+ (_uuid|name|tr_uuid|transit_switch|logical_port|target)$|^Transit_Router_Port \S+ (mac|networks)$/;
-const OURS_OF: Readonly<Record<string, RegExp>> = {
+const EXTRA_PREREQUISITES_BY_LINE: Readonly<Record<string, RegExp>> = {
   "wait-until Transit_Switch ts1 external_ids:vendor=kube-ovn": /^Transit_Switch \S+ external_ids$/,
 };
 
 type Send = (lines: readonly string[]) => Promise<unknown>;
 
 /** Compares what lines depend on with the C programs of a release. */
-export function comparePrerequisites(release: Release): void {
+export function comparePrerequisites(release: OvnRelease): void {
   test.each(["nb", "sb"] as const)(
     `%s: what a line has read is a prerequisite of its transaction, as with ${release}`,
     async (which) => {
       const newer = release === "26.03.1" && which === "nb" ? NEWER_LINES : "";
       const lines = `${LINES[which]}${newer}`.split("\n").flatMap((line) => line.trim() || []);
-      const { seen, environment } = await startWatch(which, release);
-      const files = await findRelease(release, makeDirectory());
-      const expected = await seen(oneByOne(oracleRunner(files), which, environment), lines);
-      for (const [way, send] of await ourWays(which, environment)) {
+      const { seen, environment } = await startRecordingProxy(which, release);
+      const files = await findRelease(release, makeTempDirectory());
+      const expected = await seen(
+        createSequentialSender(createUpstreamRunner(files), which, environment),
+        lines,
+      );
+      for (const [way, send] of await createSenders(which, environment)) {
         const actual = await seen(send, lines);
         const wrong = lines.flatMap((line, index) =>
-          differences(line, expected[index] ?? [], actual[index] ?? []).map(
+          diffPrerequisites(line, expected[index] ?? [], actual[index] ?? []).map(
             (what) => `${way}: ${line}: ${what}`,
           ),
         );
         expect(wrong).toEqual([]);
       }
     },
-    INSTALLATION_PATIENCE,
+    INSTALL_TIMEOUT_MS,
   );
 }
 
-function differences(line: string, expected: readonly string[], actual: readonly string[]): string[] {
+function diffPrerequisites(line: string, expected: readonly string[], actual: readonly string[]): string[] {
   const more = actual.filter(
-    (one) => !expected.includes(one) && !OURS.test(one) && !OURS_OF[line]?.test(one),
+    (one) =>
+      !expected.includes(one) &&
+      !EXTRA_PREREQUISITES.test(one) &&
+      !EXTRA_PREREQUISITES_BY_LINE[line]?.test(one),
   );
   return [
     ...expected.filter((one) => !actual.includes(one)).map((one) => `lacks ${one}`),
@@ -164,59 +170,62 @@ function differences(line: string, expected: readonly string[], actual: readonly
   ];
 }
 
-function words(which: Which, line: string): string[] {
-  return ["--dry-run", ...splitWords(line), "--", ...splitWords(WRITE[which])];
+function toArgs(which: IcDatabaseKind, line: string): string[] {
+  return ["--dry-run", ...splitCommandLine(line), "--", ...splitCommandLine(WRITE[which])];
 }
 
 type Environment = Readonly<Record<string, string>>;
 
-function oneByOne(run: Runner, which: Which, environment: Environment): Send {
+function createSequentialSender(run: CtlRunner, which: IcDatabaseKind, environment: Environment): Send {
   return async (lines) => {
     for (const line of lines) {
-      const { stderr, status } = await run(which, words(which, line), environment);
+      const { stderr, status } = await run(which, toArgs(which, line), environment);
       expect({ line, stderr, status }).toEqual({ line, stderr: "", status: 0 });
     }
   };
 }
 
 /** The ways on which our programs get a line to the server. */
-async function ourWays(which: Which, environment: Environment): Promise<ReadonlyMap<string, Send>> {
-  const { stdout } = await ourRunner(which, ["--detach"], environment);
+async function createSenders(
+  which: IcDatabaseKind,
+  environment: Environment,
+): Promise<ReadonlyMap<string, Send>> {
+  const { stdout } = await builtProgramRunner(which, ["--detach"], environment);
   const socket = stdout.trim();
   onTestFinished(async () => {
     await runProgram("ovs-appctl", ["-t", socket, "exit"]);
   });
-  const file = join(makeDirectory(), "lines");
+  const file = join(makeTempDirectory(), "lines");
   const batch: Send = async (lines) => {
-    writeFileSync(file, lines.map((line) => `${words(which, line).slice(1).join(" ")}\n`).join(""));
-    const { stderr, status } = await ourRunner(which, ["--dry-run", "--batch", file], environment);
+    writeFileSync(file, lines.map((line) => `${toArgs(which, line).slice(1).join(" ")}\n`).join(""));
+    const { stderr, status } = await builtProgramRunner(which, ["--dry-run", "--batch", file], environment);
     expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
   };
   const daemon: Send = async (lines) => {
-    for (const line of lines) await runProgram("ovs-appctl", ["-t", socket, "run", ...words(which, line)]);
+    for (const line of lines) await runProgram("ovs-appctl", ["-t", socket, "run", ...toArgs(which, line)]);
   };
   return new Map([
-    ["direct", oneByOne(ourRunner, which, environment)],
+    ["direct", createSequentialSender(builtProgramRunner, which, environment)],
     ["--batch", batch],
     ["daemon", daemon],
   ]);
 }
 
 /** A database with contents, and the prerequisites of each of some lines that are sent to it. */
-async function startWatch(which: Which, release: Release) {
+async function startRecordingProxy(which: IcDatabaseKind, release: OvnRelease) {
   const { database, schema, variable } = databases[which];
-  const directory = makeDirectory();
+  const directory = makeTempDirectory();
   const files = await findRelease(release, directory);
   const server = await startStandalone({ schema: files.schema(schema) });
   onTestFinished(() => server.stop());
-  const rpc = new Rpc(server.remote);
-  await rpc.transact(database, contentsOf(which, release));
+  const rpc = new RpcConnection(server.remote);
+  await rpc.transact(database, getFixtureOperations(which, release));
   rpc.close();
   const proxy = await startProxy({ target: server.remote });
   onTestFinished(() => proxy.stop());
   const transactions: string[][] = [];
   proxy.onMessage(({ from, text }) => {
-    if (from === "client" && text.includes('"transact"')) transactions.push(waitsOf(text));
+    if (from === "client" && text.includes('"transact"')) transactions.push(parseWaits(text));
   });
   const seen = async (send: Send, lines: readonly string[]): Promise<string[][]> => {
     await send(lines);
@@ -230,24 +239,26 @@ async function startWatch(which: Which, release: Release) {
   };
 }
 
-interface Wait {
+interface WaitOperation {
   readonly table: string;
   readonly where: readonly (readonly [string, string, readonly [string, string]])[];
   readonly columns: readonly string[];
 }
 
 /** Each column of each row that a transaction depends on, as `TABLE UUID COLUMN`, in order and once each. */
-function waitsOf(text: string): string[] {
+function parseWaits(text: string): string[] {
   const { params }: { params: unknown[] } = JSON.parse(text);
-  return [...new Set(params.flatMap((operation) => (isWait(operation) ? waited(operation) : [])))].sort();
+  return [
+    ...new Set(params.flatMap((operation) => (isWait(operation) ? describeWait(operation) : []))),
+  ].sort();
 }
 
-function isWait(operation: unknown): operation is Wait {
+function isWait(operation: unknown): operation is WaitOperation {
   return typeof operation === "object" && operation !== null && "op" in operation && operation.op === "wait";
 }
 
 /** That a row is there is a wait for no column of it. */
-function waited({ table, where, columns }: Wait): string[] {
+function describeWait({ table, where, columns }: WaitOperation): string[] {
   const row = `${table} ${where[0]?.[2][1]}`;
   return columns.length === 0 ? [`${row} _uuid`] : columns.map((column) => `${row} ${column}`);
 }

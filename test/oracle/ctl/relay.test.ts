@@ -4,16 +4,16 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import {
-  makeDirectory,
+  makeTempDirectory,
   runProgram,
   startRelay,
   startStandalone,
 } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { Release } from "../../harness/programs/ovn-sid.ts";
-import { INSTALLATION_PATIENCE } from "../../harness/programs/ovn-sid.ts";
-import { splitWords } from "../../harness/words.ts";
-import { oracleRunner, ourRunner } from "./contender.ts";
-import type { Which } from "./fixture.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
+import { splitCommandLine } from "../../harness/words.ts";
+import { builtProgramRunner, createUpstreamRunner } from "./contender.ts";
+import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
 import type { ReleaseFiles } from "./release.ts";
 import { findRelease } from "./release.ts";
@@ -23,9 +23,9 @@ const LINES = {
   sb: ["show", "--no-leader-only create Availability_Zone name=az", "--no-leader-only show", "init"],
 } as const;
 
-async function start(which: Which, release: Release) {
+async function start(which: IcDatabaseKind, release: OvnRelease) {
   const { database, schema, variable } = databases[which];
-  const directory = makeDirectory();
+  const directory = makeTempDirectory();
   const files = await findRelease(release, directory);
   const server = await startStandalone({ schema: files.schema(schema) });
   onTestFinished(() => server.stop());
@@ -40,7 +40,7 @@ async function start(which: Which, release: Release) {
 }
 
 /** A server without the database. */
-async function startOther(which: Which, files: ReleaseFiles) {
+async function startUnrelatedServer(which: IcDatabaseKind, files: ReleaseFiles) {
   const server = await startStandalone({
     schema: files.schema(databases[which === "nb" ? "sb" : "nb"].schema),
   });
@@ -59,11 +59,15 @@ test.each([
     const [c, ours] = await Promise.all(
       [true, false].map(async (isOracle) => {
         const { files, server, relay, environment } = await start(which, release);
-        const run = isOracle ? oracleRunner(files) : ourRunner;
+        const run = isOracle ? createUpstreamRunner(files) : builtProgramRunner;
         const answers: [line: string, answer: object][] = [];
         const uuid = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
         for (const line of LINES[which]) {
-          const { stdout, stderr, status } = await run(which, splitWords(line), environment(relay.remote));
+          const { stdout, stderr, status } = await run(
+            which,
+            splitCommandLine(line),
+            environment(relay.remote),
+          );
           answers.push([
             line,
             { stdout: stdout.replace(uuid, "UUID"), stderr: stderr.replace(relay.remote, "RELAY"), status },
@@ -72,7 +76,7 @@ test.each([
         // Beside the server itself a relay does no harm.
         const both = environment(`${relay.remote},${server.remote}`);
         const { stdout, stderr, status } = await run(which, ["--timeout=20", "show"], both);
-        const others = environment(`${relay.remote},${(await startOther(which, files)).remote}`);
+        const others = environment(`${relay.remote},${(await startUnrelatedServer(which, files)).remote}`);
         const unfit = await run(which, ["--timeout=20", "show"], others);
         expect(unfit).toMatchObject({ stdout: "", status: 1 });
         expect(unfit.stderr).toMatch(/database connection failed \(\)\n$/);
@@ -81,7 +85,7 @@ test.each([
     );
     expect(ours).toEqual(c);
   },
-  INSTALLATION_PATIENCE,
+  INSTALL_TIMEOUT_MS,
 );
 
 test("a batch and a daemon refuse it likewise", async () => {
@@ -91,15 +95,15 @@ test("a batch and a daemon refuse it likewise", async () => {
   const file = join(directory, "lines");
   writeFileSync(file, "ts-add a\n");
   const error = (stderr: string) => ({ stdout: "", stderr, status: 1 });
-  expect(await ourRunner("nb", ["--batch", file], there)).toEqual(
+  expect(await builtProgramRunner("nb", ["--batch", file], there)).toEqual(
     error(`ovn-ic-nbctl: ${file}:1: ${refused}`),
   );
-  const { stdout } = await ourRunner("nb", ["--detach"], there);
+  const { stdout } = await builtProgramRunner("nb", ["--detach"], there);
   const daemon = stdout.trim();
   onTestFinished(async () => {
     await runProgram("ovs-appctl", ["-t", daemon, "exit"]);
   });
-  expect(await ourRunner("nb", ["-u", daemon, "ts-add", "a"], there)).toEqual(
+  expect(await builtProgramRunner("nb", ["-u", daemon, "ts-add", "a"], there)).toEqual(
     error(`ovn-ic-nbctl: ${refused}`),
   );
 });

@@ -3,7 +3,10 @@
 
 import type { Socket } from "node:net";
 import { connect } from "node:net";
-import { insistOn, MessageBorders } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import {
+  assertTransactSucceeded,
+  MessageSplitter,
+} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 
 interface Reply {
   readonly id: unknown;
@@ -12,7 +15,7 @@ interface Reply {
 }
 
 /** One request at a time on one connection. */
-export class Rpc {
+export class RpcConnection {
   readonly #socket: Socket;
   readonly #waiting = new Map<number, (reply: Reply) => void>();
   #next = 0;
@@ -20,7 +23,7 @@ export class Rpc {
   /** @param remote `unix:PATH`. */
   constructor(remote: string) {
     this.#socket = connect(remote.replace(/^unix:/, ""));
-    const borders = new MessageBorders();
+    const borders = new MessageSplitter();
     this.#socket.on("data", (chunk) => {
       for (let rest = chunk; rest.length > 0; ) {
         const { bytes, text } = borders.take(rest);
@@ -40,7 +43,7 @@ export class Rpc {
     const reply = new Promise<Reply>((resolve) => this.#waiting.set(id, resolve));
     this.#socket.write(JSON.stringify({ id, method: "transact", params: [database, ...operations] }));
     const { result, error } = await reply;
-    return insistOn(database, error === null ? result : [{ error }]);
+    return assertTransactSucceeded(database, error === null ? result : [{ error }]);
   }
 
   close(): void {

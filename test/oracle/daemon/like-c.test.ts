@@ -6,48 +6,49 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { Program, SchemaFile } from "../../../src/sandbox/installation.ts";
+import type { OvnProgram, OvnSchemaFile } from "../../../src/sandbox/installation.ts";
 import { findInstallation, linkPrograms } from "../../../src/sandbox/installation.ts";
-import type { Ended } from "../../harness/programs/ic-daemon.ts";
+import type { ProgramResult } from "../../harness/programs/ic-daemon.ts";
 import {
-  Background,
-  environment,
-  makeDirectory,
-  OURS,
+  buildDaemonEnv,
+  createTempDirectory,
+  DetachedDaemon,
+  OVN_IC_COMMAND,
   runProgram,
 } from "../../harness/programs/ic-daemon.ts";
-import { INSTALLATION_PATIENCE, ovnSid } from "../../harness/programs/ovn-sid.ts";
-import { ended } from "../../harness/programs/process.ts";
-import { eventually } from "../../harness/wait.ts";
+import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
+import { waitForProcessExit } from "../../harness/programs/process.ts";
+import { expectEventually } from "../../harness/wait.ts";
 
 let links = "";
 let sidRoot = "";
-const releases = new Map<string, ReadonlyMap<Program, string>>();
+const releases = new Map<string, ReadonlyMap<OvnProgram, string>>();
 
 beforeAll(async () => {
   links = mkdtempSync(join(tmpdir(), "ic-daemon-links-"));
-  const { root } = await ovnSid();
+  const { root } = await ensureSidOvn();
   sidRoot = root;
   releases.set("23.03", linkPrograms(findInstallation(), links));
   releases.set("26.03", linkPrograms(findInstallation(root), links));
-}, INSTALLATION_PATIENCE);
+}, INSTALL_TIMEOUT_MS);
 afterAll(() => rmSync(links, { recursive: true, force: true }));
 
-const schema = (release: string, name: SchemaFile) =>
+const schema = (release: string, name: OvnSchemaFile) =>
   findInstallation(release === "23.03" ? undefined : sidRoot).schemas.get(name) ?? "";
-const program = (release: string, name: Program) => releases.get(release)?.get(name) ?? "";
+const program = (release: string, name: OvnProgram) => releases.get(release)?.get(name) ?? "";
 
 /** Starts both; `said` is what starting them printed. */
-async function startBoth(release: string): Promise<readonly [c: Background, ours: Background]> {
+async function startBoth(release: string): Promise<readonly [c: DetachedDaemon, ours: DetachedDaemon]> {
   const options = { args: ["-vconsole:off"], appctl: program(release, "ovn-appctl") };
-  const c = await Background.start([program(release, "ovn-ic")], options);
-  const ours = await Background.start(OURS, options);
-  for (const { started } of [c, ours]) expect(started).toEqual({ stdout: "", stderr: "", status: 0 });
+  const c = await DetachedDaemon.start([program(release, "ovn-ic")], options);
+  const ours = await DetachedDaemon.start(OVN_IC_COMMAND, options);
+  for (const { startResult: started } of [c, ours])
+    expect(started).toEqual({ stdout: "", stderr: "", status: 0 });
   return [c, ours];
 }
 
 /** In order: what one command changes shows in the next ones. */
-const SAME: readonly string[] = [
+const PARITY_COMMANDS: readonly string[] = [
   "status",
   "is-paused",
   "pause",
@@ -87,7 +88,7 @@ const SAME: readonly string[] = [
   "coverage/read-counter",
 ];
 
-const SAME_26: readonly string[] = [
+const PARITY_COMMANDS_26: readonly string[] = [
   "nb-connection-status",
   "sb-connection-status",
   "ic-nb-connection-status",
@@ -118,13 +119,13 @@ const SAME_26: readonly string[] = [
 ];
 
 describe.each([
-  ["23.03", SAME],
-  ["26.03", [...SAME, ...SAME_26]],
+  ["23.03", PARITY_COMMANDS],
+  ["26.03", [...PARITY_COMMANDS, ...PARITY_COMMANDS_26]],
 ] as const)("as C %s", (release, commands) => {
   test("replies and errors", async () => {
     const [c, ours] = await startBoth(release);
-    const ask = async (daemon: Background) => {
-      const answers: [string, Ended][] = [];
+    const ask = async (daemon: DetachedDaemon) => {
+      const answers: [string, ProgramResult][] = [];
       for (const command of commands) answers.push([command, await daemon.appctl(...command.split(" "))]);
       return answers;
     };
@@ -134,7 +135,7 @@ describe.each([
 
   test("list-commands has all that C has, with the same arguments", async () => {
     const [c, ours] = await startBoth(release);
-    const lines = async (daemon: Background) => (await daemon.appctl("list-commands")).stdout.split("\n");
+    const lines = async (daemon: DetachedDaemon) => (await daemon.appctl("list-commands")).stdout.split("\n");
     const [expected, received] = [await lines(c), await lines(ours)];
     expect(received).toEqual(expect.arrayContaining(expected));
     if (release === "26.03") expect(received).toEqual(expected);
@@ -143,7 +144,7 @@ describe.each([
   test("levels by module and destination", async () => {
     const [c, ours] = await startBoth(release);
     const specs = ["syslog:emer", "file:ovn_ic:dbg", "reconnect:err"];
-    const levels = async (daemon: Background) => {
+    const levels = async (daemon: DetachedDaemon) => {
       expect(await daemon.appctl("vlog/set", ...specs)).toMatchObject({ status: 0 });
       return (await daemon.appctl("vlog/list")).stdout.split("\n");
     };
@@ -157,7 +158,7 @@ describe.each([
 
   test("files, their modes, and what is left at the end", async () => {
     const daemons = await startBoth(release);
-    const listing = (daemon: Background) =>
+    const listing = (daemon: DetachedDaemon) =>
       readdirSync(daemon.directory)
         .map((name) => `${name.replace(String(daemon.pid), "PID")} ${daemon.mode(name)}`)
         .sort();
@@ -166,13 +167,13 @@ describe.each([
     for (const daemon of daemons) {
       const { pid } = daemon;
       expect(await daemon.appctl("exit")).toEqual({ stdout: "", stderr: "", status: 0 });
-      await ended(pid);
+      await waitForProcessExit(pid);
       expect(readdirSync(daemon.directory)).toEqual(["ovn-ic.log"]);
     }
   });
 
   test("what keeps it from starting", async () => {
-    const env = environment(makeDirectory());
+    const env = buildDaemonEnv(createTempDirectory());
     const lines: readonly (readonly string[])[] = [
       ["--pidfile=/nix/x.pid"],
       ["--log-file=/nix/x"],
@@ -182,9 +183,11 @@ describe.each([
     ];
     for (const args of lines) {
       const [c, ours] = await Promise.all(
-        [[program(release, "ovn-ic")], OURS].map((command) => runProgram([...command, ...args], env)),
+        [[program(release, "ovn-ic")], OVN_IC_COMMAND].map((command) =>
+          runProgram([...command, ...args], env),
+        ),
       );
-      const text = (ended: Ended | undefined) => ({
+      const text = (ended: ProgramResult | undefined) => ({
         ...ended,
         stderr: ended?.stderr.replace(/^\S+Z\|/gm, ""),
       });
@@ -193,9 +196,9 @@ describe.each([
   });
 
   test("without its default log file it runs, and says so once", async () => {
-    const [c, ours] = [[program(release, "ovn-ic")], OURS].map(async (command) => {
-      const directory = makeDirectory();
-      const env = { ...environment(directory), OVS_LOGDIR: "/nonexistent" };
+    const [c, ours] = [[program(release, "ovn-ic")], OVN_IC_COMMAND].map(async (command) => {
+      const directory = createTempDirectory();
+      const env = { ...buildDaemonEnv(directory), OVS_LOGDIR: "/nonexistent" };
       const started = await runProgram([...command, "--pidfile", "--detach", "--log-file", "-Cnone"], env);
       const pid = readFileSync(join(directory, "ovn-ic.pid"), "utf8").trim();
       const ask = (...words: string[]) =>
@@ -212,13 +215,16 @@ describe.each([
 
   test("options and help", async () => {
     const say = async (command: readonly string[], option: string) =>
-      (await runProgram([...command, option], environment("/run/x"))).stdout;
+      (await runProgram([...command, option], buildDaemonEnv("/run/x"))).stdout;
     const c = [program(release, "ovn-ic")];
     // C prints more than names: bytes that are no letters where an option has no short form.
     const names = (text: string) => text.match(/^(--[a-z-]+(=\[?ARG\]?)?|-[a-zA-Z]\b)/gm) ?? [];
-    const [expected, received] = [names(await say(c, "--options")), names(await say(OURS, "--options"))];
+    const [expected, received] = [
+      names(await say(c, "--options")),
+      names(await say(OVN_IC_COMMAND, "--options")),
+    ];
     expect(received).toEqual(expect.arrayContaining(expected));
-    const help = await say(OURS, "--help");
+    const help = await say(OVN_IC_COMMAND, "--help");
     for (const option of names((await say(c, "--help")).replace(/^ +/gm, ""))) expect(help).toContain(option);
   });
 
@@ -242,27 +248,27 @@ describe.each([
       appctl: program(release, "ovn-appctl"),
       databases,
     };
-    for (const command of [[program(release, "ovn-ic")], OURS]) {
+    for (const command of [[program(release, "ovn-ic")], OVN_IC_COMMAND]) {
       for (let round = 0; round < 5; round++) {
-        const daemon = await Background.start(command, options);
-        expect(daemon.started).toEqual({ stdout: "", stderr: "", status: 0 });
+        const daemon = await DetachedDaemon.start(command, options);
+        expect(daemon.startResult).toEqual({ stdout: "", stderr: "", status: 0 });
         const active = { stdout: "Status: active\n", stderr: "", status: 0 };
         // C answers at once, and on a busy machine that is before its server has granted the lock.
-        if (command !== OURS) await eventually(() => daemon.appctl("status"), active);
+        if (command !== OVN_IC_COMMAND) await expectEventually(() => daemon.appctl("status"), active);
         expect(await daemon.appctl("status")).toEqual(active);
         const warnings = daemon.log.filter((line) => /\|WARN\|/.test(line));
         const disabled = "Peer certificate validation disabled (this is a security risk)";
         expect(warnings).toEqual([`stream_ssl|WARN|${disabled}`]);
-        await daemon.end();
+        await daemon.stop();
       }
     }
   });
 
   test("neither starts while the other's pidfile is locked", async () => {
     const [c, ours] = await startBoth(release);
-    const refused = async (command: readonly string[], { env }: Background) =>
+    const refused = async (command: readonly string[], { env }: DetachedDaemon) =>
       runProgram([...command, "--pidfile", "--detach", "-vconsole:off"], env);
-    expect(await refused(OURS, c)).toEqual(await refused([program(release, "ovn-ic")], c));
+    expect(await refused(OVN_IC_COMMAND, c)).toEqual(await refused([program(release, "ovn-ic")], c));
     expect(await refused([program(release, "ovn-ic")], ours)).toMatchObject({
       status: 1,
       stderr: `ovn-ic: ${ours.pidfile}: already running as pid ${ours.pid}, aborting\n`,

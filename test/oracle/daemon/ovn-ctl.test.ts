@@ -5,33 +5,33 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Sandbox } from "../../../src/sandbox/index.ts";
 import { startSandbox } from "../../../src/sandbox/index.ts";
-import { environment, makeDirectory, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { BIN } from "../../harness/programs/ours.ts";
-import { INSTALLATION_PATIENCE, ovnSid } from "../../harness/programs/ovn-sid.ts";
+import { buildDaemonEnv, createTempDirectory, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { BIN_DIRECTORY } from "../../harness/programs/ours.ts";
+import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
 import { isAlive } from "../../harness/programs/process.ts";
-import { until } from "../../harness/wait.ts";
+import { waitUntil } from "../../harness/wait.ts";
 
 let sandbox: Sandbox;
 let sid = "";
 
 beforeAll(async () => {
-  sid = (await ovnSid()).root;
+  sid = (await ensureSidOvn()).root;
   sandbox = await startSandbox({ azs: ["az1"] });
-}, INSTALLATION_PATIENCE);
+}, INSTALL_TIMEOUT_MS);
 afterAll(() => sandbox?.stop());
 
-interface Control {
+interface OvnCtl {
   readonly env: NodeJS.ProcessEnv;
   readonly directory: string;
   /** Runs `ovn-ctl` as words of a unit file do. */
   run(...words: string[]): Promise<string>;
 }
 
-function control(root: string): Control {
-  const directory = makeDirectory();
+function createOvnCtl(root: string): OvnCtl {
+  const directory = createTempDirectory();
   const env = {
-    ...environment(directory),
-    PATH: `${BIN}:${process.env.PATH}`,
+    ...buildDaemonEnv(directory),
+    PATH: `${BIN_DIRECTORY}:${process.env.PATH}`,
     OVN_SYSCONFDIR: directory,
   };
   const zone = sandbox.azs.get("az1");
@@ -50,7 +50,7 @@ function control(root: string): Control {
   return { env, directory, run };
 }
 
-function words(root: string, key: string): string[] {
+function readUnitCommand(root: string, key: string): string[] {
   const unit = readFileSync(join(root, "usr/lib/systemd/system/ovn-ic.service"), "utf8");
   const line = new RegExp(`^${key}=/usr/share/ovn/scripts/ovn-ctl (.*)$`, "m").exec(unit)?.[1] ?? "";
   return line.split(" ").filter((word) => word !== "" && !word.startsWith("$"));
@@ -60,20 +60,20 @@ describe.each(["23.03", "26.03"])("ovn-ctl and the unit file of %s", (release) =
   const root = () => (release === "23.03" ? "/" : sid);
 
   test("start, status, a second start, stop", async () => {
-    const { directory, env, run } = control(root());
+    const { directory, env, run } = createOvnCtl(root());
     const before = await sandbox.run("ovn-ic-sbctl", [
       "--bare",
       "--columns=_uuid",
       "list",
       "Availability_Zone",
     ]);
-    const start = words(root(), "ExecStart");
+    const start = readUnitCommand(root(), "ExecStart");
     expect(start[0]).toBe("start_ic");
     expect(await run(...start)).toMatch(/Starting ovn-ic/);
     // What systemd reads for Type=forking.
     const pid = Number(readFileSync(join(directory, "ovn-ic.pid"), "utf8"));
     const runs = [readlinkSync(`/proc/${pid}/exe`), readFileSync(`/proc/${pid}/cmdline`, "utf8")];
-    expect(runs.join(" ")).toContain(join(BIN, "ovn-ic"));
+    expect(runs.join(" ")).toContain(join(BIN_DIRECTORY, "ovn-ic"));
     if (before === "")
       await sandbox.run("ovn-ic-sbctl", ["--timeout=20", "wait-until", "Availability_Zone", "az1"]);
     expect(await run("status_ic")).toBe(`ovn-ic is running with pid ${pid}\n`);
@@ -81,17 +81,17 @@ describe.each(["23.03", "26.03"])("ovn-ctl and the unit file of %s", (release) =
     expect(await runProgram(["ovn-appctl", "-t", "ovn-ic", "is-paused"], env)).toMatchObject({
       stdout: "false\n",
     });
-    await run(...words(root(), "ExecStop"));
+    await run(...readUnitCommand(root(), "ExecStop"));
     expect(isAlive(pid)).toBe(false);
   });
 
   test("with a monitor, as ovn-ctl does by itself", async () => {
-    const { directory, run } = control(root());
+    const { directory, run } = createOvnCtl(root());
     await run("start_ic");
     const pid = Number(readFileSync(join(directory, "ovn-ic.pid"), "utf8"));
     const parent = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
     expect(readFileSync(`/proc/${parent}/cmdline`, "utf8")).toContain("--monitor");
     await run("stop_ic");
-    await until(() => !isAlive(pid) && !isAlive(parent), "both have ended");
+    await waitUntil(() => !isAlive(pid) && !isAlive(parent), "both have ended");
   });
 });

@@ -1,23 +1,23 @@
 /** Plays a scenario with our controllers and with the C ones, each in a lab of its own, and compares. */
 import { expect } from "vitest";
-import { comparable, difference } from "../../harness/databases/comparable.ts";
+import { diffRows, normalizeContents } from "../../harness/databases/comparable.ts";
 import type { Lab } from "../../harness/lab/lab.ts";
-import { forgive } from "./differences.ts";
+import { maskKnownDifferences } from "./differences.ts";
 
-export interface Labs {
+export interface LabPair {
   readonly ours: Lab;
-  readonly theirs: Lab;
+  readonly upstream: Lab;
 }
 
 /** Empties both labs and starts controllers, in some zones only if so told. */
-export async function begin({ ours, theirs }: Labs, zones?: readonly string[]): Promise<void> {
-  await Promise.all([ours.reset(zones), theirs.reset(zones)]);
-  await Promise.all([ours.startControllers(() => "ours"), theirs.startControllers(() => "c")]);
+export async function resetLabs({ ours, upstream }: LabPair, zones?: readonly string[]): Promise<void> {
+  await Promise.all([ours.reset(zones), upstream.reset(zones)]);
+  await Promise.all([ours.startControllers(() => "ours"), upstream.startControllers(() => "c")]);
 }
 
-export interface Rows {
+export interface ComparedRows {
   readonly ours: readonly string[];
-  readonly theirs: readonly string[];
+  readonly upstream: readonly string[];
   /** The same without what can be forgiven. */
   readonly forgiven: readonly string[];
 }
@@ -26,19 +26,26 @@ export interface Rows {
  * Does the same in both labs, waits until both have settled, and says what they hold then. Ours must have
  * nothing left to do.
  */
-export async function play({ ours, theirs }: Labs, commands: readonly string[]): Promise<Rows> {
-  await Promise.all([ours.run(commands), theirs.run(commands)]);
-  await Promise.all([ours.settle(), theirs.settle()]);
-  expect(ours.leftToDo(), commands.join("\n")).toEqual([]);
-  const contents = await theirs.contents();
-  const theirRows = comparable(contents, theirs.newer);
-  forgive(contents);
-  return { ours: await ours.rows(), theirs: theirRows, forgiven: comparable(contents, theirs.newer) };
+export async function applyToBothLabs(
+  { ours, upstream }: LabPair,
+  commands: readonly string[],
+): Promise<ComparedRows> {
+  await Promise.all([ours.run(commands), upstream.run(commands)]);
+  await Promise.all([ours.settle(), upstream.settle()]);
+  expect(ours.listPendingWrites(), commands.join("\n")).toEqual([]);
+  const contents = await upstream.contents();
+  const theirRows = normalizeContents(contents, upstream.newer);
+  maskKnownDifferences(contents);
+  return {
+    ours: await ours.rows(),
+    upstream: theirRows,
+    forgiven: normalizeContents(contents, upstream.newer),
+  };
 }
 
 /** The rows that only one side has. */
-export function unlike(ours: readonly string[], theirs: readonly string[]): string[] {
-  return difference(ours, theirs, ["ours", "C"]);
+export function diffWithUpstream(ours: readonly string[], upstream: readonly string[]): string[] {
+  return diffRows(ours, upstream, ["ours", "C"]);
 }
 
 /** A fresh controller of ours, that knows nothing of what came before, writes nothing. */

@@ -1,12 +1,12 @@
 /**
  * Intended differences between this controller's defaults and OVN's ovn-ic. A scenario that names an entry
- * must produce different rows. Entries that occur in many scenarios have a `forgive` function instead.
+ * must produce different rows. Entries that occur in many scenarios have a `maskKnownDifferences` function instead.
  */
-import type { Contents } from "../../harness/databases/comparable.ts";
-import type { Database } from "../../harness/databases/names.ts";
+import type { DatabaseContents } from "../../harness/databases/comparable.ts";
+import type { DatabaseId } from "../../harness/databases/names.ts";
 import type { JsonRow } from "../../harness/databases/transact.ts";
-import { uuidOf } from "../../harness/databases/transact.ts";
-import type { Release } from "../../harness/programs/ovn-sid.ts";
+import { getRowUuid } from "../../harness/databases/transact.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
 
 /**
  * The only reasons for which a default may differ from OVN. Other behaviour belongs behind `ic-strict`.
@@ -20,18 +20,18 @@ import type { Release } from "../../harness/programs/ovn-sid.ts";
 type DifferenceReason = "newer-release" | "loop" | "stuck" | "stale-rows" | "takeover";
 
 /** A difference from one or more OVN releases. */
-export interface Difference {
-  readonly releases: readonly Release[];
+export interface KnownDifference {
+  readonly releases: readonly OvnRelease[];
   readonly reason: DifferenceReason;
   /** OVN's behaviour, followed by this controller's. */
   readonly description: string;
   /** Removes the difference from the contents of OVN's databases. */
-  readonly forgive?: (contents: Contents) => void;
+  readonly mask?: (contents: DatabaseContents) => void;
 }
 
-const BOTH: readonly Release[] = ["23.03.1", "26.03.1"];
+const ALL_RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
 
-export const DIFFERENCES = {
+export const KNOWN_DIFFERENCES = {
   rename: {
     releases: ["23.03.1"],
     reason: "newer-release",
@@ -39,7 +39,7 @@ export const DIFFERENCES = {
       "When a zone is renamed, OVN tries to delete its row and fails on the references. This controller renames the row, as OVN 24.03 does.",
   },
   "renamed-by-others": {
-    releases: BOTH,
+    releases: ALL_RELEASES,
     reason: "takeover",
     description:
       "OVN lets another IC-SB client rename the zone's Availability_Zone row. This controller restores the name from NB_Global.",
@@ -51,34 +51,34 @@ export const DIFFERENCES = {
       "After a zone is renamed, OVN leaves the old name in its IC-SB service monitors. This controller updates them.",
   },
   "un-name": {
-    releases: BOTH,
+    releases: ALL_RELEASES,
     reason: "stuck",
     description:
       "When a zone's name is cleared, OVN tries to delete only its Availability_Zone row and fails on the references. This controller also deletes the referring rows.",
   },
   forgotten: {
-    releases: BOTH,
+    releases: ALL_RELEASES,
     reason: "stale-rows",
     description:
       "OVN leaves learned routes on a router whose last transit port is deleted or loses its address. For a disabled router this depends on a race with northd. This controller deletes the routes.",
-    forgive: forgiveForgotten,
+    mask: maskLeftoverRoutes,
   },
   "no-ipv6": {
-    releases: BOTH,
+    releases: ALL_RELEASES,
     reason: "loop",
     description:
       "If a transit port has no IPv6 address, OVN advertises IPv6 prefixes with a link-local next hop, then deletes and reinserts them forever. This controller does not advertise them.",
-    forgive: (contents) =>
-      keep(contents, "ic.sb", "Route", ({ nexthop }) => !String(nexthop).startsWith("fe80:")),
+    mask: (contents) =>
+      filterRows(contents, "ic.sb", "Route", ({ nexthop }) => !String(nexthop).startsWith("fe80:")),
   },
   "transit-router-port": {
     releases: ["26.03.1"],
     reason: "stale-rows",
     description:
       "OVN leaves the IC-SB Port_Binding of a deleted transit router port while the router exists. This controller deletes it.",
-    forgive: (contents) => {
-      const names = new Set(rows(contents, "ic.nb", "Transit_Router_Port").map(({ name }) => name));
-      keep(
+    mask: (contents) => {
+      const names = new Set(getRows(contents, "ic.nb", "Transit_Router_Port").map(({ name }) => name));
+      filterRows(
         contents,
         "ic.sb",
         "Port_Binding",
@@ -103,7 +103,7 @@ export const DIFFERENCES = {
     reason: "stale-rows",
     description:
       "When a transit switch is deleted and recreated at once, OVN leaves the old UUID in nb_ic_uuid. This controller updates it.",
-    forgive: forgiveStaleIdentity,
+    mask: maskStaleIdentity,
   },
   "no-router-port": {
     releases: ["26.03.1"],
@@ -142,7 +142,7 @@ export const DIFFERENCES = {
       "OVN learns routes whose next hop is outside the port's networks. This controller skips them, as OVN 25.09 does.",
   },
   mapped: {
-    releases: BOTH,
+    releases: ALL_RELEASES,
     reason: "loop",
     description:
       "OVN advertises a prefix in ::ffff:0:0/96 as an invalid IPv4 prefix such as 10.4.0.0/104, then deletes and reinserts it forever. This controller advertises it as IPv6.",
@@ -154,13 +154,13 @@ export const DIFFERENCES = {
       "If a router port and a VIP have the same address, OVN inserts a route for each. The unique index rejects this and every later IC-SB transaction of the zone. This controller advertises the port's route.",
   },
   "learned-twice": {
-    releases: BOTH,
+    releases: ALL_RELEASES,
     reason: "stale-rows",
     description:
       "OVN never removes a second copy of a learned route, such as those left by the two-ports loop. This controller deletes the copy.",
   },
   "two-ports": {
-    releases: BOTH,
+    releases: ALL_RELEASES,
     reason: "loop",
     description:
       "If a router has two ports on one transit switch, OVN 26.03.1 inserts copies of each learned route forever, and 23.03.1 advertises through one port only. This controller learns each route once and advertises through both ports.",
@@ -171,23 +171,23 @@ export const DIFFERENCES = {
     description:
       "OVN does not exchange routes between routers of the same zone. This controller does, as OVN 23.09 does.",
   },
-} as const satisfies Readonly<Record<string, Difference>>;
+} as const satisfies Readonly<Record<string, KnownDifference>>;
 
-export type DifferenceName = keyof typeof DIFFERENCES;
+export type DifferenceName = keyof typeof KNOWN_DIFFERENCES;
 
-/** Applies every `forgive` function to the contents of OVN's databases. */
-export function forgive(contents: Contents): void {
-  const all: readonly Difference[] = Object.values(DIFFERENCES);
-  for (const difference of all) difference.forgive?.(contents);
+/** Applies every `maskKnownDifferences` function to the contents of OVN's databases. */
+export function maskKnownDifferences(contents: DatabaseContents): void {
+  const all: readonly KnownDifference[] = Object.values(KNOWN_DIFFERENCES);
+  for (const difference of all) difference.mask?.(contents);
 }
 
-function rows(contents: Contents, database: Database, table: string): readonly JsonRow[] {
+function getRows(contents: DatabaseContents, database: DatabaseId, table: string): readonly JsonRow[] {
   return contents.get(database)?.get(table) ?? [];
 }
 
-function keep(
-  contents: Contents,
-  database: Database,
+function filterRows(
+  contents: DatabaseContents,
+  database: DatabaseId,
   table: string,
   wanted: (row: JsonRow) => boolean,
 ): void {
@@ -197,10 +197,12 @@ function keep(
 }
 
 /** Rows of a transit switch that was made anew bear the new one's uuid. */
-function forgiveStaleIdentity(contents: Contents): void {
-  const uuids = new Map(rows(contents, "ic.nb", "Transit_Switch").map((row) => [row.name, uuidOf(row)]));
+function maskStaleIdentity(contents: DatabaseContents): void {
+  const uuids = new Map(
+    getRows(contents, "ic.nb", "Transit_Switch").map((row) => [row.name, getRowUuid(row)]),
+  );
   for (const table of ["Datapath_Binding", "Port_Binding"]) {
-    const renewed = rows(contents, "ic.sb", table).map((row) => {
+    const renewed = getRows(contents, "ic.sb", table).map((row) => {
       const uuid = uuids.get(row.transit_switch ?? "");
       const typed = row.type === "transit-switch" || row.type === "transit-switch-port";
       return typed && uuid !== undefined ? { ...row, nb_ic_uuid: ["uuid", uuid] } : row;
@@ -213,47 +215,47 @@ function forgiveStaleIdentity(contents: Contents): void {
  * Learned routes of routers that no local port with an address in the global database leads to, or whose port
  * is gone.
  */
-function forgiveForgotten(contents: Contents): void {
-  const bindings = rows(contents, "ic.sb", "Port_Binding");
+function maskLeftoverRoutes(contents: DatabaseContents): void {
+  const bindings = getRows(contents, "ic.sb", "Port_Binding");
   for (const database of contents.keys()) {
     if (!database.endsWith(".nb") || database === "ic.nb") continue;
-    const routerPorts = new Set(rows(contents, database, "Logical_Router_Port").map(({ name }) => name));
-    const connected = rows(contents, database, "Logical_Switch_Port").filter(({ options }) =>
-      routerPorts.has(pairs(options).get("router-port") ?? ""),
+    const routerPorts = new Set(getRows(contents, database, "Logical_Router_Port").map(({ name }) => name));
+    const connected = getRows(contents, database, "Logical_Switch_Port").filter(({ options }) =>
+      routerPorts.has(decodeMap(options).get("router-port") ?? ""),
     );
     const names = new Set(connected.map(({ name }) => name));
     const known = new Set(
       bindings
         .filter((row) => names.has(row.logical_port ?? "") && row.address !== "")
-        .flatMap((row) => pairs(row.external_ids).get("router-id") ?? []),
+        .flatMap((row) => decodeMap(row.external_ids).get("router-id") ?? []),
     );
-    const learned = learnedRoutes(contents, database);
-    const forgotten = rows(contents, database, "Logical_Router")
-      .filter((router) => !known.has(uuidOf(router)))
-      .flatMap((router) => references(router.static_routes).filter((uuid) => learned.has(uuid)));
+    const learned = findLearnedRoutes(contents, database);
+    const forgotten = getRows(contents, database, "Logical_Router")
+      .filter((router) => !known.has(getRowUuid(router)))
+      .flatMap((router) => decodeReferences(router.static_routes).filter((uuid) => learned.has(uuid)));
     removeRoutes(contents, database, new Set(forgotten));
   }
 }
 
-function learnedRoutes(contents: Contents, database: Database): ReadonlySet<string> {
+function findLearnedRoutes(contents: DatabaseContents, database: DatabaseId): ReadonlySet<string> {
   return new Set(
-    rows(contents, database, "Logical_Router_Static_Route")
-      .filter((row) => pairs(row.external_ids).has("ic-learned-route"))
-      .map(uuidOf),
+    getRows(contents, database, "Logical_Router_Static_Route")
+      .filter((row) => decodeMap(row.external_ids).has("ic-learned-route"))
+      .map(getRowUuid),
   );
 }
 
-function removeRoutes(contents: Contents, database: Database, gone: ReadonlySet<string>): void {
-  const routers = rows(contents, database, "Logical_Router").map((router) => {
-    const left = references(router.static_routes).filter((uuid) => !gone.has(uuid));
+function removeRoutes(contents: DatabaseContents, database: DatabaseId, gone: ReadonlySet<string>): void {
+  const routers = getRows(contents, database, "Logical_Router").map((router) => {
+    const left = decodeReferences(router.static_routes).filter((uuid) => !gone.has(uuid));
     return { ...router, static_routes: ["set", left.map((uuid) => ["uuid", uuid])] };
   });
   contents.get(database)?.set("Logical_Router", routers);
-  keep(contents, database, "Logical_Router_Static_Route", (row) => !gone.has(uuidOf(row)));
+  filterRows(contents, database, "Logical_Router_Static_Route", (row) => !gone.has(getRowUuid(row)));
 }
 
 /** A map column. */
-function pairs(value: JsonRow[string] | undefined): Map<string, string> {
+function decodeMap(value: JsonRow[string] | undefined): Map<string, string> {
   const list = Array.isArray(value) && Array.isArray(value[1]) ? value[1] : [];
   return new Map(
     list.flatMap((pair) => (Array.isArray(pair) ? [[String(pair[0]), String(pair[1])] as const] : [])),
@@ -261,7 +263,7 @@ function pairs(value: JsonRow[string] | undefined): Map<string, string> {
 }
 
 /** A set of uuids. */
-function references(value: JsonRow[string] | undefined): string[] {
+function decodeReferences(value: JsonRow[string] | undefined): string[] {
   if (!Array.isArray(value)) return [];
   const [kind, content] = value;
   if (kind === "uuid") return [String(content)];

@@ -1,6 +1,6 @@
 /** Scenarios: what is done to the databases of zones az1 and az2, as data. */
 
-import type { Release } from "../../harness/programs/ovn-sid.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
 import type { DifferenceName } from "./differences.ts";
 
 export interface Scenario {
@@ -10,9 +10,9 @@ export interface Scenario {
   /** Commands, in groups; after each group everything settles, and is compared. See `Lab.run`. */
   readonly steps: readonly (readonly string[])[];
   /** The releases that have the rule; default: all. */
-  readonly releases?: readonly Release[];
+  readonly releases?: readonly OvnRelease[];
   /** A difference that is meant, from the table in `differences.ts`, by release. */
-  readonly differs?: Readonly<Partial<Record<Release, DifferenceName>>>;
+  readonly differs?: Readonly<Partial<Record<OvnRelease, DifferenceName>>>;
 }
 
-export const NEWER: readonly Release[] = ["26.03.1"];
+export const NEWER_RELEASES: readonly OvnRelease[] = ["26.03.1"];

@@ -1,3 +1,3 @@
-import { compareWith } from "./scenarios.ts";
+import { defineScenarioTests } from "./scenarios.ts";
 
-compareWith("23.03.1");
+defineScenarioTests("23.03.1");

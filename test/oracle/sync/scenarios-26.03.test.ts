@@ -1,3 +1,3 @@
-import { compareWith } from "./scenarios.ts";
+import { defineScenarioTests } from "./scenarios.ts";
 
-compareWith("26.03.1");
+defineScenarioTests("26.03.1");

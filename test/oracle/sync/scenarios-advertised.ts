@@ -1,16 +1,16 @@
 /** Scenarios of advertised routes. */
 import {
-  dynamicRoutes,
-  join,
-  joined,
-  option,
-  portOption,
-  routed,
-  router,
-  two,
+  ATTACHED_TOPOLOGY,
+  attachCommands,
+  dynamicRouteCommands,
+  routerCommands,
+  STATIC_ROUTE_TOPOLOGY,
+  setPortOption,
+  setZoneOption,
+  TWO_SWITCH_TOPOLOGY,
 } from "../../harness/lab/topology.ts";
 import type { Scenario } from "./scenario.ts";
-import { NEWER } from "./scenario.ts";
+import { NEWER_RELEASES } from "./scenario.ts";
 
 const PORT = "Logical_Router_Port";
 const OWN_ROUTE = '{az1 Logical_Router_Static_Route nexthop="10.0.1.9"}';
@@ -24,12 +24,12 @@ const secondPeer = (name: string) => [
 ];
 
 const advertise: Omit<Scenario, "rule">[] = [
-  { name: "static and connected, IPv4 and IPv6", steps: routed },
-  { name: "static ones go", steps: [...routed, ["az1 lr-route-del lr1 172.16.0.0/16"]] },
+  { name: "static and connected, IPv4 and IPv6", steps: STATIC_ROUTE_TOPOLOGY },
+  { name: "static ones go", steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 lr-route-del lr1 172.16.0.0/16"]] },
   {
     name: "a router port is a transit port only if a switch port names it",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       ["ic ts-add ts2"],
       [SECOND_PORT, ...secondPeer("ts2"), "az1 lsp-set-options ts2-lr1 router-port=missing"],
       ["az1 lsp-set-options ts2-lr1 router-port=lr1-ts2"],
@@ -38,7 +38,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   {
     name: "a router port with an invalid MAC address is not a transit port",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       ["ic ts-add ts2"],
       [SECOND_PORT, ...secondPeer("ts2"), `az1 set ${PORT} lr1-ts2 mac=invalid`],
       [`az1 set ${PORT} lr1-ts2 'mac="aa:aa:aa:aa:12:01"'`],
@@ -46,38 +46,42 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "a router port that is added after its switch port is a transit port",
-    steps: [...joined, ["ic ts-add ts2"], secondPeer("ts2"), [SECOND_PORT]],
+    steps: [...ATTACHED_TOPOLOGY, ["ic ts-add ts2"], secondPeer("ts2"), [SECOND_PORT]],
   },
   {
     name: "a router port on a marked switch that IC-NB lacks is not a transit port",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       ["az1 ls-add ts9", SECOND_PORT, ...secondPeer("ts9")],
       ["az1 set Logical_Switch ts9 other_config:interconn-ts=ts9"],
     ],
   },
   {
     name: "not without ic-route-adv",
-    steps: [...routed, [option("az1", "ic-route-adv=false")], [option("az1", "ic-route-adv=TRUE")]],
+    steps: [
+      ...STATIC_ROUTE_TOPOLOGY,
+      [setZoneOption("az1", "ic-route-adv=false")],
+      [setZoneOption("az1", "ic-route-adv=TRUE")],
+    ],
   },
   {
     name: "default routes only when asked for",
     steps: [
-      ...routed,
+      ...STATIC_ROUTE_TOPOLOGY,
       ["az1 lr-route-add lr1 0.0.0.0/0 10.0.1.9", "az1 lr-route-add lr1 ::/0 fd01:1::9"],
-      [option("az1", "ic-route-adv-default=true")],
-      [option("az2", "ic-route-learn-default=true")],
-      [option("az1", "ic-route-adv-default=false")],
+      [setZoneOption("az1", "ic-route-adv-default=true")],
+      [setZoneOption("az2", "ic-route-learn-default=true")],
+      [setZoneOption("az1", "ic-route-adv-default=false")],
     ],
   },
   {
     name: "no source routes",
-    steps: [...joined, ["az1 --policy=src-ip lr-route-add lr1 172.17.0.0/16 10.0.1.9"]],
+    steps: [...ATTACHED_TOPOLOGY, ["az1 --policy=src-ip lr-route-add lr1 172.17.0.0/16 10.0.1.9"]],
   },
   {
     name: "no link-local prefixes or next hops",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         "az1 lr-route-add lr1 169.254.7.0/24 10.0.1.9",
         "az1 lr-route-add lr1 169.0.0.0/8 10.0.1.9",
@@ -89,68 +93,68 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "deny list of the zone, by its old name, of IPv6",
-    steps: [...routed, [option("az1", 'ic-route-blacklist="172.16.0.0/12,fd02::/16"')]],
+    steps: [...STATIC_ROUTE_TOPOLOGY, [setZoneOption("az1", 'ic-route-blacklist="172.16.0.0/12,fd02::/16"')]],
     differs: { "23.03.1": "ipv6-blacklist" },
   },
   {
     name: "deny list of the zone, by its old name",
     steps: [
-      ...routed,
+      ...STATIC_ROUTE_TOPOLOGY,
       ["az1 set NB_Global . 'options:ic-route-blacklist=\"172.16.0.0/12, 9.9.9.9\"'"],
-      [option("az1", "ic-route-blacklist=172.16.0.0/17")],
+      [setZoneOption("az1", "ic-route-blacklist=172.16.0.0/17")],
       ["az1 remove NB_Global . options ic-route-blacklist"],
     ],
   },
   {
     name: "deny list of the zone",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...routed,
+      ...STATIC_ROUTE_TOPOLOGY,
       ["az1 set NB_Global . 'options:ic-route-denylist=\"172.16.0.0/12,, fd02::/16\"'"],
-      [option("az1", "ic-route-blacklist=10.0.0.0/8")],
-      [option("az1", 'ic-route-denylist=""')],
-      [option("az1", "ic-route-denylist=nonsense")],
+      [setZoneOption("az1", "ic-route-blacklist=10.0.0.0/8")],
+      [setZoneOption("az1", 'ic-route-denylist=""')],
+      [setZoneOption("az1", "ic-route-denylist=nonsense")],
     ],
   },
   {
     name: "deny list of the port",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...routed,
-      [portOption("az1", 1, 'ic-route-deny-adv="10.0.0.0/8,fd01::/16"')],
+      ...STATIC_ROUTE_TOPOLOGY,
+      [setPortOption("az1", 1, 'ic-route-deny-adv="10.0.0.0/8,fd01::/16"')],
       [`az1 remove ${PORT} lr1-ts1 options ic-route-deny-adv`],
     ],
   },
   {
     name: "deny list of the router",
-    releases: NEWER,
-    steps: [...routed, ["az1 set Logical_Router lr1 options:ic-route-deny-adv=10.0.0.0/8"]],
+    releases: NEWER_RELEASES,
+    steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 set Logical_Router lr1 options:ic-route-deny-adv=10.0.0.0/8"]],
   },
   {
     name: "allow list of the port",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...routed,
-      [portOption("az1", 1, "ic-route-filter-adv=172.16.0.0/12")],
-      [portOption("az1", 1, "ic-route-filter-adv=bad")],
+      ...STATIC_ROUTE_TOPOLOGY,
+      [setPortOption("az1", 1, "ic-route-filter-adv=172.16.0.0/12")],
+      [setPortOption("az1", 1, "ic-route-filter-adv=bad")],
       [`az1 set ${PORT} lr1-ts1 'options:ic-route-filter-adv=", ,"'`],
-      [portOption("az1", 1, 'ic-route-filter-adv=""')],
+      [setPortOption("az1", 1, 'ic-route-filter-adv=""')],
     ],
   },
   {
     name: "allow list of the router",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...routed,
+      ...STATIC_ROUTE_TOPOLOGY,
       ["az1 set Logical_Router lr1 options:ic-route-filter-adv=172.16.0.0/12"],
-      [portOption("az1", 1, "ic-route-filter-adv=10.0.0.0/8")],
-      [portOption("az1", 1, "ic-route-deny-adv=10.0.1.0/24")],
+      [setPortOption("az1", 1, "ic-route-filter-adv=10.0.0.0/8")],
+      [setPortOption("az1", 1, "ic-route-deny-adv=10.0.1.0/24")],
     ],
   },
   {
     name: "host bits are kept, and the length is always there",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         "az1 lr-route-add lr1 10.5.5.5 10.0.1.9",
         "az1 lr-route-add lr1 fd05::5 fd01:1::9",
@@ -161,7 +165,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   {
     name: "what can't be read is left out",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         "az1 -- --id=@r create Logical_Router_Static_Route ip_prefix=nonsense nexthop=10.0.1.9 -- add Logical_Router lr1 static_routes @r",
         'az1 -- --id=@s create Logical_Router_Static_Route ip_prefix="10.7.0.0/16" nexthop=nonsense -- add Logical_Router lr1 static_routes @s',
@@ -171,13 +175,13 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "routes that discard",
-    releases: NEWER,
-    steps: [...joined, ["az1 lr-route-add lr1 172.18.0.0/16 discard"]],
+    releases: NEWER_RELEASES,
+    steps: [...ATTACHED_TOPOLOGY, ["az1 lr-route-add lr1 172.18.0.0/16 discard"]],
   },
   {
     name: "ECMP routes are one",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         "az1 --ecmp lr-route-add lr1 172.18.0.0/16 10.0.1.8",
         "az1 --ecmp lr-route-add lr1 172.18.0.0/16 10.0.1.9",
@@ -187,23 +191,23 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "a static route to a connected network",
-    steps: [...joined, ["az1 lr-route-add lr1 10.0.1.1/24 10.0.1.9"]],
+    steps: [...ATTACHED_TOPOLOGY, ["az1 lr-route-add lr1 10.0.1.1/24 10.0.1.9"]],
   },
   {
     name: "tables: only the port's own",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       ["az1 --route-table=blue lr-route-add lr1 172.18.0.0/16 10.0.1.9"],
-      [portOption("az1", 1, "route_table=blue")],
-      [portOption("az2", 2, "route_table=blue")],
-      [portOption("az2", 2, "route_table=red")],
+      [setPortOption("az1", 1, "route_table=blue")],
+      [setPortOption("az2", 2, "route_table=blue")],
+      [setPortOption("az2", 2, "route_table=red")],
       [`az1 remove ${PORT} lr1-ts1 options route_table`],
     ],
   },
   {
     name: "tables: the same prefix in two",
     steps: [
-      ...two,
+      ...TWO_SWITCH_TOPOLOGY,
       [
         "az1 lr-route-add lr1 172.18.0.0/16 10.0.1.8",
         "az1 --route-table=blue lr-route-add lr1 172.18.0.0/16 10.0.1.9",
@@ -214,40 +218,40 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "tags",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...routed,
-      [portOption("az1", 1, "ic-route-tag=t1")],
-      [portOption("az2", 2, "ic-route-filter-tag=t1")],
-      [portOption("az1", 1, "ic-route-tag=t2")],
+      ...STATIC_ROUTE_TOPOLOGY,
+      [setPortOption("az1", 1, "ic-route-tag=t1")],
+      [setPortOption("az2", 2, "ic-route-filter-tag=t1")],
+      [setPortOption("az1", 1, "ic-route-tag=t2")],
       [`az1 remove ${PORT} lr1-ts1 options ic-route-tag`],
     ],
   },
   {
     name: "addresses of load balancers",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         "az1 lb-add lb1 172.30.0.1:80 10.0.1.5:80",
         "az1 lb-add lb2 172.30.0.2 10.0.1.5",
         "az1 lb-add lb6 [fd30::1]:80 [fd01:1::5]:80",
       ],
       ["az1 lr-lb-add lr1 lb1", "az1 lr-lb-add lr1 lb2", "az1 lr-lb-add lr1 lb6"],
-      [option("az1", "ic-route-adv-lb=true")],
-      [option("az2", "ic-route-learn-lb=true")],
+      [setZoneOption("az1", "ic-route-adv-lb=true")],
+      [setZoneOption("az2", "ic-route-learn-lb=true")],
       ["az1 lb-del lb1"],
-      [option("az1", "ic-route-adv-lb=false")],
+      [setZoneOption("az1", "ic-route-adv-lb=false")],
     ],
   },
   {
     name: "addresses of load balancers in groups",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
-        option("az1", "ic-route-adv-lb=true"),
-        option("az2", "ic-route-learn-lb=true"),
+        setZoneOption("az1", "ic-route-adv-lb=true"),
+        setZoneOption("az2", "ic-route-learn-lb=true"),
         "az1 lb-add lb1 172.30.0.1:80 10.0.1.5:80",
       ],
       ["az1 create Load_Balancer_Group name=g"],
@@ -259,10 +263,10 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "dynamic routes",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
-      dynamicRoutes("az1", 1, "ip_prefix=10.77.0.0/16 nexthop=10.0.1.77"),
+      ...ATTACHED_TOPOLOGY,
+      dynamicRouteCommands("az1", 1, "ip_prefix=10.77.0.0/16 nexthop=10.0.1.77"),
       ["az2 lr-route-add lr2 10.77.0.0/16 10.0.2.9"],
       ["az1.sb --all destroy Learned_Route"],
     ],
@@ -270,7 +274,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   {
     name: "of ports that are not on transit switches only",
     steps: [
-      ...two,
+      ...TWO_SWITCH_TOPOLOGY,
       ["az1 lrp-add lr1 lr1-more aa:aa:aa:aa:21:01 10.9.1.1/24 10.9.2.1/24"],
       ["az1 lrp-del lr1-more"],
     ],
@@ -278,7 +282,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   {
     name: "next hops are the port's address",
     steps: [
-      ...routed,
+      ...STATIC_ROUTE_TOPOLOGY,
       [`az1 set ${PORT} lr1-ts1 networks="169.254.100.71/24"`],
       [`az1 set ${PORT} lr1-ts1 networks="fd00:1::71/64"`],
     ],
@@ -286,17 +290,17 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
   {
     name: "over several switches",
-    steps: [...two, ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"], ["ic ts-del ts2"]],
+    steps: [...TWO_SWITCH_TOPOLOGY, ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"], ["ic ts-del ts2"]],
   },
   {
     name: "the global rows come back when they are deleted",
-    steps: [...routed, ["ic.sb --all destroy Route"]],
+    steps: [...STATIC_ROUTE_TOPOLOGY, ["ic.sb --all destroy Route"]],
   },
   {
     name: "rows that are not wanted go",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         'ic.sb create Route transit_switch=ts1 availability_zone={ic.sb Availability_Zone name=az1} ip_prefix="10.66.0.0/16" nexthop=169.254.100.1 origin=static',
         'ic.sb create Route transit_switch=gone availability_zone={ic.sb Availability_Zone name=az1} ip_prefix="10.66.0.0/16" nexthop=169.254.100.1 origin=static',
@@ -307,18 +311,18 @@ const advertise: Omit<Scenario, "rule">[] = [
     name: "two routers with the same prefix",
     differs: { "23.03.1": "same-zone" },
     steps: [
-      ...joined,
-      [...router("az1", 3), ...join("az1", 3)],
+      ...ATTACHED_TOPOLOGY,
+      [...routerCommands("az1", 3), ...attachCommands("az1", 3)],
       ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9", "az1 lr-route-add lr3 172.16.0.0/16 10.0.3.9"],
       ["az1 lr-route-del lr1 172.16.0.0/16"],
     ],
   },
   {
     name: "two routers with the same row",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...routed,
-      [...router("az1", 3), ...join("az1", 3)],
+      ...STATIC_ROUTE_TOPOLOGY,
+      [...routerCommands("az1", 3), ...attachCommands("az1", 3)],
       [`az1 add Logical_Router lr3 static_routes ${OWN_ROUTE}`],
       [`az1 set Logical_Router_Static_Route ${OWN_ROUTE} ip_prefix="172.17.0.0/16"`],
       [`az1 remove Logical_Router lr1 static_routes ${OWN_ROUTE}`],
@@ -326,7 +330,7 @@ const advertise: Omit<Scenario, "rule">[] = [
   },
 ];
 
-export const advertisedRoutes: readonly Scenario[] = advertise.map((one) => ({
+export const ADVERTISED_ROUTE_SCENARIOS: readonly Scenario[] = advertise.map((one) => ({
   rule: "§8a advertised routes",
   ...one,
 }));

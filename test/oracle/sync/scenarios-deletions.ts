@@ -1,8 +1,8 @@
 /** Scenarios in which somebody deletes what is not theirs to delete. */
-import { gateway, routed } from "../../harness/lab/topology.ts";
+import { gatewayCommands, STATIC_ROUTE_TOPOLOGY } from "../../harness/lab/topology.ts";
 import type { Scenario } from "./scenario.ts";
 
-export const deletions: readonly Scenario[] = (
+export const DELETION_SCENARIOS: readonly Scenario[] = (
   [
     ["a gateway", ["az1.sb chassis-del gw1"]],
     ["the router's own network", ["az1 lrp-del lr1-ls"]],
@@ -27,7 +27,7 @@ export const deletions: readonly Scenario[] = (
 ).map(([name, commands]) => ({
   rule: "deletions",
   name: `of ${name}`,
-  steps: [...routed, gateway("az1", "gw5", "10.255.0.5"), commands],
+  steps: [...STATIC_ROUTE_TOPOLOGY, gatewayCommands("az1", "gw5", "10.255.0.5"), commands],
   ...(name.startsWith("the") && name !== "the router's own network"
     ? { differs: { "23.03.1": "orphans" as const } }
     : {}),

@@ -1,9 +1,9 @@
 /** Scenarios of service monitors. */
 import type { Scenario } from "./scenario.ts";
-import { NEWER } from "./scenario.ts";
+import { NEWER_RELEASES } from "./scenario.ts";
 
 /** A load balancer of az1 whose backend vm2 is in az2. */
-const balanced: readonly (readonly string[])[] = [
+const LOAD_BALANCER_TOPOLOGY: readonly (readonly string[])[] = [
   ["az2 ls-add sw2", "az2 lsp-add sw2 vm2", "az2.sb chassis-add hv2 geneve 10.255.1.2"],
   ["az2.sb lsp-bind vm2 hv2", "az2.sb set Port_Binding vm2 up=true"],
   [
@@ -17,11 +17,11 @@ const balanced: readonly (readonly string[])[] = [
 ];
 
 const monitors: readonly Omit<Scenario, "rule">[] = [
-  { name: "are run by the zone of the backend", steps: balanced },
+  { name: "are run by the zone of the backend", steps: LOAD_BALANCER_TOPOLOGY },
   {
     name: "tell their result, and follow options",
     steps: [
-      ...balanced,
+      ...LOAD_BALANCER_TOPOLOGY,
       ["az2.sb set Service_Monitor {az2.sb Service_Monitor ic_learned=true} status=online"],
       ["az1 set Load_Balancer_Health_Check {az1 Load_Balancer_Health_Check vip!=x} options:interval=7"],
     ],
@@ -29,7 +29,7 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
   {
     name: "copy an empty status over offline",
     steps: [
-      ...balanced,
+      ...LOAD_BALANCER_TOPOLOGY,
       ["az2.sb set Service_Monitor {az2.sb Service_Monitor ic_learned=true} status=offline"],
       ["az2.sb clear Service_Monitor {az2.sb Service_Monitor ic_learned=true} status"],
     ],
@@ -37,23 +37,26 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
   {
     name: "run with a source address of the backend's zone and an address that the port lacks",
     steps: [
-      ...balanced,
+      ...LOAD_BALANCER_TOPOLOGY,
       ["az2 lr-add lr2", "az2 lrp-add lr2 lr2-ls aa:aa:aa:aa:02:01 10.0.1.1/24"],
       ["az2 lsp-set-addresses vm2 'aa:aa:aa:aa:02:05 10.0.2.6'"],
     ],
   },
-  { name: "go with the load balancer", steps: [...balanced, ["az1 lb-del lb1"]] },
-  { name: "go with the backend", steps: [...balanced, ["az2 lsp-del vm2"]] },
-  { name: "come back when they are deleted", steps: [...balanced, ["ic.sb --all destroy Service_Monitor"]] },
+  { name: "go with the load balancer", steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 lb-del lb1"]] },
+  { name: "go with the backend", steps: [...LOAD_BALANCER_TOPOLOGY, ["az2 lsp-del vm2"]] },
+  {
+    name: "come back when they are deleted",
+    steps: [...LOAD_BALANCER_TOPOLOGY, ["ic.sb --all destroy Service_Monitor"]],
+  },
   {
     name: "follow the name of the zone that asks for them",
-    steps: [...balanced, ["az1 set NB_Global . name=az7"]],
+    steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 set NB_Global . name=az7"]],
     differs: { "26.03.1": "monitors-of-renamed" },
   },
 ];
 
-export const serviceMonitors: readonly Scenario[] = monitors.map((one) => ({
+export const SERVICE_MONITOR_SCENARIOS: readonly Scenario[] = monitors.map((one) => ({
   rule: "§9 service monitors",
-  releases: NEWER,
+  releases: NEWER_RELEASES,
   ...one,
 }));

@@ -1,15 +1,19 @@
 /** Scenarios of transit switches and transit routers. */
-import { gateway, joined } from "../../harness/lab/topology.ts";
+import { ATTACHED_TOPOLOGY, gatewayCommands } from "../../harness/lab/topology.ts";
 import type { Scenario } from "./scenario.ts";
-import { NEWER } from "./scenario.ts";
+import { NEWER_RELEASES } from "./scenario.ts";
 
 /** Transit router tr1 with a port that az1 has the chassis of. */
-const withPort: readonly (readonly string[])[] = [
-  [...gateway("az1", "gw1", "10.255.0.1"), ...gateway("az2", "gw2", "10.255.0.2"), "ic tr-add tr1"],
+const TRANSIT_ROUTER_TOPOLOGY: readonly (readonly string[])[] = [
+  [
+    ...gatewayCommands("az1", "gw1", "10.255.0.1"),
+    ...gatewayCommands("az2", "gw2", "10.255.0.2"),
+    "ic tr-add tr1",
+  ],
   ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 chassis=gw1"],
 ];
 
-export const transitSwitches: readonly Scenario[] = [
+export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
     name: "come and go",
@@ -51,18 +55,18 @@ export const transitSwitches: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
     name: "are made anew at once",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [["ic ts-add ts1"], ["ic ts-del ts1", "ic ts-add ts1"]],
     differs: { "26.03.1": "stale-identity" },
   },
   {
     rule: "§3 transit switches",
     name: "VXLAN mode on and off",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
       ["ic ts-add ts1"],
       ["ic set IC_NB_Global . options:vxlan_mode=true"],
-      gateway("az1", "gw1", "10.255.0.1", "vxlan"),
+      gatewayCommands("az1", "gw1", "10.255.0.1", "vxlan"),
       ["ic ts-add ts2"],
       ["ic set IC_NB_Global . options:vxlan_mode=false"],
     ],
@@ -70,12 +74,12 @@ export const transitSwitches: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
     name: "VXLAN mode ends with the last such encapsulation",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
       [
         "ic ts-add ts1",
         "ic set IC_NB_Global . options:vxlan_mode=true",
-        ...gateway("az1", "gw1", "10.255.0.1", "vxlan"),
+        ...gatewayCommands("az1", "gw1", "10.255.0.1", "vxlan"),
       ],
       ["az1.sb chassis-del gw1"],
     ],
@@ -83,7 +87,11 @@ export const transitSwitches: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
     name: "are renamed, by whoever runs INB",
-    steps: [...joined, ["ic set Transit_Switch ts1 name=ts9"], ["ic set Transit_Switch ts9 name=ts1"]],
+    steps: [
+      ...ATTACHED_TOPOLOGY,
+      ["ic set Transit_Switch ts1 name=ts9"],
+      ["ic set Transit_Switch ts9 name=ts1"],
+    ],
     differs: { "23.03.1": "orphans" },
   },
   {
@@ -128,9 +136,9 @@ export const transitSwitches: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
     name: "what an older controller left out is filled in",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         "ic.sb clear Datapath_Binding {ic.sb Datapath_Binding transit_switch=ts1} nb_ic_uuid type",
         "ic.sb create Datapath_Binding transit_switch=gone tunnel_key=77 type=transit-switch",
@@ -140,7 +148,7 @@ export const transitSwitches: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
     name: "VXLAN mode is written where it is not what it should be",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
       ["ic ts-add ts1"],
       ["az1 set Logical_Switch ts1 other_config:ic-vxlan_mode=true"],
@@ -149,7 +157,7 @@ export const transitSwitches: readonly Scenario[] = [
       [
         "az1 set Logical_Switch ts1 other_config:ic-vxlan_mode=FALSE",
         "ic set IC_NB_Global . options:vxlan_mode=True",
-        ...gateway("az1", "gw1", "10.255.0.1", "vxlan"),
+        ...gatewayCommands("az1", "gw1", "10.255.0.1", "vxlan"),
       ],
       ["az1 remove Logical_Switch ts1 other_config ic-vxlan_mode"],
       ["az1 set Logical_Switch ts1 other_config:ic-vxlan_mode=TRUE"],
@@ -158,25 +166,29 @@ export const transitSwitches: readonly Scenario[] = [
   },
 ];
 
-export const transitRouters: readonly Scenario[] = [
+export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§4 transit routers",
     name: "come and go",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [["ic tr-add tr1", "ic tr-add tr2"], ["ic tr-del tr1"]],
   },
   {
     rule: "§4 transit routers",
     name: "the router comes back when it is deleted",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [["ic tr-add tr1"], ["az1 lr-del tr1"]],
   },
   {
     rule: "§7 transit router ports",
     name: "belong to the zone that has their chassis",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      [...gateway("az1", "gw1", "10.255.0.1"), ...gateway("az2", "gw2", "10.255.0.2"), "ic tr-add tr1"],
+      [
+        ...gatewayCommands("az1", "gw1", "10.255.0.1"),
+        ...gatewayCommands("az2", "gw2", "10.255.0.2"),
+        "ic tr-add tr1",
+      ],
       ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 chassis=gw1"],
       ["ic trp-add tr1 trp2 00:00:00:00:00:02 192.168.2.1/24 chassis=gw2"],
       ["ic trp-del trp1"],
@@ -185,9 +197,9 @@ export const transitRouters: readonly Scenario[] = [
   {
     rule: "§7 transit router ports",
     name: "without a chassis, or with an unknown one, wait",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      [...gateway("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
+      [...gatewayCommands("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
       ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 192.168.3.1/24"],
       ["ic trp-add tr1 trp2 00:00:00:00:00:02 192.168.2.1/24 chassis=nowhere"],
     ],
@@ -195,20 +207,20 @@ export const transitRouters: readonly Scenario[] = [
   {
     rule: "§7 transit router ports",
     name: "lose their chassis, and get it back",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      [...gateway("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
+      [...gatewayCommands("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
       ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 chassis=gw1"],
       ["az1.sb chassis-del gw1"],
-      gateway("az1", "gw1", "10.255.0.1"),
+      gatewayCommands("az1", "gw1", "10.255.0.1"),
     ],
   },
   {
     rule: "§7 transit router ports",
     name: "go with the router",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      [...gateway("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
+      [...gatewayCommands("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
       ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 chassis=gw1"],
       ["ic tr-del tr1"],
     ],
@@ -216,7 +228,7 @@ export const transitRouters: readonly Scenario[] = [
   {
     rule: "§4 transit routers",
     name: "are put right, and keep what others add",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
       ["ic tr-add tr1"],
       [
@@ -234,21 +246,21 @@ export const transitRouters: readonly Scenario[] = [
   {
     rule: "§4 transit routers",
     name: "have the name of a router and of a transit switch",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [["az1 lr-add tr1"], ["ic tr-add tr1"], ["ic ts-add tr1"], ["ic tr-del tr1"]],
   },
   {
     rule: "§4 transit routers",
     name: "are made anew at once",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [["ic tr-add tr1"], ["ic tr-del tr1", "ic tr-add tr1"]],
   },
   {
     rule: "§7 transit router ports",
     name: "follow INB, and keep what others add",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...withPort,
+      ...TRANSIT_ROUTER_TOPOLOGY,
       [`ic set Transit_Router_Port trp1 'networks=["192.168.1.1/24","fd00:9::1/64"]'`],
       [
         "az1 set Logical_Router_Port trp1 options:mine=1 external_ids:a=b options:requested-chassis=wrong",
@@ -260,9 +272,9 @@ export const transitRouters: readonly Scenario[] = [
   {
     rule: "§7 transit router ports",
     name: "the address follows",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...withPort,
+      ...TRANSIT_ROUTER_TOPOLOGY,
       [`ic set Transit_Router_Port trp1 'mac="00:00:00:00:00:AA"'`],
       ["ic.sb set Port_Binding {ic.sb Port_Binding logical_port=trp1} address=wrong"],
     ],
@@ -271,16 +283,16 @@ export const transitRouters: readonly Scenario[] = [
   {
     rule: "§7 transit router ports",
     name: "move to another zone",
-    releases: NEWER,
-    steps: [...withPort, ["ic set Transit_Router_Port trp1 chassis=gw2"]],
+    releases: NEWER_RELEASES,
+    steps: [...TRANSIT_ROUTER_TOPOLOGY, ["ic set Transit_Router_Port trp1 chassis=gw2"]],
     differs: { "26.03.1": "router-port-moves" },
   },
   {
     rule: "§7 transit router ports",
     name: "come back when they are deleted",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...withPort,
+      ...TRANSIT_ROUTER_TOPOLOGY,
       ["ic.sb destroy Port_Binding {ic.sb Port_Binding logical_port=trp1}"],
       ["az2 lr-del tr1"],
     ],
@@ -288,10 +300,10 @@ export const transitRouters: readonly Scenario[] = [
   {
     rule: "§7 transit router ports",
     name: "have the name of another router's port",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
       [
-        ...gateway("az1", "gw1", "10.255.0.1"),
+        ...gatewayCommands("az1", "gw1", "10.255.0.1"),
         "ic tr-add tr1",
         "az1 lr-add own",
         "az1 lrp-add own trp1 aa:aa:aa:aa:00:01 10.3.0.1/24",

@@ -1,50 +1,53 @@
 /** Scenarios of routes with odd values: what somebody may write there, and what C makes of it. */
 import {
-  dynamicRoutes,
-  foreignRoute,
-  foreignZone,
-  join,
-  joined,
-  option,
-  portOption,
-  rawRoutes,
-  routed,
-  router,
+  ATTACHED_TOPOLOGY,
+  attachCommands,
+  CREATE_REMOTE_ZONE,
+  createRemoteRoute,
+  dynamicRouteCommands,
+  rawRouteCommands,
+  routerCommands,
+  STATIC_ROUTE_TOPOLOGY,
+  setPortOption,
+  setZoneOption,
 } from "../../harness/lab/topology.ts";
 import type { Scenario } from "./scenario.ts";
-import { NEWER } from "./scenario.ts";
+import { NEWER_RELEASES } from "./scenario.ts";
 
-const NEAR = "nexthop=10.0.1.9";
-const NEAR6 = 'nexthop="fd01:1::9"';
-const FAR = "nexthop=169.254.100.9 origin=static";
-const FAR6 = 'nexthop="fd00:1::9" origin=static';
+const LOCAL_NEXTHOP = "nexthop=10.0.1.9";
+const LOCAL_NEXTHOP_V6 = 'nexthop="fd01:1::9"';
+const REMOTE_NEXTHOP = "nexthop=169.254.100.9 origin=static";
+const REMOTE_NEXTHOP_V6 = 'nexthop="fd00:1::9" origin=static';
 const PORT = "Logical_Router_Port";
-const zoneList = (list: string) => `az1 set NB_Global . 'options:ic-route-blacklist="${list}"'`;
-const vips = (text: string) => `az1 set Load_Balancer lb1 'vips={${text}}'`;
-const balancersBothWays = [option("az1", "ic-route-adv-lb=true"), option("az2", "ic-route-learn-lb=true")];
-const toTheGateway = (...prefixes: readonly string[]) =>
-  dynamicRoutes("az1", 1, ...prefixes.map((prefix) => `ip_prefix=${prefix} nexthop=10.0.1.77`));
+const setZoneDenylist = (list: string) => `az1 set NB_Global . 'options:ic-route-blacklist="${list}"'`;
+const setVips = (text: string) => `az1 set Load_Balancer lb1 'vips={${text}}'`;
+const ENABLE_LOAD_BALANCER_ROUTES = [
+  setZoneOption("az1", "ic-route-adv-lb=true"),
+  setZoneOption("az2", "ic-route-learn-lb=true"),
+];
+const routesViaGateway = (...prefixes: readonly string[]) =>
+  dynamicRouteCommands("az1", 1, ...prefixes.map((prefix) => `ip_prefix=${prefix} nexthop=10.0.1.77`));
 
 const advertised: Omit<Scenario, "rule">[] = [
   {
     name: "prefixes in every form",
     steps: [
-      ...joined,
-      rawRoutes(
+      ...ATTACHED_TOPOLOGY,
+      rawRouteCommands(
         "az1",
         "lr1",
         ...["172.19.0.0/255.255.0.0", "010.001.002.0/24", "10.36.0.0/016", "169.254.0.0/15"].map(
-          (prefix) => `ip_prefix="${prefix}" ${NEAR}`,
+          (prefix) => `ip_prefix="${prefix}" ${LOCAL_NEXTHOP}`,
         ),
         ...["255.255.255.255/32", "10.1/16", "10.37.0.0/", "10.38.0.0/16x", "10.39.0.0/255.0.255.0", ""].map(
-          (prefix) => `ip_prefix="${prefix}" ${NEAR}`,
+          (prefix) => `ip_prefix="${prefix}" ${LOCAL_NEXTHOP}`,
         ),
-        `'ip_prefix="10.34.0.0/16 "' ${NEAR}`,
+        `'ip_prefix="10.34.0.0/16 "' ${LOCAL_NEXTHOP}`,
         ...["FD03:0:0::/48", "::10.4.0.0/104", "fe80::/9", "fec0::/10", "::/1", "fd06::/ffff::"].map(
-          (prefix) => `ip_prefix="${prefix}" ${NEAR6}`,
+          (prefix) => `ip_prefix="${prefix}" ${LOCAL_NEXTHOP_V6}`,
         ),
         ...["fd04::/64/64", "fd07::1%eth0/64", "fd08::/129"].map(
-          (prefix) => `ip_prefix="${prefix}" ${NEAR6}`,
+          (prefix) => `ip_prefix="${prefix}" ${LOCAL_NEXTHOP_V6}`,
         ),
       ),
     ],
@@ -52,8 +55,8 @@ const advertised: Omit<Scenario, "rule">[] = [
   {
     name: "prefixes with white space and signs",
     steps: [
-      ...joined,
-      rawRoutes(
+      ...ATTACHED_TOPOLOGY,
+      rawRouteCommands(
         "az1",
         "lr1",
         ...[
@@ -64,45 +67,50 @@ const advertised: Omit<Scenario, "rule">[] = [
           "10.-1.0.0/16",
           "10.0038.0.0/0016",
           "10.39.0.0/ 255.255.0.0",
-        ].map((prefix) => `'ip_prefix="${prefix}"' ${NEAR}`),
+        ].map((prefix) => `'ip_prefix="${prefix}"' ${LOCAL_NEXTHOP}`),
         ...[" fd33::/32", "fd34::/+32", "fd35::/ 32", "fd36::/ ffff::"].map(
-          (prefix) => `'ip_prefix="${prefix}"' ${NEAR6}`,
+          (prefix) => `'ip_prefix="${prefix}"' ${LOCAL_NEXTHOP_V6}`,
         ),
         `ip_prefix=10.40.0.0/16 'nexthop=" 10.0.1.9"'`,
       ),
-      foreignZone,
-      [foreignRoute(`'ip_prefix=" 10.98.0.0/+16"' 'nexthop=" 169.254.100.9"' origin=static`)],
-      [zoneList("10.33.0.0/+16,10. 35.0.0/16")],
+      CREATE_REMOTE_ZONE,
+      [createRemoteRoute(`'ip_prefix=" 10.98.0.0/+16"' 'nexthop=" 169.254.100.9"' origin=static`)],
+      [setZoneDenylist("10.33.0.0/+16,10. 35.0.0/16")],
     ],
   },
   {
     name: "IPv4 in IPv6",
-    steps: [...joined, rawRoutes("az1", "lr1", `ip_prefix="::ffff:10.4.0.0/104" ${NEAR6}`)],
+    steps: [
+      ...ATTACHED_TOPOLOGY,
+      rawRouteCommands("az1", "lr1", `ip_prefix="::ffff:10.4.0.0/104" ${LOCAL_NEXTHOP_V6}`),
+    ],
     differs: { "23.03.1": "mapped", "26.03.1": "mapped" },
   },
   {
     name: "default routes in every form",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
-        option("az1", "ic-route-adv-default=true"),
-        option("az2", "ic-route-learn-default=true"),
-        ...rawRoutes(
+        setZoneOption("az1", "ic-route-adv-default=true"),
+        setZoneOption("az2", "ic-route-learn-default=true"),
+        ...rawRouteCommands(
           "az1",
           "lr1",
-          ...["10.0.0.0/0", "0.0.0.0/0.0.0.0", "0.0.0.0/0"].map((prefix) => `ip_prefix="${prefix}" ${NEAR}`),
-          ...["::/0", "fd00::/0"].map((prefix) => `ip_prefix="${prefix}" ${NEAR6}`),
+          ...["10.0.0.0/0", "0.0.0.0/0.0.0.0", "0.0.0.0/0"].map(
+            (prefix) => `ip_prefix="${prefix}" ${LOCAL_NEXTHOP}`,
+          ),
+          ...["::/0", "fd00::/0"].map((prefix) => `ip_prefix="${prefix}" ${LOCAL_NEXTHOP_V6}`),
         ),
       ],
-      [option("az2", "ic-route-learn-default=no"), option("az1", "ic-route-adv-default=TRUE")],
-      [option("az1", "ic-route-adv-default=1")],
+      [setZoneOption("az2", "ic-route-learn-default=no"), setZoneOption("az1", "ic-route-adv-default=TRUE")],
+      [setZoneOption("az1", "ic-route-adv-default=1")],
     ],
   },
   {
     name: "next hops in every form",
     steps: [
-      ...joined,
-      rawRoutes(
+      ...ATTACHED_TOPOLOGY,
+      rawRouteCommands(
         "az1",
         "lr1",
         ...["10.0.1.9/24", "10.0.1.9/32", "fd01:1::9", "FD01:1::9", "", "0.0.0.0", "169.254.100.1"].map(
@@ -120,28 +128,33 @@ const advertised: Omit<Scenario, "rule">[] = [
   {
     name: "two texts of one prefix",
     steps: [
-      ...joined,
-      rawRoutes("az1", "lr1", `ip_prefix="10.5.5.5" ${NEAR}`, `ip_prefix="10.5.5.5/32" nexthop=10.0.1.8`),
-      rawRoutes("az2", "lr2", 'ip_prefix="10.5.5.5" nexthop=10.0.2.9'),
-      rawRoutes("az2", "lr2", 'ip_prefix="10.5.5.5/32" nexthop=10.0.2.9'),
+      ...ATTACHED_TOPOLOGY,
+      rawRouteCommands(
+        "az1",
+        "lr1",
+        `ip_prefix="10.5.5.5" ${LOCAL_NEXTHOP}`,
+        `ip_prefix="10.5.5.5/32" nexthop=10.0.1.8`,
+      ),
+      rawRouteCommands("az2", "lr2", 'ip_prefix="10.5.5.5" nexthop=10.0.2.9'),
+      rawRouteCommands("az2", "lr2", 'ip_prefix="10.5.5.5/32" nexthop=10.0.2.9'),
     ],
   },
   {
     name: "routes with more columns",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         "az1 --bfd lr-route-add lr1 10.53.0.0/16 10.0.1.9 lr1-ls",
         "az1 --ecmp-symmetric-reply lr-route-add lr1 10.54.0.0/16 10.0.1.9",
-        ...rawRoutes(
+        ...rawRouteCommands(
           "az1",
           "lr1",
-          `ip_prefix="10.51.0.0/16" ${NEAR} output_port=lr1-ls policy=dst-ip`,
+          `ip_prefix="10.51.0.0/16" ${LOCAL_NEXTHOP} output_port=lr1-ls policy=dst-ip`,
           `ip_prefix="10.55.0.0/16" nexthop=169.254.100.2 output_port=lr1-ts1`,
           `ip_prefix="10.0.2.1/24" nexthop=169.254.100.2`,
           // Not learned, since what it names is no row.
-          `ip_prefix="10.56.0.0/16" ${NEAR} external_ids:ic-learned-route=nonsense`,
-          `ip_prefix="10.57.0.0/16" ${NEAR} external_ids:ic-learned-route=""`,
+          `ip_prefix="10.56.0.0/16" ${LOCAL_NEXTHOP} external_ids:ic-learned-route=nonsense`,
+          `ip_prefix="10.57.0.0/16" ${LOCAL_NEXTHOP} external_ids:ic-learned-route=""`,
         ),
       ],
       ["az1 set BFD {az1 BFD dst_ip=10.0.1.9} status=down"],
@@ -149,13 +162,13 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "of a router that is disabled",
-    releases: NEWER,
-    steps: [...routed, ["az1 set Logical_Router lr1 enabled=false"]],
+    releases: NEWER_RELEASES,
+    steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 set Logical_Router lr1 enabled=false"]],
   },
   {
     name: "networks in every form",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         "az1 lrp-add lr1 lr1-x AA:AA:AA:AA:31:01 10.31.0.1/16 FD31::1/64 169.254.31.1/24 10.31.1.1/32 fe80::31/64",
       ],
@@ -166,9 +179,9 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "one network of two ports",
-    releases: NEWER, // 23.03.1 fails an assertion
+    releases: NEWER_RELEASES, // 23.03.1 fails an assertion
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         "az1 lrp-add lr1 lr1-x aa:aa:aa:aa:31:01 10.31.0.1/16",
         "az1 lrp-add lr1 lr1-y aa:aa:aa:aa:31:02 10.31.0.1/16",
@@ -178,26 +191,26 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "keys of load balancers in every form",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
-        ...balancersBothWays,
+        ...ENABLE_LOAD_BALANCER_ROUTES,
         'az1 create Load_Balancer name=lb1 \'vips={"fd30::1"="fd01:1::5","[fd30::2]"="[fd01:1::5]"}\'',
         "az1 lr-lb-add lr1 lb1",
       ],
       [
-        vips(
+        setVips(
           '"[FD30::3]:80"="[fd01:1::5]:80","172.30.0.1:"="10.0.1.5:80","[fd30::4]:"="[fd01:1::5]:80","^vip:80"="^backends"',
         ),
       ],
       [
-        vips(
+        setVips(
           '"172.30.0.2:99999"="10.0.1.5:80","172.30.0.3:abc"="10.0.1.5:80","172.30.0.4:0"="10.0.1.5:80","[fd30::5]:99999"="[fd01:1::5]:80","172.30.0.5/32"="10.0.1.5"',
         ),
       ],
       [
-        vips(
+        setVips(
           '"172.30.0.6:80"="10.0.1.5:80","172.30.0.6:81"="","169.254.30.1:80"="10.0.1.5:80","0.0.0.0:80"=""',
         ),
         "az1 set Load_Balancer lb1 options:template=true",
@@ -206,10 +219,10 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "one load balancer of two routers and a group",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
-      [...balancersBothWays, ...router("az1", 3), ...join("az1", 3)],
+      ...ATTACHED_TOPOLOGY,
+      [...ENABLE_LOAD_BALANCER_ROUTES, ...routerCommands("az1", 3), ...attachCommands("az1", 3)],
       ["az1 lb-add lb1 172.30.0.1:80 10.0.1.5:80", "az1 lr-lb-add lr1 lb1", "az1 lr-lb-add lr3 lb1"],
       [
         "az1 create Load_Balancer_Group name=g load_balancer={az1 Load_Balancer name=lb1}",
@@ -223,10 +236,10 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "a load balancer's address that is a port's too",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
-      [...balancersBothWays, "az1 lrp-add lr1 lr1-x aa:aa:aa:aa:31:01 10.31.0.1/32"],
+      ...ATTACHED_TOPOLOGY,
+      [...ENABLE_LOAD_BALANCER_ROUTES, "az1 lrp-add lr1 lr1-x aa:aa:aa:aa:31:01 10.31.0.1/32"],
       [
         "az1 lb-add lb1 10.31.0.1:80 10.0.1.5:80",
         "az1 lr-lb-add lr1 lb1",
@@ -238,77 +251,77 @@ const advertised: Omit<Scenario, "rule">[] = [
   },
   {
     name: "a static route and a dynamic one",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       // One after the other: C that sees both at once inserts both, which the unique index forbids.
       ["az1 lr-route-add lr1 10.77.0.0/16 10.0.1.9"],
-      toTheGateway("10.77.0.0/16"),
+      routesViaGateway("10.77.0.0/16"),
       ["az1 lr-route-del lr1 10.77.0.0/16"],
     ],
   },
   {
     name: "dynamic routes, several and odd ones",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
-        ...toTheGateway("10.77.0.0/16", "0.0.0.0/0", "nonsense", "10.79.0.0/16"),
-        ...dynamicRoutes(
+        ...routesViaGateway("10.77.0.0/16", "0.0.0.0/0", "nonsense", "10.79.0.0/16"),
+        ...dynamicRouteCommands(
           "az1",
           1,
           "ip_prefix=10.77.0.0/16 nexthop=10.0.1.78",
           `'ip_prefix="fd77::/32"' 'nexthop="fe80::77"'`,
           "ip_prefix=10.78.0.1/16 nexthop=nonsense",
         ),
-        ...dynamicRoutes("az2", 2, "ip_prefix=10.79.0.0/16 nexthop=10.0.2.77"),
+        ...dynamicRouteCommands("az2", 2, "ip_prefix=10.79.0.0/16 nexthop=10.0.2.77"),
       ],
-      [portOption("az1", 1, "ic-route-deny-adv=10.77.0.0/16")],
+      [setPortOption("az1", 1, "ic-route-deny-adv=10.77.0.0/16")],
     ],
   },
   {
     name: "entries of lists in every form",
     steps: [
-      ...routed,
-      [zoneList("172.16.5.5/12")],
-      [zoneList("nonsense,172.16.0.0,172.16.0.0/17,10.0.1.1")],
-      [zoneList("172.16.0.0/255.240.0.0,10.0.1.1/24,")],
-      [zoneList("0.0.0.0/0")],
-      [zoneList("172.16.0.0/12 ")],
+      ...STATIC_ROUTE_TOPOLOGY,
+      [setZoneDenylist("172.16.5.5/12")],
+      [setZoneDenylist("nonsense,172.16.0.0,172.16.0.0/17,10.0.1.1")],
+      [setZoneDenylist("172.16.0.0/255.240.0.0,10.0.1.1/24,")],
+      [setZoneDenylist("0.0.0.0/0")],
+      [setZoneDenylist("172.16.0.0/12 ")],
     ],
   },
   {
     name: "entries of IPv6 in lists",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...routed,
-      [option("az1", 'ic-route-denylist="FD02::1/31,::/128"')],
-      [option("az1", 'ic-route-denylist="::/0"')],
+      ...STATIC_ROUTE_TOPOLOGY,
+      [setZoneOption("az1", 'ic-route-denylist="FD02::1/31,::/128"')],
+      [setZoneOption("az1", 'ic-route-denylist="::/0"')],
       [
         "az1 set NB_Global . 'options:ic-route-denylist=\" \"'",
-        portOption("az1", 1, 'ic-route-filter-adv="::/0"'),
+        setPortOption("az1", 1, 'ic-route-filter-adv="::/0"'),
       ],
-      [portOption("az2", 2, 'ic-route-filter-learn="nonsense"')],
+      [setPortOption("az2", 2, 'ic-route-filter-learn="nonsense"')],
     ],
   },
   {
     name: "values that are nearly true",
     steps: [
-      ...routed,
-      [option("az1", "ic-route-adv=1")],
-      [option("az1", "ic-route-adv=tRUE"), option("az2", "ic-route-learn=yes")],
-      ["az1 set NB_Global . 'options:ic-route-adv=\"true \"'", option("az2", "ic-route-learn=True")],
+      ...STATIC_ROUTE_TOPOLOGY,
+      [setZoneOption("az1", "ic-route-adv=1")],
+      [setZoneOption("az1", "ic-route-adv=tRUE"), setZoneOption("az2", "ic-route-learn=yes")],
+      ["az1 set NB_Global . 'options:ic-route-adv=\"true \"'", setZoneOption("az2", "ic-route-learn=True")],
     ],
   },
   {
     name: "tables with odd names",
     steps: [
-      ...routed,
+      ...STATIC_ROUTE_TOPOLOGY,
       [
-        portOption("az1", 1, 'route_table=""'),
+        setPortOption("az1", 1, 'route_table=""'),
         "az1 --route-table=main lr-route-add lr1 172.18.0.0/16 10.0.1.9",
       ],
-      [portOption("az1", 1, "route_table=main"), portOption("az2", 2, "route_table=main")],
+      [setPortOption("az1", 1, "route_table=main"), setPortOption("az2", 2, "route_table=main")],
       [
         "az2 --route-table=main lr-route-add lr2 172.18.0.0/16 10.0.2.9",
         "az2 --route-table=main lr-route-add lr2 172.16.0.0/16 10.0.2.9",
@@ -318,7 +331,7 @@ const advertised: Omit<Scenario, "rule">[] = [
   {
     name: "rows of this zone that somebody else made or changed",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         ...["nonsense", "10.66.0.0/16", "10.0.1.0/24"].map(
           (prefix) =>
@@ -337,91 +350,94 @@ const learned: Omit<Scenario, "rule">[] = [
   {
     name: "rows of another zone in every form",
     steps: [
-      ...joined,
-      foreignZone,
+      ...ATTACHED_TOPOLOGY,
+      CREATE_REMOTE_ZONE,
       [
         ...["10.90.0.1/16", "10.91.0.1", "nonsense", "", "169.254.3.0/24", "0.0.0.0/0", "10.0.0.0/0"].map(
-          (prefix) => foreignRoute(`ip_prefix="${prefix}" ${FAR}`),
+          (prefix) => createRemoteRoute(`ip_prefix="${prefix}" ${REMOTE_NEXTHOP}`),
         ),
         ...["172.19.0.0/255.255.0.0", "10.99.0.0/016", "10.99.0.0/104", "10.0.2.1/24", "10.0.2.0/24"].map(
-          (prefix) => foreignRoute(`ip_prefix="${prefix}" ${FAR}`),
+          (prefix) => createRemoteRoute(`ip_prefix="${prefix}" ${REMOTE_NEXTHOP}`),
         ),
         ...["169.254.100.0/24", "0.0.0.0/32", "fd92::/32"].map((prefix) =>
-          foreignRoute(`ip_prefix="${prefix}" ${FAR}`),
+          createRemoteRoute(`ip_prefix="${prefix}" ${REMOTE_NEXTHOP}`),
         ),
         ...["10.92.0.0/16", "fe80::/64", "FD93::/32", "::ffff:10.98.0.0/112"].map((prefix) =>
-          foreignRoute(`ip_prefix="${prefix}" ${FAR6}`),
+          createRemoteRoute(`ip_prefix="${prefix}" ${REMOTE_NEXTHOP_V6}`),
         ),
         ...["FD00:1::9", "169.254.100.9/24", "169.254.100.9/32", "", "10.0.2.9"].map((nexthop, i) =>
-          foreignRoute(`ip_prefix="10.10${i}.0.0/16" nexthop="${nexthop}" origin=connected`),
+          createRemoteRoute(`ip_prefix="10.10${i}.0.0/16" nexthop="${nexthop}" origin=connected`),
         ),
-        foreignRoute(`ip_prefix="10.100.0.0/16" route_table=blue ${FAR}`),
+        createRemoteRoute(`ip_prefix="10.100.0.0/16" route_table=blue ${REMOTE_NEXTHOP}`),
       ],
-      [option("az2", "ic-route-learn-default=true")],
+      [setZoneOption("az2", "ic-route-learn-default=true")],
     ],
     differs: { "23.03.1": "foreign-nexthop" },
   },
   {
     name: "a next hop that is the router's own address",
     steps: [
-      ...joined,
-      foreignZone,
-      [foreignRoute('ip_prefix="10.101.0.0/16" nexthop="169.254.100.2" origin=connected')],
+      ...ATTACHED_TOPOLOGY,
+      CREATE_REMOTE_ZONE,
+      [createRemoteRoute('ip_prefix="10.101.0.0/16" nexthop="169.254.100.2" origin=connected')],
     ],
   },
   {
     name: "loopback and multicast prefixes",
     steps: [
-      ...joined,
-      foreignZone,
-      ["127.0.0.0/8", "224.0.0.0/4"].map((prefix) => foreignRoute(`ip_prefix=${prefix} ${FAR}`)),
+      ...ATTACHED_TOPOLOGY,
+      CREATE_REMOTE_ZONE,
+      ["127.0.0.0/8", "224.0.0.0/4"].map((prefix) =>
+        createRemoteRoute(`ip_prefix=${prefix} ${REMOTE_NEXTHOP}`),
+      ),
     ],
   },
   {
     name: "a connected network for which the router has a static route",
-    steps: [...joined, rawRoutes("az2", "lr2", "ip_prefix=10.0.1.0/24 nexthop=10.0.2.9")],
+    steps: [...ATTACHED_TOPOLOGY, rawRouteCommands("az2", "lr2", "ip_prefix=10.0.1.0/24 nexthop=10.0.2.9")],
   },
   {
     name: "a connected network for which the router has a dynamic route",
-    releases: NEWER,
-    steps: [...joined, dynamicRoutes("az2", 2, "ip_prefix=10.0.1.0/24 nexthop=10.0.2.77")],
+    releases: NEWER_RELEASES,
+    steps: [...ATTACHED_TOPOLOGY, dynamicRouteCommands("az2", 2, "ip_prefix=10.0.1.0/24 nexthop=10.0.2.77")],
   },
   {
     name: "an IPv4-mapped next hop",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
-      foreignZone,
-      [foreignRoute(`ip_prefix="10.98.0.0/16" nexthop="::ffff:169.254.100.9" origin=static`)],
+      ...ATTACHED_TOPOLOGY,
+      CREATE_REMOTE_ZONE,
+      [createRemoteRoute(`ip_prefix="10.98.0.0/16" nexthop="::ffff:169.254.100.9" origin=static`)],
     ],
   },
   {
     name: "router ids and tags in every form",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
-      foreignZone,
+      ...ATTACHED_TOPOLOGY,
+      CREATE_REMOTE_ZONE,
       [
         ...['""', "nonsense", "{az2 Logical_Router name=lr2}", "11111111-1111-1111-1111-111111111111"].map(
-          (id, i) => foreignRoute(`ip_prefix="10.9${i}.0.0/16" ${FAR} external_ids:lr-id=${id}`),
+          (id, i) =>
+            createRemoteRoute(`ip_prefix="10.9${i}.0.0/16" ${REMOTE_NEXTHOP} external_ids:lr-id=${id}`),
         ),
         ...['""', "x", "X"].map((tag, i) =>
-          foreignRoute(`ip_prefix="10.8${i}.0.0/16" ${FAR} external_ids:ic-route-tag=${tag}`),
+          createRemoteRoute(`ip_prefix="10.8${i}.0.0/16" ${REMOTE_NEXTHOP} external_ids:ic-route-tag=${tag}`),
         ),
       ],
-      [portOption("az1", 1, "ic-route-filter-tag=x"), portOption("az2", 2, 'ic-route-filter-tag=""')],
+      [setPortOption("az1", 1, "ic-route-filter-tag=x"), setPortOption("az2", 2, 'ic-route-filter-tag=""')],
     ],
   },
   {
     name: "own addresses of load balancers of every form",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       [
         ...["172.30.0.0/24", "172.32.0.1/32", "fd30::/64"].map(
           (prefix) => `az1 lr-route-add lr1 ${prefix} ${prefix.startsWith("fd") ? "fd01:1::9" : "10.0.1.9"}`,
         ),
-        ...rawRoutes("az1", "lr1", `ip_prefix="172.31.0.1/24" ${NEAR}`),
+        ...rawRouteCommands("az1", "lr1", `ip_prefix="172.31.0.1/24" ${LOCAL_NEXTHOP}`),
       ],
       [
         "az2 lb-add lb3 [fd30::1]:80 [fd01:2::5]:80",
@@ -440,22 +456,22 @@ const learned: Omit<Scenario, "rule">[] = [
   {
     name: "own routes in other words",
     steps: [
-      ...routed,
-      rawRoutes(
+      ...STATIC_ROUTE_TOPOLOGY,
+      rawRouteCommands(
         "az2",
         "lr2",
         'ip_prefix="172.16.0.1/16" nexthop=10.0.2.9',
         'ip_prefix="FD02::/32" nexthop="fd01:2::9"',
         'ip_prefix="172.16.0.0/16" nexthop=10.0.2.9 route_table=blue',
       ),
-      rawRoutes("az2", "lr2", 'ip_prefix="172.16.0.0/16" nexthop=nonsense'),
-      rawRoutes("az2", "lr2", 'ip_prefix="fd02::/32" nexthop="fd01:2::9" policy=src-ip'),
+      rawRouteCommands("az2", "lr2", 'ip_prefix="172.16.0.0/16" nexthop=nonsense'),
+      rawRouteCommands("az2", "lr2", 'ip_prefix="fd02::/32" nexthop="fd01:2::9" policy=src-ip'),
     ],
   },
   {
     name: "columns that somebody changes",
     steps: [
-      ...routed,
+      ...STATIC_ROUTE_TOPOLOGY,
       [
         `az2 set Logical_Router_Static_Route ${LEARNED} policy=src-ip output_port=lr2-ts1 options:x=y external_ids:x=y`,
       ],
@@ -467,7 +483,7 @@ const learned: Omit<Scenario, "rule">[] = [
   {
     name: "rows whose origin somebody changes",
     steps: [
-      ...routed,
+      ...STATIC_ROUTE_TOPOLOGY,
       [`az2 set Logical_Router_Static_Route ${LEARNED} external_ids:x=y`],
       [`az2 set Logical_Router_Static_Route ${LEARNED} options:origin=connected`],
     ],
@@ -475,8 +491,8 @@ const learned: Omit<Scenario, "rule">[] = [
   {
     name: "a learned route that is there twice",
     steps: [
-      ...routed,
-      rawRoutes(
+      ...STATIC_ROUTE_TOPOLOGY,
+      rawRouteCommands(
         "az2",
         "lr2",
         'ip_prefix="172.16.0.0/16" nexthop=169.254.100.1 external_ids:ic-learned-route={ic.sb Route ip_prefix=172.16.0.0/16} options:origin=static',
@@ -487,8 +503,8 @@ const learned: Omit<Scenario, "rule">[] = [
   {
     name: "rows that say otherwise where they come from",
     steps: [
-      ...routed,
-      rawRoutes(
+      ...STATIC_ROUTE_TOPOLOGY,
+      rawRouteCommands(
         "az2",
         "lr2",
         'ip_prefix="172.16.0.5/16" nexthop=169.254.100.1 external_ids:ic-learned-route={ic.sb Route ip_prefix=172.16.0.0/16}',
@@ -502,11 +518,11 @@ const learned: Omit<Scenario, "rule">[] = [
   },
 ];
 
-export const oddAdvertisedRoutes: readonly Scenario[] = advertised.map((one) => ({
+export const UNUSUAL_ADVERTISED_ROUTE_SCENARIOS: readonly Scenario[] = advertised.map((one) => ({
   rule: "§8a advertised routes, odd values",
   ...one,
 }));
-export const oddLearnedRoutes: readonly Scenario[] = learned.map((one) => ({
+export const UNUSUAL_LEARNED_ROUTE_SCENARIOS: readonly Scenario[] = learned.map((one) => ({
   rule: "§8b learned routes, odd values",
   ...one,
 }));

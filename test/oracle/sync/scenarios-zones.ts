@@ -1,20 +1,31 @@
 /** Scenarios of zones and gateways. */
-import { foreign, foreignRoute, foreignZone, gateway, joined, routed } from "../../harness/lab/topology.ts";
+import {
+  ATTACHED_TOPOLOGY,
+  CREATE_REMOTE_ZONE,
+  createRemoteRoute,
+  createRemoteRow,
+  gatewayCommands,
+  STATIC_ROUTE_TOPOLOGY,
+} from "../../harness/lab/topology.ts";
 import type { Scenario } from "./scenario.ts";
-import { NEWER } from "./scenario.ts";
+import { NEWER_RELEASES } from "./scenario.ts";
 
-export const zones: readonly Scenario[] = [
+export const ZONE_SCENARIOS: readonly Scenario[] = [
   { rule: "§1 zones", name: "are registered", steps: [[]] },
   {
     rule: "§1 zones",
     name: "are renamed with all they have",
-    steps: [...joined, ["az1 set NB_Global . name=zone1"], ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"]],
+    steps: [
+      ...ATTACHED_TOPOLOGY,
+      ["az1 set NB_Global . name=zone1"],
+      ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"],
+    ],
     differs: { "23.03.1": "rename" },
   },
   {
     rule: "§1 zones",
     name: "lose their name, and get it back",
-    steps: [...joined, ['az1 set NB_Global . name=""'], ["az1 set NB_Global . name=az1"]],
+    steps: [...ATTACHED_TOPOLOGY, ['az1 set NB_Global . name=""'], ["az1 set NB_Global . name=az1"]],
     differs: { "23.03.1": "un-name", "26.03.1": "un-name" },
   },
   {
@@ -26,7 +37,7 @@ export const zones: readonly Scenario[] = [
     rule: "§1 zones",
     name: "get their name back when somebody renames their row",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       ["ic.sb set Availability_Zone az1 name=az9"],
       ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"],
     ],
@@ -35,28 +46,31 @@ export const zones: readonly Scenario[] = [
   {
     rule: "§1 zones",
     name: "get their gateway back when somebody gives it to another zone",
-    steps: [...joined, ["ic.sb set Gateway gw1 availability_zone={ic.sb Availability_Zone name=az2}"]],
+    steps: [
+      ...ATTACHED_TOPOLOGY,
+      ["ic.sb set Gateway gw1 availability_zone={ic.sb Availability_Zone name=az2}"],
+    ],
   },
   {
     rule: "§1 zones",
     name: "get their port back when somebody gives it to another zone",
     steps: [
-      ...joined,
+      ...ATTACHED_TOPOLOGY,
       ["ic.sb set Port_Binding ts1-lr1 availability_zone={ic.sb Availability_Zone name=az2}"],
     ],
   },
   {
     rule: "§1 zones",
     name: "are renamed as soon as they are there",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [["az1 set NB_Global . name=zone1"]],
   },
   {
     rule: "§1 zones",
     name: "have odd names, and names that contain each other",
-    releases: NEWER,
+    releases: NEWER_RELEASES,
     steps: [
-      ...routed,
+      ...STATIC_ROUTE_TOPOLOGY,
       ["az1 set NB_Global . name=az22"],
       [`az1 set NB_Global . 'name="a zone, with \\"quotes\\" and ünïcode"'`],
       [`az1 set NB_Global . 'name=" "'`],
@@ -66,17 +80,17 @@ export const zones: readonly Scenario[] = [
     rule: "§1 zones",
     name: "in which no controller runs keep what they have",
     steps: [
-      ...joined,
-      foreignZone,
+      ...ATTACHED_TOPOLOGY,
+      CREATE_REMOTE_ZONE,
       [
-        foreign(
+        createRemoteRow(
           "Port_Binding",
           `logical_port=p9 transit_switch=ts1 tunnel_key=900 'address="AA:AA:aa:aa:99:09 169.254.100.9/24"'`,
         ),
-        foreign("Port_Binding", "logical_port=p99 transit_switch=gone tunnel_key=900"),
+        createRemoteRow("Port_Binding", "logical_port=p99 transit_switch=gone tunnel_key=900"),
         "ic.sb --id=@e create Encap type=geneve ip=10.255.0.9 gateway_name=gw9",
-        foreign("Gateway", "name=gw9 encaps=@e"),
-        foreignRoute("ip_prefix=10.90.0.0/16 nexthop=169.254.100.9 origin=static"),
+        createRemoteRow("Gateway", "name=gw9 encaps=@e"),
+        createRemoteRoute("ip_prefix=10.90.0.0/16 nexthop=169.254.100.9 origin=static"),
       ],
       ["ic.sb set Port_Binding {ic.sb Port_Binding logical_port=p9} gateway=gw9 tunnel_key=901"],
       ['ic.sb set Port_Binding {ic.sb Port_Binding logical_port=p9} gateway=nowhere address=""'],
@@ -88,23 +102,27 @@ export const zones: readonly Scenario[] = [
     rule: "§1 zones",
     name: "publish ports with an invalid address or a name that starts with cr-",
     steps: [
-      ...joined,
-      foreignZone,
-      [foreign("Port_Binding", "logical_port=p9 transit_switch=ts1 tunnel_key=900 address=nonsense")],
-      [foreign("Port_Binding", "logical_port=cr-east transit_switch=ts1 tunnel_key=901")],
+      ...ATTACHED_TOPOLOGY,
+      CREATE_REMOTE_ZONE,
+      [createRemoteRow("Port_Binding", "logical_port=p9 transit_switch=ts1 tunnel_key=900 address=nonsense")],
+      [createRemoteRow("Port_Binding", "logical_port=cr-east transit_switch=ts1 tunnel_key=901")],
     ],
   },
 ];
 
-export const gateways: readonly Scenario[] = [
-  { rule: "§2 gateways", name: "are known on both sides", steps: [gateway("az1", "gw1", "10.255.0.1")] },
+export const GATEWAY_SCENARIOS: readonly Scenario[] = [
+  {
+    rule: "§2 gateways",
+    name: "are known on both sides",
+    steps: [gatewayCommands("az1", "gw1", "10.255.0.1")],
+  },
   {
     rule: "§2 gateways",
     name: "with a loopback, multicast or duplicate encap IP become remote chassis",
     steps: [
-      [...gateway("az1", "gw1", "127.0.0.1"), ...gateway("az2", "gw2", "127.0.0.2")],
-      gateway("az2", "gw3", "224.0.0.9"),
-      ["az1.sb chassis-add hv1 geneve 10.255.1.1", ...gateway("az2", "gw4", "10.255.1.1", "vxlan")],
+      [...gatewayCommands("az1", "gw1", "127.0.0.1"), ...gatewayCommands("az2", "gw2", "127.0.0.2")],
+      gatewayCommands("az2", "gw3", "224.0.0.9"),
+      ["az1.sb chassis-add hv1 geneve 10.255.1.1", ...gatewayCommands("az2", "gw4", "10.255.1.1", "vxlan")],
     ],
   },
   {
@@ -112,9 +130,9 @@ export const gateways: readonly Scenario[] = [
     name: "of several zones",
     steps: [
       [
-        ...gateway("az1", "gw1", "10.255.0.1"),
-        ...gateway("az1", "gw3", "10.255.0.3"),
-        ...gateway("az2", "gw2", "10.255.0.2"),
+        ...gatewayCommands("az1", "gw1", "10.255.0.1"),
+        ...gatewayCommands("az1", "gw3", "10.255.0.3"),
+        ...gatewayCommands("az2", "gw2", "10.255.0.2"),
       ],
     ],
   },
@@ -138,7 +156,7 @@ export const gateways: readonly Scenario[] = [
     rule: "§2 gateways",
     name: "hostname and encapsulation follow",
     steps: [
-      gateway("az1", "gw1", "10.255.0.1"),
+      gatewayCommands("az1", "gw1", "10.255.0.1"),
       ["az1.sb set Chassis gw1 hostname=host1"],
       ["az1.sb set Encap {az1.sb Encap chassis_name=gw1} options:csum=false"],
       ["az1.sb set Encap {az1.sb Encap chassis_name=gw1} options:dst_port=6082"],
@@ -159,28 +177,28 @@ export const gateways: readonly Scenario[] = [
     rule: "§2 gateways",
     name: "move to another address",
     steps: [
-      gateway("az1", "gw1", "10.255.0.1"),
+      gatewayCommands("az1", "gw1", "10.255.0.1"),
       ["az1.sb chassis-del gw1"],
-      gateway("az1", "gw1", "10.255.0.7"),
+      gatewayCommands("az1", "gw1", "10.255.0.7"),
     ],
   },
   {
     rule: "§2 gateways",
     name: "go",
     steps: [
-      [...gateway("az1", "gw1", "10.255.0.1"), ...gateway("az2", "gw2", "10.255.0.2")],
+      [...gatewayCommands("az1", "gw1", "10.255.0.1"), ...gatewayCommands("az2", "gw2", "10.255.0.2")],
       ["az1.sb chassis-del gw1"],
     ],
   },
   {
     rule: "§2 gateways",
     name: "the remote chassis comes back when it is deleted",
-    steps: [gateway("az1", "gw1", "10.255.0.1"), ["az2.sb chassis-del gw1"]],
+    steps: [gatewayCommands("az1", "gw1", "10.255.0.1"), ["az2.sb chassis-del gw1"]],
   },
   {
     rule: "§2 gateways",
     name: "the global row comes back when it is deleted",
-    steps: [gateway("az1", "gw1", "10.255.0.1"), ["ic.sb destroy Gateway gw1"]],
+    steps: [gatewayCommands("az1", "gw1", "10.255.0.1"), ["ic.sb destroy Gateway gw1"]],
   },
   {
     rule: "§2 gateways",
@@ -193,7 +211,7 @@ export const gateways: readonly Scenario[] = [
     rule: "§2 gateways",
     name: "keys of others stay in a remote chassis",
     steps: [
-      gateway("az1", "gw1", "10.255.0.1"),
+      gatewayCommands("az1", "gw1", "10.255.0.1"),
       ["az2.sb set Chassis gw1 other_config:mine=1"],
       ["az1.sb set Chassis gw1 hostname=host1 other_config:theirs=2"],
     ],
@@ -201,7 +219,10 @@ export const gateways: readonly Scenario[] = [
   {
     rule: "§2 gateways",
     name: "are gateways of this zone though somebody calls them remote",
-    steps: [gateway("az1", "gw1", "10.255.0.1"), ["az1.sb set Chassis gw1 other_config:is-remote=true"]],
+    steps: [
+      gatewayCommands("az1", "gw1", "10.255.0.1"),
+      ["az1.sb set Chassis gw1 other_config:is-remote=true"],
+    ],
   },
   {
     rule: "§2 gateways",
@@ -220,9 +241,9 @@ export const gateways: readonly Scenario[] = [
     rule: "§2 gateways",
     name: "one name in both zones",
     steps: [
-      [...gateway("az1", "gw1", "10.255.0.1"), ...gateway("az2", "gw2", "10.255.0.2")],
+      [...gatewayCommands("az1", "gw1", "10.255.0.1"), ...gatewayCommands("az2", "gw2", "10.255.0.2")],
       ["az2.sb chassis-add gwx geneve 10.255.0.7"],
-      gateway("az1", "gwx", "10.255.0.8"),
+      gatewayCommands("az1", "gwx", "10.255.0.8"),
       ["az1.sb chassis-del gwx"],
     ],
   },
@@ -243,7 +264,7 @@ export const gateways: readonly Scenario[] = [
     rule: "§2 gateways",
     name: "what somebody changes in a remote chassis is put right",
     steps: [
-      gateway("az1", "gw1", "10.255.0.1"),
+      gatewayCommands("az1", "gw1", "10.255.0.1"),
       [
         "az2.sb set Chassis gw1 hostname=wrong",
         "az2.sb set Encap {az2.sb Encap chassis_name=gw1} options:csum=false",
@@ -255,7 +276,7 @@ export const gateways: readonly Scenario[] = [
     rule: "§2 gateways",
     name: "what somebody changes in the global rows is put right",
     steps: [
-      gateway("az1", "gw1", "10.255.0.1"),
+      gatewayCommands("az1", "gw1", "10.255.0.1"),
       [
         "ic.sb set Gateway gw1 hostname=wrong external_ids:mine=1",
         "ic.sb set Encap {ic.sb Encap gateway_name=gw1} options:csum=false",

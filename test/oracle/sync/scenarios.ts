@@ -1,63 +1,74 @@
 /** Runs every scenario with the C controller of one release, and with ours on the same databases. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { startLab } from "../../harness/lab/releases.ts";
-import type { Release } from "../../harness/programs/ovn-sid.ts";
-import { INSTALLATION_PATIENCE } from "../../harness/programs/ovn-sid.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import type { Labs } from "./compare.ts";
-import { begin, expectDropIn, expectNothingToWrite, play, unlike } from "./compare.ts";
-import { DIFFERENCES } from "./differences.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import type { LabPair } from "./compare.ts";
+import {
+  applyToBothLabs,
+  diffWithUpstream,
+  expectDropIn,
+  expectNothingToWrite,
+  resetLabs,
+} from "./compare.ts";
+import { KNOWN_DIFFERENCES } from "./differences.ts";
 import type { Scenario } from "./scenario.ts";
-import { advertisedRoutes } from "./scenarios-advertised.ts";
-import { deletions } from "./scenarios-deletions.ts";
-import { learnedRoutes } from "./scenarios-learned.ts";
-import { ports } from "./scenarios-ports.ts";
-import { serviceMonitors } from "./scenarios-services.ts";
-import { transitRouters, transitSwitches } from "./scenarios-switches.ts";
-import { oddAdvertisedRoutes, oddLearnedRoutes } from "./scenarios-values.ts";
-import { gateways, zones } from "./scenarios-zones.ts";
+import { ADVERTISED_ROUTE_SCENARIOS } from "./scenarios-advertised.ts";
+import { DELETION_SCENARIOS } from "./scenarios-deletions.ts";
+import { LEARNED_ROUTE_SCENARIOS } from "./scenarios-learned.ts";
+import { PORT_SCENARIOS } from "./scenarios-ports.ts";
+import { SERVICE_MONITOR_SCENARIOS } from "./scenarios-services.ts";
+import { TRANSIT_ROUTER_SCENARIOS, TRANSIT_SWITCH_SCENARIOS } from "./scenarios-switches.ts";
+import { UNUSUAL_ADVERTISED_ROUTE_SCENARIOS, UNUSUAL_LEARNED_ROUTE_SCENARIOS } from "./scenarios-values.ts";
+import { GATEWAY_SCENARIOS, ZONE_SCENARIOS } from "./scenarios-zones.ts";
 
 const SCENARIOS: readonly Scenario[] = [
-  ...zones,
-  ...gateways,
-  ...transitSwitches,
-  ...transitRouters,
-  ...ports,
-  ...advertisedRoutes,
-  ...oddAdvertisedRoutes,
-  ...learnedRoutes,
-  ...oddLearnedRoutes,
-  ...deletions,
-  ...serviceMonitors,
+  ...ZONE_SCENARIOS,
+  ...GATEWAY_SCENARIOS,
+  ...TRANSIT_SWITCH_SCENARIOS,
+  ...TRANSIT_ROUTER_SCENARIOS,
+  ...PORT_SCENARIOS,
+  ...ADVERTISED_ROUTE_SCENARIOS,
+  ...UNUSUAL_ADVERTISED_ROUTE_SCENARIOS,
+  ...LEARNED_ROUTE_SCENARIOS,
+  ...UNUSUAL_LEARNED_ROUTE_SCENARIOS,
+  ...DELETION_SCENARIOS,
+  ...SERVICE_MONITOR_SCENARIOS,
 ];
 
 /** Declares the tests. */
-export function compareWith(release: Release): void {
-  let labs: Labs;
+export function defineScenarioTests(release: OvnRelease): void {
+  let labs: LabPair;
 
   beforeAll(async () => {
     const [ours, theirs] = await Promise.all([startLab(release), startLab(release)]);
-    labs = { ours, theirs };
-  }, INSTALLATION_PATIENCE);
+    labs = { ours, upstream: theirs };
+  }, INSTALL_TIMEOUT_MS);
 
-  afterAll(() => Promise.all([labs?.ours.stop(), labs?.theirs.stop()]));
+  afterAll(() => Promise.all([labs?.ours.stop(), labs?.upstream.stop()]));
 
   const mine = SCENARIOS.filter(({ releases }) => releases === undefined || releases.includes(release));
   const rules = [...new Set(mine.map(({ rule }) => rule))];
-  describe.each(rules)("%s", { timeout: 2 * PATIENCE }, (rule) => {
+  describe.each(rules)("%s", { timeout: 2 * WAIT_TIMEOUT_MS }, (rule) => {
     it.each(mine.filter((one) => one.rule === rule))("$name", async ({ steps, differs }) => {
       const expected = differs?.[release];
       let differences = 0;
-      await begin(labs);
+      await resetLabs(labs);
       for (const commands of steps) {
-        const { ours, theirs, forgiven } = await play(labs, commands);
-        if (expected === undefined) expect(unlike(ours, forgiven), commands.join("\n")).toEqual([]);
+        const { ours, upstream: theirs, forgiven } = await applyToBothLabs(labs, commands);
+        if (expected === undefined) expect(diffWithUpstream(ours, forgiven), commands.join("\n")).toEqual([]);
         // OVN's state has rows to delete wherever an entry with a `forgive` function applies.
-        if (release === "26.03.1" && expected === undefined && unlike(theirs, forgiven).length === 0)
-          await expectDropIn(labs.theirs, commands);
-        differences += unlike(ours, theirs).length;
+        if (
+          release === "26.03.1" &&
+          expected === undefined &&
+          diffWithUpstream(theirs, forgiven).length === 0
+        )
+          await expectDropIn(labs.upstream, commands);
+        differences += diffWithUpstream(ours, theirs).length;
       }
-      if (expected !== undefined) expect(differences, DIFFERENCES[expected].description).toBeGreaterThan(0);
+      if (expected !== undefined)
+        expect(differences, KNOWN_DIFFERENCES[expected].description).toBeGreaterThan(0);
       await expectNothingToWrite(labs.ours);
     });
   });

@@ -3,10 +3,15 @@
  * is kept track of, so that every command can be carried out; all else is chance.
  */
 
-import { dynamicRoutes, gateway, join, router } from "../../harness/lab/topology.ts";
-import { pick, random } from "../../harness/random.ts";
+import {
+  attachCommands,
+  dynamicRouteCommands,
+  gatewayCommands,
+  routerCommands,
+} from "../../harness/lab/topology.ts";
+import { createRandom, pickRandom } from "../../harness/random.ts";
 
-export interface Walk {
+export interface RandomWalk {
   readonly seed: number;
   /** Commands that are done together; everything settles after each of these. */
   readonly rounds: readonly (readonly string[])[];
@@ -24,7 +29,7 @@ interface Router {
   readonly routes: Set<string>;
 }
 
-interface Balancer {
+interface LoadBalancer {
   readonly zone: string;
   readonly name: string;
 }
@@ -39,25 +44,25 @@ const PREFIXES = [
   "fd02::/32",
   "fd02:1::/48",
 ];
-const LISTS = ["", "172.16.0.0/12", "10.0.0.0/8,fd01::/16", "172.16.1.0/24", "bad,fd02::/16"];
-const TABLES = ["", "blue", "red"];
+const PREFIX_LISTS = ["", "172.16.0.0/12", "10.0.0.0/8,fd01::/16", "172.16.1.0/24", "bad,fd02::/16"];
+const ROUTE_TABLES = ["", "blue", "red"];
 const TAGS = ["", "t1", "t2"];
-const SWITCHES = 3;
+const SWITCH_COUNT = 3;
 
 /** A walk through zones, the same for the same seed. */
-export function makeWalk(seed: number, zones: readonly string[], rounds: number): Walk {
-  const walker = new Walker(random(seed), zones);
-  return { seed, rounds: [walker.beginning(), ...Array.from({ length: rounds }, () => walker.round())] };
+export function generateRandomWalk(seed: number, zones: readonly string[], rounds: number): RandomWalk {
+  const walker = new RandomWalkGenerator(createRandom(seed), zones);
+  return { seed, rounds: [walker.generateSetup(), ...Array.from({ length: rounds }, () => walker.round())] };
 }
 
-class Walker {
+class RandomWalkGenerator {
   readonly #random: () => number;
   readonly #zones: readonly string[];
   readonly #switches = new Set<number>();
   /** Those that were there before this round, hence in every NB. */
   #joinable = new Set<number>();
   readonly #routers: Router[] = [];
-  readonly #balancers: Balancer[] = [];
+  readonly #loadBalancers: LoadBalancer[] = [];
   readonly #gateways = new Map<string, string>();
   /** Chassis that ports of transit routers have asked for. */
   readonly #needed = new Set<string>();
@@ -82,14 +87,14 @@ class Walker {
     this.#zones = zones;
   }
 
-  beginning(): string[] {
+  generateSetup(): string[] {
     this.#commands = [];
     this.#addSwitch();
     for (const zone of this.#zones) {
       this.#addGateway(zone);
       this.#addRouter(zone);
     }
-    if (this.#random() < 0.3) for (const zone of this.#zones) this.#addMachine(zone);
+    if (this.#random() < 0.3) for (const zone of this.#zones) this.#addVm(zone);
     return this.#commands;
   }
 
@@ -101,12 +106,12 @@ class Walker {
       return this.#commands;
     }
     const count = 1 + Math.floor(this.#random() * 6);
-    this.#startMachines();
+    this.#startVms();
     // Everybody joins something in the beginning, or nothing would ever happen.
     for (const one of this.#routers) if (one.switches.size === 0 && this.#random() < 0.6) this.#join(one);
     for (let i = 0; i < count; i++) this.#pick(this.#actions)();
-    if (this.#random() < 0.15) this.#deleteBehindBack();
-    return byDatabase(this.#commands);
+    if (this.#random() < 0.15) this.#deleteExternally();
+    return sortByDatabase(this.#commands);
   }
 
   readonly #actions: readonly (() => void)[] = [
@@ -125,8 +130,8 @@ class Walker {
     () => this.#withRouter((one) => this.#setRouterOption(one)),
     () => this.#setZoneOption(),
     () => this.#setZoneOption(),
-    () => this.#toggleBalancer(),
-    () => this.#toggleBalancer(),
+    () => this.#toggleLoadBalancer(),
+    () => this.#toggleLoadBalancer(),
     () => this.#toggleGroup(),
     () => this.#monitor(),
     () => this.#monitor(),
@@ -142,7 +147,7 @@ class Walker {
   ];
 
   #pick<T>(list: readonly T[]): T {
-    return pick(this.#random, list);
+    return pickRandom(this.#random, list);
   }
 
   #do(...commands: string[]): void {
@@ -154,7 +159,7 @@ class Walker {
   }
 
   #addSwitch(): void {
-    const free = Array.from({ length: SWITCHES }, (_, i) => i + 1).find((k) => !this.#switches.has(k));
+    const free = Array.from({ length: SWITCH_COUNT }, (_, i) => i + 1).find((k) => !this.#switches.has(k));
     if (free === undefined) return;
     this.#switches.add(free);
     this.#do(`ic ts-add ts${free}`);
@@ -187,7 +192,7 @@ class Walker {
       networks: new Set(),
       routes: new Set(),
     });
-    this.#do(...router(zone, n));
+    this.#do(...routerCommands(zone, n));
   }
 
   #removeRouter(): void {
@@ -204,7 +209,7 @@ class Walker {
     if (free.length === 0) return;
     const k = this.#pick(free);
     one.switches.add(k);
-    this.#do(`${one.zone} --if-exists lsp-del ts${k}-lr${one.n}`, ...join(one.zone, one.n, k));
+    this.#do(`${one.zone} --if-exists lsp-del ts${k}-lr${one.n}`, ...attachCommands(one.zone, one.n, k));
     const chassis = this.#gateways.get(one.zone);
     one.bindable.delete(k);
     if (chassis === undefined) return;
@@ -223,7 +228,7 @@ class Walker {
 
   #toggleRoute(one: Router): void {
     const prefix = this.#pick(PREFIXES);
-    const table = this.#pick(TABLES);
+    const table = this.#pick(ROUTE_TABLES);
     const key = `${table} ${prefix}`;
     // In one transaction ovn-nbctl doesn't see what it has just added or deleted.
     const route = ` lr${one.n} ${prefix} `;
@@ -256,20 +261,20 @@ class Walker {
     if (one.switches.size === 0) return;
     const port = `lr${one.n}-ts${this.#pick([...one.switches])}`;
     const [option = "", values = [""]] = this.#pick([
-      ["route_table", TABLES],
+      ["route_table", ROUTE_TABLES],
       ["ic-route-tag", TAGS],
       ["ic-route-filter-tag", TAGS],
-      ["ic-route-deny-adv", LISTS],
-      ["ic-route-deny-learn", LISTS],
-      ["ic-route-filter-adv", LISTS],
-      ["ic-route-filter-learn", LISTS],
+      ["ic-route-deny-adv", PREFIX_LISTS],
+      ["ic-route-deny-learn", PREFIX_LISTS],
+      ["ic-route-filter-adv", PREFIX_LISTS],
+      ["ic-route-filter-learn", PREFIX_LISTS],
     ] as const);
     this.#setOption(one.zone, "Logical_Router_Port", port, option, this.#pick(values));
   }
 
   #setRouterOption(one: Router): void {
     const option = this.#pick(["deny-adv", "deny-learn", "filter-adv", "filter-learn"]);
-    this.#setOption(one.zone, "Logical_Router", `lr${one.n}`, `ic-route-${option}`, this.#pick(LISTS));
+    this.#setOption(one.zone, "Logical_Router", `lr${one.n}`, `ic-route-${option}`, this.#pick(PREFIX_LISTS));
   }
 
   #setZoneOption(): void {
@@ -280,7 +285,7 @@ class Walker {
         "NB_Global",
         ".",
         this.#pick(["ic-route-denylist", "ic-route-blacklist"]),
-        this.#pick(LISTS),
+        this.#pick(PREFIX_LISTS),
       );
       return;
     }
@@ -293,16 +298,16 @@ class Walker {
     else this.#do(`${zone} set ${table} ${record} options:${option}="${value}"`);
   }
 
-  #toggleBalancer(): void {
-    if (this.#balancers.length > 0 && this.#random() < 0.4) {
-      const one = this.#pick(this.#balancers);
-      this.#balancers.splice(this.#balancers.indexOf(one), 1);
+  #toggleLoadBalancer(): void {
+    if (this.#loadBalancers.length > 0 && this.#random() < 0.4) {
+      const one = this.#pick(this.#loadBalancers);
+      this.#loadBalancers.splice(this.#loadBalancers.indexOf(one), 1);
       this.#do(`${one.zone} lb-del ${one.name}`);
       return;
     }
     this.#withRouter(({ zone, n }) => {
       const name = `lb${++this.#made}`;
-      this.#balancers.push({ zone, name });
+      this.#loadBalancers.push({ zone, name });
       const [vip, backend] = this.#pick([
         ["172.16.1.7:80", `10.0.${n}.5:80`],
         [`172.30.0.${this.#made % 250}:80`, `10.0.${n}.5:80`],
@@ -320,22 +325,22 @@ class Walker {
     this.#withRouter(({ zone, n }) => {
       const isNew = (text: string) => this.#commands.some((line) => line.includes(text));
       const group = `{${zone} Load_Balancer_Group name=group}`;
-      const known = this.#balancers.filter((one) => one.zone === zone && !isNew(one.name));
+      const known = this.#loadBalancers.filter((one) => one.zone === zone && !isNew(one.name));
       const choice = this.#random();
       if (!this.#groups.has(zone)) {
         this.#groups.add(zone);
         this.#do(`${zone} create Load_Balancer_Group name=group`);
       } else if (isNew(`${zone} create Load_Balancer_Group`)) return;
       else if (known.length > 0 && choice < 0.5) {
-        const balancer = `{${zone} Load_Balancer name=${this.#pick(known).name}}`;
+        const loadBalancer = `{${zone} Load_Balancer name=${this.#pick(known).name}}`;
         const verb = choice < 0.4 ? "add" : "remove";
-        this.#do(`${zone} ${verb} Load_Balancer_Group group load_balancer ${balancer}`);
+        this.#do(`${zone} ${verb} Load_Balancer_Group group load_balancer ${loadBalancer}`);
       } else if (choice < 0.6) this.#do(`${zone} clear Logical_Router lr${n} load_balancer_group`);
       else this.#do(`${zone} add Logical_Router lr${n} load_balancer_group ${group}`);
     });
   }
 
-  #addMachine(zone: string): void {
+  #addVm(zone: string): void {
     this.#do(
       `${zone} ls-add machines`,
       `${zone} lsp-add machines vm-${zone}`,
@@ -344,7 +349,7 @@ class Walker {
     this.#stopped.add(zone);
   }
 
-  #startMachines(): void {
+  #startVms(): void {
     for (const zone of this.#stopped) {
       const machine = `vm-${zone}`;
       this.#do(`${zone}.sb lsp-bind ${machine} hv-${zone}`, `${zone}.sb set Port_Binding ${machine} up=true`);
@@ -366,7 +371,7 @@ class Walker {
     const name = `lb${n}`;
     const vip = `172.31.0.${n % 250}:80`;
     const backend = `10.9.${this.#zones.indexOf(other)}.5`;
-    this.#balancers.push({ zone, name });
+    this.#loadBalancers.push({ zone, name });
     this.#watching.add(zone);
     this.#do(
       `${zone} lb-add ${name} ${vip} ${backend}:80 ${this.#pick(["tcp", "udp"])}`,
@@ -418,7 +423,7 @@ class Walker {
     } else if (this.#random() < 0.3) this.#do(`${zone}.sb --all destroy Learned_Route`);
     else {
       const columns = `ip_prefix=10.77.${++this.#made % 250}.0/24 nexthop=10.0.${n}.77`;
-      this.#do(...dynamicRoutes(zone, n, columns));
+      this.#do(...dynamicRouteCommands(zone, n, columns));
     }
   }
 
@@ -455,7 +460,7 @@ class Walker {
     const name = `gw${++this.#made}`;
     this.#gateways.set(zone, name);
     const type = this.#random() < 0.1 ? "vxlan" : "geneve";
-    this.#do(...gateway(zone, name, `10.255.${this.#zones.indexOf(zone)}.${this.#made % 250}`, type));
+    this.#do(...gatewayCommands(zone, name, `10.255.${this.#zones.indexOf(zone)}.${this.#made % 250}`, type));
   }
 
   #toggleGateway(): void {
@@ -527,7 +532,7 @@ class Walker {
   }
 
   /** Somebody deletes what controllers made. */
-  #deleteBehindBack(): void {
+  #deleteExternally(): void {
     // What somebody writes into rows that go because of it would stay or not, by chance.
     if (this.#commands.some((line) => line.includes("--if-exists set"))) return;
     const table = this.#pick(["Route", "Port_Binding", "Gateway", "Datapath_Binding"]);
@@ -539,7 +544,7 @@ class Walker {
  * Commands for one database stand together: the fewer programs are run. What is done to SB comes first, since
  * ports that it speaks of may go with what is done to NB.
  */
-function byDatabase(commands: readonly string[]): string[] {
+function sortByDatabase(commands: readonly string[]): string[] {
   const target = (command: string) => command.slice(0, command.indexOf(" "));
   const targets = [...new Set(commands.map(target))];
   const ordered = [

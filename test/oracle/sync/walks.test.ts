@@ -9,62 +9,70 @@
  * ones. Of what 300 run of src/core, by V8's coverage, 60 run 97 %: more are for who looks for something new.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { pasted } from "../../../src/core/printable.ts";
+import { shellQuote } from "../../../src/core/printable.ts";
 import type { Lab } from "../../harness/lab/lab.ts";
 import { startLab } from "../../harness/lab/releases.ts";
-import { foretold, laddersOf, mendable, stopsNow, untrue } from "../../harness/ladders.ts";
-import { INSTALLATION_PATIENCE } from "../../harness/programs/ovn-sid.ts";
-import { pick, random, SEED } from "../../harness/random.ts";
-import { PATIENCE } from "../../harness/wait.ts";
-import type { Labs } from "./compare.ts";
-import { begin, expectNothingToWrite, play, unlike } from "./compare.ts";
-import { makeWalk } from "./walk.ts";
+import {
+  collectRouteEvaluations,
+  findFixableEvaluations,
+  findInconsistentEvaluations,
+  getCurrentStops,
+  predictStopsAfterFix,
+} from "../../harness/ladders.ts";
+import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
+import { createRandom, pickRandom, SEED } from "../../harness/random.ts";
+import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import type { LabPair } from "./compare.ts";
+import { applyToBothLabs, diffWithUpstream, expectNothingToWrite, resetLabs } from "./compare.ts";
+import { generateRandomWalk } from "./walk.ts";
 
 const ZONES = ["az1", "az2", "az3", "az4"];
 /** How many zones take part in walks one after the other: what happens between two costs least. */
-const COUNTS = [2, 2, 3, 2, 2, 4, 2, 3];
+const ZONE_COUNTS = [2, 2, 3, 2, 2, 4, 2, 3];
 const ROUNDS = Number(process.env.OVSDB_TEST_ROUNDS ?? 2);
-const first = SEED * 100_000;
-const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 60) }, (_, i) => first + i);
+const firstSeed = SEED * 100_000;
+const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 60) }, (_, i) => firstSeed + i);
 
-async function expectToBeTold(lab: Lab, seed: number): Promise<void> {
-  const ladders = laddersOf(await lab.insight());
-  expect(untrue(ladders)).toEqual([]);
+async function expectAccurateExplanations(lab: Lab, seed: number): Promise<void> {
+  const evaluations = collectRouteEvaluations(await lab.readFleetState());
+  expect(findInconsistentEvaluations(evaluations)).toEqual([]);
   // A walk may have renamed a zone, and then its commands can't be typed by that name.
-  const choices = mendable(ladders).filter(({ ladder }) => ZONES.includes(ladder.zone));
+  const choices = findFixableEvaluations(evaluations).filter(({ evaluation }) =>
+    ZONES.includes(evaluation.zone),
+  );
   if (choices.length === 0) return;
-  const { ladder, stop } = pick(random(seed), choices);
+  const { evaluation, stop } = pickRandom(createRandom(seed), choices);
   const [, ...words] = stop.mend?.command ?? [];
-  await lab.run([`${ladder.zone} ${pasted(words)}`]);
+  await lab.run([`${evaluation.zone} ${shellQuote(words)}`]);
   await lab.settle();
-  const expected = foretold(ladders, ladder, stop);
-  const found = stopsNow(laddersOf(await lab.insight()), expected.keys());
-  expect(found, `${ladder.zone}: ${pasted(words)}`).toEqual(expected);
+  const expected = predictStopsAfterFix(evaluations, evaluation, stop);
+  const found = getCurrentStops(collectRouteEvaluations(await lab.readFleetState()), expected.keys());
+  expect(found, `${evaluation.zone}: ${shellQuote(words)}`).toEqual(expected);
 }
 
 describe("random walks", () => {
-  let labs: Labs;
+  let labs: LabPair;
 
   beforeAll(async () => {
     const [ours, theirs] = await Promise.all([startLab("26.03.1", ZONES), startLab("26.03.1", ZONES)]);
-    labs = { ours, theirs };
-  }, INSTALLATION_PATIENCE);
+    labs = { ours, upstream: theirs };
+  }, INSTALL_TIMEOUT_MS);
 
-  afterAll(() => Promise.all([labs?.ours.stop(), labs?.theirs.stop()]));
+  afterAll(() => Promise.all([labs?.ours.stop(), labs?.upstream.stop()]));
 
-  it.each(seeds)("walk %i", { timeout: 2 * PATIENCE }, async (seed) => {
-    const zones = ZONES.slice(0, COUNTS[seed % COUNTS.length]);
-    const walk = makeWalk(seed, zones, ROUNDS);
-    await begin(labs, zones);
+  it.each(seeds)("walk %i", { timeout: 2 * WAIT_TIMEOUT_MS }, async (seed) => {
+    const zones = ZONES.slice(0, ZONE_COUNTS[seed % ZONE_COUNTS.length]);
+    const walk = generateRandomWalk(seed, zones, ROUNDS);
+    await resetLabs(labs, zones);
     for (const [i, commands] of walk.rounds.entries()) {
-      const { ours, forgiven } = await play(labs, commands);
+      const { ours, forgiven } = await applyToBothLabs(labs, commands);
       const history = `seed ${seed}, after\n${walk.rounds
         .slice(0, i + 1)
         .map((round) => round.join("\n"))
         .join("\n--\n")}\n`;
-      expect(unlike(ours, forgiven), history).toEqual([]);
+      expect(diffWithUpstream(ours, forgiven), history).toEqual([]);
     }
-    await expectToBeTold(labs.ours, seed);
+    await expectAccurateExplanations(labs.ours, seed);
     await expectNothingToWrite(labs.ours);
   });
 });

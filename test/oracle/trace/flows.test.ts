@@ -6,18 +6,18 @@
  * `OVSDB_TEST_SEED` chooses the walks, `OVSDB_TEST_WALKS` how many there are.
  */
 import { expect, test } from "vitest";
-import type { Comparison } from "../../../src/commands/ovn-ic/insight/ovn-trace.ts";
-import { readOutput } from "../../harness/json-output.ts";
-import { OURS, runProgram } from "../../harness/programs/ic-daemon.ts";
-import type { Release } from "../../harness/programs/ovn-sid.ts";
-import { INSTALLATION_PATIENCE, ovnSid } from "../../harness/programs/ovn-sid.ts";
-import { pick, random, SEED } from "../../harness/random.ts";
-import { commands, splitWords } from "../../harness/words.ts";
-import { twoZones } from "../../harness/zones/zones.ts";
+import type { OvnTraceComparison } from "../../../src/commands/ovn-ic/insight/ovn-trace.ts";
+import { parseJsonOutput } from "../../harness/json-output.ts";
+import { OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
+import { createRandom, pickRandom, SEED } from "../../harness/random.ts";
+import { joinCtlCommands, splitCommandLine } from "../../harness/words.ts";
+import { startTwoZones } from "../../harness/zones/zones.ts";
 
-const COUNT = Number(process.env.OVSDB_TEST_WALKS ?? 24);
+const WALK_COUNT = Number(process.env.OVSDB_TEST_WALKS ?? 24);
 
-const PATIENT = INSTALLATION_PATIENCE + COUNT * 10_000;
+const TEST_TIMEOUT_MS = INSTALL_TIMEOUT_MS + WALK_COUNT * 10_000;
 
 const MATCHES = [
   "ip4",
@@ -45,16 +45,16 @@ const MATCHES = [
   "ip.ttl > 10",
   "tcp && tcp.dst != 80",
 ];
-const SIDES = ["from-lport", "to-lport"];
+const ACL_DIRECTIONS = ["from-lport", "to-lport"];
 const ACTIONS = ["allow", "allow-related", "allow-related", "allow-stateless", "drop", "reject"];
 
 /** Commands of ovn-nbctl that change what becomes of packets. */
-function change(chance: () => number, n: number, release: Release): string {
-  const of = (...values: readonly string[]) => pick(chance, values);
+function generateChange(random: () => number, n: number, release: OvnRelease): string {
+  const of = (...values: readonly string[]) => pickRandom(random, values);
   const other = 3 - n;
   const match = of(...MATCHES).replace("VM", `"vm${n}"`);
   const acl = () => {
-    const side = of(...SIDES);
+    const side = of(...ACL_DIRECTIONS);
     const fit =
       side === "from-lport" ? match.replace("outport", "inport") : match.replace("inport", "outport");
     const late = side === "from-lport" ? of("", "", "--apply-after-lb ") : "";
@@ -62,7 +62,7 @@ function change(chance: () => number, n: number, release: Release): string {
     return `--may-exist ${late}acl-add ${where} ${side} ${of("1", "2", "3", "4")} '${fit}' ${of(...ACTIONS)}`;
   };
   const tiered = () =>
-    `--id=@acl create ACL tier=${of("0", "1", "2")} priority=${of("1", "2")} direction=${of(...SIDES)} match='"ip4"' ` +
+    `--id=@acl create ACL tier=${of("0", "1", "2")} priority=${of("1", "2")} direction=${of(...ACL_DIRECTIONS)} match='"ip4"' ` +
     `action=${of(...ACTIONS, "pass", "pass")} -- add Logical_Switch ls1 acls @acl`;
   const network = of(`10.0.${other}.0/24`, `10.0.${other}.10/32`, "10.0.0.0/16", "0.0.0.0/0");
   const nexthop = of(`169.254.100.${other}`, "169.254.100.77", "discard");
@@ -89,7 +89,7 @@ function change(chance: () => number, n: number, release: Release): string {
   );
 }
 
-const UNDO = [
+const RESET_COMMANDS = [
   "acl-del ls1",
   "acl-del group",
   "remove Logical_Router_Port lr1-ls1 options route_table",
@@ -105,14 +105,14 @@ const UNDO = [
   "lsp-set-enabled VM enabled",
 ];
 
-const RELEASES: readonly Release[] = ["23.03.1", "26.03.1"];
+const RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
 
 test.each(RELEASES)(
   "both say the same, whatever the rules are: %s",
-  { timeout: PATIENT },
+  { timeout: TEST_TIMEOUT_MS },
   async (release) => {
-    const options = release === "23.03.1" ? {} : { ovnRoot: (await ovnSid()).root };
-    const { sandbox, nbctl, settled } = await twoZones({}, options);
+    const options = release === "23.03.1" ? {} : { ovnRoot: (await ensureSidOvn()).root };
+    const { sandbox, nbctl, settled } = await startTwoZones({}, options);
     for (const n of [1, 2]) {
       const zone = `az${n}`;
       const vm = `vm${n}`;
@@ -138,25 +138,27 @@ test.each(RELEASES)(
       const own = await nbctl(`az${n}`, "--bare", "--columns=_uuid", "find", table, "external_ids={}");
       const routes = own.split("\n").filter((line) => line !== "");
       const lines = [
-        ...UNDO.map((line) => line.replace("VM", `vm${n}`).replace("LB", `lb${n}`).replace("ZONE", `az${n}`)),
+        ...RESET_COMMANDS.map((line) =>
+          line.replace("VM", `vm${n}`).replace("LB", `lb${n}`).replace("ZONE", `az${n}`),
+        ),
         ...routes.map((uuid) => `remove Logical_Router lr1 static_routes ${uuid}`),
       ];
-      await nbctl(`az${n}`, ...commands(...lines));
+      await nbctl(`az${n}`, ...joinCtlCommands(...lines));
     };
     let compared = 0;
     const wrong: unknown[] = [];
-    for (let i = RELEASES.indexOf(release); i < COUNT; i += RELEASES.length) {
-      const chance = random(SEED * 1000 + i);
+    for (let i = RELEASES.indexOf(release); i < WALK_COUNT; i += RELEASES.length) {
+      const random = createRandom(SEED * 1000 + i);
       const history: string[] = [];
-      for (let changes = 1 + Math.floor(chance() * 6); changes > 0; changes--) {
-        const n = pick(chance, [1, 2]);
-        const command = change(chance, n, release);
+      for (let changes = 1 + Math.floor(random() * 6); changes > 0; changes--) {
+        const n = pickRandom(random, [1, 2]);
+        const command = generateChange(random, n, release);
         // Some exclude what is there already, and are refused.
-        const done = await nbctl(`az${n}`, ...splitWords(command)).catch(() => null);
+        const done = await nbctl(`az${n}`, ...splitCommandLine(command)).catch(() => null);
         if (done !== null) history.push(`az${n}: ${command}`);
       }
       await settled();
-      const target = pick(chance, [
+      const target = pickRandom(random, [
         "vm2",
         "vm2",
         "192.0.2.1",
@@ -166,9 +168,9 @@ test.each(RELEASES)(
       ]);
       for (const more of [[], ["--tcp=80"], ["--udp=53"]]) {
         const asked = ["trace", "vm1", target, "--ovn-trace", "--json", ...more];
-        const { stdout, stderr } = await runProgram([...OURS, ...asked], env);
+        const { stdout, stderr } = await runProgram([...OVN_IC_COMMAND, ...asked], env);
         expect(stderr, history.join("\n")).toBe("");
-        const { ovnTrace } = readOutput(stdout) as { readonly ovnTrace: readonly Comparison[] };
+        const { ovnTrace } = parseJsonOutput(stdout) as { readonly ovnTrace: readonly OvnTraceComparison[] };
         compared += ovnTrace.length;
         const disagreeing = ovnTrace.filter(({ agrees }) => !agrees);
         wrong.push(
@@ -185,6 +187,6 @@ test.each(RELEASES)(
       await Promise.all([1, 2].map(undo));
     }
     expect(wrong).toEqual([]);
-    expect(compared).toBeGreaterThan(COUNT / RELEASES.length);
+    expect(compared).toBeGreaterThan(WALK_COUNT / RELEASES.length);
   },
 );

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { inNaturalOrder } from "../../../src/core/natural-order.ts";
+import { compareNatural } from "../../../src/core/natural-order.ts";
 
 test("numbers in names count as numbers", () => {
   const sorted = [
@@ -17,17 +17,17 @@ test("numbers in names count as numbers", () => {
     "ts2",
     "ts10",
   ];
-  expect(sorted.toReversed().sort(inNaturalOrder)).toEqual(sorted);
+  expect(sorted.toReversed().sort(compareNatural)).toEqual(sorted);
 });
 
 test("however the names come, their order is the same", () => {
   const name = fc.string({ unit: fc.constantFrom("0", "1", "2", "-", ".", "a", "b"), maxLength: 5 });
   fc.assert(
     fc.property(fc.array(name, { maxLength: 6 }), (names) => {
-      const sorted = names.toSorted(inNaturalOrder);
-      expect(names.toReversed().sort(inNaturalOrder)).toEqual(sorted);
+      const sorted = names.toSorted(compareNatural);
+      expect(names.toReversed().sort(compareNatural)).toEqual(sorted);
       for (const [i, one] of sorted.entries())
-        for (const later of sorted.slice(i)) expect(inNaturalOrder(one, later)).toBeLessThanOrEqual(0);
+        for (const later of sorted.slice(i)) expect(compareNatural(one, later)).toBeLessThanOrEqual(0);
     }),
   );
 });

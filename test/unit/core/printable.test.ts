@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { printable, printableJson } from "../../../src/core/printable.ts";
+import { toPrintable, toPrintableJson } from "../../../src/core/printable.ts";
 
-const OBEYED = /[\p{Cc}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/u;
+const TERMINAL_CONTROL_CHARS = /[\p{Cc}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/u;
 
 /** Texts of all that is obeyed, and of some that is not. */
 const texts = fc
@@ -18,23 +18,23 @@ const texts = fc
 
 describe("text from databases", () => {
   it("has one line, and nothing that a terminal obeys", () => {
-    expect(printable("a\nb\u001b[31mc\u009b2J\u202ed é 😀")).toBe("a\\nb\\x1b[31mc\\x9b2J\\u202ed é 😀");
-    fc.assert(fc.property(texts, (text) => !OBEYED.test(printable(text))));
+    expect(toPrintable("a\nb\u001b[31mc\u009b2J\u202ed é 😀")).toBe("a\\nb\\x1b[31mc\\x9b2J\\u202ed é 😀");
+    fc.assert(fc.property(texts, (text) => !TERMINAL_CONTROL_CHARS.test(toPrintable(text))));
   });
 
   it("is short, and what was left out is said", () => {
-    const long = printable(`Route ${"x".repeat(10_000_000)} is bad`);
+    const long = toPrintable(`Route ${"x".repeat(10_000_000)} is bad`);
     expect(long.length).toBeLessThan(1000);
     expect(long).toMatch(/^Route xxx.*… \(9999113 more characters\) …x+ is bad$/);
   });
 
   it("stays the same value in JSON", () => {
     const value = { "a\u009b": "\u001b[31m\u007f\u2028\u202e" };
-    expect(JSON.parse(printableJson(value))).toEqual(value);
+    expect(JSON.parse(toPrintableJson(value))).toEqual(value);
     fc.assert(
       fc.property(texts, (text) => {
-        const json = printableJson(text);
-        expect(json).not.toMatch(OBEYED);
+        const json = toPrintableJson(text);
+        expect(json).not.toMatch(TERMINAL_CONTROL_CHARS);
         expect(JSON.parse(json)).toBe(JSON.parse(JSON.stringify(text)));
       }),
     );

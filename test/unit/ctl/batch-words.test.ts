@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseWords } from "../../../src/commands/ctl/modes/batch/words.ts";
+import { splitShellWords } from "../../../src/commands/ctl/modes/batch/words.ts";
 
 test.each<[string, string[]]>([
   ["", []],
@@ -17,7 +17,7 @@ test.each<[string, string[]]>([
   [`external_ids:a="b c" {=} $HOME * ; |`, ["external_ids:a=b c", "{=}", "$HOME", "*", ";", "|"]],
   ["größe '日本 語' 😀", ["größe", "日本 語", "😀"]],
 ])("%j", (text, words) => {
-  expect(parseWords(text)).toEqual(words);
+  expect(splitShellWords(text)).toEqual(words);
 });
 
 test.each([
@@ -26,7 +26,7 @@ test.each([
   ['"a\\"', 'no second "'],
   ["a\\", "nothing follows the backslash at character 2"],
 ])("%j is refused", (text, message) => {
-  expect(() => parseWords(text)).toThrow(message);
+  expect(() => splitShellWords(text)).toThrow(message);
 });
 
 test("random lines give what sh gives", () => {
@@ -37,7 +37,7 @@ test("random lines give what sh gives", () => {
     fc.property(fc.array(line, { minLength: 40, maxLength: 40 }), (lines) => {
       const good = lines.filter((text) => {
         try {
-          parseWords(text);
+          splitShellWords(text);
           return true;
         } catch {
           return false;
@@ -49,7 +49,9 @@ test("random lines give what sh gives", () => {
       const groups = output.split("\u0001\0").slice(0, -1);
       const expected = groups.map((group) => (group === "" ? [] : group.split("\0").slice(0, -1)));
       // Without any argument printf prints its format once, with an empty string.
-      const words = good.map((text) => parseWords(text)).map((found) => (found.length === 0 ? [""] : found));
+      const words = good
+        .map((text) => splitShellWords(text))
+        .map((found) => (found.length === 0 ? [""] : found));
       expect(words).toEqual(expected);
     }),
     { numRuns: 30 },
@@ -58,7 +60,7 @@ test("random lines give what sh gives", () => {
 
 test("long lines", () => {
   const quoted = `"${'x\\"'.repeat(1_000_000)}"`;
-  expect(parseWords(quoted)[0]).toHaveLength(2_000_000);
-  expect(parseWords("a ".repeat(500_000))).toHaveLength(500_000);
-  expect(() => parseWords(`"${"a\\\\".repeat(1_000_000)}`)).toThrow("unterminated");
+  expect(splitShellWords(quoted)[0]).toHaveLength(2_000_000);
+  expect(splitShellWords("a ".repeat(500_000))).toHaveLength(500_000);
+  expect(() => splitShellWords(`"${"a\\\\".repeat(1_000_000)}`)).toThrow("unterminated");
 });

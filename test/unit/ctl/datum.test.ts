@@ -3,7 +3,7 @@ import type { BaseType, Datum } from "ovsdb-client-ts";
 import { makeMap, makeSet } from "ovsdb-client-ts";
 import { describe, expect, test } from "vitest";
 import { formatAtom, formatDatum, formatJsonDatum } from "../../../src/commands/ctl/datum/format.ts";
-import type { ParseType } from "../../../src/commands/ctl/datum/parse.ts";
+import type { DatumParseType } from "../../../src/commands/ctl/datum/parse.ts";
 import { parseDatum } from "../../../src/commands/ctl/datum/parse.ts";
 import { formatTable } from "../../../src/commands/ctl/datum/table.ts";
 
@@ -17,15 +17,21 @@ const base = (type: BaseType["type"]): BaseType => ({
 });
 
 const string = base("string");
-const stringMap: ParseType = {
+const stringMap: DatumParseType = {
   kind: "map",
   key: string,
   value: string,
   min: 0,
   max: Number.POSITIVE_INFINITY,
 };
-const stringSet: ParseType = { kind: "set", key: string, value: null, min: 0, max: Number.POSITIVE_INFINITY };
-const integerSet: ParseType = { ...stringSet, key: base("integer") };
+const stringSet: DatumParseType = {
+  kind: "set",
+  key: string,
+  value: null,
+  min: 0,
+  max: Number.POSITIVE_INFINITY,
+};
+const integerSet: DatumParseType = { ...stringSet, key: base("integer") };
 const noSymbols = () => {
   throw new Error("no symbol was expected");
 };
@@ -34,7 +40,7 @@ const noSymbols = () => {
 const text = fc.string({ unit: "grapheme" }).filter((one) => !one.includes("\0"));
 
 describe("what is printed can be read back", () => {
-  const roundTrip = (value: Datum, type: ParseType) => {
+  const roundTrip = (value: Datum, type: DatumParseType) => {
     expect(parseDatum(formatDatum(value, type), type, noSymbols)).toEqual(value);
   };
 

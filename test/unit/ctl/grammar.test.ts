@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { OptionSpec } from "../../../src/commands/cli/getopt.ts";
 import { readOptions } from "../../../src/commands/cli/getopt.ts";
 import type { Command } from "../../../src/commands/ctl/command/command.ts";
-import { parseLine } from "../../../src/commands/ctl/line/commands.ts";
+import { parseCommands } from "../../../src/commands/ctl/line/commands.ts";
 import { parseGlobalOptions } from "../../../src/commands/ctl/line/read.ts";
 import { nbctl } from "../../../src/commands/nbctl/program.ts";
 
@@ -104,7 +104,7 @@ const commands = new Map<string, Command>(
 
 function parse(...words: string[]) {
   const { first, rest } = parseGlobalOptions(words, "icNb", commands.values(), {});
-  return parseLine(rest, commands, first).map(({ command, args, options }) => [
+  return parseCommands(rest, commands, first).map(({ command, args, options }) => [
     command.name,
     args,
     [...options],

@@ -3,13 +3,13 @@
 import { parseSchema } from "ovsdb-client-ts";
 import { describe, expect, test } from "vitest";
 import type { Program } from "../../../src/commands/ctl/command/command.ts";
-import { parseLine } from "../../../src/commands/ctl/line/commands.ts";
-import { describe as describeProgram } from "../../../src/commands/ctl/line/help.ts";
+import { parseCommands } from "../../../src/commands/ctl/line/commands.ts";
+import { formatProgramInfo as describeProgram } from "../../../src/commands/ctl/line/help.ts";
 import { parseGlobalOptions } from "../../../src/commands/ctl/line/read.ts";
-import { collectNeeds } from "../../../src/commands/ctl/run/needs.ts";
+import { collectPrerequisites } from "../../../src/commands/ctl/run/needs.ts";
 import { nbctl } from "../../../src/commands/nbctl/program.ts";
 import { sbctl } from "../../../src/commands/sbctl/program.ts";
-import { Log } from "../../../src/daemon/log.ts";
+import { Logger } from "../../../src/daemon/log.ts";
 
 describe.each([nbctl, sbctl])("$name", (program: Program) => {
   test("every behaviour belongs to a command, and only what does nothing has none", async () => {
@@ -65,12 +65,12 @@ test("lines of --help stand as in the C programs", () => {
 
 test("show of the southbound database doesn't ask for routes", async () => {
   const commands = new Map(sbctl.groups.flatMap((group) => group.commands).map((one) => [one.name, one]));
-  const parsed = parseLine(["show"], commands, new Map());
+  const parsed = parseCommands(["show"], commands, new Map());
   const behaviour = (await sbctl.groups[0]?.load())?.show ?? {};
   const { settings } = parseGlobalOptions([], "icSb", commands.values(), {});
-  const log = new Log({ program: "test", levels: settings.logLevels });
+  const log = new Logger({ program: "test", levels: settings.logLevels });
   const line = { program: sbctl, log, settings, commands: parsed.map((one) => ({ ...one, behaviour })) };
-  const needs = collectNeeds(line, parseSchema(await sbctl.loadSchema()));
+  const needs = collectPrerequisites(line, parseSchema(await sbctl.loadSchema()));
   expect([...needs.keys()].sort()).toEqual(
     ["IC_SB_Global", "Availability_Zone", "Gateway", "Encap", "Port_Binding"].sort(),
   );

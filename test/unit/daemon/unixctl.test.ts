@@ -16,13 +16,13 @@ function makePath(): string {
   return join(directory, "x.ctl");
 }
 
-const echo: UnixctlCommand = {
+const echoCommand: UnixctlCommand = {
   name: "echo",
   usage: "WORD [WORD]",
   args: [1, 2],
   run: (args) => args.join(" "),
 };
-const refuse: UnixctlCommand = {
+const failingCommand: UnixctlCommand = {
   name: "refuse",
   usage: "",
   args: [0, 0],
@@ -31,7 +31,10 @@ const refuse: UnixctlCommand = {
   },
 };
 
-async function listen(commands: readonly UnixctlCommand[] = [echo, refuse], path = makePath()) {
+async function listen(
+  commands: readonly UnixctlCommand[] = [echoCommand, failingCommand],
+  path = makePath(),
+) {
   const server = await UnixctlServer.listen({ path, version: "test 1.0", commands });
   onTestFinished(() => server.close());
   return server;
@@ -41,7 +44,7 @@ async function listen(commands: readonly UnixctlCommand[] = [echo, refuse], path
  * Writes bytes to a socket, and returns all that comes back until it is closed, or until `enough` of it is
  * there.
  */
-function talk(path: string, text: string | Buffer, enough = Number.POSITIVE_INFINITY): Promise<string> {
+function sendRaw(path: string, text: string | Buffer, enough = Number.POSITIVE_INFINITY): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path });
     let answer = "";
@@ -78,7 +81,7 @@ test("the number of arguments is checked, and unknown commands are refused, in t
 });
 
 test("the C program understands it", async () => {
-  const server = await listen([echo]);
+  const server = await listen([echoCommand]);
   // Asynchronous, since the server lives in this process.
   const appctl = (...words: string[]) =>
     new Promise<{ stdout: string; stderr: string; status: number | null }>((resolve) => {
@@ -129,9 +132,9 @@ test("set-options --format json changes the replies of one connection", async ()
     { id: 5, result: null, error: "not now\n" },
   ];
   const expected = replies.map((reply) => JSON.stringify(reply)).join("");
-  expect(await talk(path, requests.map((request) => JSON.stringify(request)).join(""), expected.length)).toBe(
-    expected,
-  );
+  expect(
+    await sendRaw(path, requests.map((request) => JSON.stringify(request)).join(""), expected.length),
+  ).toBe(expected);
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
 });
 
@@ -146,9 +149,9 @@ test("requests of one connection are answered in order, those of others meanwhil
         release = () => resolve("slow");
       }),
   };
-  const { path } = await listen([echo, slow]);
+  const { path } = await listen([echoCommand, slow]);
   const expected = '{"id":1,"result":"slow\\n","error":null}{"id":2,"result":"a\\n","error":null}';
-  const both = talk(
+  const both = sendRaw(
     path,
     '{"id":1,"method":"slow","params":[]} {"id":2,"method":"echo","params":["a"]}',
     expected.length,
@@ -170,14 +173,14 @@ test.each([
   ["binary", Buffer.from([0xff, 0xfe, 0x00, 0x80])],
 ])("%s ends that connection, and no other", async (_, bytes) => {
   const { path } = await listen();
-  expect(await talk(path, bytes)).toBe("");
+  expect(await sendRaw(path, bytes)).toBe("");
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
 });
 
 test("arguments that are no strings are refused", async () => {
   const { path } = await listen();
   const expected = '{"id":"x","result":null,"error":"\\"echo\\" command has non-string argument\\n"}';
-  expect(await talk(path, '{"id":"x","method":"echo","params":[1]}', expected.length)).toBe(expected);
+  expect(await sendRaw(path, '{"id":"x","method":"echo","params":[1]}', expected.length)).toBe(expected);
 });
 
 test("a mistake in a command is an error for its caller, and the daemon lives on", async () => {
@@ -203,15 +206,15 @@ test("a stale socket is replaced; one that somebody listens at, or a file, is no
   const program = `require("node:net").createServer().listen(${JSON.stringify(path)}, () => process.kill(process.pid, "SIGKILL"))`;
   expect(spawnSync(process.execPath, ["-e", program]).signal).toBe("SIGKILL");
   expect(existsSync(path)).toBe(true);
-  await listen([echo], path);
+  await listen([echoCommand], path);
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
-  await expect(listen([echo], path)).rejects.toThrow("another process listens there");
+  await expect(listen([echoCommand], path)).rejects.toThrow("another process listens there");
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
   const file = makePath();
   writeFileSync(file, "precious");
-  await expect(listen([echo], file)).rejects.toThrow("what is there is no socket");
+  await expect(listen([echoCommand], file)).rejects.toThrow("what is there is no socket");
   expect(existsSync(file)).toBe(true);
-  await expect(listen([echo], "/nonexistent/x.ctl")).rejects.toThrow("No such file or directory");
+  await expect(listen([echoCommand], "/nonexistent/x.ctl")).rejects.toThrow("No such file or directory");
 });
 
 test("closing answers what is under way, and removes the socket", async () => {
@@ -225,7 +228,7 @@ test("closing answers what is under way, and removes the socket", async () => {
       }),
   };
   const path = makePath();
-  const server = await UnixctlServer.listen({ path, version: "test 1.0", commands: [waiting, echo] });
+  const server = await UnixctlServer.listen({ path, version: "test 1.0", commands: [waiting, echoCommand] });
   const reply = callUnixctl(path, "wait", []);
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
   await server.close();

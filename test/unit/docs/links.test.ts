@@ -4,10 +4,18 @@ import { dirname, join, relative } from "node:path";
 import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../../..");
-const PLACES = ["bench", "contrib", "docs", "findings", "packages/ovsdb-client-ts/README.md", "src", "test"];
+const SEARCH_PATHS = [
+  "bench",
+  "contrib",
+  "docs",
+  "findings",
+  "packages/ovsdb-client-ts/README.md",
+  "src",
+  "test",
+];
 const PAGES = [
   ...readdirSync(ROOT),
-  ...PLACES.flatMap((place) =>
+  ...SEARCH_PATHS.flatMap((place) =>
     place.endsWith(".md")
       ? [place]
       : readdirSync(join(ROOT, place), { encoding: "utf8", recursive: true }).map((path) =>
@@ -17,7 +25,7 @@ const PAGES = [
 ].filter((path) => path.endsWith(".md"));
 
 /** Where a heading can be reached: as forges name it. */
-function anchorsIn(page: string): Set<string> {
+function listAnchors(page: string): Set<string> {
   const headings = readFileSync(page, "utf8").matchAll(/^#+ (.+)$/gm);
   return new Set(
     [...headings].map(([, text = ""]) =>
@@ -35,7 +43,7 @@ test.each(PAGES)("%s", (page) => {
     if (/^[a-z]+:/.test(link)) return [];
     const [path = "", anchor] = link.split("#");
     const file = path === "" ? join(ROOT, page) : join(ROOT, dirname(page), path);
-    const isThere = existsSync(file) && (anchor === undefined || anchorsIn(file).has(anchor));
+    const isThere = existsSync(file) && (anchor === undefined || listAnchors(file).has(anchor));
     return isThere ? [] : [`${link} (${relative(ROOT, file)})`];
   });
   expect(dead).toEqual([]);

@@ -15,24 +15,24 @@ const PAGES = [
 ];
 
 /** Made by commands, and not in the repository. */
-const MADE = new Set(["docs/api", "packages/ovsdb-client-ts/dist"]);
+const GENERATED_PATHS = new Set(["docs/api", "packages/ovsdb-client-ts/dist"]);
 
-const FROM_ROOT =
+const ROOT_PATH_PATTERN =
   /(?<![\w/.-])(?:\.ci|bench|bin|completion|contrib|docs|findings|man|packages|scripts|src|test)\/[\w./*-]*[\w*]/g;
-const FILE = /(?<![\w/.*-])[\w./*-]+\.(?:ts|mjs|cjs|mdoc|md|jsonc?|sh)(?![\w-])/g;
-const LINK = /\]\(([^):]+)\)/g;
+const FILE_PATTERN = /(?<![\w/.*-])[\w./*-]+\.(?:ts|mjs|cjs|mdoc|md|jsonc?|sh)(?![\w-])/g;
+const LINK_PATTERN = /\]\(([^):]+)\)/g;
 
 /** All paths below a directory. */
-function below(directory: string): string[] {
+function listPaths(directory: string): string[] {
   return readdirSync(join(ROOT, directory), { recursive: true, encoding: "utf8" }).map(
     (path) => `${directory}/${path}`,
   );
 }
 
-const sources = ["src", "scripts", "test", "packages/ovsdb-client-ts/src"].flatMap(below);
+const sources = ["src", "scripts", "test", "packages/ovsdb-client-ts/src"].flatMap(listPaths);
 
 /** The same path with a star for a part of a name. */
-function matches(pattern: string): (path: string) => boolean {
+function createGlobMatcher(pattern: string): (path: string) => boolean {
   const text = pattern.replace(/[.]/g, "\\.").replaceAll("*", "[^/]*");
   const expression = new RegExp(`(^|/)${text}$`);
   return (path) => expression.test(path);
@@ -42,32 +42,38 @@ function matches(pattern: string): (path: string) => boolean {
  * Whether a page names something that there is: from the root, from where the page lies, or a file by the end
  * of its path.
  */
-function isThere(page: string, path: string): boolean {
-  if (MADE.has(path)) return true;
+function pathExists(page: string, path: string): boolean {
+  if (GENERATED_PATHS.has(path)) return true;
   if ([".", dirname(page)].some((base) => existsSync(join(ROOT, base, path)))) return true;
-  return sources.some(matches(path)) || (path.includes("*") && below("packages").some(matches(path)));
+  return (
+    sources.some(createGlobMatcher(path)) ||
+    (path.includes("*") && listPaths("packages").some(createGlobMatcher(path)))
+  );
 }
 
 /** What a page names and there isn't. Names in capitals stand for others. */
-function missing(page: string, text: string): string[] {
+function findMissingPaths(page: string, text: string): string[] {
   const spans = [...text.matchAll(/`([^`\n]+)`|^ {4}(.+)$/gm)].map(([, span, line]) => span ?? line ?? "");
-  const links = [...text.matchAll(LINK)].map(([, path = ""]) => path);
-  const named = spans.flatMap((span) => [...(span.match(FROM_ROOT) ?? []), ...(span.match(FILE) ?? [])]);
+  const links = [...text.matchAll(LINK_PATTERN)].map(([, path = ""]) => path);
+  const named = spans.flatMap((span) => [
+    ...(span.match(ROOT_PATH_PATTERN) ?? []),
+    ...(span.match(FILE_PATTERN) ?? []),
+  ]);
   return [...new Set([...named, ...links])].filter(
-    (path) => !/\b(?:NAME|FILE)\b/.test(path) && !path.startsWith("dist/") && !isThere(page, path),
+    (path) => !/\b(?:NAME|FILE)\b/.test(path) && !path.startsWith("dist/") && !pathExists(page, path),
   );
 }
 
 describe.each(PAGES)("%s", (page) => {
   test("names what is there", () => {
-    expect(missing(page, readFileSync(join(ROOT, page), "utf8"))).toEqual([]);
+    expect(findMissingPaths(page, readFileSync(join(ROOT, page), "utf8"))).toEqual([]);
   });
 });
 
 test("what isn't there is found", () => {
   const text =
     "`src/core/nowhere.ts`, `nobody.ts`, `bin/no`, `planning/feeds.ts`, `src/core/schema/*.ts`, [no](gone.md)";
-  expect(missing("docs/architecture.md", text)).toEqual([
+  expect(findMissingPaths("docs/architecture.md", text)).toEqual([
     "src/core/nowhere.ts",
     "nobody.ts",
     "bin/no",

@@ -14,7 +14,7 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true }));
 
 /** What the check says about a tree of modules, given as path -> text. */
-function check(modules: Record<string, string>): { status: number | null; problems: string } {
+function runImportCheck(modules: Record<string, string>): { status: number | null; problems: string } {
   for (const [path, text] of Object.entries(modules)) {
     mkdirSync(join(root, dirname(path)), { recursive: true });
     writeFileSync(join(root, path), text);
@@ -24,7 +24,7 @@ function check(modules: Record<string, string>): { status: number | null; proble
 }
 
 test("imports downward and within a layer pass", () => {
-  const { status, problems } = check({
+  const { status, problems } = runImportCheck({
     "src/commands/ts.ts": `import { Command } from "commander";\nimport { a } from "../core/a.ts";\n`,
     "src/core/a.ts": `import type { Row } from "ovsdb-client-ts";\nimport { b } from "./b.ts";\nexport const a = b;\n`,
     "src/core/b.ts": `import { join } from "node:path";\nexport const b = join;\n`,
@@ -50,7 +50,7 @@ test.each([
   ["without extension", "src/commands/a.ts", `import { b } from "./b";\n`],
   ["of what is not there", "src/commands/a.ts", `import { b } from "./missing.ts";\n`],
 ])("refused: import %s", (_name, path, text) => {
-  const { status, problems } = check({
+  const { status, problems } = runImportCheck({
     "src/commands/b.ts": "export const b = 1;\n",
     [`${client}/b.ts`]: "export const b = 1;\n",
     [`${client}/session/b.ts`]: "export const b = 1;\n",
@@ -62,7 +62,7 @@ test.each([
 });
 
 test("refused: a cycle, named module by module", () => {
-  const { status, problems } = check({
+  const { status, problems } = runImportCheck({
     "src/core/a.ts": `import "./b.ts";\n`,
     "src/core/b.ts": `import "./c.ts";\n`,
     "src/core/c.ts": `import "./a.ts";\n`,
@@ -74,7 +74,7 @@ test("refused: a cycle, named module by module", () => {
 });
 
 test("refused: a module outside the layers", () => {
-  const { status, problems } = check({ "src/misc/a.ts": "export const a = 1;\n" });
+  const { status, problems } = runImportCheck({ "src/misc/a.ts": "export const a = 1;\n" });
   expect(problems).toContain("src/misc/a.ts: belongs to no layer");
   expect(status).toBe(1);
 });
@@ -83,7 +83,7 @@ test.each([
   ["by its door", "index.ts", 0],
   ["past its doors", "words.ts", 1],
 ])("another room of the commands %s", (_way, file, expected) => {
-  const { status, problems } = check({
+  const { status, problems } = runImportCheck({
     "src/commands/ctl/line/index.ts": `export { words } from "./words.ts";\n`,
     "src/commands/ctl/line/words.ts": "export const words = 1;\n",
     "src/commands/ctl/run/run.ts": `import { words } from "../line/${file}";\n`,

@@ -3,14 +3,14 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { makeDirectory } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { makeTempDirectory } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { ROOT } from "../../harness/programs/ours.ts";
 
 const run = (script: string, ...words: string[]) =>
   spawnSync(process.execPath, [join(ROOT, script), ...words], { encoding: "utf8" });
 
 test("they say how a page differs, and what failed outside of tests", () => {
-  const directory = makeDirectory();
+  const directory = makeTempDirectory();
   const report = join(directory, "report.json");
   const tests = `
     test("page", () => expect("same\\nnow\\n").toMatchFileSnapshot("page.md"));
@@ -31,7 +31,7 @@ test("they say how a page differs, and what failed outside of tests", () => {
 });
 
 test("a run that leaves no report is a failure, and so is each check", () => {
-  const { stdout, status } = run("scripts/count-tests.mjs", join(makeDirectory(), "none"), "0", "lint");
+  const { stdout, status } = run("scripts/count-tests.mjs", join(makeTempDirectory(), "none"), "0", "lint");
   expect(status).toBe(1);
   expect(stdout).toMatch(/lint failed\nvitest failed.*\n0 passed, 2 failed\n$/);
 });

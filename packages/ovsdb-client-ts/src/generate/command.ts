@@ -1,10 +1,10 @@
 /** `ovsdb-client-ts generate`: argv in, texts and an exit status out. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { canonicalSchema } from "./canonical.ts";
+import { canonicalizeSchema } from "./canonical.ts";
 import { parseDocumentation } from "./documentation.ts";
-import type { Selection } from "./module.ts";
-import { isSameModule, schemaModule } from "./module.ts";
+import type { SchemaSelection } from "./module.ts";
+import { generateSchemaModule, isSameModule } from "./module.ts";
 import { readSchema } from "./source.ts";
 
 const USAGE = `usage: ovsdb-client-ts generate SCHEMA|REMOTE [OPTION...]
@@ -38,12 +38,12 @@ const OPTIONS = {
   help: { type: "boolean", short: "h" },
 } as const;
 
-const TIMEOUT = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 
 /**
  * What a run says, and its exit status: 0 done, 1 it could not be done, 2 `--check` has found a difference.
  */
-export interface Ended {
+export interface CliResult {
   readonly status: 0 | 1 | 2;
   readonly stdout?: string;
   readonly stderr?: string;
@@ -55,33 +55,33 @@ export interface Ended {
  * @param argv the words after the program's name
  * @example await run(["generate", "ovn-ic-nb.ovsschema", "--name", "icNb", "--output", "ic-nb.ts"]);
  */
-export async function run(argv: readonly string[]): Promise<Ended> {
+export async function runCli(argv: readonly string[]): Promise<CliResult> {
   try {
     return await generate(argv);
   } catch (error) {
-    return failed(error instanceof Error ? error.message : String(error));
+    return errorResult(error instanceof Error ? error.message : String(error));
   }
 }
 
-async function generate(argv: readonly string[]): Promise<Ended> {
+async function generate(argv: readonly string[]): Promise<CliResult> {
   const { values, positionals } = parseArgs({ args: [...argv], options: OPTIONS, allowPositionals: true });
   if (values.help === true) return { status: 0, stdout: USAGE };
   const [command, source, ...more] = positionals;
   if (command === "generate" && more.length > 0 && values.tables !== undefined)
-    return failed(
+    return errorResult(
       `generate reads one schema, and these are several: ${[source, ...more].join(" ")}. ` +
         'If some are tables, quote them together, as --tables "Cage Keeper", or give each a --tables of its own',
     );
   if (command !== "generate" || source === undefined || more.length > 0) return { status: 1, stderr: USAGE };
   const { output, documentation } = values;
   if (values.check === true && output === undefined)
-    return failed("--check needs --output FILE, the file to look at");
+    return errorResult("--check needs --output FILE, the file to look at");
   const json = await readSchema(source, {
     database: values.database,
     tls: { privateKey: values["private-key"], certificate: values.certificate, caCert: values["ca-cert"] },
-    timeout: TIMEOUT,
+    timeout: REQUEST_TIMEOUT_MS,
   });
-  const text = schemaModule(canonicalSchema(json), {
+  const text = generateSchemaModule(canonicalizeSchema(json), {
     name: values.name,
     tables: values.tables === undefined ? undefined : parseSelection(values.tables),
     documentation:
@@ -99,12 +99,12 @@ async function generate(argv: readonly string[]): Promise<Ended> {
   return { status: 2, stderr };
 }
 
-function failed(message: string): Ended {
+function errorResult(message: string): CliResult {
   return { status: 1, stderr: `ovsdb-client-ts: ${message}\n` };
 }
 
 /** "NB_Global:name,options Logical_Switch", in one text or several. */
-function parseSelection(texts: readonly string[]): Selection {
+function parseSelection(texts: readonly string[]): SchemaSelection {
   const words = texts.flatMap((text) => text.split(/\s+/)).filter((word) => word !== "");
   return new Map(
     words.map((word) => {

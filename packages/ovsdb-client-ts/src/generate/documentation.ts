@@ -7,14 +7,19 @@
  */
 import { SchemaError } from "../errors.ts";
 
-export interface Documentation {
+export interface SchemaDocumentation {
   /** By "TABLE" and "TABLE.COLUMN". */
   readonly texts: ReadonlyMap<string, string>;
 }
 
 type Attributes = ReadonlyMap<string, string>;
-type Token =
-  | { readonly kind: "open"; readonly name: string; readonly attributes: Attributes; readonly alone: boolean }
+type XmlToken =
+  | {
+      readonly kind: "open";
+      readonly name: string;
+      readonly attributes: Attributes;
+      readonly selfClosing: boolean;
+    }
   | { readonly kind: "close"; readonly name: string }
   | { readonly kind: "text"; readonly text: string };
 
@@ -23,7 +28,7 @@ const ATTRIBUTE = /([\w:-]+)\s*=\s*(?:"([^"]*)"|'([^']*)')/g;
 const ENTITIES: Readonly<Record<string, string>> = { lt: "<", gt: ">", amp: "&", quot: '"', apos: "'" };
 
 /** Elements that end a paragraph. */
-const BLOCKS = new Set([
+const BLOCK_ELEMENTS = new Set([
   "p",
   "dl",
   "dt",
@@ -43,74 +48,75 @@ const BLOCKS = new Set([
  *
  * @throws SchemaError for what is no such XML.
  */
-export function parseDocumentation(xml: string): Documentation {
+export function parseDocumentation(xml: string): SchemaDocumentation {
   const texts = new Map<string, string>();
   let table = "";
   let column: { readonly name: string; readonly key: string | undefined } | null = null;
   // What introduces a group of columns says nothing of the table.
   let groups = 0;
   let text = "";
-  const note = () => {
+  const flushParagraph = () => {
     const paragraph = text.replace(/\s+/g, " ").trim();
     text = "";
     if (paragraph === "" || table === "" || (column === null && groups > 0)) return;
-    const place = column === null ? table : `${table}.${column.name}`;
-    const known = texts.get(place);
+    const path = column === null ? table : `${table}.${column.name}`;
+    const known = texts.get(path);
     if (column?.key !== undefined) {
       const line = `- \`${column.key}\`: ${firstSentence(paragraph)}`;
       // Only the first paragraph of each key.
       if (known?.includes(`- \`${column.key}\`: `) !== true)
-        texts.set(place, known === undefined ? line : `${known}\n${line}`);
-    } else if (known === undefined) texts.set(place, paragraph);
+        texts.set(path, known === undefined ? line : `${known}\n${line}`);
+    } else if (known === undefined) texts.set(path, paragraph);
   };
-  for (const token of tokens(xml)) {
+  for (const token of tokenizeXml(xml)) {
     if (token.kind === "text") {
       text += token.text;
       continue;
     }
-    if (BLOCKS.has(token.name)) note();
+    if (BLOCK_ELEMENTS.has(token.name)) flushParagraph();
     if (token.name === "group") groups += token.kind === "open" ? 1 : -1;
     if (token.kind === "close") {
       if (token.name === "column") column = null;
       else if (token.name === "table") table = "";
     } else if (token.name === "table") table = token.attributes.get("name") ?? "";
-    else if (token.name === "column" && !token.alone)
+    else if (token.name === "column" && !token.selfClosing)
       column = { name: token.attributes.get("name") ?? "", key: token.attributes.get("key") };
-    else if (token.name === "ref") text += reference(token.attributes);
+    else if (token.name === "ref") text += formatReference(token.attributes);
   }
   if (texts.size === 0)
     throw new SchemaError("the documentation describes no table: it must be XML like ovn-nb.xml");
   return { texts };
 }
 
-function* tokens(xml: string): IterableIterator<Token> {
+function* tokenizeXml(xml: string): IterableIterator<XmlToken> {
   let end = 0;
   for (const match of xml.matchAll(MARKUP)) {
-    const [all, raw, slash, name, attributes = "", alone] = match;
-    if (match.index > end) yield { kind: "text", text: plain(xml.slice(end, match.index)) };
+    const [all, raw, slash, name, attributes = "", selfClosing] = match;
+    if (match.index > end) yield { kind: "text", text: decodeEntities(xml.slice(end, match.index)) };
     end = match.index + all.length;
     if (raw !== undefined) yield { kind: "text", text: raw };
     if (name === undefined) continue;
     if (slash === "/") yield { kind: "close", name };
-    else yield { kind: "open", name, attributes: attributesOf(attributes), alone: alone === "/" };
+    else
+      yield { kind: "open", name, attributes: parseAttributes(attributes), selfClosing: selfClosing === "/" };
   }
 }
 
-function attributesOf(text: string): Attributes {
+function parseAttributes(text: string): Attributes {
   return new Map(
     [...text.matchAll(ATTRIBUTE)].map(([, name = "", double, single]) => [
       name,
-      plain(double ?? single ?? ""),
+      decodeEntities(double ?? single ?? ""),
     ]),
   );
 }
 
-function plain(text: string): string {
+function decodeEntities(text: string): string {
   return text.replace(/&(\w+);/g, (all, name: string) => ENTITIES[name] ?? all);
 }
 
 /** `<ref table="T" column="c" key="k"/>` is printed as the manual pages print it: by the last name. */
-function reference(attributes: Attributes): string {
+function formatReference(attributes: Attributes): string {
   const [table, column, key, db] = ["table", "column", "key", "db"].map((name) => attributes.get(name));
   const inner = key === undefined ? (column ?? table) : `${column}:${key}`;
   return `\`${inner ?? db ?? ""}\``;

@@ -4,57 +4,57 @@
 export type Literal = string | number | boolean | readonly Literal[] | { readonly [key: string]: Literal };
 
 /** What stands above a member of an object, by its path ("tables.NB_Global.columns.name"). */
-export type CommentAt = (path: string) => string | undefined;
+export type CommentLookup = (path: string) => string | undefined;
 
 /** Columns that a line of the module may have. */
-export const WIDTH = 110;
+export const MAX_LINE_WIDTH = 110;
 
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
 
 /** Objects at these depths have one member a line, however short: tables and columns are easier found so. */
-const OPEN_DEPTH = 4;
+const MULTILINE_DEPTH = 4;
 
 /**
  * Writes a value.
  *
- * @param before how much of its first line is taken already
+ * @param startColumn how much of its first line is taken already
  */
-export function printLiteral(value: Literal, commentAt: CommentAt, before: number): string {
-  return print(value, { commentAt, path: "", depth: 0, before });
+export function printLiteral(value: Literal, commentAt: CommentLookup, startColumn: number): string {
+  return printValue(value, { commentAt, path: "", depth: 0, startColumn });
 }
 
-interface Place {
-  readonly commentAt: CommentAt;
+interface PrintContext {
+  readonly commentAt: CommentLookup;
   readonly path: string;
   readonly depth: number;
-  readonly before: number;
+  readonly startColumn: number;
 }
 
-function print(value: Literal, place: Place): string {
-  const { commentAt, path, depth, before } = place;
+function printValue(value: Literal, context: PrintContext): string {
+  const { commentAt, path, depth, startColumn } = context;
   if (typeof value !== "object") return JSON.stringify(value);
   const flat = printFlat(value);
-  const isOpen = !Array.isArray(value) && depth < OPEN_DEPTH && flat !== "{}";
+  const isOpen = !Array.isArray(value) && depth < MULTILINE_DEPTH && flat !== "{}";
   // What follows is a comma.
-  if (!isOpen && before + flat.length < WIDTH) return flat;
+  if (!isOpen && startColumn + flat.length < MAX_LINE_WIDTH) return flat;
   const indent = "  ".repeat(depth + 1);
   const end = `\n${"  ".repeat(depth)}`;
   if (Array.isArray(value)) {
     const parts = value.map((one: Literal) => {
-      return `\n${indent}${print(one, { commentAt, path, depth: depth + 1, before: indent.length })},`;
+      return `\n${indent}${printValue(one, { commentAt, path, depth: depth + 1, startColumn: indent.length })},`;
     });
     return `[${parts.join("")}${end}]`;
   }
   const members = Object.entries(value).map(([key, member]) => {
-    const name = keyOf(key);
+    const name = printKey(key);
     const inner = path === "" ? key : `${path}.${key}`;
     const comment = commentAt(inner);
     const above = comment === undefined ? "" : printComment(comment, indent);
-    const text = print(member, {
+    const text = printValue(member, {
       commentAt,
       path: inner,
       depth: depth + 1,
-      before: indent.length + name.length + 2,
+      startColumn: indent.length + name.length + 2,
     });
     return `\n${above}${indent}${name}: ${text},`;
   });
@@ -64,23 +64,24 @@ function print(value: Literal, place: Place): string {
 function printFlat(value: Literal): string {
   if (typeof value !== "object") return JSON.stringify(value);
   if (Array.isArray(value)) return `[${value.map(printFlat).join(", ")}]`;
-  const members = Object.entries(value).map(([key, member]) => `${keyOf(key)}: ${printFlat(member)}`);
+  const members = Object.entries(value).map(([key, member]) => `${printKey(key)}: ${printFlat(member)}`);
   return members.length === 0 ? "{}" : `{ ${members.join(", ")} }`;
 }
 
-function keyOf(key: string): string {
+function printKey(key: string): string {
   return IDENTIFIER.test(key) ? key : JSON.stringify(key);
 }
 
 /** A text as a comment, with its line end; lines are broken between words. */
 export function printComment(text: string, indent: string): string {
   const safe = text.replaceAll("*/", "* /");
-  if (!safe.includes("\n") && indent.length + safe.length + 7 <= WIDTH) return `${indent}/** ${safe} */\n`;
-  const lines = safe.split("\n").flatMap((line) => wrap(line, WIDTH - indent.length - 3));
+  if (!safe.includes("\n") && indent.length + safe.length + 7 <= MAX_LINE_WIDTH)
+    return `${indent}/** ${safe} */\n`;
+  const lines = safe.split("\n").flatMap((line) => wrapLine(line, MAX_LINE_WIDTH - indent.length - 3));
   return `${indent}/**\n${lines.map((line) => `${indent} * ${line}`.trimEnd()).join("\n")}\n${indent} */\n`;
 }
 
-function wrap(line: string, width: number): string[] {
+function wrapLine(line: string, width: number): string[] {
   const lines: string[] = [];
   let current = "";
   for (const word of line.split(" ")) {

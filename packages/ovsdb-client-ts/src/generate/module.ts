@@ -3,19 +3,19 @@ import { SchemaError } from "../errors.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { OvsSchema } from "../schema/schema.ts";
 import { parseSchema } from "../schema/schema.ts";
-import type { Documentation } from "./documentation.ts";
+import type { SchemaDocumentation } from "./documentation.ts";
 import type { Literal } from "./literal.ts";
 import { printComment, printLiteral } from "./literal.ts";
 
 /** The wanted tables, each with the wanted columns; null for all. */
-export type Selection = ReadonlyMap<string, readonly string[] | null>;
+export type SchemaSelection = ReadonlyMap<string, readonly string[] | null>;
 
-export interface ModuleOptions {
+export interface SchemaModuleOptions {
   /** What the constant is called; default: by the database, as `ovnNorthbound`. */
   readonly name?: string;
   /** Default: everything. */
-  readonly tables?: Selection;
-  readonly documentation?: Documentation;
+  readonly tables?: SchemaSelection;
+  readonly documentation?: SchemaDocumentation;
 }
 
 /**
@@ -23,13 +23,13 @@ export interface ModuleOptions {
  *
  * @param json a schema as `get_schema` returns it or an `.ovsschema` file holds it
  * @throws SchemaError for a schema that is none, and for a table or column that it lacks.
- * @example writeFileSync("ovn-nb.ts", schemaModule(JSON.parse(text), { name: "nb", tables: new Map([["NAT", null]]) }));
+ * @example writeFileSync("ovn-nb.ts", generateSchemaModule(JSON.parse(text), { name: "nb", tables: new Map([["NAT", null]]) }));
  */
-export function schemaModule(json: JsonValue, options: ModuleOptions = {}): string {
+export function generateSchemaModule(json: JsonValue, options: SchemaModuleOptions = {}): string {
   const { name: database, version } = parseSchema(json);
   // It was just looked through.
-  const schema = reduce(json as unknown as OvsSchema, options.tables);
-  const name = options.name ?? constantName(database);
+  const schema = filterSchema(json as unknown as OvsSchema, options.tables);
+  const name = options.name ?? toConstantName(database);
   const texts = options.documentation?.texts;
   const commentAt = (path: string) => {
     const [, table, columns, column, more] = path.split(".");
@@ -52,17 +52,17 @@ export function schemaModule(json: JsonValue, options: ModuleOptions = {}): stri
 
 /** Whether two modules say the same, however they are formatted. */
 export function isSameModule(a: string, b: string): boolean {
-  return bare(a) === bare(b);
+  return stripFormatting(a) === stripFormatting(b);
 }
 
-function bare(text: string): string {
+function stripFormatting(text: string): string {
   return text
     .replaceAll("'", '"')
     .replace(/\s+|;/g, "")
     .replace(/,(?=[\]}])/g, "");
 }
 
-function constantName(database: string): string {
+function toConstantName(database: string): string {
   const words = database.split("_").filter((word) => word !== "");
   return words
     .map((word, i) =>
@@ -71,14 +71,14 @@ function constantName(database: string): string {
     .join("");
 }
 
-type Reduced = {
+type FilteredSchema = {
   readonly name: string;
   readonly version: string;
   readonly tables: { [table: string]: Literal };
 };
 
 /** What is selected, without what describes the file (`cksum`) and what only says the default. */
-function reduce(schema: OvsSchema, selection: Selection | undefined): Reduced {
+function filterSchema(schema: OvsSchema, selection: SchemaSelection | undefined): FilteredSchema {
   for (const table of selection?.keys() ?? []) {
     if (!Object.hasOwn(schema.tables, table))
       throw new SchemaError(`database ${schema.name} (version ${schema.version}) has no table ${table}`);
@@ -86,36 +86,36 @@ function reduce(schema: OvsSchema, selection: Selection | undefined): Reduced {
   const tables = Object.entries(schema.tables).flatMap(([name, table]): [string, Literal][] => {
     const wanted = selection === undefined ? null : selection.get(name);
     if (wanted === undefined) return [];
-    const lacking = wanted?.find((column) => !Object.hasOwn(table.columns, column));
-    if (lacking !== undefined)
-      throw new SchemaError(`database ${schema.name}, table ${name} has no column ${lacking}`);
+    const missing = wanted?.find((column) => !Object.hasOwn(table.columns, column));
+    if (missing !== undefined)
+      throw new SchemaError(`database ${schema.name}, table ${name} has no column ${missing}`);
     const isWanted = (column: string) => wanted?.includes(column) ?? true;
     const columns = Object.entries(table.columns)
       .filter(([column]) => isWanted(column))
       .map(([column, { type, ephemeral, mutable }]): [string, Literal] => [
         column,
         {
-          type: literal(type),
+          type: toLiteral(type),
           ...(ephemeral === true ? { ephemeral } : {}),
           ...(mutable === false ? { mutable } : {}),
         },
       ]);
     const indexes = (table.indexes ?? []).filter((index) => index.every(isWanted));
-    const reduced = {
+    const filtered = {
       columns: Object.fromEntries(columns),
       ...(table.maxRows === undefined ? {} : { maxRows: table.maxRows }),
       ...(table.isRoot === true ? { isRoot: true } : {}),
       ...(indexes.length === 0 ? {} : { indexes }),
     };
-    return [[name, reduced]];
+    return [[name, filtered]];
   });
   return { name: schema.name, version: schema.version, tables: Object.fromEntries(tables) };
 }
 
 /** A part of a schema. Limits that no number holds are those of the type itself, and left out. */
-function literal(value: unknown): Literal {
-  if (Array.isArray(value)) return value.map(literal);
+function toLiteral(value: unknown): Literal {
+  if (Array.isArray(value)) return value.map(toLiteral);
   if (typeof value !== "object" || value === null) return value as string | number | boolean;
   const members = Object.entries(value).filter(([, member]) => typeof member !== "bigint");
-  return Object.fromEntries(members.map(([key, member]) => [key, literal(member)]));
+  return Object.fromEntries(members.map(([key, member]) => [key, toLiteral(member)]));
 }

@@ -8,7 +8,7 @@ import { connect } from "../transport/connect.ts";
 import { isPassive, parseRemotes } from "../transport/remote.ts";
 import type { TlsOptions } from "../transport/tls.ts";
 
-export interface SourceOptions {
+export interface ReadSchemaOptions {
   /** The database, of a server that has several. */
   readonly database?: string;
   readonly tls?: TlsOptions;
@@ -22,7 +22,7 @@ export interface SourceOptions {
  * @param source `unix:PATH`, `tcp:HOST:PORT`, `ssl:HOST:PORT`, or the path of an .ovsschema file
  * @throws OvsdbError that says what is wrong with the source; what reading a file throws.
  */
-export async function readSchema(source: string, options: SourceOptions): Promise<JsonValue> {
+export async function readSchema(source: string, options: ReadSchemaOptions): Promise<JsonValue> {
   if (!/^(unix|tcp|ssl):/.test(source)) {
     const text = readFileSync(source, "utf8");
     try {
@@ -37,14 +37,14 @@ export async function readSchema(source: string, options: SourceOptions): Promis
   const stream = await connect(remote, { tls, signal: AbortSignal.timeout(timeout) });
   const connection = new Connection(stream, {}, { remote: source });
   try {
-    const database = options.database ?? (await onlyDatabase(connection, timeout));
+    const database = options.database ?? (await findOnlyDatabase(connection, timeout));
     return await connection.request("get_schema", [database], { timeout });
   } finally {
     connection.close(null);
   }
 }
 
-async function onlyDatabase(connection: Connection, timeout: number): Promise<string> {
+async function findOnlyDatabase(connection: Connection, timeout: number): Promise<string> {
   const reply = await connection.request("list_dbs", [], { timeout });
   const names = isJsonArray(reply) ? reply.filter((name) => typeof name === "string") : [];
   // What servers say of themselves.

@@ -10,9 +10,9 @@ import { isJsonArray, isJsonObject } from "./json.ts";
  * Checks the result of a request that is answered with `{}`.
  *
  * @throws ProtocolError
- * @example connection.request("unlock", [name], { onResult: (result) => checkDone("unlock", result) });
+ * @example connection.request("unlock", [name], { onResult: (result) => checkObjectReply("unlock", result) });
  */
-export function checkDone(method: string, result: JsonValue): void {
+export function checkObjectReply(method: string, result: JsonValue): void {
   if (!isJsonObject(result)) throw new ProtocolError(`the reply to ${method} is not an object`);
 }
 
@@ -21,7 +21,7 @@ export function checkDone(method: string, result: JsonValue): void {
  *
  * @throws ProtocolError
  */
-export function checkEcho(result: JsonValue): void {
+export function checkEchoReply(result: JsonValue): void {
   if (!isJsonArray(result) || result.length > 0) {
     throw new ProtocolError("the reply to echo is not what was sent");
   }

@@ -10,13 +10,13 @@
  */
 import type { OvsdbError } from "../errors.ts";
 import { asConnectionError, asOvsdbError, ConnectionError, ProtocolError, RequestError } from "../errors.ts";
-import { limit } from "../support/wait.ts";
+import { onTimeoutOrAbort } from "../support/wait.ts";
 import type { ByteStream } from "../transport/byte-stream.ts";
 import { describeSocketError, END_OF_FILE } from "../transport/reason.ts";
 import { Framer } from "./framer.ts";
 import type { JsonObject, JsonValue } from "./json.ts";
 import { isJsonArray, isJsonObject, stringifyJson } from "./json.ts";
-import type { Part, PartReader } from "./spine.ts";
+import type { PartialMessage, PartialMessageReader } from "./spine.ts";
 
 export interface ConnectionHandlers {
   /**
@@ -28,7 +28,7 @@ export interface ConnectionHandlers {
   /** Bytes arrived: a sign of life, however little they say. */
   received?(): void;
   /** A message is sent, or was received: for logs. */
-  message?(way: "send" | "received", message: JsonObject): void;
+  message?(direction: "send" | "received", message: JsonObject): void;
   /** Whether messages are logged now: then they stay whole. */
   logs?(): boolean;
 }
@@ -55,9 +55,9 @@ export interface RequestOptions {
 }
 
 /** Characters of answers that may wait for a peer to read them. */
-const MAX_UNREAD = 1024 * 1024;
+const MAX_REPLY_BACKLOG_CHARS = 1024 * 1024;
 
-interface Pending {
+interface PendingRequest {
   readonly method: string;
   readonly onResult: ((result: JsonValue) => void) | undefined;
   readonly resolve: (result: JsonValue) => void;
@@ -77,29 +77,36 @@ export class Connection {
   readonly #stream: ByteStream;
   readonly #handlers: ConnectionHandlers;
   readonly #framer: Framer;
-  readonly #pending = new Map<number, Pending>();
+  readonly #pending = new Map<number, PendingRequest>();
   /** Requests that nobody waits for any more and that the server may yet answer. */
   readonly #cancelled = new Set<number>();
-  readonly #partReaders = new Set<PartReader>();
+  readonly #partialMessageReaders = new Set<PartialMessageReader>();
   #lastId = 0;
-  #received = 0;
+  #bytesReceived = 0;
   /** Length of the answers that have not left yet. */
-  #unread = 0;
+  #replyBacklog = 0;
   #closed = false;
   /** Whether any message made sense so far. */
-  #speaksOvsdb = false;
+  #receivedValidMessage = false;
 
   constructor(stream: ByteStream, handlers: ConnectionHandlers = {}, options: ConnectionOptions = {}) {
     this.remote = options.remote ?? "peer";
     this.#stream = stream;
     this.#handlers = handlers;
-    const onPart = (part: Part) =>
-      handlers.logs?.() !== true && [...this.#partReaders].some((reader) => reader(part));
-    this.#framer = new Framer((message) => this.#take(message), { ...options, onPart });
-    stream.on("data", (chunk: Buffer) => this.#data(chunk));
-    stream.on("error", (error: Error) => this.close(this.#lost(describeSocketError(error), error)));
-    stream.on("end", () => this.close(this.#lost("connection closed by peer", undefined, END_OF_FILE)));
-    stream.on("close", () => this.close(this.#lost("connection closed")));
+    const onPart = (part: PartialMessage) =>
+      handlers.logs?.() !== true && [...this.#partialMessageReaders].some((reader) => reader(part));
+    this.#framer = new Framer((message) => this.#onMessage(message), {
+      ...options,
+      onPartialMessage: onPart,
+    });
+    stream.on("data", (chunk: Buffer) => this.#onData(chunk));
+    stream.on("error", (error: Error) =>
+      this.close(this.#connectionError(describeSocketError(error), error)),
+    );
+    stream.on("end", () =>
+      this.close(this.#connectionError("connection closed by peer", undefined, END_OF_FILE)),
+    );
+    stream.on("close", () => this.close(this.#connectionError("connection closed")));
   }
 
   get closed(): boolean {
@@ -117,8 +124,8 @@ export class Connection {
   }
 
   /** Bytes that have arrived so far. */
-  get received(): number {
-    return this.#received;
+  get bytesReceived(): number {
+    return this.#bytesReceived;
   }
 
   /**
@@ -134,16 +141,17 @@ export class Connection {
   request(method: string, params: readonly JsonValue[], options: RequestOptions = {}): Promise<JsonValue> {
     const { signal, onResult } = options;
     if (signal?.aborted) return Promise.reject(signal.reason);
-    if (this.#closed) return Promise.reject(this.#lost(`cannot send ${method}, connection is closed`));
+    if (this.#closed)
+      return Promise.reject(this.#connectionError(`cannot send ${method}, connection is closed`));
     const id = ++this.#lastId;
     const message = { method, params, id };
     const text = stringifyJson(message);
     this.#handlers.message?.("send", message);
     return new Promise((resolve, reject) => {
-      const giveUp = (reason: unknown) => this.#cancel(id, reason);
-      const late = (milliseconds: number) =>
+      const cancel = (reason: unknown) => this.#cancel(id, reason);
+      const timeoutMessage = (milliseconds: number) =>
         `${this.remote}: no reply to ${method} within ${milliseconds} ms`;
-      const dispose = limit(options, giveUp, late);
+      const dispose = onTimeoutOrAbort(options, cancel, timeoutMessage);
       this.#pending.set(id, { method, onResult, resolve, reject, dispose });
       this.#stream.write(text);
     });
@@ -153,7 +161,7 @@ export class Connection {
    * Sends the requests that `send` makes in one piece. A peer that hangs up at the first of several is not
    * met by the next ones then, and what it has said before is read: a write that fails loses what came in.
    */
-  together<R>(send: () => R): R {
+  sendBatch<R>(send: () => R): R {
     this.#stream.cork();
     try {
       return send();
@@ -163,9 +171,9 @@ export class Connection {
   }
 
   /** Offers somebody the parts of large messages, while these arrive. Returns what ends that. */
-  readParts(reader: PartReader): () => void {
-    this.#partReaders.add(reader);
-    return () => this.#partReaders.delete(reader);
+  addPartialMessageReader(reader: PartialMessageReader): () => void {
+    this.#partialMessageReaders.add(reader);
+    return () => this.#partialMessageReaders.delete(reader);
   }
 
   /** Sends a notification (JSON-RPC 1.0: a request whose id is null), which nobody answers. */
@@ -182,8 +190,8 @@ export class Connection {
     this.#closed = true;
     this.#stream.on("error", () => {});
     this.#stream.destroy();
-    const named = error === null ? null : this.#named(error);
-    const rejection = named ?? this.#lost("connection closed by this side");
+    const named = error === null ? null : this.#withRemote(error);
+    const rejection = named ?? this.#connectionError("connection closed by this side");
     const pending = [...this.#pending.values()];
     this.#pending.clear();
     this.#cancelled.clear();
@@ -194,71 +202,72 @@ export class Connection {
     this.#handlers.closed?.(named);
   }
 
-  #data(chunk: Buffer): void {
+  #onData(chunk: Buffer): void {
     if (this.#closed) return;
-    this.#received += chunk.length;
+    this.#bytesReceived += chunk.length;
     try {
       this.#handlers.received?.();
       this.#framer.push(chunk);
     } catch (error) {
       // What has no remote yet comes from the framer, which knows of none.
       const unnamed = error instanceof ProtocolError && error.remote === null;
-      this.close(unnamed ? this.#bad(error.reason) : asOvsdbError(error));
+      this.close(unnamed ? this.#protocolError(error.reason) : asOvsdbError(error));
     }
   }
 
-  #take(message: JsonValue): void {
+  #onMessage(message: JsonValue): void {
     try {
-      this.#message(message);
-      this.#speaksOvsdb = true;
+      this.#dispatch(message);
+      this.#receivedValidMessage = true;
     } catch (error) {
-      throw this.#named(asOvsdbError(error));
+      throw this.#withRemote(asOvsdbError(error));
     }
   }
 
-  #message(message: JsonValue): void {
+  #dispatch(message: JsonValue): void {
     // A handler of an earlier message may have closed the connection; what came with it in one chunk is void.
     if (this.#closed) return;
-    if (!isJsonObject(message)) throw this.#bad("message is not an object");
+    if (!isJsonObject(message)) throw this.#protocolError("message is not an object");
     this.#handlers.message?.("received", message);
     const { method, id } = message;
-    if (method === undefined || method === null) this.#reply(message);
-    else if (typeof method !== "string") throw this.#bad('member "method" is not a string');
-    else this.#call(method, message["params"], id ?? null);
+    if (method === undefined || method === null) this.#handleReply(message);
+    else if (typeof method !== "string") throw this.#protocolError('member "method" is not a string');
+    else this.#handleRequest(method, message["params"], id ?? null);
   }
 
-  #call(method: string, params: JsonValue | undefined, id: JsonValue): void {
-    if (!isJsonArray(params)) throw this.#bad(`member "params" of ${method} is not an array`);
+  #handleRequest(method: string, params: JsonValue | undefined, id: JsonValue): void {
+    if (!isJsonArray(params)) throw this.#protocolError(`member "params" of ${method} is not an array`);
     if (id === null) {
       this.#handlers.notification?.(method, params);
     } else if (method === "echo") {
-      this.#answer({ result: params, error: null, id });
+      this.#sendReply({ result: params, error: null, id });
     } else {
       const error = { error: "unknown method", details: `this client does not implement ${method}` };
-      this.#answer({ result: null, error, id });
+      this.#sendReply({ result: null, error, id });
     }
   }
 
   /** A peer that asks on and on and reads no answers must not fill our memory. */
-  #answer(reply: JsonObject): void {
+  #sendReply(reply: JsonObject): void {
     this.#handlers.message?.("send", reply);
     const text = stringifyJson(reply);
-    if (this.#unread > MAX_UNREAD) throw this.#bad("requests come faster than their answers are read");
-    this.#unread += text.length;
+    if (this.#replyBacklog > MAX_REPLY_BACKLOG_CHARS)
+      throw this.#protocolError("requests come faster than their answers are read");
+    this.#replyBacklog += text.length;
     this.#stream.write(text, () => {
-      this.#unread -= text.length;
+      this.#replyBacklog -= text.length;
     });
   }
 
-  #reply(message: JsonObject): void {
+  #handleReply(message: JsonObject): void {
     const { id, result, error } = message;
-    if (typeof id !== "number") throw this.#bad("a reply carries an id that was never sent");
+    if (typeof id !== "number") throw this.#protocolError("a reply carries an id that was never sent");
     if (this.#cancelled.delete(id)) return;
     const request = this.#pending.get(id);
     if (request === undefined)
-      throw this.#bad(`a reply carries the id ${id}, which no request in flight has`);
+      throw this.#protocolError(`a reply carries the id ${id}, which no request in flight has`);
     if (result === undefined && error === undefined) {
-      throw this.#bad(`the reply to ${request.method} has neither result nor error`);
+      throw this.#protocolError(`the reply to ${request.method} has neither result nor error`);
     }
     this.#pending.delete(id);
     request.dispose();
@@ -270,7 +279,7 @@ export class Connection {
     try {
       request.onResult?.(result ?? null);
     } catch (thrown) {
-      const error = this.#named(asOvsdbError(thrown));
+      const error = this.#withRemote(asOvsdbError(thrown));
       request.reject(error);
       throw error;
     }
@@ -287,19 +296,19 @@ export class Connection {
     request.reject(reason);
   }
 
-  #bad(what: string): ProtocolError {
-    const problem = this.#speaksOvsdb ? "bad JSON-RPC message" : "the peer does not speak OVSDB";
+  #protocolError(what: string): ProtocolError {
+    const problem = this.#receivedValidMessage ? "bad JSON-RPC message" : "the peer does not speak OVSDB";
     return new ProtocolError(`${problem}: ${what}`, { remote: this.remote });
   }
 
   /** An error with our remote in it, as one for which a connection can end. */
-  #named(error: OvsdbError): ConnectionError | ProtocolError {
+  #withRemote(error: OvsdbError): ConnectionError | ProtocolError {
     if (!(error instanceof ProtocolError)) return asConnectionError(error, this.remote);
     if (error.remote !== null) return error;
     return new ProtocolError(error.reason, { remote: this.remote, cause: error.cause ?? error });
   }
 
-  #lost(what: string, cause?: unknown, reason: string = what): ConnectionError {
+  #connectionError(what: string, cause?: unknown, reason: string = what): ConnectionError {
     return new ConnectionError(`${this.remote}: ${what}`, { remote: this.remote, reason, cause });
   }
 }
@@ -310,11 +319,11 @@ export class Connection {
  * @example
  * parseServerError({ error: "unknown database", details: "no such database" }).error; // "unknown database"
  */
-export function parseServerError(answer: JsonValue): { error: string; details: string | null } {
-  if (typeof answer === "string") return { error: answer, details: null };
-  if (isJsonObject(answer) && typeof answer["error"] === "string") {
-    const details = answer["details"];
-    return { error: answer["error"], details: typeof details === "string" ? details : null };
+export function parseServerError(json: JsonValue): { error: string; details: string | null } {
+  if (typeof json === "string") return { error: json, details: null };
+  if (isJsonObject(json) && typeof json["error"] === "string") {
+    const details = json["details"];
+    return { error: json["error"], details: typeof details === "string" ? details : null };
   }
-  return { error: "unrecognized error", details: stringifyJson(answer) };
+  return { error: "unrecognized error", details: stringifyJson(json) };
 }

@@ -4,13 +4,13 @@
  * for integers that no database has.
  */
 import type { JsonValue } from "./json-value.ts";
-import { setOwn } from "./json-value.ts";
+import { setOwnProperty } from "./json-value.ts";
 
 /**
  * The longest integers of 64 bits have 20 digits. What is longer is no value of a database, and takes long to
  * be made a bigint.
  */
-const MOST_DIGITS = 20;
+const MAX_INTEGER_DIGITS = 20;
 
 const NUMBER = /-?(?:0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?/y;
 const WHITESPACE = /[ \t\n\r]*/y;
@@ -21,84 +21,86 @@ const WHITESPACE = /[ \t\n\r]*/y;
  * @throws SyntaxError with the offset (in UTF-16 units) of the first character that does not fit; RangeError
  *   for an integer of more than 20 digits.
  * @example
- * parseExact("18446744073709551615"); // 18446744073709551615n
+ * parseJsonWithBigInt("18446744073709551615"); // 18446744073709551615n
  */
-export function parseExact(text: string): JsonValue {
-  const parser = new ExactParser(text);
-  const value = parser.value();
-  parser.end();
+export function parseJsonWithBigInt(text: string): JsonValue {
+  const parser = new BigIntJsonParser(text);
+  const value = parser.parseValue();
+  parser.expectEnd();
   return value;
 }
 
-class ExactParser {
+class BigIntJsonParser {
   readonly #text: string;
-  #at = 0;
+  #position = 0;
 
   constructor(text: string) {
     this.#text = text;
   }
 
-  value(): JsonValue {
+  parseValue(): JsonValue {
     this.#skipWhitespace();
-    switch (this.#text[this.#at]) {
+    switch (this.#text[this.#position]) {
       case "{":
-        return this.#object();
+        return this.#parseObject();
       case "[":
-        return this.#array();
+        return this.#parseArray();
       case '"':
-        return this.#string();
+        return this.#parseString();
       case "t":
-        return this.#word("true", true);
+        return this.#parseKeyword("true", true);
       case "f":
-        return this.#word("false", false);
+        return this.#parseKeyword("false", false);
       case "n":
-        return this.#word("null", null);
+        return this.#parseKeyword("null", null);
       default:
-        return this.#number();
+        return this.#parseNumber();
     }
   }
 
-  end(): void {
+  expectEnd(): void {
     this.#skipWhitespace();
-    if (this.#at < this.#text.length) this.#fail();
+    if (this.#position < this.#text.length) this.#fail();
   }
 
-  #object(): JsonValue {
+  #parseObject(): JsonValue {
     const object: { [key: string]: JsonValue } = {};
-    this.#at++;
-    if (this.#next("}")) return object;
+    this.#position++;
+    if (this.#consume("}")) return object;
     do {
       this.#skipWhitespace();
-      const key = this.#string();
-      if (!this.#next(":")) this.#fail();
-      setOwn(object, key, this.value());
-    } while (this.#next(","));
-    if (!this.#next("}")) this.#fail();
+      const key = this.#parseString();
+      if (!this.#consume(":")) this.#fail();
+      setOwnProperty(object, key, this.parseValue());
+    } while (this.#consume(","));
+    if (!this.#consume("}")) this.#fail();
     return object;
   }
 
-  #array(): JsonValue {
+  #parseArray(): JsonValue {
     const array: JsonValue[] = [];
-    this.#at++;
-    if (this.#next("]")) return array;
-    do array.push(this.value());
-    while (this.#next(","));
-    if (!this.#next("]")) this.#fail();
+    this.#position++;
+    if (this.#consume("]")) return array;
+    do array.push(this.parseValue());
+    while (this.#consume(","));
+    if (!this.#consume("]")) this.#fail();
     return array;
   }
 
-  #string(): string {
-    const start = this.#at;
+  #parseString(): string {
+    const start = this.#position;
     if (this.#text[start] !== '"') this.#fail();
     let close = start;
     do close = this.#text.indexOf('"', close + 1);
     while (close > 0 && this.#isEscaped(close, start));
     if (close < 0) this.#fail(this.#text.length);
-    this.#at = close + 1;
+    this.#position = close + 1;
     // Nearly all strings hold neither an escape nor a control character, which JSON.parse would have to
     // judge.
     const inner = this.#text.slice(start + 1, close);
-    return needsJudging(inner) ? String(JSON.parse(this.#text.slice(start, close + 1))) : inner;
+    return hasEscapeOrControlCharacter(inner)
+      ? String(JSON.parse(this.#text.slice(start, close + 1)))
+      : inner;
   }
 
   /** Whether an odd number of backslashes precedes the quote at `at` in the string that begins at `start`. */
@@ -108,49 +110,49 @@ class ExactParser {
     return (at - first) % 2 === 1;
   }
 
-  #number(): number | bigint {
-    NUMBER.lastIndex = this.#at;
+  #parseNumber(): number | bigint {
+    NUMBER.lastIndex = this.#position;
     const match = NUMBER.exec(this.#text);
     if (match === null) this.#fail();
-    this.#at = NUMBER.lastIndex;
+    this.#position = NUMBER.lastIndex;
     const value = Number(match[0]);
     const integer = match[1] === undefined && match[2] === undefined;
     if (!integer || Number.isSafeInteger(value)) return value;
     const digits = match[0].length - (match[0].startsWith("-") ? 1 : 0);
-    if (digits > MOST_DIGITS)
-      throw new RangeError(`an integer of ${digits} digits: more than ${MOST_DIGITS} fit no 64 bits`);
+    if (digits > MAX_INTEGER_DIGITS)
+      throw new RangeError(`an integer of ${digits} digits: more than ${MAX_INTEGER_DIGITS} fit no 64 bits`);
     return BigInt(match[0]);
   }
 
-  #word<T>(word: string, value: T): T {
-    if (!this.#text.startsWith(word, this.#at)) this.#fail();
-    this.#at += word.length;
+  #parseKeyword<T>(word: string, value: T): T {
+    if (!this.#text.startsWith(word, this.#position)) this.#fail();
+    this.#position += word.length;
     return value;
   }
 
   /** Takes the given character if it comes next, whitespace aside. */
-  #next(character: string): boolean {
+  #consume(character: string): boolean {
     this.#skipWhitespace();
-    if (this.#text[this.#at] !== character) return false;
-    this.#at++;
+    if (this.#text[this.#position] !== character) return false;
+    this.#position++;
     return true;
   }
 
   #skipWhitespace(): void {
-    if (this.#text.charCodeAt(this.#at) > 0x20) return;
-    WHITESPACE.lastIndex = this.#at;
+    if (this.#text.charCodeAt(this.#position) > 0x20) return;
+    WHITESPACE.lastIndex = this.#position;
     WHITESPACE.test(this.#text);
-    this.#at = WHITESPACE.lastIndex;
+    this.#position = WHITESPACE.lastIndex;
   }
 
-  #fail(at = this.#at): never {
+  #fail(at = this.#position): never {
     const found = this.#text[at];
     const what = found === undefined ? "end of JSON text" : `token ${JSON.stringify(found)} in JSON text`;
     throw new SyntaxError(`unexpected ${what} at position ${at}`);
   }
 }
 
-function needsJudging(inner: string): boolean {
+function hasEscapeOrControlCharacter(inner: string): boolean {
   for (let i = 0; i < inner.length; i++) {
     const c = inner.charCodeAt(i);
     if (c < 0x20 || c === 0x5c) return true;

@@ -4,8 +4,8 @@
  *
  * One pass over every byte tracks strings, nesting and runs of digits. A small message is decoded as a whole
  * when its end is found. A large one is decoded in batches while it arrives, so that neither its bytes nor
- * its text ever exist in one piece: once `BATCH` bytes are pending, what lies before the last comma of each
- * open container is parsed and added to the tree that grows in `Spine`, and its bytes are dropped.
+ * its text ever exist in one piece: once `DECODE_BATCH_BYTES` bytes are pending, what lies before the last comma of each
+ * open container is parsed and added to the tree that grows in `PartialJsonBuilder`, and its bytes are dropped.
  *
  * States, by what the next byte belongs to:
  * - between messages (depth 0): whitespace stays here; `{` and `[` open a message; all else is an error.
@@ -15,15 +15,15 @@
  *
  * Invariants, all positions counted in `#buffer`: `#start` ≤ `#scanned` ≤ `#end` (or one more: a byte that is
  * escaped is passed before it has come); the bytes before `#start` are decoded; the containers at depths 1 …
- * `#spine.depth` are in the spine, and `#start` lies in the last of them.
+ * `#builder.depth` are in the spine, and `#start` lies in the last of them.
  */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { ProtocolError } from "../errors.ts";
-import { parseExact } from "./exact.ts";
+import { parseJsonWithBigInt } from "./exact.ts";
 import type { JsonValue } from "./json.ts";
-import { LONG_INTEGER_DIGITS, parsePlain } from "./json.ts";
-import type { PartReader } from "./spine.ts";
-import { Spine } from "./spine.ts";
+import { LONG_INTEGER_DIGITS, parseJsonNative } from "./json.ts";
+import type { PartialMessageReader } from "./spine.ts";
+import { PartialJsonBuilder } from "./spine.ts";
 
 export interface FramerOptions {
   /** Greatest size of one message in bytes. Default 1 GiB. */
@@ -36,13 +36,13 @@ export interface FramerOptions {
   /** Greatest nesting of arrays and objects. Default 1000, as in the C library. */
   maxDepth?: number;
   /** Is offered what is decoded of a large message while it arrives. */
-  onPart?: PartReader;
+  onPartialMessage?: PartialMessageReader;
 }
 
 /** Pending bytes from which on a message is decoded in batches. */
-const BATCH = 256 * 1024;
+const DECODE_BATCH_BYTES = 256 * 1024;
 /** Greatest piece of a chunk that is taken in at once. */
-const PIECE = 64 * 1024;
+const MAX_SLICE_BYTES = 64 * 1024;
 /**
  * Bytes of a message for each value that it may hold. What is parsed takes 10 to 100 bytes for a value,
  * however short its text: 10 MB of `{},{},…` become 218 MB. Rows of OVN's databases have 12 bytes of text and
@@ -60,14 +60,14 @@ const CLOSE = 2;
 const DIGIT = 3;
 const SPACE = 4;
 
-const CLASSES = new Uint8Array(256);
+const BYTE_CLASSES = new Uint8Array(256);
 for (const [characters, kind] of [
   ["{[", OPEN],
   ["}]", CLOSE],
   ["0123456789", DIGIT],
   [" \t\n\r", SPACE],
 ] as const) {
-  for (const character of characters) CLASSES[character.charCodeAt(0)] = kind;
+  for (const character of characters) BYTE_CLASSES[character.charCodeAt(0)] = kind;
 }
 
 /**
@@ -83,8 +83,8 @@ export class Framer {
   readonly #maxMessageSize: number;
   readonly #maxNodes: number;
   readonly #maxDepth: number;
-  readonly #spine: Spine;
-  #buffer = Buffer.allocUnsafe(PIECE);
+  readonly #builder: PartialJsonBuilder;
+  #buffer = Buffer.allocUnsafe(MAX_SLICE_BYTES);
   #end = 0;
   #scanned = 0;
   #start = 0;
@@ -106,10 +106,13 @@ export class Framer {
 
   constructor(onMessage: (message: JsonValue) => void, options: FramerOptions = {}) {
     this.#onMessage = onMessage;
-    this.#spine = new Spine(options.onPart);
+    this.#builder = new PartialJsonBuilder(options.onPartialMessage);
     this.#maxMessageSize = options.maxMessageSize ?? 2 ** 30;
     // A piece is counted before it is parsed, so that a message within one piece needs no count of its own.
-    this.#maxNodes = Math.max(PIECE, options.maxNodes ?? Math.floor(this.#maxMessageSize / BYTES_PER_NODE));
+    this.#maxNodes = Math.max(
+      MAX_SLICE_BYTES,
+      options.maxNodes ?? Math.floor(this.#maxMessageSize / BYTES_PER_NODE),
+    );
     this.#maxDepth = options.maxDepth ?? 1000;
   }
 
@@ -120,11 +123,11 @@ export class Framer {
    *   throws.
    */
   push(chunk: Uint8Array): void {
-    for (let at = 0; at < chunk.length; at += PIECE) {
-      this.#append(chunk.subarray(at, at + PIECE));
+    for (let at = 0; at < chunk.length; at += MAX_SLICE_BYTES) {
+      this.#append(chunk.subarray(at, at + MAX_SLICE_BYTES));
       this.#scan();
       if (this.#depth > 0) this.#checkSize(this.#end);
-      if (this.#end - this.#start >= BATCH) this.#takeBatch();
+      if (this.#end - this.#start >= DECODE_BATCH_BYTES) this.#decodeBatch();
       this.#dropDecoded();
     }
   }
@@ -141,13 +144,13 @@ export class Framer {
   }
 
   #scan(): void {
-    for (this.#skim(); this.#scanned < this.#end; this.#skim()) {
+    for (this.#scanWithinMessage(); this.#scanned < this.#end; this.#scanWithinMessage()) {
       const at = this.#scanned++;
       const byte = this.#buffer[at] ?? 0;
-      const kind = CLASSES[byte];
+      const kind = BYTE_CLASSES[byte];
       if (kind === SPACE) continue;
-      if (kind === OPEN) this.#begin(byte, at);
-      else if (this.#depth === 0) this.#failBetween(byte);
+      if (kind === OPEN) this.#beginMessage(byte, at);
+      else if (this.#depth === 0) this.#failBetweenMessages(byte);
       else this.#close(at);
     }
   }
@@ -156,50 +159,51 @@ export class Framer {
    * Goes on within a message, until a bracket that ends something to be decoded, or is one too deep. Nearly
    * all bytes are seen here only: it is small, and so is compiled early and once.
    */
-  #skim(): void {
+  #scanWithinMessage(): void {
     let depth = this.#depth;
     if (depth === 0) return;
     const bytes = this.#buffer;
     const end = this.#end;
-    const floor = Math.max(this.#spine.depth, 1);
+    const floor = Math.max(this.#builder.depth, 1);
     let inString = this.#inString;
     let at = this.#scanned;
     for (; at < end; at++) {
       const byte = bytes[at] ?? 0;
       if (inString || byte === QUOTE) {
-        at = endOfString(bytes, inString ? at : at + 1, end);
+        at = findStringEnd(bytes, inString ? at : at + 1, end);
         inString = at >= end;
         if (inString) at--;
       } else if (byte === COMMA) {
         this.#commaAt[depth] = at;
         this.#nodes++;
-      } else if (CLASSES[byte] === OPEN) {
+      } else if (BYTE_CLASSES[byte] === OPEN) {
         if (depth === this.#maxDepth) break;
         this.#open(++depth, byte, at);
-      } else if (CLASSES[byte] === CLOSE) {
+      } else if (BYTE_CLASSES[byte] === CLOSE) {
         if (depth === floor) break;
         depth--;
-      } else if (CLASSES[byte] === DIGIT) at = this.#endOfDigits(at) - 1;
+      } else if (BYTE_CLASSES[byte] === DIGIT) at = this.#findDigitsEnd(at) - 1;
     }
     this.#depth = depth;
     this.#inString = inString;
     this.#scanned = at;
   }
 
-  #endOfDigits(from: number): number {
+  #findDigitsEnd(from: number): number {
     const bytes = this.#buffer;
     const end = this.#end;
     let to = from + 1;
-    while (to < end && CLASSES[bytes[to] ?? 0] === DIGIT) to++;
+    while (to < end && BYTE_CLASSES[bytes[to] ?? 0] === DIGIT) to++;
     // The first digits may have come with an earlier piece.
     let first = from;
-    while (to - first < LONG_INTEGER_DIGITS && first > 0 && CLASSES[bytes[first - 1] ?? 0] === DIGIT) first--;
+    while (to - first < LONG_INTEGER_DIGITS && first > 0 && BYTE_CLASSES[bytes[first - 1] ?? 0] === DIGIT)
+      first--;
     if (to - first >= LONG_INTEGER_DIGITS) this.#longNumberAt = to;
     return to;
   }
 
-  /** A bracket that `#skim` has not taken: the first of a message, unless it is too deep. */
-  #begin(bracket: number, at: number): void {
+  /** A bracket that `#scanWithinMessage` has not taken: the first of a message, unless it is too deep. */
+  #beginMessage(bracket: number, at: number): void {
     if (this.#depth === this.#maxDepth) {
       throw new ProtocolError(`message is nested deeper than the limit of ${this.#maxDepth}`);
     }
@@ -218,11 +222,11 @@ export class Framer {
 
   #close(at: number): void {
     const depth = this.#depth--;
-    if (depth === this.#spine.depth) {
-      this.#takeMembers(depth, at, true);
+    if (depth === this.#builder.depth) {
+      this.#decodeMembers(depth, at, true);
       this.#start = at + 1;
       this.#commaAt[depth - 1] = -1;
-      const message = this.#spine.leave();
+      const message = this.#builder.leave();
       if (depth === 1) this.#emit(message, at);
     } else {
       const message = this.#parse(this.#start, at + 1);
@@ -237,13 +241,13 @@ export class Framer {
   }
 
   /** Decodes all that is complete of the message, down to the innermost open container. */
-  #takeBatch(): void {
+  #decodeBatch(): void {
     if (this.#depth === 0) return;
-    if (this.#spine.depth === 0) this.#spine.enter(null, this.#kind[1] === OPEN_OBJECT);
-    for (let depth = this.#spine.depth; ; depth++) {
+    if (this.#builder.depth === 0) this.#builder.enter(null, this.#kind[1] === OPEN_OBJECT);
+    for (let depth = this.#builder.depth; ; depth++) {
       const comma = this.#commaAt[depth] ?? -1;
       if (comma > this.#start) {
-        this.#takeMembers(depth, comma, false);
+        this.#decodeMembers(depth, comma, false);
         this.#start = comma;
       }
       if (depth === this.#depth) break;
@@ -256,14 +260,14 @@ export class Framer {
    */
   #enter(depth: number): void {
     const at = this.#openAt[depth] ?? 0;
-    const from = this.#spine.fresh ? this.#start : this.#skipSpace(this.#start);
-    if (!this.#spine.fresh && this.#buffer[from] !== COMMA)
+    const from = this.#builder.fresh ? this.#start : this.#skipSpace(this.#start);
+    if (!this.#builder.fresh && this.#buffer[from] !== COMMA)
       this.#failSyntax(this.#decode(this.#start, at + 1));
     const text = this.#decode(from + 1, at);
     const key = this.#kind[depth - 1] === OPEN_OBJECT ? /^(.*):[ \t\n\r]*$/s.exec(text)?.[1] : null;
     const name = key == null ? key : this.#parseText(key, false);
     if (name === null ? /[^ \t\n\r]/.test(text) : typeof name !== "string") this.#failSyntax(text);
-    this.#spine.enter(typeof name === "string" ? name : null, this.#kind[depth] === OPEN_OBJECT);
+    this.#builder.enter(typeof name === "string" ? name : null, this.#kind[depth] === OPEN_OBJECT);
     this.#start = at;
   }
 
@@ -272,8 +276,8 @@ export class Framer {
    * closing bracket stands. `#start` is at its opening bracket if the container is fresh, else behind its
    * last member.
    */
-  #takeMembers(depth: number, to: number, closing: boolean): void {
-    const { fresh } = this.#spine;
+  #decodeMembers(depth: number, to: number, closing: boolean): void {
+    const { fresh } = this.#builder;
     const bytes = this.#buffer;
     const from = fresh ? this.#start : this.#skipSpace(this.#start);
     const opening = this.#kind[depth] ?? 0;
@@ -284,14 +288,14 @@ export class Framer {
     // What stands between two commas becomes a JSON text of its own by putting brackets in their place.
     bytes[from] = opening;
     bytes[to] = bracket;
-    const count = this.#spine.add(this.#parse(from, to + 1));
+    const count = this.#builder.add(this.#parse(from, to + 1));
     if (count === 0 && !(fresh && closing)) this.#failSyntax(closing ? ",}" : ",,");
     if (!closing) bytes[to] = COMMA;
   }
 
   #skipSpace(from: number): number {
     let at = from;
-    while (CLASSES[this.#buffer[at] ?? 0] === SPACE) at++;
+    while (BYTE_CLASSES[this.#buffer[at] ?? 0] === SPACE) at++;
     return at;
   }
 
@@ -299,9 +303,9 @@ export class Framer {
     return this.#parseText(this.#decode(from, to), this.#longNumberAt > from);
   }
 
-  #parseText(text: string, exactly: boolean): JsonValue {
+  #parseText(text: string, withBigInt: boolean): JsonValue {
     try {
-      return exactly ? parseExact(text) : parsePlain(text);
+      return withBigInt ? parseJsonWithBigInt(text) : parseJsonNative(text);
     } catch (error) {
       if (error instanceof RangeError) throw new ProtocolError(error.message, { cause: error });
       if (!(error instanceof SyntaxError)) throw error;
@@ -326,12 +330,12 @@ export class Framer {
     this.#start = 0;
     this.#messageAt -= shift;
     this.#longNumberAt -= shift;
-    for (let depth = Math.max(this.#spine.depth, 1); depth <= this.#depth; depth++) {
+    for (let depth = Math.max(this.#builder.depth, 1); depth <= this.#depth; depth++) {
       this.#openAt[depth] = (this.#openAt[depth] ?? 0) - shift;
       this.#commaAt[depth] = Math.max(-1, (this.#commaAt[depth] ?? 0) - shift);
     }
-    if (this.#buffer.length > 4 * BATCH && this.#end < BATCH) {
-      this.#buffer = Buffer.from(this.#buffer.subarray(0, Math.max(this.#end, PIECE)));
+    if (this.#buffer.length > 4 * DECODE_BATCH_BYTES && this.#end < DECODE_BATCH_BYTES) {
+      this.#buffer = Buffer.from(this.#buffer.subarray(0, Math.max(this.#end, MAX_SLICE_BYTES)));
     }
   }
 
@@ -346,7 +350,7 @@ export class Framer {
     }
   }
 
-  #failBetween(byte: number): never {
+  #failBetweenMessages(byte: number): never {
     const what = JSON.stringify(String.fromCharCode(byte));
     throw new ProtocolError(`expected a JSON object or array, not ${what}`);
   }
@@ -357,7 +361,7 @@ export class Framer {
 }
 
 /** Where the quote is that ends a string; or, if that has not come, where to go on. */
-function endOfString(bytes: Uint8Array, from: number, end: number): number {
+function findStringEnd(bytes: Uint8Array, from: number, end: number): number {
   let at = from;
   for (; at < end; at++) {
     const byte = bytes[at];

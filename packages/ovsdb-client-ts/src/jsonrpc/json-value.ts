@@ -33,9 +33,9 @@ export function isJsonArray(value: JsonValue | undefined): value is readonly Jso
  * prototype.
  *
  * @example
- * setOwn({}, "__proto__", 1); // an object whose prototype is still Object.prototype
+ * setOwnProperty({}, "__proto__", 1); // an object whose prototype is still Object.prototype
  */
-export function setOwn(object: { [key: string]: JsonValue }, key: string, value: JsonValue): void {
+export function setOwnProperty(object: { [key: string]: JsonValue }, key: string, value: JsonValue): void {
   if (key === "__proto__") {
     Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
   } else {

@@ -6,7 +6,7 @@
  * Invariant: `parseJson(stringifyJson(v))` equals `v` for every finite JsonValue with integers of at most 20
  * digits, the types of numbers included.
  */
-import { parseExact } from "./exact.ts";
+import { parseJsonWithBigInt } from "./exact.ts";
 import type { JsonObject, JsonValue } from "./json-value.ts";
 import { isJsonArray } from "./json-value.ts";
 
@@ -25,11 +25,11 @@ const LONG_DIGITS = new RegExp(`[0-9]{${LONG_INTEGER_DIGITS}}`);
  * parseJson("[9007199254740993, 1.5]"); // [9007199254740993n, 1.5]
  */
 export function parseJson(text: string): JsonValue {
-  return LONG_DIGITS.test(text) ? parseExact(text) : parsePlain(text);
+  return LONG_DIGITS.test(text) ? parseJsonWithBigInt(text) : parseJsonNative(text);
 }
 
 /** Parses a JSON text that is known to hold no integer beyond 2^53−1. */
-export function parsePlain(text: string): JsonValue {
+export function parseJsonNative(text: string): JsonValue {
   // JSON.parse returns what JSON can say and nothing else, so that this annotation needs no check.
   const value: JsonValue = JSON.parse(text);
   return value;
@@ -45,11 +45,11 @@ export function parsePlain(text: string): JsonValue {
  */
 export function stringifyJson(value: JsonValue): string {
   // Natively it takes a quarter of the time, and leaves no pieces behind.
-  return isPlain(value) ? JSON.stringify(value) : stringifyExact(value);
+  return canStringifyNatively(value) ? JSON.stringify(value) : stringifyWithBigInt(value);
 }
 
-/** Whether JSON.stringify writes a value as `stringifyExact` does. */
-function isPlain(value: JsonValue): boolean {
+/** Whether JSON.stringify writes a value as `stringifyWithBigInt` does. */
+function canStringifyNatively(value: JsonValue): boolean {
   switch (typeof value) {
     case "string":
     case "boolean":
@@ -60,29 +60,29 @@ function isPlain(value: JsonValue): boolean {
         : Number.isFinite(value) && !Number.isInteger(value);
     case "object":
       if (value === null) return true;
-      return isJsonArray(value) ? isPlainArray(value) : isPlainObject(value);
+      return isJsonArray(value) ? canStringifyArrayNatively(value) : canStringifyObjectNatively(value);
     default:
       return false;
   }
 }
 
-function isPlainArray(values: readonly JsonValue[]): boolean {
+function canStringifyArrayNatively(values: readonly JsonValue[]): boolean {
   for (let i = 0; i < values.length; i++) {
     const value = values[i];
-    if (value === undefined || !isPlain(value)) return false;
+    if (value === undefined || !canStringifyNatively(value)) return false;
   }
   return true;
 }
 
-function isPlainObject(object: JsonObject): boolean {
+function canStringifyObjectNatively(object: JsonObject): boolean {
   for (const key in object) {
     const value = object[key];
-    if (value !== undefined && !isPlain(value)) return false;
+    if (value !== undefined && !canStringifyNatively(value)) return false;
   }
   return true;
 }
 
-function stringifyExact(value: JsonValue): string {
+function stringifyWithBigInt(value: JsonValue): string {
   switch (typeof value) {
     case "string":
       return JSON.stringify(value);
@@ -110,7 +110,7 @@ function stringifyArray(values: readonly JsonValue[]): string {
   for (let i = 0; i < values.length; i++) {
     const value = values[i];
     if (value === undefined) throw new TypeError("undefined is not a JSON value");
-    text += i === 0 ? stringifyExact(value) : `,${stringifyExact(value)}`;
+    text += i === 0 ? stringifyWithBigInt(value) : `,${stringifyWithBigInt(value)}`;
   }
   return `${text}]`;
 }
@@ -120,7 +120,7 @@ function stringifyObject(object: JsonObject): string {
   for (const key of Object.keys(object)) {
     const value = object[key];
     if (value === undefined) continue;
-    text += `${text.length === 1 ? "" : ","}${JSON.stringify(key)}:${stringifyExact(value)}`;
+    text += `${text.length === 1 ? "" : ","}${JSON.stringify(key)}:${stringifyWithBigInt(value)}`;
   }
   return `${text}}`;
 }

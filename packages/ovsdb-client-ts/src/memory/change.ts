@@ -12,8 +12,8 @@ import type { IndexKey } from "../replica/row-index.ts";
 import type { Atom, Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
 import type { DatabaseSchema, TableSchema } from "../schema/schema.ts";
-import type { References, Referring } from "./referring.ts";
-import { referred, referringRows, without } from "./referring.ts";
+import type { ReferenceColumn, ReferenceColumns } from "./referring.ts";
+import { getReferencedUuids, getReferrerIndex, withoutReferences } from "./referring.ts";
 import type { WritableTable } from "./table-copy.ts";
 
 /** What a row is to be; null: it is to be deleted. */
@@ -24,11 +24,11 @@ export interface RowEdit {
 }
 
 /** What a database in memory is made of. */
-export interface Rows {
+export interface MemoryState {
   readonly tables: ReadonlyMap<string, WritableTable>;
-  readonly described: DatabaseSchema;
+  readonly clientSchema: DatabaseSchema;
   readonly server: DatabaseSchema;
-  readonly references: References;
+  readonly references: ReferenceColumns;
 }
 
 /**
@@ -36,28 +36,28 @@ export interface Rows {
  *
  * @throws TransactionError for what a server would refuse; then nothing has changed.
  */
-export function changeRows(rows: Rows, edits: Iterable<RowEdit>): AnyChange[] {
-  const change = new Change(rows);
+export function applyRowEdits(rows: MemoryState, edits: Iterable<RowEdit>): AnyChange[] {
+  const change = new EditBatch(rows);
   try {
     for (const { table, uuid, row } of edits) change.put(table, uuid, row);
-    change.checkUnheld();
-    change.collect();
-    change.dropWeak();
-    change.check();
+    change.checkDeletedRowsUnreferenced();
+    change.collectGarbage();
+    change.removeDanglingWeakReferences();
+    change.checkConstraints();
   } catch (error) {
-    change.undo();
+    change.rollBack();
     throw error;
   }
-  return change.made;
+  return change.changes;
 }
 
-class Change {
-  readonly #rows: Rows;
+class EditBatch {
+  readonly #state: MemoryState;
   /** Rows that were written to, as they were. */
   readonly #before = new Map<Uuid, { readonly table: string; readonly old: AnyRow | null }>();
 
-  constructor(rows: Rows) {
-    this.#rows = rows;
+  constructor(rows: MemoryState) {
+    this.#state = rows;
   }
 
   put(table: string, uuid: Uuid, row: AnyRow | null): void {
@@ -66,56 +66,56 @@ class Change {
     store.set(uuid, row);
   }
 
-  undo(): void {
+  rollBack(): void {
     for (const [uuid, { table, old }] of this.#before) this.#table(table).set(uuid, old);
   }
 
-  get made(): AnyChange[] {
+  get changes(): AnyChange[] {
     const changes = [...this.#before].map(
-      ([uuid, { table, old }]) => new AnyChange(table, uuid, old, this.#now(table, uuid)),
+      ([uuid, { table, old }]) => new AnyChange(table, uuid, old, this.#currentRow(table, uuid)),
     );
-    return changes.filter(({ old, new: now }) => !isSame(old, now));
+    return changes.filter(({ old, new: now }) => !isSameRow(old, now));
   }
 
   /** Deletes what nothing holds any more, and what only that has held. */
-  collect(): void {
-    const suspects: [string, Atom][] = [];
-    const suspect = (table: string, old: AnyRow | null, now: AnyRow | null) => {
-      for (const referring of this.#rows.references.in.get(table) ?? []) {
-        if (!referring.strong || !this.#isCollected(referring.to)) continue;
-        for (const uuid of lost(referring, old, now)) suspects.push([referring.to, uuid]);
+  collectGarbage(): void {
+    const candidates: [string, Atom][] = [];
+    const addCandidates = (table: string, old: AnyRow | null, now: AnyRow | null) => {
+      for (const reference of this.#state.references.byTable.get(table) ?? []) {
+        if (!reference.strong || !this.#isGarbageCollected(reference.to)) continue;
+        for (const uuid of findRemovedReferences(reference, old, now)) candidates.push([reference.to, uuid]);
       }
     };
     for (const [uuid, { table, old }] of this.#before) {
-      suspect(table, old, this.#now(table, uuid));
-      if (old === null && this.#isCollected(table)) suspects.push([table, uuid]);
+      addCandidates(table, old, this.#currentRow(table, uuid));
+      if (old === null && this.#isGarbageCollected(table)) candidates.push([table, uuid]);
     }
-    for (let one = suspects.pop(); one !== undefined; one = suspects.pop()) {
+    for (let one = candidates.pop(); one !== undefined; one = candidates.pop()) {
       const [table, uuid] = [one[0], String(one[1])];
-      const row = this.#now(table, uuid);
-      if (row === null || this.#isHeld(table, uuid)) continue;
+      const row = this.#currentRow(table, uuid);
+      if (row === null || this.#isStronglyReferenced(table, uuid)) continue;
       this.put(table, uuid, null);
-      suspect(table, row, null);
+      addCandidates(table, row, null);
     }
   }
 
   /** Takes weak references to rows that are gone out of the rows that have them. */
-  dropWeak(): void {
+  removeDanglingWeakReferences(): void {
     for (const [uuid, { table, old }] of [...this.#before]) {
-      const now = this.#now(table, uuid);
-      const { references } = this.#rows;
+      const now = this.#currentRow(table, uuid);
+      const { references } = this.#state;
       if (now === null) {
-        for (const referring of references.to.get(table) ?? []) {
-          if (referring.strong) continue;
-          const found = referringRows(this.#table(referring.table), referring).find(uuid);
-          for (const row of found) this.#drop(referring, row, new Set([uuid]));
+        for (const reference of references.byTarget.get(table) ?? []) {
+          if (reference.strong) continue;
+          const found = getReferrerIndex(this.#table(reference.table), reference).find(uuid);
+          for (const row of found) this.#removeReferences(reference, row, new Set([uuid]));
         }
         continue;
       }
-      for (const referring of references.in.get(table) ?? []) {
-        const dangling = referring.strong ? [] : this.#dangling(referring, old, now);
-        const row = this.#now(table, uuid);
-        if (dangling.length > 0 && row !== null) this.#drop(referring, row, new Set(dangling));
+      for (const reference of references.byTable.get(table) ?? []) {
+        const dangling = reference.strong ? [] : this.#findDangling(reference, old, now);
+        const row = this.#currentRow(table, uuid);
+        if (dangling.length > 0 && row !== null) this.#removeReferences(reference, row, new Set(dangling));
       }
     }
   }
@@ -125,60 +125,65 @@ class Change {
    *
    * @throws TransactionError
    */
-  checkUnheld(): void {
+  checkDeletedRowsUnreferenced(): void {
     for (const [uuid, { table }] of this.#before)
-      if (this.#now(table, uuid) === null) this.#checkUnheld(table, uuid);
+      if (this.#currentRow(table, uuid) === null) this.#checkUnreferenced(table, uuid);
   }
 
   /** @throws TransactionError */
-  check(): void {
+  checkConstraints(): void {
     for (const [uuid, { table, old }] of this.#before) {
-      const now = this.#now(table, uuid);
+      const now = this.#currentRow(table, uuid);
       if (now !== null) this.#checkReferences(table, old, now);
     }
     for (const [uuid, { table }] of this.#before) {
-      const now = this.#now(table, uuid);
+      const now = this.#currentRow(table, uuid);
       if (now !== null) this.#checkUnique(table, now);
     }
   }
 
   #checkReferences(table: string, old: AnyRow | null, now: AnyRow): void {
-    for (const referring of this.#rows.references.in.get(table) ?? []) {
-      const [dangling] = referring.strong ? this.#dangling(referring, old, now) : [];
-      if (dangling !== undefined) throw broken(referring, now, dangling);
+    for (const reference of this.#state.references.byTable.get(table) ?? []) {
+      const [dangling] = reference.strong ? this.#findDangling(reference, old, now) : [];
+      if (dangling !== undefined) throw referentialIntegrityError(reference, now, dangling);
     }
   }
 
-  #drop(referring: Referring, row: AnyRow, gone: ReadonlySet<Atom>): void {
-    const left = without(row, referring, gone);
-    if (left === null) throw broken(referring, row, [...gone][0] ?? "");
-    this.put(referring.table, row._uuid, left);
+  #removeReferences(reference: ReferenceColumn, row: AnyRow, gone: ReadonlySet<Atom>): void {
+    const left = withoutReferences(row, reference, gone);
+    if (left === null) throw referentialIntegrityError(reference, row, [...gone][0] ?? "");
+    this.put(reference.table, row._uuid, left);
   }
 
   /** References that a row has got, and that lead to nothing. */
-  #dangling(referring: Referring, old: AnyRow | null, now: AnyRow): Atom[] {
-    return lost(referring, now, old).filter((uuid) => this.#now(referring.to, String(uuid)) === null);
+  #findDangling(reference: ReferenceColumn, old: AnyRow | null, now: AnyRow): Atom[] {
+    return findRemovedReferences(reference, now, old).filter(
+      (uuid) => this.#currentRow(reference.to, String(uuid)) === null,
+    );
   }
 
-  #checkUnheld(table: string, uuid: Uuid): void {
-    for (const referring of this.#rows.references.to.get(table) ?? []) {
-      const holder = referring.strong
-        ? referringRows(this.#table(referring.table), referring).get(uuid)
+  #checkUnreferenced(table: string, uuid: Uuid): void {
+    for (const reference of this.#state.references.byTarget.get(table) ?? []) {
+      const referrer = reference.strong
+        ? getReferrerIndex(this.#table(reference.table), reference).get(uuid)
         : undefined;
-      if (holder !== undefined) throw broken(referring, holder, uuid);
+      if (referrer !== undefined) throw referentialIntegrityError(reference, referrer, uuid);
     }
   }
 
   #checkUnique(table: string, row: AnyRow): void {
-    const { indexes, maxRows } = this.#rows.server.tables.get(table) ?? NO_LIMITS;
+    const { indexes, maxRows } = this.#state.server.tables.get(table) ?? NO_LIMITS;
     const store = this.#table(table);
     if (store.size > maxRows)
-      throw refusal("constraint violation", `table ${table} can have ${maxRows} rows, not ${store.size}`);
+      throw transactionError(
+        "constraint violation",
+        `table ${table} can have ${maxRows} rows, not ${store.size}`,
+      );
     for (const columns of indexes) {
       if (!columns.every((column) => store.has(column))) continue;
       const values = columns.map((column) => row[column] as IndexKey);
       if (store.index(columns).count(...values) > 1)
-        throw refusal(
+        throw transactionError(
           "constraint violation",
           `table ${table} has another row with ${columns.map((column, i) => `${column}=${values[i]}`).join(", ")}`,
         );
@@ -186,24 +191,24 @@ class Change {
   }
 
   /** Whether rows of a table are there only as long as others hold them. */
-  #isCollected(table: string): boolean {
-    return this.#rows.described.tables.get(table)?.isRoot === false;
+  #isGarbageCollected(table: string): boolean {
+    return this.#state.clientSchema.tables.get(table)?.isRoot === false;
   }
 
-  #isHeld(table: string, uuid: Uuid): boolean {
-    return (this.#rows.references.to.get(table) ?? []).some(
-      (referring) =>
-        referring.strong && referringRows(this.#table(referring.table), referring).count(uuid) > 0,
+  #isStronglyReferenced(table: string, uuid: Uuid): boolean {
+    return (this.#state.references.byTarget.get(table) ?? []).some(
+      (reference) =>
+        reference.strong && getReferrerIndex(this.#table(reference.table), reference).count(uuid) > 0,
     );
   }
 
-  #now(table: string, uuid: Uuid): AnyRow | null {
+  #currentRow(table: string, uuid: Uuid): AnyRow | null {
     return this.#table(table).get(uuid) ?? null;
   }
 
   #table(name: string): WritableTable {
-    const table = this.#rows.tables.get(name);
-    if (table === undefined) throw refusal("unknown table", name);
+    const table = this.#state.tables.get(name);
+    if (table === undefined) throw transactionError("unknown table", name);
     return table;
   }
 }
@@ -214,23 +219,31 @@ const NO_LIMITS: Pick<TableSchema, "indexes" | "maxRows"> = {
 };
 
 /** What the first row refers to in a column, and the second doesn't. */
-function lost(referring: Referring, first: AnyRow | null, second: AnyRow | null): Atom[] {
-  const { name } = referring.column;
+function findRemovedReferences(
+  reference: ReferenceColumn,
+  first: AnyRow | null,
+  second: AnyRow | null,
+): Atom[] {
+  const { name } = reference.column;
   if (first === null || first[name] === second?.[name]) return [];
-  const left = new Set(referred(second, referring));
-  return referred(first, referring).filter((uuid) => !left.has(uuid));
+  const left = new Set(getReferencedUuids(second, reference));
+  return getReferencedUuids(first, reference).filter((uuid) => !left.has(uuid));
 }
 
-function isSame(a: AnyRow | null, b: AnyRow | null): boolean {
+function isSameRow(a: AnyRow | null, b: AnyRow | null): boolean {
   if (a === null || b === null) return a === b;
   return Object.keys(a).every((column) => datumEquals(a[column] ?? null, b[column] ?? null));
 }
 
-function broken({ table, column, to }: Referring, row: AnyRow, uuid: Atom): TransactionError {
+function referentialIntegrityError(
+  { table, column, to }: ReferenceColumn,
+  row: AnyRow,
+  uuid: Atom,
+): TransactionError {
   const details = `table ${table}, row ${row._uuid}: column ${column.name} refers to ${to} ${uuid}, which is not there`;
-  return refusal("referential integrity violation", details);
+  return transactionError("referential integrity violation", details);
 }
 
-function refusal(error: string, details: string): TransactionError {
+function transactionError(error: string, details: string): TransactionError {
   return new TransactionError({ error, details }, null);
 }

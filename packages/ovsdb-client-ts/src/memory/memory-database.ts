@@ -3,9 +3,9 @@ import { OvsdbError, ProtocolError, SchemaError, TransactionError } from "../err
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonObject } from "../jsonrpc/json.ts";
 import type { ChangeSet } from "../replica/changes.ts";
-import { makeChangeSet } from "../replica/changes.ts";
+import { createChangeSet } from "../replica/changes.ts";
 import type { AnyRow } from "../replica/layout.ts";
-import { asDescribed, Layout } from "../replica/layout.ts";
+import { RowLayout, withClientColumnTypes } from "../replica/layout.ts";
 import type { ReplicaTable } from "../replica/table.ts";
 import { TableStore } from "../replica/table.ts";
 import type { Uuid } from "../schema/atom.ts";
@@ -13,18 +13,18 @@ import { isUuid } from "../schema/atom.ts";
 import type { ColumnName, Row, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
 import { parseConstantSchema } from "../schema/schema.ts";
-import { tell } from "../support/listeners.ts";
+import { notifyListeners } from "../support/listeners.ts";
 import type { CommitResult } from "../txn/commit.ts";
-import type { Work } from "../txn/commit-host.ts";
+import type { TransactionPayload } from "../txn/commit-host.ts";
 import type { PendingRow } from "../txn/pending-row.ts";
 import { Transaction } from "../txn/transaction.ts";
 import type { RowEdit } from "./change.ts";
-import { changeRows } from "./change.ts";
-import type { References } from "./referring.ts";
-import { referencesOf } from "./referring.ts";
+import { applyRowEdits } from "./change.ts";
+import type { ReferenceColumns } from "./referring.ts";
+import { getReferenceColumns } from "./referring.ts";
 import type { WritableTable } from "./table-copy.ts";
-import { TableCopy } from "./table-copy.ts";
-import { isMet } from "./wait.ts";
+import { CopyOnWriteTable } from "./table-copy.ts";
+import { isWaitSatisfied } from "./wait.ts";
 
 /** Whatever has rows to be copied: a replica, or another database in memory. */
 export interface CopySource<S extends OvsSchema> {
@@ -43,8 +43,8 @@ export interface CopySource<S extends OvsSchema> {
 export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
   /** What the server has, or had. */
   readonly serverSchema: DatabaseSchema;
-  readonly #described: DatabaseSchema;
-  readonly #references: References;
+  readonly #clientSchema: DatabaseSchema;
+  readonly #references: ReferenceColumns;
   readonly #tables: ReadonlyMap<string, WritableTable>;
   readonly #listeners = new Set<(changes: ChangeSet<S>) => void>();
   /** How often it has been written to. */
@@ -57,13 +57,15 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
    *   while this is in use.
    */
   constructor(description: S, server?: DatabaseSchema, original?: CopySource<S>) {
-    this.#described = parseConstantSchema(description);
-    this.#references = referencesOf(this.#described);
-    this.serverSchema = server ?? this.#described;
+    this.#clientSchema = parseConstantSchema(description);
+    this.#references = getReferenceColumns(this.#clientSchema);
+    this.serverSchema = server ?? this.#clientSchema;
     this.#tables = new Map(
-      [...this.#described.tables.keys()].map((name) => [
+      [...this.#clientSchema.tables.keys()].map((name) => [
         name,
-        original === undefined ? new TableStore(this.#layout(name)) : new TableCopy(untyped(original, name)),
+        original === undefined
+          ? new TableStore(this.#layout(name))
+          : new CopyOnWriteTable(getUntypedTable(original, name)),
       ]),
     );
   }
@@ -85,7 +87,7 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
     const store = this.#table(table);
     const layout = this.#layout(table);
     for (const json of rows) {
-      const row = decode(layout, json);
+      const row = decodeRow(layout, json);
       store.set(row._uuid, row);
     }
   }
@@ -107,17 +109,17 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
    * @throws TransactionError for what a server would refuse; then nothing has changed.
    */
   change(edits: Iterable<RowEdit>): ChangeSet<S> {
-    const [tables, described, server, references] = [
+    const [tables, clientSchema, server, references] = [
       this.#tables,
-      this.#described,
+      this.#clientSchema,
       this.serverSchema,
       this.#references,
     ];
-    const made = makeChangeSet(changeRows({ tables, described, server, references }, edits), false);
+    const made = createChangeSet(applyRowEdits({ tables, clientSchema, server, references }, edits), false);
     this.#version++;
     // As in a replica: rows are typed by the table that they are in.
     const changes = made as unknown as ChangeSet<S>;
-    tell(this.#listeners, changes);
+    notifyListeners(this.#listeners, changes);
     return changes;
   }
 
@@ -140,18 +142,21 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
   transaction(): Transaction<S> {
     const version = this.#version;
     return new Transaction<S>({
-      table: (name) => this.#writable(name),
-      rowSchema: (name) => this.#described.tables.get(name) ?? this.#writable(name),
+      table: (name) => this.#getWritableTable(name),
+      rowSchema: (name) => this.#clientSchema.tables.get(name) ?? this.#getWritableTable(name),
       row: (table, uuid) => this.#tables.get(table)?.get(uuid),
       rows: (table) => this.#tables.get(table) ?? [],
       find: (table, column, value) => this.#tables.get(table)?.index([column]).find(value) ?? [],
-      sees: (table, column) => this.#tables.get(table)?.has(column) === true,
+      isMonitored: (table, column) => this.#tables.get(table)?.has(column) === true,
       commit: async (work) => this.#commit(version, work),
     });
   }
 
-  #commit(version: number, { rows, given, operations: operationsOf }: Work): CommitResult {
-    const operations = operationsOf(true);
+  #commit(
+    version: number,
+    { rows, rawOperationCount: given, operations: buildOperations }: TransactionPayload,
+  ): CommitResult {
+    const operations = buildOperations(true);
     if (given > 0) throw new OvsdbError("transaction", "operations as they are need a server");
     if (operations.length === 0) return { status: "unchanged" };
     if (version !== this.#version) return { status: "tryAgain", reason: "other rows were written meanwhile" };
@@ -160,11 +165,14 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
       const table = String(operation.table);
       if (operation.op === "select")
         throw new OvsdbError("transaction", `table ${table}: no server counts here`);
-      if (operation.op === "wait" && !isMet(operation, this.#table(table), this.#writable(table)))
+      if (
+        operation.op === "wait" &&
+        !isWaitSatisfied(operation, this.#table(table), this.#getWritableTable(table))
+      )
         return { status: "tryAgain", reason: `table ${table} is not as it was read` };
     }
     try {
-      this.change(rows.flatMap(editOf));
+      this.change(rows.flatMap(toRowEdits));
     } catch (error) {
       if (error instanceof TransactionError) return { status: "error", error };
       throw error;
@@ -174,16 +182,16 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
   }
 
   /** A table with what the server has of it. */
-  #writable(name: string): TableSchema {
+  #getWritableTable(name: string): TableSchema {
     const server = this.serverSchema.tables.get(name);
     if (server === undefined) throw new SchemaError(`the database has no table ${name}`);
-    return asDescribed(server, this.#described.tables.get(name));
+    return withClientColumnTypes(server, this.#clientSchema.tables.get(name));
   }
 
-  #layout(name: string): Layout {
-    const table = this.#described.tables.get(name);
+  #layout(name: string): RowLayout {
+    const table = this.#clientSchema.tables.get(name);
     if (table === undefined) throw new SchemaError(`the program describes no table ${name}`);
-    return new Layout(table, this.serverSchema.tables.get(name));
+    return new RowLayout(table, this.serverSchema.tables.get(name));
   }
 
   #table(name: string): WritableTable {
@@ -194,16 +202,16 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
 }
 
 /** Rows that are not there can't be written to, nor deleted: no server minds. */
-function editOf({ table, uuid, kind, old, result }: PendingRow): RowEdit[] {
+function toRowEdits({ table, uuid, kind, old, result }: PendingRow): RowEdit[] {
   if (kind !== "insert" && old === undefined) return [];
   return [{ table: table.name, uuid, row: result ?? null }];
 }
 
-function untyped<S extends OvsSchema>(source: CopySource<S>, name: string): ReplicaTable<AnyRow> {
+function getUntypedTable<S extends OvsSchema>(source: CopySource<S>, name: string): ReplicaTable<AnyRow> {
   return source.table(name as TableName<S>) as unknown as ReplicaTable<AnyRow>;
 }
 
-function decode(layout: Layout, json: JsonValue): AnyRow {
+function decodeRow(layout: RowLayout, json: JsonValue): AnyRow {
   if (!isJsonObject(json)) throw new ProtocolError(`table ${layout.table}: a row must be an object`);
   const { _uuid: named, ...columns } = json;
   const uuid: unknown = Array.isArray(named) && named[0] === "uuid" ? named[1] : undefined;

@@ -1,6 +1,6 @@
 /** Which columns of a database refer to rows, and to whose. */
 import type { AnyRow } from "../replica/layout.ts";
-import { references, referredTable } from "../replica/references.ts";
+import { extractReferences, getReferencedTable } from "../replica/references.ts";
 import type { Index } from "../replica/row-index.ts";
 import type { ReplicaTable } from "../replica/table.ts";
 import type { Atom, Datum } from "../schema/atom.ts";
@@ -8,7 +8,7 @@ import { makeMap, makeSet } from "../schema/atom.ts";
 import type { ColumnSchema, DatabaseSchema } from "../schema/schema.ts";
 
 /** A column with references to rows of a table. */
-export interface Referring {
+export interface ReferenceColumn {
   readonly table: string;
   readonly column: ColumnSchema;
   readonly to: string;
@@ -16,54 +16,62 @@ export interface Referring {
 }
 
 /** All of them: by the table that they are in, and by the one that they lead to. */
-export interface References {
-  readonly in: ReadonlyMap<string, readonly Referring[]>;
-  readonly to: ReadonlyMap<string, readonly Referring[]>;
+export interface ReferenceColumns {
+  readonly byTable: ReadonlyMap<string, readonly ReferenceColumn[]>;
+  readonly byTarget: ReadonlyMap<string, readonly ReferenceColumn[]>;
 }
 
 /** The same for all databases of one description, of which there may be many in one program. */
-const known = new WeakMap<DatabaseSchema, References>();
+const referenceColumnsCache = new WeakMap<DatabaseSchema, ReferenceColumns>();
 
-export function referencesOf(described: DatabaseSchema): References {
-  const references = known.get(described) ?? findReferences(described);
-  known.set(described, references);
+export function getReferenceColumns(clientSchema: DatabaseSchema): ReferenceColumns {
+  const references = referenceColumnsCache.get(clientSchema) ?? findReferenceColumns(clientSchema);
+  referenceColumnsCache.set(clientSchema, references);
   return references;
 }
 
-function findReferences(described: DatabaseSchema): References {
-  const found = { in: new Map<string, Referring[]>(), to: new Map<string, Referring[]>() };
-  for (const table of described.tables.values()) {
+function findReferenceColumns(clientSchema: DatabaseSchema): ReferenceColumns {
+  const found = { in: new Map<string, ReferenceColumn[]>(), to: new Map<string, ReferenceColumn[]>() };
+  for (const table of clientSchema.tables.values()) {
     for (const column of table.columns.values()) {
-      const to = referredTable(column);
-      if (to === null || !described.tables.has(to)) continue;
+      const to = getReferencedTable(column);
+      if (to === null || !clientSchema.tables.has(to)) continue;
       const side = column.value?.refTable == null ? column.key : column.value;
-      const referring = { table: table.name, column, to, strong: side.refType !== "weak" };
-      found.in.set(table.name, [...(found.in.get(table.name) ?? []), referring]);
-      found.to.set(to, [...(found.to.get(to) ?? []), referring]);
+      const reference = { table: table.name, column, to, strong: side.refType !== "weak" };
+      found.in.set(table.name, [...(found.in.get(table.name) ?? []), reference]);
+      found.to.set(to, [...(found.to.get(to) ?? []), reference]);
     }
   }
   return found;
 }
 
 /** The uuids that a row has in such a column. */
-export function referred(row: AnyRow | null, { column }: Referring): readonly Atom[] {
-  return row === null ? [] : references(row[column.name] ?? null, column);
+export function getReferencedUuids(row: AnyRow | null, { column }: ReferenceColumn): readonly Atom[] {
+  return row === null ? [] : extractReferences(row[column.name] ?? null, column);
 }
 
 /** Finds the rows that refer to one in such a column. */
-export function referringRows(table: ReplicaTable<AnyRow>, referring: Referring): Index<AnyRow> {
-  const { name, kind } = referring.column;
+export function getReferrerIndex(table: ReplicaTable<AnyRow>, reference: ReferenceColumn): Index<AnyRow> {
+  const { name, kind } = reference.column;
   if (kind !== "map") return table.index([name]);
-  return table.indexBy(`references in ${name}`, (row) => referred(row, referring));
+  return table.indexBy(`references in ${name}`, (row) => getReferencedUuids(row, reference));
 }
 
 /** A row without some of these references; null if the column must not be without them. */
-export function without(row: AnyRow, { column }: Referring, gone: ReadonlySet<Atom>): AnyRow | null {
-  const left = valueWithout(row[column.name] ?? null, column, gone);
+export function withoutReferences(
+  row: AnyRow,
+  { column }: ReferenceColumn,
+  gone: ReadonlySet<Atom>,
+): AnyRow | null {
+  const left = datumWithoutReferences(row[column.name] ?? null, column, gone);
   return left === undefined ? null : { ...row, [column.name]: left };
 }
 
-function valueWithout(value: Datum, column: ColumnSchema, gone: ReadonlySet<Atom>): Datum | undefined {
+function datumWithoutReferences(
+  value: Datum,
+  column: ColumnSchema,
+  gone: ReadonlySet<Atom>,
+): Datum | undefined {
   if (value instanceof Map) {
     const isGone = ([key, one]: readonly [Atom, Atom]) =>
       gone.has((column.value?.refTable ?? null) === null ? key : one);

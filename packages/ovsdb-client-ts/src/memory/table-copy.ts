@@ -6,8 +6,8 @@
  */
 import type { JsonObject } from "../jsonrpc/json.ts";
 import type { AnyRow } from "../replica/layout.ts";
-import type { Index, IndexKey, RowKeys } from "../replica/row-index.ts";
-import { columnKeys, computedKeys, RowIndex } from "../replica/row-index.ts";
+import type { Index, IndexKey, KeyExtractor } from "../replica/row-index.ts";
+import { createColumnKeyExtractor, createComputedKeyExtractor, RowIndex } from "../replica/row-index.ts";
 import type { ReplicaTable } from "../replica/table.ts";
 import type { Uuid } from "../schema/atom.ts";
 
@@ -17,12 +17,12 @@ export interface WritableTable extends ReplicaTable<AnyRow> {
   set(uuid: Uuid, row: AnyRow | null): void;
 }
 
-export class TableCopy implements WritableTable {
+export class CopyOnWriteTable implements WritableTable {
   readonly #original: ReplicaTable<AnyRow>;
   /** Rows of the original that are not to be seen any more. */
-  readonly #hidden = new Map<Uuid, AnyRow>();
-  readonly #own = new Map<Uuid, AnyRow>();
-  readonly #indexes = new Map<string, IndexCopy>();
+  readonly #hiddenRows = new Map<Uuid, AnyRow>();
+  readonly #writtenRows = new Map<Uuid, AnyRow>();
+  readonly #indexes = new Map<string, CopyOnWriteIndex>();
 
   constructor(original: ReplicaTable<AnyRow>) {
     this.#original = original;
@@ -37,11 +37,11 @@ export class TableCopy implements WritableTable {
   }
 
   get size(): number {
-    return this.#original.size - this.#hidden.size + this.#own.size;
+    return this.#original.size - this.#hiddenRows.size + this.#writtenRows.size;
   }
 
   get(uuid: Uuid): AnyRow | undefined {
-    return this.#own.get(uuid) ?? (this.#hidden.has(uuid) ? undefined : this.#original.get(uuid));
+    return this.#writtenRows.get(uuid) ?? (this.#hiddenRows.has(uuid) ? undefined : this.#original.get(uuid));
   }
 
   has(column: string): boolean {
@@ -53,30 +53,35 @@ export class TableCopy implements WritableTable {
   }
 
   *[Symbol.iterator](): Iterator<AnyRow> {
-    for (const row of this.#original) if (!this.#hidden.has(row._uuid)) yield row;
-    yield* this.#own.values();
+    for (const row of this.#original) if (!this.#hiddenRows.has(row._uuid)) yield row;
+    yield* this.#writtenRows.values();
   }
 
   index(columns: readonly string[]): Index<AnyRow> {
     const first = columns.slice(0, 1);
     return this.#index(
       `columns ${columns.join(" ")}`,
-      columnKeys(columns),
+      createColumnKeyExtractor(columns),
       this.#original.index(columns),
       () => (columns.length === 1 ? null : this.index(first)),
     );
   }
 
   indexBy(name: string, key: (row: AnyRow) => IndexKey | readonly IndexKey[] | undefined): Index<AnyRow> {
-    return this.#index(`computed ${name}`, computedKeys(key), this.#original.indexBy(name, key), () => null);
+    return this.#index(
+      `computed ${name}`,
+      createComputedKeyExtractor(key),
+      this.#original.indexBy(name, key),
+      () => null,
+    );
   }
 
   set(uuid: Uuid, row: AnyRow | null): void {
-    const original = this.#hidden.has(uuid) ? undefined : this.#original.get(uuid);
-    const old = this.#own.get(uuid);
-    if (original !== undefined) this.#hidden.set(uuid, original);
-    if (row === null) this.#own.delete(uuid);
-    else this.#own.set(uuid, row);
+    const original = this.#hiddenRows.has(uuid) ? undefined : this.#original.get(uuid);
+    const old = this.#writtenRows.get(uuid);
+    if (original !== undefined) this.#hiddenRows.set(uuid, original);
+    if (row === null) this.#writtenRows.delete(uuid);
+    else this.#writtenRows.set(uuid, row);
     for (const { hidden, own } of this.#indexes.values()) {
       if (original !== undefined) hidden.replace(undefined, original);
       own.replace(old, row ?? undefined);
@@ -85,20 +90,20 @@ export class TableCopy implements WritableTable {
 
   #index(
     name: string,
-    keys: RowKeys<AnyRow>,
+    keys: KeyExtractor<AnyRow>,
     original: Index<AnyRow>,
     byFirst: () => Index<AnyRow> | null,
   ): Index<AnyRow> {
     const known = this.#indexes.get(name);
     if (known !== undefined) return known;
-    const [hidden, own] = [new RowIndex(keys, this.#hidden), new RowIndex(keys, this.#own)];
-    const index = new IndexCopy(original, hidden, own, byFirst);
+    const [hidden, own] = [new RowIndex(keys, this.#hiddenRows), new RowIndex(keys, this.#writtenRows)];
+    const index = new CopyOnWriteIndex(original, hidden, own, byFirst);
     this.#indexes.set(name, index);
     return index;
   }
 }
 
-class IndexCopy implements Index<AnyRow> {
+class CopyOnWriteIndex implements Index<AnyRow> {
   readonly #original: Index<AnyRow>;
   readonly hidden: RowIndex<AnyRow>;
   readonly own: RowIndex<AnyRow>;

@@ -8,25 +8,25 @@
  */
 import type { Connection } from "../jsonrpc/connection.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
-import { lookAt } from "../replica/rowless.ts";
+import { queryTransactionHistory } from "../replica/rowless.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
 import type { Session } from "../session/session.ts";
-import { now } from "../support/clock.ts";
+import { monotonicNow } from "../support/clock.ts";
 import type { WaitOptions } from "../support/wait.ts";
-import { rest } from "../support/wait.ts";
+import { withRemainingTimeout } from "../support/wait.ts";
 
 /** Milliseconds between two questions whether the relay has a transaction, at first and at most. */
-const PAUSE = { first: 1, most: 50 };
+const POLL_INTERVAL_MS = { min: 1, max: 50 };
 
 /** Connections to servers that number no transactions. */
-const ALONE = new WeakSet<Connection>();
+const standaloneConnections = new WeakSet<Connection>();
 
 /**
  * Questions after one transaction, at first: when a hundred others have followed, a server may have forgotten
  * it. Each time twice as many, for a relay that is always some time behind has the later ones later, too.
  */
-const QUESTIONS = 8;
+const INITIAL_MAX_POLLS = 8;
 
 /**
  * Resolves once a relay has all that its source had committed before.
@@ -34,29 +34,31 @@ const QUESTIONS = 8;
  * @param schema of the database, which both have
  * @throws TimeoutError; ConnectionError when one of the connections is lost; `signal.reason`.
  */
-export async function caughtUp(
+export async function waitForRelayCatchUp(
   source: Session,
   relay: Session,
   schema: DatabaseSchema,
   options: WaitOptions,
 ): Promise<void> {
-  const began = now();
-  const left = () => rest(options, began);
-  for (let questions = QUESTIONS; ; questions *= 2) {
+  const startedAt = monotonicNow();
+  const remaining = () => withRemainingTimeout(options, startedAt);
+  for (let maxPolls = INITIAL_MAX_POLLS; ; maxPolls *= 2) {
     const { connection } = source;
-    const isAlone = connection !== null && ALONE.has(connection);
-    const last = isAlone ? ZERO_UUID : (await lookAt(source, schema, ZERO_UUID, left())).last;
+    const isStandalone = connection !== null && standaloneConnections.has(connection);
+    const last = isStandalone
+      ? ZERO_UUID
+      : (await queryTransactionHistory(source, schema, ZERO_UUID, remaining())).last;
     if (last === ZERO_UUID) {
-      if (connection !== null) ALONE.add(connection);
-      await relay.request("transact", [schema.name, { op: "commit", durable: false }], left());
+      if (connection !== null) standaloneConnections.add(connection);
+      await relay.request("transact", [schema.name, { op: "commit", durable: false }], remaining());
       return;
     }
-    let pause = PAUSE.first;
-    for (let question = 0; question < questions; question++) {
-      if ((await lookAt(relay, schema, last, left())).found) return;
+    let pause = POLL_INTERVAL_MS.min;
+    for (let poll = 0; poll < maxPolls; poll++) {
+      if ((await queryTransactionHistory(relay, schema, last, remaining())).found) return;
       // Whether the time is up, or a signal says to stop, the next question finds out.
       await new Promise((resolve) => setTimeout(resolve, pause));
-      pause = Math.min(2 * pause, PAUSE.most);
+      pause = Math.min(2 * pause, POLL_INTERVAL_MS.max);
     }
   }
 }
@@ -67,7 +69,7 @@ export async function caughtUp(
  *
  * @throws ConnectionError when one of the connections is lost; `signal.reason`.
  */
-export async function areSame(
+export async function hasSameDatabase(
   source: Session,
   relay: Session,
   schema: DatabaseSchema,
@@ -76,8 +78,8 @@ export async function areSame(
   const tables = [...schema.tables].filter(([, { maxRows }]) => maxRows === 1);
   const select = (table: string) => ({ op: "select", table, where: [], columns: ["_uuid"] });
   const params = [schema.name, ...tables.map(([name]) => select(name))];
-  const [ours, theirs] = await Promise.all(
+  const [sourceRows, relayRows] = await Promise.all(
     [source, relay].map((session) => session.request("transact", params, options)),
   );
-  return stringifyJson(ours ?? null) === stringifyJson(theirs ?? null);
+  return stringifyJson(sourceRows ?? null) === stringifyJson(relayRows ?? null);
 }

@@ -47,7 +47,7 @@ export class AnyChange {
 }
 
 /** Makes a ChangeSet from a list of changes. */
-export function makeChangeSet(
+export function createChangeSet(
   changes: AnyChange[],
   initial: boolean,
 ): readonly AnyChange[] & { readonly initial: boolean } {

@@ -15,7 +15,7 @@ import type { TableSchema } from "../schema/schema.ts";
 import type { Deferred } from "../support/deferred.ts";
 import { deferred } from "../support/deferred.ts";
 import type { Condition } from "../wire/condition.ts";
-import { conditionColumn, encodeCondition } from "../wire/condition.ts";
+import { encodeCondition, findConditionColumn } from "../wire/condition.ts";
 
 /**
  * The rows of a table that a replica holds: those that satisfy any of the conditions; all (true); none
@@ -29,19 +29,19 @@ interface Waiter extends Deferred<void> {
 }
 
 /** Conditions that were sent, and what is to be done when the answer comes. */
-export interface Sent {
+export interface SentConditions {
   readonly conditions: readonly (readonly [string, Where])[];
   /** Everything that was asked for up to this version is in it. */
   readonly version: number;
   /** What was in force before. */
-  readonly before: ReadonlyMap<string, Where>;
+  readonly previous: ReadonlyMap<string, Where>;
 }
 
 export class ConditionSet {
   readonly #desired = new Map<string, Where>();
   readonly #acknowledged = new Map<string, Where>();
   /** What the copy was made with when the connection was lost. */
-  #reflected: ReadonlyMap<string, Where> = new Map();
+  #cachedConditions: ReadonlyMap<string, Where> = new Map();
   #waiters: Waiter[] = [];
   #version = 0;
 
@@ -68,12 +68,12 @@ export class ConditionSet {
   }
 
   /** All conditions go out with a monitor request. */
-  sendAll(): Sent {
+  sendAll(): SentConditions {
     return this.#send([...this.#desired]);
   }
 
   /** Those go out that the server has not acknowledged. */
-  sendOutstanding(): Sent {
+  sendOutstanding(): SentConditions {
     return this.#send([...this.#desired].filter(([table, where]) => this.#acknowledged.get(table) !== where));
   }
 
@@ -82,51 +82,51 @@ export class ConditionSet {
   }
 
   /** The server has answered. */
-  acknowledge({ conditions, version }: Sent): void {
+  acknowledge({ conditions, version }: SentConditions): void {
     for (const [table, where] of conditions) this.#acknowledged.set(table, where);
-    for (const waiter of this.#take(version)) waiter.resolve();
+    for (const waiter of this.#takeWaiters(version)) waiter.resolve();
   }
 
   /**
    * The server refuses a change: what was in force stays so, and is what is wanted unless that has changed
    * again meanwhile.
    */
-  refuse({ conditions, version, before }: Sent, error: unknown): void {
+  reject({ conditions, version, previous: before }: SentConditions, error: unknown): void {
     for (const [table, where] of conditions) {
       const old = before.get(table);
       if (old === undefined) continue;
       this.#acknowledged.set(table, old);
       if (this.#desired.get(table) === where) this.#desired.set(table, old);
     }
-    for (const waiter of this.#take(version)) waiter.reject(error);
+    for (const waiter of this.#takeWaiters(version)) waiter.reject(error);
   }
 
   /**
-   * The connection is lost: nothing is acknowledged any more. @param reflected whether the copy was of what
+   * The connection is lost: nothing is acknowledged any more. @param wasInSync whether the copy was of what
    * was acknowledged
    */
-  forget(reflected: boolean): void {
-    if (reflected) this.#reflected = new Map(this.#acknowledged);
+  resetAcknowledged(wasInSync: boolean): void {
+    if (wasInSync) this.#cachedConditions = new Map(this.#acknowledged);
     this.#acknowledged.clear();
   }
 
   /** Whether the copy that was left when the connection was lost is of what is wanted now. */
-  get stillReflected(): boolean {
-    return [...this.#desired].every(([table, where]) => this.#reflected.get(table) === where);
+  get matchesCache(): boolean {
+    return [...this.#desired].every(([table, where]) => this.#cachedConditions.get(table) === where);
   }
 
   /** Ends everybody's wait: the replica is closed. */
-  fail(error: unknown): void {
-    for (const waiter of this.#take(this.#version)) waiter.reject(error);
+  rejectAll(error: unknown): void {
+    for (const waiter of this.#takeWaiters(this.#version)) waiter.reject(error);
   }
 
-  #send(conditions: [string, Where][]): Sent {
+  #send(conditions: [string, Where][]): SentConditions {
     const before = new Map(this.#acknowledged);
     for (const [table] of conditions) this.#acknowledged.delete(table);
-    return { conditions, version: this.#version, before };
+    return { conditions, version: this.#version, previous: before };
   }
 
-  #take(version: number): Waiter[] {
+  #takeWaiters(version: number): Waiter[] {
     const done = this.#waiters.filter((waiter) => waiter.version <= version);
     this.#waiters = this.#waiters.filter((waiter) => waiter.version > version);
     return done;
@@ -149,7 +149,7 @@ export function encodeWhere(
 ): JsonValue {
   if (typeof where === "boolean") return [where];
   if (described !== undefined) checkWhere(where, described);
-  const known = where.filter(([column]) => conditionColumn(column, server.columns) !== undefined);
+  const known = where.filter(([column]) => findConditionColumn(column, server.columns) !== undefined);
   if (known.length === 0) return [false];
   try {
     return known.map((condition) => encodeCondition(condition, server.name, server.columns));
@@ -160,10 +160,10 @@ export function encodeWhere(
 }
 
 /** The columns by which a server decides about a condition. */
-export function namedColumns(where: Where, server: TableSchema): string[] {
+export function getConditionColumns(where: Where, server: TableSchema): string[] {
   if (typeof where === "boolean") return [];
   const names = [...new Set<string>(where.map(([column]) => column))];
-  return names.filter((name) => conditionColumn(name, server.columns) !== undefined);
+  return names.filter((name) => findConditionColumn(name, server.columns) !== undefined);
 }
 
 /** Whether two conditions are the same, so that a server need not be told of the second. */
@@ -179,12 +179,12 @@ function isSameWhere(a: Where | undefined, b: Where): boolean {
 function isSameInput(a: DatumInput, b: DatumInput): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  const [x, y] = [partsOf(a), partsOf(b)];
+  const [x, y] = [flattenDatumInput(a), flattenDatumInput(b)];
   return x.length === y.length && x.every((part, i) => part === y[i]);
 }
 
 /** Elements, or keys and values in turn. */
-function partsOf(value: Exclude<DatumInput, Atom | null>): unknown[] {
+function flattenDatumInput(value: Exclude<DatumInput, Atom | null>): unknown[] {
   if (Array.isArray(value) || value instanceof Set) return [...value];
   return (value instanceof Map ? [...value] : Object.entries(value)).flat();
 }

@@ -7,13 +7,13 @@
  * (findings/monitor-copies-rows.sh).
  */
 import { ProtocolError, RequestError } from "../errors.ts";
-import { checkDone } from "../jsonrpc/answers.ts";
+import { checkObjectReply } from "../jsonrpc/answers.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 
-export interface DumpRequest {
+export interface InitialDumpRequest {
   readonly monitor: string;
   readonly method: "monitor_cond_since" | "monitor_cond";
   /** Of that method, with conditions that no row satisfies. */
@@ -24,7 +24,7 @@ export interface DumpRequest {
   readonly onReply: (reply: JsonValue) => void;
 }
 
-export class Dump {
+export class InitialDump {
   /**
    * False: the server has the monitor, but takes no such change of it. Rejects as the monitor request does,
    * and when the connection is lost.
@@ -33,7 +33,7 @@ export class Dump {
   #reply: JsonValue = null;
 
   /** Sends the requests. */
-  constructor(connection: Connection, { monitor, method, params, conditions, onReply }: DumpRequest) {
+  constructor(connection: Connection, { monitor, method, params, conditions, onReply }: InitialDumpRequest) {
     const onEmpty = (reply: JsonValue) => {
       const isSince = method === "monitor_cond_since";
       const rows = isSince ? isJsonArray(reply) && reply[2] : reply;
@@ -42,16 +42,18 @@ export class Dump {
       this.#reply = isSince ? [false, ZERO_UUID, rows] : rows;
     };
     const onResult = (result: JsonValue) => {
-      checkDone("monitor_cond_change", result);
+      checkObjectReply("monitor_cond_change", result);
       const reply = this.#reply;
       this.#reply = null;
       onReply(reply);
     };
-    const answers = connection.together(() => [
+    const replies = connection.sendBatch(() => [
       connection.request(method, params, { onResult: onEmpty }),
-      connection.request("monitor_cond_change", [monitor, monitor, conditions], { onResult }).catch(refused),
+      connection
+        .request("monitor_cond_change", [monitor, monitor, conditions], { onResult })
+        .catch(falseOnRequestError),
     ]);
-    this.done = Promise.all(answers).then(([, changed]) => changed !== false);
+    this.done = Promise.all(replies).then(([, changed]) => changed !== false);
   }
 
   /** Takes the update with the rows: it comes between the two replies, unless there are none. */
@@ -60,7 +62,7 @@ export class Dump {
   }
 }
 
-function refused(error: unknown): false {
+function falseOnRequestError(error: unknown): false {
   if (error instanceof RequestError) return false;
   throw error;
 }

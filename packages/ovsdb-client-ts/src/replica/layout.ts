@@ -18,13 +18,13 @@ import {
   describeType,
   encodeDatum,
   encodeUuid,
-  isJsonOf,
+  jsonEqualsDatum,
 } from "../wire/datum.ts";
 
 /** A row whose columns are not known at compile time. */
 export type AnyRow = { readonly _uuid: Uuid; readonly [column: string]: Datum };
 
-interface LaidOutColumn {
+interface ColumnLayout {
   readonly column: ColumnSchema;
   /** The server's own description, null when it lacks the column or has it with another type. */
   readonly server: ColumnSchema | null;
@@ -34,14 +34,14 @@ interface LaidOutColumn {
 }
 
 /** The layout of one table's rows. */
-export class Layout {
+export class RowLayout {
   readonly table: string;
   /** Whether the server has the table. */
   readonly exists: boolean;
-  readonly columns: readonly LaidOutColumn[];
-  readonly #byName: ReadonlyMap<string, LaidOutColumn>;
+  readonly columns: readonly ColumnLayout[];
+  readonly #byName: ReadonlyMap<string, ColumnLayout>;
   /** A row of defaults: a copy has its shape at once, and need not grow column by column. */
-  readonly #blank: Record<string, Datum> = { _uuid: "" };
+  readonly #defaultRow: Record<string, Datum> = { _uuid: "" };
   /** The columns to be monitored: wanted by the program and known to the server. */
   readonly monitored: readonly string[];
   /** Layouts with the same signature make the same rows of the same contents. */
@@ -56,14 +56,16 @@ export class Layout {
     this.table = described.name;
     this.exists = server !== undefined;
     this.columns = [...described.columns.values()].map((column) => {
-      const theirs = server?.columns.get(column.name);
+      const serverColumn = server?.columns.get(column.name);
       const usable =
-        theirs !== undefined && isReadableAs(theirs, column) && (wanted?.includes(column.name) ?? true);
+        serverColumn !== undefined &&
+        isReadableAs(serverColumn, column) &&
+        (wanted?.includes(column.name) ?? true);
       const initial = defaultDatum(column);
-      return { column, server: usable ? theirs : null, initial, last: initial };
+      return { column, server: usable ? serverColumn : null, initial, last: initial };
     });
-    for (const { column, initial } of this.columns) this.#blank[column.name] = initial;
-    this.#byName = new Map(this.columns.map((laidOut) => [laidOut.column.name, laidOut]));
+    for (const { column, initial } of this.columns) this.#defaultRow[column.name] = initial;
+    this.#byName = new Map(this.columns.map((columnLayout) => [columnLayout.column.name, columnLayout]));
     this.monitored = this.columns.filter(({ server }) => server !== null).map(({ column }) => column.name);
     const types = this.columns.map(({ column, server }) => [
       column.name,
@@ -85,12 +87,12 @@ export class Layout {
 
   /** A row from its JSON; what is left out has its default. */
   decode(uuid: Uuid, json: Readonly<Record<string, unknown>>): AnyRow {
-    const row = { ...this.#blank };
+    const row = { ...this.#defaultRow };
     row._uuid = uuid;
-    for (const laidOut of this.columns) {
-      const { name } = laidOut.column;
-      const value = laidOut.server === null ? undefined : member(json, name);
-      if (value !== undefined) row[name] = this.#decodeColumn(uuid, value, laidOut);
+    for (const columnLayout of this.columns) {
+      const { name } = columnLayout.column;
+      const value = columnLayout.server === null ? undefined : getOwnMember(json, name);
+      if (value !== undefined) row[name] = this.#decodeColumn(uuid, value, columnLayout);
     }
     return row as AnyRow;
   }
@@ -132,17 +134,17 @@ export class Layout {
   #derive(
     old: AnyRow,
     json: Readonly<Record<string, unknown>>,
-    combine: (laidOut: LaidOutColumn, oldValue: Datum, value: Datum) => Datum,
+    combine: (columnLayout: ColumnLayout, oldValue: Datum, value: Datum) => Datum,
   ): AnyRow {
     const row: Record<string, Datum> = { _uuid: old._uuid };
-    for (const laidOut of this.columns) {
-      const { column, server, initial } = laidOut;
+    for (const columnLayout of this.columns) {
+      const { column, server, initial } = columnLayout;
       const oldValue = old[column.name] ?? initial;
-      const value = server === null ? undefined : member(json, column.name);
+      const value = server === null ? undefined : getOwnMember(json, column.name);
       row[column.name] =
         value === undefined
           ? oldValue
-          : combine(laidOut, oldValue, this.#decodeColumn(old._uuid, value, laidOut));
+          : combine(columnLayout, oldValue, this.#decodeColumn(old._uuid, value, columnLayout));
     }
     return row as AnyRow;
   }
@@ -151,12 +153,12 @@ export class Layout {
    * In many columns one row has what the row before it had (the same zone, the same options): these share one
    * value, which takes a third off the memory of 100,000 routes.
    */
-  #decodeColumn(uuid: Uuid, value: unknown, laidOut: LaidOutColumn): Datum {
-    if (isJsonOf(value, laidOut.last, laidOut.column)) return laidOut.last;
+  #decodeColumn(uuid: Uuid, value: unknown, columnLayout: ColumnLayout): Datum {
+    if (jsonEqualsDatum(value, columnLayout.last, columnLayout.column)) return columnLayout.last;
     try {
-      const datum = decodeDatum(value, laidOut.column);
-      if (!datumEquals(datum, laidOut.last)) laidOut.last = datum;
-      return laidOut.last;
+      const datum = decodeDatum(value, columnLayout.column);
+      if (!datumEquals(datum, columnLayout.last)) columnLayout.last = datum;
+      return columnLayout.last;
     } catch (cause) {
       const text = cause instanceof Error ? cause.message : String(cause);
       throw new ProtocolError(`table ${this.table}, row ${uuid}: ${text}`, { cause });
@@ -165,34 +167,34 @@ export class Layout {
 }
 
 /** A member of a JSON object, unlike what every object inherits: a column may be called "constructor". */
-function member(json: Readonly<Record<string, unknown>>, name: string): unknown {
+function getOwnMember(json: Readonly<Record<string, unknown>>, name: string): unknown {
   return Object.hasOwn(json, name) ? json[name] : undefined;
 }
 
 /** A server's table as a program writes to it: its columns, with the described types where those fit. */
-export function asDescribed(server: TableSchema, described: TableSchema | undefined): TableSchema {
+export function withClientColumnTypes(server: TableSchema, described: TableSchema | undefined): TableSchema {
   if (described === undefined) return server;
-  const columns = [...server.columns].map(([name, theirs]): [string, ColumnSchema] => {
+  const columns = [...server.columns].map(([name, serverColumn]): [string, ColumnSchema] => {
     const column = described.columns.get(name);
-    return [name, column !== undefined && isReadableAs(theirs, column) ? column : theirs];
+    return [name, column !== undefined && isReadableAs(serverColumn, column) ? column : serverColumn];
   });
   return { ...server, columns: new Map(columns) };
 }
 
 /** What a program describes and a server lacks, or has with another type: "Table" and "Table.column". */
-export function lackingOf(described: DatabaseSchema, server: DatabaseSchema): string[] {
+export function findMissingFromServer(described: DatabaseSchema, server: DatabaseSchema): string[] {
   return [...described.tables.values()].flatMap(({ name, columns }) => {
-    const theirs = server.tables.get(name)?.columns;
-    if (theirs === undefined) return [name];
-    const lacking = [...columns.values()].filter((column) => {
-      const one = theirs.get(column.name);
+    const serverColumn = server.tables.get(name)?.columns;
+    if (serverColumn === undefined) return [name];
+    const missing = [...columns.values()].filter((column) => {
+      const one = serverColumn.get(column.name);
       return one === undefined || !isReadableAs(one, column);
     });
-    return lacking.map((column) => `${name}.${column.name}`);
+    return missing.map((column) => `${name}.${column.name}`);
   });
 }
 
-const WIDTH = { scalar: 0, optional: 1, set: 2, map: 3 } as const;
+const KIND_RANK = { scalar: 0, optional: 1, set: 2, map: 3 } as const;
 
 /**
  * Whether each value of a server's column is one of the described column: the same atoms, in the same or a
@@ -200,5 +202,5 @@ const WIDTH = { scalar: 0, optional: 1, set: 2, map: 3 } as const;
  */
 function isReadableAs(server: ColumnSchema, described: ColumnSchema): boolean {
   if (server.key.type !== described.key.type || server.value?.type !== described.value?.type) return false;
-  return WIDTH[server.kind] <= WIDTH[described.kind];
+  return KIND_RANK[server.kind] <= KIND_RANK[described.kind];
 }

@@ -2,12 +2,12 @@
 import { SchemaError } from "../errors.ts";
 import type { Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
-import { attempt } from "../support/listeners.ts";
+import { callListener } from "../support/listeners.ts";
 import type { AnyChange } from "./changes.ts";
-import type { AnyRow, Layout } from "./layout.ts";
+import type { AnyRow, RowLayout } from "./layout.ts";
 import type { OrderedIndex } from "./ordered-rows.ts";
-import { OrderedRows } from "./ordered-rows.ts";
-import { references, referredTable } from "./references.ts";
+import { OrderedRowIndex } from "./ordered-rows.ts";
+import { extractReferences, getReferencedTable } from "./references.ts";
 import type { ReplicaTable } from "./table.ts";
 import { TableStore } from "./table.ts";
 
@@ -21,7 +21,7 @@ export interface RowHandlers<R> {
 }
 
 /** Which changes are told. */
-export interface RowInterest<R, C extends string> {
+export interface RowFilter<R, C extends string> {
   /** Updates are told only if one of these columns has changed. */
   readonly columns?: readonly C[];
   /**
@@ -47,7 +47,7 @@ export interface LiveTable<R extends { readonly _uuid: Uuid } = AnyRow, C extend
    *   { where: (gateway) => gateway.availability_zone === az1 },
    * );
    */
-  on(handlers: RowHandlers<R>, interest?: RowInterest<R, C>): () => void;
+  on(handlers: RowHandlers<R>, filter?: RowFilter<R, C>): () => void;
   /**
    * The rows in the order of some columns, none of them a set or map. Asked for again it is the same one.
    *
@@ -59,12 +59,12 @@ export interface LiveTable<R extends { readonly _uuid: Uuid } = AnyRow, C extend
 
 type Subscribe = (listener: (changes: readonly AnyChange[]) => void) => () => void;
 
-export class LiveStore extends TableStore implements LiveTable {
+export class LiveTableStore extends TableStore implements LiveTable {
   readonly #subscribe: Subscribe;
-  readonly #ordered = new Map<string, OrderedRows>();
+  readonly #ordered = new Map<string, OrderedRowIndex>();
 
   /** @param subscribe has a function called after each batch of the replica */
-  constructor(layout: Layout, subscribe: Subscribe) {
+  constructor(layout: RowLayout, subscribe: Subscribe) {
     super(layout);
     this.#subscribe = subscribe;
   }
@@ -80,7 +80,7 @@ export class LiveStore extends TableStore implements LiveTable {
           `table ${this.name}: rows can't be in the order of column ${column}, ${kind ?? "unknown"}`,
         );
     }
-    const made = new OrderedRows(this, columns);
+    const made = new OrderedRowIndex(this, columns);
     this.#ordered.set(name, made);
     return made;
   }
@@ -91,48 +91,50 @@ export class LiveStore extends TableStore implements LiveTable {
     for (const rows of this.#ordered.values()) rows.replace(old, row ?? undefined);
   }
 
-  on(handlers: RowHandlers<AnyRow>, interest: RowInterest<AnyRow, string> = {}): () => void {
+  on(handlers: RowHandlers<AnyRow>, filter: RowFilter<AnyRow, string> = {}): () => void {
     return this.#subscribe((changes) => {
-      const told = new Set<Uuid>();
+      const notified = new Set<Uuid>();
       for (const change of changes) {
         if (change.table !== this.name) continue;
-        if (interest.references !== undefined) told.add(change.uuid);
-        tellRow(change, handlers, interest);
+        if (filter.references !== undefined) notified.add(change.uuid);
+        notifyRowChange(change, handlers, filter);
       }
-      for (const column of interest.references ?? [])
-        this.#tellReferring(column, changes, told, handlers, interest);
+      for (const column of filter.references ?? [])
+        this.#notifyReferrers(column, changes, notified, handlers, filter);
     });
   }
 
   /** Tells of rows that are the same, and refer to others that came or went. */
-  #tellReferring(
+  #notifyReferrers(
     name: string,
     changes: readonly AnyChange[],
-    told: Set<Uuid>,
+    notified: Set<Uuid>,
     { update }: RowHandlers<AnyRow>,
-    { where }: RowInterest<AnyRow, string>,
+    { where }: RowFilter<AnyRow, string>,
   ): void {
     const column = this.layout.column(name);
-    const target = column === undefined ? null : referredTable(column);
+    const target = column === undefined ? null : getReferencedTable(column);
     if (column === undefined || target === null || update === undefined) return;
-    const referring = this.indexBy(`references ${name}`, (row) => references(row[name] ?? null, column));
+    const referrers = this.indexBy(`references ${name}`, (row) =>
+      extractReferences(row[name] ?? null, column),
+    );
     for (const { table, uuid, old, new: now } of changes) {
       if (table !== target || (old !== null && now !== null)) continue;
-      for (const row of referring.find(uuid)) {
-        if (told.has(row._uuid) || where?.(row) === false) continue;
-        told.add(row._uuid);
-        attempt(() => update(row, row));
+      for (const row of referrers.find(uuid)) {
+        if (notified.has(row._uuid) || where?.(row) === false) continue;
+        notified.add(row._uuid);
+        callListener(() => update(row, row));
       }
     }
   }
 }
 
-function tellRow(
+function notifyRowChange(
   change: AnyChange,
   handlers: RowHandlers<AnyRow>,
-  { where = () => true, columns }: RowInterest<AnyRow, string>,
+  { where = () => true, columns }: RowFilter<AnyRow, string>,
 ): void {
-  attempt(() => {
+  callListener(() => {
     const old = change.old !== null && where(change.old) ? change.old : null;
     const row = change.new !== null && where(change.new) ? change.new : null;
     if (row === null) {

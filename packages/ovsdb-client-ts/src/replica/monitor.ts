@@ -16,34 +16,34 @@
  * (`onResult`), so no update overtakes the dump that it builds on.
  */
 import { ConnectionError, isUnknownMethod, OvsdbError, ProtocolError } from "../errors.ts";
-import { checkDone } from "../jsonrpc/answers.ts";
+import { checkObjectReply } from "../jsonrpc/answers.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray } from "../jsonrpc/json.ts";
-import type { Part } from "../jsonrpc/spine.ts";
+import type { PartialMessage } from "../jsonrpc/spine.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 import type { DatabaseSchema, TableSchema } from "../schema/schema.ts";
-import { conditionColumn } from "../wire/condition.ts";
+import { findConditionColumn } from "../wire/condition.ts";
 import type { AnyChange } from "./changes.ts";
-import type { ConditionSet, Sent } from "./conditions.ts";
-import { encodeWhere, namedColumns } from "./conditions.ts";
-import { Dump } from "./dump.ts";
-import { hearOfConversions, lookAt } from "./rowless.ts";
+import type { ConditionSet, SentConditions } from "./conditions.ts";
+import { encodeWhere, getConditionColumns } from "./conditions.ts";
+import { InitialDump } from "./dump.ts";
+import { queryTransactionHistory, watchSchemaChanges } from "./rowless.ts";
 import type { TableStore } from "./table.ts";
 import type { UpdateFormat } from "./updates.ts";
-import { decodeAhead, decodeDump, decodeUpdates } from "./updates.ts";
+import { decodeDump, decodeUpdates, predecodeRows } from "./updates.ts";
 
 /** RFC 7047 §4.1.5 `monitor`; ovsdb-server(7) §4.1.12 `monitor_cond` and §4.1.15 `monitor_cond_since`. */
 export type MonitorMethod = "monitor_cond_since" | "monitor_cond" | "monitor";
 
-const METHODS: readonly MonitorMethod[] = ["monitor_cond_since", "monitor_cond", "monitor"];
+const MONITOR_METHODS: readonly MonitorMethod[] = ["monitor_cond_since", "monitor_cond", "monitor"];
 
-export type Outstanding = "contents" | "change" | null;
+export type OutstandingRequest = "contents" | "change" | null;
 
 /** A replica has a connection again. */
-export interface Reload {
+export interface ReloadRequest {
   /** Sends the request. Does nothing the second time, or if that connection is of no more use. */
-  readonly ask: () => void;
+  readonly send: () => void;
   /** Whether the server would send all rows, not only what has changed. Never rejects. */
   readonly needsDump: () => Promise<boolean>;
 }
@@ -57,7 +57,7 @@ export interface MonitorHost {
   /** The columns that conditions of a table may name later. */
   conditionColumns(table: string): readonly string[];
   /** `ReplicaOptions.onReload`. */
-  readonly onReload: ((reload: Reload) => void) | undefined;
+  readonly onReload: ((reload: ReloadRequest) => void) | undefined;
   apply(changes: AnyChange[]): void;
   /** The first dump, or what it takes to catch up after a reconnect: with it the copy is complete. */
   load(changes: AnyChange[]): void;
@@ -66,35 +66,35 @@ export interface MonitorHost {
 }
 
 /** What is between an `up` and a `down`. */
-interface Run {
+interface MonitorInstance {
   readonly id: string;
   readonly connection: Connection;
   readonly schema: DatabaseSchema;
   /** By table, what the server was asked for besides the columns that the rows have: what conditions name. */
-  readonly hidden: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly conditionOnlyColumns: ReadonlyMap<string, ReadonlySet<string>>;
   /** The id of the request for the first dump. */
-  request?: number;
+  requestId?: number;
   /** That dump, while it is asked for as a change of conditions. */
-  dump?: Dump;
+  dump?: InitialDump;
   live: boolean;
   /** A change of conditions is in flight. */
   changing: boolean;
 }
 
-let runCount = 0;
+let monitorCount = 0;
 
 export class Monitor {
   readonly #host: MonitorHost;
   readonly #methods: readonly MonitorMethod[];
   #method: MonitorMethod | null = null;
-  #run: Run | null = null;
+  #instance: MonitorInstance | null = null;
   #stopReading: (() => void) | undefined;
   #lastTransaction: string = ZERO_UUID;
 
   /** @param best the first method to try, for servers or tests that want an older one */
   constructor(host: MonitorHost, best: MonitorMethod = "monitor_cond_since") {
     this.#host = host;
-    this.#methods = METHODS.slice(METHODS.indexOf(best));
+    this.#methods = MONITOR_METHODS.slice(MONITOR_METHODS.indexOf(best));
   }
 
   /** The method in use, null before the server has accepted one. */
@@ -103,10 +103,10 @@ export class Monitor {
   }
 
   /** What was asked for, and has not been answered: all rows, or those of other conditions. */
-  get outstanding(): Outstanding {
-    const run = this.#run;
-    if (run?.live === true) return run.changing ? "change" : null;
-    return run?.request === undefined ? null : "contents";
+  get outstanding(): OutstandingRequest {
+    const instance = this.#instance;
+    if (instance?.live === true) return instance.changing ? "change" : null;
+    return instance?.requestId === undefined ? null : "contents";
   }
 
   /** The last transaction that the copy holds; null if the server doesn't tell. */
@@ -118,50 +118,50 @@ export class Monitor {
    * @param resume whether what is known is still of this schema, so that the server may send only what is new
    */
   up(connection: Connection, schema: DatabaseSchema, resume: boolean): void {
-    const run = this.#newRun(connection, schema, null);
-    this.#run = run;
+    const instance = this.#createInstance(connection, schema, null);
+    this.#instance = instance;
     this.#stopReading?.();
-    this.#stopReading = connection.readParts((part) => this.#readPart(part));
+    this.#stopReading = connection.addPartialMessageReader((part) => this.#readPartialMessage(part));
     if (!resume) this.#lastTransaction = ZERO_UUID;
-    const ask = () => {
-      if (this.#run !== run || run.request !== undefined) return;
+    const sendRequest = () => {
+      if (this.#instance !== instance || instance.requestId !== undefined) return;
       this.#lastTransaction = this.#since;
-      this.#load(run).catch((error: unknown) => {
-        if (this.#run === run) this.#fail(error);
+      this.#load(instance).catch((error: unknown) => {
+        if (this.#instance === instance) this.#fail(error);
       });
     };
     const { onReload } = this.#host;
-    if (onReload === undefined || this.#method === null) ask();
-    else onReload({ ask, needsDump: () => this.#needsDump(run) });
-    if (run.request === undefined) void hearOfConversions(connection, schema);
+    if (onReload === undefined || this.#method === null) sendRequest();
+    else onReload({ send: sendRequest, needsDump: () => this.#needsDump(instance) });
+    if (instance.requestId === undefined) void watchSchemaChanges(connection, schema);
   }
 
   /** The transaction from which on changes would do. */
   get #since(): string {
-    return this.#host.conditions.stillReflected ? this.#lastTransaction : ZERO_UUID;
+    return this.#host.conditions.matchesCache ? this.#lastTransaction : ZERO_UUID;
   }
 
-  async #needsDump({ connection, schema }: Run): Promise<boolean> {
+  async #needsDump({ connection, schema }: MonitorInstance): Promise<boolean> {
     if (this.#since === ZERO_UUID) return true;
-    const history = await lookAt(connection, schema, this.#since).catch(() => null);
+    const history = await queryTransactionHistory(connection, schema, this.#since).catch(() => null);
     return history?.found !== true;
   }
 
   down(): void {
     // Conditions that are being changed count as not reflected: the copy may hold rows of the old ones, of
     // the new ones, or both.
-    this.#host.conditions.forget(this.#run?.live === true);
-    this.#run = null;
+    this.#host.conditions.resetAcknowledged(this.#instance?.live === true);
+    this.#instance = null;
     this.#stopReading?.();
   }
 
   /** A notification of the current connection; those of other monitors are ignored. */
   notification(method: string, params: readonly JsonValue[]): void {
-    const run = this.#run;
-    if (run === null || params[0] !== run.id) return;
+    const instance = this.#instance;
+    if (instance === null || params[0] !== instance.id) return;
     try {
-      if (run.live) this.#host.apply(this.#decodeNotification(method, params));
-      else run.dump?.notification(method, params);
+      if (instance.live) this.#host.apply(this.#decodeNotification(method, params));
+      else instance.dump?.notification(method, params);
     } catch (error) {
       this.#fail(error);
     }
@@ -169,118 +169,129 @@ export class Monitor {
 
   /** Sends conditions that have changed, unless a change is in flight: then its reply calls this again. */
   changeConditions(): void {
-    const run = this.#run;
-    if (run === null || !run.live || run.changing) return;
+    const instance = this.#instance;
+    if (instance === null || !instance.live || instance.changing) return;
     const { conditions } = this.#host;
-    const hidden = this.#hiddenColumns(run.schema, run.hidden);
+    const hidden = this.#findConditionOnlyColumns(instance.schema, instance.conditionOnlyColumns);
     if (
       this.#method !== "monitor" &&
-      [...hidden].some(([table, { size }]) => size !== run.hidden.get(table)?.size)
+      [...hidden].some(([table, { size }]) => size !== instance.conditionOnlyColumns.get(table)?.size)
     ) {
-      this.#loadAnew(run);
+      this.#replaceMonitor(instance);
       return;
     }
     const sent = conditions.sendOutstanding();
-    const requests = this.#method === "monitor" ? [] : this.#conditionRequests(run, sent);
+    const requests = this.#method === "monitor" ? [] : this.#conditionRequests(instance, sent);
     if (requests.length === 0) {
       conditions.acknowledge(sent);
       return;
     }
-    run.changing = true;
-    const answered = (settle: () => void) => {
-      if (this.#run !== run) return;
-      run.changing = false;
+    instance.changing = true;
+    const finishChange = (settle: () => void) => {
+      if (this.#instance !== instance) return;
+      instance.changing = false;
       settle();
       this.changeConditions();
     };
     const onResult = (result: JsonValue) => {
-      checkDone("monitor_cond_change", result);
-      answered(() => conditions.acknowledge(sent));
+      checkObjectReply("monitor_cond_change", result);
+      finishChange(() => conditions.acknowledge(sent));
     };
-    const params = [run.id, run.id, Object.fromEntries(requests)];
-    run.connection.request("monitor_cond_change", params, { onResult }).catch((error: unknown) => {
+    const params = [instance.id, instance.id, Object.fromEntries(requests)];
+    instance.connection.request("monitor_cond_change", params, { onResult }).catch((error: unknown) => {
       // After a lost connection `down` and `up` follow, and the conditions go out with the next monitor
       // request.
-      if (!(error instanceof ConnectionError)) answered(() => conditions.refuse(sent, error));
+      if (!(error instanceof ConnectionError)) finishChange(() => conditions.reject(sent, error));
     });
   }
 
   /** Stops the monitor at the server. One that is still being loaded is stopped when it answers. */
   cancel(): void {
-    if (this.#run?.live === true) cancelAtServer(this.#run);
+    if (this.#instance?.live === true) sendMonitorCancel(this.#instance);
     this.down();
   }
 
-  async #load(run: Run): Promise<void> {
+  async #load(instance: MonitorInstance): Promise<void> {
     for (const method of this.#methods) {
       try {
-        await this.#loadBy(run, method);
+        await this.#loadWithMethod(instance, method);
         return;
       } catch (error) {
-        if (this.#run !== run) return;
+        if (this.#instance !== instance) return;
         if (!isUnknownMethod(error) || method === "monitor") throw error;
       }
     }
   }
 
-  async #loadBy(run: Run, method: MonitorMethod, mayChange = true): Promise<void> {
-    const { connection, id: monitor } = run;
+  async #loadWithMethod(instance: MonitorInstance, method: MonitorMethod, mayChange = true): Promise<void> {
+    const { connection, id: monitor } = instance;
     const sent = this.#host.conditions.sendAll();
     const onReply = (reply: JsonValue) => {
-      if (this.#run === run) this.#loaded(run, method, reply, sent);
-      else cancelAtServer(run);
+      if (this.#instance === instance) this.#onLoaded(instance, method, reply, sent);
+      else sendMonitorCancel(instance);
     };
     const since = this.#lastTransaction;
     const isDump = since === ZERO_UUID && sent.conditions.some(([, where]) => where !== false);
     if (!isDump || !mayChange || method === "monitor") {
-      const params = this.#monitorParams(run, method, since);
+      const params = this.#monitorParams(instance, method, since);
       const reply = connection.request(method, params, { onResult: onReply });
-      run.request = connection.lastId;
+      instance.requestId = connection.lastId;
       await reply;
       return;
     }
-    const params = this.#monitorParams(run, method, since, false);
-    const conditions = Object.fromEntries(this.#conditionRequests(run, sent));
-    run.dump = new Dump(connection, { monitor, method, params, conditions, onReply });
-    run.request = connection.lastId;
-    if (await run.dump.done) return;
-    cancelAtServer(run);
-    if (this.#run === run) await this.#loadBy(run, method, false);
+    const params = this.#monitorParams(instance, method, since, false);
+    const conditions = Object.fromEntries(this.#conditionRequests(instance, sent));
+    instance.dump = new InitialDump(connection, { monitor, method, params, conditions, onReply });
+    instance.requestId = connection.lastId;
+    if (await instance.dump.done) return;
+    sendMonitorCancel(instance);
+    if (this.#instance === instance) await this.#loadWithMethod(instance, method, false);
   }
 
   /**
    * Asks for everything again, with the columns that conditions name now, while the copy goes on following
    * the server.
    */
-  #loadAnew(run: Run): void {
+  #replaceMonitor(instance: MonitorInstance): void {
     const method = this.#method;
     if (method === null) return;
-    const next = this.#newRun(run.connection, run.schema, run);
+    const next = this.#createInstance(instance.connection, instance.schema, instance);
     const sent = this.#host.conditions.sendAll();
-    run.changing = true;
+    instance.changing = true;
     const onResult = (reply: JsonValue) => {
-      if (this.#run !== run) return cancelAtServer(next);
-      this.#run = next;
-      cancelAtServer(run);
-      this.#loaded(next, method, reply, sent);
+      if (this.#instance !== instance) return sendMonitorCancel(next);
+      this.#instance = next;
+      sendMonitorCancel(instance);
+      this.#onLoaded(next, method, reply, sent);
     };
-    run.connection
+    instance.connection
       .request(method, this.#monitorParams(next, method, ZERO_UUID), { onResult })
       .catch((error: unknown) => {
-        if (error instanceof ConnectionError || this.#run !== run) return;
-        run.changing = false;
-        this.#host.conditions.refuse(sent, error);
+        if (error instanceof ConnectionError || this.#instance !== instance) return;
+        instance.changing = false;
+        this.#host.conditions.reject(sent, error);
         this.changeConditions();
       });
   }
 
   /** @param before the run whose place it takes: what that has asked for may be named again */
-  #newRun(connection: Connection, schema: DatabaseSchema, before: Run | null): Run {
-    const hidden = this.#hiddenColumns(schema, before?.hidden ?? new Map());
-    return { id: `monitor ${++runCount}`, connection, schema, hidden, live: false, changing: false };
+  #createInstance(
+    connection: Connection,
+    schema: DatabaseSchema,
+    before: MonitorInstance | null,
+  ): MonitorInstance {
+    const hidden = this.#findConditionOnlyColumns(schema, before?.conditionOnlyColumns ?? new Map());
+    return {
+      id: `monitor ${++monitorCount}`,
+      connection,
+      schema,
+      conditionOnlyColumns: hidden,
+      live: false,
+      changing: false,
+    };
   }
 
-  #hiddenColumns(
+  #findConditionOnlyColumns(
     schema: DatabaseSchema,
     before: ReadonlyMap<string, ReadonlySet<string>>,
   ): ReadonlyMap<string, ReadonlySet<string>> {
@@ -290,19 +301,19 @@ export class Monitor {
       if (server === undefined) continue;
       const announced = this.#host
         .conditionColumns(name)
-        .filter((column) => conditionColumn(column, server.columns) !== undefined);
-      const named = namedColumns(this.#host.conditions.desired(name), server);
+        .filter((column) => findConditionColumn(column, server.columns) !== undefined);
+      const named = getConditionColumns(this.#host.conditions.desired(name), server);
       const columns = [...(before.get(name) ?? []), ...announced, ...named];
       hidden.set(name, new Set(columns.filter((column) => !layout.monitored.includes(column))));
     }
     return hidden;
   }
 
-  #loaded(run: Run, method: MonitorMethod, reply: JsonValue, sent: Sent): void {
+  #onLoaded(instance: MonitorInstance, method: MonitorMethod, reply: JsonValue, sent: SentConditions): void {
     try {
       const changes = this.#decodeReply(method, reply);
       this.#method = method;
-      run.live = true;
+      instance.live = true;
       this.#host.conditions.acknowledge(sent);
       this.#host.load(changes);
     } catch (error) {
@@ -320,13 +331,13 @@ export class Monitor {
   }
 
   /** Takes rows out of a message that has said by now that it is for this monitor, as servers' do. */
-  #readPart({ message: { id, params }, keys, of, members }: Part): boolean {
-    const run = this.#run;
+  #readPartialMessage({ message: { id, params }, keys, container: of, members }: PartialMessage): boolean {
+    const instance = this.#instance;
     const store = this.#host.tables.get(keys[1] ?? "");
-    if (run === null || store === undefined || keys.length !== 2) return false;
-    const isAnswer = run.request !== undefined && id === run.request;
-    const isOurs = isJsonArray(params) ? params[0] === run.id : isAnswer && !run.live;
-    return isOurs && decodeAhead(store.layout, of, members);
+    if (instance === null || store === undefined || keys.length !== 2) return false;
+    const isReply = instance.requestId !== undefined && id === instance.requestId;
+    const isForThisMonitor = isJsonArray(params) ? params[0] === instance.id : isReply && !instance.live;
+    return isForThisMonitor && predecodeRows(store.layout, of, members);
   }
 
   #decodeNotification(method: string, params: readonly JsonValue[]): AnyChange[] {
@@ -337,7 +348,7 @@ export class Monitor {
         return decodeUpdates(params[1], method, tables);
       case "update3": {
         const changes = decodeUpdates(params[2], "update2", tables);
-        this.#lastTransaction = transactionId(params[1]);
+        this.#lastTransaction = parseTransactionId(params[1]);
         return changes;
       }
       default:
@@ -358,36 +369,47 @@ export class Monitor {
     }
     const decode = reply[0] ? decodeUpdates : decodeDump;
     const changes = decode(reply[2], "update2", tables);
-    this.#lastTransaction = transactionId(reply[1]);
+    this.#lastTransaction = parseTransactionId(reply[1]);
     return changes;
   }
 
   /** @param where of all tables, instead of what is wanted of each */
-  #monitorParams(run: Run, method: MonitorMethod, since: string, where?: false): JsonValue[] {
+  #monitorParams(
+    instance: MonitorInstance,
+    method: MonitorMethod,
+    since: string,
+    where?: false,
+  ): JsonValue[] {
     const requests: Record<string, JsonValue> = {};
     for (const store of this.#host.tables.values()) {
-      const server = run.schema.tables.get(store.name);
+      const server = instance.schema.tables.get(store.name);
       if (server === undefined) continue;
       const wanted = where ?? this.#host.conditions.desired(store.name);
-      const hidden = method === "monitor" ? [] : (run.hidden.get(store.name) ?? []);
+      const hidden = method === "monitor" ? [] : (instance.conditionOnlyColumns.get(store.name) ?? []);
       const columns = [...store.layout.monitored, ...hidden];
       requests[store.name] =
         method === "monitor"
           ? { columns }
-          : [{ columns, where: this.#where(server, wanted), ...(wanted === false ? NO_INITIAL : {}) }];
+          : [
+              {
+                columns,
+                where: this.#encodeWhere(server, wanted),
+                ...(wanted === false ? SKIP_INITIAL_ROWS : {}),
+              },
+            ];
     }
-    const params = [this.#host.database, run.id, requests];
+    const params = [this.#host.database, instance.id, requests];
     return method === "monitor_cond_since" ? [...params, since] : params;
   }
 
-  #conditionRequests(run: Run, { conditions }: Sent): [string, JsonValue][] {
+  #conditionRequests(instance: MonitorInstance, { conditions }: SentConditions): [string, JsonValue][] {
     return conditions.flatMap(([table, where]): [string, JsonValue][] => {
-      const server = run.schema.tables.get(table);
-      return server === undefined ? [] : [[table, [{ where: this.#where(server, where) }]]];
+      const server = instance.schema.tables.get(table);
+      return server === undefined ? [] : [[table, [{ where: this.#encodeWhere(server, where) }]]];
     });
   }
 
-  #where(server: TableSchema, where: Parameters<typeof encodeWhere>[0]): JsonValue {
+  #encodeWhere(server: TableSchema, where: Parameters<typeof encodeWhere>[0]): JsonValue {
     return encodeWhere(where, server, this.#host.describedTable(server.name));
   }
 }
@@ -396,15 +418,15 @@ export class Monitor {
  * A server copies all rows of a table for the initial dump, and also if the conditions leave none: for
  * 200,000 rows that takes it a second.
  */
-const NO_INITIAL = { select: { initial: false } } as const;
+const SKIP_INITIAL_ROWS = { select: { initial: false } } as const;
 
 /** A refusal is of no interest: a server that no longer knows the monitor has nothing to stop. */
-function cancelAtServer(run: Run): void {
-  const onResult = (result: JsonValue) => checkDone("monitor_cancel", result);
-  run.connection.request("monitor_cancel", [run.id], { onResult }).catch(() => undefined);
+function sendMonitorCancel(instance: MonitorInstance): void {
+  const onResult = (result: JsonValue) => checkObjectReply("monitor_cancel", result);
+  instance.connection.request("monitor_cancel", [instance.id], { onResult }).catch(() => undefined);
 }
 
-function transactionId(json: JsonValue | undefined): string {
+function parseTransactionId(json: JsonValue | undefined): string {
   if (typeof json !== "string") throw new ProtocolError("the last transaction id must be a string");
   return json;
 }

@@ -10,7 +10,7 @@ import type { AnyRow } from "./layout.ts";
 import type { IndexKey } from "./row-index.ts";
 
 /** Where a range of rows begins and ends, both included. */
-export interface Range {
+export interface IndexRange {
   /**
    * Values of the first columns, or of all; what begins with them is in the range. Default: the first row.
    */
@@ -26,7 +26,7 @@ export interface OrderedIndex<R> extends Iterable<R> {
    *
    * @example replica.table("Route").ordered(["transit_switch", "ip_prefix"]).range({ from: ["ts1"], to: ["ts1"] })
    */
-  range(range: Range): readonly R[];
+  range(range: IndexRange): readonly R[];
 }
 
 interface Entry {
@@ -35,20 +35,20 @@ interface Entry {
 }
 
 /** Changes since the last question after which everything is sorted anew. */
-const MANY = 1000;
+const MAX_INCREMENTAL_CHANGES = 1000;
 
-interface Rows extends Iterable<AnyRow> {
+interface RowSource extends Iterable<AnyRow> {
   get(uuid: Uuid): AnyRow | undefined;
 }
 
-export class OrderedRows implements OrderedIndex<AnyRow> {
-  readonly #rows: Rows;
+export class OrderedRowIndex implements OrderedIndex<AnyRow> {
+  readonly #rows: RowSource;
   readonly #columns: readonly string[];
   #entries: Entry[] | null = null;
   #changes = 0;
 
   /** @param columns scalar or optional ones */
-  constructor(rows: Rows, columns: readonly string[]) {
+  constructor(rows: RowSource, columns: readonly string[]) {
     this.#rows = rows;
     this.#columns = columns;
   }
@@ -57,10 +57,10 @@ export class OrderedRows implements OrderedIndex<AnyRow> {
     return this.range({})[Symbol.iterator]();
   }
 
-  range({ from = [], to = [] }: Range): readonly AnyRow[] {
+  range({ from = [], to = [] }: IndexRange): readonly AnyRow[] {
     const entries = this.#sorted();
-    const first = position(entries, (entry) => compareKeys(entry.keys, from) >= 0);
-    const end = position(entries, (entry) => compareKeys(entry.keys, to) > 0);
+    const first = partitionPoint(entries, (entry) => compareKeys(entry.keys, from) >= 0);
+    const end = partitionPoint(entries, (entry) => compareKeys(entry.keys, to) > 0);
     return entries.slice(first, end).flatMap(({ uuid }) => this.#rows.get(uuid) ?? []);
   }
 
@@ -71,12 +71,12 @@ export class OrderedRows implements OrderedIndex<AnyRow> {
     const before = old && this.#entry(old);
     const after = row && this.#entry(row);
     if (before !== undefined && after !== undefined && compareKeys(before.keys, after.keys) === 0) return;
-    if (++this.#changes > MANY) {
+    if (++this.#changes > MAX_INCREMENTAL_CHANGES) {
       this.#entries = null;
       return;
     }
-    if (before !== undefined) entries.splice(placeOf(entries, before), 1);
-    if (after !== undefined) entries.splice(placeOf(entries, after), 0, after);
+    if (before !== undefined) entries.splice(findEntryPosition(entries, before), 1);
+    if (after !== undefined) entries.splice(findEntryPosition(entries, after), 0, after);
   }
 
   #sorted(): Entry[] {
@@ -94,18 +94,18 @@ export class OrderedRows implements OrderedIndex<AnyRow> {
   }
 }
 
-function placeOf(entries: readonly Entry[], entry: Entry): number {
-  return position(entries, (other) => compareEntries(other, entry) >= 0);
+function findEntryPosition(entries: readonly Entry[], entry: Entry): number {
+  return partitionPoint(entries, (other) => compareEntries(other, entry) >= 0);
 }
 
 /** The first place from which on something is true, of a list in which it is first false and then true. */
-function position(entries: readonly Entry[], isBehind: (entry: Entry) => boolean): number {
+function partitionPoint(entries: readonly Entry[], predicate: (entry: Entry) => boolean): number {
   let low = 0;
   let high = entries.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     const entry = entries[middle];
-    if (entry === undefined || isBehind(entry)) high = middle;
+    if (entry === undefined || predicate(entry)) high = middle;
     else low = middle + 1;
   }
   return low;

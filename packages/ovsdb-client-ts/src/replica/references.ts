@@ -9,12 +9,12 @@ import type { AnyRow } from "./layout.ts";
  * The table that a column's values refer to (its values, if it is a map both of whose sides do); null if it
  * holds no references.
  */
-export function referredTable(column: ColumnSchema): string | null {
+export function getReferencedTable(column: ColumnSchema): string | null {
   return column.value?.refTable ?? column.key.refTable;
 }
 
-/** The uuids in a column that refer to rows of `referredTable`. */
-export function references(value: Datum, column: ColumnSchema): Atom[] {
+/** The uuids in a column that refer to rows of `getReferencedTable`. */
+export function extractReferences(value: Datum, column: ColumnSchema): Atom[] {
   if (value instanceof Map) {
     return [...((column.value?.refTable ?? null) === null ? value.keys() : value.values())];
   }
@@ -22,12 +22,12 @@ export function references(value: Datum, column: ColumnSchema): Atom[] {
   return value === null ? [] : [value as Atom];
 }
 
-const befores = new WeakMap<readonly AnyChange[], ReadonlyMap<Uuid, AnyRow | null>>();
+const previousRowsCache = new WeakMap<readonly AnyChange[], ReadonlyMap<Uuid, AnyRow | null>>();
 
 /** What the rows that a batch has changed were before it; null for those that it brought. */
-export function rowsBefore(changes: readonly AnyChange[]): ReadonlyMap<Uuid, AnyRow | null> {
-  const known = befores.get(changes) ?? new Map(changes.map(({ uuid, old }) => [uuid, old]));
-  befores.set(changes, known);
+export function getPreviousRows(changes: readonly AnyChange[]): ReadonlyMap<Uuid, AnyRow | null> {
+  const known = previousRowsCache.get(changes) ?? new Map(changes.map(({ uuid, old }) => [uuid, old]));
+  previousRowsCache.set(changes, known);
   return known;
 }
 

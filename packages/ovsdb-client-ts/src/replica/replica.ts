@@ -11,19 +11,19 @@ import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Datum, Uuid } from "../schema/atom.ts";
 import type { ColumnName, Row, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
-import { tell } from "../support/listeners.ts";
+import { notifyListeners } from "../support/listeners.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import type { AnyChange, ChangeSet } from "./changes.ts";
-import { makeChangeSet } from "./changes.ts";
+import { createChangeSet } from "./changes.ts";
 import type { Where } from "./conditions.ts";
 import { ConditionSet, checkWhere, encodeWhere } from "./conditions.ts";
-import { Layout } from "./layout.ts";
+import { RowLayout } from "./layout.ts";
 import type { LiveTable } from "./live-table.ts";
-import { LiveStore } from "./live-table.ts";
-import type { MonitorMethod, Outstanding } from "./monitor.ts";
+import { LiveTableStore } from "./live-table.ts";
+import type { MonitorMethod, OutstandingRequest } from "./monitor.ts";
 import { Monitor } from "./monitor.ts";
 import type { RefRows } from "./references.ts";
-import { references, referredTable, rowsBefore } from "./references.ts";
+import { extractReferences, getPreviousRows, getReferencedTable } from "./references.ts";
 import { Snapshot } from "./snapshot.ts";
 import type { TableStore } from "./table.ts";
 import type {
@@ -34,9 +34,9 @@ import type {
   TableRequests,
   WhereRequests,
 } from "./types.ts";
-import { eachBatch, whenHolds } from "./wait.ts";
+import { iterateBatches, waitForPredicate } from "./wait.ts";
 
-const NO_TABLE = (name: string): TableSchema => ({
+const emptyTableSchema = (name: string): TableSchema => ({
   name,
   columns: new Map(),
   indexes: [],
@@ -55,7 +55,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   #schema: DatabaseSchema | null = null;
   #complete = false;
   #loadedOnce = false;
-  #end: OvsdbError | null = null;
+  #closeError: OvsdbError | null = null;
 
   /** Replicas are made by `OvsdbClient.replica`, and can write too: see txn/replica.ts. */
   constructor(host: ReplicaHost, requests: TableRequests<S>, options: ReplicaOptions = {}) {
@@ -72,7 +72,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
       return this.subscribe(listener as unknown as (changes: ChangeSet<S>) => void);
     };
     for (const name of this.#requests.keys())
-      this.#tables.set(name, new LiveStore(this.#layout(name, null), subscribe));
+      this.#tables.set(name, new LiveTableStore(this.#layout(name, null), subscribe));
     this.#monitor = new Monitor(
       {
         database: host.database,
@@ -85,7 +85,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
         load: (changes) => this.#load(changes),
         failed: (error) => {
           this.#setComplete(false);
-          host.refuse(error);
+          host.reconnect(error);
         },
       },
       options.monitorMethod,
@@ -105,7 +105,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * does.
    */
   get ended(): OvsdbError | null {
-    return this.#end;
+    return this.#closeError;
   }
 
   get database(): string {
@@ -160,7 +160,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
 
   /** The described schema of a table, as the replica's rows have it. */
   tableSchema(name: string): TableSchema {
-    return this.#host.describedTable(name) ?? this.#schema?.tables.get(name) ?? NO_TABLE(name);
+    return this.#host.describedTable(name) ?? this.#schema?.tables.get(name) ?? emptyTableSchema(name);
   }
 
   /**
@@ -181,7 +181,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     { before }: { readonly before?: ChangeSet<S> } = {},
   ): RefRows<S, Row<S, T>[C]> {
     const described = this.tableSchema(table).columns.get(column);
-    const target = described === undefined ? null : referredTable(described);
+    const target = described === undefined ? null : getReferencedTable(described);
     const store = target === null ? undefined : this.#tables.get(target);
     if (described === undefined || store === undefined) {
       throw new SchemaError(
@@ -190,9 +190,9 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     }
     // A column's type that follows from the description is a Datum; the store holds rows of the table that it
     // refers to.
-    const uuids = references(row[column] as Datum, described);
+    const uuids = extractReferences(row[column] as Datum, described);
     // The same changes without their types.
-    const earlier = before && rowsBefore(before as unknown as readonly AnyChange[]);
+    const earlier = before && getPreviousRows(before as unknown as readonly AnyChange[]);
     const rows = uuids.flatMap((uuid) => {
       if (typeof uuid !== "string") return [];
       const old = earlier?.get(uuid);
@@ -221,7 +221,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * @example await replica.when((r) => r.table("Transit_Switch").index(["name"]).get("ts1"), { timeout: 5000 });
    */
   when<R>(predicate: (replica: this) => R | undefined | false, options: WaitOptions = {}): Promise<R> {
-    return whenHolds(this, () => predicate(this), options);
+    return waitForPredicate(this, () => predicate(this), options);
   }
 
   /**
@@ -254,7 +254,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * @example for await (const changes of replica.changes({ signal })) console.log(changes.length);
    */
   changes(options: { readonly signal?: AbortSignal } = {}): AsyncGenerator<ChangeSet<S>, void, void> {
-    return eachBatch<ChangeSet<S>>(this, options.signal);
+    return iterateBatches<ChangeSet<S>>(this, options.signal);
   }
 
   /**
@@ -269,7 +269,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   setConditions(requests: WhereRequests<S>): Promise<void> {
     const changes: [string, Where][] = [];
     try {
-      if (this.#end !== null) throw this.#end;
+      if (this.#closeError !== null) throw this.#closeError;
       for (const [table, where] of Object.entries<Where | undefined>(requests)) {
         this.#store(table);
         if (where === undefined) continue;
@@ -299,7 +299,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
    * @example replica.close();
    */
   close(): void {
-    if (this.#end !== null) return;
+    if (this.#closeError !== null) return;
     this.#monitor.cancel();
     this.#host.detach(this);
     this.end(new ConnectionError(`the replica of database ${this.#host.database} is closed`));
@@ -312,7 +312,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
 
   /** @internal */
   up(connection: Connection, schema: DatabaseSchema): void {
-    if (this.#end !== null) return;
+    if (this.#closeError !== null) return;
     const before = [...this.#tables.values()].map(({ layout }) => layout.signature);
     this.#schema = schema;
     for (const [name, store] of this.#tables) store.layout = this.#layout(name, schema);
@@ -341,7 +341,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /** @internal */
-  get outstanding(): Outstanding {
+  get outstanding(): OutstandingRequest {
     return this.#monitor.outstanding;
   }
 
@@ -352,16 +352,16 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
 
   /** @internal */
   end(error: OvsdbError): void {
-    this.#end = error;
-    this.#conditions.fail(error);
+    this.#closeError = error;
+    this.#conditions.rejectAll(error);
     this.#complete = false;
-    tell(this.#stateListeners, false);
+    notifyListeners(this.#stateListeners, false);
   }
 
-  #layout(name: string, schema: DatabaseSchema | null): Layout {
+  #layout(name: string, schema: DatabaseSchema | null): RowLayout {
     const server = schema?.tables.get(name);
-    return new Layout(
-      this.#host.describedTable(name) ?? server ?? NO_TABLE(name),
+    return new RowLayout(
+      this.#host.describedTable(name) ?? server ?? emptyTableSchema(name),
       server,
       this.#requests.get(name)?.columns,
     );
@@ -388,7 +388,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     this.#host.loaded();
     this.#apply(changes);
     // A listener may have closed it meanwhile.
-    if (this.#complete && !wasComplete) tell(this.#stateListeners, true);
+    if (this.#complete && !wasComplete) notifyListeners(this.#stateListeners, true);
   }
 
   #apply(changes: AnyChange[]): void {
@@ -398,14 +398,14 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     if (changes.length === 0 && !initial) return;
     // The untyped changes come from tables whose rows have the described columns: the same step as in
     // `table`.
-    const made = makeChangeSet(changes, initial) as unknown as ChangeSet<S>;
+    const made = createChangeSet(changes, initial) as unknown as ChangeSet<S>;
     this.#host.updated(made as unknown as ChangeSet);
-    tell(this.#listeners, made);
+    notifyListeners(this.#listeners, made);
   }
 
   #setComplete(complete: boolean): void {
     if (this.#complete === complete) return;
     this.#complete = complete;
-    tell(this.#stateListeners, complete);
+    notifyListeners(this.#stateListeners, complete);
   }
 }

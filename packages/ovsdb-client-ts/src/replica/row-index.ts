@@ -23,20 +23,20 @@ export interface Index<R> {
   keys(): Iterable<IndexKey>;
 }
 
-type Identified = { readonly _uuid: Uuid };
+type HasUuid = { readonly _uuid: Uuid };
 type Bucket<R> = R | Uuid | Set<Uuid>;
-type Level<R> = Map<IndexKey, Level<R> | Bucket<R>>;
+type IndexLevel<R> = Map<IndexKey, IndexLevel<R> | Bucket<R>>;
 
 /**
  * What a row is found under: a key, each of several distinct keys, or not at all; of a path, the values of
  * its levels.
  */
-export interface RowKeys<R> {
+export interface KeyExtractor<R> {
   readonly isPath: boolean;
   of(row: R): IndexKey | readonly IndexKey[] | undefined;
 }
 
-const NONE: readonly never[] = [];
+const EMPTY: readonly never[] = [];
 
 /**
  * An index over rows of type R. The owner calls `replace` for every change.
@@ -44,13 +44,13 @@ const NONE: readonly never[] = [];
  * It is made when it is first asked for something: whoever looks at a table once hardly ever needs all of
  * its indexes.
  */
-export class RowIndex<R extends Identified> implements Index<R> {
-  readonly #keys: RowKeys<R>;
+export class RowIndex<R extends HasUuid> implements Index<R> {
+  readonly #keys: KeyExtractor<R>;
   readonly #rows: ReadonlyMap<Uuid, R>;
-  #root: Level<R> | null = null;
+  #root: IndexLevel<R> | null = null;
 
   /** @param rows the rows by uuid */
-  constructor(keys: RowKeys<R>, rows: ReadonlyMap<Uuid, R>) {
+  constructor(keys: KeyExtractor<R>, rows: ReadonlyMap<Uuid, R>) {
     this.#keys = keys;
     this.#rows = rows;
   }
@@ -66,10 +66,10 @@ export class RowIndex<R extends Identified> implements Index<R> {
 
   find(...values: readonly IndexKey[]): readonly R[] {
     const bucket = this.#bucket(values);
-    if (bucket === undefined) return NONE;
+    if (bucket === undefined) return EMPTY;
     if (typeof bucket === "string") {
       const row = this.#rows.get(bucket);
-      return row === undefined ? NONE : [row];
+      return row === undefined ? EMPTY : [row];
     }
     if (!(bucket instanceof Set)) return [bucket];
     const rows: R[] = [];
@@ -87,10 +87,10 @@ export class RowIndex<R extends Identified> implements Index<R> {
   }
 
   keys(): Iterable<IndexKey> {
-    return this.#made().keys();
+    return this.#ensureBuilt().keys();
   }
 
-  #made(): Level<R> {
+  #ensureBuilt(): IndexLevel<R> {
     if (this.#root === null) {
       this.#root = new Map();
       for (const row of this.#rows.values()) this.replace(undefined, row);
@@ -105,11 +105,11 @@ export class RowIndex<R extends Identified> implements Index<R> {
     if (uuid === undefined || root === null) return;
     const before = old === undefined ? undefined : this.#keys.of(old);
     const after = row === undefined ? undefined : this.#keys.of(row);
-    if (this.#keys.isPath) replacePath(root, listOf(before), listOf(after), uuid);
+    if (this.#keys.isPath) replacePath(root, toKeyList(before), toKeyList(after), uuid);
     else if (isList(before) || isList(after)) {
       // The old row must not stay under a key that is one of several now.
       if (before !== undefined && !isList(before)) addKey(root, before, uuid);
-      if (before !== after) replaceList(root, listOf(before), listOf(after), uuid);
+      if (before !== after) replaceList(root, toKeyList(before), toKeyList(after), uuid);
     } else {
       if (before !== undefined && before !== after) removeKey(root, before, uuid);
       if (after !== undefined) addKey(root, after, uuid, row);
@@ -117,7 +117,7 @@ export class RowIndex<R extends Identified> implements Index<R> {
   }
 
   #bucket(values: readonly IndexKey[]): Bucket<R> | undefined {
-    let level: Level<R> | Bucket<R> | undefined = this.#made();
+    let level: IndexLevel<R> | Bucket<R> | undefined = this.#ensureBuilt();
     for (const value of values) {
       if (!(level instanceof Map)) return undefined;
       level = level.get(value);
@@ -126,8 +126,8 @@ export class RowIndex<R extends Identified> implements Index<R> {
   }
 }
 
-function replacePath<R extends Identified>(
-  root: Level<R>,
+function replacePath<R extends HasUuid>(
+  root: IndexLevel<R>,
   before: readonly IndexKey[],
   after: readonly IndexKey[],
   uuid: Uuid,
@@ -141,8 +141,8 @@ function replacePath<R extends Identified>(
  * One walk along both lists: of sorted keys only those are touched that came or went. In another order a key
  * may seem to do both, so that none is added before all are removed.
  */
-function replaceList<R extends Identified>(
-  root: Level<R>,
+function replaceList<R extends HasUuid>(
+  root: IndexLevel<R>,
   before: readonly IndexKey[],
   after: readonly IndexKey[],
   uuid: Uuid,
@@ -158,14 +158,14 @@ function replaceList<R extends Identified>(
   for (const key of added.concat(after.slice(next))) addKey(root, key, uuid);
 }
 
-function addPath<R extends Identified>(root: Level<R>, path: readonly IndexKey[], uuid: Uuid): void {
+function addPath<R extends HasUuid>(root: IndexLevel<R>, path: readonly IndexKey[], uuid: Uuid): void {
   let level = root;
   for (const key of path.slice(0, -1)) {
     const next = level.get(key);
     if (next instanceof Map) {
       level = next;
     } else {
-      const made: Level<R> = new Map();
+      const made: IndexLevel<R> = new Map();
       level.set(key, made);
       level = made;
     }
@@ -174,8 +174,8 @@ function addPath<R extends Identified>(root: Level<R>, path: readonly IndexKey[]
 }
 
 /** Removes a row from below `level`, and the levels that this leaves empty. */
-function removePath<R extends Identified>(
-  level: Level<R>,
+function removePath<R extends HasUuid>(
+  level: IndexLevel<R>,
   path: readonly IndexKey[],
   depth: number,
   uuid: Uuid,
@@ -191,26 +191,26 @@ function removePath<R extends Identified>(
 }
 
 /** A row that is there already keeps its place. */
-function addKey<R extends Identified>(level: Level<R>, key: IndexKey, uuid: Uuid, row?: R): void {
+function addKey<R extends HasUuid>(level: IndexLevel<R>, key: IndexKey, uuid: Uuid, row?: R): void {
   const bucket = level.get(key);
   if (bucket instanceof Set) bucket.add(uuid);
   else {
-    const there = onlyOne(bucket) ?? uuid;
+    const there = getSingleUuid(bucket) ?? uuid;
     level.set(key, there === uuid ? (row ?? uuid) : new Set([there, uuid]));
   }
 }
 
-function onlyOne<R extends Identified>(bucket: Level<R> | R | Uuid | undefined): Uuid | undefined {
+function getSingleUuid<R extends HasUuid>(bucket: IndexLevel<R> | R | Uuid | undefined): Uuid | undefined {
   if (typeof bucket !== "object") return bucket;
   return bucket instanceof Map ? undefined : bucket._uuid;
 }
 
-function removeKey<R extends Identified>(level: Level<R>, key: IndexKey, uuid: Uuid): void {
+function removeKey<R extends HasUuid>(level: IndexLevel<R>, key: IndexKey, uuid: Uuid): void {
   const bucket = level.get(key);
   if (bucket instanceof Set) {
     bucket.delete(uuid);
     if (bucket.size === 0) level.delete(key);
-  } else if (onlyOne(bucket) === uuid) {
+  } else if (getSingleUuid(bucket) === uuid) {
     level.delete(key);
   }
 }
@@ -219,9 +219,9 @@ function removeKey<R extends Identified>(level: Level<R>, key: IndexKey, uuid: U
  * The keys of an index on columns. A set column is indexed by each of its elements and a map column by each
  * of its keys, as "the logical switch that has this port" asks for; such a column must be the only one.
  */
-export function columnKeys<R extends { readonly [column: string]: Datum }>(
+export function createColumnKeyExtractor<R extends { readonly [column: string]: Datum }>(
   columns: readonly string[],
-): RowKeys<R> {
+): KeyExtractor<R> {
   const [first] = columns;
   if (columns.length !== 1 || first === undefined) {
     const keyOf = (value: Datum | undefined): IndexKey =>
@@ -239,7 +239,9 @@ export function columnKeys<R extends { readonly [column: string]: Datum }>(
 }
 
 /** The keys of an index by a computed key: none for undefined. */
-export function computedKeys<R>(key: (row: R) => IndexKey | readonly IndexKey[] | undefined): RowKeys<R> {
+export function createComputedKeyExtractor<R>(
+  key: (row: R) => IndexKey | readonly IndexKey[] | undefined,
+): KeyExtractor<R> {
   return {
     isPath: false,
     of(row) {
@@ -255,7 +257,7 @@ function isList(keys: Keys): keys is readonly IndexKey[] {
   return Array.isArray(keys);
 }
 
-function listOf(keys: Keys): readonly IndexKey[] {
-  if (keys === undefined) return NONE;
+function toKeyList(keys: Keys): readonly IndexKey[] {
+  if (keys === undefined) return EMPTY;
   return isList(keys) ? keys : [keys];
 }

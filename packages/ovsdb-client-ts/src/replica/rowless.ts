@@ -6,13 +6,17 @@ import { isJsonArray } from "../jsonrpc/json.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
 import type { WaitOptions } from "../support/wait.ts";
 
-type Server = Pick<Connection, "request">;
+type Requester = Pick<Connection, "request">;
 
-function monitorOfNothing({ name, tables }: DatabaseSchema, monitor: string, select = {}): JsonValue[] {
+function buildEmptyMonitorParams(
+  { name, tables }: DatabaseSchema,
+  monitor: string,
+  select = {},
+): JsonValue[] {
   const [table] = tables.values();
   const [column] = table?.columns.keys() ?? [];
-  const nothing = { columns: [column ?? "_uuid"], where: [false], select: { initial: false, ...select } };
-  return [name, monitor, { [table?.name ?? ""]: [nothing] }];
+  const request = { columns: [column ?? "_uuid"], where: [false], select: { initial: false, ...select } };
+  return [name, monitor, { [table?.name ?? ""]: [request] }];
 }
 
 /**
@@ -20,26 +24,30 @@ function monitorOfNothing({ name, tables }: DatabaseSchema, monitor: string, sel
  * other monitor: one that stands alone tells it in no other way. Never rejects: a second request on the same
  * connection is refused, and the first one stands.
  */
-export async function hearOfConversions(server: Server, schema: DatabaseSchema): Promise<void> {
-  // Like monitors share what they remember: with one like this `lookAt` would find what the server forgot.
-  const params = monitorOfNothing(schema, "conversions", { insert: false, delete: false, modify: false });
+export async function watchSchemaChanges(server: Requester, schema: DatabaseSchema): Promise<void> {
+  // Like monitors share what they remember: with one like this `queryTransactionHistory` would find what the server forgot.
+  const params = buildEmptyMonitorParams(schema, "conversions", {
+    insert: false,
+    delete: false,
+    modify: false,
+  });
   await server.request("monitor_cond", params).catch(() => undefined);
 }
 
-let count = 0;
+let queryCount = 0;
 
 /**
  * Asks a server for its last transaction, and whether it has another one: only who holds one that it
  * has gets less than a whole dump (ovsdb-server(7) §4.1.15).
  */
-export async function lookAt(
-  server: Server,
+export async function queryTransactionHistory(
+  server: Requester,
   schema: DatabaseSchema,
   since: string,
   options: WaitOptions = {},
 ): Promise<{ readonly found: boolean; readonly last: string }> {
-  const monitor = `look ${++count}`;
-  const params = [...monitorOfNothing(schema, monitor), since];
+  const monitor = `look ${++queryCount}`;
+  const params = [...buildEmptyMonitorParams(schema, monitor), since];
   const reply = await server.request("monitor_cond_since", params, options);
   server.request("monitor_cancel", [monitor]).catch(() => undefined);
   if (!isJsonArray(reply) || typeof reply[1] !== "string")

@@ -7,9 +7,9 @@
 import { SchemaError } from "../errors.ts";
 import type { JsonObject } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";
-import type { AnyRow, Layout } from "./layout.ts";
-import type { Index, IndexKey, RowKeys } from "./row-index.ts";
-import { columnKeys, computedKeys, RowIndex } from "./row-index.ts";
+import type { AnyRow, RowLayout } from "./layout.ts";
+import type { Index, IndexKey, KeyExtractor } from "./row-index.ts";
+import { createColumnKeyExtractor, createComputedKeyExtractor, RowIndex } from "./row-index.ts";
 
 /**
  * A table of a replica, to be read. Rows are immutable, and stay the same objects while they don't change.
@@ -47,13 +47,13 @@ export interface ReplicaTable<R extends { readonly _uuid: Uuid } = AnyRow, C ext
 
 /** The table as its replica sees it: it alone writes. */
 export class TableStore implements ReplicaTable<AnyRow> {
-  layout: Layout;
+  layout: RowLayout;
   readonly #rows: Map<Uuid, AnyRow>;
   readonly #indexes = new Map<string, RowIndex<AnyRow>>();
   /** The same, to be gone through for every row without an iterator. */
   #allIndexes: readonly RowIndex<AnyRow>[] = [];
 
-  constructor(layout: Layout, rows: ReadonlyMap<Uuid, AnyRow> = new Map()) {
+  constructor(layout: RowLayout, rows: ReadonlyMap<Uuid, AnyRow> = new Map()) {
     this.layout = layout;
     this.#rows = new Map(rows);
   }
@@ -96,11 +96,11 @@ export class TableStore implements ReplicaTable<AnyRow> {
         throw new SchemaError(`table ${this.name}: ${column.kind} column ${name} can only be indexed alone`);
       }
     }
-    return this.#index(`columns ${columns.join(" ")}`, columnKeys(columns));
+    return this.#index(`columns ${columns.join(" ")}`, createColumnKeyExtractor(columns));
   }
 
   indexBy(name: string, key: (row: AnyRow) => IndexKey | readonly IndexKey[] | undefined): Index<AnyRow> {
-    return this.#index(`computed ${name}`, computedKeys(key));
+    return this.#index(`computed ${name}`, createComputedKeyExtractor(key));
   }
 
   encode(row: AnyRow): JsonObject {
@@ -115,7 +115,7 @@ export class TableStore implements ReplicaTable<AnyRow> {
     for (const index of this.#allIndexes) index.replace(old, row ?? undefined);
   }
 
-  #index(name: string, keys: RowKeys<AnyRow>): Index<AnyRow> {
+  #index(name: string, keys: KeyExtractor<AnyRow>): Index<AnyRow> {
     const known = this.#indexes.get(name);
     if (known !== undefined) return known;
     const index = new RowIndex(keys, this.#rows);

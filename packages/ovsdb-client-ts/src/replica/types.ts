@@ -6,7 +6,7 @@ import type { ColumnName, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
 import type { ChangeSet } from "./changes.ts";
 import type { Where } from "./conditions.ts";
-import type { MonitorMethod, Outstanding, Reload } from "./monitor.ts";
+import type { MonitorMethod, OutstandingRequest, ReloadRequest } from "./monitor.ts";
 
 /** What a replica holds of one table: all described columns and all rows, unless said otherwise. */
 export interface TableRequest<C extends string = string> {
@@ -39,7 +39,7 @@ export interface ReplicaOptions {
    *
    * @example onReload: async ({ ask, needsDump }) => setTimeout(ask, (await needsDump()) ? Math.random() * 5000 : 0)
    */
-  readonly onReload?: (reload: Reload) => void;
+  readonly onReload?: (reload: ReloadRequest) => void;
 }
 
 /** What a replica needs of the client that it belongs to. */
@@ -50,7 +50,7 @@ export interface ReplicaHost {
   /** The program's description of a table; undefined if it has none, and the server's is to be used. */
   describedTable(table: string): TableSchema | undefined;
   /** What the server sent can't be used: make a new connection. */
-  refuse(error: OvsdbError): void;
+  reconnect(error: OvsdbError): void;
   /** The copy is complete. */
   loaded(): void;
   /** A batch was applied. */
@@ -62,7 +62,7 @@ export interface ReplicaHost {
 /** What a client tells its replicas. */
 export interface ReplicaLink {
   readonly complete: boolean;
-  readonly outstanding: Outstanding;
+  readonly outstanding: OutstandingRequest;
   readonly tables: Iterable<{ readonly name: string; readonly size: number }>;
   up(connection: Connection, schema: DatabaseSchema): void;
   down(): void;

@@ -12,7 +12,7 @@ import { ProtocolError } from "../errors.ts";
 import type { Uuid } from "../schema/atom.ts";
 import { toUuid } from "../schema/atom.ts";
 import { AnyChange } from "./changes.ts";
-import type { AnyRow, Layout } from "./layout.ts";
+import type { AnyRow, RowLayout } from "./layout.ts";
 import type { TableStore } from "./table.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;
@@ -21,15 +21,15 @@ type JsonObject = Readonly<Record<string, unknown>>;
 export type UpdateFormat = "update" | "update2";
 
 /** Rows that were taken out of messages, by the object of their table in there. */
-const AHEAD = new WeakMap<JsonObject, { readonly layout: Layout; readonly rows: AnyRow[] }>();
+const predecodedRows = new WeakMap<JsonObject, { readonly layout: RowLayout; readonly rows: AnyRow[] }>();
 
 /**
  * Decodes some of a table's `<row-update2>`s, if all of these are whole rows; false: they are left to be
  * decoded with the message, and what is wrong with them is said then.
  *
- * @param of the table's object in the message, from which they are left out
+ * @param container the table's object in the message, from which they are left out
  */
-export function decodeAhead(layout: Layout, of: JsonObject, updates: JsonObject): boolean {
+export function predecodeRows(layout: RowLayout, container: JsonObject, updates: JsonObject): boolean {
   const rows: AnyRow[] = [];
   try {
     for (const key of Object.keys(updates)) {
@@ -42,8 +42,8 @@ export function decodeAhead(layout: Layout, of: JsonObject, updates: JsonObject)
   } catch {
     return false;
   }
-  const known = AHEAD.get(of);
-  if (known === undefined) AHEAD.set(of, { layout, rows });
+  const known = predecodedRows.get(container);
+  if (known === undefined) predecodedRows.set(container, { layout, rows });
   else for (const row of rows) known.rows.push(row);
   return true;
 }
@@ -79,7 +79,7 @@ export function decodeDump(
   const member = format === "update" ? "new" : "initial";
   const seen = new Map([...tables.keys()].map((table) => [table, new Set<Uuid>()]));
   const decodeRow: DecodeRow = (layout, uuid, old, update) =>
-    decodeWhole(layout, uuid, old, update[member] ?? update.insert);
+    decodeFullRow(layout, uuid, old, update[member] ?? update.insert);
   forEachRow(json, tables, decodeRow, (store, uuid, old, row) => {
     if (old !== null) seen.get(store.name)?.add(uuid);
     if (row !== old) changes.push(new AnyChange(store.name, uuid, old, row));
@@ -95,7 +95,7 @@ export function decodeDump(
 }
 
 /** What an update makes of a row: `old` itself if it stays as it is, null if it goes. */
-type DecodeRow = (layout: Layout, uuid: Uuid, old: AnyRow | null, update: JsonObject) => AnyRow | null;
+type DecodeRow = (layout: RowLayout, uuid: Uuid, old: AnyRow | null, update: JsonObject) => AnyRow | null;
 
 function forEachRow(
   json: unknown,
@@ -108,12 +108,12 @@ function forEachRow(
     const store = tables.get(table);
     if (store === undefined) throw new ProtocolError(`update of table ${table}, which is not monitored`);
     if (!isObject(rows)) throw new ProtocolError(`table ${table}: the update must be a JSON object`);
-    const ahead = AHEAD.get(rows);
-    if (ahead !== undefined && ahead.layout !== store.layout)
+    const predecoded = predecodedRows.get(rows);
+    if (predecoded !== undefined && predecoded.layout !== store.layout)
       throw new ProtocolError(`table ${table}: the update began as one for another monitor`);
-    for (const row of ahead?.rows ?? []) {
+    for (const row of predecoded?.rows ?? []) {
       const old = store.get(row._uuid) ?? null;
-      visit(store, row._uuid, old, unlessSame(store.layout, old, row));
+      visit(store, row._uuid, old, reuseIfEqual(store.layout, old, row));
     }
     // Not Object.entries: the list of pairs would double the memory that a dump of a large table takes.
     for (const key of Object.keys(rows)) {
@@ -129,24 +129,34 @@ function forEachRow(
 }
 
 /** RFC 7047 §4.1.6: "new" holds all monitored columns, and is missing when the row was deleted. */
-function decodeRowUpdate(layout: Layout, uuid: Uuid, old: AnyRow | null, update: JsonObject): AnyRow | null {
+function decodeRowUpdate(
+  layout: RowLayout,
+  uuid: Uuid,
+  old: AnyRow | null,
+  update: JsonObject,
+): AnyRow | null {
   if (update.new === undefined) return null;
-  const json = rowObject(update.new, layout.table, uuid);
+  const json = requireRowObject(update.new, layout.table, uuid);
   if (old === null) return layout.decode(uuid, json);
-  return unlessSame(layout, old, layout.replace(old, json));
+  return reuseIfEqual(layout, old, layout.replace(old, json));
 }
 
 /**
  * ovsdb-server(7) §4.1.14. A row to be deleted that is not there, or one inserted that is, leaves the copy
  * right all the same (both happen around a change of conditions); a difference to an unknown row does not.
  */
-function decodeRowUpdate2(layout: Layout, uuid: Uuid, old: AnyRow | null, update: JsonObject): AnyRow | null {
+function decodeRowUpdate2(
+  layout: RowLayout,
+  uuid: Uuid,
+  old: AnyRow | null,
+  update: JsonObject,
+): AnyRow | null {
   const whole = update.initial ?? update.insert;
-  if (whole !== undefined) return decodeWhole(layout, uuid, old, whole);
+  if (whole !== undefined) return decodeFullRow(layout, uuid, old, whole);
   if (update.modify !== undefined) {
     if (old === null)
       throw new ProtocolError(`table ${layout.table}: row ${uuid} was modified but is not known`);
-    return layout.patch(old, rowObject(update.modify, layout.table, uuid));
+    return layout.patch(old, requireRowObject(update.modify, layout.table, uuid));
   }
   if ("delete" in update) return null;
   throw new ProtocolError(
@@ -154,15 +164,15 @@ function decodeRowUpdate2(layout: Layout, uuid: Uuid, old: AnyRow | null, update
   );
 }
 
-function decodeWhole(layout: Layout, uuid: Uuid, old: AnyRow | null, json: unknown): AnyRow {
-  return unlessSame(layout, old, layout.decode(uuid, rowObject(json, layout.table, uuid)));
+function decodeFullRow(layout: RowLayout, uuid: Uuid, old: AnyRow | null, json: unknown): AnyRow {
+  return reuseIfEqual(layout, old, layout.decode(uuid, requireRowObject(json, layout.table, uuid)));
 }
 
-function unlessSame(layout: Layout, old: AnyRow | null, row: AnyRow): AnyRow {
+function reuseIfEqual(layout: RowLayout, old: AnyRow | null, row: AnyRow): AnyRow {
   return old !== null && layout.equals(old, row) ? old : row;
 }
 
-function rowObject(json: unknown, table: string, uuid: Uuid): JsonObject {
+function requireRowObject(json: unknown, table: string, uuid: Uuid): JsonObject {
   if (isObject(json)) return json;
   throw new ProtocolError(`table ${table}, row ${uuid}: a row must be a JSON object`);
 }

@@ -4,7 +4,7 @@ import type { WaitOptions } from "../support/wait.ts";
 import { waitFor } from "../support/wait.ts";
 
 /** What waiting needs of a replica. */
-export interface Waitable<C> {
+export interface ObservableReplica<C> {
   readonly complete: boolean;
   /** Why no more will come; null while it may. */
   readonly ended: OvsdbError | null;
@@ -15,8 +15,8 @@ export interface Waitable<C> {
 }
 
 /** See `Replica.when`. */
-export function whenHolds<R>(
-  replica: Waitable<unknown>,
+export function waitForPredicate<R>(
+  replica: ObservableReplica<unknown>,
   predicate: () => R | undefined | false,
   options: WaitOptions,
 ): Promise<R> {
@@ -36,29 +36,29 @@ export function whenHolds<R>(
             reject(error);
           }
         };
-        const leave = [replica.subscribe(attempt), replica.onStateChange(attempt)];
+        const unsubscribers = [replica.subscribe(attempt), replica.onStateChange(attempt)];
         attempt();
         return () => {
-          for (const undo of leave) undo();
+          for (const unsubscribe of unsubscribers) unsubscribe();
         };
       },
-      late: (milliseconds) => `${source}: not as waited for within ${milliseconds} ms`,
+      timeoutMessage: (milliseconds) => `${source}: not as waited for within ${milliseconds} ms`,
     },
   );
 }
 
 /** See `Replica.changes`. */
-export async function* eachBatch<C>(
-  replica: Waitable<C>,
+export async function* iterateBatches<C>(
+  replica: ObservableReplica<C>,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<C, void, void> {
   const queue: C[] = [];
   let wake: () => void = () => undefined;
-  const onNews = (listener: () => void) => {
+  const onWake = (listener: () => void) => {
     wake = listener;
     return () => undefined;
   };
-  const leave = [
+  const unsubscribers = [
     replica.subscribe((changes) => {
       queue.push(changes);
       wake();
@@ -71,9 +71,9 @@ export async function* eachBatch<C>(
       const next = queue.shift();
       if (next !== undefined) yield next;
       else if (replica.ended !== null) return;
-      else await waitFor<void>({ signal }, { listen: onNews });
+      else await waitFor<void>({ signal }, { listen: onWake });
     }
   } finally {
-    for (const undo of leave) undo();
+    for (const unsubscribe of unsubscribers) unsubscribe();
   }
 }

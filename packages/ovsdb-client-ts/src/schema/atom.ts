@@ -141,11 +141,11 @@ function isAscending(atoms: readonly Atom[]): boolean {
 
 /** Whether a set in canonical form has an element: a binary search. */
 export function setHas(set: readonly Atom[], atom: Atom): boolean {
-  return set[setPosition(set, atom)] === atom;
+  return set[findSetPosition(set, atom)] === atom;
 }
 
 /** Where an element is in a set in canonical form, or would be: a binary search, from some position on. */
-export function setPosition(set: readonly Atom[], atom: Atom, from = 0): number {
+export function findSetPosition(set: readonly Atom[], atom: Atom, from = 0): number {
   let low = from;
   let high = set.length;
   while (low < high) {
@@ -157,7 +157,7 @@ export function setPosition(set: readonly Atom[], atom: Atom, from = 0): number 
 }
 
 /** The elements of a set or optional value, with null, or the pairs of a map. */
-export function elementsOf(value: Datum): ReadonlyMap<Atom, Atom | null> {
+export function toElementMap(value: Datum): ReadonlyMap<Atom, Atom | null> {
   if (value instanceof Map) return value;
   const atoms: readonly Atom[] = Array.isArray(value) ? value : value === null ? [] : [value as Atom];
   return new Map(atoms.map((atom) => [atom, null]));

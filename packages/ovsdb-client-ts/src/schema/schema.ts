@@ -129,8 +129,8 @@ export interface ParseSchemaOptions {
 }
 
 /** RFC 7047 §3.1 `<id>`. */
-const ID = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
-const VERSION = /^[0-9]+\.[0-9]+\.[0-9]+$/;
+const ID_PATTERN = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
+const VERSION_PATTERN = /^[0-9]+\.[0-9]+\.[0-9]+$/;
 
 /**
  * Parses a database schema, as `get_schema` returns it or an `.ovsschema` file holds it (RFC 7047 §3.2), or
@@ -145,12 +145,14 @@ const VERSION = /^[0-9]+\.[0-9]+\.[0-9]+$/;
 export function parseSchema(json: unknown, { whole = false }: ParseSchemaOptions = {}): DatabaseSchema {
   if (!isObject(json)) throw new SchemaError("a database schema must be a JSON object");
   const { name, version = "0.0.0" } = json;
-  if (typeof name !== "string" || !ID.test(name))
-    throw new SchemaError(`database schema: "name" must be letters, digits and "_", not ${quoted(name)}`);
-  if (typeof version !== "string" || !VERSION.test(version))
-    throw new SchemaError(`schema of database ${name}: "version" must be like 1.2.3, not ${quoted(version)}`);
+  if (typeof name !== "string" || !ID_PATTERN.test(name))
+    throw new SchemaError(`database schema: "name" must be letters, digits and "_", not ${quoteValue(name)}`);
+  if (typeof version !== "string" || !VERSION_PATTERN.test(version))
+    throw new SchemaError(
+      `schema of database ${name}: "version" must be like 1.2.3, not ${quoteValue(version)}`,
+    );
   const tables = new Map<string, TableSchema>();
-  for (const [tableName, table] of members(json.tables, `schema of database ${name}: "tables"`)) {
+  for (const [tableName, table] of requireEntries(json.tables, `schema of database ${name}: "tables"`)) {
     const where = `database ${name}, table ${tableName}`;
     checkName(tableName, where);
     tables.set(tableName, parseTable(tableName, table, where));
@@ -159,7 +161,7 @@ export function parseSchema(json: unknown, { whole = false }: ParseSchemaOptions
   return { name, version, tables };
 }
 
-const constants = new WeakMap<object, DatabaseSchema>();
+const constantSchemaCache = new WeakMap<object, DatabaseSchema>();
 
 /**
  * `parseSchema` for an object that stays as it is, like a constant of a program: whoever asks for it again
@@ -169,13 +171,13 @@ const constants = new WeakMap<object, DatabaseSchema>();
  * @example parseConstantSchema(icNb).tables.get("Transit_Switch");
  */
 export function parseConstantSchema(json: object): DatabaseSchema {
-  const schema = constants.get(json) ?? parseSchema(json);
-  constants.set(json, schema);
+  const schema = constantSchemaCache.get(json) ?? parseSchema(json);
+  constantSchemaCache.set(json, schema);
   return schema;
 }
 
 function checkName(name: string, where: string): void {
-  if (!ID.test(name) || name.startsWith("_"))
+  if (!ID_PATTERN.test(name) || name.startsWith("_"))
     throw new SchemaError(`${where}: a name must be letters, digits and "_", and not begin with "_"`);
 }
 
@@ -193,7 +195,7 @@ function checkReferences(database: string, tables: ReadonlyMap<string, TableSche
 function parseTable(name: string, json: unknown, where: string): TableSchema {
   if (!isObject(json)) throw new SchemaError(`${where}: a table schema must be a JSON object`);
   const columns = new Map<string, ColumnSchema>();
-  for (const [columnName, column] of members(json.columns, `${where}: "columns"`)) {
+  for (const [columnName, column] of requireEntries(json.columns, `${where}: "columns"`)) {
     const place = `${where}, column ${columnName}`;
     checkName(columnName, place);
     columns.set(columnName, parseColumn(columnName, column, place));
@@ -202,7 +204,7 @@ function parseTable(name: string, json: unknown, where: string): TableSchema {
   const { indexes = [], maxRows = Number.POSITIVE_INFINITY } = json;
   if (!Array.isArray(indexes)) throw new SchemaError(`${where}: "indexes" must be an array`);
   if (typeof maxRows !== "number" || maxRows < 1)
-    throw new SchemaError(`${where}: "maxRows" must be at least 1, not ${quoted(maxRows)}`);
+    throw new SchemaError(`${where}: "maxRows" must be at least 1, not ${quoteValue(maxRows)}`);
   return {
     name,
     columns,
@@ -218,7 +220,7 @@ function parseIndex(json: unknown, columns: ReadonlyMap<string, ColumnSchema>, w
   return json.map((name: unknown) => {
     const column = typeof name === "string" ? columns.get(name) : undefined;
     if (column === undefined)
-      throw new SchemaError(`${where}: an index names ${quoted(name)}, which is not a column`);
+      throw new SchemaError(`${where}: an index names ${quoteValue(name)}, which is not a column`);
     if (column.ephemeral)
       throw new SchemaError(`${where}: an index can't have the ephemeral column ${column.name}`);
     return column.name;
@@ -229,7 +231,7 @@ function parseColumn(name: string, json: unknown, where: string): ColumnSchema {
   if (!isObject(json)) throw new SchemaError(`${where}: a column schema must be a JSON object`);
   // An atomic type is short for one with that key alone (RFC 7047 §3.2).
   const type = isAtomicType(json.type) ? { key: json.type } : json.type;
-  if (!isObject(type)) throw new SchemaError(`${where}: ${quoted(type)} is not a column type`);
+  if (!isObject(type)) throw new SchemaError(`${where}: ${quoteValue(type)} is not a column type`);
   const key = parseBaseType(type.key, where);
   const value = type.value === undefined ? null : parseBaseType(type.value, where);
   const min = type.min ?? 1;
@@ -248,7 +250,7 @@ function parseBaseType(json: unknown, where: string): BaseType {
     return { type: json, enum: null, min: null, max: null, refTable: null, refType: null };
   }
   if (!isObject(json) || !isAtomicType(json.type)) {
-    throw new SchemaError(`${where}: ${quoted(json)} is not a base type`);
+    throw new SchemaError(`${where}: ${quoteValue(json)} is not a base type`);
   }
   const { min, max } = parseLimits(json, where);
   const { refTable, refType } = parseReference(json, where);
@@ -256,8 +258,8 @@ function parseBaseType(json: unknown, where: string): BaseType {
 }
 
 function parseLimits(json: JsonObject, where: string): Pick<BaseType, "min" | "max"> {
-  const min = limit(json.minInteger ?? json.minReal ?? json.minLength, where);
-  const max = limit(json.maxInteger ?? json.maxReal ?? json.maxLength, where);
+  const min = parseLimit(json.minInteger ?? json.minReal ?? json.minLength, where);
+  const max = parseLimit(json.maxInteger ?? json.maxReal ?? json.maxLength, where);
   if (min !== null && max !== null && min > max)
     throw new SchemaError(`${where}: the least value ${min} is greater than the greatest, ${max}`);
   const lengths = [json.minLength, json.maxLength];
@@ -266,19 +268,19 @@ function parseLimits(json: JsonObject, where: string): Pick<BaseType, "min" | "m
   return { min, max };
 }
 
-function limit(value: unknown, where: string): number | bigint | null {
+function parseLimit(value: unknown, where: string): number | bigint | null {
   if (value === undefined) return null;
   if (typeof value === "number" || typeof value === "bigint") return value;
-  throw new SchemaError(`${where}: a limit must be a number, not ${quoted(value)}`);
+  throw new SchemaError(`${where}: a limit must be a number, not ${quoteValue(value)}`);
 }
 
 function parseReference(json: JsonObject, where: string): Pick<BaseType, "refTable" | "refType"> {
   const { refTable, refType = "strong" } = json;
   if (refTable === undefined) return { refTable: null, refType: null };
-  if (typeof refTable !== "string" || !ID.test(refTable) || json.type !== "uuid")
+  if (typeof refTable !== "string" || !ID_PATTERN.test(refTable) || json.type !== "uuid")
     throw new SchemaError(`${where}: "refTable" must be the name of a table, and the type uuid`);
   if (refType !== "strong" && refType !== "weak")
-    throw new SchemaError(`${where}: "refType" must be "strong" or "weak", not ${quoted(refType)}`);
+    throw new SchemaError(`${where}: "refType" must be "strong" or "weak", not ${quoteValue(refType)}`);
   return { refTable, refType };
 }
 
@@ -296,7 +298,7 @@ function parseEnum(json: unknown, where: string): readonly Atom[] | null {
       return value;
     }
     if (Array.isArray(value) && value[0] === "uuid" && typeof value[1] === "string") return value[1];
-    throw new SchemaError(`${where}: ${quoted(value)} can't be a value of an enum`);
+    throw new SchemaError(`${where}: ${quoteValue(value)} can't be a value of an enum`);
   });
 }
 
@@ -304,12 +306,12 @@ function parseEnum(json: unknown, where: string): readonly Atom[] | null {
  * What is wrong in a schema, which may be anything: also what JSON.stringify doesn't take, like an integer of
  * 64 bits.
  */
-function quoted(value: unknown): string {
+function quoteValue(value: unknown): string {
   // A schema is JSON, be it a server's or a program's.
   return value === undefined ? "undefined" : stringifyJson(value as JsonValue);
 }
 
-function members(json: unknown, where: string): [string, unknown][] {
+function requireEntries(json: unknown, where: string): [string, unknown][] {
   if (!isObject(json)) throw new SchemaError(`${where} must be a JSON object`);
   return Object.entries(json);
 }

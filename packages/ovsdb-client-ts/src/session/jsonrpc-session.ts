@@ -4,16 +4,16 @@
  * business of the owner.
  *
  * States: those of `Reconnect`. Invariant: `connected` and `ended` are told in turn, `ended` also for tries
- * that led to no connection; after `ended` with `over` nothing follows.
+ * that led to no connection; after `ended` with `final` nothing follows.
  */
 import { setImmediate } from "node:timers";
 import type { OvsdbError } from "../errors.ts";
 import { asConnectionError, ConnectionError } from "../errors.ts";
-import { checkEcho } from "../jsonrpc/answers.ts";
+import { checkEchoReply } from "../jsonrpc/answers.ts";
 import { Connection } from "../jsonrpc/connection.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
-import { after, now } from "../support/clock.ts";
+import { monotonicNow, startTimer } from "../support/clock.ts";
 import type { ByteStream } from "../transport/byte-stream.ts";
 import { connect } from "../transport/connect.ts";
 import type { Listener } from "../transport/listen.ts";
@@ -28,17 +28,17 @@ import type { Log, LogModule, SessionOptions } from "./types.ts";
  * Default interval of probes in milliseconds; a unix socket needs none, because the kernel tells when its
  * peer dies.
  */
-const PROBE_INTERVAL = 5000;
+const DEFAULT_PROBE_INTERVAL_MS = 5000;
 
 export interface JsonrpcSessionHandlers {
   /** A stream is being opened, or waited for. */
-  trying(how: "connecting" | "listening"): void;
+  attemptStarted(how: "connecting" | "listening"): void;
   /** A connection was made. Nothing was sent on it yet. */
   connected(connection: Connection): void;
   /** See Connection: in stream order, for the connection last told of. */
   notification(method: string, params: readonly JsonValue[]): void;
-  /** The connection or try ended. `over`: there will be no other. */
-  ended(error: OvsdbError, over: boolean): void;
+  /** The connection or try ended. `final`: there will be no other. */
+  ended(error: OvsdbError, final: boolean): void;
 }
 
 export type JsonrpcSessionOptions = Omit<SessionOptions, "database" | "leaderOnly" | "clusterId">;
@@ -57,8 +57,8 @@ export class JsonrpcSession {
   #attempt: AbortController | null = null;
   #listener: Listener | null = null;
   #connection: Connection | null = null;
-  #over = false;
-  #forced = "";
+  #closed = false;
+  #forceReconnectReason = "";
   #approved = false;
   #cancelTimer: (() => void) | undefined;
 
@@ -68,7 +68,7 @@ export class JsonrpcSession {
     this.#handlers = handlers;
     this.#log = options.log ?? (() => {});
     this.#retry = options.retry ?? true;
-    this.#remotes = this.#inOrder(options.remotes);
+    this.#remotes = this.#parseAndShuffleRemotes(options.remotes);
     this.#probeInterval = options.probeInterval ?? null;
     this.#reconnect = new Reconnect({
       backoff: options.backoff,
@@ -85,7 +85,7 @@ export class JsonrpcSession {
   }
 
   start(): void {
-    this.#reconnect.enable(now());
+    this.#reconnect.enable(monotonicNow());
     this.#step();
   }
 
@@ -94,7 +94,7 @@ export class JsonrpcSession {
     this.#failures.length = 0;
     this.#reconnect.approve();
     if (this.#approved) return;
-    if (this.#quiet) this.#log("info", "reconnect", `${this.#remote}: connected`);
+    if (this.#isLoggingSuppressed) this.#log("info", "reconnect", `${this.#remote}: connected`);
     this.#approved = true;
   }
 
@@ -104,28 +104,28 @@ export class JsonrpcSession {
   }
 
   /** Whether what is tried without success is of no interest any more, for it is what was tried before. */
-  get #quiet(): boolean {
-    return this.#reconnect.weary && !this.#approved;
+  get #isLoggingSuppressed(): boolean {
+    return this.#reconnect.isAtMaxBackoff && !this.#approved;
   }
 
   /**
    * Says something about a try, unless that was said often enough; then only who looks for faults hears of
    * it.
    */
-  sayOfTry(module: LogModule, text: string): void {
-    this.#log(this.#quiet ? "debug" : "info", module, text);
+  logAttempt(module: LogModule, text: string): void {
+    this.#log(this.#isLoggingSuppressed ? "debug" : "info", module, text);
   }
 
   /** Ends the current connection for a reason, and goes on to the next remote. */
   drop(error: OvsdbError): void {
-    this.#reconnect.relieve(now());
+    this.#reconnect.allowImmediateReconnect(monotonicNow());
     this.#connection?.close(error);
   }
 
   /** Ends the current connection or try, if any, and goes on to the next remote. */
   forceReconnect(reason: string): void {
-    this.#forced = reason;
-    this.#reconnect.forceReconnect(now());
+    this.#forceReconnectReason = reason;
+    this.#reconnect.forceReconnect(monotonicNow());
     this.#step();
   }
 
@@ -138,7 +138,7 @@ export class JsonrpcSession {
 
   /** Changes the remotes. A connection to one that is still among them stays, any other is dropped. */
   setRemotes(texts: string | readonly string[]): void {
-    const remotes = this.#inOrder(texts);
+    const remotes = this.#parseAndShuffleRemotes(texts);
     const names = new Set(remotes.map(formatRemote));
     const known = new Set(this.#remotes.map(formatRemote));
     if (names.size === known.size && [...names].every((name) => known.has(name))) return;
@@ -148,13 +148,13 @@ export class JsonrpcSession {
     void this.#listener?.close();
     this.#listener = null;
     if (!this.#retry) this.#reconnect.setTries(remotes.length);
-    this.#reconnect.setRemotes(remotes.length, remotes.some(isPassive), now());
+    this.#reconnect.setRemotes(remotes.length, remotes.some(isPassive), monotonicNow());
     if (this.#remote === null || !names.has(this.#remote)) this.forceReconnect("other remotes were set");
     else this.#step();
   }
 
   /** @throws ConnectionError when a remote cannot be read, or is passive and not the only one. */
-  #inOrder(texts: string | readonly string[]): readonly Remote[] {
+  #parseAndShuffleRemotes(texts: string | readonly string[]): readonly Remote[] {
     const remotes = parseRemotes(texts);
     const passive = remotes.find(isPassive);
     if (passive !== undefined && remotes.length > 1) {
@@ -172,8 +172,8 @@ export class JsonrpcSession {
 
   /** Ends it all; `ended` is told once, with this error. */
   async close(error: OvsdbError): Promise<void> {
-    if (this.#over) return;
-    this.#reconnect.disable(now());
+    if (this.#closed) return;
+    this.#reconnect.disable(monotonicNow());
     this.#attempt?.abort();
     if (this.#connection === null) this.#finish(error);
     else this.#connection.close(error);
@@ -184,68 +184,68 @@ export class JsonrpcSession {
   #step(): void {
     this.#cancelTimer?.();
     for (;;) {
-      const action = this.#reconnect.run(now());
+      const action = this.#reconnect.run(monotonicNow());
       if (action === null) break;
-      if (action === "connect") this.#try();
+      if (action === "connect") this.#startAttempt();
       else if (action === "probe") this.#probe();
-      else this.#giveUp();
+      else this.#disconnect();
     }
     const deadline = this.#reconnect.deadline();
     if (deadline === null) return;
     // setImmediate: after a long computation, what the peer has sent meanwhile is read before its silence is
     // judged.
     const onTimer = () => setImmediate(() => this.#step());
-    this.#cancelTimer = after(Math.max(0, deadline - now()), onTimer);
+    this.#cancelTimer = startTimer(Math.max(0, deadline - monotonicNow()), onTimer);
   }
 
-  #try(): void {
+  #startAttempt(): void {
     const remote = this.#remotes[this.#nextRemote++ % this.#remotes.length];
     if (remote === undefined) return;
     this.#remote = formatRemote(remote);
     const isUnix = remote.method === "unix" || remote.method === "punix";
-    this.#reconnect.setProbeInterval(this.#probeInterval ?? (isUnix ? 0 : PROBE_INTERVAL));
+    this.#reconnect.setProbeInterval(this.#probeInterval ?? (isUnix ? 0 : DEFAULT_PROBE_INTERVAL_MS));
     if (isPassive(remote)) this.#listen(remote, this.#remote);
     else this.#connect(remote, this.#remote);
   }
 
   #connect(remote: ActiveRemote, name: string): void {
-    this.#reconnect.connecting(now());
-    this.sayOfTry("reconnect", `${name}: connecting...`);
+    this.#reconnect.connecting(monotonicNow());
+    this.logAttempt("reconnect", `${name}: connecting...`);
     const attempt = new AbortController();
     this.#attempt = attempt;
     const notice = (text: string) => this.#log("info", "stream_ssl", text);
     connect(remote, { tls: this.#options.tls, signal: attempt.signal, notice }).then(
       (stream) => {
         if (attempt.signal.aborted) stream.destroy();
-        else this.#established(stream, name);
+        else this.#onConnected(stream, name);
       },
       (error) => {
-        if (!attempt.signal.aborted) this.#failed(error, "connection attempt failed");
+        if (!attempt.signal.aborted) this.#onFailure(error, "connection attempt failed");
       },
     );
-    this.#handlers.trying("connecting");
+    this.#handlers.attemptStarted("connecting");
   }
 
   #listen(remote: PassiveRemote, name: string): void {
-    this.#reconnect.listening(now());
-    this.#handlers.trying("listening");
-    if (this.#listener !== null || this.#over) return;
+    this.#reconnect.listening(monotonicNow());
+    this.#handlers.attemptStarted("listening");
+    if (this.#listener !== null || this.#closed) return;
     this.#log("info", "reconnect", `${name}: listening...`);
     const handlers = {
-      accepted: (stream: ByteStream, peer: string) => this.#accepted(stream, peer),
+      accepted: (stream: ByteStream, peer: string) => this.#onAccepted(stream, peer),
       refused: (error: ConnectionError) => this.#log("warn", "stream_ssl", error.message),
     };
     listen(remote, { tls: this.#options.tls }, handlers).then(
       (listener) => {
-        if (this.#over || !this.#remotes.includes(remote)) void listener.close();
+        if (this.#closed || !this.#remotes.includes(remote)) void listener.close();
         else this.#listener = listener;
       },
-      (error) => this.#failed(error, "error listening for connections"),
+      (error) => this.#onFailure(error, "error listening for connections"),
     );
   }
 
-  #accepted(stream: ByteStream, peer: string): void {
-    if (this.#over) {
+  #onAccepted(stream: ByteStream, peer: string): void {
+    if (this.#closed) {
       stream.destroy();
       return;
     }
@@ -253,35 +253,37 @@ export class JsonrpcSession {
       this.#log("info", "reconnect", `${peer}: new connection replacing active connection`);
       this.#connection.close(new ConnectionError(`${peer}: connected anew`, { remote: peer }));
     }
-    this.#established(stream, peer);
+    this.#onConnected(stream, peer);
   }
 
-  #established(stream: ByteStream, name: string): void {
+  #onConnected(stream: ByteStream, name: string): void {
     this.#attempt = null;
     this.#remote = name;
     this.#approved = false;
-    this.sayOfTry("reconnect", `${name}: connected`);
+    this.logAttempt("reconnect", `${name}: connected`);
     const handlers = {
       notification: (method: string, params: readonly JsonValue[]) =>
         this.#handlers.notification(method, params),
-      received: () => this.#reconnect.activity(now()),
-      closed: (error: OvsdbError | null) => this.#lost(error),
-      ...(this.#log.wants === undefined ? {} : { message: this.#logMessage(name), logs: this.#logs }),
+      received: () => this.#reconnect.activity(monotonicNow()),
+      closed: (error: OvsdbError | null) => this.#onConnectionClosed(error),
+      ...(this.#log.wants === undefined
+        ? {}
+        : { message: this.#createMessageLogger(name), logs: this.#isLogging }),
     };
     const { maxMessageSize, maxNodes } = this.#options;
     const connection = new Connection(stream, handlers, { remote: name, maxMessageSize, maxNodes });
     this.#connection = connection;
-    this.#reconnect.connected(now());
+    this.#reconnect.connected(monotonicNow());
     this.#handlers.connected(connection);
     this.#step();
   }
 
-  readonly #logs = (): boolean => this.#log.wants?.("debug", "jsonrpc") === true;
+  readonly #isLogging = (): boolean => this.#log.wants?.("debug", "jsonrpc") === true;
 
   /** Has messages logged while somebody wants to read them, in C's form. */
-  #logMessage(name: string): (way: "send" | "received", message: JsonObject) => void {
-    return (way, message) => {
-      if (!this.#logs()) return;
+  #createMessageLogger(name: string): (direction: "send" | "received", message: JsonObject) => void {
+    return (direction, message) => {
+      if (!this.#isLogging()) return;
       const { method, id, error } = message;
       const isCall = typeof method === "string";
       const kind = isCall ? (id === null ? "notification" : "request") : error === null ? "reply" : "error";
@@ -290,41 +292,46 @@ export class JsonrpcSession {
         const value = message[member] ?? null;
         return value === null ? [] : [`${member}=${stringifyJson(value)}`];
       });
-      this.#log("debug", "jsonrpc", `${name}: ${way} ${kind}, ${parts.join(", ")}`);
+      this.#log("debug", "jsonrpc", `${name}: ${direction} ${kind}, ${parts.join(", ")}`);
     };
   }
 
   #probe(): void {
     this.#log("debug", "reconnect", `${this.#remote}: idle, sending inactivity probe`);
     // The reply counts as activity like everything that is received, an error too; a loss is seen elsewhere.
-    this.#connection?.request("echo", [], { onResult: checkEcho }).catch(() => {});
+    this.#connection?.request("echo", [], { onResult: checkEchoReply }).catch(() => {});
   }
 
   /** A try took too long, a probe was not answered, or somebody forced it. */
-  #giveUp(): void {
+  #disconnect(): void {
     const remote = this.#remote;
     const { state, probeInterval } = this.#reconnect;
     const silence = `no response to inactivity probe after ${probeInterval / 1000} seconds, disconnecting`;
-    const reason = state === "reconnect" ? this.#forced : state === "idle" ? silence : "Connection timed out";
+    const reason =
+      state === "reconnect"
+        ? this.#forceReconnectReason
+        : state === "idle"
+          ? silence
+          : "Connection timed out";
     const error = new ConnectionError(`${remote}: ${reason}`, { remote, reason });
     this.#attempt?.abort();
     if (this.#connection !== null) this.#connection.close(error);
-    else this.#failed(error, "connection attempt failed");
+    else this.#onFailure(error, "connection attempt failed");
   }
 
-  #lost(error: OvsdbError | null): void {
+  #onConnectionClosed(error: OvsdbError | null): void {
     this.#connection = null;
     const remote = this.#remote;
-    this.#failed(
+    this.#onFailure(
       error ?? new ConnectionError(`${remote}: connection closed`, { remote }),
       "connection dropped",
     );
   }
 
   /** A try or a connection is over; what follows is up to the state machine. */
-  #failed(cause: unknown, what: string): void {
+  #onFailure(cause: unknown, what: string): void {
     this.#attempt = null;
-    if (this.#over) return;
+    if (this.#closed) return;
     const error = asConnectionError(cause, this.#remote);
     if (this.#reconnect.state === "void") {
       this.#finish(error);
@@ -333,30 +340,30 @@ export class JsonrpcSession {
     const { reason } = error;
     // Two lines of C's.
     const text = reason === END_OF_FILE ? "connection closed by peer" : `${what} (${reason})`;
-    this.sayOfTry("reconnect", `${this.#remote}: ${text}`);
+    this.logAttempt("reconnect", `${this.#remote}: ${text}`);
     if (!this.#retry) this.#failures.push(error);
-    const { weary } = this.#reconnect;
-    if (!this.#reconnect.disconnected(now())) {
-      this.#finish(summary(this.#failures));
+    const { isAtMaxBackoff: weary } = this.#reconnect;
+    if (!this.#reconnect.disconnected(monotonicNow())) {
+      this.#finish(combineFailures(this.#failures));
       return;
     }
     this.#approved = false;
-    this.#sayPause(weary);
+    this.#logBackoff(weary);
     this.#handlers.ended(error, false);
     this.#step();
   }
 
-  /** @param wasWeary whether it was said already that no more will be said */
-  #sayPause(wasWeary: boolean): void {
-    const { pause, weary } = this.#reconnect;
+  /** @param wasAtMaxBackoff whether it was said already that no more will be said */
+  #logBackoff(wasAtMaxBackoff: boolean): void {
+    const { backoffMs: pause, isAtMaxBackoff: weary } = this.#reconnect;
     const what = !weary
       ? `waiting ${pause / 1000} seconds before reconnect`
       : "continuing to reconnect in the background but suppressing further logging";
-    if (pause > 0 && !(weary && wasWeary)) this.#log("info", "reconnect", `${this.#remote}: ${what}`);
+    if (pause > 0 && !(weary && wasAtMaxBackoff)) this.#log("info", "reconnect", `${this.#remote}: ${what}`);
   }
 
   #finish(error: OvsdbError): void {
-    this.#over = true;
+    this.#closed = true;
     this.#cancelTimer?.();
     void this.#listener?.close();
     this.#handlers.ended(error, true);
@@ -369,7 +376,7 @@ function shuffled<T>(values: readonly T[]): T[] {
 }
 
 /** What became of the remotes, one after the other, as one error. */
-function summary(failures: readonly ConnectionError[]): ConnectionError {
+function combineFailures(failures: readonly ConnectionError[]): ConnectionError {
   const last = failures.at(-1) ?? new ConnectionError("not connected");
   if (failures.length < 2) return last;
   const remotes = failures.map((error) => error.remote);

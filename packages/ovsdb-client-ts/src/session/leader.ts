@@ -22,56 +22,60 @@ export interface DatabaseStatus {
 }
 
 /** What the session asks of a server. */
-export interface Requirements {
+export interface ServerRequirements {
   readonly database: string;
   readonly leaderOnly: boolean;
   readonly relays: boolean;
   readonly clusterId: string | null;
   /** Per cluster id, the greatest index that was seen: a server that is behind has stale data. */
-  readonly seen: ReadonlyMap<string, number | bigint>;
+  readonly minIndexes: ReadonlyMap<string, number | bigint>;
 }
 
 /** The row of our database, if the server is fit, else the reason why it is not. */
-export type Verdict = { readonly status: DatabaseStatus } | { readonly reason: string };
+export type ServerCheckResult = { readonly status: DatabaseStatus } | { readonly reason: string };
 
 /**
  * Judges a server by the rows of its table Database.
  *
  * @example
- * judgeServer(rows, { database: "OVN_Northbound", leaderOnly: true, clusterId: null, seen: new Map() });
+ * checkServer(rows, { database: "OVN_Northbound", leaderOnly: true, clusterId: null, seen: new Map() });
  */
-export function judgeServer(rows: Iterable<DatabaseStatus>, wanted: Requirements): Verdict {
+export function checkServer(
+  rows: Iterable<DatabaseStatus>,
+  requirements: ServerRequirements,
+): ServerCheckResult {
   const all = [...rows];
-  const named = all.filter((row) => row.name === wanted.database);
+  const named = all.filter((row) => row.name === requirements.database);
   // A relay doesn't know of which cluster it is.
   const status = named.find(
-    ({ cid, model }) => wanted.clusterId === null || cid === wanted.clusterId || model === "relay",
+    ({ cid, model }) =>
+      requirements.clusterId === null || cid === requirements.clusterId || model === "relay",
   );
   if (status === undefined) {
     const reason =
       named.length > 0
-        ? `database ${wanted.database} of cluster ${wanted.clusterId} is not here`
-        : lacksDatabase(
-            wanted.database,
+        ? `database ${requirements.database} of cluster ${requirements.clusterId} is not here`
+        : formatMissingDatabase(
+            requirements.database,
             all.map((row) => row.name),
           );
     return { reason };
   }
-  const reason = flaw(status, wanted);
+  const reason = findRejectionReason(status, requirements);
   return reason === null ? { status } : { reason };
 }
 
 /** The error text for a database that a server does not have. */
-export function lacksDatabase(database: string, names: readonly string[]): string {
+export function formatMissingDatabase(database: string, names: readonly string[]): string {
   const others = names.filter((name) => name !== "_Server").sort();
   const have = others.length === 0 ? "it has none" : `it has ${others.join(", ")}`;
   return `server has no database ${database} (${have})`;
 }
 
-function flaw(status: DatabaseStatus, wanted: Requirements): string | null {
-  if (status.model === "clustered") return clusterFlaw(status, wanted);
+function findRejectionReason(status: DatabaseStatus, requirements: ServerRequirements): string | null {
+  if (status.model === "clustered") return findClusterRejectionReason(status, requirements);
   // A relay grants locks that its source knows nothing of.
-  if (status.model === "relay" && !wanted.relays) return "relay database server cannot be a leader";
+  if (status.model === "relay" && !requirements.relays) return "relay database server cannot be a leader";
   if (!status.connected) {
     const what =
       status.model === "relay" ? "relay is not connected to its source" : "storage is not connected";
@@ -80,11 +84,11 @@ function flaw(status: DatabaseStatus, wanted: Requirements): string | null {
   return status.schema === null ? `database ${status.name} has no schema yet` : null;
 }
 
-function clusterFlaw(status: DatabaseStatus, wanted: Requirements): string | null {
+function findClusterRejectionReason(status: DatabaseStatus, requirements: ServerRequirements): string | null {
   if (status.schema === null) return "clustered database server has not yet joined cluster";
   if (!status.connected) return "clustered database server is disconnected from cluster";
-  if (wanted.leaderOnly && !status.leader) return "clustered database server is not cluster leader";
-  const seen = wanted.seen.get(status.cid ?? "");
+  if (requirements.leaderOnly && !status.leader) return "clustered database server is not cluster leader";
+  const seen = requirements.minIndexes.get(status.cid ?? "");
   if (seen !== undefined && status.index !== null && status.index < seen) {
     return `clustered database server has stale data (index ${status.index}, but ${seen} was seen)`;
   }
@@ -109,21 +113,21 @@ export const STATUS_COLUMNS = [
  *
  * @returns null when the row is malformed.
  * @example
- * decodeStatus({ name: "OVN_Northbound", connected: true, schema: ["set", []] }, null)?.schema; // null
+ * decodeDatabaseStatus({ name: "OVN_Northbound", connected: true, schema: ["set", []] }, null)?.schema; // null
  */
-export function decodeStatus(
+export function decodeDatabaseStatus(
   row: JsonValue | undefined,
   before: DatabaseStatus | null,
 ): DatabaseStatus | null {
   if (!isJsonObject(row)) return null;
   const string = (column: "name" | "model" | "schema" | "cid" | "sid") => {
     if (row[column] === undefined) return before?.[column] ?? null;
-    const value = optional(row[column]);
+    const value = decodeOptional(row[column]);
     return typeof value === "string" ? value : null;
   };
   const boolean = (column: "connected" | "leader") =>
     row[column] === undefined ? (before?.[column] ?? false) : row[column] === true;
-  const index = row["index"] === undefined ? (before?.index ?? null) : optional(row["index"]);
+  const index = row["index"] === undefined ? (before?.index ?? null) : decodeOptional(row["index"]);
   const name = string("name");
   if (name === null) return null;
   return {
@@ -139,8 +143,8 @@ export function decodeStatus(
 }
 
 /** The value of an optional column, uuids as strings; null for the empty set. */
-function optional(value: JsonValue | undefined): JsonValue {
+function decodeOptional(value: JsonValue | undefined): JsonValue {
   if (!isJsonArray(value)) return value ?? null;
   if (value[0] === "uuid") return value[1] ?? null;
-  return isJsonArray(value[1]) ? optional(value[1][0]) : null;
+  return isJsonArray(value[1]) ? decodeOptional(value[1][0]) : null;
 }

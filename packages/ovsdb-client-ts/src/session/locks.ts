@@ -10,15 +10,15 @@
  * The end of the connection turns held into asked, and a new connection asks again.
  *
  * Invariant: `held` is true only while the server, as far as the stream has been read, says so. Replies and
- * notifications for a request that was taken back are recognized by `#turn`: it changes with each `lock`,
+ * notifications for a request that was taken back are recognized by `#generation`: it changes with each `lock`,
  * `steal` and `unlock`, and notifications count only when no `unlock` is unanswered.
  */
 import { asOvsdbError, ConnectionError, OvsdbError, ProtocolError } from "../errors.ts";
-import { checkDone } from "../jsonrpc/answers.ts";
+import { checkObjectReply } from "../jsonrpc/answers.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonObject } from "../jsonrpc/json.ts";
-import { tell } from "../support/listeners.ts";
+import { notifyListeners } from "../support/listeners.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { waitFor } from "../support/wait.ts";
 
@@ -69,15 +69,15 @@ class SessionLock implements Lock {
   readonly #listeners = new Set<(held: boolean) => void>();
   /** Whoever waits for it, to be told that it will not come. */
   readonly #waiting = new Set<(error: OvsdbError) => void>();
-  #end: OvsdbError | null = null;
+  #closeError: OvsdbError | null = null;
   #connection: Connection | null = null;
   #requested = false;
   #held = false;
-  #turn = 0;
+  #generation = 0;
   /** Number of unanswered `unlock`s. */
   #unlocking = 0;
   /** Whether the server has a request of ours that was not taken back. */
-  #inLine = false;
+  #queued = false;
   /** Whether that request was a `steal`. */
   #stealing = false;
 
@@ -96,7 +96,7 @@ class SessionLock implements Lock {
   request(): void {
     if (this.#requested) return;
     this.#requested = true;
-    if (this.#connection !== null) this.#ask(this.#connection);
+    if (this.#connection !== null) this.#sendLockRequest(this.#connection);
   }
 
   acquire(options: WaitOptions = {}): Promise<void> {
@@ -104,7 +104,7 @@ class SessionLock implements Lock {
       listen: (resolve, reject) => {
         this.request();
         if (this.#held) resolve();
-        else if (this.#end !== null) reject(this.#end);
+        else if (this.#closeError !== null) reject(this.#closeError);
         const stop = this.onChange((held) => held && resolve());
         this.#waiting.add(reject);
         return () => {
@@ -112,7 +112,7 @@ class SessionLock implements Lock {
           this.#waiting.delete(reject);
         };
       },
-      late: (milliseconds) => `lock ${this.name} is not ours within ${milliseconds} ms`,
+      timeoutMessage: (milliseconds) => `lock ${this.name} is not ours within ${milliseconds} ms`,
     });
   }
 
@@ -122,11 +122,11 @@ class SessionLock implements Lock {
     this.#requested = true;
     if (this.#held) return;
     // The server takes no second request for the same lock from the same client.
-    if (this.#inLine) void this.#unlock(connection);
+    if (this.#queued) void this.#unlock(connection);
     try {
       await this.#send("steal", connection);
     } catch (error) {
-      giveUp(connection, error);
+      closeOnLockError(connection, error);
       throw error;
     }
   }
@@ -134,9 +134,12 @@ class SessionLock implements Lock {
   async release(): Promise<void> {
     if (!this.#requested) return;
     this.#requested = false;
-    tell(this.#waiting, new OvsdbError("lock", `lock ${this.name} was released before it was ours`));
+    notifyListeners(
+      this.#waiting,
+      new OvsdbError("lock", `lock ${this.name} was released before it was ours`),
+    );
     const connection = this.#connection;
-    const unlocked = connection !== null && this.#inLine ? this.#unlock(connection) : null;
+    const unlocked = connection !== null && this.#queued ? this.#unlock(connection) : null;
     this.#setHeld(false);
     await unlocked;
   }
@@ -149,70 +152,70 @@ class SessionLock implements Lock {
   connected(connection: Connection): void {
     if (connection === this.#connection) return;
     this.#connection = connection;
-    if (this.#requested) this.#ask(connection);
+    if (this.#requested) this.#sendLockRequest(connection);
   }
 
   disconnected(): void {
     this.#connection = null;
-    this.#turn++;
+    this.#generation++;
     this.#unlocking = 0;
-    this.#inLine = false;
+    this.#queued = false;
     this.#setHeld(false);
   }
 
   /** There will be no connection any more. */
   closed(error: OvsdbError): void {
-    this.#end = error;
-    tell(this.#waiting, error);
+    this.#closeError = error;
+    notifyListeners(this.#waiting, error);
   }
 
   /** The server said `locked` or `stolen`. */
-  notified(held: boolean): void {
-    if (!this.#inLine || this.#unlocking > 0) return;
+  onNotification(held: boolean): void {
+    if (!this.#queued || this.#unlocking > 0) return;
     if (!held && this.#stealing && this.#connection !== null) {
       // Out of the line, we can't ask again before we have left it.
       void this.#unlock(this.#connection);
-      this.#ask(this.#connection);
+      this.#sendLockRequest(this.#connection);
     }
     this.#setHeld(held);
   }
 
-  #ask(connection: Connection): void {
-    this.#send("lock", connection).catch((error: unknown) => giveUp(connection, error));
+  #sendLockRequest(connection: Connection): void {
+    this.#send("lock", connection).catch((error: unknown) => closeOnLockError(connection, error));
   }
 
   async #send(method: "lock" | "steal", connection: Connection): Promise<void> {
-    const turn = ++this.#turn;
-    this.#inLine = true;
+    const generation = ++this.#generation;
+    this.#queued = true;
     this.#stealing = method === "steal";
     await connection.request(method, [this.name], {
       onResult: (result) => {
         const locked = isJsonObject(result) ? result["locked"] : undefined;
         if (locked !== true && (locked !== false || method === "steal"))
           throw new ProtocolError(`the reply to ${method} does not say whether the lock is ours`);
-        if (turn === this.#turn && locked) this.#setHeld(true);
+        if (generation === this.#generation && locked) this.#setHeld(true);
       },
     });
   }
 
   /** Resolves when the server has answered, or its connection has ended; never rejects. */
   async #unlock(connection: Connection): Promise<void> {
-    this.#turn++;
-    this.#inLine = false;
+    this.#generation++;
+    this.#queued = false;
     this.#unlocking++;
     const onResult = (result: JsonValue) => {
-      checkDone("unlock", result);
+      checkObjectReply("unlock", result);
       if (this.#connection === connection) this.#unlocking--;
     };
     await connection
       .request("unlock", [this.name], { onResult })
-      .catch((error: unknown) => giveUp(connection, error));
+      .catch((error: unknown) => closeOnLockError(connection, error));
   }
 
   #setHeld(held: boolean): void {
     if (this.#held === held) return;
     this.#held = held;
-    tell(this.#listeners, held);
+    notifyListeners(this.#listeners, held);
   }
 }
 
@@ -221,15 +224,15 @@ class SessionLock implements Lock {
  * It drops the locks of a client whose connection ends, so after that we are of one mind again. What has
  * ended already stays so.
  */
-function giveUp(connection: Connection, error: unknown): void {
+function closeOnLockError(connection: Connection, error: unknown): void {
   connection.close(asOvsdbError(error));
 }
 
 /** All locks of a session. */
-export class Locks {
+export class LockManager {
   readonly #locks = new Map<string, SessionLock>();
   #connection: Connection | null = null;
-  #end: OvsdbError | null = null;
+  #closeError: OvsdbError | null = null;
 
   /**
    * The lock of that name.
@@ -245,7 +248,7 @@ export class Locks {
     const lock = new SessionLock(name);
     this.#locks.set(name, lock);
     if (this.#connection !== null) lock.connected(this.#connection);
-    if (this.#end !== null) lock.closed(this.#end);
+    if (this.#closeError !== null) lock.closed(this.#closeError);
     return lock;
   }
 
@@ -261,7 +264,7 @@ export class Locks {
 
   /** The session is over. */
   closed(error: OvsdbError): void {
-    this.#end = error;
+    this.#closeError = error;
     for (const lock of this.#locks.values()) lock.closed(error);
   }
 
@@ -270,7 +273,7 @@ export class Locks {
     if (method !== "locked" && method !== "stolen") return false;
     const [name] = params;
     const lock = typeof name === "string" ? this.#locks.get(name) : undefined;
-    lock?.notified(method === "locked");
+    lock?.onNotification(method === "locked");
     return lock !== undefined;
   }
 }

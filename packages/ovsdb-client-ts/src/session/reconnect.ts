@@ -54,10 +54,10 @@ export interface ReconnectOptions {
 }
 
 /** The shortest probe interval, as in C: anything faster would be taken for a failure under load. */
-const LEAST_PROBE_INTERVAL = 1000;
+const MIN_PROBE_INTERVAL_MS = 1000;
 
 /** As in C: two hosts that swallow packets must leave a caller with little time enough for the third. */
-const LEAST_CONNECT_TIMEOUT = 1000;
+const MIN_CONNECT_TIMEOUT_MS = 1000;
 
 /** Upper limit of the default connection timeout, whatever the backoff: TLS handshakes can be slow. */
 const MAX_CONNECT_TIMEOUT_MS = 8000;
@@ -66,7 +66,7 @@ const MAX_CONNECT_TIMEOUT_MS = 8000;
  * How often within the longest pause a connection in use may be given up without a pause: a server whose
  * contents can't be read can't be read the next time either.
  */
-const RELIEFS = 3;
+const MAX_IMMEDIATE_RECONNECTS = 3;
 
 /**
  * The state machine of one session.
@@ -77,8 +77,8 @@ const RELIEFS = 3;
  * if (reconnect.run(Date.now()) === "connect") reconnect.connecting(Date.now());
  */
 export class Reconnect {
-  readonly #min: number;
-  readonly #max: number;
+  readonly #minBackoffMs: number;
+  readonly #maxBackoffMs: number;
   readonly #jitter: number;
   #remotes: number;
   readonly #connectTimeout: number | null;
@@ -86,32 +86,32 @@ export class Reconnect {
   #probeInterval = 0;
   #state: ReconnectState = "void";
   /** When the current state was entered. */
-  #since = 0;
+  #stateEnteredAt = 0;
   #lastActivity = 0;
   /** null while no connection was made since the last one ended. */
   #connectedAt: number | null = null;
   /** The pause of the current backoff state. */
-  #pause = 0;
+  #backoffMs = 0;
   /** Doubles with each pause; 0 before the first. Determines the pause and the default connection timeout. */
   #backoffLevel = 0;
   /** Tries that may yet be made without a pause. */
-  #freeTries: number;
+  #backoffFreeTries: number;
   #triesLeft: number | null;
   /** The server at the other end will do. */
   #approved = false;
   #inUse = false;
   /** A connection in use is being given up. */
-  #relieved = false;
-  #reliefs = 0;
-  /** When the first of `#reliefs` was given. */
-  #relievedSince = 0;
+  #skipBackoff = false;
+  #immediateReconnects = 0;
+  /** When the first of `#immediateReconnects` was given. */
+  #immediateReconnectsSince = 0;
 
   constructor(options: ReconnectOptions = {}) {
-    this.#min = options.backoff?.min ?? 1000;
-    this.#max = Math.max(this.#min, options.backoff?.max ?? 8000);
+    this.#minBackoffMs = options.backoff?.min ?? 1000;
+    this.#maxBackoffMs = Math.max(this.#minBackoffMs, options.backoff?.max ?? 8000);
     this.#jitter = options.backoff?.jitter ?? 0;
     this.#remotes = options.remotes ?? 1;
-    this.#freeTries = this.#remotes - 1;
+    this.#backoffFreeTries = this.#remotes - 1;
     this.#triesLeft = options.maxTries ?? null;
     this.#connectTimeout = options.connectTimeout ?? null;
     this.#passive = options.passive ?? false;
@@ -127,18 +127,18 @@ export class Reconnect {
   }
 
   /** Milliseconds that the current backoff lasts in all; 0 in other states. */
-  get pause(): number {
-    return this.#state === "backoff" ? this.#pause : 0;
+  get backoffMs(): number {
+    return this.#state === "backoff" ? this.#backoffMs : 0;
   }
 
   /** Whether pauses have become as long as they can be: then nobody wants to read of every try. */
-  get weary(): boolean {
-    return this.#longPause >= this.#max;
+  get isAtMaxBackoff(): boolean {
+    return this.#baseBackoffMs >= this.#maxBackoffMs;
   }
 
   /** Sets the interval of probes; 0 switches them off, less than 1000 counts as 1000. */
   setProbeInterval(milliseconds: number): void {
-    this.#probeInterval = milliseconds > 0 ? Math.max(LEAST_PROBE_INTERVAL, milliseconds) : 0;
+    this.#probeInterval = milliseconds > 0 ? Math.max(MIN_PROBE_INTERVAL_MS, milliseconds) : 0;
   }
 
   /** Sets how many more tries there may be; null: any number. */
@@ -150,17 +150,17 @@ export class Reconnect {
   setRemotes(remotes: number, passive: boolean, now: number): void {
     this.#remotes = remotes;
     this.#passive = passive;
-    this.#freeTries = remotes;
+    this.#backoffFreeTries = remotes;
     this.#backoffLevel = 0;
     if (this.#state !== "backoff" && this.#state !== "listening") return;
-    this.#pause = 0;
+    this.#backoffMs = 0;
     this.#enter("backoff", now);
   }
 
   /** Wants to be connected from now on. */
   enable(now: number): void {
     if (this.#state !== "void" || this.#triesLeft === 0) return;
-    this.#pause = 0;
+    this.#backoffMs = 0;
     this.#enter("backoff", now);
   }
 
@@ -185,19 +185,19 @@ export class Reconnect {
    * The connection will be dropped on purpose: of one in use that says nothing against its server, or any
    * other.
    */
-  relieve(now: number): void {
+  allowImmediateReconnect(now: number): void {
     if (!this.#inUse) return;
-    if (now - this.#relievedSince >= this.#max) {
-      this.#reliefs = 0;
-      this.#relievedSince = now;
+    if (now - this.#immediateReconnectsSince >= this.#maxBackoffMs) {
+      this.#immediateReconnects = 0;
+      this.#immediateReconnectsSince = now;
     }
-    this.#reliefs++;
-    this.#relieved = this.#reliefs <= RELIEFS;
+    this.#immediateReconnects++;
+    this.#skipBackoff = this.#immediateReconnects <= MAX_IMMEDIATE_RECONNECTS;
   }
 
   /** Drops the connection, or the try, and makes another. Does nothing while there is neither. */
   forceReconnect(now: number): void {
-    this.relieve(now);
+    this.allowImmediateReconnect(now);
     if (this.#state === "connecting" || this.#state === "active" || this.#state === "idle") {
       this.#enter("reconnect", now);
     }
@@ -221,7 +221,7 @@ export class Reconnect {
     this.#lastActivity = now;
     this.#approved = false;
     this.#inUse = false;
-    this.#relieved = false;
+    this.#skipBackoff = false;
     this.#enter("active", now);
   }
 
@@ -239,19 +239,19 @@ export class Reconnect {
       return false;
     }
     const connectedAt = this.#connectedAt;
-    const relieved = this.#relieved;
+    const skipBackoff = this.#skipBackoff;
     this.#connectedAt = null;
     this.#inUse = false;
-    this.#relieved = false;
+    this.#skipBackoff = false;
     const useful =
       this.#approved &&
       connectedAt !== null &&
-      this.#lastActivity - connectedAt >= Math.max(this.#longPause, this.#min);
-    if (useful || relieved) {
+      this.#lastActivity - connectedAt >= Math.max(this.#baseBackoffMs, this.#minBackoffMs);
+    if (useful || skipBackoff) {
       this.#backoffLevel = 0;
-      this.#freeTries = this.#remotes - 1;
+      this.#backoffFreeTries = this.#remotes - 1;
     }
-    this.#pause = relieved || (this.#passive && connectedAt !== null) ? 0 : this.#nextPause();
+    this.#backoffMs = skipBackoff || (this.#passive && connectedAt !== null) ? 0 : this.#nextBackoffMs();
     this.#enter("backoff", now);
     return true;
   }
@@ -263,17 +263,20 @@ export class Reconnect {
       case "listening":
         return null;
       case "backoff":
-        return this.#since + this.#pause;
+        return this.#stateEnteredAt + this.#backoffMs;
       case "connecting":
-        return this.#since + (this.#connectTimeout ?? Math.max(LEAST_CONNECT_TIMEOUT, this.#backoffLevel));
+        return (
+          this.#stateEnteredAt +
+          (this.#connectTimeout ?? Math.max(MIN_CONNECT_TIMEOUT_MS, this.#backoffLevel))
+        );
       case "active":
         return this.#probeInterval === 0
           ? null
-          : Math.max(this.#lastActivity, this.#since) + this.#probeInterval;
+          : Math.max(this.#lastActivity, this.#stateEnteredAt) + this.#probeInterval;
       case "idle":
-        return this.#probeInterval === 0 ? null : this.#since + this.#probeInterval;
+        return this.#probeInterval === 0 ? null : this.#stateEnteredAt + this.#probeInterval;
       case "reconnect":
-        return this.#since;
+        return this.#stateEnteredAt;
     }
   }
 
@@ -297,26 +300,27 @@ export class Reconnect {
 
   #enter(state: ReconnectState, now: number): void {
     this.#state = state;
-    this.#since = now;
+    this.#stateEnteredAt = now;
   }
 
   #countTry(): void {
     if (this.#triesLeft !== null) this.#triesLeft--;
   }
 
-  #nextPause(): number {
-    if (this.#freeTries > 0) {
-      this.#freeTries--;
+  #nextBackoffMs(): number {
+    if (this.#backoffFreeTries > 0) {
+      this.#backoffFreeTries--;
       return 0;
     }
-    this.#freeTries = this.#remotes - 1;
-    const limit = Math.max(this.#max, MAX_CONNECT_TIMEOUT_MS);
-    this.#backoffLevel = this.#backoffLevel === 0 ? this.#min : Math.min(this.#backoffLevel * 2, limit);
-    return Math.round(this.#longPause * (1 - this.#jitter * Math.random()));
+    this.#backoffFreeTries = this.#remotes - 1;
+    const limit = Math.max(this.#maxBackoffMs, MAX_CONNECT_TIMEOUT_MS);
+    this.#backoffLevel =
+      this.#backoffLevel === 0 ? this.#minBackoffMs : Math.min(this.#backoffLevel * 2, limit);
+    return Math.round(this.#baseBackoffMs * (1 - this.#jitter * Math.random()));
   }
 
   /** The latest pause in milliseconds, without jitter; 0 before the first. */
-  get #longPause(): number {
-    return Math.min(this.#backoffLevel, this.#max);
+  get #baseBackoffMs(): number {
+    return Math.min(this.#backoffLevel, this.#maxBackoffMs);
   }
 }

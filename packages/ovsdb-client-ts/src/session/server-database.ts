@@ -8,29 +8,29 @@
  * `monitor` where that is unknown (`ovs-appctl ovsdb-server/disable-monitor-cond`).
  */
 import { isUnknownMethod, ProtocolError, RequestError } from "../errors.ts";
-import { checkDone } from "../jsonrpc/answers.ts";
+import { checkObjectReply } from "../jsonrpc/answers.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import type { DatabaseStatus } from "./leader.ts";
-import { decodeStatus, STATUS_COLUMNS } from "./leader.ts";
+import { decodeDatabaseStatus, STATUS_COLUMNS } from "./leader.ts";
 
 /** What the session is told. Called synchronously, in stream order. */
-export interface ServerDatabaseHandlers {
+export interface ServerStatusHandlers {
   /** The rows of Database, first as they are and then after every change. */
   changed(rows: readonly DatabaseStatus[]): void;
   /** The server is too old for `_Server`; these are its databases. */
-  absent(databases: readonly string[]): void;
+  unsupported(databases: readonly string[]): void;
 }
 
 const MONITOR_ID = "ovsdb-client-ts _Server";
 
-export class ServerDatabase {
+export class ServerStatusMonitor {
   readonly #connection: Connection;
-  readonly #handlers: ServerDatabaseHandlers;
+  readonly #handlers: ServerStatusHandlers;
   readonly #rows = new Map<string, DatabaseStatus>();
 
-  constructor(connection: Connection, handlers: ServerDatabaseHandlers) {
+  constructor(connection: Connection, handlers: ServerStatusHandlers) {
     this.#connection = connection;
     this.#handlers = handlers;
   }
@@ -39,16 +39,16 @@ export class ServerDatabase {
    * Begins. Rejects when the server's answers make no sense, or the connection ends before the first rows are
    * here.
    */
-  async watch(): Promise<void> {
+  async start(): Promise<void> {
     // Servers that are too old for this answer with an error, which changes nothing.
-    const ask = (method: string, params: JsonValue[]) =>
-      this.#connection.request(method, params).catch(tolerateRequestError);
-    const [aware, schema] = await this.#connection.together(() =>
-      Promise.all([ask("set_db_change_aware", [true]), ask("get_schema", ["_Server"])]),
+    const tryRequest = (method: string, params: JsonValue[]) =>
+      this.#connection.request(method, params).catch(ignoreRequestError);
+    const [aware, schema] = await this.#connection.sendBatch(() =>
+      Promise.all([tryRequest("set_db_change_aware", [true]), tryRequest("get_schema", ["_Server"])]),
     );
-    if (aware !== undefined) checkDone("set_db_change_aware", aware);
+    if (aware !== undefined) checkObjectReply("set_db_change_aware", aware);
     if (schema === undefined) return this.#listDatabases();
-    const columns = knownColumns(schema);
+    const columns = findSupportedColumns(schema);
     try {
       await this.#monitor("monitor_cond", [{ columns }]);
     } catch (error) {
@@ -74,7 +74,7 @@ export class ServerDatabase {
     await this.#connection.request("list_dbs", [], {
       onResult: (names) => {
         if (!isJsonArray(names)) throw new ProtocolError("the reply to list_dbs is not an array");
-        this.#handlers.absent(names.filter((name) => typeof name === "string"));
+        this.#handlers.unsupported(names.filter((name) => typeof name === "string"));
       },
     });
   }
@@ -99,18 +99,18 @@ export class ServerDatabase {
     }
     // A change of a column that is scalar or optional is its new value, and Database has no others.
     const before = modify === undefined ? null : (this.#rows.get(uuid) ?? null);
-    const row = decodeStatus(contents, before);
+    const row = decodeDatabaseStatus(contents, before);
     if (row === null) throw new ProtocolError(`row ${uuid} of _Server.Database has no name`);
     this.#rows.set(uuid, row);
   }
 }
 
-function tolerateRequestError(error: unknown): undefined {
+function ignoreRequestError(error: unknown): undefined {
   if (error instanceof RequestError) return undefined;
   throw error;
 }
 
-function knownColumns(schema: JsonValue): string[] {
+function findSupportedColumns(schema: JsonValue): string[] {
   const tables = isJsonObject(schema) ? schema["tables"] : undefined;
   const table = isJsonObject(tables) ? tables["Database"] : undefined;
   const columns = isJsonObject(table) ? table["columns"] : undefined;

@@ -1,6 +1,6 @@
 /**
  * A session: one database of one of several servers, kept usable. `JsonrpcSession` keeps a connection,
- * `ServerDatabase` and `judgeServer` say whether its server will do; this file makes a usable session of it.
+ * `ServerStatusMonitor` and `checkServer` say whether its server will do; this file makes a usable session of it.
  *
  * States, and what leaves each:
  * - void: made, not started. `start` → backoff, which ends at once.
@@ -18,21 +18,21 @@
  * first, then the state changes, then participants hear of it, then state listeners.
  */
 
-import { asOvsdbError, ConnectionError, OvsdbError, UnfitServerError } from "../errors.ts";
-import { checkEcho } from "../jsonrpc/answers.ts";
+import { asOvsdbError, ConnectionError, OvsdbError, UnsuitableServerError } from "../errors.ts";
+import { checkEchoReply } from "../jsonrpc/answers.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
-import { now } from "../support/clock.ts";
+import { monotonicNow } from "../support/clock.ts";
 import { deferred } from "../support/deferred.ts";
-import { tell } from "../support/listeners.ts";
+import { notifyListeners } from "../support/listeners.ts";
 import type { WaitOptions } from "../support/wait.ts";
-import { rest, waitFor } from "../support/wait.ts";
+import { waitFor, withRemainingTimeout } from "../support/wait.ts";
 import { JsonrpcSession } from "./jsonrpc-session.ts";
 import type { DatabaseStatus } from "./leader.ts";
-import { judgeServer, lacksDatabase } from "./leader.ts";
+import { checkServer, formatMissingDatabase } from "./leader.ts";
 import type { Lock } from "./locks.ts";
-import { Locks } from "./locks.ts";
-import { ServerDatabase } from "./server-database.ts";
+import { LockManager } from "./locks.ts";
+import { ServerStatusMonitor } from "./server-database.ts";
 import type {
   Log,
   SessionOptions,
@@ -42,7 +42,7 @@ import type {
 } from "./types.ts";
 
 /** A server that accepts connections and then says nothing for this many milliseconds is given up. */
-const CHECK_TIMEOUT = 30_000;
+const SERVER_CHECK_TIMEOUT_MS = 30_000;
 
 /**
  * A session with an OVSDB server.
@@ -63,22 +63,22 @@ export class Session {
   readonly #clusterId: string | null;
   readonly #log: Log;
   readonly #jsonrpc: JsonrpcSession;
-  readonly #locks = new Locks();
+  readonly #locks = new LockManager();
   readonly #participants = new Set<SessionParticipant>();
   readonly #listeners = new Set<(state: SessionState) => void>();
   /** Per cluster id, the greatest log index that any server of it has shown. */
-  readonly #seen = new Map<string, number | bigint>();
+  readonly #minIndexes = new Map<string, number | bigint>();
   #state: SessionState = "void";
   #lastError: OvsdbError | null = null;
   #connection: Connection | null = null;
-  #watch: ServerDatabase | null = null;
+  #statusMonitor: ServerStatusMonitor | null = null;
   /** The row of our database, as judged last; null with servers that have no `_Server`. */
   #status: DatabaseStatus | null = null;
   /** Monitors were cancelled: the change of the schema that the server may announce next is no news. */
-  #schemaInDoubt = false;
+  #expectSchemaChange = false;
   #checkTimer: NodeJS.Timeout | undefined;
   /** An echo is on its way, before whose reply the signs of one change have all come in. */
-  #relearning = false;
+  #resyncing = false;
 
   /** @throws ConnectionError when a remote cannot be read. */
   constructor(options: SessionOptions) {
@@ -88,10 +88,10 @@ export class Session {
     this.#clusterId = options.clusterId ?? null;
     this.#log = options.log ?? (() => {});
     this.#jsonrpc = new JsonrpcSession(options, {
-      trying: (how) => this.#setState(how),
-      connected: (connection) => this.#connected(connection),
-      notification: (method, params) => this.#notification(method, params),
-      ended: (error, over) => this.#ended(error, over),
+      attemptStarted: (how) => this.#setState(how),
+      connected: (connection) => this.#onConnected(connection),
+      notification: (method, params) => this.#onNotification(method, params),
+      ended: (error, final) => this.#onDisconnected(error, final),
     });
     this.closed = this.#closed.promise;
   }
@@ -149,10 +149,10 @@ export class Session {
     params: readonly JsonValue[],
     options: SessionRequestOptions = {},
   ): Promise<JsonValue> {
-    const began = now();
-    if (this.connection === null && !options.wait) throw this.#notUp(`cannot send ${method}`);
+    const startedAt = monotonicNow();
+    if (this.connection === null && !options.wait) throw this.#notConnectedError(`cannot send ${method}`);
     const connection = this.connection ?? (await this.whenUp(options));
-    const result = await connection.request(method, params, rest(options, began));
+    const result = await connection.request(method, params, withRemainingTimeout(options, startedAt));
     if (connection === this.connection) this.inUse();
     return result;
   }
@@ -174,15 +174,15 @@ export class Session {
   whenUp(options: WaitOptions = {}): Promise<Connection> {
     return waitFor<Connection>(options, {
       listen: (resolve, reject) => {
-        const look = () => {
+        const check = () => {
           const { connection } = this;
           if (connection !== null) resolve(connection);
           else if (this.#state === "closed") reject(this.#lastError);
         };
-        look();
-        return this.onStateChange(look);
+        check();
+        return this.onStateChange(check);
       },
-      late: (milliseconds) => this.#notUp(`not up within ${milliseconds} ms`).message,
+      timeoutMessage: (milliseconds) => this.#notConnectedError(`not up within ${milliseconds} ms`).message,
     });
   }
 
@@ -238,43 +238,46 @@ export class Session {
     return this.#jsonrpc.close(new ConnectionError("session is closed", { remote: this.remote }));
   }
 
-  #connected(connection: Connection): void {
+  #onConnected(connection: Connection): void {
     this.#connection = connection;
     this.#setState("checking");
-    this.#checkTimer = setTimeout(() => this.#moveOn("server does not answer"), CHECK_TIMEOUT);
-    this.#watch = new ServerDatabase(connection, {
-      changed: (rows) => this.#judge(rows),
-      absent: (databases) => {
-        if (databases.includes(this.database)) this.#goUp();
-        else this.#moveOn(lacksDatabase(this.database, databases));
+    this.#checkTimer = setTimeout(
+      () => this.#tryNextServer("server does not answer"),
+      SERVER_CHECK_TIMEOUT_MS,
+    );
+    this.#statusMonitor = new ServerStatusMonitor(connection, {
+      changed: (rows) => this.#checkServer(rows),
+      unsupported: (databases) => {
+        if (databases.includes(this.database)) this.#setUp();
+        else this.#tryNextServer(formatMissingDatabase(this.database, databases));
       },
     });
-    this.#watch.watch().catch((error) => connection.close(asOvsdbError(error)));
+    this.#statusMonitor.start().catch((error) => connection.close(asOvsdbError(error)));
   }
 
-  #judge(rows: readonly DatabaseStatus[]): void {
-    const verdict = judgeServer(rows, {
+  #checkServer(rows: readonly DatabaseStatus[]): void {
+    const checkResult = checkServer(rows, {
       database: this.database,
       leaderOnly: this.#leaderOnly,
       relays: this.#relays,
       clusterId: this.#clusterId,
-      seen: this.#seen,
+      minIndexes: this.#minIndexes,
     });
-    if ("reason" in verdict) {
-      this.#moveOn(verdict.reason);
+    if ("reason" in checkResult) {
+      this.#tryNextServer(checkResult.reason);
       return;
     }
     const before = this.#status;
-    this.#status = verdict.status;
-    const { cid, index, schema } = verdict.status;
-    if (cid !== null && index !== null) this.#seen.set(cid, index);
+    this.#status = checkResult.status;
+    const { cid, index, schema } = checkResult.status;
+    if (cid !== null && index !== null) this.#minIndexes.set(cid, index);
     const schemaChanged = before !== null && before.schema !== schema;
-    if (schemaChanged && !this.#schemaInDoubt) this.#relearn("the schema of the database changed");
-    if (schemaChanged) this.#schemaInDoubt = false;
-    if (this.#state === "checking" && !this.#relearning) this.#goUp();
+    if (schemaChanged && !this.#expectSchemaChange) this.#resync("the schema of the database changed");
+    if (schemaChanged) this.#expectSchemaChange = false;
+    if (this.#state === "checking" && !this.#resyncing) this.#setUp();
   }
 
-  #goUp(): void {
+  #setUp(): void {
     const connection = this.#connection;
     if (connection === null) return;
     clearTimeout(this.#checkTimer);
@@ -285,75 +288,75 @@ export class Session {
     for (const participant of [...this.#participants]) {
       if (this.connection === connection && this.#participants.has(participant)) participant.up(connection);
     }
-    if (this.connection === connection) this.#tellState();
+    if (this.connection === connection) this.#emitState();
   }
 
   /**
    * Takes participants down, and up again when the server answers an echo: it cancels all monitors of a
    * database before it reads on, so that no further sign of the same change comes after that.
    */
-  #relearn(reason: string): void {
+  #resync(reason: string): void {
     const connection = this.#connection;
     if (this.#state !== "up" || connection === null) return;
     this.#log("info", "ovsdb_cs", `${this.remote}: ${reason}`);
-    this.#relearning = true;
+    this.#resyncing = true;
     const onResult = (result: JsonValue) => {
-      checkEcho(result);
-      this.#relearning = false;
-      this.#goUp();
+      checkEchoReply(result);
+      this.#resyncing = false;
+      this.#setUp();
     };
     connection.request("echo", [], { onResult }).catch((error) => connection.close(asOvsdbError(error)));
-    this.#goDown("checking", new OvsdbError("relearn", `${this.remote}: ${reason}`));
+    this.#setDown("checking", new OvsdbError("relearn", `${this.remote}: ${reason}`));
   }
 
-  #goDown(state: SessionState, error: OvsdbError): void {
+  #setDown(state: SessionState, error: OvsdbError): void {
     const wasUp = this.#state === "up";
     this.#state = state;
     this.#lastError = error;
     if (wasUp) for (const participant of [...this.#participants]) participant.down(error);
-    this.#tellState();
+    this.#emitState();
   }
 
-  #notification(method: string, params: readonly JsonValue[]): void {
-    if (this.#watch?.notification(method, params) || this.#locks.notification(method, params)) return;
+  #onNotification(method: string, params: readonly JsonValue[]): void {
+    if (this.#statusMonitor?.notification(method, params) || this.#locks.notification(method, params)) return;
     if (method === "monitor_canceled") {
-      this.#schemaInDoubt = true;
-      this.#relearn("server cancelled monitors: the schema changed, or the database was removed");
+      this.#expectSchemaChange = true;
+      this.#resync("server cancelled monitors: the schema changed, or the database was removed");
     } else if (this.#state === "up") {
       for (const participant of [...this.#participants]) participant.notification(method, params);
     }
   }
 
-  #moveOn(reason: string): void {
+  #tryNextServer(reason: string): void {
     const { remote } = this;
-    this.#jsonrpc.sayOfTry("ovsdb_cs", `${remote}: ${reason}; trying another server`);
-    this.#jsonrpc.drop(new UnfitServerError(`${remote}: ${reason}`, { remote, reason }));
+    this.#jsonrpc.logAttempt("ovsdb_cs", `${remote}: ${reason}; trying another server`);
+    this.#jsonrpc.drop(new UnsuitableServerError(`${remote}: ${reason}`, { remote, reason }));
   }
 
   /** The connection or a try for one ended. */
-  #ended(error: OvsdbError, over: boolean): void {
+  #onDisconnected(error: OvsdbError, final: boolean): void {
     clearTimeout(this.#checkTimer);
-    this.#relearning = false;
+    this.#resyncing = false;
     this.#connection = null;
-    this.#watch = null;
+    this.#statusMonitor = null;
     this.#status = null;
-    this.#schemaInDoubt = false;
+    this.#expectSchemaChange = false;
     this.#locks.disconnected();
-    if (over) this.#locks.closed(error);
-    this.#goDown(over ? "closed" : "backoff", error);
-    if (over) this.#closed.resolve();
+    if (final) this.#locks.closed(error);
+    this.#setDown(final ? "closed" : "backoff", error);
+    if (final) this.#closed.resolve();
   }
 
   #setState(state: SessionState): void {
     this.#state = state;
-    this.#tellState();
+    this.#emitState();
   }
 
-  #tellState(): void {
-    tell(this.#listeners, this.#state);
+  #emitState(): void {
+    notifyListeners(this.#listeners, this.#state);
   }
 
-  #notUp(what: string): ConnectionError {
+  #notConnectedError(what: string): ConnectionError {
     const { remote, database } = this;
     const waiting = this.#state === "connecting" || this.#state === "checking";
     const state = waiting ? `${remote}: no answer yet` : `session is ${this.#state}`;

@@ -3,7 +3,7 @@
  * listener from here, however many wait, since Node takes more than ten for a leak.
  */
 
-const waiting = new WeakMap<AbortSignal, Set<() => void>>();
+const listenersBySignal = new WeakMap<AbortSignal, Set<() => void>>();
 
 /**
  * Calls `listener` when the signal is aborted, which it must not be yet. Returns what ends that.
@@ -12,14 +12,14 @@ const waiting = new WeakMap<AbortSignal, Set<() => void>>();
  */
 export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
   if (signal === undefined) return () => {};
-  const listeners = waiting.get(signal) ?? listenTo(signal);
+  const listeners = listenersBySignal.get(signal) ?? registerSignal(signal);
   listeners.add(listener);
   return () => listeners.delete(listener);
 }
 
-function listenTo(signal: AbortSignal): Set<() => void> {
+function registerSignal(signal: AbortSignal): Set<() => void> {
   const listeners = new Set<() => void>();
-  waiting.set(signal, listeners);
+  listenersBySignal.set(signal, listeners);
   const aborted = () => {
     for (const listener of [...listeners]) listener();
   };

@@ -7,12 +7,12 @@
  *
  * @example tell(this.#listeners, changes);
  */
-export function tell<T>(listeners: Iterable<(news: T) => void>, news: T): void {
-  for (const listener of [...listeners]) attempt(() => listener(news));
+export function notifyListeners<T>(listeners: Iterable<(event: T) => void>, event: T): void {
+  for (const listener of [...listeners]) callListener(() => listener(event));
 }
 
-/** Calls a function of the program's: see `tell`. */
-export function attempt(call: () => void): void {
+/** Calls a function of the program's: see `notifyListeners`. */
+export function callListener(call: () => void): void {
   try {
     call();
   } catch (error) {

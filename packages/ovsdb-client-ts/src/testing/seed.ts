@@ -14,30 +14,30 @@ import type { Transaction } from "../txn/transaction.ts";
  */
 export type Seed<S extends OvsSchema = OvsSchema> = (txn: Transaction<S>) => unknown;
 
-const PATIENCE = { timeout: 60_000 };
+const WAIT_OPTIONS = { timeout: 60_000 };
 
 /** Whether the rows are there now; if not, a cluster was changing its leader. */
-async function write<S extends OvsSchema>(client: OvsdbClient<S>, seed: Seed<S>): Promise<boolean> {
-  await client.ready(PATIENCE);
+async function commitSeed<S extends OvsSchema>(client: OvsdbClient<S>, seed: Seed<S>): Promise<boolean> {
+  await client.ready(WAIT_OPTIONS);
   const txn = client.transaction();
   seed(txn);
-  const result = await txn.commit(PATIENCE);
+  const result = await txn.commit(WAIT_OPTIONS);
   if (result.status === "error") throw result.error;
-  if (result.status === "unknown") return (await result.resolve(PATIENCE)) === "applied";
+  if (result.status === "unknown") return (await result.resolve(WAIT_OPTIONS)) === "applied";
   return result.status === "committed" || result.status === "unchanged";
 }
 
 /** Gives the server or cluster, with the rows in it; stops it if they can't be written. */
-export async function sow<S extends OvsSchema, T extends { stop(): Promise<void> }>(
+export async function seedDatabase<S extends OvsSchema, T extends { stop(): Promise<void> }>(
   started: T,
   { remote, database }: { readonly remote: string; readonly database: string },
   seed: Seed<S> | undefined,
 ): Promise<T> {
   if (seed === undefined) return started;
   try {
-    const client = await OvsdbClient.connect<S>({ remotes: remote, database, ...PATIENCE });
+    const client = await OvsdbClient.connect<S>({ remotes: remote, database, ...WAIT_OPTIONS });
     try {
-      while (!(await write(client, seed)));
+      while (!(await commitSeed(client, seed)));
     } finally {
       await client.close();
     }

@@ -20,7 +20,7 @@ import {
 import { dirname, resolve } from "node:path";
 import type { TLSSocket } from "node:tls";
 import { ConnectionError } from "../errors.ts";
-import { chainOf } from "./presented.ts";
+import { getPeerCertificateChain } from "./presented.ts";
 import { describeSocketError } from "./reason.ts";
 
 /** The files of `TlsOptions` that matter here. */
@@ -30,17 +30,17 @@ export interface CaFiles {
 }
 
 /** Files that are or were there: from then on every connection of this process is verified with them. */
-const seen = new Set<string>();
+const existingCaFiles = new Set<string>();
 
 /**
  * The CA file that has yet to be made from what a server presents; null: there is one, or none is wanted.
  *
  * @throws ConnectionError when it can't be told whether it exists, or the file couldn't be made.
- * @example fileToBootstrap("ssl:10.0.0.1:6640", { bootstrapCaCert: "/etc/ca.pem" });
+ * @example findCaFileToBootstrap("ssl:10.0.0.1:6640", { bootstrapCaCert: "/etc/ca.pem" });
  */
-export function fileToBootstrap(peer: string, options: CaFiles): string | null {
+export function findCaFileToBootstrap(peer: string, options: CaFiles): string | null {
   const file = options.caCert === undefined ? options.bootstrapCaCert : undefined;
-  if (file === undefined || seen.has(resolve(file))) return null;
+  if (file === undefined || existingCaFiles.has(resolve(file))) return null;
   try {
     // The link itself: one that leads nowhere is no file that doesn't exist.
     if (lstatSync(file, { throwIfNoEntry: false }) === undefined) {
@@ -48,9 +48,9 @@ export function fileToBootstrap(peer: string, options: CaFiles): string | null {
       return file;
     }
   } catch (error) {
-    throw refused(peer, `cannot bootstrap the CA certificate file ${file}`, error);
+    throw bootstrapError(peer, `cannot bootstrap the CA certificate file ${file}`, error);
   }
-  seen.add(resolve(file));
+  existingCaFiles.add(resolve(file));
   return null;
 }
 
@@ -63,22 +63,22 @@ export function fileToBootstrap(peer: string, options: CaFiles): string | null {
  * @example saveBootstrapCa("ssl:10.0.0.1:6640", socket, "/etc/ca.pem");
  */
 export function saveBootstrapCa(peer: string, socket: TLSSocket, file: string): boolean {
-  const ca = chainOf(socket).at(-1);
+  const ca = getPeerCertificateChain(socket).at(-1);
   if (ca === undefined || !ca.ca || !ca.checkIssued(ca)) {
     const reason = `cannot bootstrap ${file}: the server presents no self-signed CA certificate`;
     throw new ConnectionError(`${peer}: ${reason}`, { remote: peer, reason });
   }
   try {
-    const made = makeWhole(file, ca.toString());
-    seen.add(resolve(file));
+    const made = createFileAtomically(file, ca.toString());
+    existingCaFiles.add(resolve(file));
     return made;
   } catch (error) {
-    throw refused(peer, `cannot save the CA certificate to ${file}`, error);
+    throw bootstrapError(peer, `cannot save the CA certificate to ${file}`, error);
   }
 }
 
 /** Makes a file that has its contents from the first moment on. Returns false if there is one already. */
-function makeWhole(file: string, contents: string): boolean {
+function createFileAtomically(file: string, contents: string): boolean {
   const temporary = `${file}.${process.pid}.${randomBytes(6).toString("hex")}`;
   const descriptor = openSync(temporary, "wx", 0o444);
   try {
@@ -99,7 +99,7 @@ function makeWhole(file: string, contents: string): boolean {
   }
 }
 
-function refused(peer: string, what: string, error: unknown): ConnectionError {
+function bootstrapError(peer: string, what: string, error: unknown): ConnectionError {
   const why = error instanceof Error ? describeSocketError(error) : String(error);
   const reason = `${what}: ${why}`;
   return new ConnectionError(`${peer}: ${reason}`, { remote: peer, reason, cause: error });

@@ -7,7 +7,7 @@ import { waitFor } from "../support/wait.ts";
 import type { ByteStream } from "./byte-stream.ts";
 
 /** Where a plain socket leads to. */
-export type Address = { readonly path: string } | { readonly host: string; readonly port: number };
+export type SocketAddress = { readonly path: string } | { readonly host: string; readonly port: number };
 
 /** As far as it is used here (https://bun.sh/docs/api/tcp). */
 interface BunSockets {
@@ -40,7 +40,7 @@ declare const Bun: BunSockets;
  *
  * @throws Error with the `code` of the system call, as `node:net` emits it; `signal.reason`.
  */
-export async function connectByBun(address: Address, signal?: AbortSignal): Promise<ByteStream> {
+export async function connectWithBun(address: SocketAddress, signal?: AbortSignal): Promise<ByteStream> {
   signal?.throwIfAborted();
   const stream = new BunStream();
   const where = "path" in address ? { unix: address.path } : { hostname: address.host, port: address.port };
@@ -77,29 +77,29 @@ class BunStream implements ByteStream {
     close: [],
   };
   /** What happened before anybody listened. */
-  #early: (() => void)[] | null = [];
-  #waiting: Buffer[] = [];
+  #bufferedEvents: (() => void)[] | null = [];
+  #writeQueue: Buffer[] = [];
   #length = 0;
-  #left: (() => void)[] = [];
+  #writeCallbacks: (() => void)[] = [];
   #corked = false;
   /** Whether the socket takes no more until `drain`. To offer it all again each time would copy it, too. */
   #full = false;
   #destroyed = false;
 
   readonly handlers: BunHandlers = {
-    data: (_, chunk) => this.#tell(() => this.#emitData(chunk)),
+    data: (_, chunk) => this.#dispatch(() => this.#emitData(chunk)),
     drain: () => {
       this.#full = false;
       this.#flush();
     },
-    end: () => this.#tell(() => this.#emit("end")),
+    end: () => this.#dispatch(() => this.#emit("end")),
     close: (_, error) =>
-      this.#tell(() => {
+      this.#dispatch(() => {
         if (error instanceof Error) for (const listener of this.#listeners.error) listener(error);
         this.#emit("close");
       }),
     error: (_, error) =>
-      this.#tell(() => {
+      this.#dispatch(() => {
         for (const listener of this.#listeners.error) listener(error);
       }),
   };
@@ -116,15 +116,15 @@ class BunStream implements ByteStream {
   on<E extends keyof Listeners>(event: E, listener: Listeners[E]): this {
     this.#listeners[event].push(listener);
     // As with a Node stream, who listens for data sets it flowing; the other listeners come in the same turn.
-    if (event === "data" && this.#early !== null) queueMicrotask(() => this.#tellEarly());
+    if (event === "data" && this.#bufferedEvents !== null) queueMicrotask(() => this.#flushBufferedEvents());
     return this;
   }
 
-  write(text: string, left?: () => void): void {
+  write(text: string, onFlushed?: () => void): void {
     const bytes = Buffer.from(text);
-    this.#waiting.push(bytes);
+    this.#writeQueue.push(bytes);
     this.#length += bytes.length;
-    if (left !== undefined) this.#left.push(left);
+    if (onFlushed !== undefined) this.#writeCallbacks.push(onFlushed);
     if (!this.#corked) this.#flush();
   }
 
@@ -139,34 +139,34 @@ class BunStream implements ByteStream {
 
   destroy(): void {
     this.#destroyed = true;
-    this.#early = null;
+    this.#bufferedEvents = null;
     for (const listeners of Object.values(this.#listeners)) listeners.length = 0;
     this.#socket?.terminate();
   }
 
   #flush(): void {
-    if (this.#full || this.#waiting.length === 0) return;
-    const bytes = this.#waiting.length === 1 ? this.#waiting[0] : Buffer.concat(this.#waiting);
+    if (this.#full || this.#writeQueue.length === 0) return;
+    const bytes = this.#writeQueue.length === 1 ? this.#writeQueue[0] : Buffer.concat(this.#writeQueue);
     if (bytes === undefined) return;
     const taken = Math.max(0, this.#socket?.write(bytes) ?? 0);
     this.#length = bytes.length - taken;
-    this.#waiting = this.#length === 0 ? [] : [bytes.subarray(taken)];
+    this.#writeQueue = this.#length === 0 ? [] : [bytes.subarray(taken)];
     this.#full = this.#length > 0;
     if (this.#full) return;
-    const left = this.#left;
-    this.#left = [];
-    for (const tell of left) tell();
+    const callbacks = this.#writeCallbacks;
+    this.#writeCallbacks = [];
+    for (const callback of callbacks) callback();
   }
 
-  #tell(what: () => void): void {
-    if (this.#early === null) what();
-    else this.#early.push(what);
+  #dispatch(what: () => void): void {
+    if (this.#bufferedEvents === null) what();
+    else this.#bufferedEvents.push(what);
   }
 
-  #tellEarly(): void {
-    const early = this.#early ?? [];
-    this.#early = null;
-    for (const tell of early) tell();
+  #flushBufferedEvents(): void {
+    const early = this.#bufferedEvents ?? [];
+    this.#bufferedEvents = null;
+    for (const callback of early) callback();
   }
 
   #emitData(chunk: Uint8Array): void {

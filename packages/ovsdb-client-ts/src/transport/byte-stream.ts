@@ -7,8 +7,8 @@ export interface ByteStream {
   on(event: "data", listener: (chunk: Buffer) => void): ByteStream;
   on(event: "error", listener: (error: Error) => void): ByteStream;
   on(event: "end" | "close", listener: () => void): ByteStream;
-  /** @param left called when the text has left */
-  write(text: string, left?: () => void): unknown;
+  /** @param onFlushed called when the text has left */
+  write(text: string, onFlushed?: () => void): unknown;
   /** Holds back what is written from now on, until `uncork`. */
   cork(): void;
   uncork(): void;

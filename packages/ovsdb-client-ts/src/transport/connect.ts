@@ -10,20 +10,20 @@ import type { TLSSocket } from "node:tls";
 import { connect as connectTls } from "node:tls";
 import { ConnectionError } from "../errors.ts";
 import { waitFor } from "../support/wait.ts";
-import { fileToBootstrap, saveBootstrapCa } from "./bootstrap.ts";
-import type { Address } from "./bun-socket.ts";
+import { findCaFileToBootstrap, saveBootstrapCa } from "./bootstrap.ts";
+import type { SocketAddress } from "./bun-socket.ts";
 import type { ByteStream } from "./byte-stream.ts";
-import { chainOf } from "./presented.ts";
-import { describeSocketError, END_OF_FILE, isOfOtherCa, isRefusal } from "./reason.ts";
+import { getPeerCertificateChain } from "./presented.ts";
+import { describeSocketError, END_OF_FILE, isCertificateRejected, isUnknownCaError } from "./reason.ts";
 import type { ActiveRemote } from "./remote.ts";
 import { formatRemote, parseRemote } from "./remote.ts";
 import type { Credentials, TlsOptions } from "./tls.ts";
 import {
-  findMistake,
+  findKeyPairError,
+  findNameMismatch,
+  getSniName,
   loadCredentials,
   loadCredentialsToBootstrap,
-  serverNameFor,
-  whyNotNamed,
 } from "./tls.ts";
 
 export interface ConnectOptions {
@@ -39,7 +39,7 @@ export interface ConnectOptions {
 const IS_BUN = "bun" in process.versions;
 
 /** Longest path that fits into a socket address on Linux; macOS and BSD have four bytes less. */
-const LONGEST_SOCKET_PATH = 103;
+const MAX_SOCKET_PATH_BYTES = 103;
 
 /**
  * Connects to a remote. With a CA certificate to bootstrap, the first connection only serves to learn and
@@ -52,15 +52,15 @@ const LONGEST_SOCKET_PATH = 103;
 export async function connect(remote: ActiveRemote, options: ConnectOptions = {}): Promise<ByteStream> {
   options.signal?.throwIfAborted();
   try {
-    return await open(remote, options);
+    return await openStream(remote, options);
   } catch (error) {
     if (options.signal?.aborted) throw error;
     // Node refuses some paths and options before it tries.
-    throw error instanceof ConnectionError ? error : failed(formatRemote(remote), asError(error));
+    throw error instanceof ConnectionError ? error : toConnectionError(formatRemote(remote), asError(error));
   }
 }
 
-async function open(remote: ActiveRemote, options: ConnectOptions): Promise<ByteStream> {
+async function openStream(remote: ActiveRemote, options: ConnectOptions): Promise<ByteStream> {
   if (remote.method === "unix") return connectUnix(remote.path, formatRemote(remote), options.signal);
   if (remote.method === "tcp") {
     const { host, port } = remote;
@@ -68,7 +68,7 @@ async function open(remote: ActiveRemote, options: ConnectOptions): Promise<Byte
   }
   const { tls = {}, signal } = options;
   const peer = formatRemote(remote);
-  const missing = fileToBootstrap(peer, tls);
+  const missing = findCaFileToBootstrap(peer, tls);
   if (missing !== null) {
     // Whatever becomes of the file meanwhile, this connection is the only one that isn't verified, and is
     // good for nothing else.
@@ -89,9 +89,9 @@ async function open(remote: ActiveRemote, options: ConnectOptions): Promise<Byte
  * when they end. Nothing is said to the server. Empty for remotes without TLS.
  *
  * @throws ConnectionError with the remote and the reason; `signal.reason`.
- * @example (await presentedCertificates("ssl:10.0.0.1:6640", { tls }))[0]?.validTo;
+ * @example (await fetchPeerCertificates("ssl:10.0.0.1:6640", { tls }))[0]?.validTo;
  */
-export async function presentedCertificates(
+export async function fetchPeerCertificates(
   remote: string,
   options: ConnectOptions = {},
 ): Promise<X509Certificate[]> {
@@ -101,7 +101,7 @@ export async function presentedCertificates(
   const peer = formatRemote(parsed);
   const socket = openTls(parsed, { ...tls, checkName: false }, loadCredentialsToBootstrap(peer, tls));
   try {
-    return chainOf(await established(socket, "secureConnect", peer, signal));
+    return getPeerCertificateChain(await waitForSocketEvent(socket, "secureConnect", peer, signal));
   } finally {
     socket.on("error", () => {}).destroy();
   }
@@ -116,20 +116,20 @@ async function connectOverTls(
   const socket = openTls(remote, options, credentials);
   socket.setNoDelay(true);
   try {
-    return await accepted(socket, formatRemote(remote), signal);
+    return await waitForCertificateAccepted(socket, formatRemote(remote), signal);
   } catch (error) {
-    const blamed = error instanceof ConnectionError ? blamedFile(error, options) : undefined;
-    if (!(error instanceof ConnectionError) || blamed === undefined) throw error;
-    const file = ` (${blamed})`;
+    const offendingFile = error instanceof ConnectionError ? findOffendingFile(error, options) : undefined;
+    if (!(error instanceof ConnectionError) || offendingFile === undefined) throw error;
+    const file = ` (${offendingFile})`;
     const { cause, reason } = error;
     throw new ConnectionError(error.message + file, { remote: error.remote, reason: reason + file, cause });
   }
 }
 
 /** Which of our files a connection has failed for, as far as it is one of them. */
-function blamedFile({ reason, cause }: ConnectionError, options: TlsOptions): string | undefined {
-  if (isRefusal(reason)) return options.certificate;
-  return isOfOtherCa(cause) ? (options.caCert ?? options.bootstrapCaCert) : undefined;
+function findOffendingFile({ reason, cause }: ConnectionError, options: TlsOptions): string | undefined {
+  if (isCertificateRejected(reason)) return options.certificate;
+  return isUnknownCaError(cause) ? (options.caCert ?? options.bootstrapCaCert) : undefined;
 }
 
 type TlsRemote = ActiveRemote & { readonly method: "tcp" | "ssl" };
@@ -140,9 +140,9 @@ function openTls(remote: TlsRemote, options: TlsOptions, credentials: Credential
     return connectTls({
       host: remote.host,
       port: remote.port,
-      servername: serverNameFor(options, remote.host),
+      servername: getSniName(options, remote.host),
       checkServerIdentity: (_, certificate) => {
-        const reason = whyNotNamed(options, remote.host, certificate);
+        const reason = findNameMismatch(options, remote.host, certificate);
         return reason === null ? undefined : new Error(`the server's certificate is not trusted: ${reason}`);
       },
       ...credentials,
@@ -150,18 +150,18 @@ function openTls(remote: TlsRemote, options: TlsOptions, credentials: Credential
   } catch (error) {
     // The files could be read, but OpenSSL makes nothing of them (or of the ciphers).
     const peer = formatRemote(remote);
-    throw findMistake(peer, options) ?? failed(peer, asError(error));
+    throw findKeyPairError(peer, options) ?? toConnectionError(peer, asError(error));
   }
 }
 
 /** Emitted on a socket when the server has accepted our certificate, as far as can be told. */
-const ACCEPTED = "accepted";
+const ACCEPTED_EVENT = "accepted";
 
 /**
  * Milliseconds in which a server has said what it thinks of our certificate. Those that say nothing if they
  * like it are few.
  */
-const VERDICT_WITHIN = 250;
+const CERT_REJECTION_WAIT_MS = 250;
 
 /**
  * With TLS 1.3 the handshake is over for us before the server has seen our certificate (RFC 8446 §2). If we
@@ -169,37 +169,37 @@ const VERDICT_WITHIN = 250;
  * broke while we wrote. A server that accepts sends session tickets (§4.6.1), so that we need but wait for
  * either.
  */
-async function accepted(
+async function waitForCertificateAccepted(
   socket: TLSSocket,
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<TLSSocket> {
   // OpenSSL is still reading when it tells of a ticket: what is written in that moment spoils the connection.
-  const onTicket = () => void setImmediate(() => socket.emit(ACCEPTED));
+  const onTicket = () => void setImmediate(() => socket.emit(ACCEPTED_EVENT));
   socket.once("session", onTicket);
-  await established(socket, "secureConnect", peer, signal);
+  await waitForSocketEvent(socket, "secureConnect", peer, signal);
   if (socket.getProtocol() !== "TLSv1.3") return socket;
-  const enough = setTimeout(() => socket.emit(ACCEPTED), VERDICT_WITHIN);
+  const timer = setTimeout(() => socket.emit(ACCEPTED_EVENT), CERT_REJECTION_WAIT_MS);
   try {
-    return await established(socket, ACCEPTED, peer, signal);
+    return await waitForSocketEvent(socket, ACCEPTED_EVENT, peer, signal);
   } finally {
-    clearTimeout(enough);
+    clearTimeout(timer);
     socket.off("session", onTicket);
   }
 }
 
 async function connectPlain(
-  address: Address,
+  address: SocketAddress,
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<ByteStream> {
   // Its own sockets take a fraction of the time to load.
-  if (IS_BUN) return (await import("./bun-socket.ts")).connectByBun(address, signal);
-  return established(connectNet({ ...address, noDelay: true }), "connect", peer, signal);
+  if (IS_BUN) return (await import("./bun-socket.ts")).connectWithBun(address, signal);
+  return waitForSocketEvent(connectNet({ ...address, noDelay: true }), "connect", peer, signal);
 }
 
 async function connectUnix(path: string, peer: string, signal: AbortSignal | undefined): Promise<ByteStream> {
-  if (Buffer.byteLength(path) <= LONGEST_SOCKET_PATH || process.platform !== "linux") {
+  if (Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES || process.platform !== "linux") {
     return connectPlain({ path }, peer, signal);
   }
   // As C does: a path that is too long is reached through a descriptor of its directory.
@@ -207,7 +207,7 @@ async function connectUnix(path: string, peer: string, signal: AbortSignal | und
   try {
     directory = openSync(dirname(path), constants.O_DIRECTORY | constants.O_RDONLY);
   } catch (error) {
-    throw failed(peer, asError(error));
+    throw toConnectionError(peer, asError(error));
   }
   try {
     const short = `/proc/self/fd/${directory}/${basename(path)}`;
@@ -217,9 +217,9 @@ async function connectUnix(path: string, peer: string, signal: AbortSignal | und
   }
 }
 
-function established<S extends Socket>(
+function waitForSocketEvent<S extends Socket>(
   socket: S,
-  event: "connect" | "secureConnect" | typeof ACCEPTED,
+  event: "connect" | "secureConnect" | typeof ACCEPTED_EVENT,
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<S> {
@@ -233,8 +233,8 @@ function established<S extends Socket>(
     {
       listen: (resolve, reject) => {
         let isUp = false;
-        const onError = (error: Error) => reject(failed(peer, error));
-        const onClose = () => reject(failed(peer, new Error(END_OF_FILE)));
+        const onError = (error: Error) => reject(toConnectionError(peer, error));
+        const onClose = () => reject(toConnectionError(peer, new Error(END_OF_FILE)));
         const onConnect = () => {
           isUp = true;
           resolve(socket);
@@ -253,7 +253,7 @@ function asError(error: unknown): Error {
   return error instanceof Error ? error : new Error(String(error));
 }
 
-function failed(remote: string, error: Error): ConnectionError {
+function toConnectionError(remote: string, error: Error): ConnectionError {
   // Several addresses of one name fail together (RFC 8305); the last one's error speaks for all.
   const last: unknown = error instanceof AggregateError ? error.errors.at(-1) : error;
   const reason = describeSocketError(last instanceof Error ? last : error);

@@ -6,13 +6,13 @@ import type { ListenOptions, Server, Socket } from "node:net";
 import { createServer } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { ConnectionError } from "../errors.ts";
-import { fileToBootstrap } from "./bootstrap.ts";
+import { findCaFileToBootstrap } from "./bootstrap.ts";
 import type { ByteStream } from "./byte-stream.ts";
 import { describeSocketError } from "./reason.ts";
 import type { PassiveRemote } from "./remote.ts";
 import { formatRemote } from "./remote.ts";
 import type { TlsOptions } from "./tls.ts";
-import { findMistake, loadCredentials, loadCredentialsToBootstrap, whyNotNamed } from "./tls.ts";
+import { findKeyPairError, findNameMismatch, loadCredentials, loadCredentialsToBootstrap } from "./tls.ts";
 
 export interface ListenHandlers {
   /** A server connected (over TLS: and proved who it is). `peer` names it, for messages. */
@@ -45,28 +45,32 @@ export async function listen(
   const name = formatRemote(remote);
   const server = createServer({ noDelay: true });
   /** Connections that have yet to prove who they are. */
-  const unproven = new Set<Socket>();
+  const handshaking = new Set<Socket>();
   server.on("connection", (socket: Socket) => {
-    const peer = peerOf(remote, socket);
-    if (remote.method === "pssl") secure(socket, peer, options.tls ?? {}, unproven, handlers);
+    const peer = formatPeer(remote, socket);
+    if (remote.method === "pssl") acceptTls(socket, peer, options.tls ?? {}, handshaking, handlers);
     else handlers.accepted(socket, peer);
   });
-  if (remote.method === "pssl") checkToListen(name, options.tls ?? {});
-  await listening(server, name, remote.method === "punix" ? atPath(remote.path) : atPort(remote));
+  if (remote.method === "pssl") checkListenerTlsOptions(name, options.tls ?? {});
+  await startListening(
+    server,
+    name,
+    remote.method === "punix" ? prepareUnixListen(remote.path) : toTcpListenOptions(remote),
+  );
   const address = server.address();
   const port = typeof address === "object" && address !== null ? address.port : 0;
   return {
     remote: remote.method === "punix" ? remote : { ...remote, port },
     close: () => {
-      for (const socket of unproven) socket.destroy();
+      for (const socket of handshaking) socket.destroy();
       return new Promise((resolve) => server.close(() => resolve()));
     },
   };
 }
 
 /** What would have every peer refused for ever. @throws ConnectionError */
-function checkToListen(name: string, tls: TlsOptions): void {
-  if (fileToBootstrap(name, tls) === null) loadCredentials(name, tls);
+function checkListenerTlsOptions(name: string, tls: TlsOptions): void {
+  if (findCaFileToBootstrap(name, tls) === null) loadCredentials(name, tls);
   else loadCredentialsToBootstrap(name, tls);
   if (tls.checkName === true && tls.serverName === undefined) {
     const reason = "the name that certificates of peers are to be checked for must be given";
@@ -74,16 +78,16 @@ function checkToListen(name: string, tls: TlsOptions): void {
   }
 }
 
-function atPath(path: string): ListenOptions {
+function prepareUnixListen(path: string): ListenOptions {
   if (lstatSync(path, { throwIfNoEntry: false })?.isSocket()) unlinkSync(path);
   return { path };
 }
 
-function atPort(remote: PassiveRemote & { method: "ptcp" | "pssl" }): ListenOptions {
+function toTcpListenOptions(remote: PassiveRemote & { method: "ptcp" | "pssl" }): ListenOptions {
   return { port: remote.port, host: remote.host ?? undefined };
 }
 
-function listening(server: Server, name: string, where: ListenOptions): Promise<void> {
+function startListening(server: Server, name: string, where: ListenOptions): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", (error) => {
       const reason = describeSocketError(error);
@@ -93,7 +97,7 @@ function listening(server: Server, name: string, where: ListenOptions): Promise<
   });
 }
 
-function peerOf(remote: PassiveRemote, socket: Socket): string {
+function formatPeer(remote: PassiveRemote, socket: Socket): string {
   if (remote.method === "punix") return `unix:${remote.path}`;
   const host = socket.remoteAddress ?? "";
   return formatRemote({
@@ -103,40 +107,40 @@ function peerOf(remote: PassiveRemote, socket: Socket): string {
   });
 }
 
-function secure(
+function acceptTls(
   socket: Socket,
   peer: string,
   options: TlsOptions,
-  unproven: Set<Socket>,
+  handshaking: Set<Socket>,
   handlers: ListenHandlers,
 ): void {
-  unproven.add(socket);
+  handshaking.add(socket);
   const refuse = (error: Error) => {
-    unproven.delete(socket);
+    handshaking.delete(socket);
     socket.destroy();
     const reason = error instanceof ConnectionError ? error.reason : describeSocketError(error);
     handlers.refused(new ConnectionError(`${peer}: ${reason}`, { remote: peer, reason, cause: error }));
   };
   try {
-    const missing = fileToBootstrap(peer, options);
+    const missing = findCaFileToBootstrap(peer, options);
     if (missing !== null)
       throw new Error(`no peer is accepted before there is a CA certificate in ${missing}`);
     // One TLS server per connection, so that each has the certificates of its moment.
     const tls = createTlsServer({ ...loadCredentials(peer, options), requestCert: true });
     tls.on("secureConnection", (stream) => {
-      const reason = whyNotNamed(options, "", stream.getPeerCertificate());
+      const reason = findNameMismatch(options, "", stream.getPeerCertificate());
       if (reason !== null) {
         stream.on("error", () => {}).destroy();
         refuse(new Error(`the peer's certificate is not trusted: ${reason}`));
         return;
       }
-      unproven.delete(socket);
+      handshaking.delete(socket);
       handlers.accepted(stream, peer);
     });
     tls.on("tlsClientError", refuse);
     tls.emit("connection", socket);
   } catch (error) {
-    const mistake = error instanceof ConnectionError ? null : findMistake(peer, options);
-    refuse(mistake ?? (error instanceof Error ? error : new Error(String(error))));
+    const keyPairError = error instanceof ConnectionError ? null : findKeyPairError(peer, options);
+    refuse(keyPairError ?? (error instanceof Error ? error : new Error(String(error))));
   }
 }

@@ -1,6 +1,6 @@
 /** Why a connection failed, in words: the C library's for system errors, plain ones for TLS. */
 
-const SYSTEM: { readonly [code: string]: string } = {
+const ERRNO_MESSAGES: { readonly [code: string]: string } = {
   EACCES: "Permission denied",
   EADDRINUSE: "Address already in use",
   EADDRNOTAVAIL: "Cannot assign requested address",
@@ -25,23 +25,24 @@ const SYSTEM: { readonly [code: string]: string } = {
 /** The peer hung up without a word. */
 export const END_OF_FILE = "End of file";
 
-const RESOLVER: { readonly [code: string]: string } = {
+const DNS_ERROR_MESSAGES: { readonly [code: string]: string } = {
   ENOTFOUND: "host name is unknown",
   EAI_AGAIN: "host name cannot be resolved at the moment",
 };
 
 /** Alerts by which a TLS server says what it thinks of our certificate (RFC 8446 §6.2). */
-const REFUSED = /alert (unknown ca|bad certificate|certificate \w+|unsupported certificate|decrypt error)/;
+const CERT_ALERT_PATTERN =
+  /alert (unknown ca|bad certificate|certificate \w+|unsupported certificate|decrypt error)/;
 
-const REFUSAL = "the server refused our certificate: ";
+const CERT_REJECTED_PREFIX = "the server refused our certificate: ";
 
 /** Whether `describeSocketError` says that the server won't have our certificate. */
-export function isRefusal(reason: string): boolean {
-  return reason.startsWith(REFUSAL);
+export function isCertificateRejected(reason: string): boolean {
+  return reason.startsWith(CERT_REJECTED_PREFIX);
 }
 
 /** What OpenSSL's verification ends with if no CA that we know has signed the server's certificate. */
-const OF_OTHER_CA = new Set([
+const UNKNOWN_CA_CODES = new Set([
   "DEPTH_ZERO_SELF_SIGNED_CERT",
   "SELF_SIGNED_CERT_IN_CHAIN",
   "UNABLE_TO_GET_ISSUER_CERT",
@@ -49,13 +50,13 @@ const OF_OTHER_CA = new Set([
   "UNABLE_TO_VERIFY_LEAF_SIGNATURE",
 ]);
 
-export function isOfOtherCa(error: unknown): boolean {
-  return OF_OTHER_CA.has(codeOf(error));
+export function isUnknownCaError(error: unknown): boolean {
+  return UNKNOWN_CA_CODES.has(getErrorCode(error));
 }
 
 /** What it can end with. */
-const UNTRUSTED = new Set([
-  ...OF_OTHER_CA,
+const UNTRUSTED_CERT_CODES = new Set([
+  ...UNKNOWN_CA_CODES,
   "CERT_SIGNATURE_FAILURE",
   "CERT_HAS_EXPIRED",
   "CERT_NOT_YET_VALID",
@@ -74,18 +75,18 @@ const UNTRUSTED = new Set([
  * describeSocketError(Object.assign(new Error("connect ECONNREFUSED"), { code: "ECONNREFUSED" })); // "Connection refused"
  */
 export function describeSocketError(error: Error): string {
-  const code = codeOf(error);
-  const system = SYSTEM[code] ?? RESOLVER[code];
+  const code = getErrorCode(error);
+  const system = ERRNO_MESSAGES[code] ?? DNS_ERROR_MESSAGES[code];
   if (system !== undefined) return system;
-  if (UNTRUSTED.has(code)) return `the server's certificate is not trusted: ${error.message}`;
+  if (UNTRUSTED_CERT_CODES.has(code)) return `the server's certificate is not trusted: ${error.message}`;
   // "40A7…:error:0A000418:SSL routines:ssl3_read_bytes:tlsv1 alert unknown ca:../ssl/record.c:1588:SSL alert
   // number 48"
   const tls = /error:[0-9A-F]+:SSL routines:[^:]*:([^:]+)/.exec(error.message)?.[1];
   if (tls === undefined) return error.message === "" ? code : error.message;
-  const refused = REFUSED.exec(tls)?.[1];
-  return refused === undefined ? `TLS: ${tls}` : REFUSAL + refused;
+  const refused = CERT_ALERT_PATTERN.exec(tls)?.[1];
+  return refused === undefined ? `TLS: ${tls}` : CERT_REJECTED_PREFIX + refused;
 }
 
-function codeOf(error: unknown): string {
+function getErrorCode(error: unknown): string {
   return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : "";
 }

@@ -22,7 +22,7 @@ export type PassiveRemote =
 
 export type Remote = ActiveRemote | PassiveRemote;
 
-const METHODS =
+const REMOTE_SYNTAX =
   "unix:PATH, tcp:HOST[:PORT], ssl:HOST[:PORT], punix:PATH, ptcp:[PORT][:HOST] or pssl:[PORT][:HOST]";
 
 /**
@@ -40,7 +40,7 @@ export function parseRemote(text: string): Remote {
   switch (method) {
     case "unix":
     case "punix":
-      if (rest === "") fail(text, "the path is missing", "No such file or directory");
+      if (rest === "") throwInvalidRemote(text, "the path is missing", "No such file or directory");
       return { method, path: rest };
     case "tcp":
     case "ssl":
@@ -49,7 +49,10 @@ export function parseRemote(text: string): Remote {
     case "pssl":
       return { method, ...parsePortAndHost(text, rest) };
     default:
-      return fail(text, colon < 0 ? "there is no connection method" : `unknown method "${method}"`);
+      return throwInvalidRemote(
+        text,
+        colon < 0 ? "there is no connection method" : `unknown method "${method}"`,
+      );
   }
 }
 
@@ -66,7 +69,7 @@ export function parseRemotes(remotes: string | readonly string[]): Remote[] {
     .map((text) => text.trim())
     .filter((text) => text !== "")
     .map(parseRemote);
-  if (parsed.length === 0) fail(String(remotes), "there is no remote in it");
+  if (parsed.length === 0) throwInvalidRemote(String(remotes), "there is no remote in it");
   return parsed;
 }
 
@@ -123,19 +126,27 @@ function parsePortAndHost(text: string, rest: string): { port: number; host: str
 }
 
 function parseHost(text: string, host: string | undefined): string {
-  if (host === undefined || host === "") return fail(text, "the host is missing");
+  if (host === undefined || host === "") return throwInvalidRemote(text, "the host is missing");
   // Letters, digits, "-", "_" and "." of names and IPv4, ":" and "%scope" of IPv6; other letters for IDN.
-  if (!/^[\p{L}\p{N}\-_.:%]+$/u.test(host)) fail(text, `"${host}" is neither an address nor a host name`);
+  if (!/^[\p{L}\p{N}\-_.:%]+$/u.test(host))
+    throwInvalidRemote(text, `"${host}" is neither an address nor a host name`);
   return host;
 }
 
-function parsePort(text: string, port: string, least: number): number {
+function parsePort(text: string, port: string, min: number): number {
   const number = /^[0-9]{1,5}$/.test(port) ? Number(port) : Number.NaN;
-  if (!(number >= least && number <= 65535)) fail(text, `"${port}" is not a port (${least}…65535)`);
+  if (!(number >= min && number <= 65535)) throwInvalidRemote(text, `"${port}" is not a port (${min}…65535)`);
   return number;
 }
 
 /** @param reason what the C programs print; for most remotes that they cannot read it is the same. */
-function fail(text: string, problem: string, reason = "Address family not supported by protocol"): never {
-  throw new ConnectionError(`remote "${text}": ${problem}; a remote is ${METHODS}`, { remote: text, reason });
+function throwInvalidRemote(
+  text: string,
+  problem: string,
+  reason = "Address family not supported by protocol",
+): never {
+  throw new ConnectionError(`remote "${text}": ${problem}; a remote is ${REMOTE_SYNTAX}`, {
+    remote: text,
+    reason,
+  });
 }

@@ -13,7 +13,7 @@ import { isIP } from "node:net";
 import type { PeerCertificate, SecureContextOptions } from "node:tls";
 import { checkServerIdentity, DEFAULT_CIPHERS } from "node:tls";
 import { ConnectionError } from "../errors.ts";
-import { fileToBootstrap } from "./bootstrap.ts";
+import { findCaFileToBootstrap } from "./bootstrap.ts";
 import { describeSocketError } from "./reason.ts";
 
 export interface TlsOptions {
@@ -47,7 +47,7 @@ export interface TlsOptions {
 
 type ProtocolVersion = "TLSv1" | "TLSv1.1" | "TLSv1.2" | "TLSv1.3";
 
-const VERSIONS: readonly ProtocolVersion[] = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
+const TLS_VERSIONS: readonly ProtocolVersion[] = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
 
 /**
  * Parses the value of `--ssl-protocols`: a list (separated by commas or spaces) of names, which stands for
@@ -65,14 +65,14 @@ export function parseProtocols(text: string): { minVersion: ProtocolVersion; max
       ? text.split(/[\s,]+/).filter((name) => name !== "")
       : [range[1] ?? "", range[3] === "+" ? "TLSv1.3" : (range[2] ?? "")];
   const indexes = names.map((name) =>
-    VERSIONS.findIndex((v) => v.toLowerCase() === name.trim().toLowerCase()),
+    TLS_VERSIONS.findIndex((v) => v.toLowerCase() === name.trim().toLowerCase()),
   );
   indexes.sort((a, b) => a - b);
-  const minVersion = VERSIONS[indexes[0] ?? -1];
-  const maxVersion = VERSIONS[indexes.at(-1) ?? -1];
+  const minVersion = TLS_VERSIONS[indexes[0] ?? -1];
+  const maxVersion = TLS_VERSIONS[indexes.at(-1) ?? -1];
   if (minVersion === undefined || maxVersion === undefined) {
     throw new ConnectionError(
-      `TLS protocols "${text}": expected names among ${VERSIONS.join(", ")}, as a list, a range "TLSv1.2-TLSv1.3" or "TLSv1.2+"`,
+      `TLS protocols "${text}": expected names among ${TLS_VERSIONS.join(", ")}, as a list, a range "TLSv1.2-TLSv1.3" or "TLSv1.2+"`,
       { reason: "Protocol not available" },
     );
   }
@@ -93,10 +93,10 @@ export type Credentials = SecureContextOptions & { readonly rejectUnauthorized: 
 export function loadCredentials(peer: string, options: TlsOptions): Credentials {
   const own = loadOwnCredentials(peer, options);
   const file = options.caCert ?? options.bootstrapCaCert;
-  if (file === undefined) fail(peer, "a CA certificate must be configured to use TLS");
+  if (file === undefined) throwTlsError(peer, "a CA certificate must be configured to use TLS");
   if (options.caCert !== "none") return { ...own, ca: [readCa(peer, file)], rejectUnauthorized: true };
   if (options.checkName === true)
-    fail(
+    throwTlsError(
       peer,
       'the name in a certificate proves nothing without a CA certificate: "none" and a check of it exclude each other',
     );
@@ -109,8 +109,8 @@ export function loadCredentialsToBootstrap(peer: string, options: TlsOptions): C
 }
 
 function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOptions {
-  if (options.privateKey === undefined) fail(peer, "a private key must be configured to use TLS");
-  if (options.certificate === undefined) fail(peer, "a certificate must be configured to use TLS");
+  if (options.privateKey === undefined) throwTlsError(peer, "a private key must be configured to use TLS");
+  if (options.certificate === undefined) throwTlsError(peer, "a certificate must be configured to use TLS");
   const key = readPem(peer, "private key", options.privateKey);
   const cert = readPem(peer, "certificate", options.certificate);
   // Node takes an empty text for none at all, and then it is the server that complains.
@@ -132,7 +132,7 @@ function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOpt
  * @example checkCredentials("ssl:10.0.0.1:6640", { privateKey, certificate, caCert });
  */
 export function checkCredentials(peer: string, options: TlsOptions): void {
-  if (fileToBootstrap(peer, options) === null) loadCredentials(peer, options);
+  if (findCaFileToBootstrap(peer, options) === null) loadCredentials(peer, options);
   else loadCredentialsToBootstrap(peer, options);
   checkKeyPair(peer, options);
 }
@@ -140,9 +140,9 @@ export function checkCredentials(peer: string, options: TlsOptions): void {
 /**
  * Which of our own files OpenSSL could make nothing of, in words that name it; null if they are in order.
  *
- * @example throw findMistake(peer, options) ?? error;
+ * @example throw findKeyPairError(peer, options) ?? error;
  */
-export function findMistake(peer: string, options: TlsOptions): ConnectionError | null {
+export function findKeyPairError(peer: string, options: TlsOptions): ConnectionError | null {
   try {
     checkKeyPair(peer, options);
     return null;
@@ -154,11 +154,11 @@ export function findMistake(peer: string, options: TlsOptions): ConnectionError 
 function checkKeyPair(peer: string, { privateKey = "", certificate = "" }: TlsOptions): void {
   const key = parsePem(
     () => createPrivateKey(readPem(peer, "private key", privateKey)),
-    () => fail(peer, `the private key file ${privateKey} holds no key that can be used`),
+    () => throwTlsError(peer, `the private key file ${privateKey} holds no key that can be used`),
   );
   const own = parseCertificate(peer, "certificate", certificate, readPem(peer, "certificate", certificate));
   if (!own.checkPrivateKey(key))
-    fail(peer, `the private key ${privateKey} does not belong to the certificate ${certificate}`);
+    throwTlsError(peer, `the private key ${privateKey} does not belong to the certificate ${certificate}`);
 }
 
 /** Node takes what is no certificate for none, and an empty text for the CAs of the web. */
@@ -172,7 +172,7 @@ function readCa(peer: string, file: string): string {
 function parseCertificate(peer: string, what: string, file: string, text: string): X509Certificate {
   return parsePem(
     () => new X509Certificate(text),
-    () => fail(peer, `the ${what} file ${file} holds no certificate`),
+    () => throwTlsError(peer, `the ${what} file ${file} holds no certificate`),
   );
 }
 
@@ -200,9 +200,13 @@ function cipherOptions(options: TlsOptions): { ciphers?: string } {
  * Why a certificate that verified won't do; null if it will. With `checkName` it must be for the name that is
  * asked for, else for the host that is connected to.
  *
- * @example whyNotNamed({ checkName: true }, "10.0.0.1", socket.getPeerCertificate());
+ * @example findNameMismatch({ checkName: true }, "10.0.0.1", socket.getPeerCertificate());
  */
-export function whyNotNamed(options: TlsOptions, host: string, certificate: PeerCertificate): string | null {
+export function findNameMismatch(
+  options: TlsOptions,
+  host: string,
+  certificate: PeerCertificate,
+): string | null {
   if (options.checkName !== true) return null;
   const name = options.serverName ?? host.replace(/%.*/, "");
   if (checkServerIdentity(name, certificate) === undefined) return null;
@@ -214,9 +218,9 @@ export function whyNotNamed(options: TlsOptions, host: string, certificate: Peer
  * The name to send as SNI: never an address (RFC 6066 §3).
  *
  * @example
- * serverNameFor({}, "10.0.0.1"); // ""
+ * getSniName({}, "10.0.0.1"); // ""
  */
-export function serverNameFor(options: TlsOptions, host: string): string {
+export function getSniName(options: TlsOptions, host: string): string {
   return options.serverName ?? (isIP(host.replace(/%.*/, "")) === 0 ? host : "");
 }
 
@@ -225,10 +229,10 @@ function readPem(peer: string, what: string, file: string): string {
     return readFileSync(file, "utf8");
   } catch (error) {
     const reason = error instanceof Error ? describeSocketError(error) : String(error);
-    return fail(peer, `cannot read the ${what} file ${file}: ${reason}`, error);
+    return throwTlsError(peer, `cannot read the ${what} file ${file}: ${reason}`, error);
   }
 }
 
-function fail(remote: string, reason: string, cause?: unknown): never {
+function throwTlsError(remote: string, reason: string, cause?: unknown): never {
   throw new ConnectionError(`${remote}: ${reason}`, { remote, reason, cause });
 }

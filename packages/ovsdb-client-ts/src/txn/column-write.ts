@@ -23,16 +23,16 @@ interface Arithmetic {
 }
 
 /** Most columns are overwritten: 100,000 of them need no list each. */
-const NONE: readonly never[] = [];
+const EMPTY: readonly never[] = [];
 
 export class ColumnWrite {
   readonly column: ColumnSchema;
   /** The value that the transaction saw; undefined if it did not see the row. */
   readonly #old: Datum | undefined;
   /** Set once the whole column is overwritten. */
-  #whole: Datum | undefined;
+  #replacement: Datum | undefined;
   /** Otherwise what is done to it, in this order. */
-  #steps: readonly (ElementChanges | Arithmetic)[] = NONE;
+  #steps: readonly (ElementChanges | Arithmetic)[] = EMPTY;
 
   constructor(column: ColumnSchema, old: Datum | undefined) {
     this.column = column;
@@ -41,7 +41,7 @@ export class ColumnWrite {
 
   /** The column's value after the transaction; undefined if that depends on what was not seen. */
   get result(): Datum | undefined {
-    if (this.#whole !== undefined) return this.#whole;
+    if (this.#replacement !== undefined) return this.#replacement;
     const last = this.#steps.at(-1);
     // Changes of elements were given the value that the steps before them lead to.
     if (last instanceof ElementChanges) return last.result;
@@ -55,7 +55,8 @@ export class ColumnWrite {
 
   /** Whether nothing is left to be written. */
   get isEmpty(): boolean {
-    if (this.#whole !== undefined) return this.#old !== undefined && datumEquals(this.#whole, this.#old);
+    if (this.#replacement !== undefined)
+      return this.#old !== undefined && datumEquals(this.#replacement, this.#old);
     return this.#steps.every((step) => step instanceof ElementChanges && step.isEmpty);
   }
 
@@ -63,14 +64,14 @@ export class ColumnWrite {
    * Whether something of what was asked for is not written, since the value that the transaction saw has it
    * already.
    */
-  get leavesOut(): boolean {
-    if (this.#whole !== undefined) return this.isEmpty;
-    return this.#steps.some((step) => step instanceof ElementChanges && step.leavesOut);
+  get hasSkippedWrite(): boolean {
+    if (this.#replacement !== undefined) return this.isEmpty;
+    return this.#steps.some((step) => step instanceof ElementChanges && step.hasSkippedWrite);
   }
 
   /** The value to be overwritten with; undefined if the column is to be mutated instead. */
-  get whole(): Datum | undefined {
-    return this.#whole;
+  get replacement(): Datum | undefined {
+    return this.#replacement;
   }
 
   /**
@@ -84,16 +85,16 @@ export class ColumnWrite {
 
   /** Overwrites the column. */
   overwrite(value: Datum): void {
-    this.#whole = value;
-    this.#steps = NONE;
+    this.#replacement = value;
+    this.#steps = EMPTY;
   }
 
   /** Adds and removes elements. */
   changeElements(change: (elements: ElementChanges) => void): void {
-    if (this.#whole !== undefined) {
-      const elements = new ElementChanges(this.column, this.#whole);
+    if (this.#replacement !== undefined) {
+      const elements = new ElementChanges(this.column, this.#replacement);
       change(elements);
-      this.#whole = elements.result;
+      this.#replacement = elements.result;
       return;
     }
     let last = this.#steps.at(-1);
@@ -110,9 +111,10 @@ export class ColumnWrite {
   }
 
   /** Arithmetic on a number, or on every element of a set of numbers. */
-  compute(mutator: ArithmeticMutator, operand: Datum): void {
-    if (changesNothing(mutator, operand)) return;
-    if (this.#whole !== undefined) this.#whole = applyMutator(this.#whole, mutator, operand, this.column);
+  applyArithmetic(mutator: ArithmeticMutator, operand: Datum): void {
+    if (isNoOp(mutator, operand)) return;
+    if (this.#replacement !== undefined)
+      this.#replacement = applyMutator(this.#replacement, mutator, operand, this.column);
     else this.#steps = [...this.#steps, { mutator, operand }];
   }
 
@@ -130,7 +132,7 @@ export class ColumnWrite {
   }
 }
 
-function changesNothing(mutator: ArithmeticMutator, operand: Datum): boolean {
+function isNoOp(mutator: ArithmeticMutator, operand: Datum): boolean {
   return mutator === "+=" || mutator === "-="
     ? operand === 0
     : (mutator === "*=" || mutator === "/=") && operand === 1;

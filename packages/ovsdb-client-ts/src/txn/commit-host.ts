@@ -13,27 +13,27 @@ export interface CommitHost {
   /** Why there will be none any more; null while there may. */
   closed(): OvsdbError | null;
   /** Whether all that is missing is what the replica has not read yet. */
-  isReading?(): boolean;
+  isSyncing?(): boolean;
   /**
    * Reads once there is a connection, and a replica that has caught up on it; again when the connection is
    * lost meanwhile.
    */
   read<R>(
     options: WaitOptions,
-    request: (connection: Connection, left: WaitOptions) => Promise<R>,
+    request: (connection: Connection, remaining: WaitOptions) => Promise<R>,
   ): Promise<R>;
   /** Begins to note which rows come, since one of them may be an inserted one. */
-  noteArrivals(): Arrivals;
+  trackInserts(): InsertTracker;
   /** A transaction was sent, and has ended. */
   ended(transaction: SentTransaction): void;
 }
 
 /** What a transaction sends. */
-export interface Work {
+export interface TransactionPayload {
   /** What becomes of rows. */
   readonly rows: readonly PendingRow[];
   /** How many operations, the last ones, the program gave as they are. */
-  readonly given: number;
+  readonly rawOperationCount: number;
   /**
    * The operations (RFC 7047 §5.2); none if nothing is to be done.
    *
@@ -57,7 +57,7 @@ export interface SentTransaction {
 }
 
 /** The rows that come while a commit is on its way. */
-export interface Arrivals {
+export interface InsertTracker {
   /**
    * The rows of these tables that were there before, as far as the replica can tell while it is as it was
    * when the answer was lost.

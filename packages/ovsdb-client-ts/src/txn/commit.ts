@@ -12,11 +12,11 @@ import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import type { Integer, Uuid } from "../schema/atom.ts";
 import { isUuid } from "../schema/atom.ts";
-import { now } from "../support/clock.ts";
+import { monotonicNow } from "../support/clock.ts";
 import type { WaitOptions } from "../support/wait.ts";
-import { rest } from "../support/wait.ts";
-import type { CommitHost, CommitOptions, CommitStatus, Work } from "./commit-host.ts";
-import type { Outcome } from "./outcome.ts";
+import { withRemainingTimeout } from "../support/wait.ts";
+import type { CommitHost, CommitOptions, CommitStatus, TransactionPayload } from "./commit-host.ts";
+import type { CommitOutcome } from "./outcome.ts";
 import { resolveOutcome } from "./outcome.ts";
 import type { PendingRow } from "./pending-row.ts";
 
@@ -49,76 +49,81 @@ export type CommitResult =
   | {
       readonly status: "unknown";
       readonly cause: OvsdbError;
-      resolve(options?: WaitOptions): Promise<Outcome>;
+      resolve(options?: WaitOptions): Promise<CommitOutcome>;
     };
 
 /** Connections to servers that take no uuids of inserted rows. */
-const OLDER = new WeakSet<Connection>();
+const connectionsWithoutInsertUuid = new WeakSet<Connection>();
 
 /**
  * Sends what a transaction has to do, as one transaction.
  *
  * @throws ConnectionError when nothing will be committed any more: trying again would never end.
  */
-export async function commit(host: CommitHost, work: Work, options: CommitOptions): Promise<CommitResult> {
+export async function commit(
+  host: CommitHost,
+  payload: TransactionPayload,
+  options: CommitOptions,
+): Promise<CommitResult> {
   const { signal, timeout, dryRun = false } = options;
   signal?.throwIfAborted();
   const connection = host.connection();
-  const uuids = connection !== null && !OLDER.has(connection);
-  const operations = work.operations(uuids);
+  const uuids = connection !== null && !connectionsWithoutInsertUuid.has(connection);
+  const operations = payload.operations(uuids);
   if (operations.length === 0) return { status: "unchanged" };
   if (connection === null) {
     const cause = host.closed();
     if (cause !== null)
       throw new ConnectionError(`database ${host.database}: cannot commit: ${cause.message}`, { cause });
-    const missing = host.isReading?.() === true ? "not all read yet: see synced()" : "not connected";
+    const missing = host.isSyncing?.() === true ? "not all read yet: see synced()" : "not connected";
     // Programs try again in a loop, which would otherwise let nothing else happen, a new connection included.
     await new Promise<void>((resolve) => setImmediate(resolve));
     return { status: "tryAgain", reason: `database ${host.database}: ${missing}` };
   }
-  const sent: Sent = { work, operations, uuids, dryRun };
-  const began = now();
-  const answer = send(host, connection, sent, { signal, timeout });
+  const sent: CommitRequest = { payload, operations, uuids, dryRun };
+  const startedAt = monotonicNow();
+  const pendingResult = sendTransaction(host, connection, sent, { signal, timeout });
   const id = connection.lastId;
-  const ended = (status: CommitStatus) => host.ended({ id, operations, status, milliseconds: now() - began });
+  const ended = (status: CommitStatus) =>
+    host.ended({ id, operations, status, milliseconds: monotonicNow() - startedAt });
   let result: CommitResult;
   try {
-    result = await answer;
+    result = await pendingResult;
   } catch (error) {
     // Who gives up waiting does not know what becomes of it.
     ended("unknown");
     throw error;
   }
-  if (uuids && isUuidRefused(result)) {
+  if (uuids && isInsertUuidUnsupported(result)) {
     // It was not even begun.
-    OLDER.add(connection);
-    return commit(host, work, rest(options, began));
+    connectionsWithoutInsertUuid.add(connection);
+    return commit(host, payload, withRemainingTimeout(options, startedAt));
   }
   ended(result.status);
   return result;
 }
 
-interface Sent {
-  readonly work: Work;
+interface CommitRequest {
+  readonly payload: TransactionPayload;
   readonly operations: readonly JsonValue[];
   /** Whether inserted rows carry their uuids. */
   readonly uuids: boolean;
   readonly dryRun: boolean;
 }
 
-async function send(
+async function sendTransaction(
   host: CommitHost,
   connection: Connection,
-  sent: Sent,
+  sent: CommitRequest,
   options: WaitOptions,
 ): Promise<CommitResult> {
-  const { rows } = sent.work;
-  const arrivals = host.noteArrivals();
+  const { rows } = sent.payload;
+  const insertTracker = host.trackInserts();
   const inserted = new Set(rows.filter(({ kind }) => kind === "insert").map(({ table }) => table.name));
   try {
     const operations = sent.dryRun ? [...sent.operations, { op: "abort" }] : sent.operations;
     const reply = await connection.request("transact", [host.database, ...operations], options);
-    return readReply(reply, sent);
+    return parseTransactReply(reply, sent);
   } catch (error) {
     if (error instanceof RequestError) return { status: "error", error };
     // Who answers nonsense can't be talked to; on another connection it may be another one.
@@ -129,19 +134,19 @@ async function send(
       error instanceof ProtocolError ||
       error instanceof TransactionError
     ) {
-      const before = arrivals.rowsBefore(inserted);
+      const before = insertTracker.rowsBefore(inserted);
       const resolve = (wait: WaitOptions = {}) =>
         resolveOutcome(host, { rows, before, uuids: sent.uuids }, wait);
       return { status: "unknown", cause: error, resolve };
     }
     throw error;
   } finally {
-    arrivals.end();
+    insertTracker.end();
   }
 }
 
 /** Whether a server did not understand that inserted rows carry their uuids. */
-function isUuidRefused(result: CommitResult): boolean {
+function isInsertUuidUnsupported(result: CommitResult): boolean {
   if (result.status !== "error" || !(result.error instanceof TransactionError)) return false;
   const { error, details, operation } = result.error;
   return error === "syntax error" && isInsertWithUuid(operation) && details?.includes("'uuid'") === true;
@@ -152,23 +157,23 @@ function isInsertWithUuid(operation: unknown): boolean {
 }
 
 /** @throws TransactionError if the transaction was committed, but what the answer was to tell is lost. */
-function readReply(reply: JsonValue, sent: Sent): CommitResult {
-  const { work, operations, dryRun } = sent;
+function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult {
+  const { payload, operations, dryRun } = sent;
   if (!isJsonArray(reply)) throw new ProtocolError("transact: the result must be an array");
   for (const [index, result] of reply.entries()) {
     if (!isJsonObject(result) || typeof result.error !== "string") continue;
     if (dryRun && index === operations.length && result.error === "aborted") break;
-    const failure = readError(result, index, operations);
-    return ranBefore(failure, work) ? committedBefore(failure, sent) : failure;
+    const failure = parseOperationError(result, index, operations);
+    return wasAlreadyCommitted(failure, payload) ? toAlreadyCommittedResult(failure, sent) : failure;
   }
   if (!dryRun && reply.length < operations.length)
     throw new ProtocolError("transact: the result is shorter than the request");
-  const own = operations.slice(0, operations.length - work.given);
+  const own = operations.slice(0, operations.length - payload.rawOperationCount);
   return {
     status: "committed",
-    uuids: insertedUuids(reply, own, work.rows),
-    ...incremented(reply, own),
-    ...(work.given === 0 ? {} : { results: reply.slice(own.length, operations.length) }),
+    uuids: parseInsertedUuids(reply, own, payload.rows),
+    ...parseIncrementResult(reply, own),
+    ...(payload.rawOperationCount === 0 ? {} : { results: reply.slice(own.length, operations.length) }),
   };
 }
 
@@ -177,23 +182,27 @@ function readReply(reply: JsonValue, sent: Sent): CommitResult {
  * when it lost the others; the first run may be committed all the same. Then the uuids of the inserted rows
  * are taken, and nobody else has those that were made here.
  */
-function ranBefore(failure: CommitResult, { rows }: Work): failure is Failure {
+function wasAlreadyCommitted(failure: CommitResult, { rows }: TransactionPayload): failure is Failure {
   if (failure.status !== "error" || failure.error.error !== "duplicate uuid") return false;
   const { operation } = failure.error instanceof TransactionError ? failure.error : { operation: null };
   if (typeof operation !== "object" || operation === null || !("uuid" in operation)) return false;
-  return rows.some(({ uuid, uuidIsChosen }) => uuid === operation.uuid && !uuidIsChosen);
+  return rows.some(({ uuid, hasExplicitUuid: uuidIsChosen }) => uuid === operation.uuid && !uuidIsChosen);
 }
 
 type Failure = Extract<CommitResult, { readonly status: "error" }>;
 
-function committedBefore({ error }: Failure, { work, operations }: Sent): CommitResult {
-  const asks = operations.some((operation) => isJsonObject(operation) && operation.op === "select");
-  if (asks || work.given > 0) throw error;
-  const inserted = work.rows.filter(({ kind }) => kind === "insert");
+function toAlreadyCommittedResult({ error }: Failure, { payload, operations }: CommitRequest): CommitResult {
+  const hasSelect = operations.some((operation) => isJsonObject(operation) && operation.op === "select");
+  if (hasSelect || payload.rawOperationCount > 0) throw error;
+  const inserted = payload.rows.filter(({ kind }) => kind === "insert");
   return { status: "committed", uuids: new Map(inserted.map(({ uuid }) => [uuid, uuid])) };
 }
 
-function readError(result: JsonObject, index: number, operations: readonly JsonValue[]): CommitResult {
+function parseOperationError(
+  result: JsonObject,
+  index: number,
+  operations: readonly JsonValue[],
+): CommitResult {
   const operation = operations[index];
   const error = String(result.error);
   const details = typeof result.details === "string" ? result.details : null;
@@ -205,7 +214,7 @@ function readError(result: JsonObject, index: number, operations: readonly JsonV
   return { status: "error", error: new TransactionError({ error, details }, at, { answer: result }) };
 }
 
-function insertedUuids(
+function parseInsertedUuids(
   reply: readonly JsonValue[],
   operations: readonly JsonValue[],
   rows: readonly PendingRow[],
@@ -215,17 +224,20 @@ function insertedUuids(
   );
   // Operations stand in the order of the rows that they are for.
   const inserted = rows.filter(({ kind }) => kind === "insert");
-  return new Map(inserted.map((row, index) => [row.uuid, insertedUuid(results[index])]));
+  return new Map(inserted.map((row, index) => [row.uuid, parseInsertedUuid(results[index])]));
 }
 
-function insertedUuid(result: JsonValue | undefined): Uuid {
+function parseInsertedUuid(result: JsonValue | undefined): Uuid {
   const uuid = isJsonObject(result) && isJsonArray(result.uuid) ? result.uuid[1] : undefined;
   if (typeof uuid === "string" && isUuid(uuid)) return uuid;
   throw new ProtocolError("transact: the result of an insert has no uuid");
 }
 
 /** The only `select` that a transaction makes is that of `increment`. */
-function incremented(reply: readonly JsonValue[], operations: readonly JsonValue[]): { newValue?: Integer } {
+function parseIncrementResult(
+  reply: readonly JsonValue[],
+  operations: readonly JsonValue[],
+): { newValue?: Integer } {
   const index = operations.findIndex((operation) => isJsonObject(operation) && operation.op === "select");
   const result = reply[index];
   const row = isJsonObject(result) && isJsonArray(result.rows) ? result.rows[0] : undefined;

@@ -9,7 +9,7 @@
 import { SchemaError } from "../errors.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Atom, Datum } from "../schema/atom.ts";
-import { elementsOf, makeMap, makeSet, setHas } from "../schema/atom.ts";
+import { makeMap, makeSet, setHas, toElementMap } from "../schema/atom.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
 import { encodeDatum, symmetricDifference } from "../wire/datum.ts";
@@ -18,9 +18,9 @@ import { encodeDatum, symmetricDifference } from "../wire/datum.ts";
 export type Elements = ReadonlyMap<Atom, Atom | null>;
 
 const ABSENT = Symbol("absent");
-type Wanted = Atom | null | typeof ABSENT;
+type DesiredElement = Atom | null | typeof ABSENT;
 
-interface Conditional {
+interface ConditionalMutation {
   readonly mutator: "insert" | "delete";
   readonly pairs: Map<Atom, Atom | null>;
 }
@@ -29,20 +29,20 @@ export class ElementChanges {
   readonly #column: ColumnSchema;
   /** The value to be changed; undefined if it was not seen. */
   readonly #base: Datum | undefined;
-  readonly #wanted = new Map<Atom, Wanted>();
-  readonly #conditional: Conditional[] = [];
+  readonly #desired = new Map<Atom, DesiredElement>();
+  readonly #conditional: ConditionalMutation[] = [];
   /**
    * Keys of a map whose pair has to make way whatever its value is by then, also one that was not there when
    * it was read.
    */
   readonly #overwritten = new Set<Atom>();
   /** Whether something was asked for that the keys and pairs which are there make void. */
-  #isVoid = false;
+  #hasNoOpChange = false;
   /** Pairs that have to go only if they still are as they were read. */
-  readonly #exact = new Map<Atom, Atom>();
+  readonly #exactDeletes = new Map<Atom, Atom>();
   /** The last result, and the keys that were named since: who reads after each write pays for that one. */
   #result: Datum | undefined;
-  readonly #named = new Set<Atom>();
+  readonly #dirtyKeys = new Set<Atom>();
 
   constructor(column: ColumnSchema, base: Datum | undefined) {
     this.#column = column;
@@ -58,9 +58,9 @@ export class ElementChanges {
       const now = this.#state(key);
       if (replace) this.#overwrite(key);
       if (element === null) this.#addElement(key);
-      else if (replace || now === ABSENT) this.#want(key, element);
+      else if (replace || now === ABSENT) this.#setDesired(key, element);
       else if (now === undefined) this.#addConditional("insert", key, element);
-      else this.#isVoid = true;
+      else this.#hasNoOpChange = true;
     }
   }
 
@@ -68,7 +68,7 @@ export class ElementChanges {
   remove(keys: Iterable<Atom>): void {
     for (const key of keys) {
       this.#overwrite(key);
-      this.#want(key, ABSENT);
+      this.#setDesired(key, ABSENT);
     }
   }
 
@@ -78,10 +78,10 @@ export class ElementChanges {
       const now = this.#state(key);
       if (now === undefined) this.#addConditional("delete", key, value);
       else if (now === value) {
-        this.#want(key, ABSENT);
+        this.#setDesired(key, ABSENT);
         // What the transaction itself has put in the place of the pair that was read is never there.
-        if (!this.#overwritten.has(key) && !this.#exact.has(key)) this.#exact.set(key, value);
-      } else this.#isVoid = true;
+        if (!this.#overwritten.has(key) && !this.#exactDeletes.has(key)) this.#exactDeletes.set(key, value);
+      } else this.#hasNoOpChange = true;
     }
   }
 
@@ -91,27 +91,28 @@ export class ElementChanges {
   }
 
   /** Whether something that was asked for is so already, and therefore not written. */
-  get leavesOut(): boolean {
-    return this.#isVoid || [...this.#wanted].some(([key, wanted]) => this.#before(key) === wanted);
+  get hasSkippedWrite(): boolean {
+    return this.#hasNoOpChange || [...this.#desired].some(([key, desired]) => this.#before(key) === desired);
   }
 
   /** The value after the changes; undefined if that depends on what was not seen. */
   get result(): Datum | undefined {
-    if (this.#result !== undefined && this.#named.size > 0) this.#result = this.#withNamed(this.#result);
-    this.#named.clear();
+    if (this.#result !== undefined && this.#dirtyKeys.size > 0)
+      this.#result = this.#applyDirtyKeys(this.#result);
+    this.#dirtyKeys.clear();
     return this.#result;
   }
 
-  #withNamed(last: Datum): Datum {
+  #applyDirtyKeys(last: Datum): Datum {
     if (Array.isArray(last)) {
-      const isOther = (key: Atom) => setHas(last, key) !== (this.#wanted.get(key) === null);
-      return symmetricDifference(last, makeSet([...this.#named].filter(isOther)));
+      const isOther = (key: Atom) => setHas(last, key) !== (this.#desired.get(key) === null);
+      return symmetricDifference(last, makeSet([...this.#dirtyKeys].filter(isOther)));
     }
-    const elements = new Map(elementsOf(last));
-    for (const key of this.#named) {
-      const wanted = this.#wanted.get(key) ?? null;
-      if (wanted === ABSENT) elements.delete(key);
-      else elements.set(key, wanted);
+    const elements = new Map(toElementMap(last));
+    for (const key of this.#dirtyKeys) {
+      const desired = this.#desired.get(key) ?? null;
+      if (desired === ABSENT) elements.delete(key);
+      else elements.set(key, desired);
     }
     return this.#datum(elements);
   }
@@ -120,13 +121,13 @@ export class ElementChanges {
   get net(): { readonly added: Elements; readonly removed: ReadonlySet<Atom> } {
     const added = new Map<Atom, Atom | null>();
     const removed = new Set<Atom>();
-    for (const [key, wanted] of this.#wanted) {
+    for (const [key, desired] of this.#desired) {
       const before = this.#before(key);
-      if (before === wanted) continue;
+      if (before === desired) continue;
       // "insert" leaves a key that is there alone, so the old pair has to go first; a set's element needs no
       // such thing.
-      if (wanted !== null && (before !== ABSENT || this.#overwritten.has(key))) removed.add(key);
-      if (wanted !== ABSENT) added.set(key, wanted);
+      if (desired !== null && (before !== ABSENT || this.#overwritten.has(key))) removed.add(key);
+      if (desired !== ABSENT) added.set(key, desired);
     }
     return { added, removed };
   }
@@ -136,7 +137,7 @@ export class ElementChanges {
     const column = this.#column;
     const keys: ColumnSchema = { ...column, kind: "set", value: null };
     const { added, removed } = this.net;
-    const exact = new Map([...this.#exact].filter(([key]) => removed.has(key)));
+    const exact = new Map([...this.#exactDeletes].filter(([key]) => removed.has(key)));
     const wholeKeys = new Set([...removed].filter((key) => !exact.has(key)));
     const mutation = (mutator: string, elements: Elements): JsonValue => [
       column.name,
@@ -151,19 +152,19 @@ export class ElementChanges {
     ];
   }
 
-  #want(key: Atom, wanted: Wanted): void {
-    this.#wanted.set(key, wanted);
-    this.#named.add(key);
+  #setDesired(key: Atom, desired: DesiredElement): void {
+    this.#desired.set(key, desired);
+    this.#dirtyKeys.add(key);
   }
 
   #overwrite(key: Atom): void {
     this.#overwritten.add(key);
-    this.#exact.delete(key);
+    this.#exactDeletes.delete(key);
   }
 
   #addElement(key: Atom): void {
     if (this.#column.kind === "optional") {
-      const present = [...elementsOf(this.#base ?? null).keys(), ...this.#wanted.keys()];
+      const present = [...toElementMap(this.#base ?? null).keys(), ...this.#desired.keys()];
       const other = present.find((one) => one !== key && this.#state(one) === null);
       if (other !== undefined) {
         throw new SchemaError(
@@ -171,10 +172,10 @@ export class ElementChanges {
         );
       }
     }
-    this.#want(key, null);
+    this.#setDesired(key, null);
   }
 
-  #addConditional(mutator: Conditional["mutator"], key: Atom, value: Atom): void {
+  #addConditional(mutator: ConditionalMutation["mutator"], key: Atom, value: Atom): void {
     const last = this.#conditional.at(-1);
     if (last?.mutator !== mutator || last.pairs.has(key))
       this.#conditional.push({ mutator, pairs: new Map([[key, value]]) });
@@ -182,12 +183,12 @@ export class ElementChanges {
   }
 
   /** An element as it is after the changes so far; undefined if that was not seen. */
-  #state(key: Atom): Wanted | undefined {
-    return this.#wanted.get(key) ?? (this.#wanted.has(key) ? null : this.#before(key));
+  #state(key: Atom): DesiredElement | undefined {
+    return this.#desired.get(key) ?? (this.#desired.has(key) ? null : this.#before(key));
   }
 
   /** An element as it was; undefined if that was not seen. */
-  #before(key: Atom): Wanted | undefined {
+  #before(key: Atom): DesiredElement | undefined {
     const base = this.#base;
     if (base === undefined) return undefined;
     if (base instanceof Map) return base.get(key) ?? ABSENT;

@@ -2,7 +2,7 @@
  * The mutators of RFC 7047 §5.1 (`<mutation>`), as a transaction is told them, on what it does to a column.
  */
 import { SchemaError } from "../errors.ts";
-import { elementsOf } from "../schema/atom.ts";
+import { toElementMap } from "../schema/atom.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
 import type { ArithmeticMutator } from "../wire/arithmetic.ts";
 import { normalizeDatum } from "../wire/datum.ts";
@@ -14,7 +14,7 @@ export type Mutator = "insert" | "delete" | ArithmeticMutator;
 export function mutate(write: ColumnWrite, mutator: Mutator, value: unknown): void {
   const { column } = write;
   if (mutator !== "insert" && mutator !== "delete") {
-    write.compute(mutator, normalizeDatum(value, { ...column, kind: "scalar" }));
+    write.applyArithmetic(mutator, normalizeDatum(value, { ...column, kind: "scalar" }));
     return;
   }
   if (column.kind === "scalar")
@@ -24,7 +24,7 @@ export function mutate(write: ColumnWrite, mutator: Mutator, value: unknown): vo
   if (mutator === "insert") {
     // An optional column takes elements like a set does.
     const collection: ColumnSchema = column.kind === "map" ? column : { ...column, kind: "set" };
-    write.insert(elementsOf(normalizeDatum(value, collection)), false);
+    write.insert(toElementMap(normalizeDatum(value, collection)), false);
   } else if (column.kind === "map" && !isKeyList(value)) {
     const pairs = normalizeDatum(value, column);
     if (pairs instanceof Map) write.changeElements((elements) => elements.removePairs(pairs));
@@ -35,13 +35,13 @@ export function mutate(write: ColumnWrite, mutator: Mutator, value: unknown): vo
 
 /** Sets one key of a map, whatever it was. */
 export function setKey(write: ColumnWrite, key: unknown, value: unknown): void {
-  write.insert(elementsOf(normalizeDatum(new Map([[key, value]]), write.column)), true);
+  write.insert(toElementMap(normalizeDatum(new Map([[key, value]]), write.column)), true);
 }
 
 /** Removes keys of a map, or elements of a set. */
 export function removeKeys(write: ColumnWrite, keys: unknown): void {
   const set: ColumnSchema = { ...write.column, kind: "set", value: null };
-  const removed = elementsOf(normalizeDatum(keys, set)).keys();
+  const removed = toElementMap(normalizeDatum(keys, set)).keys();
   write.changeElements((elements) => elements.remove(removed));
 }
 

@@ -16,16 +16,16 @@ import { decodeDatum, encodeDatum } from "../wire/datum.ts";
 import type { ColumnWrite } from "./column-write.ts";
 import type { CommitHost } from "./commit-host.ts";
 import type { PendingRow } from "./pending-row.ts";
-import { selectedRows, selectOperation, uuidOf } from "./select.ts";
+import { buildSelectOperation, parseRowUuid, parseSelectReply } from "./select.ts";
 
 /**
  * What became of a transaction whose answer was lost, as far as servers show it. A cluster that is changing
  * its leader may still come to apply what is "not applied".
  */
-export type Outcome = "applied" | "not applied" | "undetermined";
+export type CommitOutcome = "applied" | "not applied" | "undetermined";
 
 /** What is known of a transaction whose answer was lost. */
-export interface Lost {
+export interface UnconfirmedCommit {
   readonly rows: readonly PendingRow[];
   /** Rows that were there before the commit was sent. */
   readonly before: ReadonlySet<Uuid>;
@@ -37,42 +37,48 @@ export interface Lost {
  * Waits for the connection to come back, then asks the server for the rows of a transaction; again if it is
  * lost meanwhile.
  */
-export async function resolveOutcome(host: CommitHost, lost: Lost, options: WaitOptions): Promise<Outcome> {
-  const outcomes = await host.read(options, (connection, left) =>
-    Promise.all(lost.rows.map((row) => witness(host.database, connection, row, lost, left))),
+export async function resolveOutcome(
+  host: CommitHost,
+  unconfirmed: UnconfirmedCommit,
+  options: WaitOptions,
+): Promise<CommitOutcome> {
+  const outcomes = await host.read(options, (connection, remaining) =>
+    Promise.all(
+      unconfirmed.rows.map((row) => checkRowOutcome(host.database, connection, row, unconfirmed, remaining)),
+    ),
   );
   if (outcomes.includes("proven")) return "applied";
   if (outcomes.includes("applied")) return outcomes.includes("not applied") ? "undetermined" : "applied";
   return outcomes.includes("not applied") ? "not applied" : "undetermined";
 }
 
-async function witness(
+async function checkRowOutcome(
   database: string,
   connection: Connection,
   row: PendingRow,
-  { before, uuids }: Lost,
+  { before, uuids }: UnconfirmedCommit,
   options: WaitOptions,
-): Promise<Outcome | "proven"> {
+): Promise<CommitOutcome | "proven"> {
   const columns = row.writes.map((write) => write.column);
   const hasUuid = row.kind !== "insert" || uuids;
-  const where = hasUuid ? [["_uuid", "==", ["uuid", row.uuid]]] : insertedWhere(row);
+  const where = hasUuid ? [["_uuid", "==", ["uuid", row.uuid]]] : buildInsertedRowWhere(row);
   if (where.length === 0) return "undetermined";
-  const select = selectOperation(
+  const select = buildSelectOperation(
     row.table.name,
     where,
     columns.map(({ name }) => name),
   );
   const reply = await connection.request("transact", [database, select], options);
-  const rows = selectedRows(reply, select);
+  const rows = parseSelectReply(reply, select);
   const [found] = rows;
   switch (row.kind) {
     case "insert":
       if (uuids) return found === undefined ? "not applied" : "proven";
-      return rows.some((one) => !before.has(uuidOf(one))) ? "applied" : "not applied";
+      return rows.some((one) => !before.has(parseRowUuid(one))) ? "applied" : "not applied";
     case "delete":
       return found === undefined ? "applied" : "not applied";
     case "update":
-      return found === undefined ? "undetermined" : updateOutcome(row, found);
+      return found === undefined ? "undetermined" : checkUpdateOutcome(row, found);
   }
 }
 
@@ -80,54 +86,56 @@ async function witness(
  * An inserted row is known by an index of its table, or else by all that was written to it, but for rows of
  * the same transaction.
  */
-function insertedWhere(row: PendingRow): JsonValue[] {
-  const index = row.table.indexes.find((columns) => columns.every((name) => row.written(name) !== undefined));
-  const writes = index?.flatMap((name) => row.written(name) ?? []) ?? row.writes;
-  return writes.flatMap(({ column, whole }): JsonValue[] =>
-    whole === undefined || holdsUuids(column) ? [] : [[column.name, "==", encodeDatum(whole, column)]],
+function buildInsertedRowWhere(row: PendingRow): JsonValue[] {
+  const index = row.table.indexes.find((columns) =>
+    columns.every((name) => row.findWrite(name) !== undefined),
+  );
+  const writes = index?.flatMap((name) => row.findWrite(name) ?? []) ?? row.writes;
+  return writes.flatMap(({ column, replacement: whole }): JsonValue[] =>
+    whole === undefined || hasUuidType(column) ? [] : [[column.name, "==", encodeDatum(whole, column)]],
   );
 }
 
-function holdsUuids(column: ColumnSchema): boolean {
+function hasUuidType(column: ColumnSchema): boolean {
   return column.key.type === "uuid" || column.value?.type === "uuid";
 }
 
-function updateOutcome(row: PendingRow, found: JsonObject): Outcome {
+function checkUpdateOutcome(row: PendingRow, found: JsonObject): CommitOutcome {
   for (const write of row.writes) {
     if (write.isEmpty) continue;
     const now = decodeDatum(found[write.column.name], write.column);
-    const outcome = writeOutcome(write, now, row.old?.[write.column.name]);
+    const outcome = checkWriteOutcome(write, now, row.old?.[write.column.name]);
     if (outcome !== "undetermined") return outcome;
   }
   return "undetermined";
 }
 
-function writeOutcome(write: ColumnWrite, now: Datum, old: Datum | undefined): Outcome {
-  if (write.whole !== undefined) {
-    if (datumEquals(now, write.whole)) return "applied";
+function checkWriteOutcome(write: ColumnWrite, now: Datum, old: Datum | undefined): CommitOutcome {
+  if (write.replacement !== undefined) {
+    if (datumEquals(now, write.replacement)) return "applied";
     return old !== undefined && datumEquals(now, old) ? "not applied" : "undetermined";
   }
   const { delta } = write;
   if (delta === null || delta.added.size + delta.removed.size === 0) return "undetermined";
   const { added, removed } = delta;
-  const isThere = [...added].every(([key, value]) => holds(now, key, value));
-  const isGone = [...removed].every((key) => added.has(key) || !holds(now, key, null));
+  const isThere = [...added].every(([key, value]) => hasElement(now, key, value));
+  const isGone = [...removed].every((key) => added.has(key) || !hasElement(now, key, null));
   if (isThere && isGone) return "applied";
   if (old === undefined) return "undetermined";
   // Others may have changed the rest of the column meanwhile.
   const isAsBefore = [...added.keys(), ...removed].every(
-    (key) => elementOf(now, key) === elementOf(old, key),
+    (key) => getElement(now, key) === getElement(old, key),
   );
   return isAsBefore ? "not applied" : "undetermined";
 }
 
 /** The value of a key, or null for an element of a set; undefined if it isn't there. */
-function elementOf(value: Datum, key: Atom): Atom | null | undefined {
+function getElement(value: Datum, key: Atom): Atom | null | undefined {
   if (value instanceof Map) return value.get(key);
-  return holds(value, key, null) ? null : undefined;
+  return hasElement(value, key, null) ? null : undefined;
 }
 
-function holds(value: Datum, key: Atom, element: Atom | null): boolean {
+function hasElement(value: Datum, key: Atom, element: Atom | null): boolean {
   if (value instanceof Map) return element === null ? value.has(key) : value.get(key) === element;
   return Array.isArray(value) ? setHas(value, key) : value === key;
 }

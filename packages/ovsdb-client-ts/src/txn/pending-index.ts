@@ -7,7 +7,7 @@ import type { IndexKey } from "../replica/row-index.ts";
 import type { Uuid } from "../schema/atom.ts";
 import { PendingRow } from "./pending-row.ts";
 
-const NONE: readonly never[] = [];
+const EMPTY: readonly never[] = [];
 
 export class PendingIndex {
   readonly #table: string;
@@ -16,7 +16,7 @@ export class PendingIndex {
   readonly #byKey = new Map<IndexKey, PendingRow | Set<PendingRow>>();
   readonly #keys = new Map<Uuid, IndexKey>();
   /** How many of the touched rows have been looked at. */
-  #seen = 0;
+  #indexedCount = 0;
 
   constructor(table: string, column: string) {
     this.#table = table;
@@ -25,21 +25,21 @@ export class PendingIndex {
 
   /** The rows with a value. @param touched all rows written to, in order, some of them more than once */
   find(key: IndexKey, touched: readonly PendingRow[]): Iterable<PendingRow> {
-    for (; this.#seen < touched.length; this.#seen++) {
-      const row = touched[this.#seen];
-      if (row !== undefined && row.table.name === this.#table) this.#place(row);
+    for (; this.#indexedCount < touched.length; this.#indexedCount++) {
+      const row = touched[this.#indexedCount];
+      if (row !== undefined && row.table.name === this.#table) this.#reindex(row);
     }
-    const rows = this.#byKey.get(key) ?? NONE;
+    const rows = this.#byKey.get(key) ?? EMPTY;
     return rows instanceof PendingRow ? [rows] : rows;
   }
 
-  #place(row: PendingRow): void {
+  #reindex(row: PendingRow): void {
     const old = this.#keys.get(row.uuid);
     if (old !== undefined) {
       this.#remove(old, row);
       this.#keys.delete(row.uuid);
     }
-    const key = row.resultOf(this.#column);
+    const key = row.getResultColumn(this.#column);
     if (key === undefined || (typeof key === "object" && key !== null)) return;
     this.#keys.set(row.uuid, key);
     const rows = this.#byKey.get(key);

@@ -27,47 +27,47 @@ export interface PendingRowOptions {
   readonly kind: RowKind;
   readonly old: AnyRow | undefined;
   /** Whether the program chose the uuid of an inserted row, rather than the server. */
-  readonly uuidIsChosen?: boolean;
+  readonly hasExplicitUuid?: boolean;
   /**
    * Whether `old` carries the server's value of a column; what was not seen can't be left unwritten as
    * unchanged.
    */
-  sees(column: string): boolean;
+  isMonitored(column: string): boolean;
 }
 
 export class PendingRow {
   readonly table: TableSchema;
   readonly uuid: Uuid;
   readonly name: string;
-  readonly uuidIsChosen: boolean;
+  readonly hasExplicitUuid: boolean;
   kind: RowKind;
   /** The row as the transaction saw it; undefined if it is new, or was not seen. */
   readonly old: AnyRow | undefined;
   /** One for each column that is written. They are few, and a Map is larger than all of them. */
   readonly writes: ColumnWrite[] = [];
   readonly #rowSchema: TableSchema;
-  readonly #sees: (column: string) => boolean;
+  readonly #isMonitored: (column: string) => boolean;
 
   constructor(row: PendingRowOptions) {
     this.table = row.table;
     this.uuid = row.uuid;
     this.name = row.name;
-    this.uuidIsChosen = row.uuidIsChosen ?? false;
+    this.hasExplicitUuid = row.hasExplicitUuid ?? false;
     this.kind = row.kind;
     this.old = row.old;
     this.#rowSchema = row.rowSchema;
-    this.#sees = row.sees;
+    this.#isMonitored = row.isMonitored;
   }
 
   /** The write of a column, if there is one. */
-  written(name: string): ColumnWrite | undefined {
+  findWrite(name: string): ColumnWrite | undefined {
     for (const write of this.writes) if (write.column.name === name) return write;
     return undefined;
   }
 
   /** The write of a column, to be added to. @throws SchemaError if the server has no such column. */
   write(name: string): ColumnWrite {
-    const known = this.written(name);
+    const known = this.findWrite(name);
     if (known !== undefined) return known;
     const write = this.#newWrite(name);
     if (this.kind === "insert") write.overwrite(defaultDatum(write.column));
@@ -79,7 +79,7 @@ export class PendingRow {
    * type.
    */
   overwrite(name: string, value: DatumInput): void {
-    const write = this.written(name) ?? this.#newWrite(name);
+    const write = this.findWrite(name) ?? this.#newWrite(name);
     write.overwrite(normalizeDatum(value, write.column));
   }
 
@@ -88,7 +88,7 @@ export class PendingRow {
     if (column === undefined) {
       throw new SchemaError(`table ${this.table.name} of the server has no column ${name} to be written`);
     }
-    const write = new ColumnWrite(column, this.old && this.#sees(name) ? this.old[name] : undefined);
+    const write = new ColumnWrite(column, this.old && this.#isMonitored(name) ? this.old[name] : undefined);
     this.writes.push(write);
     return write;
   }
@@ -101,8 +101,8 @@ export class PendingRow {
   }
 
   /** The columns in which at least one write is left out, as the row has the value already. */
-  get unwritten(): string[] {
-    return this.writes.filter((write) => write.leavesOut).map(({ column }) => column.name);
+  get skippedColumns(): string[] {
+    return this.writes.filter((write) => write.hasSkippedWrite).map(({ column }) => column.name);
   }
 
   /** The row as it will be; undefined if it is deleted, or was not seen. */
@@ -120,9 +120,9 @@ export class PendingRow {
   }
 
   /** One column of it. */
-  resultOf(name: string): Datum | undefined {
+  getResultColumn(name: string): Datum | undefined {
     if (this.kind === "delete" || (this.kind === "update" && this.old === undefined)) return undefined;
-    const written = this.written(name)?.result;
+    const written = this.findWrite(name)?.result;
     if (written !== undefined) return written;
     const column = this.#rowSchema.columns.get(name);
     return column === undefined ? undefined : (this.old?.[name] ?? defaultDatum(column));
@@ -132,8 +132,8 @@ export class PendingRow {
   operations(uuid: EncodeUuid, uuids: boolean): JsonValue[] {
     const table = this.table.name;
     if (this.kind === "insert") {
-      const row = this.#encodeWhole(uuid);
-      return this.uuidIsChosen || uuids
+      const row = this.#encodeReplacements(uuid);
+      return this.hasExplicitUuid || uuids
         ? [{ op: "insert", table, row, uuid: this.uuid }]
         : [{ op: "insert", table, row, "uuid-name": this.name }];
     }
@@ -142,7 +142,7 @@ export class PendingRow {
       case "delete":
         return [{ op: "delete", table, where }];
       case "update": {
-        const row = this.#encodeWhole(uuid);
+        const row = this.#encodeReplacements(uuid);
         const mutations = this.writes.flatMap((write) => write.mutations(uuid));
         return [
           ...(Object.keys(row).length > 0 ? [{ op: "update", table, where, row }] : []),
@@ -152,11 +152,11 @@ export class PendingRow {
     }
   }
 
-  #encodeWhole(uuid: EncodeUuid): Record<string, JsonValue> {
+  #encodeReplacements(uuid: EncodeUuid): Record<string, JsonValue> {
     const row: Record<string, JsonValue> = {};
     for (const write of this.writes) {
-      if (write.whole !== undefined && !write.isEmpty)
-        row[write.column.name] = encodeDatum(write.whole, write.column, uuid);
+      if (write.replacement !== undefined && !write.isEmpty)
+        row[write.column.name] = encodeDatum(write.replacement, write.column, uuid);
     }
     return row;
   }

@@ -5,12 +5,12 @@ import { ReadReplica } from "../replica/replica.ts";
 import type { ReplicaHost, ReplicaOptions, TableRequests } from "../replica/types.ts";
 import type { Uuid } from "../schema/atom.ts";
 import type { OvsSchema } from "../schema/schema.ts";
-import { now } from "../support/clock.ts";
+import { monotonicNow } from "../support/clock.ts";
 import type { WaitOptions } from "../support/wait.ts";
-import { rest } from "../support/wait.ts";
+import { withRemainingTimeout } from "../support/wait.ts";
 import type { CommitResult } from "./commit.ts";
 import { commit } from "./commit.ts";
-import type { Arrivals, CommitHost, CommitOptions, Work } from "./commit-host.ts";
+import type { CommitHost, CommitOptions, InsertTracker, TransactionPayload } from "./commit-host.ts";
 import type { TransactionHost } from "./transaction.ts";
 import { Transaction } from "./transaction.ts";
 
@@ -64,24 +64,24 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
       database,
       connection: () => (this.complete ? this.#link.connection() : null),
       closed: () => this.ended ?? this.#link.closed(),
-      isReading: () => !this.complete && this.#link.connection() !== null,
+      isSyncing: () => !this.complete && this.#link.connection() !== null,
       read: async (options, request) => {
-        const began = now();
+        const startedAt = monotonicNow();
         await this.synced(options);
-        return this.#link.read(rest(options, began), request);
+        return this.#link.read(withRemainingTimeout(options, startedAt), request);
       },
-      noteArrivals: () => this.#noteArrivals(),
+      trackInserts: () => this.#trackInserts(),
       ended,
     };
     return new Transaction<S>({
       table,
       rowSchema,
       commit: async (...work) => {
-        if (last) return this.#commitLast(...work);
-        const began = now();
+        if (last) return this.#closeAndCommit(...work);
+        const startedAt = monotonicNow();
         const result = await commit(host, ...work);
         if (committed === undefined || result.status !== "committed") return result;
-        const { signal, timeout } = rest(work[1], began);
+        const { signal, timeout } = withRemainingTimeout(work[1], startedAt);
         // If that fails the replica is not complete, and will be with what was committed.
         await committed({ signal, timeout }).catch(() => undefined);
         return result;
@@ -89,23 +89,23 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
       row: (table, uuid) => this.store(table)?.get(uuid),
       rows: (table) => this.store(table) ?? [],
       find: (table, column, value) => this.store(table)?.index([column]).find(value) ?? [],
-      sees: (table, column) => this.store(table)?.has(column) === true,
+      isMonitored: (table, column) => this.store(table)?.has(column) === true,
     });
   }
 
-  #commitLast(work: Work, options: CommitOptions): Promise<CommitResult> {
+  #closeAndCommit(work: TransactionPayload, options: CommitOptions): Promise<CommitResult> {
     const { complete, ended } = this;
     this.close();
     const host: CommitHost = {
       ...this.#link,
       connection: () => (complete ? this.#link.connection() : null),
       closed: () => ended ?? this.#link.closed(),
-      noteArrivals: () => this.#noteArrivals(),
+      trackInserts: () => this.#trackInserts(),
     };
     return commit(host, work, options);
   }
 
-  #noteArrivals(): Arrivals {
+  #trackInserts(): InsertTracker {
     const arrived = new Set<Uuid>();
     const end = this.subscribe((changes) => {
       for (const change of changes) if (change.old === null) arrived.add(change.uuid);

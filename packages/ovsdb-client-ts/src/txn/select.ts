@@ -6,7 +6,7 @@ import type { Uuid } from "../schema/atom.ts";
 import { isUuid } from "../schema/atom.ts";
 
 /** A select of some columns, and of the uuid. */
-export function selectOperation(
+export function buildSelectOperation(
   table: string,
   where: readonly JsonValue[],
   columns: readonly string[],
@@ -19,7 +19,7 @@ export function selectOperation(
  *
  * @throws TransactionError if the server refused it.
  */
-export function selectedRows(reply: JsonValue, operation: JsonValue): readonly JsonObject[] {
+export function parseSelectReply(reply: JsonValue, operation: JsonValue): readonly JsonObject[] {
   const result = isJsonArray(reply) ? reply[0] : undefined;
   if (!isJsonObject(result)) throw new ProtocolError("select: the reply holds no result");
   if (typeof result.error === "string") {
@@ -34,7 +34,7 @@ export function selectedRows(reply: JsonValue, operation: JsonValue): readonly J
 }
 
 /** The uuid of a selected row. */
-export function uuidOf(row: JsonObject): Uuid {
+export function parseRowUuid(row: JsonObject): Uuid {
   const json = row._uuid;
   const uuid = isJsonArray(json) ? json[1] : undefined;
   if (typeof uuid === "string" && isUuid(uuid)) return uuid;

@@ -31,18 +31,18 @@ import type { Condition } from "../wire/condition.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
 import { encodeUuid } from "../wire/datum.ts";
 import type { CommitResult } from "./commit.ts";
-import type { CommitOptions, Work } from "./commit-host.ts";
+import type { CommitOptions, TransactionPayload } from "./commit-host.ts";
 import type { Mutator } from "./mutation.ts";
 import { mutate, removeKeys, setKey } from "./mutation.ts";
 import { PendingIndex } from "./pending-index.ts";
 import { PendingRow } from "./pending-row.ts";
-import { newUuid, withUuids } from "./uuids.ts";
-import { waitOperation } from "./wait-operation.ts";
+import { newUuid, rewriteUuids } from "./uuids.ts";
+import { buildWaitOperation } from "./wait-operation.ts";
 
 /** What a transaction needs of whoever it is for: a client, a replica, or a database in memory. */
 export interface TransactionHost {
   /** Has everything done as one transaction. */
-  commit(work: Work, options: CommitOptions): Promise<CommitResult>;
+  commit(payload: TransactionPayload, options: CommitOptions): Promise<CommitResult>;
   /**
    * A table with the columns that the server has, of the types that the program describes as far as these
    * fit.
@@ -58,7 +58,7 @@ export interface TransactionHost {
   /** Those of them with a value in a column. */
   find(table: string, column: string, value: IndexKey): Iterable<AnyRow>;
   /** Whether such rows carry the server's value of a column. */
-  sees(table: string, column: string): boolean;
+  isMonitored(table: string, column: string): boolean;
 }
 
 export class Transaction<S extends OvsSchema = OvsSchema> {
@@ -73,7 +73,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   readonly #locks = new Set<string>();
   readonly #comments: string[] = [];
   /** Operations as the program gave them. */
-  readonly #given: JsonObject[] = [];
+  readonly #rawOperations: JsonObject[] = [];
   #increment: { table: string; uuid: Uuid; column: string; force: boolean } | null = null;
   #open = true;
 
@@ -101,7 +101,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     if (!isUuid(uuid)) throw new SchemaError(`table ${table}: "${uuid}" is not a uuid`);
     if (this.#rows.has(uuid))
       throw new OvsdbError("transaction", `table ${table}: row ${uuid} is in this transaction already`);
-    const row = this.#makePending(table, uuid, "insert", options.uuid !== undefined);
+    const row = this.#createPendingRow(table, uuid, "insert", options.uuid !== undefined);
     overwriteAll(row, columns);
     this.#rows.set(uuid, row);
     this.#touched.push(row);
@@ -117,7 +117,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * @example txn.update("Gateway", gw1, { hostname: "host1" });
    */
   update<T extends TableName<S>>(table: T, uuid: Uuid<T>, columns: Update<S, T>): void {
-    overwriteAll(this.#pending(table, uuid), columns);
+    overwriteAll(this.#getPendingRow(table, uuid), columns);
   }
 
   /**
@@ -150,7 +150,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     value: Integer,
   ): void;
   mutate(table: TableName<S>, uuid: Uuid, column: string, mutator: Mutator, value: unknown): void {
-    mutate(this.#pending(table, uuid).write(column), mutator, value);
+    mutate(this.#getPendingRow(table, uuid).write(column), mutator, value);
   }
 
   /**
@@ -166,7 +166,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     key: MapKey<S, T, C>,
     value: MapValue<S, T, C>,
   ): void {
-    setKey(this.#pending(table, uuid).write(column), key, value);
+    setKey(this.#getPendingRow(table, uuid).write(column), key, value);
   }
 
   /**
@@ -181,7 +181,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     column: C,
     key: MapKey<S, T, C>,
   ): void {
-    removeKeys(this.#pending(table, uuid).write(column), [key]);
+    removeKeys(this.#getPendingRow(table, uuid).write(column), [key]);
   }
 
   /**
@@ -191,7 +191,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * @example txn.delete("Transit_Switch", ts);
    */
   delete<T extends TableName<S>>(table: T, uuid: Uuid<T>): void {
-    const row = this.#pending(table, uuid);
+    const row = this.#getPendingRow(table, uuid);
     if (row.kind === "insert") this.#rows.delete(uuid);
     else {
       row.kind = "delete";
@@ -204,7 +204,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    *
    * @example txn.inserts(txn.insert("Transit_Switch", { name: "ts1" })); // true
    */
-  inserts(uuid: Uuid): boolean {
+  isInserted(uuid: Uuid): boolean {
     return this.#rows.get(uuid)?.kind === "insert";
   }
 
@@ -227,14 +227,14 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     const done = this.#verified.get(key);
     const known = columns.filter((name) => schema.columns.has(name) && done?.has(name) !== true);
     if (done !== undefined && known.length === 0) return;
-    const unseen = known.find((name) => !this.#host.sees(table, name));
+    const unseen = known.find((name) => !this.#host.isMonitored(table, name));
     if (unseen !== undefined)
       throw new SchemaError(`table ${table}: column ${unseen} can't be verified, it was not read`);
     this.#verified.set(key, new Set([...(done ?? []), ...known]));
     const values = Object.fromEntries(known.map((name) => [name, row[name] ?? null]));
     const where = [["_uuid", "==", uuid]] as const;
     this.#waits.push(
-      waitOperation(schema, { where, columns: known, until: "==", rows: [values], timeout: 0 }),
+      buildWaitOperation(schema, { where, columns: known, until: "==", rows: [values], timeout: 0 }),
     );
   }
 
@@ -244,10 +244,10 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    *
    * @example txn.update("Gateway", gw1, { hostname: "host1" }); txn.verifyUnwritten();
    */
-  verifyUnwritten(): void {
+  verifySkippedWrites(): void {
     for (const row of this.#rows.values()) {
-      if (row.kind === "update" && row.unwritten.length > 0)
-        this.verify<TableName<S>>(row.table.name, row.uuid as Uuid<TableName<S>>, row.unwritten);
+      if (row.kind === "update" && row.skippedColumns.length > 0)
+        this.verify<TableName<S>>(row.table.name, row.uuid as Uuid<TableName<S>>, row.skippedColumns);
     }
   }
 
@@ -268,7 +268,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   ): void {
     this.#checkOpen();
     const { timeout = 0 } = options;
-    this.#waits.push(waitOperation(this.#host.table(table), { where, columns, until, rows, timeout }));
+    this.#waits.push(buildWaitOperation(this.#host.table(table), { where, columns, until, rows, timeout }));
   }
 
   /**
@@ -320,7 +320,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    */
   operation(operation: JsonObject): void {
     this.#checkOpen();
-    this.#given.push(operation);
+    this.#rawOperations.push(operation);
   }
 
   /**
@@ -382,7 +382,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
 
   /** Whether there is nothing to be written. */
   get isEmpty(): boolean {
-    return this.#isEmptyBut(this.#writtenRows());
+    return this.#isEmptyWith(this.#writtenRows());
   }
 
   /**
@@ -392,18 +392,18 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * @example console.log(stringifyJson(txn.operations()));
    */
   operations(): JsonValue[] {
-    return this.#operationsOf(this.#writtenRows(), false);
+    return this.#buildOperations(this.#writtenRows(), false);
   }
 
-  #isEmptyBut(rows: readonly PendingRow[]): boolean {
-    return this.#increment?.force !== true && this.#given.length === 0 && rows.length === 0;
+  #isEmptyWith(rows: readonly PendingRow[]): boolean {
+    return this.#increment?.force !== true && this.#rawOperations.length === 0 && rows.length === 0;
   }
 
-  #operationsOf(rows: readonly PendingRow[], uuids: boolean): JsonValue[] {
-    if (this.#isEmptyBut(rows)) return [];
+  #buildOperations(rows: readonly PendingRow[], uuids: boolean): JsonValue[] {
+    if (this.#isEmptyWith(rows)) return [];
     const uuid: EncodeUuid = (one) => {
       const row = uuids ? undefined : this.#rows.get(one);
-      return row?.kind === "insert" && !row.uuidIsChosen ? ["named-uuid", row.name] : encodeUuid(one);
+      return row?.kind === "insert" && !row.hasExplicitUuid ? ["named-uuid", row.name] : encodeUuid(one);
     };
     return [
       ...[...this.#locks].map((lock) => ({ op: "assert", lock })),
@@ -411,7 +411,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
       ...rows.flatMap((row) => row.operations(uuid, uuids)),
       ...this.#incrementOperations(uuid),
       ...(this.#comments.length > 0 ? [{ op: "comment", comment: this.#comments.join("\n") }] : []),
-      ...this.#given.map((operation) => withUuids(operation, uuid)),
+      ...this.#rawOperations.map((operation) => rewriteUuids(operation, uuid)),
     ];
   }
 
@@ -432,8 +432,8 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     this.#checkOpen();
     const rows = this.#writtenRows();
     this.#open = false;
-    const operations = (uuids: boolean) => this.#operationsOf(rows, uuids);
-    return this.#host.commit({ rows, given: this.#given.length, operations }, options);
+    const operations = (uuids: boolean) => this.#buildOperations(rows, uuids);
+    return this.#host.commit({ rows, rawOperationCount: this.#rawOperations.length, operations }, options);
   }
 
   #checkOpen(): void {
@@ -441,25 +441,30 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
       throw new OvsdbError("transaction", "the transaction was committed already: make a new one");
   }
 
-  #makePending(table: string, uuid: Uuid, kind: "insert" | "update", uuidIsChosen = false): PendingRow {
+  #createPendingRow(
+    table: string,
+    uuid: Uuid,
+    kind: "insert" | "update",
+    hasExplicitUuid = false,
+  ): PendingRow {
     return new PendingRow({
       table: this.#host.table(table),
       rowSchema: this.#host.rowSchema(table),
       uuid,
       name: `row${this.#touched.length}`,
-      uuidIsChosen,
+      hasExplicitUuid,
       kind,
       old: kind === "insert" ? undefined : this.#host.row(table, uuid),
-      sees: (column) => this.#host.sees(table, column),
+      isMonitored: (column) => this.#host.isMonitored(table, column),
     });
   }
 
-  #pending(table: string, uuid: Uuid): PendingRow {
+  #getPendingRow(table: string, uuid: Uuid): PendingRow {
     this.#checkOpen();
     const known = this.#rows.get(uuid);
     if (known?.kind === "delete")
       throw new OvsdbError("transaction", `table ${table}: row ${uuid} was deleted in this transaction`);
-    const row = known ?? this.#makePending(table, uuid, "update");
+    const row = known ?? this.#createPendingRow(table, uuid, "update");
     this.#rows.set(uuid, row);
     this.#touched.push(row);
     return row;

@@ -5,15 +5,18 @@ import { isUuid } from "../schema/atom.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
 
 /** JSON with each `["uuid", …]` in it written anew. */
-export function withUuids(json: JsonValue, uuid: EncodeUuid): JsonValue {
+export function rewriteUuids(json: JsonValue, uuid: EncodeUuid): JsonValue {
   if (isJsonArray(json)) {
     const [tag, text] = json;
     const isReference = json.length === 2 && tag === "uuid" && typeof text === "string" && isUuid(text);
-    return isReference ? uuid(text) : json.map((one) => withUuids(one, uuid));
+    return isReference ? uuid(text) : json.map((one) => rewriteUuids(one, uuid));
   }
   if (!isJsonObject(json)) return json;
   return Object.fromEntries(
-    Object.entries(json).map(([name, value]) => [name, value === undefined ? value : withUuids(value, uuid)]),
+    Object.entries(json).map(([name, value]) => [
+      name,
+      value === undefined ? value : rewriteUuids(value, uuid),
+    ]),
   );
 }
 
@@ -23,16 +26,16 @@ export function withUuids(json: JsonValue, uuid: EncodeUuid): JsonValue {
  */
 export function newUuid(): string {
   // Character by character: a text that is joined of pieces has to be copied before anything can read it.
-  for (let i = 0; i < FORM.length; i++) {
-    if (FORM[i] === "x") codes[i] = oneOf("0123456789abcdef");
-    else codes[i] = FORM[i] === "v" ? oneOf("89ab") : FORM.charCodeAt(i);
+  for (let i = 0; i < UUID_TEMPLATE.length; i++) {
+    if (UUID_TEMPLATE[i] === "x") uuidCharCodes[i] = randomCharCode("0123456789abcdef");
+    else uuidCharCodes[i] = UUID_TEMPLATE[i] === "v" ? randomCharCode("89ab") : UUID_TEMPLATE.charCodeAt(i);
   }
-  return String.fromCharCode.apply(null, codes);
+  return String.fromCharCode.apply(null, uuidCharCodes);
 }
 
-const FORM = "xxxxxxxx-xxxx-4xxx-vxxx-xxxxxxxxxxxx";
-const codes: number[] = [];
+const UUID_TEMPLATE = "xxxxxxxx-xxxx-4xxx-vxxx-xxxxxxxxxxxx";
+const uuidCharCodes: number[] = [];
 
-function oneOf(characters: string): number {
+function randomCharCode(characters: string): number {
   return characters.charCodeAt((Math.random() * characters.length) | 0);
 }

@@ -4,10 +4,10 @@ import type { JsonValue } from "../jsonrpc/json.ts";
 import type { DatumInput } from "../schema/infer.ts";
 import type { TableSchema } from "../schema/schema.ts";
 import type { Condition } from "../wire/condition.ts";
-import { conditionColumn, encodeCondition } from "../wire/condition.ts";
+import { encodeCondition, findConditionColumn } from "../wire/condition.ts";
 import { encodeDatum, normalizeDatum } from "../wire/datum.ts";
 
-export interface Wait {
+export interface WaitSpec {
   readonly where: readonly Condition[];
   readonly columns: readonly string[];
   readonly until: "==" | "!=";
@@ -17,9 +17,12 @@ export interface Wait {
 }
 
 /** @throws SchemaError for a column that the server lacks, and for a value of the wrong type. */
-export function waitOperation(table: TableSchema, { where, columns, until, rows, timeout }: Wait): JsonValue {
+export function buildWaitOperation(
+  table: TableSchema,
+  { where, columns, until, rows, timeout }: WaitSpec,
+): JsonValue {
   const encodeColumn = (name: string, value: DatumInput | undefined): [string, JsonValue] => {
-    const column = conditionColumn(name, table.columns);
+    const column = findConditionColumn(name, table.columns);
     if (column === undefined)
       throw new SchemaError(`table ${table.name} of the server has no column ${name}`);
     return [name, encodeDatum(normalizeDatum(value ?? null, column), column)];

@@ -5,7 +5,7 @@
 import { SchemaError } from "../errors.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Atom, Datum } from "../schema/atom.ts";
-import { compareAtoms, datumEquals, elementsOf, makeSet } from "../schema/atom.ts";
+import { compareAtoms, datumEquals, makeSet, toElementMap } from "../schema/atom.ts";
 import type { DatumInput } from "../schema/infer.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
 import type { EncodeUuid } from "./datum.ts";
@@ -36,7 +36,7 @@ const UUID_COLUMN: ColumnSchema = {
 };
 
 /** The schema of a column as conditions see it: `_uuid` is there too. */
-export function conditionColumn(
+export function findConditionColumn(
   name: string,
   columns: ReadonlyMap<string, ColumnSchema>,
 ): ColumnSchema | undefined {
@@ -55,20 +55,21 @@ export function encodeCondition(
   uuid: EncodeUuid = encodeUuid,
 ): JsonValue {
   const [name, func, value] = condition;
-  const column = conditionColumn(name, columns);
+  const column = findConditionColumn(name, columns);
   if (column === undefined) throw new SchemaError(`table ${table} has no column ${name} (in a condition)`);
   checkFunction(func, column, table);
   return [name, func, encodeDatum(normalizeConditionValue(value, column, func), column, uuid)];
 }
 
-const EQUALITY: ReadonlySet<string> = new Set(["==", "!=", "includes", "excludes"]);
-const ORDER: ReadonlySet<string> = new Set(["<", "<=", ">=", ">"]);
+const EQUALITY_FUNCTIONS: ReadonlySet<string> = new Set(["==", "!=", "includes", "excludes"]);
+const ORDERING_FUNCTIONS: ReadonlySet<string> = new Set(["<", "<=", ">=", ">"]);
 
 /** RFC 7047 §5.1 `<condition>`: only numbers are in an order; servers take optional ones too. */
 function checkFunction(func: string, column: ColumnSchema, table: string): void {
-  if (EQUALITY.has(func)) return;
+  if (EQUALITY_FUNCTIONS.has(func)) return;
   const isNumber = column.key.type === "integer" || column.key.type === "real";
-  if (ORDER.has(func) && isNumber && (column.kind === "scalar" || column.kind === "optional")) return;
+  if (ORDERING_FUNCTIONS.has(func) && isNumber && (column.kind === "scalar" || column.kind === "optional"))
+    return;
   throw new SchemaError(
     `table ${table}: ${func} can't be a condition on ${column.name} (${describeType(column)})`,
   );
@@ -86,28 +87,29 @@ function normalizeConditionValue(value: DatumInput, column: ColumnSchema, func: 
 }
 
 /** Whether a column's value satisfies a condition, as servers decide it. */
-export function satisfies(value: Datum, func: string, operand: Datum): boolean {
+export function evaluateCondition(value: Datum, func: string, operand: Datum): boolean {
   switch (func) {
     case "==":
       return datumEquals(value, operand);
     case "!=":
       return !datumEquals(value, operand);
     case "includes":
-      return shared(value, operand) === elementsOf(operand).size;
+      return countCommonElements(value, operand) === toElementMap(operand).size;
     case "excludes":
-      return shared(value, operand) === 0;
+      return countCommonElements(value, operand) === 0;
     default:
-      return isInOrder(value, func, operand);
+      return evaluateOrdering(value, func, operand);
   }
 }
 
 /** How many elements, or pairs, two values have in common. */
-function shared(a: Datum, b: Datum): number {
-  const elements = elementsOf(a);
-  return [...elementsOf(b)].filter(([key, value]) => elements.has(key) && elements.get(key) === value).length;
+function countCommonElements(a: Datum, b: Datum): number {
+  const elements = toElementMap(a);
+  return [...toElementMap(b)].filter(([key, value]) => elements.has(key) && elements.get(key) === value)
+    .length;
 }
 
-function isInOrder(a: Datum, func: string, b: Datum): boolean {
+function evaluateOrdering(a: Datum, func: string, b: Datum): boolean {
   if (typeof a === "object" || typeof b === "object") return false;
   const order = compareAtoms(a, b);
   return func.startsWith("<")

@@ -13,11 +13,11 @@ import {
   compareAtoms,
   EMPTY_MAP,
   EMPTY_SET,
+  findSetPosition,
   isUuid,
   makeMap,
   makeSet,
   normalizeInteger,
-  setPosition,
   toUuid,
   ZERO_UUID,
 } from "../schema/atom.ts";
@@ -63,7 +63,7 @@ function defaultAtom(type: AtomicType): Atom {
  */
 export function decodeDatum(json: unknown, column: ColumnSchema): Datum {
   if (column.kind === "map") return decodeMap(json, column);
-  const elements = taggedList(json, "set");
+  const elements = unwrapTaggedList(json, "set");
   if (column.kind === "set") {
     if (elements === null) return [decodeAtom(json, column.key, column)];
     return elements.length === 0
@@ -73,42 +73,42 @@ export function decodeDatum(json: unknown, column: ColumnSchema): Datum {
   if (elements === null) return decodeAtom(json, column.key, column);
   if (elements.length === 0 && column.kind === "optional") return null;
   if (elements.length === 1) return decodeAtom(elements[0], column.key, column);
-  throw unexpected(json, column);
+  throw invalidDatumError(json, column);
 }
 
 /** Whether JSON is an atom or a map as servers write it, so that it need not be decoded. Never of sets. */
-export function isJsonOf(json: unknown, datum: Datum, { key, value }: ColumnSchema): boolean {
-  if (typeof datum !== "object") return isJsonOfAtom(json, datum, key);
-  const pairs = taggedList(json, "map");
+export function jsonEqualsDatum(json: unknown, datum: Datum, { key, value }: ColumnSchema): boolean {
+  if (typeof datum !== "object") return jsonEqualsAtom(json, datum, key);
+  const pairs = unwrapTaggedList(json, "map");
   if (!(datum instanceof Map) || value === null || pairs?.length !== datum.size) return false;
   let at = 0;
   for (const one of datum.keys()) {
     const pair = pairs[at++];
     if (!Array.isArray(pair) || pair.length !== 2) return false;
-    if (!isJsonOfAtom(pair[0], one, key) || !isJsonOfAtom(pair[1], datum.get(one), value)) return false;
+    if (!jsonEqualsAtom(pair[0], one, key) || !jsonEqualsAtom(pair[1], datum.get(one), value)) return false;
   }
   return true;
 }
 
-function isJsonOfAtom(json: unknown, atom: Atom, base: BaseType): boolean {
+function jsonEqualsAtom(json: unknown, atom: Atom, base: BaseType): boolean {
   if (base.type !== "uuid") return json === atom;
   return Array.isArray(json) && json.length === 2 && json[0] === "uuid" && json[1] === atom;
 }
 
 function decodeMap(json: unknown, column: ColumnSchema): ReadonlyMap<Atom, Atom> {
   const { key, value } = column;
-  const pairs = taggedList(json, "map");
-  if (pairs === null || value === null) throw unexpected(json, column);
+  const pairs = unwrapTaggedList(json, "map");
+  if (pairs === null || value === null) throw invalidDatumError(json, column);
   if (pairs.length === 0) return EMPTY_MAP;
   const map = new Map<Atom, Atom>();
   for (const pair of pairs) {
-    if (!Array.isArray(pair) || pair.length !== 2) throw unexpected(json, column);
+    if (!Array.isArray(pair) || pair.length !== 2) throw invalidDatumError(json, column);
     map.set(decodeAtom(pair[0], key, column), decodeAtom(pair[1], value, column));
   }
   return makeMap(map);
 }
 
-function taggedList(json: unknown, tag: "set" | "map"): readonly unknown[] | null {
+function unwrapTaggedList(json: unknown, tag: "set" | "map"): readonly unknown[] | null {
   return Array.isArray(json) && json.length === 2 && json[0] === tag && Array.isArray(json[1])
     ? json[1]
     : null;
@@ -136,23 +136,23 @@ function decodeAtom(json: unknown, base: BaseType, column: ColumnSchema): Atom {
       if (typeof json === "boolean") return json;
       break;
   }
-  throw unexpected(json, column);
+  throw invalidDatumError(json, column);
 }
 
 function toInt64(value: number | bigint, column: ColumnSchema): Atom {
   if (typeof value === "number" && Number.isSafeInteger(value)) return value;
   const exact = BigInt(value);
-  if (exact < INT64_MIN || exact > INT64_MAX) throw unexpected(value, column);
+  if (exact < INT64_MIN || exact > INT64_MAX) throw invalidDatumError(value, column);
   return normalizeInteger(exact);
 }
 
-function unexpected(json: unknown, column: ColumnSchema): ProtocolError {
+function invalidDatumError(json: unknown, column: ColumnSchema): ProtocolError {
   return new ProtocolError(
-    `column ${column.name}: ${preview(json)} is not a value of type ${describeType(column)}`,
+    `column ${column.name}: ${previewJson(json)} is not a value of type ${describeType(column)}`,
   );
 }
 
-function preview(json: unknown): string {
+function previewJson(json: unknown): string {
   const text =
     JSON.stringify(json, (_key, value: unknown) => (typeof value === "bigint" ? String(value) : value)) ??
     "nothing";
@@ -199,23 +199,25 @@ export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum 
  * Differences with so many times more elements in the set than in themselves are looked up in it, not merged
  * with it.
  */
-const SPARSE = 16;
+const SPARSE_DIFF_RATIO = 16;
 /** And so many elements at most. */
-const FEW = 1000;
+const MAX_SPARSE_DIFF_ELEMENTS = 1000;
 
 /**
  * Both arrays are ascending, so a change to a set of 100,000 elements costs one pass and no sort, or even
  * only a copy.
  */
 export function symmetricDifference(a: readonly Atom[], b: readonly Atom[]): readonly Atom[] {
-  return b.length <= FEW && b.length * SPARSE < a.length ? toggle(a, b) : merge(a, b);
+  return b.length <= MAX_SPARSE_DIFF_ELEMENTS && b.length * SPARSE_DIFF_RATIO < a.length
+    ? toggleElements(a, b)
+    : mergeDifference(a, b);
 }
 
-function toggle(set: readonly Atom[], elements: readonly Atom[]): readonly Atom[] {
+function toggleElements(set: readonly Atom[], elements: readonly Atom[]): readonly Atom[] {
   const pieces: (readonly Atom[])[] = [];
   let from = 0;
   for (const element of elements) {
-    const at = setPosition(set, element, from);
+    const at = findSetPosition(set, element, from);
     pieces.push(set.slice(from, at));
     const isThere = set[at] === element;
     if (!isThere) pieces.push([element]);
@@ -225,7 +227,7 @@ function toggle(set: readonly Atom[], elements: readonly Atom[]): readonly Atom[
   return ([] as Atom[]).concat(...pieces, set.slice(from));
 }
 
-function merge(a: readonly Atom[], b: readonly Atom[]): readonly Atom[] {
+function mergeDifference(a: readonly Atom[], b: readonly Atom[]): readonly Atom[] {
   const result: Atom[] = [];
   let i = 0;
   let j = 0;
@@ -286,7 +288,7 @@ export function normalizeDatum(input: unknown, column: ColumnSchema): Datum {
       input instanceof Set ||
       value === null
     ) {
-      throw wrongType(input, column);
+      throw wrongTypeError(input, column);
     }
     const pairs = input instanceof Map ? input : Object.entries(input as Readonly<Record<string, Atom>>);
     const map = new Map<Atom, Atom>();
@@ -327,7 +329,7 @@ function checkAtom(value: unknown, base: BaseType, column: ColumnSchema): Atom {
       if (typeof value === "boolean") return value;
       break;
   }
-  throw wrongType(value, column);
+  throw wrongTypeError(value, column);
 }
 
 const PRINTABLE_ASCII = /^[ -~]*$/;
@@ -348,8 +350,8 @@ function isDenormal(value: number): boolean {
   return value !== 0 && Math.abs(value) < SMALLEST_NORMAL;
 }
 
-function wrongType(value: unknown, column: ColumnSchema): SchemaError {
+function wrongTypeError(value: unknown, column: ColumnSchema): SchemaError {
   return new SchemaError(
-    `column ${column.name}: ${preview(value)} is not a value of type ${describeType(column)}`,
+    `column ${column.name}: ${previewJson(value)} is not a value of type ${describeType(column)}`,
   );
 }

@@ -1,7 +1,13 @@
 // What a client tells of itself: on the channels of node:diagnostics_channel, in figures, and in its log.
 
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
-import type { LackingMessage, LogLevel, StateMessage, TransactMessage, UpdateMessage } from "ovsdb-client-ts";
+import type {
+  LogLevel,
+  SchemaMismatchMessage,
+  StateMessage,
+  TransactMessage,
+  UpdateMessage,
+} from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
@@ -16,7 +22,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 /** What a channel says until the end of the test. */
-function listen<M>(channel: string): M[] {
+function recordChannel<M>(channel: string): M[] {
   const messages: M[] = [];
   const note = (message: unknown) => void messages.push(message as M);
   subscribe(channel, note);
@@ -31,9 +37,9 @@ async function connect(): Promise<OvsdbClient<Zoo>> {
 }
 
 test("transactions, updates and states are told on channels", async () => {
-  const transactions = listen<TransactMessage>("ovsdb:transact");
-  const updates = listen<UpdateMessage>("ovsdb:update");
-  const states = listen<StateMessage>("ovsdb:state");
+  const transactions = recordChannel<TransactMessage>("ovsdb:transact");
+  const updates = recordChannel<UpdateMessage>("ovsdb:update");
+  const states = recordChannel<StateMessage>("ovsdb:state");
   const client = await connect();
   const replica = await client.replica({ Keeper: {} }).synced();
   const insert = async () => {
@@ -98,7 +104,7 @@ test("what the program describes and the server lacks is told", async () => {
   const { Cage, Keeper } = zoo.tables;
   const columns = { ...Cage.columns, doors: { type: "integer" }, weight: { type: "string" } } as const;
   const newer = { ...zoo, tables: { Keeper, Cage: { ...Cage, columns }, Vet: Keeper } } as const;
-  const told = listen<LackingMessage>("ovsdb:lacking");
+  const told = recordChannel<SchemaMismatchMessage>("ovsdb:lacking");
   const lines: string[] = [];
   const log = (level: LogLevel, module: string, text: string) =>
     void lines.push(`${level} ${module} ${text}`);
@@ -107,7 +113,7 @@ test("what the program describes and the server lacks is told", async () => {
   const client = await OvsdbClient.connect({ remotes: server.remote, schema: newer, log });
   onTestFinished(() => client.close());
   const lacking = ["Cage.weight", "Cage.doors", "Vet"];
-  expect(client.lacking).toEqual(lacking);
+  expect(client.missingFromServer).toEqual(lacking);
   const message = { database: "Zoo", remote: server.remote, lacking };
   expect(told).toEqual([message]);
   const line = `info ovsdb_cs ${server.remote}: database Zoo (version 1.0.0) lacks ${lacking.join(", ")}`;

@@ -9,21 +9,21 @@ import type { JsonValue } from "../../src/jsonrpc/json.ts";
 import { isJsonArray, isJsonObject, parseJson } from "../../src/jsonrpc/json.ts";
 import type { MonitorMethod } from "../../src/replica/monitor.ts";
 import type { Replica } from "../../src/txn/replica.ts";
-import type { Changes, Server } from "../fixtures/index.ts";
-import { startFilter, startStandalone } from "../fixtures/index.ts";
+import type { MessageRewriters, Server } from "../fixtures/index.ts";
+import { startRewritingProxy, startStandalone } from "../fixtures/index.ts";
 import { schema } from "../session/sessions.ts";
 
 /**
  * Within this many milliseconds everything here happens, on however busy a machine: the slowest are two
  * probes.
  */
-const WITHIN = 12_000;
+const TIMEOUT_MS = 12_000;
 
 /** Greatest size of a message here. */
-const LIMIT = 64 * 1024;
+const MAX_MESSAGE_BYTES = 64 * 1024;
 
 /** What is answered instead of what the server says. */
-const ANSWERS: Readonly<Record<string, (id: number, honest: string) => string>> = {
+const INVALID_REPLIES: Readonly<Record<string, (id: number, honest: string) => string>> = {
   "with an id that nobody used": () => '{"id":4711,"result":{},"error":null}',
   "with an id that is no number": () => '{"id":{},"result":{},"error":null}',
   "with a number": (id) => `{"id":${id},"result":42,"error":null}`,
@@ -33,10 +33,10 @@ const ANSWERS: Readonly<Record<string, (id: number, honest: string) => string>> 
   "with an error": (id) => `{"id":${id},"result":null,"error":"lunacy"}`,
   "with an error that is a list": (id) => `{"id":${id},"result":null,"error":[[1]]}`,
   twice: (_, honest) => honest + honest,
-  "without end": (id) => `{"id":${id},"result":[${"0,".repeat(LIMIT)}`,
+  "without end": (id) => `{"id":${id},"result":[${"0,".repeat(MAX_MESSAGE_BYTES)}`,
   "not at all, nor anything else": () => "",
 };
-const SILENCE = "not at all, nor anything else";
+const NO_REPLY = "not at all, nor anything else";
 const ERRORS = ["with an error", "with an error that is a list"];
 
 interface Client {
@@ -58,10 +58,10 @@ interface Request {
   readonly reported?: (outcome: PromiseSettledResult<unknown>) => void;
 }
 
-const isRefused = (outcome: PromiseSettledResult<unknown>) =>
+const isRejected = (outcome: PromiseSettledResult<unknown>) =>
   expect(outcome).toEqual({ status: "rejected", reason: expect.any(RequestError) });
 
-const ofServer: Request["is"] = (_, params) => params[0] === "_Server";
+const isServerDatabaseRequest: Request["is"] = (_, params) => params[0] === "_Server";
 const held = async ({ client }: Client) => {
   const lock = client.lock("main");
   lock.request();
@@ -72,19 +72,19 @@ const held = async ({ client }: Client) => {
 const REQUESTS: Readonly<Record<string, Request>> = {
   set_db_change_aware: { is: (method) => method === "set_db_change_aware", goesOn: ERRORS },
   "get_schema of _Server": {
-    is: (method, params) => method === "get_schema" && ofServer(method, params),
+    is: (method, params) => method === "get_schema" && isServerDatabaseRequest(method, params),
     goesOn: ERRORS,
   },
   "monitor_cond of _Server": {
-    is: (method, params) => method === "monitor_cond" && ofServer(method, params),
+    is: (method, params) => method === "monitor_cond" && isServerDatabaseRequest(method, params),
   },
   "monitor of _Server": {
-    is: (method, params) => method === "monitor" && ofServer(method, params),
+    is: (method, params) => method === "monitor" && isServerDatabaseRequest(method, params),
     unknown: (method) => method.startsWith("monitor_cond"),
   },
   list_dbs: {
     is: (method) => method === "list_dbs",
-    unknown: (method, params) => method === "get_schema" && ofServer(method, params),
+    unknown: (method, params) => method === "get_schema" && isServerDatabaseRequest(method, params),
   },
   get_schema: { is: (method, params) => method === "get_schema" && params[0] === "Test" },
   ...Object.fromEntries(
@@ -101,7 +101,7 @@ const REQUESTS: Readonly<Record<string, Request>> = {
     is: (method, params) => method === "monitor_cond_change" && JSON.stringify(params).includes("=="),
     send: ({ replica }) => replica.setConditions({ T: [["n", "==", 1]] }),
     goesOn: ERRORS,
-    reported: isRefused,
+    reported: isRejected,
   },
   monitor_cancel: {
     is: (method) => method === "monitor_cancel",
@@ -123,7 +123,7 @@ const REQUESTS: Readonly<Record<string, Request>> = {
     is: (method) => method === "transact",
     send: ({ client }) => client.select("T"),
     goesOn: ERRORS,
-    reported: isRefused,
+    reported: isRejected,
   },
   // Whoever answers a probe is alive, whatever the answer is.
   "echo that probes": { is: (method) => method === "echo", goesOn: ERRORS },
@@ -139,7 +139,7 @@ const REQUESTS: Readonly<Record<string, Request>> = {
   steal: {
     is: (method) => method === "steal",
     send: ({ client }) => client.lock("main").steal(),
-    reported: isRefused,
+    reported: isRejected,
   },
 };
 
@@ -152,11 +152,11 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 /** A server of one lie: it answers one request wrongly, once. */
-async function liar({ is, unknown }: Request, answer: string) {
-  const lie = ANSWERS[answer];
+async function startFaultyServer({ is, unknown }: Request, answer: string) {
+  const lie = INVALID_REPLIES[answer];
   if (lie === undefined) throw new Error(answer);
   const counts = { connections: 0, lies: 0 };
-  const each = (): Changes => {
+  const each = (): MessageRewriters => {
     counts.connections++;
     const asked = new Map<JsonValue | undefined, "lie" | "cancel">();
     let isSilent = false;
@@ -179,25 +179,25 @@ async function liar({ is, unknown }: Request, answer: string) {
         const what = asked.get(id);
         if (typeof id !== "number" || what === undefined) return isSilent ? "" : text;
         if (what === "cancel") return `${text}{"id":null,"method":"monitor_canceled","params":["x"]}`;
-        isSilent = answer === SILENCE;
+        isSilent = answer === NO_REPLY;
         return lie(id, text);
       },
     };
   };
-  return { filter: await startFilter({ target: server.remote, each }), counts };
+  return { filter: await startRewritingProxy({ target: server.remote, perConnection: each }), counts };
 }
 
-describe.each(Object.keys(ANSWERS))("answered %s:", (answer) => {
+describe.each(Object.keys(INVALID_REPLIES))("answered %s:", (answer) => {
   test.concurrent.for(Object.entries(REQUESTS))(
     "%s",
-    { timeout: 2 * WITHIN },
+    { timeout: 2 * TIMEOUT_MS },
     async ([, request], context) => {
-      const { filter, counts } = await liar(request, answer);
+      const { filter, counts } = await startFaultyServer(request, answer);
       context.onTestFinished(() => filter.stop());
       const client = new OvsdbClient({
         remotes: filter.remote,
         database: "Test",
-        maxMessageSize: LIMIT,
+        maxMessageSize: MAX_MESSAGE_BYTES,
         // A unix socket is not probed unless it is asked for.
         backoff: { min: 20, max: 200 },
         probeInterval: 1000,
@@ -206,15 +206,15 @@ describe.each(Object.keys(ANSWERS))("answered %s:", (answer) => {
       client.start();
       const replica = client.replica({ T: {} }, { monitorMethod: request.monitor });
       const { send } = request;
-      if (send !== undefined) await replica.synced({ timeout: WITHIN });
+      if (send !== undefined) await replica.synced({ timeout: TIMEOUT_MS });
       const [outcome] = await Promise.allSettled([send?.({ client, replica })]);
-      await vi.waitFor(() => expect(counts.lies).toBe(1), WITHIN);
+      await vi.waitFor(() => expect(counts.lies).toBe(1), TIMEOUT_MS);
       const goesOn = request.goesOn?.includes(answer) === true;
-      if (!goesOn) await vi.waitFor(() => expect(counts.connections).toBe(2), WITHIN);
+      if (!goesOn) await vi.waitFor(() => expect(counts.connections).toBe(2), TIMEOUT_MS);
       else if (outcome !== undefined) request.reported?.(outcome);
       // Afterwards everything is as ever.
-      await replica.synced({ timeout: WITHIN });
-      await client.session.request("echo", [], { wait: true, timeout: WITHIN });
+      await replica.synced({ timeout: TIMEOUT_MS });
+      await client.session.request("echo", [], { wait: true, timeout: TIMEOUT_MS });
       expect(counts.connections).toBe(goesOn ? 1 : 2);
     },
   );

@@ -6,11 +6,11 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import type { Server } from "../fixtures/index.ts";
 import {
   makeCertificates,
-  makeDirectory,
+  makeTempDirectory,
   startCluster,
-  startFilter,
   startProxy,
   startRelay,
+  startRewritingProxy,
   startStandalone,
   transact,
 } from "../fixtures/index.ts";
@@ -27,7 +27,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 const backoff = { min: 20, max: 100 };
-const within = { timeout: 20_000 };
+const WAIT_OPTIONS = { timeout: 20_000 };
 
 async function connect(
   remotes = server.remote,
@@ -44,8 +44,8 @@ async function connect(
   return client;
 }
 
-function directory(): string {
-  const dir = makeDirectory();
+function createTestDirectory(): string {
+  const dir = makeTempDirectory();
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   return dir;
 }
@@ -159,7 +159,7 @@ describe("close", () => {
   });
 
   test("does not wait for peers that never prove who they are", async () => {
-    const pki = await makeCertificates(directory());
+    const pki = await makeCertificates(createTestDirectory());
     const port = 15_000 + Math.floor(Math.random() * 17_000);
     const tls = pki.client;
     const client = new OvsdbClient({ remotes: `pssl:${port}:127.0.0.1`, schema: zoo, tls });
@@ -172,7 +172,7 @@ describe("close", () => {
             const socket = createConnection({ port, host: "127.0.0.1" });
             socket.on("connect", () => resolve(true)).on("error", () => resolve(false));
           }),
-        within,
+        WAIT_OPTIONS,
       )
       .toBe(true);
     await client.close();
@@ -244,7 +244,7 @@ describe("a connection in use that has to be given up is followed by the next at
 
   test("after an update that can't be right: the whole dump comes again", async () => {
     let spoilt = 0;
-    const filter = await startFilter({
+    const filter = await startRewritingProxy({
       target: server.remote,
       toClient: (text) => {
         if (spoilt > 0 || !text.includes("spoil me")) return text;
@@ -254,7 +254,7 @@ describe("a connection in use that has to be given up is followed by the next at
     });
     onTestFinished(() => filter.stop());
     const client = await connect(filter.remote, { backoff: long });
-    const replica = await client.replica({ Cage: { columns: ["label"] } }).synced(within);
+    const replica = await client.replica({ Cage: { columns: ["label"] } }).synced(WAIT_OPTIONS);
     const first = client.session.connection;
     await transact(server.remote, "Zoo", {
       op: "insert",
@@ -263,7 +263,7 @@ describe("a connection in use that has to be given up is followed by the next at
     });
     await replica.when(
       (r) => r.complete && [...r.table("Cage")].some((cage) => cage.label === "spoil me"),
-      within,
+      WAIT_OPTIONS,
     );
     expect(spoilt).toBe(1);
     expect(client.session.connection).not.toBe(first);
@@ -273,24 +273,24 @@ describe("a connection in use that has to be given up is followed by the next at
     const cluster = await startCluster({ schema: zoo });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
-    const none = `unix:${directory()}/none`;
+    const none = `unix:${createTestDirectory()}/none`;
     let tries = 0;
     const client = await connect(`${none},${leader.remote}`, {
       backoff: long,
       shuffle: false,
       log: (_level, _module, text) => void (text === `${none}: connecting...` && tries++),
     });
-    await client.replica({ Cage: {} }).synced(within);
+    await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);
     expect(tries).toBe(1);
     await Promise.all(
       cluster.members.map((member) => member === leader || member.kill("SIGSTOP").then(() => true)),
     );
-    await expect.poll(() => tries, within).toBe(2);
+    await expect.poll(() => tries, WAIT_OPTIONS).toBe(2);
     expect(client.session.lastError?.message).toBeDefined();
   });
 
   test("but one whose first dump can't be read waits, for the next one can't either", async () => {
-    const filter = await startFilter({
+    const filter = await startRewritingProxy({
       target: server.remote,
       toClient: (text) => text.replaceAll('"insert"', '"modify"'),
     });
@@ -302,7 +302,7 @@ describe("a connection in use that has to be given up is followed by the next at
     onTestFinished(() => client.close());
     client.replica({ Cage: {} });
     client.start();
-    await expect.poll(() => lines.at(-1), within).toMatch(/suppressing further logging/);
+    await expect.poll(() => lines.at(-1), WAIT_OPTIONS).toMatch(/suppressing further logging/);
     expect(client.session.state).toBe("backoff");
   });
 });
@@ -312,7 +312,7 @@ test("where the server lacks the newer monitor methods, a client does all with t
   onTestFinished(() => old.stop());
   await old.appctl("ovsdb-server/disable-monitor-cond");
   const client = await connect(old.remote);
-  const replica = await client.replica({ Cage: { where: [["number", ">", 4]] } }).synced(within);
+  const replica = await client.replica({ Cage: { where: [["number", ">", 4]] } }).synced(WAIT_OPTIONS);
   expect(replica.monitorMethod).toBe("monitor");
   const txn = replica.transaction();
   txn.insert("Cage", { few: ["f"], number: 5 });
@@ -348,7 +348,7 @@ test.each(["ptcp", "punix", "pssl"] as const)(
   "%s: a client that servers connect to does it all",
   async (method) => {
     const port = 15_000 + Math.floor(Math.random() * 17_000);
-    const dir = directory();
+    const dir = createTestDirectory();
     const where = method === "punix" ? join(dir, "listen") : `${port}:127.0.0.1`;
     const pki = await makeCertificates(dir);
     const tls = pki.client;
@@ -359,13 +359,13 @@ test.each(["ptcp", "punix", "pssl"] as const)(
     const active = method === "punix" ? `unix:${where}` : `${method.slice(1)}:127.0.0.1:${port}`;
     const caller = await startStandalone({ schema: zoo, tls: pki, extraArgs: [`--remote=${active}`] });
     onTestFinished(() => caller.stop());
-    await replica.synced(within);
+    await replica.synced(WAIT_OPTIONS);
     const txn = replica.transaction();
     txn.insert("Cage", { few: ["f"], label: method });
     expect((await txn.commit()).status).toBe("committed");
     await caller.restart();
-    await replica.when((r) => r.complete && r.table("Cage").size === 1, within);
-    expect((await client.select("Cage", within)).map((cage) => cage.label)).toEqual([method]);
+    await replica.when((r) => r.complete && r.table("Cage").size === 1, WAIT_OPTIONS);
+    expect((await client.select("Cage", WAIT_OPTIONS)).map((cage) => cage.label)).toEqual([method]);
   },
 );
 
@@ -375,7 +375,7 @@ test("a relay without its source is left, the rows stay, and it is taken again w
   const relay = await startRelay({ of: source });
   onTestFinished(() => relay.stop());
   const client = await connect(relay.remote, { leaderOnly: false });
-  const replica: Replica<Zoo> = await client.replica({ Cage: {} }).synced(within);
+  const replica: Replica<Zoo> = await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);
   const txn = replica.transaction();
   txn.insert("Cage", { few: ["f"], label: "kept" });
   expect((await txn.commit()).status).toBe("committed");
@@ -392,9 +392,9 @@ test("a relay without its source is left, the rows stay, and it is taken again w
   await lost;
   expect([...replica.table("Cage")].map((cage) => cage.label)).toEqual(["kept"]);
   await expect
-    .poll(() => client.session.lastError?.message, within)
+    .poll(() => client.session.lastError?.message, WAIT_OPTIONS)
     .toMatch(/relay is not connected to its source/);
   await source.restart();
   await transact(source.remote, "Zoo", { op: "insert", table: "Cage", row: { few: "f", label: "new" } });
-  await replica.when((r) => r.table("Cage").size === 2, within);
+  await replica.when((r) => r.table("Cage").size === 2, WAIT_OPTIONS);
 });

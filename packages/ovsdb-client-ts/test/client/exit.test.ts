@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
-import { makeDirectory, runProgram, startStandalone } from "../fixtures/index.ts";
+import { makeTempDirectory, runProgram, startStandalone } from "../fixtures/index.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
 const program = `
@@ -82,7 +82,7 @@ let server: Server;
 let dir: string;
 beforeAll(async () => {
   server = await startStandalone({ schema: zoo });
-  dir = makeDirectory();
+  dir = makeTempDirectory();
   writeFileSync(join(dir, "exit.ts"), program);
   await build({
     entryPoints: [join(dir, "exit.ts")],

@@ -9,26 +9,29 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Cluster, Server } from "../fixtures/index.ts";
 import {
-  makeDirectory,
+  makeTempDirectory,
   NO_ELECTIONS,
   ovsdbClient,
-  slowLink,
   startCluster,
   startProxy,
   startRelay,
+  startSlowLink,
   startStandalone,
   transact,
 } from "../fixtures/index.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const WITHIN = { timeout: 20_000 };
-const KINDS = ["a server that stands alone", "a follower of a cluster"] as const;
+const WAIT_OPTIONS = { timeout: 20_000 };
+const SOURCE_KINDS = ["a server that stands alone", "a follower of a cluster"] as const;
 
 /** A source, and relays of it: of a cluster that follow a follower, which is behind most. */
-async function relayed(kind: (typeof KINDS)[number], { count = 1, electionTimer = NO_ELECTIONS } = {}) {
+async function startSourceWithRelays(
+  kind: (typeof SOURCE_KINDS)[number],
+  { count = 1, electionTimer = NO_ELECTIONS } = {},
+) {
   const source: Server | Cluster =
-    kind === KINDS[0]
+    kind === SOURCE_KINDS[0]
       ? await startStandalone({ schema: zoo })
       : await startCluster({ schema: zoo, electionTimer });
   onTestFinished(() => source.stop());
@@ -65,21 +68,21 @@ async function connect(
 }
 
 /** The path of a later version of the schema. */
-function newer(): string {
-  const directory = makeDirectory();
+function writeNewerSchema(): string {
+  const directory = makeTempDirectory();
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const path = join(directory, "zoo.ovsschema");
   writeFileSync(path, JSON.stringify({ ...zoo, version: "1.1.0" }));
   return path;
 }
 
-describe.each(KINDS)("relays of %s", (kind) => {
+describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
   test("what is committed is in the replica then, and what others have committed after sync()", async () => {
-    const { leader, relays, remotes } = await relayed(kind);
+    const { leader, relays, remotes } = await startSourceWithRelays(kind);
     // A relay that is a second behind, on a busy machine, is not to be left for it.
     const client = await connect(remotes, relays, { probeInterval: 20_000 });
-    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
-    expect(client.feed).toMatchObject({ remote: relays[0]?.remote, relayed: true });
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
+    expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, relayed: true });
     expect(client.session.remote).toBe(leader.remote);
     const names = () => new Set([...replica.table("Keeper")].map(({ name }) => name));
     for (let i = 0; i < 50; i++) {
@@ -94,16 +97,19 @@ describe.each(KINDS)("relays of %s", (kind) => {
   });
 
   test("a relay that dies is followed by the next, the last one by the source, and that by a relay", async () => {
-    const { leader, relays, remotes } = await relayed(kind, { count: 2 });
+    const { leader, relays, remotes } = await startSourceWithRelays(kind, { count: 2 });
     const client = await connect(remotes, relays);
-    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     let count = 0;
     /** That server feeds the replica: it shows what is written now. */
     const feeds = async (server: Server | undefined, relayed: boolean) => {
-      await vi.waitFor(() => expect(client.feed).toMatchObject({ remote: server?.remote, relayed }), WITHIN);
+      await vi.waitFor(
+        () => expect(client.replicationSource).toMatchObject({ remote: server?.remote, relayed }),
+        WAIT_OPTIONS,
+      );
       const name = `keeper ${++count}`;
       await transact(leader.remote, "Zoo", { op: "insert", table: "Keeper", row: { name } });
-      await replica.when((it) => it.table("Keeper").index(["name"]).get(name), WITHIN);
+      await replica.when((it) => it.table("Keeper").index(["name"]).get(name), WAIT_OPTIONS);
     };
     const [first, second] = relays;
     await feeds(first, true);
@@ -116,60 +122,60 @@ describe.each(KINDS)("relays of %s", (kind) => {
   });
 
   test("a relay that says nothing any more is left, though its connection stands", async () => {
-    const { relays, remotes } = await relayed(kind, { count: 2 });
+    const { relays, remotes } = await startSourceWithRelays(kind, { count: 2 });
     const client = await connect(remotes, relays);
-    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     const [first, second] = relays;
-    expect(client.feed?.remote).toBe(first?.remote);
+    expect(client.replicationSource?.remote).toBe(first?.remote);
     await first?.kill("SIGSTOP");
     onTestFinished(() => first?.kill("SIGCONT"));
     const txn = replica.transaction();
     txn.insert("Keeper", { name: "new" });
     expect((await txn.commit()).status).toBe("committed");
-    await replica.when((it) => it.table("Keeper").index(["name"]).get("new"), WITHIN);
-    expect(client.feed?.remote).toBe(second?.remote);
+    await replica.when((it) => it.table("Keeper").index(["name"]).get("new"), WAIT_OPTIONS);
+    expect(client.replicationSource?.remote).toBe(second?.remote);
   });
 
   test("a relay that has kept the schema from before a conversion doesn't feed until it has the new one", async () => {
-    const { leader, relays, remotes } = await relayed(kind);
+    const { leader, relays, remotes } = await startSourceWithRelays(kind);
     const [relay] = relays;
     const client = await connect(remotes, relays);
-    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
-    expect(client.feed).toMatchObject({ remote: relay?.remote, relayed: true });
-    await ovsdbClient("convert", leader.remote, newer());
-    await vi.waitFor(() => expect(client.serverSchema.version).toBe("1.1.0"), WITHIN);
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
+    expect(client.replicationSource).toMatchObject({ remote: relay?.remote, relayed: true });
+    await ovsdbClient("convert", leader.remote, writeNewerSchema());
+    await vi.waitFor(() => expect(client.serverSchema.version).toBe("1.1.0"), WAIT_OPTIONS);
     const txn = replica.transaction();
     txn.insert("Keeper", { name: "new" });
-    await replica.synced(WITHIN);
+    await replica.synced(WAIT_OPTIONS);
     expect((await txn.commit()).status).toBe("committed");
     // Another one may have begun to feed it.
-    await replica.synced(WITHIN);
+    await replica.synced(WAIT_OPTIONS);
     expect(replica.table("Keeper").index(["name"]).get("new")).toBeDefined();
     // A server that stands alone tells relays the old one until it is started again.
-    if (kind === KINDS[0]) await leader.restart();
+    if (kind === SOURCE_KINDS[0]) await leader.restart();
     await relay?.restart();
     await vi.waitFor(
-      () => expect(client.feed).toMatchObject({ remote: relay?.remote, relayed: true }),
-      WITHIN,
+      () => expect(client.replicationSource).toMatchObject({ remote: relay?.remote, relayed: true }),
+      WAIT_OPTIONS,
     );
-    await replica.synced(WITHIN);
+    await replica.synced(WAIT_OPTIONS);
     expect(replica.table("Keeper").index(["name"]).get("new")).toBeDefined();
   });
 
   test("without the source the replicas are not complete, and catch up with it", async () => {
-    const { source, leader, relays, remotes } = await relayed(kind, { electionTimer: 1000 });
+    const { source, leader, relays, remotes } = await startSourceWithRelays(kind, { electionTimer: 1000 });
     const client = await connect(remotes, relays);
-    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     const all = "members" in source ? source.members : [leader];
     await Promise.all(all.map((server) => server.kill("SIGKILL")));
-    await vi.waitFor(() => expect(replica.complete).toBe(false), WITHIN);
+    await vi.waitFor(() => expect(replica.complete).toBe(false), WAIT_OPTIONS);
     await Promise.all(all.map((server) => server.restart()));
-    await replica.synced(WITHIN);
+    await replica.synced(WAIT_OPTIONS);
     const txn = replica.transaction();
     txn.insert("Keeper", { name: "new" });
     expect((await txn.commit()).status).toBe("committed");
     // Another one may have begun to feed it.
-    await replica.synced(WITHIN);
+    await replica.synced(WAIT_OPTIONS);
     expect(replica.table("Keeper").index(["name"]).get("new")).toBeDefined();
   });
 });
@@ -178,7 +184,7 @@ describe("a relay", () => {
   test("that is always a little behind feeds, however much others write", async () => {
     const source = await startCluster({ schema: zoo, size: 1 });
     onTestFinished(() => source.stop());
-    const remote = await slowLink(source.remotes, { delay: 200 });
+    const remote = await startSlowLink(source.remotes, { delay: 200 });
     const relay = await startRelay({ of: { database: "Zoo", remote } });
     onTestFinished(() => relay.stop());
     let count = 0;
@@ -192,7 +198,7 @@ describe("a relay", () => {
       while (!over.signal.aborted) await Promise.all([write(), delay(20)]);
     })();
     const client = await connect(source.remotes, [relay], { probeInterval: 5000 });
-    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     for (let i = 0; i < 3; i++) {
       const name = `keeper ${count - 1}`;
       await client.sync();
@@ -200,31 +206,31 @@ describe("a relay", () => {
     }
     over.abort();
     await writing;
-    expect(client.feed).toMatchObject({ remote: relay.remote, relayed: true });
+    expect(client.replicationSource).toMatchObject({ remote: relay.remote, relayed: true });
   });
 
   test("is not left for what its source does: a busy one would have to feed all besides", async () => {
-    const { source, relays, remotes } = await relayed(KINDS[0]);
+    const { source, relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     if ("members" in source) throw new Error("a cluster");
     const client = await connect(remotes, relays);
-    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     await source.kill("SIGSTOP");
     onTestFinished(() => source.kill("SIGCONT"));
-    await vi.waitFor(() => expect(client.connected).toBe(false), WITHIN);
-    expect(client.feed).toMatchObject({ remote: relays[0]?.remote, relayed: true });
+    await vi.waitFor(() => expect(client.connected).toBe(false), WAIT_OPTIONS);
+    expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, relayed: true });
     await source.kill("SIGCONT");
-    await replica.synced(WITHIN);
-    expect(client.feed).toMatchObject({ remote: relays[0]?.remote, relayed: true });
+    await replica.synced(WAIT_OPTIONS);
+    expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, relayed: true });
   });
 
   test("sends each change once, though the source was lost in between", async () => {
-    const { leader, relays, remotes } = await relayed(KINDS[0]);
+    const { leader, relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     const proxy = await startProxy({ target: relays[0]?.remote ?? "" });
     onTestFinished(() => proxy.stop());
     const client = await connect(remotes, [proxy], { probeInterval: 600_000 });
-    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     client.session.forceReconnect("test");
-    await replica.synced(WITHIN);
+    await replica.synced(WAIT_OPTIONS);
     const told: string[] = [];
     proxy.onMessage(({ text }) => void (text.includes("newcomer") && told.push(text)));
     await transact(leader.remote, "Zoo", { op: "insert", table: "Keeper", row: { name: "newcomer" } });
@@ -236,21 +242,21 @@ describe("a relay", () => {
   test.each(["the first contents", "rows that are asked for later"])(
     "may take its time for %s",
     async (what) => {
-      const { leader, relays, remotes } = await relayed(KINDS[0]);
+      const { leader, relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
       const writer = await OvsdbClient.connect({ schema: zoo, remotes: leader.remote });
       const txn = writer.transaction();
       for (let i = 0; i < 400; i++) txn.insert("Keeper", { name: `${i}`.padEnd(10_000, "x") });
       expect((await txn.commit()).status).toBe("committed");
       await writer.close();
-      const remote = await slowLink(relays[0]?.remote ?? "", { rate: 1500 });
+      const remote = await startSlowLink(relays[0]?.remote ?? "", { rate: 1500 });
       const client = await connect(remotes, [{ remote }]);
       const replica = client.replica({ Keeper: { where: what === "the first contents" } });
-      await vi.waitFor(() => expect(client.feed?.behind).not.toBeNull(), WITHIN);
-      if (what !== "the first contents") await replica.synced(WITHIN);
+      await vi.waitFor(() => expect(client.replicationSource?.lagMs).not.toBeNull(), WAIT_OPTIONS);
+      if (what !== "the first contents") await replica.synced(WAIT_OPTIONS);
       await Promise.all([replica.setConditions({ Keeper: true }), client.sync()]);
-      await replica.synced(WITHIN);
+      await replica.synced(WAIT_OPTIONS);
       expect(replica.table("Keeper").size).toBe(400);
-      expect(client.feed).toMatchObject({ remote, relayed: true });
+      expect(client.replicationSource).toMatchObject({ remote, relayed: true });
     },
   );
 
@@ -264,11 +270,11 @@ describe("a relay", () => {
       const relay = await startRelay({ of: { database: "Zoo", remote: proxy.remote } });
       onTestFinished(() => relay.stop());
       const client = await connect(source.remote, [relay], { probeInterval: 600_000 });
-      const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
-      const other = await client.replica({ Keeper: {} }, { onReload: () => {} }).synced(WITHIN);
+      const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
+      const other = await client.replica({ Keeper: {} }, { onReload: () => {} }).synced(WAIT_OPTIONS);
       if (what === "waits to ask for its contents") client.session.forceReconnect("test");
-      await replica.synced(WITHIN);
-      expect(client.feed?.relayed).toBe(true);
+      await replica.synced(WAIT_OPTIONS);
+      expect(client.replicationSource?.isRelay).toBe(true);
       proxy.stall();
       client.setProbeInterval(1000);
       const ask = (n: number): Promise<void> =>
@@ -277,7 +283,7 @@ describe("a relay", () => {
           () => {},
         );
       void ask(0);
-      await expect(client.sync(WITHIN)).rejects.toThrow("more than 1 s behind its source");
+      await expect(client.sync(WAIT_OPTIONS)).rejects.toThrow("more than 1 s behind its source");
     },
   );
 
@@ -296,9 +302,9 @@ describe("a relay", () => {
     onTestFinished(() => relay.stop());
     const client = await connect(ours.remote, [relay]);
     await transact(theirs.remote, "Zoo", { op: "insert", table: "Keeper", row: { name: "stranger" } });
-    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     expect([...replica.table("Keeper")]).toEqual([]);
-    expect(client.feed).toMatchObject({ remote: ours.remote, relayed: false });
+    expect(client.replicationSource).toMatchObject({ remote: ours.remote, relayed: false });
   });
 
   test("feeds who asks for a certain cluster", async () => {
@@ -308,14 +314,14 @@ describe("a relay", () => {
     onTestFinished(() => relay.stop());
     const clusterId = (await source.members[0]?.appctl("cluster/cid", "Zoo"))?.trim();
     const client = await connect(source.remotes, [relay], { clusterId });
-    await client.replica({ Keeper: {} }).synced(WITHIN);
-    expect(client.feed).toMatchObject({ remote: relay.remote, relayed: true });
+    await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
+    expect(client.replicationSource).toMatchObject({ remote: relay.remote, relayed: true });
   });
 
   test("is not waited for longer than the commit may take", async () => {
-    const { relays, remotes } = await relayed(KINDS[0]);
+    const { relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     const client = await connect(remotes, relays, { probeInterval: 600_000 });
-    const replica = await client.replica({ Keeper: {} }).synced(WITHIN);
+    const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     await relays[0]?.kill("SIGSTOP");
     onTestFinished(() => relays[0]?.kill("SIGCONT"));
     const txn = replica.transaction();
@@ -327,13 +333,13 @@ describe("a relay", () => {
     ["is probed as often as its source", '"echo"'],
     ["is asked how far it is as soon as a shorter probe interval says", '"commit"'],
   ])("%s", async (_, question) => {
-    const { relays, remotes } = await relayed(KINDS[0]);
+    const { relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     const proxy = await startProxy({ target: relays[0]?.remote ?? "" });
     onTestFinished(() => proxy.stop());
     // Looks at how far it is behind come rarely then.
     const rarely = { probeInterval: 600_000, relayRetryInterval: 600_000 };
     const client = await connect(remotes, [proxy], rarely);
-    await client.replica({ Keeper: {} }).synced(WITHIN);
+    await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     const probed = new Promise<void>((resolve) => {
       proxy.onMessage(({ from, text }) => {
         if (from === "client" && text.includes(question)) resolve();
@@ -348,8 +354,8 @@ describe("a relay", () => {
     onTestFinished(() => source.stop());
     const path = join(source.dir, "relay");
     const client = await connect(source.remote, [{ remote: `unix:${path}` }], { probeInterval: 600_000 });
-    await client.replica({ Keeper: {} }).synced(WITHIN);
-    expect(client.feed).toMatchObject({ remote: source.remote, relayed: false });
+    await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
+    expect(client.replicationSource).toMatchObject({ remote: source.remote, relayed: false });
     const listener = createServer().listen(path);
     onTestFinished(() => void listener.close());
     const [socket] = await once(listener, "connection");

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import type { Certificates } from "../fixtures/index.ts";
 import {
   makeCertificates,
-  makeDirectory,
+  makeTempDirectory,
   NO_ELECTIONS,
   startCluster,
   startRelay,
@@ -21,7 +21,7 @@ type Transport = "unix" | "tcp" | "ssl";
 type Remotes = Readonly<Record<Transport, string>>;
 
 /** One way to reach the database. Each test has a label of its own, since all share one database. */
-interface Way {
+interface ConnectionSetup {
   readonly label: string;
   connect(): Promise<OvsdbClient<Zoo>>;
   /** A second client's replica, which sees only what the server tells it. */
@@ -32,17 +32,17 @@ interface Case {
   readonly promise: string;
   /** The kinds of servers that it is about; all by default. */
   readonly kinds?: readonly string[];
-  run(way: Way): Promise<void>;
+  run(setup: ConnectionSetup): Promise<void>;
 }
 
-function real<T extends string>(result: CommitResult, uuid: Uuid<T>): Uuid<T> {
+function getCommittedUuid<T extends string>(result: CommitResult, uuid: Uuid<T>): Uuid<T> {
   if (result.status !== "committed") throw new Error(`not committed: ${JSON.stringify(result)}`);
   return result.uuids.get(uuid) as Uuid<T>;
 }
 
-async function two(way: Way): Promise<[Replica<Zoo>, Replica<Zoo>]> {
-  const clients = await Promise.all([way.connect(), way.connect()]);
-  const [a, b] = await Promise.all(clients.map((client) => way.replicate(client)));
+async function openTwoReplicas(setup: ConnectionSetup): Promise<[Replica<Zoo>, Replica<Zoo>]> {
+  const clients = await Promise.all([setup.connect(), setup.connect()]);
+  const [a, b] = await Promise.all(clients.map((client) => setup.replicate(client)));
   if (a === undefined || b === undefined) throw new Error("two clients were wanted");
   return [a, b];
 }
@@ -50,11 +50,16 @@ async function two(way: Way): Promise<[Replica<Zoo>, Replica<Zoo>]> {
 const cases: readonly Case[] = [
   {
     promise: "what is committed is in the replica at once, and in every other one soon",
-    async run(way) {
-      const [mine, theirs] = await two(way);
+    async run(setup) {
+      const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
-      const uuid = txn.insert("Cage", { label: way.label, few: ["f"], strings: ["a"], options: { k: "1" } });
-      const cage = real(await txn.commit(), uuid);
+      const uuid = txn.insert("Cage", {
+        label: setup.label,
+        few: ["f"],
+        strings: ["a"],
+        options: { k: "1" },
+      });
+      const cage = getCommittedUuid(await txn.commit(), uuid);
       expect(mine.table("Cage").get(cage)?.strings).toEqual(["a"]);
       expect((await theirs.when((r) => r.table("Cage").get(cage))).options).toEqual(new Map([["k", "1"]]));
       const change = mine.transaction();
@@ -73,11 +78,11 @@ const cases: readonly Case[] = [
   },
   {
     promise: "of two that verified the same, one is told to try again",
-    async run(way) {
-      const [mine, theirs] = await two(way);
+    async run(setup) {
+      const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
-      const uuid = txn.insert("Cage", { label: way.label, few: ["f"] });
-      const cage = real(await txn.commit(), uuid);
+      const uuid = txn.insert("Cage", { label: setup.label, few: ["f"] });
+      const cage = getCommittedUuid(await txn.commit(), uuid);
       await theirs.when((r) => r.table("Cage").get(cage));
       const results = await Promise.all(
         [mine, theirs].map((replica, number) => {
@@ -92,12 +97,12 @@ const cases: readonly Case[] = [
   },
   {
     promise: "a unique index lets one of two inserts win",
-    async run(way) {
-      const replicas = await two(way);
+    async run(setup) {
+      const replicas = await openTwoReplicas(setup);
       const results = await Promise.all(
         replicas.map((replica) => {
           const txn = replica.transaction();
-          txn.insert("Keeper", { name: way.label });
+          txn.insert("Keeper", { name: setup.label });
           return txn.commit();
         }),
       );
@@ -107,11 +112,11 @@ const cases: readonly Case[] = [
   },
   {
     promise: "increments by many are all counted",
-    async run(way) {
-      const [mine, theirs] = await two(way);
+    async run(setup) {
+      const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
-      const uuid = txn.insert("Cage", { label: way.label, few: ["f"] });
-      const cage = real(await txn.commit(), uuid);
+      const uuid = txn.insert("Cage", { label: setup.label, few: ["f"] });
+      const cage = getCommittedUuid(await txn.commit(), uuid);
       await theirs.when((r) => r.table("Cage").get(cage));
       const values = await Promise.all(
         Array.from({ length: 20 }, async (_, i) => {
@@ -128,30 +133,30 @@ const cases: readonly Case[] = [
   },
   {
     promise: "conditions choose rows, or more where the method knows none",
-    async run(way) {
-      const [mine] = await two(way);
+    async run(setup) {
+      const [mine] = await openTwoReplicas(setup);
       const txn = mine.transaction();
-      for (const number of [1, 2, 3]) txn.insert("Cage", { label: way.label, few: ["f"], number });
+      for (const number of [1, 2, 3]) txn.insert("Cage", { label: setup.label, few: ["f"], number });
       expect((await txn.commit()).status).toBe("committed");
-      const client = await way.connect();
+      const client = await setup.connect();
       const replica = client.replica({ Cage: { where: [["label", "==", "nobody"]] } });
       await replica.synced();
       const numbers = () =>
-        [...replica.table("Cage")].filter((c) => c.label === way.label).map((c) => c.number);
+        [...replica.table("Cage")].filter((c) => c.label === setup.label).map((c) => c.number);
       expect(numbers()).toEqual([]);
-      await replica.setConditions({ Cage: [["label", "==", way.label]] });
+      await replica.setConditions({ Cage: [["label", "==", setup.label]] });
       expect(numbers().sort()).toEqual([1, 2, 3]);
     },
   },
   {
     promise: "after a lost connection the replica has caught up, and kept what is the same",
-    async run(way) {
-      const [mine, theirs] = await two(way);
+    async run(setup) {
+      const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
-      const kept = txn.insert("Cage", { label: `${way.label} kept`, few: ["f"] });
-      const gone = txn.insert("Cage", { label: `${way.label} gone`, few: ["f"] });
+      const kept = txn.insert("Cage", { label: `${setup.label} kept`, few: ["f"] });
+      const gone = txn.insert("Cage", { label: `${setup.label} gone`, few: ["f"] });
       const result = await txn.commit();
-      const before = await theirs.when((r) => r.table("Cage").get(real(result, kept)));
+      const before = await theirs.when((r) => r.table("Cage").get(getCommittedUuid(result, kept)));
       const lost = new Promise<void>((resolve) => {
         const off = theirs.onStateChange((complete) => {
           off();
@@ -162,30 +167,30 @@ const cases: readonly Case[] = [
       client?.session.forceReconnect("the test wants it");
       await lost;
       const removal = mine.transaction();
-      removal.delete("Cage", real(result, gone));
+      removal.delete("Cage", getCommittedUuid(result, gone));
       await removal.commit();
       await theirs.synced({ timeout: 20_000 });
-      await theirs.when((r) => r.table("Cage").get(real(result, gone)) === undefined);
-      expect(theirs.table("Cage").get(real(result, kept))).toBe(before);
+      await theirs.when((r) => r.table("Cage").get(getCommittedUuid(result, gone)) === undefined);
+      expect(theirs.table("Cage").get(getCommittedUuid(result, kept))).toBe(before);
     },
   },
   {
     promise: "a one-shot read finds what was written",
-    async run(way) {
-      const client = await way.connect();
+    async run(setup) {
+      const client = await setup.connect();
       const txn = client.transaction();
-      txn.insert("Cage", { label: way.label, few: ["f"], nick: "n" });
+      txn.insert("Cage", { label: setup.label, few: ["f"], nick: "n" });
       expect((await txn.commit()).status).toBe("committed");
-      const rows = await client.select("Cage", { where: [["label", "==", way.label]], columns: ["nick"] });
+      const rows = await client.select("Cage", { where: [["label", "==", setup.label]], columns: ["nick"] });
       expect(rows.map(({ nick, label }) => [nick, label])).toEqual([["n", ""]]);
     },
   },
   {
     promise: "a lock is held by one at a time, handed on, and guards transactions",
     kinds: ["standalone", "cluster"],
-    async run(way) {
-      const lockName = way.label.replaceAll(" ", "_");
-      const [mine, theirs] = await Promise.all([way.connect(), way.connect()]);
+    async run(setup) {
+      const lockName = setup.label.replaceAll(" ", "_");
+      const [mine, theirs] = await Promise.all([setup.connect(), setup.connect()]);
       const [a, b] = [mine.lock(lockName), theirs.lock(lockName)];
       const held = (lock: typeof a) =>
         lock.held
@@ -197,7 +202,7 @@ const cases: readonly Case[] = [
       const write = (client: OvsdbClient<Zoo>) => {
         const txn = client.transaction();
         txn.assertLock(lockName);
-        txn.insert("Cage", { label: way.label, few: ["f"] });
+        txn.insert("Cage", { label: setup.label, few: ["f"] });
         return txn.commit();
       };
       expect((await write(mine)).status).toBe("committed");
@@ -215,13 +220,13 @@ const cases: readonly Case[] = [
   {
     promise: "a relay grants locks of its own, but what they guard is refused rather than written unguarded",
     kinds: ["relay"],
-    async run(way) {
-      const client = await way.connect();
-      const lock = client.lock(way.label.replaceAll(" ", "_"));
+    async run(setup) {
+      const client = await setup.connect();
+      const lock = client.lock(setup.label.replaceAll(" ", "_"));
       await lock.steal();
       const txn = client.transaction();
       txn.assertLock(lock.name);
-      txn.insert("Cage", { label: way.label, few: ["f"] });
+      txn.insert("Cage", { label: setup.label, few: ["f"] });
       expect([lock.held, (await txn.commit()).status]).toEqual([true, "notLocked"]);
     },
   },
@@ -233,7 +238,7 @@ const kinds: Readonly<
 > = {
   async standalone(tls) {
     const server = await startStandalone({ schema: zoo, tcp: true, tls });
-    return { remotes: complete(server.remotes), stop: () => server.stop() };
+    return { remotes: requireAllRemotes(server.remotes), stop: () => server.stop() };
   },
   async cluster(tls) {
     const cluster = await startCluster({ schema: zoo, electionTimer: NO_ELECTIONS, tls });
@@ -249,11 +254,11 @@ const kinds: Readonly<
       await relay.stop();
       await server.stop();
     };
-    return { remotes: complete(relay.remotes), stop };
+    return { remotes: requireAllRemotes(relay.remotes), stop };
   },
 };
 
-function complete(remotes: { unix: string; tcp?: string; ssl?: string }): Remotes {
+function requireAllRemotes(remotes: { unix: string; tcp?: string; ssl?: string }): Remotes {
   const { unix, tcp, ssl } = remotes;
   if (tcp === undefined || ssl === undefined) throw new Error("the server was to listen for TCP and TLS");
   return { unix, tcp, ssl };
@@ -265,7 +270,7 @@ for (const [kind, start] of Object.entries(kinds)) {
     let tls: Certificates;
     let stop: () => Promise<void>;
     beforeAll(async () => {
-      tls = await makeCertificates(makeDirectory());
+      tls = await makeCertificates(makeTempDirectory());
       ({ remotes, stop } = await start(tls));
     }, 60_000);
     afterAll(async () => {

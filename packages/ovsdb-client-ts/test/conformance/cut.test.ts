@@ -38,7 +38,10 @@ async function insertOnce(replica: Replica<Zoo>, label: string): Promise<number>
 }
 
 /** A client's life: a dump, writes, a change of conditions, more writes. */
-async function live(proxy: CuttingProxy, name: string): Promise<{ messages: number; unknown: number }> {
+async function runWorkload(
+  proxy: CuttingProxy,
+  name: string,
+): Promise<{ messages: number; unknown: number }> {
   const client = new OvsdbClient({ remotes: proxy.remote, schema: zoo, backoff: { min: 10, max: 40 } });
   try {
     client.start();
@@ -72,7 +75,7 @@ async function throughProxy(name: string, prepare: (proxy: CuttingProxy) => void
   const proxy = await startProxy({ target: server.remote });
   try {
     prepare(proxy);
-    return await live(proxy, name);
+    return await runWorkload(proxy, name);
   } finally {
     await proxy.stop();
   }

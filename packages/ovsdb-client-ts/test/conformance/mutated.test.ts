@@ -9,18 +9,18 @@ import type { Replica } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
-import { MessageBorders, makeDirectory, startStandalone } from "../fixtures/index.ts";
+import { MessageSplitter, makeTempDirectory, startStandalone } from "../fixtures/index.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const MUTATED = 1500;
+const MUTATED_MESSAGE_COUNT = 1500;
 const TARGETS = 20;
 /** How many answers others get from the server until a client no longer waits for one. */
-const PATIENCE = 50;
+const MAX_WAIT_ROUND_TRIPS = 50;
 const seed = Number(process.env.OVSDB_TEST_SEED ?? Date.now() % 1_000_000);
 
 /** mulberry32: a small generator whose runs can be repeated from the seed. */
-function randomFrom(start: number): (below: number) => number {
+function createRandom(start: number): (below: number) => number {
   let state = start;
   return (below) => {
     state = (state + 0x6d2b79f5) | 0;
@@ -93,12 +93,12 @@ function breakBytes(bytes: Buffer, random: (below: number) => number): Buffer {
 
 /** Listens, and passes each connection on to the server, whose messages it mutates while it is told to. */
 async function startMutator(server: Server, random: (below: number) => number) {
-  const dir = makeDirectory();
+  const dir = makeTempDirectory();
   const state = { mutated: 0, on: true, remote: `unix:${join(dir, "m")}` };
   const sockets = new Set<Socket>();
   const listener = createServer((client) => {
     const target = connect(server.remotes.unix.slice("unix:".length));
-    const borders = new MessageBorders();
+    const borders = new MessageSplitter();
     for (const socket of [client, target]) {
       sockets.add(socket);
       socket.on("error", () => undefined);
@@ -131,10 +131,10 @@ async function startMutator(server: Server, random: (below: number) => number) {
 }
 
 /** Aborts when somebody else has had so many answers: on a busy machine that takes longer. */
-function patience(other: OvsdbClient<Zoo>): AbortSignal {
+function createRoundTripTimeout(other: OvsdbClient<Zoo>): AbortSignal {
   const controller = new AbortController();
   const answers = async () => {
-    for (let i = 0; i < PATIENCE; i++) await other.select("Keeper");
+    for (let i = 0; i < MAX_WAIT_ROUND_TRIPS; i++) await other.select("Keeper");
     controller.abort(new Error("no progress"));
   };
   answers().catch((error: unknown) => controller.abort(error));
@@ -142,7 +142,7 @@ function patience(other: OvsdbClient<Zoo>): AbortSignal {
 }
 
 /** What a client does meanwhile: it writes, changes its conditions, and now and then loses patience. */
-async function liveOn(
+async function runWorkload(
   { client, replica }: { client: OvsdbClient<Zoo>; replica: Replica<Zoo> },
   i: number,
   signal: AbortSignal,
@@ -162,10 +162,10 @@ async function liveOn(
     await replica.synced({ signal }).catch(() => client.session.forceReconnect("no progress"));
 }
 
-test(`${MUTATED} mutated messages neither crash nor hang a client (seed ${seed})`, {
+test(`${MUTATED_MESSAGE_COUNT} mutated messages neither crash nor hang a client (seed ${seed})`, {
   timeout: 300_000,
 }, async () => {
-  const random = randomFrom(seed);
+  const random = createRandom(seed);
   const server = await startStandalone({ schema: zoo });
   onTestFinished(() => server.stop());
   const mutator = await startMutator(server, random);
@@ -185,7 +185,7 @@ test(`${MUTATED} mutated messages neither crash nor hang a client (seed ${seed})
       replica: client.replica({ Cage: { where: [["number", ">=", 0]] }, Keeper: {}, Animal: {} }),
     };
   });
-  for (let i = 0; mutator.mutated < MUTATED; i++) {
+  for (let i = 0; mutator.mutated < MUTATED_MESSAGE_COUNT; i++) {
     const txn = direct.transaction();
     txn.insert("Cage", { number: i, few: ["f"], strings: ["a", String(i)], options: { i: String(i) } });
     if (i % 20 === 19) {
@@ -195,8 +195,8 @@ test(`${MUTATED} mutated messages neither crash nor hang a client (seed ${seed})
       }
     }
     await txn.commit();
-    const signal = patience(direct);
-    await Promise.all(lives.map((life) => liveOn(life, i, signal)));
+    const signal = createRoundTripTimeout(direct);
+    await Promise.all(lives.map((life) => runWorkload(life, i, signal)));
   }
   mutator.on = false;
   const fresh = await direct.select("Cage");

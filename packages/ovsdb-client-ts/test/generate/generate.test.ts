@@ -5,25 +5,25 @@ import { join } from "node:path";
 import type { DatabaseSchema } from "ovsdb-client-ts";
 import { parseSchema } from "ovsdb-client-ts";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { run } from "../../src/generate/command.ts";
-import { makeDirectory, startStandalone } from "../fixtures/index.ts";
+import { runCli } from "../../src/generate/command.ts";
+import { makeTempDirectory, startStandalone } from "../fixtures/index.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const dir = makeDirectory();
+const dir = makeTempDirectory();
 afterAll(() => rmSync(dir, { recursive: true }));
 const file = (name: string) => join(dir, name);
 writeFileSync(file("zoo.ovsschema"), JSON.stringify({ cksum: "1 2", ...zoo }));
 
 /** What the constant says that a module exports. */
-function schemaIn(text: string): DatabaseSchema {
+function parseGeneratedSchema(text: string): DatabaseSchema {
   const [, literal] = /export const \w+ = (\{.*?\n\}) as const satisfies OvsSchema;/s.exec(text) ?? [];
   return parseSchema(new Function(`return ${literal}`)());
 }
 
 test("a module says what the schema says, and has a type for the rows of each table", async () => {
-  const { status, stdout = "" } = await run(["generate", file("zoo.ovsschema")]);
+  const { status, stdout = "" } = await runCli(["generate", file("zoo.ovsschema")]);
   expect(status).toBe(0);
-  expect(schemaIn(stdout)).toEqual(parseSchema(JSON.parse(JSON.stringify(zoo))));
+  expect(parseGeneratedSchema(stdout)).toEqual(parseSchema(JSON.parse(JSON.stringify(zoo))));
   expect(stdout).toContain('import type { OvsSchema, Row } from "ovsdb-client-ts";');
   expect(stdout).toContain('export type Keeper = Row<typeof zoo, "Keeper">;');
   expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(110);
@@ -33,10 +33,10 @@ test("only some tables and columns, of a server that runs", async () => {
   const server = await startStandalone({ schema: zoo });
   onTestFinished(() => server.stop());
   const tables = ["--tables", "Keeper:name Animal"];
-  const { stdout = "" } = await run(["generate", server.remote, ...tables, "--name", "small"]);
+  const { stdout = "" } = await runCli(["generate", server.remote, ...tables, "--name", "small"]);
   const { Keeper, Animal } = zoo.tables;
   expect(stdout).toContain("export const small = {");
-  expect(schemaIn(stdout)).toEqual(
+  expect(parseGeneratedSchema(stdout)).toEqual(
     parseSchema({
       name: "Zoo",
       version: "1.0.0",
@@ -58,7 +58,12 @@ test("documentation becomes comments: of a key the first sentence, of anything e
     </table><table name="Animal"><group title="Names">Who they are.<column name="name">Its name.</column>
     </group></table></database>`,
   );
-  const { stdout = "" } = await run(["generate", file("zoo.ovsschema"), "--documentation", file("zoo.xml")]);
+  const { stdout = "" } = await runCli([
+    "generate",
+    file("zoo.ovsschema"),
+    "--documentation",
+    file("zoo.xml"),
+  ]);
   expect(stdout).toContain("    /** Where animals <live>, fed by a `Keeper`. */\n    Cage: {");
   expect(stdout).toContain(
     "         * What else.\n         * - `colour`: Its colour.\n         */\n        options: {",
@@ -66,24 +71,24 @@ test("documentation becomes comments: of a key the first sentence, of anything e
   expect(stdout).toContain("/** Where animals <live>, fed by a `Keeper`. */\nexport type Cage = ");
   expect(stdout).toContain("        /** Its name. */\n        name: ");
   expect(stdout).not.toContain("Who they are");
-  expect(schemaIn(stdout)).toEqual(parseSchema(JSON.parse(JSON.stringify(zoo))));
+  expect(parseGeneratedSchema(stdout)).toEqual(parseSchema(JSON.parse(JSON.stringify(zoo))));
 });
 
 test("--check says whether a file is up to date, however it was formatted, and writes nothing", async () => {
   const output = file("zoo.ts");
   const words = ["generate", file("zoo.ovsschema"), "--output", output];
-  expect(await run([...words, "--check"])).toMatchObject({
+  expect(await runCli([...words, "--check"])).toMatchObject({
     status: 2,
     stderr: expect.stringContaining(output),
   });
-  expect(await run(words)).toEqual({ status: 0 });
+  expect(await runCli(words)).toEqual({ status: 0 });
   const formatted = readFileSync(output, "utf8").replaceAll('"', "'").replaceAll(",\n", "\n\n ,");
   writeFileSync(output, formatted);
-  expect(await run([...words, "--check"])).toEqual({ status: 0 });
-  await run(words);
+  expect(await runCli([...words, "--check"])).toEqual({ status: 0 });
+  await runCli(words);
   expect(readFileSync(output, "utf8")).toBe(formatted);
   writeFileSync(output, formatted.replace("Keeper", "Keepers"));
-  expect(await run([...words, "--check"])).toMatchObject({ status: 2 });
+  expect(await runCli([...words, "--check"])).toMatchObject({ status: 2 });
 });
 
 test.each([
@@ -94,8 +99,8 @@ test.each([
   const server = await startStandalone({ schema });
   onTestFinished(() => server.stop());
   const output = ["--output", file(`${server.database}.ts`)];
-  expect(await run(["generate", schema, ...output])).toEqual({ status: 0 });
-  expect(await run(["generate", server.remote, ...output, "--check"])).toEqual({ status: 0 });
+  expect(await runCli(["generate", schema, ...output])).toEqual({ status: 0 });
+  expect(await runCli(["generate", server.remote, ...output, "--check"])).toEqual({ status: 0 });
 });
 
 test.each([
@@ -110,5 +115,5 @@ test.each([
   [["generate", file("zoo.ovsschema"), "--tables", "Cage", "Keeper"], '--tables "Cage Keeper"'],
   [["generate", "--tables", "Cage", "Keeper", file("zoo.ovsschema")], '--tables "Cage Keeper"'],
 ])("%j is answered with what is wrong", async (words, message) => {
-  expect(await run(words)).toEqual({ status: 1, stderr: expect.stringContaining(message) });
+  expect(await runCli(words)).toEqual({ status: 1, stderr: expect.stringContaining(message) });
 });

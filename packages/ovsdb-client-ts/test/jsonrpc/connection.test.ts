@@ -4,13 +4,13 @@ import { ConnectionError, ProtocolError, RequestError, TimeoutError } from "../.
 import { parseServerError } from "../../src/jsonrpc/connection.ts";
 import type { JsonValue } from "../../src/jsonrpc/json.ts";
 import { stringifyJson } from "../../src/jsonrpc/json.ts";
-import { scripted } from "./scripted.ts";
+import { createScriptedConnection } from "./scripted.ts";
 
 const reply = (id: number, result: JsonValue) => ({ id, result, error: null });
 
 describe("request", () => {
   test("sends method, params and an id, and resolves with the result", async () => {
-    const { connection, sent, say } = scripted();
+    const { connection, sent, say } = createScriptedConnection();
     const first = connection.request("list_dbs", []);
     const second = connection.request("transact", ["db", { op: "comment" }]);
     expect(sent).toEqual([
@@ -23,7 +23,7 @@ describe("request", () => {
   });
 
   test("64-bit integers pass both ways", async () => {
-    const { connection, sent, say } = scripted();
+    const { connection, sent, say } = createScriptedConnection();
     const request = connection.request("echo", [2n ** 63n - 1n]);
     expect(sent).toEqual([{ method: "echo", params: [9223372036854775807n], id: 1 }]);
     await say('{"id":1,"result":[-9223372036854775808],"error":null}');
@@ -41,7 +41,7 @@ describe("request", () => {
     ["string", "canceled", "canceled", null],
     ["anything else", [7], "unrecognized error", "[7]"],
   ])("an error that is an %s rejects", async (_, error, text, details) => {
-    const { connection, say, closed } = scripted();
+    const { connection, say, closed } = createScriptedConnection();
     const request = connection.request("transact", ["db"]);
     const outcome = expect(request).rejects.toMatchObject({ method: "transact", error: text, details });
     await say({ id: 1, result: null, error });
@@ -52,7 +52,7 @@ describe("request", () => {
   });
 
   test("after the connection closed rejects, and sends nothing", async () => {
-    const { connection, sent } = scripted();
+    const { connection, sent } = createScriptedConnection();
     connection.close();
     await expect(connection.request("echo", [])).rejects.toThrow(
       "unix:/test: cannot send echo, connection is closed",
@@ -62,7 +62,7 @@ describe("request", () => {
   });
 
   test("what is not written yet counts as backlog", () => {
-    const { connection } = scripted({ stuck: true });
+    const { connection } = createScriptedConnection({ stuck: true });
     expect(connection.backlog).toBe(0);
     connection.request("echo", ["x".repeat(1000)]).catch(() => {});
     connection.request("echo", ["x".repeat(1000)]).catch(() => {});
@@ -72,7 +72,7 @@ describe("request", () => {
 
 describe("order", () => {
   test("an update is processed before the reply that follows it, and after the reply that precedes it", async () => {
-    const { connection, say, seen } = scripted();
+    const { connection, say, seen } = createScriptedConnection();
     const onResult = (result: JsonValue) => seen.push(`result ${stringifyJson(result)}`);
     const first = connection.request("monitor", [], { onResult });
     const second = connection.request("transact", []).then(() => seen.push("resolved"));
@@ -87,7 +87,7 @@ describe("order", () => {
   });
 
   test("bytes count as received before they make a message", async () => {
-    const { say, seen } = scripted();
+    const { say, seen } = createScriptedConnection();
     await say('{"method":"update",');
     await say('"params":[],"id":null}');
     expect(seen).toEqual(["received", "received", "update []"]);
@@ -96,7 +96,7 @@ describe("order", () => {
 
 describe("the peer's requests", () => {
   test("echo is answered, whatever its params and id", async () => {
-    const { sent, say, seen } = scripted();
+    const { sent, say, seen } = createScriptedConnection();
     await say({ method: "echo", params: [1, { a: null }], id: "x" }, { method: "echo", params: [], id: 0 });
     expect(sent).toEqual([
       { result: [1, { a: null }], error: null, id: "x" },
@@ -106,7 +106,7 @@ describe("the peer's requests", () => {
   });
 
   test("others are refused", async () => {
-    const { sent, say } = scripted();
+    const { sent, say } = createScriptedConnection();
     await say({ method: "transact", params: [], id: 3 });
     expect(sent).toMatchObject([{ result: null, error: { error: "unknown method" }, id: 3 }]);
   });
@@ -114,7 +114,7 @@ describe("the peer's requests", () => {
 
 describe("cancelling", () => {
   test("a transact sends cancel; its reply is dropped", async () => {
-    const { connection, sent, say, closed } = scripted();
+    const { connection, sent, say, closed } = createScriptedConnection();
     const abort = new AbortController();
     const request = connection.request("transact", ["db"], { signal: abort.signal });
     const outcome = expect(request).rejects.toThrow("enough");
@@ -126,7 +126,7 @@ describe("cancelling", () => {
   });
 
   test("any other request sends nothing; its reply is dropped, once", async () => {
-    const { connection, sent, say, closed } = scripted();
+    const { connection, sent, say, closed } = createScriptedConnection();
     const abort = new AbortController();
     const request = connection.request("monitor", [], { signal: abort.signal });
     const outcome = expect(request).rejects.toHaveProperty("name", "AbortError");
@@ -140,7 +140,7 @@ describe("cancelling", () => {
   });
 
   test("a signal that is aborted already sends nothing", async () => {
-    const { connection, sent } = scripted();
+    const { connection, sent } = createScriptedConnection();
     await expect(connection.request("echo", [], { signal: AbortSignal.abort() })).rejects.toHaveProperty(
       "name",
       "AbortError",
@@ -149,7 +149,7 @@ describe("cancelling", () => {
   });
 
   test("a timeout is a TimeoutError; a reply in time disarms it", async () => {
-    const { connection, sent, say } = scripted();
+    const { connection, sent, say } = createScriptedConnection();
     await expect(connection.request("transact", [], { timeout: 1 })).rejects.toThrow(TimeoutError);
     expect(sent[1]).toMatchObject({ method: "cancel", params: [1] });
     const request = connection.request("transact", [], { timeout: 60_000 });
@@ -160,7 +160,7 @@ describe("cancelling", () => {
 
 describe("closing", () => {
   test("by this side rejects what is in flight, and tells once", async () => {
-    const { connection, closed, stream } = scripted();
+    const { connection, closed, stream } = createScriptedConnection();
     const request = expect(connection.request("echo", [])).rejects.toThrow(ConnectionError);
     connection.close();
     connection.close();
@@ -171,7 +171,7 @@ describe("closing", () => {
   });
 
   test("by the peer is a ConnectionError", async () => {
-    const { connection, closed, stream } = scripted();
+    const { connection, closed, stream } = createScriptedConnection();
     const request = expect(connection.request("echo", [])).rejects.toThrow("connection closed by peer");
     stream.push(null);
     await request;
@@ -179,27 +179,27 @@ describe("closing", () => {
   });
 
   test("by an error of the stream names it", async () => {
-    const { closed, stream } = scripted();
+    const { closed, stream } = createScriptedConnection();
     stream.destroy(Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" }));
     await turn();
     expect(closed).toMatchObject([{ code: "connection", reason: "Connection reset by peer" }]);
   });
 
   test("with an error rejects with that error", async () => {
-    const { connection } = scripted();
+    const { connection } = createScriptedConnection();
     const request = expect(connection.request("echo", [])).rejects.toThrow("no sign of life");
     connection.close(new ConnectionError("no sign of life"));
     await request;
   });
 
   test("in a handler silences what came in the same chunk", async () => {
-    const peer = scripted({ onNotification: () => peer.connection.close() });
+    const peer = createScriptedConnection({ onNotification: () => peer.connection.close() });
     await peer.say({ method: "a", params: [] }, { method: "b", params: [] });
     expect(peer.seen).toEqual(["received", "a []"]);
   });
 
   test("a peer that asks on and on and reads no answers is given up", async () => {
-    const { say, closed } = scripted({ stuck: true });
+    const { say, closed } = createScriptedConnection({ stuck: true });
     const question = { method: "echo", params: ["x".repeat(100_000)], id: 1 };
     for (let asked = 0; asked < 20; asked++) await say(question);
     expect(closed).toMatchObject([{ message: expect.stringContaining("requests come faster") }]);
@@ -209,10 +209,10 @@ describe("closing", () => {
     const broken = () => {
       throw new Error("cannot apply");
     };
-    const first = scripted({ onNotification: broken });
+    const first = createScriptedConnection({ onNotification: broken });
     await first.say({ method: "a", params: [] });
     expect(first.closed).toMatchObject([{ message: expect.stringContaining("cannot apply") }]);
-    const second = scripted();
+    const second = createScriptedConnection();
     const request = expect(second.connection.request("a", [], { onResult: broken })).rejects.toThrow(
       "cannot apply",
     );
@@ -236,7 +236,7 @@ describe("malformed messages end the connection with ProtocolError", () => {
     ["an empty object", "{}"],
     ["a message that is too long", JSON.stringify({ method: "x", params: ["x".repeat(1000)] })],
   ])("%s", async (_, text) => {
-    const { connection, say, closed } = scripted({ maxMessageSize: 1000 });
+    const { connection, say, closed } = createScriptedConnection({ maxMessageSize: 1000 });
     const request = expect(connection.request("echo", [])).rejects.toThrow(ProtocolError);
     await say(text);
     await request;

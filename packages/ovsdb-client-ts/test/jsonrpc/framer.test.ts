@@ -5,7 +5,7 @@ import type { FramerOptions } from "../../src/jsonrpc/framer.ts";
 import { Framer } from "../../src/jsonrpc/framer.ts";
 import type { JsonValue } from "../../src/jsonrpc/json.ts";
 import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
-import { json } from "./values.ts";
+import { jsonArbitrary } from "./values.ts";
 
 function frame(chunks: Iterable<Uint8Array>, options?: FramerOptions): JsonValue[] {
   const messages: JsonValue[] = [];
@@ -22,7 +22,10 @@ function* cut(bytes: Uint8Array, sizes: readonly number[]): Iterable<Uint8Array>
   }
 }
 
-const container = fc.oneof(fc.array(json), fc.dictionary(fc.string({ unit: "binary" }), json));
+const container = fc.oneof(
+  fc.array(jsonArbitrary),
+  fc.dictionary(fc.string({ unit: "binary" }), jsonArbitrary),
+);
 
 /** A large message, like a monitor's reply, with everything in it that is hard to cut. */
 function largeMessage(rows: number): JsonValue {

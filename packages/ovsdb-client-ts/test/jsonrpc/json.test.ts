@@ -1,14 +1,14 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { parseExact } from "../../src/jsonrpc/exact.ts";
+import { parseJsonWithBigInt } from "../../src/jsonrpc/exact.ts";
 import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
-import { json } from "./values.ts";
+import { jsonArbitrary } from "./values.ts";
 
 test("what was written is read back as it was, types of numbers included", () => {
   fc.assert(
-    fc.property(json, (value) => {
+    fc.property(jsonArbitrary, (value) => {
       expect(parseJson(stringifyJson(value))).toStrictEqual(value);
-      expect(parseExact(stringifyJson(value))).toStrictEqual(value);
+      expect(parseJsonWithBigInt(stringifyJson(value))).toStrictEqual(value);
     }),
     { numRuns: 2000 },
   );
@@ -16,7 +16,7 @@ test("what was written is read back as it was, types of numbers included", () =>
 
 test("the exact parser agrees with JSON.parse on every text without long integers", () => {
   const mutated = fc
-    .tuple(json, fc.nat(), fc.constantFrom("", ...'{}[],:"\\0-.eE+ tn\u0001x'.split("")), fc.nat(2))
+    .tuple(jsonArbitrary, fc.nat(), fc.constantFrom("", ...'{}[],:"\\0-.eE+ tn\u0001x'.split("")), fc.nat(2))
     .map(([value, at, insertion, removed]) => {
       const text = stringifyJson(value).replaceAll(/[0-9]{16,}/g, "7");
       const i = at % (text.length + 1);
@@ -32,7 +32,7 @@ test("the exact parser agrees with JSON.parse on every text without long integer
   };
   fc.assert(
     fc.property(mutated, (text) => {
-      expect(outcome(parseExact, text)).toStrictEqual(outcome(JSON.parse, text));
+      expect(outcome(parseJsonWithBigInt, text)).toStrictEqual(outcome(JSON.parse, text));
     }),
     { numRuns: 5000 },
   );

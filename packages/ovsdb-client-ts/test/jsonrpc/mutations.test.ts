@@ -2,7 +2,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { ConnectionError, ProtocolError } from "../../src/errors.ts";
 import { stringifyJson } from "../../src/jsonrpc/json.ts";
-import { scripted } from "./scripted.ts";
+import { createScriptedConnection } from "./scripted.ts";
 
 test("3000 mutated messages do no worse than ending the connection", async () => {
   const messages = [
@@ -28,7 +28,7 @@ test("3000 mutated messages do no worse than ending the connection", async () =>
   for (let i = 0; i < 3000; i++) {
     const bytes = Buffer.from(messages.join(""));
     for (let n = 1 + random(3); n > 0; n--) mutate(bytes, random);
-    const { connection, stream, closed } = scripted();
+    const { connection, stream, closed } = createScriptedConnection();
     const settled = Promise.allSettled([
       connection.request("monitor", []),
       connection.request("transact", []),

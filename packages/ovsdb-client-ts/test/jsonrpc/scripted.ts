@@ -10,7 +10,7 @@ import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
  * A connection whose peer is the test: `sent` is what went out, `say` is what comes in, `seen` what handlers
  * saw.
  */
-export function scripted(
+export function createScriptedConnection(
   options: { stuck?: boolean; onNotification?: () => void; maxMessageSize?: number } = {},
 ) {
   const sent: JsonValue[] = [];
@@ -34,10 +34,10 @@ export function scripted(
   const { maxMessageSize } = options;
   const connection = new Connection(stream, handlers, { remote: "unix:/test", maxMessageSize });
   onTestFinished(() => connection.close());
-  const say = async (...messages: (JsonValue | string)[]) => {
+  const receive = async (...messages: (JsonValue | string)[]) => {
     const texts = messages.map((message) => (typeof message === "string" ? message : stringifyJson(message)));
     stream.push(texts.join(""));
     await turn();
   };
-  return { connection, stream, sent, say, seen, closed };
+  return { connection, stream, sent, say: receive, seen, closed };
 }

@@ -9,17 +9,17 @@ import { startStandalone } from "../fixtures/index.ts";
 
 const refTo = (refTable: string, refType: "strong" | "weak") =>
   ({ type: "uuid", refTable, refType }) as const;
-const some = (key: ReturnType<typeof refTo>) => ({ type: { key, min: 0, max: "unlimited" } }) as const;
+const setOf = (key: ReturnType<typeof refTo>) => ({ type: { key, min: 0, max: "unlimited" } }) as const;
 
-const town: OvsSchema = {
+const townSchema: OvsSchema = {
   name: "Town",
   version: "1.0.0",
   tables: {
     House: {
       columns: {
         name: { type: "string" },
-        rooms: some(refTo("Room", "strong")),
-        friends: some(refTo("House", "weak")),
+        rooms: setOf(refTo("Room", "strong")),
+        friends: setOf(refTo("House", "weak")),
         owner: { type: { key: refTo("Person", "weak"), min: 0, max: 1 } },
       },
       isRoot: true,
@@ -28,7 +28,7 @@ const town: OvsSchema = {
     Room: {
       columns: {
         name: { type: "string" },
-        things: some(refTo("Thing", "strong")),
+        things: setOf(refTo("Thing", "strong")),
         guest: { type: { key: refTo("Person", "strong"), min: 0, max: 1 } },
       },
     },
@@ -41,8 +41,8 @@ let server: Server;
 let client: OvsdbClient;
 let replica: Replica;
 beforeAll(async () => {
-  server = await startStandalone({ schema: town });
-  client = await OvsdbClient.connect({ remotes: server.remote, schema: town });
+  server = await startStandalone({ schema: townSchema });
+  client = await OvsdbClient.connect({ remotes: server.remote, schema: townSchema });
   replica = await client.replica({ House: {}, Room: {}, Thing: {}, Person: {} }).synced();
 });
 afterAll(async () => {
@@ -50,7 +50,7 @@ afterAll(async () => {
   await server.stop();
 });
 
-const TABLES = Object.keys(town.tables);
+const TABLES = Object.keys(townSchema.tables);
 
 type Source = Pick<MemoryDatabase, "table">;
 
@@ -117,7 +117,7 @@ test("it keeps what a server keeps, and refuses what a server refuses", async ()
   const seen = new Set<unknown>();
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 4 }), async (steps) => {
-      const copy = new MemoryDatabase(town, client.serverSchema, replica);
+      const copy = new MemoryDatabase(townSchema, client.serverSchema, replica);
       const uuids = steps.map(() => randomUUID());
       const [trial, real] = [copy.transaction(), replica.transaction()];
       fill(trial, copy, steps, uuids);

@@ -7,12 +7,12 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { run } from "../../src/generate/command.ts";
+import { runCli } from "../../src/generate/command.ts";
 import type { Server } from "../fixtures/index.ts";
 import { runProgram, startStandalone, transact } from "../fixtures/index.ts";
 
-const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
-const readme = readFileSync(here("../../README.md"), "utf8");
+const resolvePath = (path: string) => fileURLToPath(new URL(path, import.meta.url));
+const readme = readFileSync(resolvePath("../../README.md"), "utf8");
 const examples = [...readme.matchAll(/^```ts\n(.*?)^```\n\n```text\n(.*?)^```/gms)].map(
   ([, code = "", output = ""]) => ({
     heading:
@@ -53,7 +53,7 @@ test("each example shows its output", () => {
 });
 
 test("each example has the types that a reader's compiler wants", async () => {
-  const root = here("../../../..");
+  const root = resolvePath("../../../..");
   const config = {
     extends: join(root, "tsconfig.base.json"),
     compilerOptions: {
@@ -61,8 +61,8 @@ test("each example has the types that a reader's compiler wants", async () => {
       allowImportingTsExtensions: true,
       typeRoots: [join(root, "node_modules/@types")],
       paths: {
-        "ovsdb-client-ts": [here("../../src/index.ts")],
-        "ovsdb-client-ts/testing": [here("../../src/testing/index.ts")],
+        "ovsdb-client-ts": [resolvePath("../../src/index.ts")],
+        "ovsdb-client-ts/testing": [resolvePath("../../src/testing/index.ts")],
       },
     },
   };
@@ -78,7 +78,7 @@ test.each(examples)("$heading", async ({ code, output }) => {
   const program = join(dir, "example.mjs");
   const { outputFiles } = await build({
     // Imports are resolved as in a program of this repository.
-    stdin: { contents: code, loader: "ts", resolveDir: here(".") },
+    stdin: { contents: code, loader: "ts", resolveDir: resolvePath(".") },
     bundle: true,
     write: false,
     platform: "node",
@@ -95,7 +95,7 @@ test.each(examples)("$heading", async ({ code, output }) => {
 
 test("the command makes a module", async () => {
   const [, words = ""] = /^npx ovsdb-client-ts (.*) --output \S+$/m.exec(readme) ?? [];
-  const { status, stdout } = await run(words.split(" "));
+  const { status, stdout } = await runCli(words.split(" "));
   expect(status).toBe(0);
   expect(stdout).toContain("export const icNb = {");
 });

@@ -73,7 +73,7 @@ describe("acknowledged", () => {
     const nothing = replica.setConditions({}).then(() => done.push("nothing"));
     await new Promise((resolve) => setImmediate(resolve));
     expect([done, replica.conditionsAcknowledged("Cage")]).toEqual([[], false]);
-    proxy.pass();
+    proxy.resume();
     await Promise.all([first, same, nothing]);
     expect([...done, replica.table("Cage").size]).toEqual(["first", "same", "nothing", 1]);
   });

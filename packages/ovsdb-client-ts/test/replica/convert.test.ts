@@ -21,7 +21,7 @@ const number = { type: "integer" } as const;
 const optional = { type: { key: "string", min: 0, max: 1 } } as const;
 const set = { type: { key: "string", min: 0, max: "unlimited" } } as const;
 
-const first = {
+const schemaV1 = {
   name: "Farm",
   version: "1.0.0",
   tables: {
@@ -30,7 +30,7 @@ const first = {
     Less: { columns: { name: text, old: text }, isRoot: true },
   },
 };
-const second = {
+const schemaV2 = {
   name: "Farm",
   version: "2.0.0",
   tables: {
@@ -40,7 +40,7 @@ const second = {
   },
 };
 /** What a program that lives with both versions says. */
-const described = {
+const clientSchema = {
   name: "Farm",
   version: "2.0.0",
   tables: {
@@ -52,16 +52,16 @@ const described = {
 
 const insert = (table: string, row: object) => ({ op: "insert", table, row });
 
-interface Farm {
+interface TestDatabase {
   readonly remotes: string;
   convert(): Promise<unknown>;
 }
 
-async function farm(kind: "standalone" | "cluster" | "relay"): Promise<Farm> {
+async function startDatabase(kind: "standalone" | "cluster" | "relay"): Promise<TestDatabase> {
   const source =
     kind === "cluster"
-      ? await startCluster({ schema: first, electionTimer: NO_ELECTIONS })
-      : await startStandalone({ schema: first });
+      ? await startCluster({ schema: schemaV1, electionTimer: NO_ELECTIONS })
+      : await startStandalone({ schema: schemaV1 });
   onTestFinished(() => source.stop());
   const [where, dir] =
     "members" in source
@@ -69,7 +69,7 @@ async function farm(kind: "standalone" | "cluster" | "relay"): Promise<Farm> {
       : [source.remote, source.dir];
   const remotes = "members" in source ? source.remotes : source.remote;
   const file = join(dir, "second.ovsschema");
-  writeFileSync(file, JSON.stringify(second));
+  writeFileSync(file, JSON.stringify(schemaV2));
   await transact(
     where,
     "Farm",
@@ -86,7 +86,7 @@ async function farm(kind: "standalone" | "cluster" | "relay"): Promise<Farm> {
   return { remotes: relay.remote, convert: () => convert().then(() => source.restart()) };
 }
 
-async function follow<S extends OvsSchema>(client: OvsdbClient<S>, tables: TableRequests<S>) {
+async function startReplica<S extends OvsSchema>(client: OvsdbClient<S>, tables: TableRequests<S>) {
   onTestFinished(() => client.close());
   const replica = await client.replica(tables).synced({ timeout: 20_000 });
   const announced: (readonly [string, unknown, unknown])[] = [];
@@ -102,12 +102,12 @@ const barns = (replica: Replica) => new Map([...replica.table("Barn")].map((row)
 
 describe.each(["standalone", "cluster", "relay"] as const)("%s", (kind) => {
   test("new columns and tables come, dropped ones are empty, and only what really differs is announced", async () => {
-    const { remotes, convert } = await farm(kind);
+    const { remotes, convert } = await startDatabase(kind);
     const how = { backoff, leaderOnly: kind !== "relay" };
-    const typedClient = await OvsdbClient.connect({ remotes, schema: described, ...how });
-    const typed = await follow(typedClient, tables);
+    const typedClient = await OvsdbClient.connect({ remotes, schema: clientSchema, ...how });
+    const typed = await startReplica(typedClient, tables);
     const untypedClient = await OvsdbClient.connect({ remotes, database: "Farm", ...how });
-    const untyped = await follow<OvsSchema>(untypedClient, { ...tables, Less: {} });
+    const untyped = await startReplica<OvsSchema>(untypedClient, { ...tables, Less: {} });
     const kept = [...typed.replica.table("Barn")].find((row) => row.name === "b");
     expect(typed.replica.table("Barn").has("added")).toBe(false);
     expect([...typed.replica.table("Barn")].map((row) => [row.name, row.widened]).sort()).toEqual([
@@ -163,10 +163,10 @@ describe.each(["standalone", "cluster", "relay"] as const)("%s", (kind) => {
 
 describe("what is on its way when the schema changes", () => {
   test("a monitor, a change of conditions and a transaction: all come to an end on the same connection", async () => {
-    const { remotes, convert } = await farm("standalone");
+    const { remotes, convert } = await startDatabase("standalone");
     const proxy = await startProxy({ target: remotes });
     onTestFinished(() => proxy.stop());
-    const client = await OvsdbClient.connect({ remotes: proxy.remote, schema: described, backoff });
+    const client = await OvsdbClient.connect({ remotes: proxy.remote, schema: clientSchema, backoff });
     onTestFinished(() => client.close());
     const live = await client.replica({ Barn: { where: [["name", "==", "a"]] } }).synced();
     proxy.stall();
@@ -177,7 +177,7 @@ describe("what is on its way when the schema changes", () => {
     txn.insert("Barn", { name: "b" });
     const committed = txn.commit();
     await convert();
-    proxy.pass();
+    proxy.resume();
     closing.close();
     await changed;
     expect((await committed).status).toBe("committed");

@@ -1,13 +1,13 @@
 // How a replica gets all its rows.
 
-import type { Reload } from "ovsdb-client-ts";
+import type { ReloadRequest } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
-import { startFilter } from "../fixtures/filter.ts";
+import { startRewritingProxy } from "../fixtures/filter.ts";
 import { startCluster, transact } from "../fixtures/index.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const within = { timeout: 25_000 };
+const WAIT_OPTIONS = { timeout: 25_000 };
 
 /** A client of a server that remembers transactions, no more of them than it has rows. One keeper is Ann. */
 async function start(toServer = (text: string) => text) {
@@ -25,7 +25,7 @@ async function start(toServer = (text: string) => text) {
     said.push(text);
     return text;
   };
-  const filter = await startFilter({ target: remote, toServer, toClient });
+  const filter = await startRewritingProxy({ target: remote, toServer, toClient });
   onTestFinished(() => filter.stop());
   const options = { remotes: filter.remote, schema: zoo, backoff: { min: 20, max: 100 } };
   const client = await OvsdbClient.connect(options);
@@ -48,7 +48,7 @@ test("the server has no rows to copy, and the replica gets them as one first bat
   const replica = client.replica(ANN);
   const batches: unknown[] = [];
   replica.subscribe((changes) => batches.push([changes.initial, changes.length]));
-  await replica.synced(within);
+  await replica.synced(WAIT_OPTIONS);
   expect(batches).toEqual([[true, 1]]);
   expect(said.join()).not.toContain('"initial"');
   expect(replica.snapshot().transaction).not.toBeNull();
@@ -56,10 +56,10 @@ test("the server has no rows to copy, and the replica gets them as one first bat
 
 test("a server that takes no change of conditions is asked the plain way, and keeps one monitor", async () => {
   const { client, remote, said } = await start((text) => text.replace("monitor_cond_change", "unheard_of"));
-  const replica = await client.replica(ANN).synced(within);
+  const replica = await client.replica(ANN).synced(WAIT_OPTIONS);
   expect([...replica.table("Keeper")].map(({ name }) => name)).toEqual(["Ann"]);
   await transact(remote, "Zoo", rename("Ann", "Cy"));
-  await replica.when((r) => r.table("Keeper").size === 0, within);
+  await replica.when((r) => r.table("Keeper").size === 0, WAIT_OPTIONS);
   expect(said.filter((text) => text.includes('"update3"'))).toHaveLength(1);
 });
 
@@ -73,15 +73,15 @@ test("a row that left while it was asked for is not taken to be known after a re
     if (method === "monitor_cond_change") await transact(remote, "Zoo", rename("Ann", "Cy"));
     return await request(method, ...rest);
   };
-  let tell = (_: Reload) => {};
-  const replica = await client.replica(ANN, { onReload: (reload) => tell(reload) }).synced(within);
+  let tell = (_: ReloadRequest) => {};
+  const replica = await client.replica(ANN, { onReload: (reload) => tell(reload) }).synced(WAIT_OPTIONS);
   expect(replica.table("Keeper").size).toBe(0);
-  const { ask } = await new Promise<Reload>((resolve) => {
+  const { send: ask } = await new Promise<ReloadRequest>((resolve) => {
     tell = resolve;
     client.session.forceReconnect("test");
   });
   await transact(remote, "Zoo", rename("Cy", "Ann"));
   ask();
-  await replica.synced(within);
+  await replica.synced(WAIT_OPTIONS);
   expect(replica.table("Keeper").size).toBe(1);
 });

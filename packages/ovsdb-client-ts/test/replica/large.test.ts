@@ -7,7 +7,7 @@ import { startStandalone } from "../fixtures/index.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const within = { timeout: 25_000 };
+const WAIT_OPTIONS = { timeout: 25_000 };
 const NUMBERS = Array.from({ length: 3000 }, (_, number) => number);
 const cage = (number: number) => ({ number, few: ["f"], label: `${"x".repeat(300)} ${number}` });
 const sorted = (rows: Iterable<{ number: number | bigint }>) =>
@@ -36,7 +36,7 @@ test.each(["dump", "update"])(
     const whole = client.replica({ Cage: {} });
     const batches: number[] = [];
     whole.subscribe(({ length }) => void (length > 0 && batches.push(length)));
-    await Promise.all([labels.synced(within), whole.synced(within)]);
+    await Promise.all([labels.synced(WAIT_OPTIONS), whole.synced(WAIT_OPTIONS)]);
     if (kind === "update") await fill();
     expect(batches).toEqual([NUMBERS.length]);
     expect(sorted(whole.table("Cage"))).toEqual(NUMBERS);
@@ -49,7 +49,7 @@ test.each(["dump", "update"])(
 test("rows that change or go among many new ones are not lost", async () => {
   const { client, fill } = await start();
   await fill();
-  const replica = await client.replica({ Cage: {} }).synced(within);
+  const replica = await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);
   const txn = replica.transaction();
   for (const { _uuid } of txn.find("Cage", "number", 0)) txn.delete("Cage", _uuid);
   for (const { _uuid } of txn.find("Cage", "number", 1)) txn.update("Cage", _uuid, { number: -1 });
@@ -62,12 +62,12 @@ test("rows that change or go among many new ones are not lost", async () => {
 test("a large dump of what is known already changes nothing", async () => {
   const { client, fill } = await start();
   await fill();
-  const replica = await client.replica({ Cage: {} }).synced(within);
+  const replica = await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);
   const batches: number[] = [];
   replica.subscribe(({ length }) => void batches.push(length));
   client.session.forceReconnect("test");
   expect(replica.complete).toBe(false);
-  await replica.synced(within);
+  await replica.synced(WAIT_OPTIONS);
   expect(batches).toEqual([]);
   expect(sorted(replica.table("Cage"))).toEqual(NUMBERS);
 });
@@ -78,7 +78,7 @@ test("who has messages logged gets a large one whole", async () => {
   const { client, fill } = await start({ log: Object.assign(say, { wants: () => true }) });
   await fill();
   said.length = 0;
-  await client.replica({ Cage: {} }).synced(within);
+  await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);
   expect(said.join().match(/"insert"/g)).toHaveLength(NUMBERS.length);
 });
 
@@ -87,7 +87,7 @@ test("rows with the same long set share it", async () => {
   const txn = client.transaction();
   for (const number of [1, 2]) txn.insert("Cage", { ...cage(number), strings: NUMBERS.map(String) });
   await txn.commit();
-  const [first, second] = (await client.replica({ Cage: {} }).synced(within)).table("Cage");
+  const [first, second] = (await client.replica({ Cage: {} }).synced(WAIT_OPTIONS)).table("Cage");
   expect(first?.strings).toHaveLength(NUMBERS.length);
   expect(first?.strings).toBe(second?.strings);
 });

@@ -37,7 +37,7 @@ beforeEach(async () => {
 });
 
 /** Resolves when the replica has everything that was written so far. */
-async function settled(): Promise<void> {
+async function waitForSync(): Promise<void> {
   const done = Math.floor(Math.random() * 2 ** 40);
   await write(cage({ number: done }));
   await replica.when((r) => r.table("Cage").index(["number"]).get(done));
@@ -56,7 +56,7 @@ describe("on", () => {
     await write({ op: "delete", table: "Cage", where: [["number", "==", 3]] });
     await replica.when(() => told.length === 3);
     end();
-    await settled();
+    await waitForSync();
     expect(told).toEqual(["+3", ">c", "-3"]);
   });
 
@@ -66,7 +66,7 @@ describe("on", () => {
     onTestFinished(replica.table("Cage").on({ update: update1 }, { columns: ["label"] }));
     await write(update(1, { open: true }));
     await write(update(2, { open: true, label: "c" }));
-    await settled();
+    await waitForSync();
     expect(told).toEqual([2]);
   });
 
@@ -79,7 +79,7 @@ describe("on", () => {
     await write(update(1, { label: "opened", open: true }));
     await write(update(1, { label: "still open" }));
     await write(update(1, { label: "closed", open: false }));
-    await settled();
+    await waitForSync();
     expect(told).toEqual(["insert opened", "update still open", "delete still open"]);
   });
 

@@ -2,13 +2,19 @@
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Reload } from "ovsdb-client-ts";
+import type { ReloadRequest } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";
-import { makeDirectory, ovsdbClient, startCluster, startStandalone, transact } from "../fixtures/index.ts";
+import {
+  makeTempDirectory,
+  ovsdbClient,
+  startCluster,
+  startStandalone,
+  transact,
+} from "../fixtures/index.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const within = { timeout: 25_000 };
+const WAIT_OPTIONS = { timeout: 25_000 };
 
 async function start(kind: "alone" | "cluster" = "alone") {
   const server =
@@ -19,10 +25,13 @@ async function start(kind: "alone" | "cluster" = "alone") {
   await add("first");
   const client = await OvsdbClient.connect({ remotes, schema: zoo, backoff: { min: 20, max: 100 } });
   onTestFinished(() => client.close());
-  let tell: (reload: Reload) => void = () => expect.unreachable("the first contents are asked for at once");
-  const replica = await client.replica({ Keeper: {} }, { onReload: (reload) => tell(reload) }).synced(within);
+  let tell: (reload: ReloadRequest) => void = () =>
+    expect.unreachable("the first contents are asked for at once");
+  const replica = await client
+    .replica({ Keeper: {} }, { onReload: (reload) => tell(reload) })
+    .synced(WAIT_OPTIONS);
   const reconnect = () =>
-    new Promise<Reload>((resolve) => {
+    new Promise<ReloadRequest>((resolve) => {
       tell = resolve;
       client.session.forceReconnect("test");
     });
@@ -32,9 +41,9 @@ async function start(kind: "alone" | "cluster" = "alone") {
 
 test("a replica keeps what it has until it may ask, and asks once", async () => {
   const { client, replica, add, reconnect, names } = await start();
-  const [earlier, { ask }] = [await reconnect(), await reconnect()];
+  const [earlier, { send: ask }] = [await reconnect(), await reconnect()];
   await add("second");
-  earlier.ask();
+  earlier.send();
   await client.sync();
   expect([replica.complete, names()]).toEqual([false, ["first"]]);
   const before = client.session.connection?.lastId ?? 0;
@@ -42,7 +51,7 @@ test("a replica keeps what it has until it may ask, and asks once", async () => 
   ask();
   // The monitor, and the change of its conditions.
   expect(client.session.connection?.lastId).toBe(before + 2);
-  await replica.synced(within);
+  await replica.synced(WAIT_OPTIONS);
   expect(names()).toEqual(["first", "second"]);
 });
 
@@ -58,7 +67,7 @@ test("a cluster sends all rows only for other conditions, or if it has forgotten
   const changed = replica.setConditions({ Keeper: [["name", "==", "second"]] });
   expect(await first.needsDump()).toBe(true);
   await add("second");
-  first.ask();
+  first.send();
   await changed;
   expect(names()).toEqual(["second"]);
   const second = await reconnect();
@@ -67,17 +76,17 @@ test("a cluster sends all rows only for other conditions, or if it has forgotten
     txn.insert("Keeper", { name: `${n}` });
     await txn.commit();
   }
-  await expect.poll(second.needsDump, within).toBe(true);
+  await expect.poll(second.needsDump, WAIT_OPTIONS).toBe(true);
 });
 
 test("a conversion is noticed while a replica waits", async () => {
   const { remotes, client, reconnect } = await start();
-  const directory = makeDirectory();
+  const directory = makeTempDirectory();
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const path = join(directory, "zoo.ovsschema");
   writeFileSync(path, JSON.stringify({ ...zoo, version: "1.1.0" }));
   await reconnect();
   await client.sync();
   await ovsdbClient("convert", remotes, path);
-  await expect.poll(() => client.serverSchema.version, within).toBe("1.1.0");
+  await expect.poll(() => client.serverSchema.version, WAIT_OPTIONS).toBe("1.1.0");
 });

@@ -18,7 +18,7 @@ async function connect(remotes = server.remote): Promise<OvsdbClient<Zoo>> {
   return client;
 }
 
-const witness = (...operations: object[]) => transact(server.remote, "Zoo", ...operations);
+const transactExternally = (...operations: object[]) => transact(server.remote, "Zoo", ...operations);
 const insertCage = (row: object) => ({ op: "insert", table: "Cage", row: { few: "a", ...row } });
 
 describe("types", () => {
@@ -40,7 +40,7 @@ describe("types", () => {
 
 describe("contents", () => {
   test("the first dump is announced as such, with every kind of value", async () => {
-    await witness(
+    await transactExternally(
       insertCage({
         number: 7,
         weight: 1.5,
@@ -109,7 +109,7 @@ describe("contents", () => {
         for (const c of changes)
           if (c.table === "Cage") seen.push([c.old?.strings, c.new?.strings, c.new?.options]);
       });
-      await witness(
+      await transactExternally(
         insertCage({
           label: "x",
           strings: ["set", ["a", "b"]],
@@ -139,8 +139,8 @@ describe("contents", () => {
           ],
         ],
       ];
-      await witness({ op: "mutate", table: "Cage", where, mutations });
-      await witness({ op: "delete", table: "Cage", where });
+      await transactExternally({ op: "mutate", table: "Cage", where, mutations });
+      await transactExternally({ op: "delete", table: "Cage", where });
       await replica.when((r) => seen.length === 3 && r.table("Cage").size === 0);
       expect(seen).toEqual([
         [
@@ -165,7 +165,7 @@ describe("contents", () => {
   }
 
   test("columns that were not asked for, and tables that the server lacks, are empty", async () => {
-    await witness(insertCage({ label: "x", number: 5 }));
+    await transactExternally(insertCage({ label: "x", number: 5 }));
     const wider = {
       ...zoo,
       tables: { ...zoo.tables, Moat: { columns: { depth: { type: "integer" } } } },
@@ -201,7 +201,7 @@ describe("contents", () => {
         .sort(),
     ).toEqual(["eel", "gull"]);
     expect(replica.deref("Keeper", keeper, "favourite").map((a) => a.kind)).toEqual(["fish"]);
-    await witness({
+    await transactExternally({
       op: "mutate",
       table: "Keeper",
       where: [],
@@ -224,7 +224,7 @@ describe("indexes", () => {
     const byBoth = table.index(["label", "open"]);
     const byString = table.index(["strings"]);
     const byColour = table.indexBy("colour", (cage) => cage.options.get("colour"));
-    await witness(
+    await transactExternally(
       insertCage({
         label: "x",
         open: true,
@@ -240,7 +240,7 @@ describe("indexes", () => {
     expect(byString.find("b")).toHaveLength(2);
     expect(byColour.get("red")?.strings).toEqual(["a", "b"]);
     expect(table.index(["strings"])).toBe(byString);
-    await witness(
+    await transactExternally(
       {
         op: "update",
         table: "Cage",
@@ -260,7 +260,7 @@ describe("indexes", () => {
 
 describe("conditions", () => {
   test("choose rows, and can be changed while running", async () => {
-    await witness(...[1, 2, 3, 4].map((number) => insertCage({ number })));
+    await transactExternally(...[1, 2, 3, 4].map((number) => insertCage({ number })));
     const client = await connect();
     const replica = await client.replica({ Cage: { where: [["number", "==", 1]] } }).synced();
     const numbers = () => [...replica.table("Cage")].map((cage) => cage.number).sort();
@@ -288,7 +288,7 @@ describe("conditions", () => {
   });
 
   test("a change that the connection cuts off is made up for", async () => {
-    await witness(...[1, 2, 3, 4].map((number) => insertCage({ number })));
+    await transactExternally(...[1, 2, 3, 4].map((number) => insertCage({ number })));
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const client = await connect(proxy.remote);
@@ -303,7 +303,11 @@ describe("conditions", () => {
 
 describe("reconnect", () => {
   test("announces only what has changed meanwhile, and keeps rows that have not", async () => {
-    await witness(insertCage({ label: "same" }), insertCage({ label: "gone" }), insertCage({ label: "old" }));
+    await transactExternally(
+      insertCage({ label: "same" }),
+      insertCage({ label: "gone" }),
+      insertCage({ label: "old" }),
+    );
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const client = await connect(proxy.remote);
@@ -320,7 +324,7 @@ describe("reconnect", () => {
       });
     });
     expect(replica.table("Cage").size).toBe(3);
-    await witness(
+    await transactExternally(
       { op: "delete", table: "Cage", where: [["label", "==", "gone"]] },
       { op: "update", table: "Cage", where: [["label", "==", "old"]], row: { label: "new" } },
       insertCage({ label: "more" }),
@@ -330,7 +334,7 @@ describe("reconnect", () => {
       expect(changes.initial).toBe(false);
       for (const c of changes) if (c.table === "Cage") seen.push([c.old?.label, c.new?.label]);
     });
-    proxy.pass();
+    proxy.resume();
     await replica.synced();
     expect(seen).toHaveLength(3);
     expect(seen).toEqual(
@@ -368,7 +372,7 @@ describe("reconnect", () => {
     await replica.when((r) => r.table("Cage").size === 1);
     await cutOff();
     await insert(2);
-    proxy.pass();
+    proxy.resume();
     await replica.synced();
     expect([numbers(), dumps]).toEqual([
       [1, 2],
@@ -377,7 +381,7 @@ describe("reconnect", () => {
     await cutOff();
     await insert(3);
     const changed = replica.setConditions({ Cage: [["number", ">", 1]] });
-    proxy.pass();
+    proxy.resume();
     await changed;
     expect([numbers(), dumps]).toEqual([
       [2, 3],

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { transact } from "../fixtures/index.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const within = { timeout: 25_000 };
+const WAIT_OPTIONS = { timeout: 25_000 };
 
 test("differences are never applied to rows that have them already", async () => {
   const cluster = await startCluster({
@@ -22,15 +22,15 @@ test("differences are never applied to rows that have them already", async () =>
     backoff: { min: 20, max: 100 },
   });
   onTestFinished(() => client.close());
-  const replica = await client.replica({ Cage: {} }).synced(within);
+  const replica = await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);
   expect(replica.monitorMethod).toBe("monitor_cond_since");
   // As if the next server were an older one.
   await server.appctl("ovsdb-server/disable-monitor-cond");
-  await replica.when((r) => r.monitorMethod === "monitor", within);
+  await replica.when((r) => r.monitorMethod === "monitor", WAIT_OPTIONS);
   const mutations = [["strings", "insert", ["set", ["c"]]]];
   await transact(server.remote, "Zoo", { op: "mutate", table: "Cage", where: [], mutations });
-  await replica.when((r) => [...r.table("Cage")][0]?.strings.length === 3, within);
+  await replica.when((r) => [...r.table("Cage")][0]?.strings.length === 3, WAIT_OPTIONS);
   await server.restart();
-  await replica.when((r) => r.monitorMethod === "monitor_cond_since", within);
+  await replica.when((r) => r.monitorMethod === "monitor_cond_since", WAIT_OPTIONS);
   expect([...replica.table("Cage")].map(({ strings }) => strings)).toEqual([["a", "b", "c"]]);
 });

@@ -11,7 +11,7 @@ import { startCluster, startProxy, startStandalone } from "../fixtures/index.ts"
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const wheres: readonly Where<"number">[] = [
+const CONDITIONS: readonly Where<"number">[] = [
   true,
   false,
   [["number", "<", 3]],
@@ -26,16 +26,16 @@ const step = fc.oneof(
 );
 
 /** One replica, and its contents as its announcements tell them. */
-interface Followed {
+interface TrackedReplica {
   readonly replica: Replica<Zoo>;
   readonly told: Map<string, Row<Zoo, "Cage">>;
   where: Where<"number">;
 }
 
-class Storm {
+class StressRun {
   readonly #client: OvsdbClient<Zoo>;
   readonly #proxy: { cut(): void };
-  readonly #followed: Followed[] = [];
+  readonly #followed: TrackedReplica[] = [];
   readonly #waits: Promise<unknown>[] = [];
 
   constructor(client: OvsdbClient<Zoo>, proxy: { cut(): void }) {
@@ -45,7 +45,7 @@ class Storm {
 
   async step(what: string, which: number): Promise<void> {
     const one = this.#followed[which % Math.max(1, this.#followed.length)];
-    const where = wheres[which % wheres.length] ?? true;
+    const where = CONDITIONS[which % CONDITIONS.length] ?? true;
     if (what === "write") this.#waits.push(this.#write(which));
     else if (what === "open" && this.#followed.length < 5) this.#open(where);
     else if (what === "cut") this.#proxy.cut();
@@ -129,7 +129,7 @@ test.each(["standalone", "cluster"])("%s", async (kind) => {
           timeout: 20_000,
         });
         try {
-          const storm = new Storm(client, proxy);
+          const storm = new StressRun(client, proxy);
           await storm.step("open", 0);
           for (const { what, which } of steps) await storm.step(what, which);
           await storm.end();

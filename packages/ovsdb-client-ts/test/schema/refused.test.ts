@@ -4,14 +4,14 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSchema } from "ovsdb-client-ts";
 import { afterAll, expect, test } from "vitest";
-import { makeDirectory, runProgram } from "../fixtures/index.ts";
+import { makeTempDirectory, runProgram } from "../fixtures/index.ts";
 
-const dir = makeDirectory();
+const dir = makeTempDirectory();
 afterAll(() => rmSync(dir, { recursive: true }));
 
 let files = 0;
 /** Has `ovsdb-tool` make a database of it. */
-async function isTaken(schema: object): Promise<boolean> {
+async function isAcceptedByOvsdbTool(schema: object): Promise<boolean> {
   const name = join(dir, String(files++));
   writeFileSync(name, JSON.stringify(schema));
   try {
@@ -53,7 +53,7 @@ test.each([
   ["a reference of no kind", key({ type: "uuid", refTable: "T", refType: "loose" }), false],
 ])("%s", async (_what, part, taken) => {
   const schema = { name: "D", version: "1.0.0", ...part };
-  expect(await isTaken(schema)).toBe(taken);
+  expect(await isAcceptedByOvsdbTool(schema)).toBe(taken);
   const parse = () => parseSchema(schema, { whole: true });
   if (taken) expect(parse).not.toThrow();
   else expect(parse).toThrow();

@@ -1,8 +1,8 @@
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import type { DatabaseStatus, Requirements } from "../../src/session/leader.ts";
-import { decodeStatus, judgeServer } from "../../src/session/leader.ts";
+import type { DatabaseStatus, ServerRequirements } from "../../src/session/leader.ts";
+import { checkServer, decodeDatabaseStatus } from "../../src/session/leader.ts";
 import {
   NO_ELECTIONS,
   ovsdbClient,
@@ -11,7 +11,15 @@ import {
   startStandalone,
   transact,
 } from "../fixtures/index.ts";
-import { directory, newSchema, schema, startSession, state, WITHIN, witness } from "./sessions.ts";
+import {
+  attachRecorder,
+  createTestDirectory,
+  newSchema,
+  schema,
+  startSession,
+  TIMEOUT_MS,
+  waitForState,
+} from "./sessions.ts";
 
 const insert = (n: number) => ({ op: "insert", table: "T", row: { n } });
 
@@ -23,15 +31,15 @@ describe("a cluster", () => {
     for (const first of cluster.members) {
       const others = cluster.members.filter((member) => member !== first).map((member) => member.remote);
       const session = startSession({ remotes: [first.remote, ...others].join(","), shuffle: false });
-      await session.whenUp({ timeout: WITHIN });
+      await session.whenUp({ timeout: TIMEOUT_MS });
       expect(session.remote).toBe(leader.remote);
     }
     const session = startSession({ remotes: cluster.remotes });
-    const it = witness(session);
+    const it = attachRecorder(session);
     await session.request("transact", ["Test", insert(1)], { wait: true });
     await leader.kill("SIGKILL");
-    await state(session, "backoff", "connecting", "checking");
-    await session.whenUp({ timeout: WITHIN });
+    await waitForState(session, "backoff", "connecting", "checking");
+    await session.whenUp({ timeout: TIMEOUT_MS });
     const next = await cluster.leader();
     expect(session.remote).toBe(next.remote);
     expect(it.events).toEqual(["up", "down", "up"]);
@@ -47,12 +55,12 @@ describe("a cluster", () => {
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
     const session = startSession({ remotes: cluster.remotes });
-    const it = witness(session);
-    await session.whenUp({ timeout: WITHIN });
+    const it = attachRecorder(session);
+    await session.whenUp({ timeout: TIMEOUT_MS });
     expect(session.remote).toBe(leader.remote);
     // A leader that compacts its log on its own asks another to take over; `cluster/leave` does so at once.
     await leader.appctl("cluster/leave", "Test");
-    await vi.waitFor(() => expect(it.events.slice(0, 3)).toEqual(["up", "down", "up"]), WITHIN);
+    await vi.waitFor(() => expect(it.events.slice(0, 3)).toEqual(["up", "down", "up"]), TIMEOUT_MS);
     expect(session.remote).not.toBe(leader.remote);
     expect(it.errors[0]?.message).toMatch(
       /is not cluster leader|disconnected from cluster|has no database|closed by peer/,
@@ -77,12 +85,15 @@ describe("a cluster", () => {
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
     const session = startSession({ remotes: leader.remote, leaderOnly: false });
-    await session.whenUp({ timeout: WITHIN });
+    await session.whenUp({ timeout: TIMEOUT_MS });
     const others = cluster.members.filter((member) => member !== leader);
     await Promise.all(others.map((member) => member.kill("SIGSTOP")));
-    await vi.waitFor(() => expect(session.lastError?.message).toContain("disconnected from cluster"), WITHIN);
+    await vi.waitFor(
+      () => expect(session.lastError?.message).toContain("disconnected from cluster"),
+      TIMEOUT_MS,
+    );
     await Promise.all(others.map((member) => member.kill("SIGCONT")));
-    await session.whenUp({ timeout: WITHIN });
+    await session.whenUp({ timeout: TIMEOUT_MS });
   });
 
   test("of the given id only", async () => {
@@ -95,7 +106,7 @@ describe("a cluster", () => {
       columns: ["cid"],
     });
     const clusterId = /[0-9a-f-]{36}/.exec(JSON.stringify(database))?.[0];
-    await startSession({ remotes: cluster.remotes, clusterId }).whenUp({ timeout: WITHIN });
+    await startSession({ remotes: cluster.remotes, clusterId }).whenUp({ timeout: TIMEOUT_MS });
     const other = startSession({
       remotes: cluster.remotes,
       clusterId: "00000000-0000-0000-0000-000000000000",
@@ -112,12 +123,12 @@ describe("a cluster", () => {
     onTestFinished(() => cluster.stop());
     const [member] = cluster.members;
     if (member === undefined) throw new Error("no member");
-    const old = join(directory(), "old.db");
+    const old = join(createTestDirectory(), "old.db");
     copyFileSync(join(member.dir, "m0.db"), old);
     for (const n of [1, 2, 3]) await transact(member.remote, "Test", insert(n));
-    const backup = join(directory(), "backup");
+    const backup = join(createTestDirectory(), "backup");
     const session = startSession({ remotes: `${member.remote},unix:${backup}`, shuffle: false });
-    const it = witness(session);
+    const it = attachRecorder(session);
     await session.request("transact", ["Test", insert(4)], { wait: true });
     await member.kill("SIGKILL");
     const copy = await startStandalone({ schema, dbFile: old, extraArgs: [`--remote=punix:${backup}`] });
@@ -125,13 +136,13 @@ describe("a cluster", () => {
     await vi.waitFor(
       () => expect(session.lastError?.message).toMatch(/stale data \(index \d+, but \d+ was seen\)/),
       {
-        timeout: WITHIN,
+        timeout: TIMEOUT_MS,
         interval: 1,
       },
     );
     expect(it.events).toEqual(["up", "down"]);
     // Who has not seen the newer data takes the same server.
-    await startSession({ remotes: copy.remote }).whenUp({ timeout: WITHIN });
+    await startSession({ remotes: copy.remote }).whenUp({ timeout: TIMEOUT_MS });
   });
 
   test("a schema that is converted leads to one clean re-learn on each member", async () => {
@@ -140,15 +151,15 @@ describe("a cluster", () => {
     const witnesses = [];
     for (const member of cluster.members) {
       const session = startSession({ remotes: member.remote, leaderOnly: false });
-      const it = witness(session);
+      const it = attachRecorder(session);
       await session.request("monitor", ["Test", "m", { T: {} }], { wait: true });
       witnesses.push({ session, it });
     }
-    const file = join(directory(), "new.ovsschema");
+    const file = join(createTestDirectory(), "new.ovsschema");
     writeFileSync(file, JSON.stringify(newSchema));
     await ovsdbClient("convert", (await cluster.leader()).remote, file);
     for (const { session, it } of witnesses) {
-      await vi.waitFor(() => expect(it.events.length).toBeGreaterThan(2), WITHIN);
+      await vi.waitFor(() => expect(it.events.length).toBeGreaterThan(2), TIMEOUT_MS);
       expect(await session.request("get_schema", ["Test"])).toMatchObject({ version: "2.0.0" });
       await session.request("transact", ["Test", insert(1)]);
       expect(it.events).toEqual(["up", "down", "up"]);
@@ -160,12 +171,12 @@ describe("a cluster", () => {
     const cluster = await startCluster({ schema, size: 1 });
     onTestFinished(() => cluster.stop());
     const session = startSession({ remotes: cluster.remotes });
-    const it = witness(session);
-    await session.whenUp({ timeout: WITHIN });
-    const file = join(directory(), "new.ovsschema");
+    const it = attachRecorder(session);
+    await session.whenUp({ timeout: TIMEOUT_MS });
+    const file = join(createTestDirectory(), "new.ovsschema");
     writeFileSync(file, JSON.stringify(newSchema));
     await ovsdbClient("convert", cluster.remotes, file);
-    await vi.waitFor(() => expect(it.events).toEqual(["up", "down", "up"]), WITHIN);
+    await vi.waitFor(() => expect(it.events).toEqual(["up", "down", "up"]), TIMEOUT_MS);
     expect(it.errors[0]?.message).toContain("the schema of the database changed");
   });
 });
@@ -194,7 +205,7 @@ describe("a relay", () => {
       shuffle: false,
       log: (level, module, text) => void lines.push(`${level} ${module} ${text}`),
     });
-    await other.request("transact", ["Test", insert(1)], { wait: true, timeout: WITHIN });
+    await other.request("transact", ["Test", insert(1)], { wait: true, timeout: TIMEOUT_MS });
     expect(other.remote).not.toBe(relay.remote);
     expect(lines).toContain(
       `info ovsdb_cs ${relay.remote}: relay database server cannot be a leader; trying another server`,
@@ -204,12 +215,12 @@ describe("a relay", () => {
   test("will do without leaderOnly", async () => {
     const { relay } = await aRelay();
     const session = startSession({ remotes: relay.remote, leaderOnly: false });
-    const it = witness(session);
+    const it = attachRecorder(session);
     await session.request("transact", ["Test", insert(1)], { wait: true });
     expect(session.remote).toBe(relay.remote);
     await relay.restart();
     await ovsdbClient("wait", relay.remote, "Test", "connected");
-    await session.request("transact", ["Test", insert(2)], { wait: true, timeout: WITHIN });
+    await session.request("transact", ["Test", insert(2)], { wait: true, timeout: TIMEOUT_MS });
     expect(it.events.slice(0, 2)).toEqual(["up", "down"]);
   });
 });
@@ -225,24 +236,24 @@ describe("judgeServer", () => {
     sid: "s",
     index: 10,
   };
-  const wanted: Requirements = {
+  const wanted: ServerRequirements = {
     database: "Test",
     leaderOnly: true,
     relays: false,
     clusterId: null,
-    seen: new Map(),
+    minIndexes: new Map(),
   };
 
-  test.each<[string, Partial<DatabaseStatus>, Partial<Requirements>, RegExp | null]>([
+  test.each<[string, Partial<DatabaseStatus>, Partial<ServerRequirements>, RegExp | null]>([
     ["leader", {}, {}, null],
     ["follower", { leader: false }, {}, /is not cluster leader/],
     ["follower that will do", { leader: false }, { leaderOnly: false }, null],
     ["without a majority", { connected: false }, {}, /disconnected from cluster/],
     ["joining", { schema: null }, {}, /has not yet joined/],
-    ["as far as was seen", {}, { seen: new Map([["c", 10]]) }, null],
-    ["behind", {}, { seen: new Map([["c", 11]]) }, /stale data \(index 10, but 11 was seen\)/],
-    ["behind by 64 bits", {}, { seen: new Map([["c", 2n ** 60n]]) }, /stale data/],
-    ["another cluster's index", {}, { seen: new Map([["d", 11]]) }, null],
+    ["as far as was seen", {}, { minIndexes: new Map([["c", 10]]) }, null],
+    ["behind", {}, { minIndexes: new Map([["c", 11]]) }, /stale data \(index 10, but 11 was seen\)/],
+    ["behind by 64 bits", {}, { minIndexes: new Map([["c", 2n ** 60n]]) }, /stale data/],
+    ["another cluster's index", {}, { minIndexes: new Map([["d", 11]]) }, null],
     ["standalone", { model: "standalone", cid: null, sid: null, index: null, leader: false }, {}, null],
     ["standalone, disconnected", { model: "standalone", connected: false }, {}, /storage is not connected/],
     ["relay", { model: "relay", leader: false }, {}, /^relay database server cannot be a leader$/],
@@ -260,7 +271,7 @@ describe("judgeServer", () => {
     ["another database", { name: "A" }, {}, /server has no database Test \(it has A\)/],
     ["_Server alone", { name: "_Server" }, {}, /server has no database Test \(it has none\)/],
   ])("%s", (_, status, requirements, reason) => {
-    const verdict = judgeServer([{ ...good, ...status }], { ...wanted, ...requirements });
+    const verdict = checkServer([{ ...good, ...status }], { ...wanted, ...requirements });
     if (reason === null) expect(verdict).toEqual({ status: { ...good, ...status } });
     else expect(verdict).toEqual({ reason: expect.stringMatching(reason) });
   });
@@ -277,13 +288,13 @@ test("decodeStatus reads optional columns in either form, keeps what an update l
     sid: ["uuid", "s"],
     index: 7,
   };
-  const status = decodeStatus(row, null);
+  const status = decodeDatabaseStatus(row, null);
   expect(status).toMatchObject({ schema: null, cid: "c", sid: "s", index: 7, leader: false });
-  expect(decodeStatus({ index: 2n ** 60n, leader: true }, status)).toEqual({
+  expect(decodeDatabaseStatus({ index: 2n ** 60n, leader: true }, status)).toEqual({
     ...status,
     index: 2n ** 60n,
     leader: true,
   });
-  expect(decodeStatus({ connected: true }, null)).toBeNull();
-  expect(decodeStatus(["x"], status)).toBeNull();
+  expect(decodeDatabaseStatus({ connected: true }, null)).toBeNull();
+  expect(decodeDatabaseStatus(["x"], status)).toBeNull();
 });

@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ConnectionError, OvsdbError } from "../../src/errors.ts";
 import type { Lock } from "../../src/session/locks.ts";
 import { startProxy, startStandalone } from "../fixtures/index.ts";
-import { schema, startSession, WITHIN, witness } from "./sessions.ts";
+import { attachRecorder, schema, startSession, TIMEOUT_MS } from "./sessions.ts";
 
 async function twoSessions() {
   const server = await startStandalone({ schema });
@@ -13,13 +13,13 @@ async function twoSessions() {
   return { server, a, b };
 }
 
-function changes(lock: Lock): boolean[] {
+function recordChanges(lock: Lock): boolean[] {
   const seen: boolean[] = [];
   lock.onChange((held) => seen.push(held));
   return seen;
 }
 
-const held = (lock: Lock, value = true) => vi.waitFor(() => expect(lock.held).toBe(value), WITHIN);
+const waitForHeld = (lock: Lock, value = true) => vi.waitFor(() => expect(lock.held).toBe(value), TIMEOUT_MS);
 
 describe("a lock", () => {
   test("is held by one session, waited for by another, and passed on when it is released", async () => {
@@ -27,21 +27,21 @@ describe("a lock", () => {
     const [first, second] = [a.lock("main"), b.lock("main")];
     expect([first.requested, first.held]).toEqual([false, false]);
     first.request();
-    await held(first);
+    await waitForHeld(first);
     second.request();
     await b.request("echo", []);
     expect([second.requested, second.held]).toEqual([true, false]);
     await first.release();
     expect([first.requested, first.held]).toEqual([false, false]);
-    await held(second);
+    await waitForHeld(second);
   });
 
   test("stays held when who waits for it leaves the line, though the server says that again", async () => {
     const { a, b } = await twoSessions();
     const [first, second] = [a.lock("main"), b.lock("main")];
     first.request();
-    await held(first);
-    const seen = changes(first);
+    await waitForHeld(first);
+    const seen = recordChanges(first);
     second.request();
     await b.request("echo", []);
     await second.release();
@@ -56,27 +56,27 @@ describe("a lock", () => {
     const { a, b } = await twoSessions();
     const [first, second] = [a.lock("main"), b.lock("main")];
     first.request();
-    await held(first);
+    await waitForHeld(first);
     second.request();
-    const seen = changes(first);
+    const seen = recordChanges(first);
     await a.close();
     expect(seen).toEqual([false]);
     expect(first.held).toBe(false);
-    await held(second);
+    await waitForHeld(second);
   });
 
   test("can be stolen; the victim stays in line and gets it back", async () => {
     const { a, b } = await twoSessions();
     const [victim, thief] = [a.lock("main"), b.lock("main")];
     victim.request();
-    await held(victim);
-    const seen = changes(victim);
+    await waitForHeld(victim);
+    const seen = recordChanges(victim);
     await thief.steal();
     expect([thief.requested, thief.held]).toEqual([true, true]);
-    await held(victim, false);
+    await waitForHeld(victim, false);
     expect(victim.requested).toBe(true);
     await thief.release();
-    await held(victim);
+    await waitForHeld(victim);
     expect(seen).toEqual([false, true]);
   });
 
@@ -84,13 +84,13 @@ describe("a lock", () => {
     const { a, b } = await twoSessions();
     const [victim, thief] = [a.lock("main"), b.lock("main")];
     victim.request();
-    await held(victim);
+    await waitForHeld(victim);
     thief.request();
     await thief.steal();
     expect(thief.held).toBe(true);
     await thief.steal();
     expect(thief.held).toBe(true);
-    await held(victim, false);
+    await waitForHeld(victim, false);
     await b.close();
     await expect(thief.steal()).rejects.toThrow(ConnectionError);
   });
@@ -101,10 +101,10 @@ describe("a lock", () => {
     const z = b.lock("y");
     x.request();
     y.request();
-    await held(x);
-    await held(y);
+    await waitForHeld(x);
+    await waitForHeld(y);
     await z.steal();
-    await held(y, false);
+    await waitForHeld(y, false);
     expect(x.held).toBe(true);
     const assert = (lock: string) => a.request("transact", ["Test", { op: "assert", lock }]);
     expect(await assert("x")).toEqual([{}]);
@@ -122,13 +122,13 @@ describe("a lock", () => {
       const again = lock.release();
       lock.request();
       await Promise.all([released, again]);
-      await held(lock);
+      await waitForHeld(lock);
       await lock.release();
       other.request();
-      await held(other);
+      await waitForHeld(other);
       lock.request();
       await other.release();
-      await held(lock);
+      await waitForHeld(lock);
       await lock.release();
     }
   });
@@ -160,8 +160,8 @@ describe("a lock", () => {
     const [first, second] = [a.lock("main"), b.lock("main")];
     await first.steal();
     await second.steal();
-    await held(first, false);
-    const acquired = first.acquire({ timeout: WITHIN });
+    await waitForHeld(first, false);
+    const acquired = first.acquire({ timeout: TIMEOUT_MS });
     await second.release();
     await acquired;
     expect([first.held, second.held]).toEqual([true, false]);
@@ -180,15 +180,15 @@ describe("when the connection ends", () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const session = startSession({ remotes: proxy.remote });
-    const it = witness(session);
+    const it = attachRecorder(session);
     const lock = session.lock("main");
     lock.request();
     lock.onChange((value) => it.events.push(`held ${value}`));
-    await held(lock);
+    await waitForHeld(lock);
     proxy.cut();
-    await vi.waitFor(() => expect(it.events).toContain("down"), WITHIN);
-    await session.whenUp({ timeout: WITHIN });
-    await held(lock);
+    await vi.waitFor(() => expect(it.events).toContain("down"), TIMEOUT_MS);
+    await session.whenUp({ timeout: TIMEOUT_MS });
+    await waitForHeld(lock);
     expect(it.events).toEqual(["up", "held true", "held false", "down", "up", "held true"]);
   });
 
@@ -199,12 +199,12 @@ describe("when the connection ends", () => {
     const lock = session.lock("main");
     lock.request();
     await session.whenUp();
-    await held(lock);
+    await waitForHeld(lock);
     await server.kill("SIGKILL");
-    await held(lock, false);
+    await waitForHeld(lock, false);
     await lock.release();
     await server.restart();
-    await session.whenUp({ timeout: WITHIN });
+    await session.whenUp({ timeout: TIMEOUT_MS });
     await session.request("echo", []);
     expect([lock.requested, lock.held]).toEqual([false, false]);
   });
@@ -213,7 +213,7 @@ describe("when the connection ends", () => {
     const { server, a } = await twoSessions();
     const lock = a.lock("main");
     lock.request();
-    await held(lock);
+    await waitForHeld(lock);
     await server.kill("SIGSTOP");
     const released = lock.release();
     await server.kill("SIGKILL");

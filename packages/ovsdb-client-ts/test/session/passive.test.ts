@@ -1,22 +1,22 @@
 import { createServer } from "node:net";
 import { describe, expect, test, vi } from "vitest";
 import { Session } from "../../src/session/session.ts";
-import { standalone, startSession, state, WITHIN, witness } from "./sessions.ts";
+import { attachRecorder, startSession, startTestServer, TIMEOUT_MS, waitForState } from "./sessions.ts";
 
 describe("passive", () => {
   test("the server connects to us, also anew", async () => {
     const port = 15_000 + Math.floor(Math.random() * 17_000);
     const session = startSession({ remotes: `ptcp:${port}:127.0.0.1` });
-    const it = witness(session);
-    await state(session, "listening");
-    const server = await standalone({ extraArgs: [`--remote=tcp:127.0.0.1:${port}`] });
-    await session.whenUp({ timeout: WITHIN });
+    const it = attachRecorder(session);
+    await waitForState(session, "listening");
+    const server = await startTestServer({ extraArgs: [`--remote=tcp:127.0.0.1:${port}`] });
+    await session.whenUp({ timeout: TIMEOUT_MS });
     expect(session.remote).toMatch(/^tcp:127\.0\.0\.1:\d+$/);
     expect(await session.request("list_dbs", [])).toEqual(["Test", "_Server"]);
     await server.kill("SIGKILL");
-    await state(session, "listening");
+    await waitForState(session, "listening");
     await server.restart();
-    await session.whenUp({ timeout: WITHIN });
+    await session.whenUp({ timeout: TIMEOUT_MS });
     expect(it.events).toEqual(["up", "down", "up"]);
   });
 
@@ -32,14 +32,14 @@ describe("passive", () => {
     const address = blocker.address();
     const port = typeof address === "object" && address !== null ? address.port : 0;
     const session = startSession({ remotes: `ptcp:${port}:127.0.0.1` });
-    await state(session, "backoff");
+    await waitForState(session, "backoff");
     await vi.waitFor(
       () => expect(session.lastError).toMatchObject({ reason: "Address already in use" }),
-      WITHIN,
+      TIMEOUT_MS,
     );
     await new Promise((resolve) => blocker.close(resolve));
-    const server = await standalone({ extraArgs: [`--remote=tcp:127.0.0.1:${port}`] });
+    const server = await startTestServer({ extraArgs: [`--remote=tcp:127.0.0.1:${port}`] });
     expect(server.up).toBe(true);
-    await session.whenUp({ timeout: WITHIN });
+    await session.whenUp({ timeout: TIMEOUT_MS });
   });
 });

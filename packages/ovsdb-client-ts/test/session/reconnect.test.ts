@@ -108,23 +108,23 @@ describe("backoff", () => {
     const short = script.now + 1000;
     script.pass(1000).do("activity").fail();
     expect(script.now).toBe(short);
-    expect(script.machine.pause).toBe(8000);
+    expect(script.machine.backoffMs).toBe(8000);
     script.pass(8000).do("connecting").do("connected").do("approve").pass(9000).do("activity").fail();
-    expect(script.machine.pause).toBe(1000);
+    expect(script.machine.backoffMs).toBe(1000);
   });
 
   test("a connection on which nothing came for long is no good connection", () => {
     const script = new Script({ probeInterval: 0 }).do("enable");
     script.failing(2);
     script.pass(100_000).do("connecting").do("connected").do("approve").pass(60_000).fail();
-    expect(script.machine.pause).toBe(4000);
+    expect(script.machine.backoffMs).toBe(4000);
   });
 
   test("is not reset by a server that takes long to show that it won't do", () => {
     const script = new Script({ probeInterval: 0 }).do("enable");
     script.failing(2);
     script.pass(100_000).do("connecting").do("connected").pass(9000).do("activity").fail();
-    expect(script.machine.pause).toBe(4000);
+    expect(script.machine.backoffMs).toBe(4000);
   });
 
   test("with three remotes each is tried once before a pause", () => {
@@ -256,7 +256,7 @@ describe("a connection in use that is given up", () => {
     script.failing(9);
     inUse(script).fail();
     const end = script.now;
-    expect(script.machine.pause).toBe(0);
+    expect(script.machine.backoffMs).toBe(0);
     expect(script.failing(4).map((time) => time - end)).toEqual([0, 0, 1000, 1000]);
   });
 
@@ -264,7 +264,7 @@ describe("a connection in use that is given up", () => {
     const script = new Script().do("enable");
     script.failing(3);
     script.pass(100_000).do("connecting").do("connected").do("forceReconnect").fail();
-    expect(script.machine.pause).toBe(8000);
+    expect(script.machine.backoffMs).toBe(8000);
   });
 
   test("or it has been so again and again: what can't be read from a server can't be read the next time", () => {
@@ -272,7 +272,7 @@ describe("a connection in use that is given up", () => {
     const pauses: number[] = [];
     for (let i = 0; i < 5; i++) {
       inUse(script).fail();
-      pauses.push(script.machine.pause);
+      pauses.push(script.machine.backoffMs);
     }
     expect(pauses).toEqual([0, 0, 0, 1000, 2000]);
     script
@@ -283,7 +283,7 @@ describe("a connection in use that is given up", () => {
       .pass(60_000)
       .do("forceReconnect")
       .fail();
-    expect(script.machine.pause).toBe(0);
+    expect(script.machine.backoffMs).toBe(0);
   });
 });
 
@@ -292,13 +292,13 @@ describe("weary", () => {
     const script = new Script({ probeInterval: 0 }).do("enable");
     const weary = [1, 2, 3, 4, 5].map(() => {
       script.failing(1);
-      return script.machine.weary;
+      return script.machine.isAtMaxBackoff;
     });
     expect(weary).toEqual([false, false, false, true, true]);
     script.pass(8000).do("connecting").do("connected").do("approve");
-    expect(script.machine.weary).toBe(true);
+    expect(script.machine.isAtMaxBackoff).toBe(true);
     script.pass(9000).do("activity").fail();
-    expect(script.machine.weary).toBe(false);
+    expect(script.machine.isAtMaxBackoff).toBe(false);
   });
 });
 
@@ -307,13 +307,13 @@ describe("passive", () => {
     const script = new Script({ passive: true }).do("enable").pass(0).do("listening").pass(1_000_000);
     expect(script.log).toEqual(["0 connect"]);
     script.do("connected").fail();
-    expect(script.machine.pause).toBe(0);
+    expect(script.machine.backoffMs).toBe(0);
     expect(script.pass(0).log.at(-1)).toBe("1000000 connect");
   });
 
   test("pauses when it cannot listen", () => {
     const script = new Script({ passive: true }).do("enable").pass(0).do("listening").fail();
-    expect(script.machine.pause).toBe(1000);
+    expect(script.machine.backoffMs).toBe(1000);
   });
 });
 

@@ -6,28 +6,28 @@ import type { Connection } from "../../src/jsonrpc/connection.ts";
 import { Session } from "../../src/session/session.ts";
 import type { Log } from "../../src/session/types.ts";
 import {
-  deafPort,
   makeCertificates,
+  openBlackholePort,
+  openSilentPort,
   ovsdbClient,
-  silentPort,
-  startFilter,
   startProxy,
+  startRewritingProxy,
 } from "../fixtures/index.ts";
 import {
-  directory,
+  attachRecorder,
+  createTestDirectory,
   newSchema,
   schema,
-  standalone,
   startSession,
-  state,
-  WITHIN,
-  witness,
+  startTestServer,
+  TIMEOUT_MS,
+  waitForState,
 } from "./sessions.ts";
 
 describe("up", () => {
   test("over unix, tcp and ssl", async () => {
-    const pki = await makeCertificates(directory());
-    const server = await standalone({ tcp: true, tls: pki });
+    const pki = await makeCertificates(createTestDirectory());
+    const server = await startTestServer({ tcp: true, tls: pki });
     const tls = pki.client;
     for (const remote of [server.remotes.unix, server.remotes.tcp, server.remotes.ssl]) {
       const session = startSession({ remotes: remote ?? "", tls });
@@ -40,13 +40,13 @@ describe("up", () => {
   });
 
   test("participants are told, those that come later at once, those that left no more", async () => {
-    const server = await standalone();
+    const server = await startTestServer();
     const session = startSession({ remotes: server.remote });
-    const early = witness(session);
-    const gone = witness(session);
+    const early = attachRecorder(session);
+    const gone = attachRecorder(session);
     session.attach(gone)();
     const connection = await session.whenUp();
-    const late = witness(session);
+    const late = attachRecorder(session);
     expect(late.connections).toEqual([connection]);
     expect(early.connections).toEqual([connection]);
     await session.close();
@@ -56,34 +56,34 @@ describe("up", () => {
   });
 
   test("a server too old for _Server is taken if it has the database", async () => {
-    const server = await standalone();
+    const server = await startTestServer();
     const remotes = await withoutServerDatabase(server.remote);
     const session = startSession({ remotes });
-    await session.whenUp({ timeout: WITHIN });
+    await session.whenUp({ timeout: TIMEOUT_MS });
     const other = startSession({ remotes, database: "Other", retry: false });
     await other.closed;
     expect(other.lastError?.message).toContain("server has no database Other (it has Test)");
   });
 
   test("a server that has _Server and lacks monitor_cond is watched with monitor", async () => {
-    const server = await standalone({ extraSchemas: [{ ...schema, name: "Other" }] });
+    const server = await startTestServer({ extraSchemas: [{ ...schema, name: "Other" }] });
     await server.appctl("ovsdb-server/disable-monitor-cond");
     const session = startSession({ remotes: server.remote });
-    const it = witness(session);
-    await session.whenUp({ timeout: WITHIN });
+    const it = attachRecorder(session);
+    await session.whenUp({ timeout: TIMEOUT_MS });
     // It is told of changes like any other: of the database that goes, and of the one that comes back.
     await server.appctl("ovsdb-server/remove-db", "Test");
-    await state(session, "backoff", "connecting");
+    await waitForState(session, "backoff", "connecting");
     expect(session.lastError?.message).toContain("server has no database Test (it has Other)");
     await server.appctl("ovsdb-server/add-db", join(server.dir, "s.db"));
-    await state(session, "up");
+    await waitForState(session, "up");
     expect(it.events).toEqual(["up", "down", "up"]);
   });
 
   test("notifications reach participants", async () => {
-    const server = await standalone();
+    const server = await startTestServer();
     const session = startSession({ remotes: server.remote });
-    const it = witness(session);
+    const it = attachRecorder(session);
     await session.request("monitor", ["Test", "m", { T: {} }], { wait: true });
     await session.request("transact", ["Test", { op: "insert", table: "T", row: { n: 1 } }]);
     expect(it.events).toEqual(["up", 'update "m"']);
@@ -94,13 +94,13 @@ describe("up", () => {
 async function withoutServerDatabase(target: string): Promise<string> {
   const spoil = (text: string) =>
     text.replaceAll("set_db_change_aware", "unheard_of").replaceAll('"_Server"', '"_None"');
-  const filter = await startFilter({ target, toServer: spoil });
+  const filter = await startRewritingProxy({ target, toServer: spoil });
   onTestFinished(() => filter.stop());
   return filter.remote;
 }
 
 /** Nobody waits through such a pause. */
-const LONG = { min: 600_000, max: 600_000 };
+const LONG_BACKOFF = { min: 600_000, max: 600_000 };
 
 describe("waiting", () => {
   test("request without wait fails at once while it is not up", async () => {
@@ -133,7 +133,7 @@ describe("waiting", () => {
   });
 
   test("a request in flight when the connection ends is rejected, and not repeated", async () => {
-    const server = await standalone();
+    const server = await startTestServer();
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const session = startSession({ remotes: proxy.remote });
@@ -143,7 +143,7 @@ describe("waiting", () => {
       session.request("transact", ["Test", { op: "insert", table: "T", row: {} }]),
     ).rejects.toThrow(ConnectionError);
     await cut;
-    await session.whenUp({ timeout: WITHIN });
+    await session.whenUp({ timeout: TIMEOUT_MS });
     await expect
       .poll(() =>
         session.request("transact", ["Test", { op: "select", table: "T", where: [], columns: ["n"] }]),
@@ -154,34 +154,34 @@ describe("waiting", () => {
 
 describe("reconnecting", () => {
   test("when the server restarts", async () => {
-    const server = await standalone();
+    const server = await startTestServer();
     const session = startSession({ remotes: server.remote });
-    const it = witness(session);
+    const it = attachRecorder(session);
     await session.whenUp();
     await server.kill("SIGKILL");
-    await state(session, "backoff", "connecting");
+    await waitForState(session, "backoff", "connecting");
     expect(session.connected).toBe(false);
     expect(session.lastError).toBeInstanceOf(ConnectionError);
     await server.restart();
-    await state(session, "up");
+    await waitForState(session, "up");
     expect(it.events).toEqual(["up", "down", "up"]);
     expect(it.connections[0]).not.toBe(it.connections[1]);
   });
 
   test("on demand, to the next remote, with the reason", async () => {
-    const [a, b] = [await standalone(), await standalone()];
+    const [a, b] = [await startTestServer(), await startTestServer()];
     const session = startSession({ remotes: `${a.remote},${b.remote}`, shuffle: false });
-    const it = witness(session);
+    const it = attachRecorder(session);
     await session.whenUp();
     expect(session.remote).toBe(a.remote);
     session.forceReconnect("changed my mind");
     expect(it.errors[0]).toMatchObject({ reason: "changed my mind" });
-    await state(session, "up");
+    await waitForState(session, "up");
     expect(session.remote).toBe(b.remote);
   });
 
   test("unless retry is false: each remote is tried once, and the error names them", async () => {
-    const server = await standalone();
+    const server = await startTestServer();
     const session = startSession({
       remotes: `unix:/none/none,tcp:127.0.0.1:1,${server.remote}`,
       database: "Other",
@@ -204,21 +204,21 @@ describe("reconnecting", () => {
   });
 
   test("a working remote behind a dead one is found without a pause", async () => {
-    const server = await standalone();
+    const server = await startTestServer();
     const session = startSession({
       remotes: `unix:/none/none,tcp:127.0.0.1:1,${server.remote}`,
       shuffle: false,
       backoff: { min: 600_000, max: 600_000 },
     });
-    await session.whenUp({ timeout: WITHIN });
+    await session.whenUp({ timeout: TIMEOUT_MS });
   });
 
   test("two remotes that swallow the connection leave a caller time for the third: tcp, and a TLS handshake", async () => {
-    const server = await standalone();
-    const pki = await makeCertificates(directory());
+    const server = await startTestServer();
+    const pki = await makeCertificates(createTestDirectory());
     const tls = pki.client;
     const session = startSession({
-      remotes: `tcp:127.0.0.1:${await deafPort()},ssl:127.0.0.1:${await silentPort()},${server.remote}`,
+      remotes: `tcp:127.0.0.1:${await openBlackholePort()},ssl:127.0.0.1:${await openSilentPort()},${server.remote}`,
       shuffle: false,
       tls,
       connectTimeout: undefined,
@@ -234,11 +234,11 @@ describe("reconnecting", () => {
   });
 
   test("a session in use that is given up on demand is up again without a pause", async () => {
-    const server = await standalone();
-    const session = startSession({ remotes: server.remote, backoff: LONG });
+    const server = await startTestServer();
+    const session = startSession({ remotes: server.remote, backoff: LONG_BACKOFF });
     await session.request("echo", [], { wait: true });
     session.forceReconnect("changed my mind");
-    await session.whenUp({ timeout: WITHIN });
+    await session.whenUp({ timeout: TIMEOUT_MS });
   });
 
   test("remotes are shuffled unless told not to", () => {
@@ -253,48 +253,48 @@ describe("reconnecting", () => {
   });
 
   test("a server that stops answering is given up after a probe", async () => {
-    const server = await standalone({ tcp: true });
+    const server = await startTestServer({ tcp: true });
     const lines: string[] = [];
     const session = startSession({
       remotes: server.remotes.tcp ?? "",
       probeInterval: 1000,
       log: (level, module, text) => void lines.push(`${level} ${module} ${text}`),
     });
-    const it = witness(session);
+    const it = attachRecorder(session);
     await session.whenUp();
     await server.kill("SIGSTOP");
-    await vi.waitFor(() => expect(it.events).toEqual(["up", "down"]), WITHIN);
+    await vi.waitFor(() => expect(it.events).toEqual(["up", "down"]), TIMEOUT_MS);
     expect(it.errors[0]?.message).toContain("no response to inactivity probe after 1 seconds");
     await server.kill("SIGCONT");
-    await state(session, "up");
+    await waitForState(session, "up");
     expect(lines.join("\n")).toMatch(/debug reconnect tcp:[0-9.:]+: idle, sending inactivity probe/);
   });
 
   test("a server that answers probes is not given up", async () => {
-    const server = await standalone();
+    const server = await startTestServer();
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const session = startSession({ remotes: proxy.remote, probeInterval: 1000 });
-    const it = witness(session);
+    const it = attachRecorder(session);
     await session.whenUp();
     const echoes: string[] = [];
     proxy.onMessage((message) => {
       if (message.text.includes('"echo"') && message.from === "client") echoes.push(message.text);
     });
-    await vi.waitFor(() => expect(echoes.length).toBeGreaterThanOrEqual(2), WITHIN);
+    await vi.waitFor(() => expect(echoes.length).toBeGreaterThanOrEqual(2), TIMEOUT_MS);
     expect(it.events).toEqual(["up"]);
   });
 
   test("a database that vanishes, and comes back", async () => {
-    const server = await standalone({ extraSchemas: [{ ...schema, name: "Other" }] });
+    const server = await startTestServer({ extraSchemas: [{ ...schema, name: "Other" }] });
     const session = startSession({ remotes: server.remote });
-    const it = witness(session);
+    const it = attachRecorder(session);
     await session.whenUp();
     await server.appctl("ovsdb-server/remove-db", "Test");
-    await state(session, "backoff", "connecting");
+    await waitForState(session, "backoff", "connecting");
     expect(session.lastError?.message).toContain("server has no database Test (it has Other)");
     await server.appctl("ovsdb-server/add-db", join(server.dir, "s.db"));
-    await state(session, "up");
+    await waitForState(session, "up");
     expect(it.events).toEqual(["up", "down", "up"]);
   });
 });
@@ -314,12 +314,12 @@ describe("what is tried in vain is logged until pauses are longest, and then no 
     return {
       lines,
       session,
-      tried: (times: number) => vi.waitFor(() => expect(tries).toBeGreaterThanOrEqual(times), WITHIN),
+      tried: (times: number) => vi.waitFor(() => expect(tries).toBeGreaterThanOrEqual(times), TIMEOUT_MS),
     };
   }
 
   test("a server that isn't there, and comes at last", async () => {
-    const server = await standalone();
+    const server = await startTestServer();
     await server.kill("SIGTERM");
     const { remote } = server;
     const { lines, session, tried } = logged(remote);
@@ -340,16 +340,16 @@ describe("what is tried in vain is logged until pauses are longest, and then no 
     ];
     expect(lines).toEqual(expected);
     await server.restart();
-    await session.whenUp({ timeout: WITHIN });
+    await session.whenUp({ timeout: TIMEOUT_MS });
     expect(lines.slice(expected.length)).toEqual([`reconnect ${remote}: connected`]);
     // What happens to a connection that was good is news again.
     await server.kill("SIGKILL");
-    await state(session, "backoff", "connecting");
+    await waitForState(session, "backoff", "connecting");
     expect(lines[expected.length + 1]).toMatch(/^reconnect unix:.*: connection (closed by peer|dropped)/);
   });
 
   test("a server that is there and won't do", async () => {
-    const server = await standalone({ schema: { ...schema, name: "Other" } });
+    const server = await startTestServer({ schema: { ...schema, name: "Other" } });
     const { lines, tried } = logged(server.remote);
     await tried(10);
     const about = lines.filter((line) => line.includes("server has no database Test"));
@@ -364,18 +364,18 @@ describe("what is tried in vain is logged until pauses are longest, and then no 
 });
 
 test("a schema that is converted leads to one clean re-learn on the same connection; locks stay", async () => {
-  const server = await standalone();
+  const server = await startTestServer();
   const session = startSession({ remotes: server.remote });
-  const it = witness(session);
+  const it = attachRecorder(session);
   const lock = session.lock("mine");
   lock.request();
   await session.request("monitor", ["Test", "m1", { T: {} }], { wait: true });
   await session.request("monitor", ["Test", "m2", { T: {} }]);
   expect(lock.held).toBe(true);
-  const file = join(directory(), "new.ovsschema");
+  const file = join(createTestDirectory(), "new.ovsschema");
   writeFileSync(file, JSON.stringify(newSchema));
   await ovsdbClient("convert", server.remote, file);
-  await vi.waitFor(() => expect(it.events.length).toBeGreaterThan(2), WITHIN);
+  await vi.waitFor(() => expect(it.events.length).toBeGreaterThan(2), TIMEOUT_MS);
   expect(it.events).toEqual(["up", "down", "up"]);
   expect(it.connections[0]).toBe(it.connections[1]);
   expect(it.errors[0]?.code).toBe("relearn");
@@ -387,13 +387,13 @@ test("a schema that is converted leads to one clean re-learn on the same connect
 });
 
 test("TLS: a wrong certificate keeps the session down with a clear error, until the files are replaced", async () => {
-  const pki = await makeCertificates(directory());
-  const server = await standalone({ tls: pki });
+  const pki = await makeCertificates(createTestDirectory());
+  const server = await startTestServer({ tls: pki });
   const tls = { privateKey: pki.otherClientKey, certificate: pki.otherClientCert, caCert: pki.ca };
   const session = startSession({ remotes: server.remotes.ssl ?? "", tls });
   await vi.waitFor(
     () => expect(session.lastError?.message).toContain("server refused our certificate"),
-    WITHIN,
+    TIMEOUT_MS,
   );
   const single = startSession({
     remotes: server.remotes.ssl ?? "",
@@ -405,8 +405,8 @@ test("TLS: a wrong certificate keeps the session down with a clear error, until 
 });
 
 test("why a server hangs up is told right each time, whether or not something is being written", async () => {
-  const pki = await makeCertificates(directory());
-  const server = await standalone({ tls: pki });
+  const pki = await makeCertificates(createTestDirectory());
+  const server = await startTestServer({ tls: pki });
   const remote = server.remotes.ssl ?? "";
   const tls = { privateKey: pki.otherClientKey, certificate: pki.otherClientCert, caCert: pki.ca };
   const reasons = new Set<string>();
@@ -426,7 +426,7 @@ test("why a server hangs up is told right each time, whether or not something is
 });
 
 test("a participant that throws ends the connection, not the process", async () => {
-  const server = await standalone();
+  const server = await startTestServer();
   const session = startSession({ remotes: server.remote });
   let connections = 0;
   session.attach({
@@ -436,5 +436,5 @@ test("a participant that throws ends the connection, not the process", async () 
     down() {},
     notification() {},
   });
-  await vi.waitFor(() => expect(connections).toBe(2), WITHIN);
+  await vi.waitFor(() => expect(connections).toBe(2), TIMEOUT_MS);
 });

@@ -5,7 +5,7 @@ import type { Connection } from "../../src/jsonrpc/connection.ts";
 import { stringifyJson } from "../../src/jsonrpc/json.ts";
 import { Session } from "../../src/session/session.ts";
 import type { SessionOptions, SessionParticipant, SessionState } from "../../src/session/types.ts";
-import { makeDirectory, startStandalone } from "../fixtures/index.ts";
+import { makeTempDirectory, startStandalone } from "../fixtures/index.ts";
 
 export const schema = {
   name: "Test",
@@ -21,17 +21,17 @@ export const newSchema = {
 };
 
 /** A fresh directory, removed at the end of the test. */
-export function directory(): string {
-  const dir = makeDirectory();
+export function createTestDirectory(): string {
+  const dir = makeTempDirectory();
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   return dir;
 }
 
 /** Within this many milliseconds everything here happens, on however busy a machine. */
-export const WITHIN = 25_000;
+export const TIMEOUT_MS = 25_000;
 
 /** A standalone server of database Test, stopped at the end of the test. */
-export async function standalone(options: Partial<Parameters<typeof startStandalone>[0]> = {}) {
+export async function startTestServer(options: Partial<Parameters<typeof startStandalone>[0]> = {}) {
   const server = await startStandalone({ schema, ...options });
   onTestFinished(() => server.stop());
   return server;
@@ -51,7 +51,7 @@ export function startSession(options: Partial<SessionOptions> & { remotes: strin
 }
 
 /** A participant that notes what it is told. */
-export class Witness implements SessionParticipant {
+export class RecordingParticipant implements SessionParticipant {
   readonly events: string[] = [];
   readonly connections: Connection[] = [];
   readonly errors: OvsdbError[] = [];
@@ -72,28 +72,28 @@ export class Witness implements SessionParticipant {
 }
 
 /** Attaches a witness. */
-export function witness(session: Session): Witness {
-  const it = new Witness();
+export function attachRecorder(session: Session): RecordingParticipant {
+  const it = new RecordingParticipant();
   session.attach(it);
   return it;
 }
 
 /** Waits for an event of a session: until `condition` holds after a change of state, or holds already. */
-export function state(session: Session, ...wanted: SessionState[]): Promise<SessionState> {
+export function waitForState(session: Session, ...wanted: SessionState[]): Promise<SessionState> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
       stop();
       reject(
         new Error(`session is ${session.state}, not ${wanted.join(" or ")}: ${session.lastError?.message}`),
       );
-    }, WITHIN);
-    const look = () => {
+    }, TIMEOUT_MS);
+    const check = () => {
       if (!wanted.includes(session.state)) return;
       clearTimeout(timer);
       stop();
       resolve(session.state);
     };
-    const stop = session.onStateChange(look);
-    look();
+    const stop = session.onStateChange(check);
+    check();
   });
 }

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { waitFor } from "../../src/support/wait.ts";
 
 /** Something to wait for, with what becomes of its listeners. */
-class News {
+class FakeEventSource {
   readonly stopped = vi.fn();
   resolve: (value: string) => void = () => undefined;
   reject: (error: unknown) => void = () => undefined;
@@ -18,15 +18,15 @@ class News {
 }
 
 test("what is told first counts", async () => {
-  const news = new News();
-  const wait = waitFor<string>({ signal: new AbortController().signal, timeout: 60_000 }, news);
-  expect(news.stopped).not.toHaveBeenCalled();
-  news.resolve("first");
-  expect(news.stopped).toHaveBeenCalledTimes(1);
-  news.resolve("second");
-  news.reject(new Error("third"));
+  const source = new FakeEventSource();
+  const wait = waitFor<string>({ signal: new AbortController().signal, timeout: 60_000 }, source);
+  expect(source.stopped).not.toHaveBeenCalled();
+  source.resolve("first");
+  expect(source.stopped).toHaveBeenCalledTimes(1);
+  source.resolve("second");
+  source.reject(new Error("third"));
   expect(await wait).toBe("first");
-  expect(news.stopped).toHaveBeenCalledTimes(1);
+  expect(source.stopped).toHaveBeenCalledTimes(1);
 });
 
 test("what is told before listening has begun is heard, and listening ends all the same", async () => {
@@ -40,20 +40,20 @@ test("what is told before listening has begun is heard, and listening ends all t
 });
 
 test("an error that is told is thrown", async () => {
-  const news = new News();
-  const wait = waitFor<string>({}, news);
-  news.reject(new Error("no"));
+  const source = new FakeEventSource();
+  const wait = waitFor<string>({}, source);
+  source.reject(new Error("no"));
   await expect(wait).rejects.toThrow("no");
-  expect(news.stopped).toHaveBeenCalledTimes(1);
+  expect(source.stopped).toHaveBeenCalledTimes(1);
 });
 
 test("a signal ends the wait with its reason, before the promise settles", async () => {
-  const news = new News();
+  const source = new FakeEventSource();
   const abort = new AbortController();
-  const wait = waitFor<string>({ signal: abort.signal }, news);
+  const wait = waitFor<string>({ signal: abort.signal }, source);
   const reason = new Error("enough");
   abort.abort(reason);
-  expect(news.stopped).toHaveBeenCalledTimes(1);
+  expect(source.stopped).toHaveBeenCalledTimes(1);
   await expect(wait).rejects.toBe(reason);
 });
 
@@ -64,21 +64,21 @@ test("with a signal that is aborted already nothing begins", async () => {
 });
 
 test("the time is up", async () => {
-  const news = new News();
+  const source = new FakeEventSource();
   const late = (milliseconds: number) => `nothing within ${milliseconds} ms`;
-  const wait = waitFor<string>({ timeout: 0.5 }, { listen: news.listen, late });
+  const wait = waitFor<string>({ timeout: 0.5 }, { listen: source.listen, timeoutMessage: late });
   await expect(wait).rejects.toThrow(new TimeoutError("nothing within 1 ms"));
-  expect(news.stopped).toHaveBeenCalledTimes(1);
+  expect(source.stopped).toHaveBeenCalledTimes(1);
 });
 
 test("a timeout that is longer than a timer can be ends neither at once nor early", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const year = 365 * 86_400_000;
-  const news = new News();
-  const wait = waitFor({ timeout: year }, news);
+  const source = new FakeEventSource();
+  const wait = waitFor({ timeout: year }, source);
   vi.advanceTimersByTime(year - 1);
-  expect(news.stopped).not.toHaveBeenCalled();
+  expect(source.stopped).not.toHaveBeenCalled();
   vi.advanceTimersByTime(1);
   await expect(wait).rejects.toThrow(TimeoutError);
 });

@@ -7,14 +7,14 @@ import type { OvsSchema } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { Seed } from "ovsdb-client-ts/testing";
 import {
-  databaseFile,
+  formatDatabaseFile,
   makeCertificates,
   startCluster,
   startRelay,
   startStandalone,
 } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test } from "vitest";
-import { makeDirectory, NO_ELECTIONS, ovsdbClient, runProgram, transact } from "../fixtures/index.ts";
+import { makeTempDirectory, NO_ELECTIONS, ovsdbClient, runProgram, transact } from "../fixtures/index.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
@@ -50,11 +50,11 @@ test("first rows that the server refuses are an error, and no server is left", a
 });
 
 test("the file of a new database holds its schema, and the rows that it is to begin with", async () => {
-  const dir = makeDirectory();
+  const dir = makeTempDirectory();
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const dbFile = join(dir, "zoo.db");
   // It has more bytes than characters.
-  writeFileSync(dbFile, databaseFile(JSON.stringify(zoo, null, 2), { Keeper: { name: "Änne" } }));
+  writeFileSync(dbFile, formatDatabaseFile(JSON.stringify(zoo, null, 2), { Keeper: { name: "Änne" } }));
   expect((await runProgram("ovsdb-tool", ["db-name", dbFile])).trim()).toBe("Zoo");
   const server = await startStandalone({ schema: zoo, dbFile });
   onTestFinished(() => server.stop());
@@ -73,7 +73,7 @@ test("a server ends with the block that it was started in", async () => {
 });
 
 test("a server that nobody stops ends with the program, which it does not hold up", async () => {
-  const dir = makeDirectory();
+  const dir = makeTempDirectory();
   onTestFinished(() => rmSync(dir, { recursive: true }));
   await build({
     stdin: {
@@ -132,7 +132,7 @@ test("a server that cannot start says why", async () => {
 });
 
 test("TLS: the server takes its own CA's client and refuses the other one's", async () => {
-  const dir = makeDirectory();
+  const dir = makeTempDirectory();
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const tls = await makeCertificates(dir);
   const server = await startStandalone({ schema, tls });

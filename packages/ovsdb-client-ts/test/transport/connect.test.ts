@@ -11,21 +11,21 @@ import { connect } from "../../src/transport/connect.ts";
 import type { Listener } from "../../src/transport/listen.ts";
 import { listen } from "../../src/transport/listen.ts";
 import { isPassive, parseRemote } from "../../src/transport/remote.ts";
-import { makeCertificates, makeDirectory, startStandalone } from "../fixtures/index.ts";
+import { makeCertificates, makeTempDirectory, startStandalone } from "../fixtures/index.ts";
 
-function directory(): string {
-  const dir = makeDirectory();
+function createTestDirectory(): string {
+  const dir = makeTempDirectory();
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   return dir;
 }
 
-function active(text: string) {
+function parseActiveRemote(text: string) {
   const remote = parseRemote(text);
   if (isPassive(remote)) throw new Error(`${text} is passive`);
   return remote;
 }
 
-function passive(text: string) {
+function parsePassiveRemote(text: string) {
   const remote = parseRemote(text);
   if (!isPassive(remote)) throw new Error(`${text} is not passive`);
   return remote;
@@ -38,7 +38,7 @@ async function echoServer(where: { path: string } | { port: number; host: string
   return server;
 }
 
-async function exchanges(stream: ByteStream): Promise<void> {
+async function expectEcho(stream: ByteStream): Promise<void> {
   stream.write("ping");
   const bytes = await new Promise((resolve) => stream.on("data", resolve));
   expect(String(bytes)).toBe("ping");
@@ -47,17 +47,17 @@ async function exchanges(stream: ByteStream): Promise<void> {
 
 describe("connect", () => {
   test("unix", async () => {
-    const path = join(directory(), "s");
+    const path = join(createTestDirectory(), "s");
     await echoServer({ path });
-    await exchanges(await connect({ method: "unix", path }));
+    await expectEcho(await connect({ method: "unix", path }));
   });
 
   test("unix, with a path longer than a socket address", async () => {
-    const dir = join(directory(), "d".repeat(100), "e".repeat(100));
+    const dir = join(createTestDirectory(), "d".repeat(100), "e".repeat(100));
     mkdirSync(dir, { recursive: true });
     const server = await runInDirectory(dir, "s");
     onTestFinished(server);
-    await exchanges(await connect({ method: "unix", path: join(dir, "s") }));
+    await expectEcho(await connect({ method: "unix", path: join(dir, "s") }));
     await expect(connect({ method: "unix", path: join(dir, "none") })).rejects.toThrow(
       /none: No such file or directory$/,
     );
@@ -70,8 +70,8 @@ describe("connect", () => {
     const server = await echoServer({ port: 0, host: "127.0.0.1" });
     const address = server.address();
     const port = typeof address === "object" && address !== null ? address.port : 0;
-    await exchanges(await connect(active(`tcp:127.0.0.1:${port}`)));
-    await exchanges(await connect(active(`tcp:localhost:${port}`)));
+    await expectEcho(await connect(parseActiveRemote(`tcp:127.0.0.1:${port}`)));
+    await expectEcho(await connect(parseActiveRemote(`tcp:localhost:${port}`)));
   });
 
   test.each([
@@ -79,7 +79,7 @@ describe("connect", () => {
     ["tcp:127.0.0.1:1", "Connection refused"],
     ["tcp:name.invalid:1", "host name is unknown"],
   ])("%s fails with what C says, and names the remote", async (text, reason) => {
-    const attempt = connect(active(text));
+    const attempt = connect(parseActiveRemote(text));
     await expect(attempt).rejects.toBeInstanceOf(ConnectionError);
     // Resolvers without a network cannot tell that the name is unknown.
     const known = reason === "host name is unknown" ? /host name (is unknown|cannot be resolved)/ : reason;
@@ -87,19 +87,21 @@ describe("connect", () => {
   });
 
   test("a file that is no socket", async () => {
-    const path = join(directory(), "file");
+    const path = join(createTestDirectory(), "file");
     writeFileSync(path, "");
     await expect(connect({ method: "unix", path })).rejects.toMatchObject({ reason: "Connection refused" });
   });
 
   test("is cancelled by a signal", async () => {
     const abort = new AbortController();
-    const attempt = expect(connect(active("tcp:127.0.0.1:1"), { signal: abort.signal })).rejects.toThrow(
-      "enough",
-    );
+    const attempt = expect(
+      connect(parseActiveRemote("tcp:127.0.0.1:1"), { signal: abort.signal }),
+    ).rejects.toThrow("enough");
     abort.abort(new Error("enough"));
     await attempt;
-    await expect(connect(active("tcp:127.0.0.1:1"), { signal: abort.signal })).rejects.toThrow("enough");
+    await expect(connect(parseActiveRemote("tcp:127.0.0.1:1"), { signal: abort.signal })).rejects.toThrow(
+      "enough",
+    );
   });
 });
 
@@ -124,7 +126,7 @@ describe("listen", () => {
       accepted: (stream: ByteStream, peer: string) => void accepted.push({ stream, peer }),
       refused: (error: ConnectionError) => void refused.push(error),
     };
-    const listener: Listener = await listen(passive(text), { tls }, handlers);
+    const listener: Listener = await listen(parsePassiveRemote(text), { tls }, handlers);
     onTestFinished(async () => {
       for (const { stream } of accepted) stream.destroy();
       await listener.close();
@@ -144,7 +146,7 @@ describe("listen", () => {
   });
 
   test("punix: a socket that was left over is replaced, a file is not", async () => {
-    const path = join(directory(), "s");
+    const path = join(createTestDirectory(), "s");
     const leave = `require("net").createServer().listen(${JSON.stringify(path)}, () => process.kill(process.pid, "SIGKILL"))`;
     spawnSync(process.execPath, ["-e", leave]);
     expect(existsSync(path)).toBe(true);
@@ -153,17 +155,17 @@ describe("listen", () => {
     onTestFinished(() => void client.destroy());
     await expect.poll(() => accepted.length).toBe(1);
     expect(accepted[0]?.peer).toBe(`unix:${path}`);
-    const file = join(directory(), "file");
+    const file = join(createTestDirectory(), "file");
     writeFileSync(file, "");
     await expect(listening(`punix:${file}`)).rejects.toMatchObject({ reason: "Address already in use" });
   });
 
   test("pssl: takes a peer with our CA's certificate, refuses others and goes on listening", async () => {
-    const pki = await makeCertificates(directory());
+    const pki = await makeCertificates(createTestDirectory());
     const tls = { privateKey: pki.serverKey, certificate: pki.serverCert, caCert: pki.ca };
     const { listener, accepted, refused } = await listening("pssl:0:127.0.0.1", tls);
     const port = listener.remote.method === "pssl" ? listener.remote.port : 0;
-    const remote = active(`ssl:127.0.0.1:${port}`);
+    const remote = parseActiveRemote(`ssl:127.0.0.1:${port}`);
     const client = pki.client;
     const other = { ...client, privateKey: pki.otherClientKey, certificate: pki.otherClientCert };
     (await connect(remote, { tls: other }).catch(() => null))?.on("error", () => {});
@@ -175,12 +177,14 @@ describe("listen", () => {
   });
 
   test("pssl: refuses everybody until the CA certificate to bootstrap is there, and learns it from nobody", async () => {
-    const dir = directory();
+    const dir = createTestDirectory();
     const pki = await makeCertificates(dir);
     const bootstrapCaCert = join(dir, "later.pem");
     const tls = { privateKey: pki.serverKey, certificate: pki.serverCert, bootstrapCaCert };
     const { listener, accepted, refused } = await listening("pssl:0:127.0.0.1", tls);
-    const remote = active(`ssl:127.0.0.1:${listener.remote.method === "pssl" ? listener.remote.port : 0}`);
+    const remote = parseActiveRemote(
+      `ssl:127.0.0.1:${listener.remote.method === "pssl" ? listener.remote.port : 0}`,
+    );
     const client = pki.client;
     await expect(connect(remote, { tls: client })).rejects.toThrow(ConnectionError);
     await expect
@@ -194,7 +198,7 @@ describe("listen", () => {
   });
 
   test("pssl: a check of the name is of one that is given, and refuses others' certificates", async () => {
-    const pki = await makeCertificates(directory());
+    const pki = await makeCertificates(createTestDirectory());
     const files = { privateKey: pki.serverKey, certificate: pki.serverCert, caCert: pki.ca };
     const tls = { ...files, checkName: true };
     await expect(listening("pssl:0:127.0.0.1", tls)).rejects.toThrow(/must be given$/);
@@ -204,7 +208,9 @@ describe("listen", () => {
       ["db.example.org", 0],
     ] as const) {
       const { listener, accepted, refused } = await listening("pssl:0:127.0.0.1", { ...tls, serverName });
-      const remote = active(`ssl:127.0.0.1:${listener.remote.method === "pssl" ? listener.remote.port : 0}`);
+      const remote = parseActiveRemote(
+        `ssl:127.0.0.1:${listener.remote.method === "pssl" ? listener.remote.port : 0}`,
+      );
       (await connect(remote, { tls: client }).catch(() => null))?.on("error", () => {});
       await expect.poll(() => [accepted.length, refused.length]).toEqual([count, 1 - count]);
       if (count === 0)

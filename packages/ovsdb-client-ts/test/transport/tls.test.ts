@@ -23,7 +23,7 @@ import { isPassive, parseRemote } from "../../src/transport/remote.ts";
 import type { TlsOptions } from "../../src/transport/tls.ts";
 import { parseProtocols } from "../../src/transport/tls.ts";
 import type { Certificates, Server } from "../fixtures/index.ts";
-import { makeCertificates, makeDirectory, startStandalone } from "../fixtures/index.ts";
+import { makeCertificates, makeTempDirectory, startStandalone } from "../fixtures/index.ts";
 
 const schema = {
   name: "Test",
@@ -34,13 +34,13 @@ const schema = {
 let dir: string;
 let pki: Certificates;
 let server: Server;
-let ours: TlsOptions;
+let clientTls: TlsOptions;
 
 beforeAll(async () => {
-  dir = makeDirectory();
+  dir = makeTempDirectory();
   pki = await makeCertificates(dir);
   server = await startStandalone({ schema, tls: pki, extraArgs: [`--peer-ca-cert=${pki.ca}`] });
-  ours = pki.client;
+  clientTls = pki.client;
 });
 
 afterAll(async () => {
@@ -48,7 +48,7 @@ afterAll(async () => {
   rmSync(dir, { recursive: true });
 });
 
-function active(text: string | undefined): ActiveRemote {
+function parseActiveRemote(text: string | undefined): ActiveRemote {
   const remote = parseRemote(text ?? "");
   if (isPassive(remote)) throw new Error(`${text} is passive`);
   return remote;
@@ -58,7 +58,10 @@ function active(text: string | undefined): ActiveRemote {
  * Connects and asks for the databases, because a server's refusal of our certificate may come as late as
  * that.
  */
-async function databases(tls: TlsOptions, remote = active(server.remotes.ssl)): Promise<unknown> {
+async function listDatabases(
+  tls: TlsOptions,
+  remote = parseActiveRemote(server.remotes.ssl),
+): Promise<unknown> {
   const connection = new Connection(await connect(remote, { tls }), {}, { remote: "ssl" });
   try {
     return await connection.request("list_dbs", []);
@@ -68,26 +71,30 @@ async function databases(tls: TlsOptions, remote = active(server.remotes.ssl)): 
 }
 
 test("with our CA's certificates the server and we trust each other", async () => {
-  expect(await databases(ours)).toEqual(["Test", "_Server"]);
+  expect(await listDatabases(clientTls)).toEqual(["Test", "_Server"]);
 });
 
 describe("refused with a clear error:", () => {
   test("a server whose certificate another CA signed", async () => {
-    const attempt = databases({ ...ours, caCert: pki.otherCa });
+    const attempt = listDatabases({ ...clientTls, caCert: pki.otherCa });
     await expect(attempt).rejects.toThrow(ConnectionError);
     await expect(attempt).rejects.toThrow(/^ssl:127\.0\.0\.1:\d+: the server's certificate is not trusted: /);
     await expect(attempt).rejects.toThrow(` (${pki.otherCa})`);
   });
 
   test("our certificate, when another CA signed it", async () => {
-    const attempt = databases({ ...ours, privateKey: pki.otherClientKey, certificate: pki.otherClientCert });
+    const attempt = listDatabases({
+      ...clientTls,
+      privateKey: pki.otherClientKey,
+      certificate: pki.otherClientCert,
+    });
     await expect(attempt).rejects.toThrow(ConnectionError);
     const refused = `server refused our certificate: unknown ca (${pki.otherClientCert})`;
     await expect(attempt).rejects.toThrow(refused);
   });
 
   test("a private key that does not belong to the certificate", async () => {
-    await expect(databases({ ...ours, privateKey: pki.otherClientKey })).rejects.toThrow(
+    await expect(listDatabases({ ...clientTls, privateKey: pki.otherClientKey })).rejects.toThrow(
       `the private key ${pki.otherClientKey} does not belong to the certificate ${pki.clientCert}`,
     );
   });
@@ -98,7 +105,7 @@ describe("refused with a clear error:", () => {
     onTestFinished(() => void plain.close());
     const address = plain.address();
     const port = typeof address === "object" && address !== null ? address.port : 0;
-    await expect(databases(ours, { method: "ssl", host: "127.0.0.1", port })).rejects.toThrow(
+    await expect(listDatabases(clientTls, { method: "ssl", host: "127.0.0.1", port })).rejects.toThrow(
       /TLS: wrong version number/,
     );
   });
@@ -108,7 +115,7 @@ describe("refused with a clear error:", () => {
     ["certificate", { certificate: undefined }],
     ["CA certificate", { caCert: undefined }],
   ])("no %s", async (what, without) => {
-    await expect(databases({ ...ours, ...without })).rejects.toThrow(
+    await expect(listDatabases({ ...clientTls, ...without })).rejects.toThrow(
       `a ${what} must be configured to use TLS`,
     );
   });
@@ -119,19 +126,19 @@ describe("refused with a clear error:", () => {
       const caCert = join(dir, "empty.pem");
       writeFileSync(caCert, contents);
       const refused = `the CA certificate file ${caCert} holds no certificate`;
-      await expect(databases({ ...ours, caCert })).rejects.toThrow(refused);
-      const tls = { ...ours, caCert: undefined, bootstrapCaCert: caCert };
-      await expect(databases(tls)).rejects.toThrow(refused);
+      await expect(listDatabases({ ...clientTls, caCert })).rejects.toThrow(refused);
+      const tls = { ...clientTls, caCert: undefined, bootstrapCaCert: caCert };
+      await expect(listDatabases(tls)).rejects.toThrow(refused);
     },
   );
 
   test.each(["", "junk"])("a file without a key or certificate: %j", async (contents) => {
     const file = join(dir, "contents.pem");
     writeFileSync(file, contents);
-    await expect(databases({ ...ours, privateKey: file })).rejects.toThrow(
+    await expect(listDatabases({ ...clientTls, privateKey: file })).rejects.toThrow(
       `the private key file ${file} holds no key that can be used`,
     );
-    await expect(databases({ ...ours, certificate: file })).rejects.toThrow(
+    await expect(listDatabases({ ...clientTls, certificate: file })).rejects.toThrow(
       `the certificate file ${file} holds no certificate`,
     );
   });
@@ -142,12 +149,12 @@ describe("refused with a clear error:", () => {
     ["CA certificate", "caCert"],
   ])("a %s file that is not there, or is something else", async (what, option) => {
     const file = join(dir, "none.pem");
-    await expect(databases({ ...ours, [option]: file })).rejects.toThrow(
+    await expect(listDatabases({ ...clientTls, [option]: file })).rejects.toThrow(
       `cannot read the ${what} file ${file}: No such file or directory`,
     );
     const junk = join(dir, "junk.pem");
     writeFileSync(junk, "junk");
-    await expect(databases({ ...ours, [option]: junk })).rejects.toThrow(ConnectionError);
+    await expect(listDatabases({ ...clientTls, [option]: junk })).rejects.toThrow(ConnectionError);
   });
 });
 
@@ -163,13 +170,13 @@ describe("a server whose verdict on our certificate isn't told by tickets is tak
     const port = await vi.waitFor(() =>
       Number(/ACCEPT 127\.0\.0\.1:(\d+)\n/.exec(said)?.[1] ?? expect.fail(said)),
     );
-    const stream = await connect({ method: "ssl", host: "127.0.0.1", port }, { tls: ours });
+    const stream = await connect({ method: "ssl", host: "127.0.0.1", port }, { tls: clientTls });
     stream.on("error", () => {}).destroy();
   });
 
   test("one that sends several with its first words", async () => {
     const { remote, accepted } = await tlsServer({ key: pki.serverKey, cert: pki.serverCert });
-    const stream = await connect(remote, { tls: ours });
+    const stream = await connect(remote, { tls: clientTls });
     await expect.poll(() => accepted.length).toBe(1);
     accepted[0]?.pipe(accepted[0]);
     stream.write("ping");
@@ -180,32 +187,35 @@ describe("a server whose verdict on our certificate isn't told by tickets is tak
 });
 
 test('a CA certificate "none" trusts anybody', async () => {
-  expect(await databases({ ...ours, caCert: "none" })).toEqual(["Test", "_Server"]);
+  expect(await listDatabases({ ...clientTls, caCert: "none" })).toEqual(["Test", "_Server"]);
 });
 
 describe("bootstrap", () => {
   test("saves the first CA, verifies with it, and with nothing else from then on", async () => {
     const bootstrapCaCert = join(dir, "bootstrap.pem");
-    const tls = { ...ours, caCert: undefined, bootstrapCaCert };
+    const tls = { ...clientTls, caCert: undefined, bootstrapCaCert };
     const notices: string[] = [];
-    const stream = await connect(active(server.remotes.ssl), { tls, notice: (text) => notices.push(text) });
+    const stream = await connect(parseActiveRemote(server.remotes.ssl), {
+      tls,
+      notice: (text) => notices.push(text),
+    });
     stream.destroy();
     expect(stream instanceof TLSSocket && stream.authorized).toBe(true);
     expect(notices).toEqual([`successfully bootstrapped CA cert to ${bootstrapCaCert}`]);
     expect(readFileSync(bootstrapCaCert, "utf8").trim()).toBe(readFileSync(pki.ca, "utf8").trim());
     expect(statSync(bootstrapCaCert).mode & 0o777).toBe(0o444);
-    expect(await databases(tls)).toEqual(["Test", "_Server"]);
+    expect(await listDatabases(tls)).toEqual(["Test", "_Server"]);
 
     const elsewhere = join(dir, "elsewhere.pem");
     copyFileSync(pki.otherCa, elsewhere);
-    await expect(databases({ ...tls, bootstrapCaCert: elsewhere })).rejects.toThrow(/is not trusted/);
+    await expect(listDatabases({ ...tls, bootstrapCaCert: elsewhere })).rejects.toThrow(/is not trusted/);
     expect(readFileSync(elsewhere, "utf8")).toBe(readFileSync(pki.otherCa, "utf8"));
   });
 
   test("saves nothing when the server presents no CA", async () => {
     const { remote } = await tlsServer({ key: pki.serverKey, cert: pki.serverCert });
     const bootstrapCaCert = join(dir, "no-ca.pem");
-    const attempt = databases({ ...ours, caCert: undefined, bootstrapCaCert }, remote);
+    const attempt = listDatabases({ ...clientTls, caCert: undefined, bootstrapCaCert }, remote);
     await expect(attempt).rejects.toThrow(
       /cannot bootstrap .*no-ca.pem: the server presents no self-signed CA/,
     );
@@ -215,7 +225,8 @@ describe("bootstrap", () => {
 
 describe("bootstrap trusts nobody", () => {
   /** A server that presents its CA, so that it could be learned. */
-  const attempt = (bootstrapCaCert: string) => databases({ ...ours, caCert: undefined, bootstrapCaCert });
+  const attempt = (bootstrapCaCert: string) =>
+    listDatabases({ ...clientTls, caCert: undefined, bootstrapCaCert });
 
   test("when the file is a link that leads nowhere", async () => {
     const link = join(dir, "dangling.pem");
@@ -252,9 +263,9 @@ describe("bootstrap trusts nobody", () => {
 
   test("when the file goes away between the connection that learns and the one that is used", async () => {
     const file = join(dir, "racing.pem");
-    const tls = { ...ours, caCert: undefined, bootstrapCaCert: file };
+    const tls = { ...clientTls, caCert: undefined, bootstrapCaCert: file };
     const notice = () => rmSync(file);
-    await expect(connect(active(server.remotes.ssl), { tls, notice })).rejects.toThrow(
+    await expect(connect(parseActiveRemote(server.remotes.ssl), { tls, notice })).rejects.toThrow(
       `cannot read the CA certificate file ${file}: No such file or directory`,
     );
   });
@@ -264,9 +275,10 @@ test("many who bootstrap one file at once all end up with it, whole, and say so 
   const place = join(dir, "place");
   mkdirSync(place);
   const file = join(place, "ca.pem");
-  const tls = { ...ours, caCert: undefined, bootstrapCaCert: file };
+  const tls = { ...clientTls, caCert: undefined, bootstrapCaCert: file };
   const notices: string[] = [];
-  const one = () => connect(active(server.remotes.ssl), { tls, notice: (text) => notices.push(text) });
+  const one = () =>
+    connect(parseActiveRemote(server.remotes.ssl), { tls, notice: (text) => notices.push(text) });
   for (const stream of await Promise.all(Array.from({ length: 8 }, one))) {
     expect(stream instanceof TLSSocket && stream.authorized).toBe(true);
     stream.destroy();
@@ -278,7 +290,10 @@ test("many who bootstrap one file at once all end up with it, whole, and say so 
 
 describe("a check of the name", () => {
   const checked = (more: TlsOptions = {}, host = "127.0.0.1") =>
-    databases({ ...ours, checkName: true, ...more }, { ...active(server.remotes.ssl), host } as ActiveRemote);
+    listDatabases({ ...clientTls, checkName: true, ...more }, {
+      ...parseActiveRemote(server.remotes.ssl),
+      host,
+    } as ActiveRemote);
 
   test("accepts the address and the name in the certificate, and the one that is asked for", async () => {
     expect(await checked()).toEqual(["Test", "_Server"]);
@@ -310,7 +325,7 @@ describe("a check of the name", () => {
 test("a certificate that is for clients only is refused of a server, whoever has signed it", async () => {
   const certificate = await pki.issueClientOnly();
   const { remote } = await tlsServer({ key: pki.clientKey, cert: certificate });
-  await expect(connect(remote, { tls: ours })).rejects.toThrow(
+  await expect(connect(remote, { tls: clientTls })).rejects.toThrow(
     /the server's certificate is not trusted: un(supported|suitable) certificate purpose/,
   );
 });
@@ -345,7 +360,7 @@ async function tlsServer(files: {
 describe("what is negotiated", () => {
   async function negotiated(options: TlsOptions, host = "127.0.0.1") {
     const { remote, accepted } = await tlsServer({ key: pki.serverKey, cert: pki.serverCert });
-    const stream = await connect({ ...remote, host } as ActiveRemote, { tls: { ...ours, ...options } });
+    const stream = await connect({ ...remote, host } as ActiveRemote, { tls: { ...clientTls, ...options } });
     await expect.poll(() => accepted.length).toBe(1);
     const [socket] = accepted;
     if (!(stream instanceof TLSSocket) || socket === undefined) throw new Error("no TLS connection");
@@ -389,17 +404,17 @@ describe("what is negotiated", () => {
 
 test("replaced files are used from the next connection on", async () => {
   const [key, certificate] = [join(dir, "moving-key.pem"), join(dir, "moving-cert.pem")];
-  const tls = { ...ours, privateKey: key, certificate };
+  const tls = { ...clientTls, privateKey: key, certificate };
   const put = (from: string, to: string) => {
     rmSync(to, { force: true });
     copyFileSync(from, to);
   };
   put(pki.otherClientKey, key);
   put(pki.otherClientCert, certificate);
-  await expect(databases(tls)).rejects.toThrow(/unknown ca/);
+  await expect(listDatabases(tls)).rejects.toThrow(/unknown ca/);
   put(pki.clientKey, key);
   put(pki.clientCert, certificate);
-  expect(await databases(tls)).toEqual(["Test", "_Server"]);
+  expect(await listDatabases(tls)).toEqual(["Test", "_Server"]);
 });
 
 describe("parseProtocols", () => {

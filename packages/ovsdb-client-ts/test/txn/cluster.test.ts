@@ -9,28 +9,28 @@ import { transact } from "../fixtures/index.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const within = { timeout: 60_000 };
-const MOVES = process.env.OVSDB_TEST_FULL === "1" ? 100 : 8;
+const WAIT_OPTIONS = { timeout: 60_000 };
+const LEADER_CHANGES = process.env.OVSDB_TEST_FULL === "1" ? 100 : 8;
 
 /** Has the leader do something that happens to it in real life. */
-async function provoke(cluster: Cluster, what: string): Promise<void> {
+async function injectClusterFailure(cluster: Cluster, what: string): Promise<void> {
   await (await cluster.leader()).appctl("cluster/failure-test", what);
 }
 
 /** Inserts a row until it is there, as a program does that wants it there once. */
 async function insertOnce(replica: Replica<Zoo>, number: number): Promise<void> {
   for (;;) {
-    await replica.synced(within);
+    await replica.synced(WAIT_OPTIONS);
     const txn = replica.transaction();
     txn.insert("Cage", { few: ["f"], number });
-    const result = await txn.commit(within);
+    const result = await txn.commit(WAIT_OPTIONS);
     if (result.status === "committed") return;
     if (result.status === "error") throw result.error;
-    if (result.status === "unknown" && (await result.resolve(within)) === "applied") return;
+    if (result.status === "unknown" && (await result.resolve(WAIT_OPTIONS)) === "applied") return;
   }
 }
 
-test(`two replicas of one client lose nothing while the leader moves ${MOVES} times`, async () => {
+test(`two replicas of one client lose nothing while the leader moves ${LEADER_CHANGES} times`, async () => {
   const seed = Array.from({ length: 200 }, (_, i) => -1 - i);
   const cluster = await startCluster({
     schema: zoo,
@@ -43,25 +43,27 @@ test(`two replicas of one client lose nothing while the leader moves ${MOVES} ti
     remotes: cluster.remotes,
     schema: zoo,
     backoff: { min: 20, max: 200 },
-    ...within,
+    ...WAIT_OPTIONS,
   });
   onTestFinished(() => client.close());
-  const all = await client.replica({ Cage: {} }).synced(within);
-  const some = await client.replica({ Cage: { where: [["number", "<", 0]] }, Keeper: {} }).synced(within);
+  const all = await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);
+  const some = await client
+    .replica({ Cage: { where: [["number", "<", 0]] }, Keeper: {} })
+    .synced(WAIT_OPTIONS);
   const gone: unknown[] = [];
   for (const replica of [all, some]) replica.table("Cage").on({ delete: (row) => gone.push(row) });
-  for (let move = 0; move < MOVES; move++) {
-    await provoke(cluster, "transfer-leadership");
+  for (let move = 0; move < LEADER_CHANGES; move++) {
+    await injectClusterFailure(cluster, "transfer-leadership");
     await insertOnce(all, move);
   }
-  await Promise.all([all.synced(within), some.synced(within)]);
+  await Promise.all([all.synced(WAIT_OPTIONS), some.synced(WAIT_OPTIONS)]);
   const numbers = (replica: Replica<Zoo>) =>
     [...replica.table("Cage")].map(({ number }) => Number(number)).sort((a, b) => a - b);
-  const written = Array.from({ length: MOVES }, (_, move) => move);
+  const written = Array.from({ length: LEADER_CHANGES }, (_, move) => move);
   expect(gone).toEqual([]);
   expect(numbers(all)).toEqual([...seed.toReversed(), ...written]);
   expect(numbers(some)).toEqual(seed.toReversed());
-  expect(client.stats().connections).toBeGreaterThan(MOVES / 2);
+  expect(client.stats().connections).toBeGreaterThan(LEADER_CHANGES / 2);
 }, 600_000);
 
 test("what a leader runs twice is written once, and the client is told the truth", async () => {
@@ -74,14 +76,14 @@ test("what a leader runs twice is written once, and the client is told the truth
       remotes: leader.remote,
       schema: zoo,
       leaderOnly: false,
-      ...within,
+      ...WAIT_OPTIONS,
     });
     onTestFinished(() => client.close());
-    await provoke(cluster, "transfer-leadership-after-sending-append-request");
+    await injectClusterFailure(cluster, "transfer-leadership-after-sending-append-request");
     const txn = client.transaction();
     txn.insert("Cage", { few: ["f"], number: i });
-    const result = await txn.commit(within);
-    const truth = result.status === "unknown" ? await result.resolve(within) : result.status;
+    const result = await txn.commit(WAIT_OPTIONS);
+    const truth = result.status === "unknown" ? await result.resolve(WAIT_OPTIONS) : result.status;
     expect(truth).toMatch(/^(committed|applied)$/);
     const select = { op: "select", table: "Cage", where: [["number", "==", i]], columns: ["number"] };
     expect(await transact((await cluster.leader()).remote, "Zoo", select)).toEqual([

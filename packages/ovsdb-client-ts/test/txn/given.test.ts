@@ -3,7 +3,7 @@
 import { decodeDatum, encodeDatum, isJsonObject, normalizeDatum, OvsdbClient } from "ovsdb-client-ts";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
-import { startFilter, startStandalone, transact } from "../fixtures/index.ts";
+import { startRewritingProxy, startStandalone, transact } from "../fixtures/index.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
@@ -19,14 +19,14 @@ afterAll(async () => {
 });
 
 /** A client of the same server as it was before it took uuids of inserted rows. */
-async function clientOfOlderServer(): Promise<{ client: OvsdbClient<Zoo>; requests: string[] }> {
+async function connectToOlderServer(): Promise<{ client: OvsdbClient<Zoo>; requests: string[] }> {
   const requests: string[] = [];
   const toServer = (text: string) => {
     if (text.includes('"transact"')) requests.push(text);
     // What it does not know is a member that it does not allow here.
     return text.replaceAll('"uuid":"', '"\'uuid\'":"');
   };
-  const filter = await startFilter({ target: server.remote, toServer });
+  const filter = await startRewritingProxy({ target: server.remote, toServer });
   onTestFinished(() => filter.stop());
   const older = await OvsdbClient.connect({ remotes: filter.remote, schema: zoo });
   onTestFinished(() => older.close());
@@ -65,7 +65,7 @@ test("inserted rows have the uuids that insert has returned", async () => {
 });
 
 test("with a server that takes none they get others, and references lead to them all the same", async () => {
-  const { client: older, requests } = await clientOfOlderServer();
+  const { client: older, requests } = await connectToOlderServer();
   for (const name of ["Bea", "Cem"]) {
     const txn = older.transaction();
     const animal = txn.insert("Animal", { name: `${name}'s`, kind: "fish" });

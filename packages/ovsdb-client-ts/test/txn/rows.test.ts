@@ -40,9 +40,9 @@ function connect(remotes: string): Promise<OvsdbClient<Zoo>> {
   return OvsdbClient.connect({ remotes, schema: zoo, backoff: { min: 20, max: 100 } });
 }
 
-const witness = (...operations: object[]) => transact(server.remote, "Zoo", ...operations);
+const transactExternally = (...operations: object[]) => transact(server.remote, "Zoo", ...operations);
 
-function real<T extends string>(result: CommitResult, uuid: Uuid<T>): Uuid<T> {
+function getCommittedUuid<T extends string>(result: CommitResult, uuid: Uuid<T>): Uuid<T> {
   if (result.status !== "committed") throw new Error(`not committed: ${JSON.stringify(result)}`);
   return (result.uuids.get(uuid) as Uuid<T> | undefined) ?? uuid;
 }
@@ -50,7 +50,7 @@ function real<T extends string>(result: CommitResult, uuid: Uuid<T>): Uuid<T> {
 async function makeCage(label: string): Promise<Uuid<"Cage">> {
   const txn = replica.transaction();
   const uuid = txn.insert("Cage", { few: ["f"], label });
-  return real(await txn.commit(), uuid);
+  return getCommittedUuid(await txn.commit(), uuid);
 }
 
 describe("rows that others delete", () => {
@@ -65,7 +65,7 @@ describe("rows that others delete", () => {
     verified.verify("Cage", uuid, []);
     verified.update("Cage", uuid, { label: "b" });
     increment.increment("Cage", uuid, "number");
-    await witness({ op: "delete", table: "Cage", where: [] });
+    await transactExternally({ op: "delete", table: "Cage", where: [] });
     expect((await verified.commit()).status).toBe("tryAgain");
     expect((await update.commit()).status).toBe("committed");
     const counted = await increment.commit();
@@ -95,7 +95,7 @@ describe("rows that others delete", () => {
       const txn = replica.transaction();
       txn.verify("Cage", uuid, columns);
       txn.update("Cage", uuid, { weight: 2 });
-      await witness({ op: "update", table: "Cage", where: [], row: change });
+      await transactExternally({ op: "update", table: "Cage", where: [], row: change });
       expect((await txn.commit()).status).toBe("tryAgain");
       await replica.when((r) =>
         Object.keys(change).every((c) => r.table("Cage").get(uuid)?.[c as "nick"] !== null),
@@ -119,7 +119,12 @@ describe("a key of a map that others write meanwhile", () => {
     await prepare.commit();
     const txn = replica.transaction();
     change(txn, uuid);
-    await witness({ op: "update", table: "Cage", where: [], row: { options: ["map", [["k", "theirs"]]] } });
+    await transactExternally({
+      op: "update",
+      table: "Cage",
+      where: [],
+      row: { options: ["map", [["k", "theirs"]]] },
+    });
     expect((await txn.commit()).status).toBe("committed");
     const [row] = await client.select("Cage");
     return row?.options;
@@ -162,7 +167,7 @@ describe("rows of one transaction", () => {
     weak.delete("Animal", eel);
     expect(weak.get("Animal", eel)).toBeUndefined();
     const result = await weak.commit();
-    expect(replica.table("Keeper").get(real(result, ann))?.favourite).toBeNull();
+    expect(replica.table("Keeper").get(getCommittedUuid(result, ann))?.favourite).toBeNull();
     const strong = replica.transaction();
     const gull = strong.insert("Animal", { name: "gull", kind: "bird" });
     strong.insert("Keeper", { name: "bob", animals: [gull] });
@@ -199,10 +204,10 @@ describe("rows of one transaction", () => {
       txn.insert("Cage", { few: ["f"], label: "out" }),
     ];
     const result = await txn.commit();
-    expect(narrow.table("Cage").get(real(result, inside))?.label).toBe("in");
-    expect(narrow.table("Cage").get(real(result, outside))).toBeUndefined();
+    expect(narrow.table("Cage").get(getCommittedUuid(result, inside))?.label).toBe("in");
+    expect(narrow.table("Cage").get(getCommittedUuid(result, outside))).toBeUndefined();
     const move = narrow.transaction();
-    move.update("Cage", real(result, inside), { label: "moved" });
+    move.update("Cage", getCommittedUuid(result, inside), { label: "moved" });
     await move.commit();
     expect(narrow.table("Cage").size).toBe(0);
     await narrow.setConditions({ Cage: true });
@@ -243,7 +248,7 @@ describe("several transactions", () => {
     verifying.update("Cage", uuid, { number: 5 });
     proxy.cut();
     await new Promise<void>((resolve) => copy.onStateChange((complete) => !complete && resolve()));
-    await witness({ op: "update", table: "Cage", where: [], row: { label: "b" } });
+    await transactExternally({ op: "update", table: "Cage", where: [], row: { label: "b" } });
     await copy.synced();
     expect((await txn.commit()).status).toBe("committed");
     expect((await verifying.commit()).status).toBe("tryAgain");
@@ -267,7 +272,7 @@ describe("the wait for an answer", () => {
     const committing = during.commit({ signal: abort.signal });
     abort.abort(new Error("enough"));
     await expect(committing).rejects.toThrow("enough");
-    await witness({ op: "insert", table: "Keeper", row: { name: "x" } });
+    await transactExternally({ op: "insert", table: "Keeper", row: { name: "x" } });
     expect((await client.select("Keeper")).map((keeper) => keeper.name)).toEqual(["x"]);
   });
 
@@ -293,7 +298,7 @@ describe("the wait for an answer", () => {
     proxy.stall();
     const committing = txn.commit();
     proxy.cut();
-    proxy.pass();
+    proxy.resume();
     const result = await committing;
     if (result.status !== "unknown") throw new Error(result.status);
     expect(await result.resolve({ timeout: 20_000 })).toBe("not applied");
@@ -317,7 +322,7 @@ describe("a change of one element that was cut off, while others changed the res
   ])("was not applied: %s", async (_, change) => {
     const uuid = await makeCage("a");
     const before = { options: ["map", [["k", "1"]]], strings: "s" };
-    await witness({ op: "update", table: "Cage", where: [], row: before });
+    await transactExternally({ op: "update", table: "Cage", where: [], row: before });
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const other = await connect(proxy.remote);
@@ -329,9 +334,9 @@ describe("a change of one element that was cut off, while others changed the res
     const committing = txn.commit();
     const pairs = ["k", "other"].map((key) => [key, "1"]);
     const rest = { options: ["map", pairs], strings: ["set", ["other", "s"]] };
-    await witness({ op: "update", table: "Cage", where: [], row: rest });
+    await transactExternally({ op: "update", table: "Cage", where: [], row: rest });
     proxy.cut();
-    proxy.pass();
+    proxy.resume();
     const result = await committing;
     if (result.status !== "unknown") throw new Error(result.status);
     expect(await result.resolve({ timeout: 20_000 })).toBe("not applied");
@@ -358,7 +363,7 @@ describe("a description that differs from the server", () => {
 
   test("wider columns read, verify and write as described; those that the server lacks are empty", async () => {
     const uuid = await makeCage("a");
-    await witness({ op: "update", table: "Cage", where: [], row: { nick: "n" } });
+    await transactExternally({ op: "update", table: "Cage", where: [], row: { nick: "n" } });
     const other = await OvsdbClient.connect({ remotes: server.remote, schema: wider });
     onTestFinished(() => other.close());
     const copy = await other.replica({ Cage: { where: [["nick", "==", ["n"]]] } }).synced();

@@ -2,7 +2,7 @@ import type { CommitResult, Replica, Uuid } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
-import { startFilter, startProxy, startStandalone, transact } from "../fixtures/index.ts";
+import { startProxy, startRewritingProxy, startStandalone, transact } from "../fixtures/index.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
@@ -27,17 +27,17 @@ async function connect(remotes: string): Promise<OvsdbClient<Zoo>> {
 
 type Txn = ReturnType<typeof replica.transaction>;
 
-const witness = (...operations: object[]) => transact(server.remote, "Zoo", ...operations);
+const transactExternally = (...operations: object[]) => transact(server.remote, "Zoo", ...operations);
 
 async function makeCage(
   columns: Parameters<ReturnType<typeof replica.transaction>["insert"]>[1] & object,
 ): Promise<Uuid<"Cage">> {
   const txn = replica.transaction();
   const uuid = txn.insert("Cage", { few: ["f"], ...columns });
-  return real(await txn.commit(), uuid);
+  return getCommittedUuid(await txn.commit(), uuid);
 }
 
-function real<T extends string>(result: CommitResult, uuid: Uuid<T>): Uuid<T> {
+function getCommittedUuid<T extends string>(result: CommitResult, uuid: Uuid<T>): Uuid<T> {
   if (result.status !== "committed") throw new Error(`not committed: ${result.status}`);
   return (result.uuids.get(uuid) as Uuid<T> | undefined) ?? uuid;
 }
@@ -49,9 +49,9 @@ describe("writing", () => {
     const ann = txn.insert("Keeper", { name: "ann" });
     txn.update("Keeper", ann, { favourite: gull, animals: [gull] });
     const result = await txn.commit();
-    const keeper = replica.table("Keeper").get(real(result, ann));
-    expect(keeper?.favourite).toBe(real(result, gull));
-    expect(keeper?.animals).toEqual([real(result, gull)]);
+    const keeper = replica.table("Keeper").get(getCommittedUuid(result, ann));
+    expect(keeper?.favourite).toBe(getCommittedUuid(result, gull));
+    expect(keeper?.animals).toEqual([getCommittedUuid(result, gull)]);
   });
 
   test("the last transaction of a replica is written, and the replica is not told", async () => {
@@ -71,13 +71,13 @@ describe("writing", () => {
       txn.insert("Keeper", { name: "ann", animals: [gull] });
       return txn.commit();
     };
-    expect(real(await insert(), chosen)).toBe(chosen);
+    expect(getCommittedUuid(await insert(), chosen)).toBe(chosen);
     expect(replica.table("Animal").get(chosen)?.name).toBe("gull");
     const again = await insert();
     if (again.status !== "error" || !("answer" in again.error))
       throw new Error(`the result is ${again.status}`);
     expect(again.error.error).toBe("duplicate uuid");
-    expect(again.error.answer).toMatchObject({ error: "duplicate uuid", syntax: `"${chosen}"` });
+    expect(again.error.rawError).toMatchObject({ error: "duplicate uuid", syntax: `"${chosen}"` });
     expect(() => replica.transaction().insert("Animal", {}, { uuid: "no" })).toThrow('"no" is not a uuid');
   });
 
@@ -90,7 +90,7 @@ describe("writing", () => {
     txn.setKey("Cage", uuid, "options", "m", "4");
     txn.mutate("Cage", uuid, "number", "+=", 5);
     const other = txn.insert("Cage", { label: "c", few: ["f"] });
-    expect([txn.inserts(other), txn.inserts(uuid)]).toEqual([true, false]);
+    expect([txn.isInserted(other), txn.isInserted(uuid)]).toEqual([true, false]);
     expect(txn.get("Cage", uuid)).toMatchObject({ label: "b", strings: ["x", "y"], number: 5 });
     expect(txn.get("Cage", uuid)?.options).toEqual(
       new Map([
@@ -104,7 +104,7 @@ describe("writing", () => {
     const seen = txn.get("Cage", uuid);
     const result = await txn.commit();
     expect(replica.table("Cage").get(uuid)).toEqual(seen);
-    expect(replica.table("Cage").get(real(result, other))?.label).toBe("c");
+    expect(replica.table("Cage").get(getCommittedUuid(result, other))?.label).toBe("c");
   });
 
   test("writes that change nothing vanish, and then nothing is sent", async () => {
@@ -154,7 +154,7 @@ describe("writing", () => {
         ],
       },
     ]);
-    await witness({
+    await transactExternally({
       op: "mutate",
       table: "Cage",
       where,
@@ -217,7 +217,12 @@ describe("results", () => {
     const txn = replica.transaction();
     txn.verify("Cage", uuid, ["label", "strings"]);
     txn.update("Cage", uuid, { label: "mine" });
-    await witness({ op: "update", table: "Cage", where: [["label", "==", "a"]], row: { label: "theirs" } });
+    await transactExternally({
+      op: "update",
+      table: "Cage",
+      where: [["label", "==", "a"]],
+      row: { label: "theirs" },
+    });
     expect(await txn.commit()).toEqual({ status: "tryAgain", reason: "table Cage is not as it was read" });
     await replica.when((r) => r.table("Cage").get(uuid)?.label === "theirs");
     const again = replica.transaction();
@@ -246,13 +251,13 @@ describe("results", () => {
     const uuid = await makeCage({ label: "a", options: { k: "1" }, strings: ["s"] });
     const txn = replica.transaction();
     change(txn, uuid);
-    txn.verifyUnwritten();
+    txn.verifySkippedWrites();
     // For itself it needs no transaction.
     expect(txn.operations()).toEqual([]);
     txn.update("Cage", uuid, { number: 5 });
     const where = [["_uuid", "==", ["uuid", uuid]]];
     const row = { label: "b", options: ["map", [["new", "1"]]], strings: ["set", []] };
-    await witness({ op: "update", table: "Cage", where, row });
+    await transactExternally({ op: "update", table: "Cage", where, row });
     expect((await txn.commit()).status).toBe("tryAgain");
   });
 
@@ -381,7 +386,7 @@ describe("results", () => {
 describe("a connection lost in flight", () => {
   test("after the last transaction of a replica: found out without the replica", async () => {
     const toClient = (text: string) => (text.includes('"result":[{"uuid"') ? "lost" : text);
-    const filter = await startFilter({ target: server.remote, toClient });
+    const filter = await startRewritingProxy({ target: server.remote, toClient });
     onTestFinished(() => filter.stop());
     const copy = await (await connect(filter.remote)).replica({ Keeper: {} }).synced();
     const txn = copy.transaction({ last: true });
@@ -417,7 +422,7 @@ describe("a connection lost in flight", () => {
         const result = await committing;
         if (result.status !== "unknown") throw new Error(`the result is ${result.status}`);
         expect(result.cause.message).toMatch(/connection|ECONNRESET/i);
-        proxy.pass();
+        proxy.resume();
         if (outcome === "applied") {
           // What was sent before the cut is in the server's hands: wait until it has dealt with it.
           await expect.poll(() => result.resolve({ timeout: 10_000 })).toBe("applied");

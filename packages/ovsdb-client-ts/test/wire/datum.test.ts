@@ -57,7 +57,7 @@ const cage = fc.record({
 });
 type Cage = Parameters<ReturnType<typeof replica.transaction>["insert"]>[1] & object;
 
-function realUuid<T extends string>(
+function getCommittedUuid<T extends string>(
   result: { readonly uuids: ReadonlyMap<Uuid, Uuid> },
   temporary: Uuid<T>,
 ): Uuid<T> {
@@ -72,7 +72,7 @@ async function insert(columns: object): Promise<Uuid<"Cage">> {
     throw result.status === "error"
       ? result.error
       : new Error(`${result.status}: ${client.session.lastError?.message}`);
-  return realUuid(result, temporary);
+  return getCommittedUuid(result, temporary);
 }
 
 test("inserted values come back as they were", async () => {

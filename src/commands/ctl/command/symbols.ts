@@ -6,7 +6,7 @@ import type { BaseType, Uuid } from "ovsdb-client-ts";
 import { ZERO_UUID } from "ovsdb-client-ts";
 import { CommandError } from "../../cli/index.ts";
 
-interface Symbol {
+interface RowSymbol {
   /** The row, once it exists. */
   uuid: Uuid | null;
   /** Whether an `--id` option has defined it. */
@@ -17,15 +17,15 @@ interface Symbol {
 }
 
 export class SymbolTable {
-  readonly #symbols = new Map<string, Symbol>();
-  readonly #createAhead: (name: string) => Uuid | null;
+  readonly #symbols = new Map<string, RowSymbol>();
+  readonly #insertForwardReference: (name: string) => Uuid | null;
 
   /**
-   * @param createAhead inserts the row that a later command of the line will `create` under a name; null:
+   * @param insertForwardReference inserts the row that a later command of the line will `create` under a name; null:
    *   none will.
    */
-  constructor(createAhead: (name: string) => Uuid | null) {
-    this.#createAhead = createAhead;
+  constructor(insertForwardReference: (name: string) => Uuid | null) {
+    this.#insertForwardReference = insertForwardReference;
   }
 
   /**
@@ -34,17 +34,17 @@ export class SymbolTable {
    */
   define(name: string): Uuid | null {
     if (!name.startsWith("@")) throw new CommandError(`row id "${name}" does not begin with "@"`);
-    const symbol = this.#symbol(name);
+    const symbol = this.#getOrCreateSymbol(name);
     if (symbol.defined) throw new CommandError(`row id "${name}" may only be specified on one --id option`);
     symbol.defined = true;
     return symbol.uuid;
   }
 
-  /** Says which row a defined name is. `stays`: it is there even if nothing refers to it. */
-  assign(name: string, uuid: Uuid, stays: boolean): void {
-    const symbol = this.#symbol(name);
+  /** Says which row a defined name is. `isRoot`: it is there even if nothing refers to it. */
+  assign(name: string, uuid: Uuid, isRoot: boolean): void {
+    const symbol = this.#getOrCreateSymbol(name);
     symbol.uuid = uuid;
-    if (stays) symbol.strong = true;
+    if (isRoot) symbol.strong = true;
   }
 
   has(name: string): boolean {
@@ -53,11 +53,11 @@ export class SymbolTable {
 
   /** The row that a value refers to by `@name`; `base` says what kind of reference it is. */
   readonly resolve = (name: string, base: BaseType): string => {
-    const symbol = this.#symbol(name);
+    const symbol = this.#getOrCreateSymbol(name);
     if (base.refType === "strong") symbol.strong = true;
     else if (base.refType === "weak") symbol.weak = true;
     // A name that nothing will ever be called by is an error in the end, if no other comes first.
-    symbol.uuid ??= this.#createAhead(name) ?? this.#placeholder();
+    symbol.uuid ??= this.#insertForwardReference(name) ?? this.#createPlaceholderUuid();
     return symbol.uuid;
   };
 
@@ -80,12 +80,12 @@ export class SymbolTable {
   }
 
   /** A uuid that no row has: another one for each name, since a set holds none twice. */
-  #placeholder(): Uuid {
+  #createPlaceholderUuid(): Uuid {
     const number = this.#symbols.size.toString(16).padStart(12, "0");
     return ZERO_UUID.slice(0, -number.length) + number;
   }
 
-  #symbol(name: string): Symbol {
+  #getOrCreateSymbol(name: string): RowSymbol {
     let symbol = this.#symbols.get(name);
     if (symbol === undefined) {
       symbol = { uuid: null, defined: false, strong: false, weak: false };

@@ -3,25 +3,25 @@
  * to.
  */
 import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../command/index.ts";
-import { globalRow, keepColumns, needTable, textOf } from "../find/index.ts";
+import { getColumnText, getGlobalRow, monitorTable, verifyColumns } from "../find/index.ts";
 
 const TARGET_METHODS = ["tcp", "ssl", "unix", "ptcp", "pssl", "punix"];
 
 const getConnection: Behaviour = {
-  needs: needConnections,
+  needs: monitorConnections,
   run: (context) => {
-    const targets = connectionsOf(context).map((row) => textOf(row, "target"));
+    const targets = readConnections(context).map((row) => getColumnText(row, "target"));
     for (const target of targets.sort()) context.print(`${target}\n`);
   },
 };
 
 const delConnection: Behaviour = {
-  needs: needConnections,
+  needs: monitorConnections,
   run: deleteConnections,
 };
 
 const setConnection: Behaviour = {
-  needs: needConnections,
+  needs: monitorConnections,
   run: (context) => {
     const { args, options, txn } = context;
     deleteConnections(context);
@@ -33,34 +33,34 @@ const setConnection: Behaviour = {
       const rest = probe === null ? {} : { inactivity_probe: Number.parseInt(probe, 10) || 0 };
       return txn.insert("Connection", { target, ...rest });
     });
-    const { table, uuid } = globalRow(context);
+    const { table, uuid } = getGlobalRow(context);
     txn.update(table, uuid, { connections });
   },
 };
 
-function needConnections(context: NeedsContext): void {
-  needTable(context, "Connection", ["target", "inactivity_probe"]);
-  needTable(context, context.globalTable, ["connections"]);
+function monitorConnections(context: NeedsContext): void {
+  monitorTable(context, "Connection", ["target", "inactivity_probe"]);
+  monitorTable(context, context.globalTable, ["connections"]);
 }
 
 /** The connections, which must be the same ones when the line is committed. */
-function connectionsOf(context: CommandContext): AnyRow[] {
+function readConnections(context: CommandContext): AnyRow[] {
   const { txn } = context;
-  const { table, row } = globalRow(context);
-  if (row !== undefined) keepColumns(context, table, row, ["connections"]);
+  const { table, row } = getGlobalRow(context);
+  if (row !== undefined) verifyColumns(context, table, row, ["connections"]);
   const rows = [...txn.rows("Connection")];
-  for (const connection of rows) keepColumns(context, "Connection", connection, ["target"]);
+  for (const connection of rows) verifyColumns(context, "Connection", connection, ["target"]);
   return rows;
 }
 
 function deleteConnections(context: CommandContext): void {
   const { txn } = context;
-  const { table, uuid } = globalRow(context);
-  for (const row of connectionsOf(context)) txn.delete("Connection", row._uuid);
+  const { table, uuid } = getGlobalRow(context);
+  for (const row of readConnections(context)) txn.delete("Connection", row._uuid);
   txn.update(table, uuid, { connections: [] });
 }
 
-export const behaviours: Behaviours = {
+export const handlers: Behaviours = {
   "get-connection": getConnection,
   "del-connection": delConnection,
   "set-connection": setConnection,

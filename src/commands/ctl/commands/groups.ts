@@ -1,11 +1,11 @@
 /** The commands that both programs have, as data. */
 import type { CommandGroup } from "../command/index.ts";
 
-const ANY = Number.POSITIVE_INFINITY;
+const UNLIMITED_ARGS = Number.POSITIVE_INFINITY;
 
 export const connectionCommands: CommandGroup = {
   heading: "Connection commands",
-  load: async () => (await import("./connection.ts")).behaviours,
+  load: async () => (await import("./connection.ts")).handlers,
   commands: [
     {
       name: "get-connection",
@@ -17,7 +17,7 @@ export const connectionCommands: CommandGroup = {
     { name: "del-connection", args: [0, 0], usage: "", help: [["del-connection", "delete the connections"]] },
     {
       name: "set-connection",
-      args: [1, ANY],
+      args: [1, UNLIMITED_ARGS],
       usage: "+TARGET",
       options: ["--inactivity-probe="],
       help: [
@@ -30,7 +30,7 @@ export const connectionCommands: CommandGroup = {
 
 export const sslCommands: CommandGroup = {
   heading: "SSL/TLS commands",
-  load: async () => (await import("./ssl.ts")).behaviours,
+  load: async () => (await import("./ssl.ts")).handlers,
   commands: [
     {
       name: "get-ssl",
@@ -55,11 +55,11 @@ export const sslCommands: CommandGroup = {
 /** The generic commands, which know nothing of what tables mean (ovs-vsctl(8), "Database Commands"). */
 export const databaseCommands: CommandGroup = {
   heading: "Database commands",
-  load: async () => (await import("./database/index.ts")).behaviours,
+  load: async () => (await import("./database/index.ts")).handlers,
   commands: [
     {
       name: "list",
-      args: [1, ANY],
+      args: [1, UNLIMITED_ARGS],
       usage: "!TABLE *RECORD",
       options: ["--if-exists", "--columns="],
       readOnly: true,
@@ -67,7 +67,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "find",
-      args: [1, ANY],
+      args: [1, UNLIMITED_ARGS],
       usage: "!TABLE *COLUMN?:KEY=VALUE",
       options: ["--columns="],
       readOnly: true,
@@ -75,7 +75,7 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "get",
-      args: [2, ANY],
+      args: [2, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD *COLUMN?:KEY",
       options: ["--if-exists", "--id="],
       readOnly: true,
@@ -83,54 +83,54 @@ export const databaseCommands: CommandGroup = {
     },
     {
       name: "set",
-      args: [3, ANY],
+      args: [3, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD +COLUMN?:KEY=VALUE",
       options: ["--if-exists"],
       help: [["set TBL REC COL[:KEY]=VALUE", "set COLumn values in RECord in TBL", 30]],
     },
     {
       name: "add",
-      args: [4, ANY],
+      args: [4, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD !COLUMN +?KEY=VALUE",
       options: ["--if-exists"],
       help: [["add TBL REC COL [KEY=]VALUE", "add (KEY=)VALUE to COLumn in RECord in TBL", 30]],
     },
     {
       name: "remove",
-      args: [4, ANY],
+      args: [4, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD !COLUMN +KEY|VALUE|KEY=VALUE",
       options: ["--if-exists"],
       help: [["remove TBL REC COL [KEY=]VALUE", "remove (KEY=)VALUE from COLumn", 34]],
     },
     {
       name: "clear",
-      args: [3, ANY],
+      args: [3, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD +COLUMN",
       options: ["--if-exists"],
       help: [["clear TBL REC COL", "clear values from COLumn in RECord in TBL", 30]],
     },
     {
       name: "create",
-      args: [2, ANY],
+      args: [2, UNLIMITED_ARGS],
       usage: "!TABLE +COLUMN?:KEY=VALUE",
       options: ["--id="],
       help: [["create TBL COL[:KEY]=VALUE", "create and initialize new record", 30]],
     },
     {
       name: "destroy",
-      args: [1, ANY],
+      args: [1, UNLIMITED_ARGS],
       usage: "!TABLE *RECORD",
       options: ["--if-exists", "--all"],
       help: [["destroy TBL REC", "delete RECord from TBL", 30]],
     },
     {
       name: "wait-until",
-      args: [2, ANY],
+      args: [2, UNLIMITED_ARGS],
       usage: "!TABLE !RECORD *COLUMN?:KEY=VALUE",
       readOnly: true,
       help: [["wait-until TBL REC [COL[:KEY]=VALUE]", "wait until condition is true", 40]],
     },
     // Does nothing by itself: the whole line is the comment of its transaction anyway.
-    { name: "comment", args: [0, ANY], usage: "*ARG", readOnly: true },
+    { name: "comment", args: [0, UNLIMITED_ARGS], usage: "*ARG", readOnly: true },
   ],
 };

@@ -2,31 +2,31 @@
 
 import { CommandError } from "../../cli/index.ts";
 import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../command/index.ts";
-import { globalRow, keepColumns, needTable, textOf } from "../find/index.ts";
+import { getColumnText, getGlobalRow, monitorTable, verifyColumns } from "../find/index.ts";
 
-const SHOWN = ["private_key", "certificate", "ca_cert", "bootstrap_ca_cert"];
+const DISPLAYED_COLUMNS = ["private_key", "certificate", "ca_cert", "bootstrap_ca_cert"];
 
 const getSsl: Behaviour = {
-  needs: needSsl,
+  needs: monitorSsl,
   run: (context) => {
     const { print } = context;
-    const row = sslRow(context);
+    const row = findSslRow(context);
     if (row === undefined) return;
-    keepColumns(context, "SSL", row, SHOWN);
-    print(`Private key: ${textOf(row, "private_key")}\n`);
-    print(`Certificate: ${textOf(row, "certificate")}\n`);
-    print(`CA Certificate: ${textOf(row, "ca_cert")}\n`);
+    verifyColumns(context, "SSL", row, DISPLAYED_COLUMNS);
+    print(`Private key: ${getColumnText(row, "private_key")}\n`);
+    print(`Certificate: ${getColumnText(row, "certificate")}\n`);
+    print(`CA Certificate: ${getColumnText(row, "ca_cert")}\n`);
     print(`Bootstrap: ${row.bootstrap_ca_cert === true}\n`);
   },
 };
 
 const delSsl: Behaviour = {
-  needs: needSsl,
+  needs: monitorSsl,
   run: deleteSsl,
 };
 
 const setSsl: Behaviour = {
-  needs: needSsl,
+  needs: monitorSsl,
   run: (context) => {
     const { args, options, schema, txn } = context;
     const [private_key = "", certificate = "", ca_cert = "", protocols, ciphers, ciphersuites] = args;
@@ -46,35 +46,35 @@ const setSsl: Behaviour = {
       ...(ciphers === undefined ? {} : { ssl_ciphers: ciphers }),
       ...(ciphersuites === undefined ? {} : { ssl_ciphersuites: ciphersuites }),
     });
-    const { table, uuid } = globalRow(context);
+    const { table, uuid } = getGlobalRow(context);
     txn.update(table, uuid, { ssl });
   },
 };
 
-function needSsl(context: NeedsContext): void {
-  needTable(context, "SSL", SHOWN);
-  needTable(context, context.globalTable, ["ssl"]);
+function monitorSsl(context: NeedsContext): void {
+  monitorTable(context, "SSL", DISPLAYED_COLUMNS);
+  monitorTable(context, context.globalTable, ["ssl"]);
 }
 
 /**
  * The row that counts: the one referred to, since another may be about to go. It must be so when the line is
  * committed.
  */
-function sslRow(context: CommandContext): AnyRow | undefined {
+function findSslRow(context: CommandContext): AnyRow | undefined {
   const { txn, destroyed } = context;
-  const { table, uuid, row } = globalRow(context);
-  if (row !== undefined) keepColumns(context, table, row, ["ssl"]);
+  const { table, uuid, row } = getGlobalRow(context);
+  if (row !== undefined) verifyColumns(context, table, row, ["ssl"]);
   const rows = [...txn.rows("SSL")].filter((one) => !destroyed.has(one._uuid));
   return rows.find((one) => one._uuid === txn.get(table, uuid)?.ssl) ?? rows[0];
 }
 
 function deleteSsl(context: CommandContext): void {
   const { txn } = context;
-  const row = sslRow(context);
+  const row = findSslRow(context);
   if (row === undefined) return;
-  const { table, uuid } = globalRow(context);
+  const { table, uuid } = getGlobalRow(context);
   txn.delete("SSL", row._uuid);
   txn.update(table, uuid, { ssl: null });
 }
 
-export const behaviours: Behaviours = { "get-ssl": getSsl, "del-ssl": delSsl, "set-ssl": setSsl };
+export const handlers: Behaviours = { "get-ssl": getSsl, "del-ssl": delSsl, "set-ssl": setSsl };

@@ -11,19 +11,19 @@ import { formatAtom, formatBareAtom } from "./format.ts";
  * @throws CommandError "constraint violation: …".
  */
 export function checkConstraints(atom: Atom, base: BaseType): void {
-  const problem = base.enum !== null ? enumProblem(atom, base.enum) : rangeProblem(atom, base);
+  const problem = base.enum !== null ? findEnumViolation(atom, base.enum) : findRangeViolation(atom, base);
   if (problem !== null) throw new CommandError(`constraint violation: ${problem}`);
 }
 
-function enumProblem(atom: Atom, allowed: readonly Atom[]): string | null {
+function findEnumViolation(atom: Atom, allowed: readonly Atom[]): string | null {
   if (allowed.includes(atom)) return null;
   const values = allowed.map((value) => formatAtom(value)).join(", ");
   return `${formatAtom(atom)} is not one of the allowed values ([${values}])`;
 }
 
-function rangeProblem(atom: Atom, { min, max }: BaseType): string | null {
+function findRangeViolation(atom: Atom, { min, max }: BaseType): string | null {
   if (typeof atom === "boolean") return null;
-  if (typeof atom === "string") return lengthProblem(atom, Number(min ?? 0), Number(max ?? Infinity));
+  if (typeof atom === "string") return findLengthViolation(atom, Number(min ?? 0), Number(max ?? Infinity));
   if ((min === null || atom >= min) && (max === null || atom <= max)) return null;
   const text = formatBareAtom(atom);
   if (min !== null && max !== null) return `${text} is not in the valid range ${min} to ${max} (inclusive)`;
@@ -32,7 +32,7 @@ function rangeProblem(atom: Atom, { min, max }: BaseType): string | null {
 }
 
 /** Lengths count code points. */
-function lengthProblem(text: string, min: number, max: number): string | null {
+function findLengthViolation(text: string, min: number, max: number): string | null {
   if (min === 0 && max === Infinity) return null;
   const length = [...text].length;
   if (length < min) return `"${text}" length ${length} is less than minimum allowed length ${min}`;

@@ -6,10 +6,10 @@ import type { Atom, ColumnKind, Datum } from "ovsdb-client-ts";
 import { compareAtoms, makeMap, makeSet } from "ovsdb-client-ts";
 
 /** One element: an atom, or a key with its value. */
-export type Element = readonly [key: Atom, value?: Atom];
+export type DatumElement = readonly [key: Atom, value?: Atom];
 
 /** The elements of a column value, in ascending order. */
-export function elementsOf(datum: Datum): readonly Element[] {
+export function datumToElements(datum: Datum): readonly DatumElement[] {
   if (datum === null) return [];
   if (datum instanceof Map) return [...datum];
   if (Array.isArray(datum)) return datum.map((atom: Atom) => [atom]);
@@ -20,7 +20,7 @@ export function elementsOf(datum: Datum): readonly Element[] {
  * The column value that consists of some elements; there must be no more of them than the kind of column
  * allows.
  */
-export function datumOf(kind: ColumnKind, elements: readonly Element[]): Datum {
+export function elementsToDatum(kind: ColumnKind, elements: readonly DatumElement[]): Datum {
   if (kind === "map") return makeMap(elements.map(([key, value = ""]) => [key, value] as const));
   const atoms = elements.map(([key]) => key);
   if (kind === "set") return makeSet(atoms);
@@ -31,7 +31,7 @@ export function datumOf(kind: ColumnKind, elements: readonly Element[]): Datum {
  * The order of two values of one column, as `ovsdb_datum_compare_3way` has it: by number of elements, then
  * keys, then values.
  */
-export function compareElements(a: readonly Element[], b: readonly Element[]): number {
+export function compareElements(a: readonly DatumElement[], b: readonly DatumElement[]): number {
   if (a.length !== b.length) return a.length - b.length;
   for (const part of [0, 1] as const) {
     for (const [index, element] of a.entries()) {

@@ -3,24 +3,24 @@
  */
 import type { Atom, ColumnSchema, Datum } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
-import { elementsOf } from "./elements.ts";
+import { datumToElements } from "./elements.ts";
 
 const PLAIN_STRING = /^[A-Za-z_][A-Za-z0-9_.-]*$/;
 const UUID_LENGTH = 36;
 
 /** A value, together with what its column (or `_uuid`) holds. */
-export type ValueType = Pick<ColumnSchema, "kind" | "key" | "value">;
+export type DatumType = Pick<ColumnSchema, "kind" | "key" | "value">;
 
 /**
  * A column value in the "string" form, which `set` reads back: `{a=b, c="d e"}`, `[1, 2]`, `"10.0.0.1"`.
  *
  * @example formatDatum(["a", "b c"], column); // '[a, "b c"]'
  */
-export function formatDatum(datum: Datum, type: ValueType): string {
+export function formatDatum(datum: Datum, type: DatumType): string {
   // Most values are one atom, and a table may have a million of them.
   if (typeof datum !== "object") return formatAtom(datum, type.key.type === "uuid");
-  const elements = elementsOf(datum);
-  const [open, close] = brackets(type, elements.length);
+  const elements = datumToElements(datum);
+  const [open, close] = selectBrackets(type, elements.length);
   const texts = elements.map(([key, value]) => {
     const text = formatAtom(key, type.key.type === "uuid");
     if (value === undefined) return text;
@@ -29,7 +29,7 @@ export function formatDatum(datum: Datum, type: ValueType): string {
   return `${open}${texts.join(", ")}${close}`;
 }
 
-function brackets(type: ValueType, count: number): readonly [string, string] {
+function selectBrackets(type: DatumType, count: number): readonly [string, string] {
   if (type.kind === "map") return ["{", "}"];
   if (type.kind === "set" || count === 0) return ["[", "]"];
   return ["", ""];
@@ -45,7 +45,7 @@ export function formatAtom(atom: Atom, uuid = false): string {
 /** A column value in the "bare" form: elements separated by spaces, nothing quoted. */
 export function formatBareDatum(datum: Datum): string {
   if (typeof datum !== "object") return formatBareAtom(datum);
-  return elementsOf(datum)
+  return datumToElements(datum)
     .map(([key, value]) =>
       value === undefined ? formatBareAtom(key) : `${formatBareAtom(key)}=${formatBareAtom(value)}`,
     )
@@ -63,9 +63,9 @@ export function formatBareAtom(atom: Atom): string {
  *
  * @example formatJsonDatum(["a", "b"], column); // '["set",["a","b"]]'
  */
-export function formatJsonDatum(datum: Datum, type: ValueType): string {
+export function formatJsonDatum(datum: Datum, type: DatumType): string {
   if (typeof datum !== "object") return formatJsonAtom(datum, type.key.type === "uuid");
-  const elements = elementsOf(datum);
+  const elements = datumToElements(datum);
   const keys = type.key.type === "uuid";
   if (type.kind === "map") {
     const values = type.value?.type === "uuid";

@@ -5,13 +5,13 @@ import type { Atom, BaseType, ColumnKind, Datum } from "ovsdb-client-ts";
 import { compareAtoms, isUuid, normalizeInteger } from "ovsdb-client-ts";
 import { CommandError } from "../../cli/index.ts";
 import { checkConstraints } from "./constraints.ts";
-import type { Element } from "./elements.ts";
-import { datumOf } from "./elements.ts";
+import type { DatumElement } from "./elements.ts";
+import { elementsToDatum } from "./elements.ts";
 import { parseString } from "./string.ts";
 import { isDelimiter, readToken } from "./token.ts";
 
 /** What a text is parsed as. A column is one; commands widen or narrow the limits. */
-export interface ParseType {
+export interface DatumParseType {
   readonly kind: ColumnKind;
   readonly key: BaseType;
   readonly value: BaseType | null;
@@ -20,7 +20,7 @@ export interface ParseType {
 }
 
 /** Gives the uuid that `@name` stands for; `base` says what it is about to be used as. */
-export type ResolveSymbol = (name: string, base: BaseType) => string;
+export type SymbolResolver = (name: string, base: BaseType) => string;
 
 /**
  * Parses a column value.
@@ -28,12 +28,12 @@ export type ResolveSymbol = (name: string, base: BaseType) => string;
  * @throws CommandError in the words of the C programs.
  * @example parseDatum("a=b,c=d", column, symbols.resolve); // Map { "a" => "b", "c" => "d" }
  */
-export function parseDatum(text: string, type: ParseType, resolve: ResolveSymbol): Datum {
-  return datumOf(type.kind, parseElements(text, type, resolve));
+export function parseDatum(text: string, type: DatumParseType, resolve: SymbolResolver): Datum {
+  return elementsToDatum(type.kind, parseElements(text, type, resolve));
 }
 
 /** Like `parseDatum`, with the elements as a list in ascending order of their keys. */
-export function parseElements(text: string, type: ParseType, resolve: ResolveSymbol): Element[] {
+export function parseElements(text: string, type: DatumParseType, resolve: SymbolResolver): DatumElement[] {
   const isMap = type.value !== null;
   if (text === "") {
     throw new CommandError(isMap ? 'use "{}" to specify the empty map' : 'use "[]" to specify the empty set');
@@ -42,7 +42,7 @@ export function parseElements(text: string, type: ParseType, resolve: ResolveSym
   let at = skipSpaces(text, 0);
   const bracketed = text.charAt(at) === open;
   if (bracketed) at = skipSpaces(text, at + 1);
-  const elements: Element[] = [];
+  const elements: DatumElement[] = [];
   while (at < text.length && !(bracketed && text.charAt(at) === close)) {
     at = readElement(text, at, type, resolve, elements);
     at = skipSpaces(text, at);
@@ -67,9 +67,9 @@ function skipSpaces(text: string, at: number): number {
 function readElement(
   text: string,
   start: number,
-  type: ParseType,
-  resolve: ResolveSymbol,
-  into: Element[],
+  type: DatumParseType,
+  resolve: SymbolResolver,
+  into: DatumElement[],
 ): number {
   const key = readAtoms(text, start, type, type.key, resolve);
   if (type.value === null) {
@@ -90,7 +90,7 @@ function readElement(
 }
 
 /** One atom, or in a set of integers all of a range `1-3`. */
-function readAtoms(text: string, at: number, type: ParseType, base: BaseType, resolve: ResolveSymbol) {
+function readAtoms(text: string, at: number, type: DatumParseType, base: BaseType, resolve: SymbolResolver) {
   const character = text.charAt(at);
   if (isDelimiter(character)) {
     throw new CommandError(`${text}: unexpected "${character}" parsing ${describeType(type)}`);
@@ -108,13 +108,13 @@ function readAtoms(text: string, at: number, type: ParseType, base: BaseType, re
  * @throws CommandError in the words of the C programs.
  * @example parseAtom("10", integer, resolve); // 10
  */
-export function parseAtom(text: string, base: BaseType, resolve: ResolveSymbol): Atom {
-  const atom = parseAtomOf(text, base, resolve);
+export function parseAtom(text: string, base: BaseType, resolve: SymbolResolver): Atom {
+  const atom = parseUncheckedAtom(text, base, resolve);
   checkConstraints(atom, base);
   return atom;
 }
 
-function parseAtomOf(text: string, base: BaseType, resolve: ResolveSymbol): Atom {
+function parseUncheckedAtom(text: string, base: BaseType, resolve: SymbolResolver): Atom {
   switch (base.type) {
     case "integer":
       return parseInteger(text) ?? fail(`"${text}" is not a valid integer`);
@@ -134,16 +134,16 @@ function fail(message: string): never {
 }
 
 const INTEGER = /^\s*[+-]?\d+$/;
-const LARGEST = 2n ** 63n - 1n;
+const INT64_MAX = 2n ** 63n - 1n;
 
 function parseInteger(text: string): number | bigint | null {
   if (!INTEGER.test(text)) return null;
   const value = BigInt(text.trim().replace(/^\+/, ""));
-  return value > LARGEST || value < -LARGEST - 1n ? null : normalizeInteger(value);
+  return value > INT64_MAX || value < -INT64_MAX - 1n ? null : normalizeInteger(value);
 }
 
 /** More elements than any column holds: a typing error must not fill the memory. */
-const LONGEST_RANGE = 1_000_000;
+const MAX_RANGE_SIZE = 1_000_000;
 
 function parseIntegerOrRange(text: string, base: BaseType): Atom[] {
   const single = parseInteger(text);
@@ -157,7 +157,7 @@ function parseIntegerOrRange(text: string, base: BaseType): Atom[] {
   if (first === null || last === null) fail(`"${text}" is not a valid integer or range`);
   if (first >= last) fail(`"${text}" is not a valid range. Range end cannot be before start.`);
   const count = Number(BigInt(last) - BigInt(first)) + 1;
-  if (count > LONGEST_RANGE) fail(`"${text}" is a range of more than ${LONGEST_RANGE} integers`);
+  if (count > MAX_RANGE_SIZE) fail(`"${text}" is a range of more than ${MAX_RANGE_SIZE} integers`);
   checkConstraints(first, base);
   checkConstraints(last, base);
   return Array.from({ length: count }, (_, i) => normalizeInteger(BigInt(first) + BigInt(i)));
@@ -181,7 +181,7 @@ function parseUuid(text: string): string {
   return uuid;
 }
 
-function checkCount(text: string, count: number, type: ParseType): void {
+function checkCount(text: string, count: number, type: DatumParseType): void {
   const elements = type.value === null ? "value(s)" : "pair(s)";
   if (count < type.min) {
     fail(`${text}: ${count} ${elements} specified but the minimum number is ${type.min}`);
@@ -191,7 +191,7 @@ function checkCount(text: string, count: number, type: ParseType): void {
   }
 }
 
-function sortElements(text: string, elements: Element[], isMap: boolean): Element[] {
+function sortElements(text: string, elements: DatumElement[], isMap: boolean): DatumElement[] {
   elements.sort((a, b) => compareAtoms(a[0], b[0]));
   if (elements.some((element, index) => index > 0 && element[0] === elements[index - 1]?.[0])) {
     fail(`${text}: ${isMap ? "map contains duplicate key" : "set contains duplicate value"}`);
@@ -200,7 +200,7 @@ function sortElements(text: string, elements: Element[], isMap: boolean): Elemen
 }
 
 /** A type in English: "string", "set of up to 1 integers", "map of (string, string) pairs". */
-function describeType(type: ParseType): string {
+function describeType(type: DatumParseType): string {
   const { key, value, min, max } = type;
   if (value === null && min === 1 && max === 1) return key.type;
   const collection = value === null ? "set" : "map";

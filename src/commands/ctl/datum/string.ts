@@ -42,7 +42,7 @@ function unescapeString(text: string): string {
     const plain = ESCAPES[letter];
     if (plain !== undefined) result += plain;
     else if (letter === "u") {
-      const [character, length] = unicodeEscape(text, at + 1);
+      const [character, length] = parseUnicodeEscape(text, at + 1);
       result += character;
       at += length;
     } else fail(`${text}: bad escape \\${letter}`);
@@ -51,8 +51,8 @@ function unescapeString(text: string): string {
 }
 
 /** What follows `\\u`: four digits, or a surrogate pair; and how long it is. */
-function unicodeEscape(text: string, at: number): readonly [string, number] {
-  const unit = hexDigits(text, at);
+function parseUnicodeEscape(text: string, at: number): readonly [string, number] {
+  const unit = parseHexDigits(text, at);
   if (unit === 0) fail(`${text}: null bytes not supported in quoted strings`);
   if (unit < 0xd800 || unit > 0xdfff) return [String.fromCharCode(unit), 4];
   if (unit > 0xdbff) {
@@ -61,14 +61,14 @@ function unicodeEscape(text: string, at: number): readonly [string, number] {
     fail(`constraint violation: not a valid UTF-8 string: invalid UTF-8 sequence 0xed 0x${byte}`);
   }
   if (text.slice(at + 4, at + 6) !== "\\u") fail(`${text}: malformed escaped surrogate pair`);
-  const second = hexDigits(text, at + 6);
+  const second = parseHexDigits(text, at + 6);
   if (second < 0xdc00 || second > 0xdfff) {
     fail(`${text}: second half of escaped surrogate pair is not trailing surrogate`);
   }
   return [String.fromCharCode(unit, second), 10];
 }
 
-function hexDigits(text: string, at: number): number {
+function parseHexDigits(text: string, at: number): number {
   const digits = text.slice(at, Math.min(at + 4, text.length - 1));
   if (digits.length < 4) fail(`${text}: quoted string ends within \\u escape`);
   if (!/^[0-9a-fA-F]{4}$/.test(digits)) fail(`${text}: malformed \\u escape`);

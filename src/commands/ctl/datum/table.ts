@@ -3,7 +3,7 @@
  * Options").
  */
 import type { Datum } from "ovsdb-client-ts";
-import type { ValueType } from "./format.ts";
+import type { DatumType } from "./format.ts";
 import { formatBareDatum, formatDatum, formatJsonDatum } from "./format.ts";
 
 /** What `--format` and its relatives say. `cellFormat` null: what suits the format. */
@@ -19,7 +19,7 @@ export interface OutputStyle {
 /** A column of a table, or a row's `_uuid`. */
 export interface OutputColumn {
   readonly heading: string;
-  readonly type: ValueType;
+  readonly type: DatumType;
 }
 
 /** A table to be printed. */
@@ -50,9 +50,9 @@ export function formatTable(table: OutputTable, style: OutputStyle, first: boole
   }
 }
 
-type Cell = (datum: Datum, type: ValueType) => string;
+type CellFormatter = (datum: Datum, type: DatumType) => string;
 
-function cellOf(style: OutputStyle): Cell {
+function selectCellFormatter(style: OutputStyle): CellFormatter {
   switch (style.cellFormat ?? "string") {
     case "bare":
       return formatBareDatum;
@@ -67,7 +67,7 @@ function cellOf(style: OutputStyle): Cell {
  * The texts of each row, made when it is written: a table may be large. Many a cell has the value of the one
  * above it, and then its text.
  */
-function* cells({ columns, rows }: OutputTable, cell: Cell): Generator<readonly string[]> {
+function* formatCells({ columns, rows }: OutputTable, cell: CellFormatter): Generator<readonly string[]> {
   let above: readonly Datum[] = [];
   let texts: readonly string[] = [];
   for (const row of rows) {
@@ -82,7 +82,7 @@ function* cells({ columns, rows }: OutputTable, cell: Cell): Generator<readonly 
 /** Widths count bytes, as in C; so what isn't ASCII stands a bit to the left. */
 function formatColumns(table: OutputTable, style: OutputStyle): string {
   const headings = table.columns.map(({ heading }) => heading);
-  const body = [...cells(table, cellOf(style))];
+  const body = [...formatCells(table, selectCellFormatter(style))];
   const lines = style.headings ? [headings, ...body] : body;
   const limit = style.maxColumnWidth === 0 ? Number.POSITIVE_INFINITY : style.maxColumnWidth;
   const widths = headings.map((heading, column) => {
@@ -102,11 +102,11 @@ function formatLine(line: readonly string[], widths: readonly number[]): string 
     const cut = Buffer.from(text).subarray(0, width);
     return cut.toString();
   });
-  return `${withoutTrailingSpaces(texts.join(" "))}\n`;
+  return `${trimTrailingSpaces(texts.join(" "))}\n`;
 }
 
 /** A regular expression would try each run of spaces, to its end. */
-function withoutTrailingSpaces(text: string): string {
+function trimTrailingSpaces(text: string): string {
   let end = text.length;
   while (text[end - 1] === " ") end -= 1;
   return text.slice(0, end);
@@ -115,7 +115,7 @@ function withoutTrailingSpaces(text: string): string {
 function formatList(table: OutputTable, style: OutputStyle): string {
   const heads = table.columns.map(({ heading }) => (style.headings ? `${heading.padEnd(20)}: ` : ""));
   let result = "";
-  for (const texts of cells(table, cellOf(style))) {
+  for (const texts of formatCells(table, selectCellFormatter(style))) {
     const lines = texts.map((text, index) => `${heads[index]}${text}\n`).join("");
     result += result === "" ? lines : `\n${lines}`;
   }
@@ -123,9 +123,9 @@ function formatList(table: OutputTable, style: OutputStyle): string {
 }
 
 function formatCsv(table: OutputTable, style: OutputStyle): string {
-  const cell = cellOf(style);
+  const cell = selectCellFormatter(style);
   let result = style.headings ? `${table.columns.map(({ heading }) => quoteCsv(heading)).join(",")}\n` : "";
-  for (const texts of cells(table, (datum, type) => quoteCsv(cell(datum, type))))
+  for (const texts of formatCells(table, (datum, type) => quoteCsv(cell(datum, type))))
     result += `${texts.join(",")}\n`;
   return result;
 }
@@ -140,9 +140,9 @@ function formatHtml(table: OutputTable, style: OutputStyle): string {
   const headings = table.columns.map(({ heading }) => heading);
   const head = style.headings ? line("th", headings.map(escapeHtml)) : "";
   let body = "";
-  for (const texts of cells(table, cellOf(style))) {
+  for (const texts of formatCells(table, selectCellFormatter(style))) {
     const linked = texts.map((text, column) =>
-      headings[column] === "_uuid" ? linkTarget(text) : linkUuids(text),
+      headings[column] === "_uuid" ? formatUuidAnchor(text) : linkUuids(text),
     );
     body += line("td", linked);
   }
@@ -161,7 +161,7 @@ function escapeHtml(text: string): string {
 }
 
 /** A row's own uuid is what links lead to, shown by its beginning. */
-function linkTarget(text: string): string {
+function formatUuidAnchor(text: string): string {
   return `<a name="${escapeHtml(text)}">${escapeHtml(text.slice(0, 8))}</a>`;
 }
 
@@ -175,7 +175,7 @@ function linkUuids(text: string): string {
 
 /** `--pretty` indents as OVS does: a closing bracket stays on the line of what it closes. */
 function formatJson(table: OutputTable, style: OutputStyle): string {
-  const rows = Array.from(cells(table, formatJsonDatum), (texts) => `[${texts.join(",")}]`);
+  const rows = Array.from(formatCells(table, formatJsonDatum), (texts) => `[${texts.join(",")}]`);
   const headings = table.columns.map(({ heading }) => JSON.stringify(heading));
   const text = `{"data":[${rows.join(",")}],"headings":[${headings.join(",")}]}`;
   return `${style.pretty ? indentJson(text) : text}\n`;

@@ -11,7 +11,7 @@ export function isDelimiter(character: string): boolean {
 }
 
 /** A word, and where the text goes on after it. */
-export interface Token {
+export interface DatumToken {
   readonly text: string;
   readonly end: number;
 }
@@ -22,7 +22,7 @@ export interface Token {
  *
  * @example readToken("a:b", 0); // { text: "a", end: 1 }
  */
-export function readToken(source: string, start: number): Token {
+export function readToken(source: string, start: number): DatumToken {
   let text = "";
   let quoted = false;
   let at = start;

@@ -19,7 +19,7 @@ export interface ColumnKeyValue<O extends string> extends ColumnKey {
 }
 
 /** Only the column of an argument, for finding out what a command needs. */
-export function argumentColumn(arg: string, table: TableSchema): ColumnSchema {
+export function parseColumnName(arg: string, table: TableSchema): ColumnSchema {
   const { text } = readToken(arg, 0);
   if (text === "") throw new CommandError(`${arg}: missing column name`);
   return findColumn(table, text);
@@ -55,20 +55,22 @@ export function parseColumnKeyValue<O extends string>(
     if (fits && candidate.length > (operator?.length ?? 0)) operator = candidate;
   }
   if (operator === undefined) {
-    throw new CommandError(`${arg}: argument does not end in ${listOf(operators)} followed by a value.`);
+    throw new CommandError(
+      `${arg}: argument does not end in ${formatOperatorList(operators)} followed by a value.`,
+    );
   }
   return { ...columnKey, operator, value: rest.slice(operator.length) };
 }
 
 function readColumnKey(arg: string, table: TableSchema): ColumnKey & { readonly end: number } {
-  const column = argumentColumn(arg, table);
+  const column = parseColumnName(arg, table);
   const { end } = readToken(arg, 0);
   if (arg.charAt(end) !== ":") return { column, key: null, end };
   const key = readToken(arg, end + 1);
   return { column, key: key.text, end: key.end };
 }
 
-function listOf(operators: readonly string[]): string {
+function formatOperatorList(operators: readonly string[]): string {
   const quoted = operators.map((operator) => `"${operator}"`);
   if (quoted.length < 2) return quoted.join();
   return `${quoted.slice(0, -1).join(", ")}, or ${quoted.at(-1)}`;

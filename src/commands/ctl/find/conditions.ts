@@ -4,8 +4,8 @@
 import type { Atom, BaseType, Condition, TableSchema, Where } from "ovsdb-client-ts";
 import { CommandError } from "../../cli/index.ts";
 import type { AnyRow } from "../command/index.ts";
-import type { Element, ParseType, ResolveSymbol } from "../datum/index.ts";
-import { compareElements, elementsOf, parseAtom, parseDatum, parseElements } from "../datum/index.ts";
+import type { DatumElement, DatumParseType, SymbolResolver } from "../datum/index.ts";
+import { compareElements, datumToElements, parseAtom, parseDatum, parseElements } from "../datum/index.ts";
 import { parseColumnKeyValue } from "./column-argument.ts";
 
 const OPERATORS = [
@@ -16,7 +16,7 @@ const OPERATORS = [
 type Operator = (typeof OPERATORS)[number];
 
 /** Whether a row satisfies something. */
-export type RowTest = (row: AnyRow) => boolean;
+export type RowPredicate = (row: AnyRow) => boolean;
 
 /**
  * A condition as a test of rows. With a key the operators in braces take a column that lacks it for the empty
@@ -24,39 +24,43 @@ export type RowTest = (row: AnyRow) => boolean;
  * it is parsed then, once.
  *
  * @throws CommandError (the test does) for what is no condition on this table.
- * @example rowTest("external_ids:subnet!=10.0.0.0/8", table, symbols.resolve)(row)
+ * @example createRowPredicate("external_ids:subnet!=10.0.0.0/8", table, symbols.resolve)(row)
  */
-export function rowTest(condition: string, table: TableSchema, resolve: ResolveSymbol): RowTest {
-  let test: RowTest | null = null;
+export function createRowPredicate(
+  condition: string,
+  table: TableSchema,
+  resolve: SymbolResolver,
+): RowPredicate {
+  let test: RowPredicate | null = null;
   return (row) => {
-    test ??= parseTest(condition, table, resolve);
+    test ??= parsePredicate(condition, table, resolve);
     return test(row);
   };
 }
 
-function parseTest(condition: string, table: TableSchema, resolve: ResolveSymbol): RowTest {
+function parsePredicate(condition: string, table: TableSchema, resolve: SymbolResolver): RowPredicate {
   const { column, key, operator, value } = parseColumnKeyValue(condition, table, OPERATORS);
-  const elements = (row: AnyRow) => elementsOf(row[column.name] ?? null);
+  const elements = (row: AnyRow) => datumToElements(row[column.name] ?? null);
   if (key === null) {
     const want = parseElements(value, column, resolve);
-    return (row) => related(elements(row), want, operator);
+    return (row) => evaluateOperator(elements(row), want, operator);
   }
   if (column.value === null) {
     throw new CommandError(`cannot specify key to check for non-map column ${column.name}`);
   }
   const wantedKey: Atom = parseAtom(key, column.key, resolve);
-  const want = parseElements(value, valuesOf(column.value), resolve);
+  const want = parseElements(value, getValueSetType(column.value), resolve);
   return (row) => {
     const found = elements(row)
       .filter(([atom]) => atom === wantedKey)
       .flatMap(([, atom]) => (atom === undefined ? [] : [[atom] as const]));
     if (found.length === 0 && !operator.startsWith("{")) return false;
-    return related(found, want, operator);
+    return evaluateOperator(found, want, operator);
   };
 }
 
 /** Any number of values of a map. */
-function valuesOf(base: BaseType): ParseType {
+function getValueSetType(base: BaseType): DatumParseType {
   return { kind: "set", key: base, value: null, min: 0, max: Number.POSITIVE_INFINITY };
 }
 
@@ -64,9 +68,9 @@ function valuesOf(base: BaseType): ParseType {
  * Which rows can satisfy several conditions, as far as the server can tell: those that satisfy the first of
  * them that it can judge, since it offers rows that satisfy any condition, not all.
  */
-export function rowsSatisfying(conditions: readonly string[], table: TableSchema): Where {
+export function buildWhereClause(conditions: readonly string[], table: TableSchema): Where {
   try {
-    const all = conditions.map((condition) => serverCondition(condition, table));
+    const all = conditions.map((condition) => toServerCondition(condition, table));
     const first = all.find((condition) => condition !== null);
     return first === undefined ? true : [first];
   } catch (error) {
@@ -81,7 +85,7 @@ export function rowsSatisfying(conditions: readonly string[], table: TableSchema
  *
  * @throws CommandError if it is no condition, or asks for a row of the line.
  */
-function serverCondition(text: string, table: TableSchema): Condition | null {
+function toServerCondition(text: string, table: TableSchema): Condition | null {
   const noSymbols = () => {
     throw new CommandError("a row of this line");
   };
@@ -94,12 +98,16 @@ function serverCondition(text: string, table: TableSchema): Condition | null {
   }
   if (column.value === null) throw new CommandError("a key of what is no map");
   const keyAtom = parseAtom(key, column.key, noSymbols);
-  const [wanted, ...others] = parseElements(value, valuesOf(column.value), noSymbols);
+  const [wanted, ...others] = parseElements(value, getValueSetType(column.value), noSymbols);
   if (!equal || wanted === undefined || others.length > 0) return null;
   return [column.name, "includes", new Map([[keyAtom, wanted[0]]])];
 }
 
-function related(a: readonly Element[], b: readonly Element[], operator: Operator): boolean {
+function evaluateOperator(
+  a: readonly DatumElement[],
+  b: readonly DatumElement[],
+  operator: Operator,
+): boolean {
   switch (operator) {
     case "=":
     case "{=}":
@@ -129,10 +137,10 @@ function related(a: readonly Element[], b: readonly Element[], operator: Operato
   }
 }
 
-function includesAll(all: readonly Element[], some: readonly Element[]): boolean {
+function includesAll(all: readonly DatumElement[], some: readonly DatumElement[]): boolean {
   return some.every((element) => includes(all, element));
 }
 
-function includes(all: readonly Element[], [key, value]: Element): boolean {
+function includes(all: readonly DatumElement[], [key, value]: DatumElement): boolean {
   return all.some((other) => other[0] === key && other[1] === value);
 }

@@ -1,14 +1,14 @@
 /** What the words of a command stand for: tables, columns, records, conditions. What others may use of it. */
-export { argumentColumn, parseColumnKey, parseColumnKeyValue } from "./column-argument.ts";
-export { rowsSatisfying, rowTest } from "./conditions.ts";
-export { globalRow, needTable, sortedBy, textOf } from "./known-tables.ts";
+export { parseColumnKey, parseColumnKeyValue, parseColumnName } from "./column-argument.ts";
+export { buildWhereClause, createRowPredicate } from "./conditions.ts";
+export { getColumnText, getGlobalRow, monitorTable, sortRowsBy } from "./known-tables.ts";
 export {
   findRecord,
-  findRecordToKeep,
-  findRecordUnless,
-  keepColumns,
-  keepName,
-  needRecords,
-  rowsOf,
+  getVisibleRows,
+  monitorRecords,
+  requireRecord,
+  requireVerifiedRecord,
+  verifyColumns,
+  verifyNameColumns,
 } from "./records.ts";
 export { findColumn, findTable } from "./tables.ts";

@@ -9,7 +9,7 @@ import type { AnyRow, CommandContext, NeedsContext } from "../command/index.ts";
  * The row of IC_NB_Global or IC_SB_Global. There is one: a line that finds none has created it before its
  * commands.
  */
-export function globalRow({ globalTable, txn }: CommandContext): {
+export function getGlobalRow({ globalTable, txn }: CommandContext): {
   readonly table: string;
   readonly uuid: Uuid;
   readonly row: AnyRow | undefined;
@@ -19,7 +19,7 @@ export function globalRow({ globalTable, txn }: CommandContext): {
 }
 
 /** Declares columns of a table as needed, as far as the server has them. */
-export function needTable({ need, schema }: NeedsContext, name: string, columns: readonly string[]): void {
+export function monitorTable({ need, schema }: NeedsContext, name: string, columns: readonly string[]): void {
   const table = schema.tables.get(name);
   if (table === undefined) return;
   need(
@@ -29,14 +29,15 @@ export function needTable({ need, schema }: NeedsContext, name: string, columns:
 }
 
 /** A column of type string; "" if the row has no such text. */
-export function textOf(row: AnyRow, column: string): string {
+export function getColumnText(row: AnyRow, column: string): string {
   const value = row[column];
   return typeof value === "string" ? value : "";
 }
 
 /** Rows in the order of a column of type string, and then of their uuids: servers tell them in none. */
-export function sortedBy(column: string, rows: Iterable<AnyRow>): AnyRow[] {
+export function sortRowsBy(column: string, rows: Iterable<AnyRow>): AnyRow[] {
   return [...rows].sort(
-    (a, b) => compareAtoms(textOf(a, column), textOf(b, column)) || compareAtoms(a._uuid, b._uuid),
+    (a, b) =>
+      compareAtoms(getColumnText(a, column), getColumnText(b, column)) || compareAtoms(a._uuid, b._uuid),
   );
 }

@@ -11,20 +11,20 @@ import type { AnyRow, CommandContext, NeedsContext } from "../command/index.ts";
 const PARTIAL_UUID = /^[0-9a-f][0-9a-f-]{3,35}$/;
 
 /** The rows of a table that the line's commands see. */
-export function* rowsOf({ txn, destroyed }: CommandContext, table: TableSchema): Generator<AnyRow> {
+export function* getVisibleRows({ txn, destroyed }: CommandContext, table: TableSchema): Generator<AnyRow> {
   for (const row of txn.rows(table.name)) if (!destroyed.has(row._uuid)) yield row;
 }
 
 /** Declares what finding records of a table needs. */
-export function needRecords(context: NeedsContext, table: TableSchema, ids: readonly string[]): void {
-  const columns = nameColumns(context, table);
-  const conditions = ids.map((id) => conditionsFor(id, columns));
+export function monitorRecords(context: NeedsContext, table: TableSchema, ids: readonly string[]): void {
+  const columns = getNameColumns(context, table);
+  const conditions = ids.map((id) => buildRecordConditions(id, columns));
   const where = conditions.every((some) => some !== null) ? conditions.flat() : true;
   context.need(table, columns, where);
 }
 
 /** Which rows an identifier may stand for, as far as the server can tell; null: any. */
-function conditionsFor(id: string, columns: readonly ColumnSchema[]): Condition[] | null {
+function buildRecordConditions(id: string, columns: readonly ColumnSchema[]): Condition[] | null {
   const uuid = id.toLowerCase();
   if (id === "." || (PARTIAL_UUID.test(id) && !isUuid(uuid))) return null;
   const names = columns.filter(({ key }) => key.type === "string" || isUuid(id));
@@ -34,7 +34,10 @@ function conditionsFor(id: string, columns: readonly ColumnSchema[]): Condition[
   ];
 }
 
-function nameColumns({ recordNames }: Pick<NeedsContext, "recordNames">, table: TableSchema): ColumnSchema[] {
+function getNameColumns(
+  { recordNames }: Pick<NeedsContext, "recordNames">,
+  table: TableSchema,
+): ColumnSchema[] {
   return (recordNames[table.name] ?? []).flatMap((name) => table.columns.get(name) ?? []);
 }
 
@@ -52,10 +55,10 @@ export function findRecord(context: CommandContext, table: TableSchema, id: stri
     if (row !== undefined && !context.destroyed.has(uuid)) return row;
   }
   if (id === ".") {
-    const [row, ...others] = rowsOf(context, table);
+    const [row, ...others] = getVisibleRows(context, table);
     if (row !== undefined && others.length === 0) return row;
   }
-  for (const column of nameColumns(context, table)) {
+  for (const column of getNameColumns(context, table)) {
     const row = findByName(context, table, column, id);
     if (row !== undefined) return row;
   }
@@ -63,7 +66,7 @@ export function findRecord(context: CommandContext, table: TableSchema, id: stri
 }
 
 /** Like `findRecord`, but a missing record is an error unless `ifExists`. */
-export function findRecordUnless(
+export function requireRecord(
   ifExists: boolean,
   context: CommandContext,
   table: TableSchema,
@@ -87,7 +90,7 @@ function findByName(
 }
 
 function findByPartialUuid(context: CommandContext, table: TableSchema, part: string): AnyRow | undefined {
-  const rows = [...rowsOf(context, table)].filter((row) => row._uuid.startsWith(part));
+  const rows = [...getVisibleRows(context, table)].filter((row) => row._uuid.startsWith(part));
   const [first, second] = rows.sort((a, b) => compareAtoms(a._uuid, b._uuid));
   if (first === undefined || second === undefined) return first;
   throw new CommandError(
@@ -100,24 +103,24 @@ function findByPartialUuid(context: CommandContext, table: TableSchema, part: st
  * A record that counts for the rest of the line: it must still be there, under this name, when the line is
  * committed.
  */
-export function findRecordToKeep(
+export function requireVerifiedRecord(
   ifExists: boolean,
   context: CommandContext,
   table: TableSchema,
   id: string,
 ): AnyRow | undefined {
-  const row = findRecordUnless(ifExists, context, table, id);
-  if (row !== undefined) keepName(context, table, row);
+  const row = requireRecord(ifExists, context, table, id);
+  if (row !== undefined) verifyNameColumns(context, table, row);
   return row;
 }
 
 /** A row that was found by its name must still have it when the line is committed. */
-export function keepName(context: CommandContext, table: TableSchema, row: AnyRow): void {
-  keepColumns(
+export function verifyNameColumns(context: CommandContext, table: TableSchema, row: AnyRow): void {
+  verifyColumns(
     context,
     table.name,
     row,
-    nameColumns(context, table).map((column) => column.name),
+    getNameColumns(context, table).map((column) => column.name),
   );
 }
 
@@ -126,7 +129,7 @@ export function keepName(context: CommandContext, table: TableSchema, row: AnyRo
  * line is run again. So what is printed is what there was when the line's writes were made, and a condition
  * still holds then.
  */
-export function keepColumns(
+export function verifyColumns(
   { txn }: Pick<CommandContext, "txn">,
   table: string,
   row: AnyRow,

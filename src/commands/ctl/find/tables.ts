@@ -12,11 +12,11 @@ import { CommandError } from "../../cli/index.ts";
  * @example findTable(schema, "avail").name; // "Availability_Zone"
  */
 export function findTable(schema: DatabaseSchema, name: string): TableSchema {
-  const matches = matching(schema.tables, name);
+  const matches = matchByPrefix(schema.tables, name);
   const [table, ...others] = matches;
   if (table === undefined) throw new CommandError(`unknown table "${name}"`);
   if (others.length > 0) {
-    throw new CommandError(`"${name}" matches multiple table names: ${listOf(matches)}`);
+    throw new CommandError(`"${name}" matches multiple table names: ${formatNames(matches)}`);
   }
   return table;
 }
@@ -27,34 +27,34 @@ export function findTable(schema: DatabaseSchema, name: string): TableSchema {
  * @throws CommandError for an unknown or ambiguous name.
  */
 export function findColumn(table: TableSchema, name: string): ColumnSchema {
-  const matches = matching(table.columns, name);
+  const matches = matchByPrefix(table.columns, name);
   const [column, ...others] = matches;
   if (column === undefined) {
     throw new CommandError(`${table.name} does not contain a column whose name matches "${name}"`);
   }
   if (others.length > 0) {
     throw new CommandError(
-      `${table.name} contains more than one column whose name matches "${name}": ${listOf(matches)}`,
+      `${table.name} contains more than one column whose name matches "${name}": ${formatNames(matches)}`,
     );
   }
   return column;
 }
 
-function listOf(matches: readonly { readonly name: string }[]): string {
+function formatNames(matches: readonly { readonly name: string }[]): string {
   return matches.map((match) => match.name).join(", ");
 }
 
 /** The one with exactly this name, or with this name when folded; else all whose names begin so, in order. */
-function matching<T extends { readonly name: string }>(all: ReadonlyMap<string, T>, name: string): T[] {
+function matchByPrefix<T extends { readonly name: string }>(all: ReadonlyMap<string, T>, name: string): T[] {
   const exact = all.get(name);
   if (exact !== undefined) return [exact];
   if (name === "") return [];
-  const folded = fold(name);
-  const candidates = [...all.values()].filter((item) => fold(item.name).startsWith(folded));
+  const folded = normalizeName(name);
+  const candidates = [...all.values()].filter((item) => normalizeName(item.name).startsWith(folded));
   const whole = candidates.filter((item) => item.name.length === name.length);
   return (whole.length > 0 ? whole : candidates).sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function fold(name: string): string {
+function normalizeName(name: string): string {
   return name.toLowerCase().replaceAll("-", "_");
 }

@@ -3,12 +3,12 @@
  * [ARG...]]...`.
  */
 
-import { nearestTo } from "../../../core/nearest.ts";
+import { findClosestMatch } from "../../../core/nearest.ts";
 import { CommandError } from "../../cli/index.ts";
 import type { Command, CommandOptions } from "../command/index.ts";
 
 /** A command of a line, checked against the command table. */
-export interface LineCommand {
+export interface ParsedCommand {
   readonly command: Command;
   readonly args: readonly string[];
   readonly options: CommandOptions;
@@ -19,13 +19,13 @@ export interface LineCommand {
  *
  * @param first options of the first command that have been read together with the global ones.
  * @throws CommandError in the words of the C programs.
- * @example parseLine(["ts-add", "a", "--", "--may-exist", "ts-add", "b"], commands, new Map());
+ * @example parseCommands(["ts-add", "a", "--", "--may-exist", "ts-add", "b"], commands, new Map());
  */
-export function parseLine(
+export function parseCommands(
   words: readonly string[],
   commands: ReadonlyMap<string, Command>,
   first: CommandOptions,
-): LineCommand[] {
+): ParsedCommand[] {
   const parts: string[][] = [[]];
   for (const word of words) {
     if (word === "--") parts.push([]);
@@ -41,17 +41,17 @@ function parseCommand(
   words: readonly string[],
   commands: ReadonlyMap<string, Command>,
   given: CommandOptions,
-): LineCommand {
+): ParsedCommand {
   const options = new Map(given);
   const at = words.findIndex((word) => !word.startsWith("-"));
   for (const word of words.slice(0, at === -1 ? words.length : at)) addOption(word, options);
   const name = at === -1 ? undefined : words[at];
   if (name === undefined) throw new CommandError("missing command name (use --help for help)");
   const command = commands.get(name);
-  if (command === undefined) throw unknownCommand(name, commands.keys());
+  if (command === undefined) throw unknownCommandError(name, commands.keys());
   for (const [option, value] of options) checkOption(command, option, value);
   const args = words.slice(at + 1);
-  checkCount(command, args);
+  checkArgumentCount(command, args);
   return { command, args, options };
 }
 
@@ -77,7 +77,7 @@ function checkOption(command: Command, name: string, value: string | null): void
   }
 }
 
-function checkCount(command: Command, args: readonly string[]): void {
+function checkArgumentCount(command: Command, args: readonly string[]): void {
   const [min, max] = command.args;
   if (args.length < min) {
     throw new CommandError(`'${command.name}' command requires at least ${min} arguments`);
@@ -89,8 +89,8 @@ function checkCount(command: Command, args: readonly string[]): void {
   throw new CommandError(`'${command.name}' command takes at most ${max} arguments${hint}`);
 }
 
-function unknownCommand(name: string, known: Iterable<string>): CommandError {
-  const nearest = nearestTo(name, known);
+function unknownCommandError(name: string, known: Iterable<string>): CommandError {
+  const nearest = findClosestMatch(name, known);
   const suggestion = nearest === undefined ? "" : `\nDid you mean '${nearest}'?`;
   return new CommandError(`unknown command '${name}'; use --help for help${suggestion}`);
 }

@@ -2,32 +2,32 @@
  * The texts of `--help`, `--version`, `--commands` and `--options`, from the tables of commands and options.
  */
 import type { Environment } from "../../../core/databases.ts";
-import { defaultRemote } from "../../../core/databases.ts";
-import { CONNECTIONS } from "../../cli/index.ts";
+import { getDefaultRemote } from "../../../core/databases.ts";
+import { CONNECTION_METHODS_HELP } from "../../cli/index.ts";
 import type { CommandGroup, HelpLine, Program } from "../command/index.ts";
-import { globalOptions, OUR_GROUPS, OUR_OPTIONS } from "./options.ts";
-import type { Told } from "./settings.ts";
+import { EXTENSION_OPTION_GROUPS, EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts";
+import type { InfoTopic } from "./settings.ts";
 
 /** What an option like `--help` prints. */
-export function describe(program: Program, what: Told, environment: Environment): string {
+export function formatProgramInfo(program: Program, what: InfoTopic, environment: Environment): string {
   switch (what) {
     case "version":
-      return version(program);
+      return formatVersion(program);
     case "commands":
-      return commandUsages(program);
+      return formatCommandList(program);
     case "options":
-      return optionUsages(program);
+      return formatOptionList(program);
     case "help":
-      return help(program, environment);
+      return formatHelp(program, environment);
   }
 }
 
-function version({ name, schemaVersion }: Program): string {
+function formatVersion({ name, schemaVersion }: Program): string {
   return `${name} ${__OVN_IC_TOOLS_VERSION__} (ovn-ic-tools)\nDB Schema ${schemaVersion}\n`;
 }
 
 /** A line per command for shell completion: options, name and arguments, separated by commas. */
-function commandUsages({ groups }: Program): string {
+function formatCommandList({ groups }: Program): string {
   const commands = groups.flatMap((group) => group.commands);
   return commands
     .map(
@@ -36,8 +36,8 @@ function commandUsages({ groups }: Program): string {
     .join("");
 }
 
-function optionUsages({ database }: Program): string {
-  return [...globalOptions(database), ...OUR_OPTIONS]
+function formatOptionList({ database }: Program): string {
+  return [...getGlobalOptions(database), ...EXTENSION_OPTIONS]
     .map(({ name, short, value }) => {
       const argument = value === "none" ? ["", ""] : ["=ARG", " ARG"];
       return `--${name}${argument[0]}\n${short === undefined ? "" : `-${short}${argument[1]}\n`}`;
@@ -45,35 +45,35 @@ function optionUsages({ database }: Program): string {
     .join("");
 }
 
-function help(program: Program, environment: Environment): string {
+function formatHelp(program: Program, environment: Environment): string {
   const { database } = program;
   return [
     `${program.name}: ${program.title}\n`,
     `\nusage: ${program.name} [OPTIONS] COMMAND [ARG...]\n`,
-    ...program.groups.filter((group) => group.heading !== null).map((group) => `\n${groupHelp(group)}`),
-    recordHelp(program),
-    database === "icNb" ? SYNCHRONIZATION : "",
-    `\n${generalOptions(program, environment)}`,
-    OUTPUT_OPTIONS,
-    ourOptions("Batch options"),
-    ourOptions("Daemon options"),
-    loggingOptions(program),
-    CONNECTIONS,
+    ...program.groups.filter((group) => group.heading !== null).map((group) => `\n${formatGroupHelp(group)}`),
+    formatRecordHelp(program),
+    database === "icNb" ? SYNC_COMMAND_HELP : "",
+    `\n${formatGeneralOptions(program, environment)}`,
+    OUTPUT_OPTIONS_HELP,
+    formatExtensionOptions("Batch options"),
+    formatExtensionOptions("Daemon options"),
+    formatLoggingOptions(program),
+    CONNECTION_METHODS_HELP,
   ].join("");
 }
 
-function groupHelp({ heading, commands }: CommandGroup): string {
-  const lines = commands.flatMap(({ help: text = [] }) => text).map(helpLine);
+function formatGroupHelp({ heading, commands }: CommandGroup): string {
+  const lines = commands.flatMap(({ help: text = [] }) => text).map(formatHelpLine);
   return `${heading}:\n${lines.join("")}`;
 }
 
-function helpLine(line: HelpLine): string {
+function formatHelpLine(line: HelpLine): string {
   if (typeof line === "string") return `  ${line}\n`;
   const [synopsis, text, column = 29] = line;
   return `${`  ${synopsis}`.padEnd(column)}${text}\n`;
 }
 
-function recordHelp({ tables, recordNames }: Program): string {
+function formatRecordHelp({ tables, recordNames }: Program): string {
   const records = [...tables]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([table, singleton]) => {
@@ -84,27 +84,27 @@ function recordHelp({ tables, recordNames }: Program): string {
 ${records.join("")}`;
 }
 
-const SYNCHRONIZATION = `
+const SYNC_COMMAND_HELP = `
 Synchronization command (use with --wait=sb):
   sync                     wait even for earlier changes to take effect
 `;
 
-const WAIT_OPTIONS = `  --no-wait, --wait=none      do not wait for OVN reconfiguration (default)
+const WAIT_OPTIONS_HELP = `  --no-wait, --wait=none      do not wait for OVN reconfiguration (default)
   --wait=sb                   wait for southbound database update
 `;
 
-function generalOptions({ database }: Program, environment: Environment): string {
+function formatGeneralOptions({ database }: Program, environment: Environment): string {
   return `Options:
   --db=DATABASE               connect to DATABASE
-                              (default: ${defaultRemote(database, environment)})
-${database === "icNb" ? WAIT_OPTIONS : ""}  --no-leader-only            accept any cluster member, not just the leader
+                              (default: ${getDefaultRemote(database, environment)})
+${database === "icNb" ? WAIT_OPTIONS_HELP : ""}  --no-leader-only            accept any cluster member, not just the leader
   -t, --timeout=SECS          wait at most SECS seconds
   --dry-run                   do not commit changes to database
   --oneline                   print exactly one line of output per command
 `;
 }
 
-const OUTPUT_OPTIONS = `
+const OUTPUT_OPTIONS_HELP = `
 Output formatting options:
   -f, --format=FORMAT         set output formatting to FORMAT
                               ("list", "table", "html", "csv", or "json")
@@ -115,15 +115,17 @@ Output formatting options:
   --bare                      equivalent to "--format=list --data=bare --no-headings"
 `;
 
-function ourOptions(heading: keyof typeof OUR_GROUPS): string {
-  const lines = OUR_GROUPS[heading].map(([, [synopsis, text]]) => helpLine([synopsis, text, OUR_COLUMN]));
+function formatExtensionOptions(heading: keyof typeof EXTENSION_OPTION_GROUPS): string {
+  const lines = EXTENSION_OPTION_GROUPS[heading].map(([, [synopsis, text]]) =>
+    formatHelpLine([synopsis, text, EXTENSION_HELP_COLUMN]),
+  );
   return `\n${heading}:\n${lines.join("")}`;
 }
 
 /** Where the words about an option begin: as among the daemon options of ovn-nbctl(8). */
-const OUR_COLUMN = 26;
+const EXTENSION_HELP_COLUMN = 26;
 
-function loggingOptions({ name }: Program): string {
+function formatLoggingOptions({ name }: Program): string {
   return `
 Logging options:
   -vSPEC, --verbose=SPEC   set logging levels

@@ -1,7 +1,7 @@
 /** The words of a line: its options, its commands, and the help for both. What others may use of it. */
-export { type LineCommand, parseLine } from "./commands.ts";
-export { describe } from "./help.ts";
-export { globalOptions, OUR_OPTIONS } from "./options.ts";
+export { type ParsedCommand, parseCommands } from "./commands.ts";
+export { formatProgramInfo } from "./help.ts";
+export { EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts";
 export {
   allOptions,
   type GlobalLine,
@@ -11,4 +11,4 @@ export {
   parseGlobalOptions,
   parseRunOptions,
 } from "./read.ts";
-export type { BatchSettings, DaemonSettings, Settings } from "./settings.ts";
+export type { BatchSettings, CtlDaemonSettings, CtlSettings } from "./settings.ts";

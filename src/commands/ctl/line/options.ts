@@ -2,16 +2,22 @@
 import type { DatabaseName } from "../../../core/databases.ts";
 import type { LogLevels } from "../../../daemon/log-levels.ts";
 import type { OptionSpec } from "../../cli/index.ts";
-import { CommandError, checkSyslogMethod, setLevels, setTls, TLS_OPTIONS } from "../../cli/index.ts";
+import {
+  applyLogLevelSpec,
+  CommandError,
+  checkSyslogMethod,
+  setTlsOption,
+  TLS_OPTIONS,
+} from "../../cli/index.ts";
 import type { Command } from "../command/index.ts";
 import type { OutputStyle } from "../datum/index.ts";
-import type { Draft, Told } from "./settings.ts";
+import type { InfoTopic, SettingsDraft } from "./settings.ts";
 
 export interface GlobalOption extends OptionSpec {
   /** The only database whose program has it. */
   readonly only?: DatabaseName;
   /** Puts the option's value ("" if there is none) into the settings. */
-  readonly apply: (draft: Draft, value: string) => unknown;
+  readonly apply: (draft: SettingsDraft, value: string) => unknown;
 }
 
 /** An option of a command, which may stand among the global ones if that is the first. */
@@ -22,7 +28,7 @@ export interface CommandOption extends OptionSpec {
 const GLOBAL_OPTIONS: readonly GlobalOption[] = [
   option("db", "required", (draft, value) => {
     draft.remote = value;
-    draft.remoteIsGiven = true;
+    draft.hasDbOption = true;
   }),
   option("no-syslog", "none", ({ logLevels }) => {
     for (const module of ["ic_nbctl", "ic_sbctl"]) logLevels.set(`${module}:syslog:warn`);
@@ -32,13 +38,13 @@ const GLOBAL_OPTIONS: readonly GlobalOption[] = [
   option("dry-run", "none", (draft) => (draft.dryRun = true)),
   option("oneline", "none", (draft) => (draft.oneline = true)),
   option("timeout", "required", (draft, value) => (draft.timeout = parseTimeout(value)), "t"),
-  telling("help", "h"),
-  telling("commands"),
-  telling("options"),
+  infoOption("help", "h"),
+  infoOption("commands"),
+  infoOption("options"),
   option("leader-only", "none", (draft) => (draft.leaderOnly = true)),
   option("no-leader-only", "none", (draft) => (draft.leaderOnly = false)),
-  telling("version", "V"),
-  option("verbose", "optional", ({ logLevels }, value) => setShownLevels(logLevels, value), "v"),
+  infoOption("version", "V"),
+  option("verbose", "optional", ({ logLevels }, value) => applyVerboseOption(logLevels, value), "v"),
   option("log-file", "optional", (draft, value) => draft.logFiles.push(value || null)),
   // Nothing goes to syslog, but what the C programs refuse is refused.
   option("syslog-method", "required", (_, value) => checkSyslogMethod(value)),
@@ -55,10 +61,12 @@ const GLOBAL_OPTIONS: readonly GlobalOption[] = [
 ];
 
 /** An option with its line in `--help`. */
-type Described = readonly [option: GlobalOption, help: readonly [synopsis: string, text: string]];
+type DocumentedOption = readonly [option: GlobalOption, help: readonly [synopsis: string, text: string]];
 
 /** The options that the C programs lack, except those about TLS, under their headings in `--help`. */
-export const OUR_GROUPS: Readonly<Record<"Batch options" | "Daemon options", readonly Described[]>> = {
+export const EXTENSION_OPTION_GROUPS: Readonly<
+  Record<"Batch options" | "Daemon options", readonly DocumentedOption[]>
+> = {
   "Batch options": [
     [
       option("batch", "required", ({ batch }, value) => (batch.file = value)),
@@ -103,25 +111,25 @@ export const OUR_GROUPS: Readonly<Record<"Batch options" | "Daemon options", rea
 };
 
 /** The options that the C programs lack, in the order of `--options`. */
-export const OUR_OPTIONS: readonly GlobalOption[] = [
+export const EXTENSION_OPTIONS: readonly GlobalOption[] = [
   ...TLS_OPTIONS.filter((spec) => "isOurs" in spec).map(tlsOption),
-  ...Object.values(OUR_GROUPS)
+  ...Object.values(EXTENSION_OPTION_GROUPS)
     .flat()
     .map(([spec]) => ({ ...spec, isOurs: true })),
 ];
 
 /** What is about one line, and so is said to a daemon that runs it. */
-export const LINE_OPTIONS: ReadonlySet<string> = new Set(
+export const PER_REQUEST_OPTIONS: ReadonlySet<string> = new Set(
   "no-wait wait dry-run oneline format data no-headings pretty bare max-column-width".split(" "),
 );
 
 /** The global options of the program for a database, in the order of `--options`. */
-export function globalOptions(database: DatabaseName): readonly GlobalOption[] {
+export function getGlobalOptions(database: DatabaseName): readonly GlobalOption[] {
   return GLOBAL_OPTIONS.filter(({ only }) => only === undefined || only === database);
 }
 
 /** The options of all commands, each name once. */
-export function commandOptions(commands: Iterable<Command>): CommandOption[] {
+export function collectCommandOptions(commands: Iterable<Command>): CommandOption[] {
   const specs = new Map<string, CommandOption>();
   for (const command of commands) {
     for (const text of command.options ?? []) {
@@ -142,11 +150,11 @@ function option(
 }
 
 function tlsOption(spec: (typeof TLS_OPTIONS)[number]): GlobalOption {
-  return { ...spec, apply: ({ tls }, value) => setTls(tls, spec, value) };
+  return { ...spec, apply: ({ tls }, value) => setTlsOption(tls, spec, value) };
 }
 
-function telling(what: Told, short?: string): GlobalOption {
-  return option(what, "none", (draft) => (draft.told = what), short);
+function infoOption(what: InfoTopic, short?: string): GlobalOption {
+  return option(what, "none", (draft) => (draft.infoTopic = what), short);
 }
 
 function parseTimeout(text: string): number {
@@ -185,8 +193,8 @@ function parseWait(text: string): boolean {
   throw new CommandError('argument to --wait must be "none", "sb" ');
 }
 
-function setShownLevels(levels: LogLevels, spec: string): void {
+function applyVerboseOption(levels: LogLevels, spec: string): void {
   // Patterns and the facility are for syslog, where nothing goes.
   if (/^(pattern|facility):/i.test(spec)) return;
-  setLevels(levels, spec);
+  applyLogLevelSpec(levels, spec);
 }

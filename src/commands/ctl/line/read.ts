@@ -3,9 +3,14 @@ import type { DatabaseName, Environment } from "../../../core/databases.ts";
 import { CommandError, readOptions } from "../../cli/index.ts";
 import type { Command, CommandOptions } from "../command/index.ts";
 import type { CommandOption, GlobalOption } from "./options.ts";
-import { commandOptions, globalOptions, LINE_OPTIONS, OUR_OPTIONS } from "./options.ts";
-import type { Settings } from "./settings.ts";
-import { newDraft, settle, settleLine } from "./settings.ts";
+import {
+  collectCommandOptions,
+  EXTENSION_OPTIONS,
+  getGlobalOptions,
+  PER_REQUEST_OPTIONS,
+} from "./options.ts";
+import type { CtlSettings } from "./settings.ts";
+import { createDefaultSettings, finalizeSettings, mergeRequestSettings } from "./settings.ts";
 
 /** The words of a line, without its global options. */
 export interface LineWords {
@@ -17,7 +22,7 @@ export interface LineWords {
 
 /** A line whose global options are read. */
 export interface GlobalLine extends LineWords {
-  readonly settings: Settings;
+  readonly settings: CtlSettings;
   /** The global options that are about this line alone, for a daemon that runs it. */
   readonly forLine: readonly string[];
 }
@@ -27,14 +32,14 @@ export type OptionTable = readonly (GlobalOption | CommandOption)[];
 
 /** The options of a program: the global ones, and those of its commands. */
 export function allOptions(database: DatabaseName, commands: Iterable<Command>): OptionTable {
-  return [...globalOptions(database), ...OUR_OPTIONS, ...commandOptions(commands)];
+  return [...getGlobalOptions(database), ...EXTENSION_OPTIONS, ...collectCommandOptions(commands)];
 }
 
 /** The options of a line that a daemon runs: of the global ones, those that are about one line. */
 export function optionsOfRun(database: DatabaseName, commands: Iterable<Command>): OptionTable {
-  const accepted = new Set([...LINE_OPTIONS, "timeout", "verbose", "no-syslog"]);
-  const global = globalOptions(database).filter(({ name }) => accepted.has(name));
-  return [...global, ...commandOptions(commands)];
+  const accepted = new Set([...PER_REQUEST_OPTIONS, "timeout", "verbose", "no-syslog"]);
+  const global = getGlobalOptions(database).filter(({ name }) => accepted.has(name));
+  return [...global, ...collectCommandOptions(commands)];
 }
 
 /**
@@ -48,13 +53,13 @@ export function parseGlobalOptions(
   commands: Iterable<Command>,
   environment: Environment,
 ): GlobalLine {
-  const draft = newDraft(database, environment);
+  const draft = createDefaultSettings(database, environment);
   const words = read(args, allOptions(database, commands), ({ apply }, value) => {
     apply(draft, value);
-    return draft.told === null;
+    return draft.infoTopic === null;
   });
   const [word] = [...words.rest, ...[...words.first.keys()].map((name) => `--${name}`)];
-  return { settings: settle(draft, word), ...words };
+  return { settings: finalizeSettings(draft, word), ...words };
 }
 
 /**
@@ -65,14 +70,14 @@ export function parseRunOptions(
   args: readonly string[],
   table: OptionTable,
   database: DatabaseName,
-  daemon: Settings,
-): LineWords & { readonly settings: Settings } {
-  const draft = newDraft(database, {});
+  daemon: CtlSettings,
+): LineWords & { readonly settings: CtlSettings } {
+  const draft = createDefaultSettings(database, {});
   const { first, rest } = read(args, table, ({ apply }, value) => {
     apply(draft, value);
     return true;
   });
-  return { settings: settleLine(daemon, draft), first, rest };
+  return { settings: mergeRequestSettings(daemon, draft), first, rest };
 }
 
 /** Reads the options of a batch's line: those of its first command. @throws CommandError for global ones */
@@ -95,7 +100,7 @@ function read(
     const step = options.next();
     if (step.done) return { first, rest: args.slice(step.value), forLine };
     const { spec, value } = step.value;
-    if (spec.apply === null || LINE_OPTIONS.has(spec.name)) {
+    if (spec.apply === null || PER_REQUEST_OPTIONS.has(spec.name)) {
       forLine.push(value === null ? `--${spec.name}` : `--${spec.name}=${value}`);
     }
     if (spec.apply === null) first.set(spec.name, value);

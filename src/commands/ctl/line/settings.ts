@@ -4,24 +4,24 @@
  */
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { DatabaseName, Environment } from "../../../core/databases.ts";
-import { defaultRemote } from "../../../core/databases.ts";
+import { getDefaultRemote } from "../../../core/databases.ts";
 import { LogLevels } from "../../../daemon/log-levels.ts";
 import { CommandError } from "../../cli/index.ts";
 import type { OutputStyle } from "../datum/index.ts";
 
 /** What `--help` and its like tell. */
-export type Told = "help" | "version" | "commands" | "options";
+export type InfoTopic = "help" | "version" | "commands" | "options";
 
 /**
  * What is to be done: something is told, or lines are run, and it is said where they come from and who runs
  * them.
  */
-export type Mode =
-  | { readonly is: "tell"; readonly what: Told }
+export type CtlMode =
+  | { readonly kind: "tell"; readonly topic: InfoTopic }
   /** `daemon`: the control socket of the one to ask, as -u says; null: nothing is said. */
-  | { readonly is: "line"; readonly daemon: string | null }
-  | ({ readonly is: "batch" } & Readonly<BatchSettings>)
-  | ({ readonly is: "daemon" } & Readonly<DaemonSettings>);
+  | { readonly kind: "line"; readonly daemon: string | null }
+  | ({ readonly kind: "batch" } & Readonly<BatchSettings>)
+  | ({ readonly kind: "daemon" } & Readonly<CtlDaemonSettings>);
 
 /** Lines from a file, instead of one from argv. */
 export interface BatchSettings {
@@ -32,7 +32,7 @@ export interface BatchSettings {
 }
 
 /** Running as a daemon. */
-export interface DaemonSettings {
+export interface CtlDaemonSettings {
   /** Path of the control socket; null: the default one. */
   socket: string | null;
   /** Whether the daemon leaves the current directory. */
@@ -44,7 +44,7 @@ export interface DaemonSettings {
 }
 
 /** What is about one line, and so may differ among those that one daemon runs. */
-interface LineSettings {
+interface PerRequestSettings {
   /** Seconds until death by SIGALRM; 0: never. */
   timeout: number;
   dryRun: boolean;
@@ -61,7 +61,7 @@ interface ProcessSettings {
   /** The database's remotes, as typed: errors name them so. */
   remote: string;
   /** Whether --db says so. */
-  remoteIsGiven: boolean;
+  hasDbOption: boolean;
   leaderOnly: boolean;
   tls: TlsOptions;
   logLevels: LogLevels;
@@ -69,30 +69,30 @@ interface ProcessSettings {
   logFiles: (string | null)[];
 }
 
-export interface Settings
-  extends Readonly<Omit<LineSettings, "style">>,
+export interface CtlSettings
+  extends Readonly<Omit<PerRequestSettings, "style">>,
     Readonly<Omit<ProcessSettings, "tls" | "logFiles">> {
-  readonly mode: Mode;
+  readonly mode: CtlMode;
   readonly style: Readonly<OutputStyle>;
   readonly tls: Readonly<TlsOptions>;
   readonly logFiles: readonly (string | null)[];
 }
 
 /** Settings while options are read. */
-export interface Draft extends LineSettings, ProcessSettings {
+export interface SettingsDraft extends PerRequestSettings, ProcessSettings {
   /** What is to be told instead of running commands. */
-  told: Told | null;
+  infoTopic: InfoTopic | null;
   detach: boolean;
   batch: Omit<BatchSettings, "file"> & { file: string | null };
-  daemon: DaemonSettings;
+  daemon: CtlDaemonSettings;
 }
 
 /** The settings of a line without options. */
-export function newDraft(database: DatabaseName, environment: Environment): Draft {
+export function createDefaultSettings(database: DatabaseName, environment: Environment): SettingsDraft {
   return {
-    told: null,
-    remote: defaultRemote(database, environment),
-    remoteIsGiven: false,
+    infoTopic: null,
+    remote: getDefaultRemote(database, environment),
+    hasDbOption: false,
     leaderOnly: true,
     // A value that is no number counts for nothing here, unlike one of --timeout.
     timeout: Number.parseInt(environment.OVS_CTL_TIMEOUT ?? "", 10) || 0,
@@ -119,18 +119,21 @@ export function newDraft(database: DatabaseName, environment: Environment): Draf
  * @param word of a command, if the line has one.
  * @throws CommandError for options that make no sense together, or with words of a command.
  */
-export function settle(draft: Draft, word: string | undefined): Settings {
-  const { told, detach, batch, daemon, ...settings } = draft;
-  return { ...settings, mode: modeOf(draft, word) };
+export function finalizeSettings(draft: SettingsDraft, word: string | undefined): CtlSettings {
+  const { infoTopic, detach, batch, daemon, ...settings } = draft;
+  return { ...settings, mode: selectMode(draft, word) };
 }
 
 /** Settings for one line of a daemon, which has the others in common with all of its lines. */
-export function settleLine(settings: Settings, { timeout, dryRun, oneline, style, wait }: Draft): Settings {
+export function mergeRequestSettings(
+  settings: CtlSettings,
+  { timeout, dryRun, oneline, style, wait }: SettingsDraft,
+): CtlSettings {
   return { ...settings, timeout, dryRun, oneline, style, wait };
 }
 
-function modeOf({ told, detach, batch, daemon }: Draft, word: string | undefined): Mode {
-  if (told !== null) return { is: "tell", what: told };
+function selectMode({ infoTopic, detach, batch, daemon }: SettingsDraft, word: string | undefined): CtlMode {
+  if (infoTopic !== null) return { kind: "tell", topic: infoTopic };
   if (detach && word !== undefined) {
     throw new CommandError("non-option arguments not supported with --detach (use --help for help)");
   }
@@ -138,7 +141,7 @@ function modeOf({ told, detach, batch, daemon }: Draft, word: string | undefined
   if (file === null) {
     if (singleTransaction) throw new CommandError("--single-transaction needs --batch");
     if (keepGoing) throw new CommandError("--keep-going needs --batch");
-    return detach ? { is: "daemon", ...daemon } : { is: "line", daemon: daemon.socket };
+    return detach ? { kind: "daemon", ...daemon } : { kind: "line", daemon: daemon.socket };
   }
   if (singleTransaction && keepGoing) {
     throw new CommandError("--single-transaction and --keep-going exclude each other");
@@ -147,5 +150,5 @@ function modeOf({ told, detach, batch, daemon }: Draft, word: string | undefined
   if (daemon.socket !== null) throw new CommandError("--batch and --unixctl exclude each other");
   if (word !== undefined)
     throw new CommandError(`--batch reads commands from a file: unexpected argument "${word}"`);
-  return { is: "batch", file, singleTransaction, keepGoing };
+  return { kind: "batch", file, singleTransaction, keepGoing };
 }

@@ -3,16 +3,21 @@
  * has a daemon run one, or starts a daemon. Only what that takes is loaded.
  */
 import type { Environment } from "../../../core/databases.ts";
-import { Log } from "../../../daemon/log.ts";
-import { CommandError, defaultLogFile, show, warnOfTls } from "../../cli/index.ts";
+import { Logger } from "../../../daemon/log.ts";
+import {
+  CommandError,
+  getDefaultLogFile,
+  warnIfPeerValidationDisabled,
+  writeEscaped,
+} from "../../cli/index.ts";
 import type { Command, Program } from "../command/index.ts";
-import type { GlobalLine, Settings } from "../line/index.ts";
-import { describe, parseLine } from "../line/index.ts";
-import { daemonSocket, runThroughDaemon } from "./daemon/client.ts";
-import { FatalSignals, setAlarm } from "./fatal-signals.ts";
+import type { CtlSettings, GlobalLine } from "../line/index.ts";
+import { formatProgramInfo, parseCommands } from "../line/index.ts";
+import { findDaemonSocket, runThroughDaemon } from "./daemon/client.ts";
+import { FatalSignalHandler, setAlarm } from "./fatal-signals.ts";
 
 /** What a program was started with. */
-export interface Start {
+export interface CtlInvocation {
   readonly program: Program;
   /** The program's commands by name. */
   readonly commands: ReadonlyMap<string, Command>;
@@ -27,68 +32,73 @@ export interface Start {
  * @returns the exit status.
  * @throws CommandError
  */
-export async function runInMode(start: Start, global: GlobalLine): Promise<number> {
-  const { program, commands, words, environment } = start;
+export async function dispatchMode(invocation: CtlInvocation, global: GlobalLine): Promise<number> {
+  const { program, commands, words, environment } = invocation;
   const { settings, first, rest } = global;
   const { mode } = settings;
-  if (mode.is === "tell") {
-    show(1, describe(program, mode.what, environment));
+  if (mode.kind === "tell") {
+    writeEscaped(1, formatProgramInfo(program, mode.topic, environment));
     return 0;
   }
-  if (mode.is === "daemon") {
-    const { startDaemon } = await import("./daemon/start.ts");
-    return await startDaemon({ ...start, settings, daemon: mode }, () => openLog(start, settings));
+  if (mode.kind === "daemon") {
+    const { startCtlDaemon } = await import("./daemon/start.ts");
+    return await startCtlDaemon({ ...invocation, settings, daemon: mode }, () =>
+      openLog(invocation, settings),
+    );
   }
   // Through a daemon the log is this process's all the same.
-  const log = openLog(start, settings);
-  if (mode.is === "batch") {
-    return await inForeground(start, settings, log, true, async (print) => {
+  const log = openLog(invocation, settings);
+  if (mode.kind === "batch") {
+    return await runInForeground(invocation, settings, log, true, async (print) => {
       const { runBatch } = await import("./batch/batch.ts");
       return await runBatch({ program, settings, words, log }, mode, commands, print);
     });
   }
-  const socket = daemonSocket(program, mode.daemon, settings.remoteIsGiven, environment, log);
+  const socket = findDaemonSocket(program, mode.daemon, settings.hasDbOption, environment, log);
   if (socket !== null) {
-    return await inForeground(start, settings, log, false, (print) =>
+    return await runInForeground(invocation, settings, log, false, (print) =>
       runThroughDaemon(program, global, socket, print),
     );
   }
-  const line = parseLine(rest, commands, first);
+  const line = parseCommands(rest, commands, first);
   const mayWrite = line.some(({ command }) => command.readOnly !== true);
-  return await inForeground(start, settings, log, mayWrite, async (print) => {
-    const { runLine } = await import("./one-shot.ts");
-    await runLine({ program, settings, commands: line, words, log }, print);
+  return await runInForeground(invocation, settings, log, mayWrite, async (print) => {
+    const { runOneShot } = await import("./one-shot.ts");
+    await runOneShot({ program, settings, commands: line, words, log }, print);
     return 0;
   });
 }
 
 /** Does work that prints, and that signals and the time limit end as they end the C programs. */
-async function inForeground(
-  { program, words }: Start,
-  settings: Settings,
-  log: Log,
+async function runInForeground(
+  { program, words }: CtlInvocation,
+  settings: CtlSettings,
+  log: Logger,
   mayWrite: boolean,
   work: (print: (text: string) => void) => Promise<number>,
 ): Promise<number> {
-  const signals = new FatalSignals(log);
-  log.line(mayWrite ? "INFO" : "DBG", program.logModule, `Called as ${[program.name, ...words].join(" ")}`);
+  const signals = new FatalSignalHandler(log);
+  log.write(mayWrite ? "INFO" : "DBG", program.logModule, `Called as ${[program.name, ...words].join(" ")}`);
   const alarm = setAlarm(settings.timeout, signals);
   try {
-    return await work((text) => signals.blocking(() => show(1, text)));
+    return await work((text) => signals.runBlocking(() => writeEscaped(1, text)));
   } finally {
     clearTimeout(alarm);
     signals.stop();
   }
 }
 
-function openLog({ program: { name }, environment }: Start, { logLevels, logFiles, tls }: Settings): Log {
-  const log = new Log({ program: name, levels: logLevels });
+function openLog(
+  { program: { name }, environment }: CtlInvocation,
+  { logLevels, logFiles, tls }: CtlSettings,
+): Logger {
+  const log = new Logger({ program: name, levels: logLevels });
   for (const file of logFiles) {
-    const path = file ?? defaultLogFile(name, environment);
+    const path = file ?? getDefaultLogFile(name, environment);
     // As in the C programs the log line is the whole message; and without the default file the line runs all
     // the same.
     if (!log.openFile(path) && file !== null) throw new CommandError("");
   }
-  warnOfTls(log, tls.caCert, tls.bootstrapCaCert);
+  warnIfPeerValidationDisabled(log, tls.caCert, tls.bootstrapCaCert);
   return log;
 }

@@ -2,51 +2,51 @@
  * Death by a signal as the C programs die: the log says so, and whoever waits for the process sees which
  * signal it was.
  */
-import type { Log } from "../../../daemon/log.ts";
+import type { Logger } from "../../../daemon/log.ts";
 
-const DESCRIPTIONS = {
+const SIGNAL_DESCRIPTIONS = {
   SIGHUP: "signal 1 (Hangup)",
   SIGINT: "signal 2 (Interrupt)",
   SIGALRM: "signal 14 (Alarm clock)",
   SIGTERM: "signal 15 (Terminated)",
 } as const;
 
-type FatalSignal = keyof typeof DESCRIPTIONS;
+type FatalSignal = keyof typeof SIGNAL_DESCRIPTIONS;
 
-const FROM_OUTSIDE: readonly FatalSignal[] = ["SIGHUP", "SIGINT", "SIGTERM"];
+const HANDLED_SIGNALS: readonly FatalSignal[] = ["SIGHUP", "SIGINT", "SIGTERM"];
 
-const LONGEST_DELAY = 2 ** 31 - 1;
+const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
 /** Ends the process by SIGALRM after some seconds, as alarm(2) does to the C programs; 0: never. */
-export function setAlarm(seconds: number, signals: FatalSignals): NodeJS.Timeout | undefined {
+export function setAlarm(seconds: number, signals: FatalSignalHandler): NodeJS.Timeout | undefined {
   if (seconds === 0) return undefined;
   // Milliseconds of the small program, if this one has taken its place (src/light).
   const left = seconds * 1000 - (Number(process.env.OVN_IC_TOOLS_SPENT) || 0);
-  return setTimeout(() => signals.dieBy("SIGALRM"), Math.min(Math.max(left, 0), LONGEST_DELAY));
+  return setTimeout(() => signals.terminate("SIGALRM"), Math.min(Math.max(left, 0), MAX_TIMER_DELAY_MS));
 }
 
 /** Waits for signals that end the process. */
-export class FatalSignals {
-  readonly #log: Log;
+export class FatalSignalHandler {
+  readonly #log: Logger;
   readonly #handlers = new Map<FatalSignal, () => void>();
 
-  constructor(log: Log) {
+  constructor(log: Logger) {
     this.#log = log;
-    this.#watch();
+    this.#installHandlers();
   }
 
   /** Ends the process by a signal. */
-  dieBy(signal: FatalSignal): void {
-    this.#log.warn("fatal_signal", `terminating with ${DESCRIPTIONS[signal]}`);
+  terminate(signal: FatalSignal): void {
+    this.#log.warn("fatal_signal", `terminating with ${SIGNAL_DESCRIPTIONS[signal]}`);
     this.stop();
     process.kill(process.pid, signal);
   }
 
   /** Does what may block, with signals as the system handles them: no handler runs before it is over. */
-  blocking(work: () => void): void {
+  runBlocking(work: () => void): void {
     this.stop();
     work();
-    this.#watch();
+    this.#installHandlers();
   }
 
   stop(): void {
@@ -54,9 +54,9 @@ export class FatalSignals {
     this.#handlers.clear();
   }
 
-  #watch(): void {
-    for (const signal of FROM_OUTSIDE) {
-      const handler = () => this.dieBy(signal);
+  #installHandlers(): void {
+    for (const signal of HANDLED_SIGNALS) {
+      const handler = () => this.terminate(signal);
       this.#handlers.set(signal, handler);
       process.on(signal, handler);
     }

@@ -1,31 +1,31 @@
 /** A line as somebody would type it, whose commands go into a transaction that is not this program's. */
 import type { DatabaseSchema, OvsSchema, Transaction } from "ovsdb-client-ts";
-import { Log } from "../../../daemon/log.ts";
+import { Logger } from "../../../daemon/log.ts";
 import type { Program } from "../command/index.ts";
-import { parseGlobalOptions, parseLine } from "../line/index.ts";
-import { fill } from "../run/index.ts";
-import { parseWords } from "./batch/words.ts";
+import { parseCommands, parseGlobalOptions } from "../line/index.ts";
+import { applyCommands } from "../run/index.ts";
+import { splitShellWords } from "./batch/words.ts";
 
 /**
  * @param text without the program's name: `ts-add ts8 -- ts-add ts9`
  * @throws CommandError as the program does
  */
-export async function fillFrom(
+export async function applyCommandText(
   program: Program,
   text: string,
   transaction: Transaction<OvsSchema>,
   schema: DatabaseSchema,
 ): Promise<void> {
-  const words = parseWords(text);
+  const words = splitShellWords(text);
   const commands = new Map(program.groups.flatMap((group) => group.commands.map((one) => [one.name, one])));
   const { settings, first, rest } = parseGlobalOptions(words, program.database, commands.values(), {});
-  const log = new Log({ program: program.name, levels: settings.logLevels });
+  const log = new Logger({ program: program.name, levels: settings.logLevels });
   // Nobody is there to be waited for.
-  const alone = { ...settings, wait: false };
-  await fill(transaction, schema, {
+  const noWaitSettings = { ...settings, wait: false };
+  await applyCommands(transaction, schema, {
     program,
-    settings: alone,
-    commands: parseLine(rest, commands, first),
+    settings: noWaitSettings,
+    commands: parseCommands(rest, commands, first),
     words,
     log,
   });

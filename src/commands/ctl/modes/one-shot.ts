@@ -1,6 +1,6 @@
 /** One line: the only one of a process. */
-import type { LineHost, ParsedLine, Print } from "../run/index.ts";
-import { connect, copyFor, loadLine, runOn } from "../run/index.ts";
+import type { ExecutionHost, OutputWriter, ParsedCommandLine } from "../run/index.ts";
+import { connectToDatabase, createReplicaLease, executeCommandLine, loadHandlers } from "../run/index.ts";
 
 /**
  * Runs the only line of a process. What it prints is handed to `print` once it is committed, and before any
@@ -8,18 +8,18 @@ import { connect, copyFor, loadLine, runOn } from "../run/index.ts";
  *
  * @throws CommandError with the text for the user.
  */
-export async function runLine(parsed: ParsedLine, print: Print): Promise<void> {
-  const line = await loadLine(parsed);
-  const client = await connect(line);
-  const host: LineHost = {
+export async function runOneShot(parsed: ParsedCommandLine, print: OutputWriter): Promise<void> {
+  const line = await loadHandlers(parsed);
+  const client = await connectToDatabase(line);
+  const host: ExecutionHost = {
     client,
     retry: false,
-    isOnly: true,
-    use: (requests) => copyFor(client, requests),
+    isExclusive: true,
+    acquireReplica: (requests) => createReplicaLease(client, requests),
     pause: (event) => event(),
   };
   try {
-    await runOn(host, line, print);
+    await executeCommandLine(host, line, print);
   } finally {
     void client.close();
   }

@@ -8,8 +8,8 @@ import { SymbolTable, TryAgain } from "../command/index.ts";
 import type { OutputTable } from "../datum/index.ts";
 import { formatTable } from "../datum/index.ts";
 import { findTable } from "../find/index.ts";
-import type { Line } from "./line.ts";
-import { atCommand } from "./line.ts";
+import type { LoadedCommandLine } from "./line.ts";
+import { withCommandIndex } from "./line.ts";
 
 /** What a command has printed, and remembers for after the commit. */
 interface CommandOutput {
@@ -18,21 +18,21 @@ interface CommandOutput {
   readonly remembered: string[];
 }
 
-export class Attempt {
+export class TransactionAttempt {
   readonly txn: Transaction<OvsSchema>;
-  readonly #line: Line;
+  readonly #line: LoadedCommandLine;
   readonly #schema: DatabaseSchema;
   readonly #outputs: CommandOutput[];
   readonly #symbols: SymbolTable;
   readonly #destroyed = new Set<Uuid>();
   #forceIncrement = false;
 
-  constructor(line: Line, schema: DatabaseSchema, txn: Transaction<OvsSchema>) {
+  constructor(line: LoadedCommandLine, schema: DatabaseSchema, txn: Transaction<OvsSchema>) {
     this.txn = txn;
     this.#line = line;
     this.#schema = schema;
     this.#outputs = line.commands.map(() => ({ text: "", table: null, remembered: [] }));
-    this.#symbols = new SymbolTable((name) => this.#createAhead(name));
+    this.#symbols = new SymbolTable((name) => this.#insertForwardReference(name));
   }
 
   /** Runs the commands in order. "wait": one of them can't go on until the database changes. */
@@ -43,16 +43,16 @@ export class Attempt {
     const [global] = this.txn.rows(globalTable);
     if (global === undefined) this.txn.insert(globalTable, {});
     try {
-      for (const [index, { behaviour }] of commands.entries()) {
-        atCommand(index, () => behaviour.run?.(this.#context(index)));
+      for (const [index, { handler: behaviour }] of commands.entries()) {
+        withCommandIndex(index, () => behaviour.run?.(this.#createContext(index)));
       }
     } catch (error) {
       if (error instanceof TryAgain) return "wait";
       throw error;
     }
     // A write that was left out, since the row has the value already, must not be undone by who was faster.
-    this.txn.verifyUnwritten();
-    this.#increment();
+    this.txn.verifySkippedWrites();
+    this.#incrementSequenceNumber();
     for (const warning of this.#symbols.check()) log.warn(logModule, warning);
     return "ran";
   }
@@ -63,11 +63,11 @@ export class Attempt {
   }
 
   /** What the line prints, given the real uuids of the rows it has inserted. */
-  output(uuids: ReadonlyMap<Uuid, Uuid>): string {
+  formatOutput(uuids: ReadonlyMap<Uuid, Uuid>): string {
     const { settings, commands } = this.#line;
     let result = "";
     let tables = 0;
-    for (const [index, { behaviour, args, options }] of commands.entries()) {
+    for (const [index, { handler: behaviour, args, options }] of commands.entries()) {
       const output = this.#outputs[index];
       if (output === undefined) continue;
       behaviour.after?.({
@@ -90,7 +90,7 @@ export class Attempt {
   }
 
   /** Counts the change for those who bring the southbound database in line with it, if --wait says so. */
-  #increment(): void {
+  #incrementSequenceNumber(): void {
     const { program, settings } = this.#line;
     if (!settings.wait) return;
     for (const row of this.txn.rows(program.globalTable)) {
@@ -98,7 +98,7 @@ export class Attempt {
     }
   }
 
-  #context(index: number): CommandContext {
+  #createContext(index: number): CommandContext {
     const { program, commands, log, settings } = this.#line;
     const { globalTable, recordNames, logModule } = program;
     const output = this.#outputs[index];
@@ -133,7 +133,7 @@ export class Attempt {
    * Inserts, empty as yet, the row that a later `create` of the line defines, since a value refers to it
    * already.
    */
-  #createAhead(name: string): Uuid | null {
+  #insertForwardReference(name: string): Uuid | null {
     const line = this.#line.commands.find(
       ({ command, options }) => command.name === "create" && options.get("id") === name,
     );

@@ -1,20 +1,20 @@
 /** Copies of what lines need: one for a line alone, or one that many share. */
 import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
-import type { Requests } from "./needs.ts";
-import type { ReplicaInUse } from "./run.ts";
+import type { Prerequisites } from "./needs.ts";
+import type { ReplicaLease } from "./run.ts";
 
 /** A copy of exactly what is requested, for the only line of a connection. */
-export function copyFor(client: OvsdbClient, requests: Requests): ReplicaInUse {
+export function createReplicaLease(client: OvsdbClient, requests: Prerequisites): ReplicaLease {
   const tables = [...requests].map(
     ([table, { columns, where }]) => [table, { columns: [...columns], where }] as const,
   );
-  return { replica: client.replica(Object.fromEntries(tables)), done: () => undefined };
+  return { replica: client.replica(Object.fromEntries(tables)), release: () => undefined };
 }
 
-interface Kept {
+interface RefCountedReplica {
   readonly replica: Replica<OvsSchema>;
   /** How many lines use it, and one more while it is the newest. */
-  uses: number;
+  refCount: number;
 }
 
 /**
@@ -24,32 +24,32 @@ interface Kept {
  * it was given until it says that it is done, also when meanwhile another line has needed more and a larger
  * one has taken its place.
  */
-export class KeptReplica {
+export class ReplicaCache {
   readonly #client: OvsdbClient;
   readonly #columns = new Map<string, Set<string>>();
-  #newest: Kept | null = null;
+  #newest: RefCountedReplica | null = null;
 
   constructor(client: OvsdbClient) {
     this.#client = client;
   }
 
   /** A copy of what is requested, and of more. */
-  readonly use = (requests: Requests): ReplicaInUse => {
-    if (this.#grow(requests) || this.#newest === null) {
+  readonly acquire = (requests: Prerequisites): ReplicaLease => {
+    if (this.#addColumns(requests) || this.#newest === null) {
       const tables = [...this.#columns].map(
         ([table, columns]) => [table, { columns: [...columns] }] as const,
       );
       const replica = this.#client.replica(Object.fromEntries(tables));
       if (this.#newest !== null) release(this.#newest);
-      this.#newest = { replica, uses: 1 };
+      this.#newest = { replica, refCount: 1 };
     }
-    const kept = this.#newest;
-    kept.uses += 1;
-    return { replica: kept.replica, done: () => release(kept) };
+    const cached = this.#newest;
+    cached.refCount += 1;
+    return { replica: cached.replica, release: () => release(cached) };
   };
 
   /** Whether something is requested that the copy lacks. */
-  #grow(requests: Requests): boolean {
+  #addColumns(requests: Prerequisites): boolean {
     let grown = false;
     for (const [table, { columns }] of requests) {
       const known = this.#columns.get(table) ?? new Set();
@@ -62,7 +62,7 @@ export class KeptReplica {
   }
 }
 
-function release(kept: Kept): void {
-  kept.uses -= 1;
-  if (kept.uses === 0) kept.replica.close();
+function release(cached: RefCountedReplica): void {
+  cached.refCount -= 1;
+  if (cached.refCount === 0) cached.replica.close();
 }

@@ -1,20 +1,20 @@
 /** A line's commands on a transaction that somebody else commits, or doesn't. */
 import type { DatabaseSchema, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { CommandError } from "../../cli/index.ts";
-import { Attempt } from "./attempt.ts";
-import type { ParsedLine } from "./line.ts";
-import { loadLine } from "./line.ts";
-import { collectNeeds } from "./needs.ts";
+import { TransactionAttempt } from "./attempt.ts";
+import type { ParsedCommandLine } from "./line.ts";
+import { loadHandlers } from "./line.ts";
+import { collectPrerequisites } from "./needs.ts";
 
 /** @throws CommandError as if the line were run, and for one that waits */
-export async function fill(
+export async function applyCommands(
   transaction: Transaction<OvsSchema>,
   schema: DatabaseSchema,
-  parsed: ParsedLine,
+  parsed: ParsedCommandLine,
 ): Promise<void> {
-  const line = await loadLine(parsed);
+  const line = await loadHandlers(parsed);
   // Mistakes in names of tables and columns are found there.
-  collectNeeds(line, schema);
-  if (new Attempt(line, schema, transaction).execute() === "wait")
+  collectPrerequisites(line, schema);
+  if (new TransactionAttempt(line, schema, transaction).execute() === "wait")
     throw new CommandError("it waits for something that is not so");
 }

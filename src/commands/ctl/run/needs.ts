@@ -2,27 +2,27 @@
 import type { ColumnSchema, Condition, DatabaseSchema } from "ovsdb-client-ts";
 import { CommandError } from "../../cli/index.ts";
 import type { NeedsContext } from "../command/index.ts";
-import type { Line } from "./line.ts";
-import { atCommand } from "./line.ts";
+import type { LoadedCommandLine } from "./line.ts";
+import { withCommandIndex } from "./line.ts";
 
 /** What is needed of a table. */
-export interface Request {
+export interface TablePrerequisites {
   readonly columns: Set<string>;
   where: Condition[] | boolean;
 }
 
 /** What is needed, by table. */
-export type Requests = ReadonlyMap<string, Request>;
+export type Prerequisites = ReadonlyMap<string, TablePrerequisites>;
 
 /**
  * Collects what a line needs.
  *
  * @throws CommandError for tables and columns that there aren't.
  */
-export function collectNeeds(
-  line: Pick<Line, "program" | "commands" | "log" | "settings">,
+export function collectPrerequisites(
+  line: Pick<LoadedCommandLine, "program" | "commands" | "log" | "settings">,
   schema: DatabaseSchema,
-): Requests {
+): Prerequisites {
   const { program, log, settings } = line;
   const { globalTable, recordNames, logModule } = program;
   if (!schema.tables.has(globalTable)) {
@@ -31,44 +31,44 @@ export function collectNeeds(
     );
   }
   // No column of it unless a command asks: only whether there is a row.
-  const requests = new Map<string, Request>([[globalTable, { columns: new Set(), where: true }]]);
+  const requests = new Map<string, TablePrerequisites>([[globalTable, { columns: new Set(), where: true }]]);
   const need: NeedsContext["need"] = (table, columns = [], where = true) => {
     const request = requests.get(table.name) ?? { columns: new Set(), where: false };
     for (const column of columns) request.columns.add(column.name);
     if (where === true || request.where === true) request.where = true;
-    else if (where !== false) request.where = appended(request.where, where);
+    else if (where !== false) request.where = appendConditions(request.where, where);
     requests.set(table.name, request);
   };
   const warn: NeedsContext["warn"] = (message, module = logModule) => log.warn(module, message);
-  for (const [index, { behaviour, args, options }] of line.commands.entries()) {
-    atCommand(index, () =>
+  for (const [index, { handler: behaviour, args, options }] of line.commands.entries()) {
+    withCommandIndex(index, () =>
       behaviour.needs?.({ args, options, schema, recordNames, globalTable, need, warn }),
     );
   }
   if (settings.wait) {
-    for (const column of sequenceColumns(schema, globalTable))
+    for (const column of requireSequenceColumns(schema, globalTable))
       requests.get(globalTable)?.columns.add(column.name);
   }
   return requests;
 }
 
 /** Not a new list each time: a line may name 10,000 rows. */
-function appended(known: Condition[] | false, more: readonly Condition[]): Condition[] {
+function appendConditions(known: Condition[] | false, more: readonly Condition[]): Condition[] {
   const all = known || [];
   for (const condition of more) all.push(condition);
   return all;
 }
 
 /** By these columns changes are counted, for `--wait=sb`. */
-const COLUMNS = ["nb_ic_cfg", "sb_ic_cfg"];
+const SEQUENCE_COLUMNS = ["nb_ic_cfg", "sb_ic_cfg"];
 
 /**
  * The columns by which changes are counted.
  *
  * @throws CommandError if the server is too old to have them.
  */
-function sequenceColumns(schema: DatabaseSchema, globalTable: string): ColumnSchema[] {
-  return COLUMNS.map((name) => {
+function requireSequenceColumns(schema: DatabaseSchema, globalTable: string): ColumnSchema[] {
+  return SEQUENCE_COLUMNS.map((name) => {
     const column = schema.tables.get(globalTable)?.columns.get(name);
     if (column !== undefined) return column;
     throw new CommandError(

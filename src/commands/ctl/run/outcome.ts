@@ -2,17 +2,17 @@
 import type { CommitResult, RequestError, TransactionError } from "ovsdb-client-ts";
 import { ConnectionError, TimeoutError } from "ovsdb-client-ts";
 import { CommandError } from "../../cli/index.ts";
-import type { Attempt } from "./attempt.ts";
-import type { Line } from "./line.ts";
+import type { TransactionAttempt } from "./attempt.ts";
+import type { LoadedCommandLine } from "./line.ts";
 
 /** Milliseconds within which it must turn out what became of a transaction whose answer is lost. */
-const RESOLVE_WITHIN = 10_000;
+const RESOLVE_TIMEOUT_MS = 10_000;
 
 /** What the outcome of a commit means. `changed`: the database has changed since the commands ran. */
-export async function verdict(
-  line: Line,
+export async function handleCommitResult(
+  line: LoadedCommandLine,
   result: CommitResult,
-  attempt: Attempt,
+  attempt: TransactionAttempt,
   changed: boolean,
 ): Promise<"done" | "again"> {
   switch (result.status) {
@@ -25,9 +25,9 @@ export async function verdict(
       throw new CommandError("database not locked");
     case "error":
       if (changed && isConflict(result.error)) return "again";
-      throw refused(line, result.error);
+      throw reportTransactionError(line, result.error);
     case "unknown": {
-      const outcome = await findOut(result);
+      const outcome = await resolveUnknownOutcome(result);
       if (outcome === "not applied") return "again";
       if (outcome === "applied" && !attempt.needsUuids) return "done";
       const what =
@@ -40,9 +40,9 @@ export async function verdict(
 }
 
 /** What became of a transaction whose answer is lost. */
-async function findOut(result: Extract<CommitResult, { status: "unknown" }>) {
+async function resolveUnknownOutcome(result: Extract<CommitResult, { status: "unknown" }>) {
   try {
-    return await result.resolve({ timeout: RESOLVE_WITHIN });
+    return await result.resolve({ timeout: RESOLVE_TIMEOUT_MS });
   } catch (error) {
     if (error instanceof ConnectionError || error instanceof TimeoutError) return "undetermined";
     throw error;
@@ -55,18 +55,21 @@ function isConflict({ error }: TransactionError | RequestError): boolean {
 }
 
 /** What the server said, with its members in the order of their names. */
-function serverAnswer(refusal: TransactionError | RequestError): Readonly<Record<string, unknown>> {
-  const { error, details } = refusal;
-  const answer = "answer" in refusal ? refusal.answer : null;
+function getServerErrorDetails(failure: TransactionError | RequestError): Readonly<Record<string, unknown>> {
+  const { error, details } = failure;
+  const answer = "answer" in failure ? failure.rawError : null;
   const whole = typeof answer === "object" && answer !== null ? answer : { error, details };
   const members = Object.entries(whole).filter(([, value]) => value !== null);
   return Object.fromEntries(members.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function refused({ log }: Line, refusal: TransactionError | RequestError): CommandError {
-  const text = `transaction error: ${JSON.stringify(serverAnswer(refusal))}`;
+function reportTransactionError(
+  { log }: LoadedCommandLine,
+  failure: TransactionError | RequestError,
+): CommandError {
+  const text = `transaction error: ${JSON.stringify(getServerErrorDetails(failure))}`;
   // That a server is a backup, or its remote read-only, is no news for the log: the error says it, and that
   // is all of it.
-  if (refusal.error !== "not allowed") log.warn("ovsdb_idl", text);
+  if (failure.error !== "not allowed") log.warn("ovsdb_idl", text);
   return new CommandError(text);
 }

@@ -9,23 +9,23 @@
 import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbError, ProtocolError } from "ovsdb-client-ts";
 import { CommandError } from "../../cli/index.ts";
-import { Attempt } from "./attempt.ts";
-import { connectionFailed } from "./connect.ts";
-import type { Line } from "./line.ts";
-import type { Requests } from "./needs.ts";
-import { collectNeeds } from "./needs.ts";
-import { verdict } from "./outcome.ts";
-import { caughtUp, nextChange } from "./wait.ts";
+import { TransactionAttempt } from "./attempt.ts";
+import { connectionFailedError } from "./connect.ts";
+import type { LoadedCommandLine } from "./line.ts";
+import type { Prerequisites } from "./needs.ts";
+import { collectPrerequisites } from "./needs.ts";
+import { handleCommitResult } from "./outcome.ts";
+import { waitForReplicaChange, waitForSouthbound } from "./wait.ts";
 
 /** Where lines run: the connection to the database, and copies of what they need. */
-export interface LineHost {
+export interface ExecutionHost {
   readonly client: OvsdbClient;
   /** Whether a lost connection is waited for, rather than the end of the line. */
   readonly retry: boolean;
   /** Whether no other line uses its copies. */
-  readonly isOnly?: boolean;
+  readonly isExclusive?: boolean;
   /** A copy of at least what is requested, until the line is done with it. */
-  use(requests: Requests): ReplicaInUse;
+  acquireReplica(requests: Prerequisites): ReplicaLease;
   /** Waits for something while other lines may run. */
   pause<T>(event: () => Promise<T>): Promise<T>;
   /** Aborted when nobody wants the line any more. */
@@ -33,27 +33,32 @@ export interface LineHost {
 }
 
 /** A copy as a line uses it. */
-export interface ReplicaInUse {
+export interface ReplicaLease {
   readonly replica: Replica<OvsSchema>;
-  done(): void;
+  release(): void;
 }
 
 /** Prints what a line prints, as soon as it is committed. */
-export type Print = (text: string) => void;
+export type OutputWriter = (text: string) => void;
 
 /** Commands from which on it pays not to be told what they have written. */
-const MANY = 100;
+const BULK_COMMAND_THRESHOLD = 100;
 
 /** Runs a line. @throws CommandError with the text for the user. */
-export async function runOn(host: LineHost, line: Line, print: Print): Promise<void> {
+export async function executeCommandLine(
+  host: ExecutionHost,
+  line: LoadedCommandLine,
+  print: OutputWriter,
+): Promise<void> {
   try {
-    const requests = collectNeeds(line, host.client.serverSchema);
-    const last = host.isOnly === true && line.commands.length >= MANY && !line.settings.wait;
-    if ((await runWith(host.use(requests), host, line, print, last)) === "again")
-      await runWith(host.use(requests), host, line, print, false);
+    const requests = collectPrerequisites(line, host.client.serverSchema);
+    const last =
+      host.isExclusive === true && line.commands.length >= BULK_COMMAND_THRESHOLD && !line.settings.wait;
+    if ((await executeWithReplica(host.acquireReplica(requests), host, line, print, last)) === "again")
+      await executeWithReplica(host.acquireReplica(requests), host, line, print, false);
   } catch (error) {
     if (error instanceof ConnectionError || error instanceof ProtocolError) {
-      throw connectionFailed(line, error);
+      throw connectionFailedError(line, error);
     }
     if (error instanceof OvsdbError) throw new CommandError(error.message, { cause: error });
     throw error;
@@ -61,11 +66,11 @@ export async function runOn(host: LineHost, line: Line, print: Print): Promise<v
 }
 
 /** @param last whether the copy ends with the first commit: to go "again" then takes a new one */
-async function runWith(
-  { replica, done }: ReplicaInUse,
-  host: LineHost,
-  line: Line,
-  print: Print,
+async function executeWithReplica(
+  { replica, release: done }: ReplicaLease,
+  host: ExecutionHost,
+  line: LoadedCommandLine,
+  print: OutputWriter,
   last: boolean,
 ): Promise<"done" | "again"> {
   const { client, signal } = host;
@@ -73,12 +78,12 @@ async function runWith(
   const unsubscribe = replica.subscribe(() => {
     changes += 1;
   });
-  const change = () => host.pause(() => nextChange(replica, signal));
+  const change = () => host.pause(() => waitForReplicaChange(replica, signal));
   try {
     for (;;) {
       await replica.synced({ signal });
       const seen = changes;
-      const attempt = new Attempt(line, client.serverSchema, replica.transaction({ last }));
+      const attempt = new TransactionAttempt(line, client.serverSchema, replica.transaction({ last }));
       if (attempt.execute() === "wait") {
         await change();
         continue;
@@ -86,13 +91,13 @@ async function runWith(
       // What was sent has an outcome: it is asked for also where a lost connection otherwise ends the line.
       client.session.setRetry(true);
       const result = await attempt.txn.commit({ dryRun: line.settings.dryRun });
-      const next = await verdict(line, result, attempt, last || changes !== seen);
+      const next = await handleCommitResult(line, result, attempt, last || changes !== seen);
       client.session.setRetry(host.retry);
       if (next === "again" && last) return next;
       if (next === "again") continue;
-      print(attempt.output(result.status === "committed" ? result.uuids : new Map()));
+      print(attempt.formatOutput(result.status === "committed" ? result.uuids : new Map()));
       if (!line.settings.dryRun && result.status === "committed" && result.newValue !== undefined)
-        await caughtUp(replica, line.program.globalTable, result.newValue, change);
+        await waitForSouthbound(replica, line.program.globalTable, result.newValue, change);
       return next;
     }
   } finally {

@@ -5,7 +5,7 @@ import type { Integer, OvsSchema, Replica } from "ovsdb-client-ts";
  * Resolves when the southbound database has caught up with a change, counted by `value`, of the northbound
  * one.
  */
-export async function caughtUp(
+export async function waitForSouthbound(
   replica: Replica<OvsSchema>,
   globalTable: string,
   value: Integer,
@@ -24,7 +24,10 @@ function hasCaughtUp(replica: Replica<OvsSchema>, globalTable: string, value: In
 }
 
 /** Resolves when the contents of a replica change, or a connection is lost and found. */
-export function nextChange(replica: Replica<OvsSchema>, signal: AbortSignal | undefined): Promise<void> {
+export function waitForReplicaChange(
+  replica: Replica<OvsSchema>,
+  signal: AbortSignal | undefined,
+): Promise<void> {
   return new Promise((resolve, reject) => {
     let wasComplete = replica.complete;
     const stop = () => {

@@ -5,25 +5,25 @@
  * for since the turn before, it counts as a recomputation of these stages, else as an incremental run. A
  * stage that waits for rows has its recomputation later.
  */
-import type { Outcome, Planner, PlanObserver, Unit } from "../../../core/planning/index.ts";
+import type { CommitOutcome, PlanObserver, Reconciler, WorkItem } from "../../../core/planning/index.ts";
 import type { Controller, ControllerOptions } from "../../../core/sync/run/index.ts";
 
 /** One planner's part of what was done. */
-export interface Stage {
+export interface ReconcilerStats {
   readonly name: string;
-  units: number;
+  items: number;
   recomputed: number;
   computed: number;
   /** Of the present turn. */
-  turn: { units: number; milliseconds: number };
+  iteration: { items: number; milliseconds: number };
 }
 
-export type TransactionCounts = Record<Outcome["status"], number>;
+export type TransactionCounts = Record<CommitOutcome["status"], number>;
 
 /** What one turn took, by stage; whether it belonged to a full pass. */
-export type TurnListener = (stage: Stage, milliseconds: number, full: boolean) => void;
+export type IterationListener = (stage: ReconcilerStats, milliseconds: number, full: boolean) => void;
 
-export class Activity implements PlanObserver {
+export class ControllerStats implements PlanObserver {
   readonly transactions: TransactionCounts = {
     committed: 0,
     unchanged: 0,
@@ -33,45 +33,45 @@ export class Activity implements PlanObserver {
     unavailable: 0,
     error: 0,
   };
-  readonly stages: readonly Stage[];
-  readonly #stageOf = new Map<Planner, Stage>();
-  readonly #listeners: TurnListener[] = [];
-  #began = 0;
-  #full = 0;
+  readonly stages: readonly ReconcilerStats[];
+  readonly #statsByReconciler = new Map<Reconciler, ReconcilerStats>();
+  readonly #listeners: IterationListener[] = [];
+  #startedAt = 0;
+  #fullPassCount = 0;
   /** The stages that have not had their part of the last full pass. */
-  #behind = new Set<Stage>();
+  #pendingRecompute = new Set<ReconcilerStats>();
 
-  constructor(planners: readonly Planner[]) {
-    this.stages = planners.map(({ name }) => ({
+  constructor(reconcilers: readonly Reconciler[]) {
+    this.stages = reconcilers.map(({ name }) => ({
       name,
       units: 0,
       recomputed: 0,
       computed: 0,
       turn: { units: 0, milliseconds: 0 },
     }));
-    for (const [index, planner] of planners.entries()) {
+    for (const [index, planner] of reconcilers.entries()) {
       const stage = this.stages[index];
-      if (stage !== undefined) this.#stageOf.set(planner, stage);
+      if (stage !== undefined) this.#statsByReconciler.set(planner, stage);
     }
   }
 
-  readonly planning = (): void => {
-    this.#began = performance.now();
+  readonly beforePlan = (): void => {
+    this.#startedAt = performance.now();
   };
 
-  readonly planned = ({ planner }: Unit): void => {
-    const stage = this.#stageOf.get(planner);
+  readonly afterPlan = ({ reconciler: planner }: WorkItem): void => {
+    const stage = this.#statsByReconciler.get(planner);
     if (stage === undefined) return;
-    stage.turn.units++;
-    stage.turn.milliseconds += performance.now() - this.#began;
+    stage.iteration.items++;
+    stage.iteration.milliseconds += performance.now() - this.#startedAt;
   };
 
-  onTurn(listener: TurnListener): void {
+  onIteration(listener: IterationListener): void {
     this.#listeners.push(listener);
   }
 
   /** To be called for every transaction that was answered. */
-  readonly answered: NonNullable<ControllerOptions["answered"]> = (_, { status }) => {
+  readonly recordTransaction: NonNullable<ControllerOptions["onOutcome"]> = (_, { status }) => {
     this.transactions[status]++;
   };
 
@@ -79,24 +79,24 @@ export class Activity implements PlanObserver {
    * To be called after every turn in which units were planned. Those that go on with what was interrupted
    * count as one.
    */
-  turnEnded({ engine }: Controller): void {
+  recordIteration({ scheduler: engine }: Controller): void {
     if (engine.interrupted) return;
-    if (engine.counters.full > this.#full) this.#behind = new Set(this.stages);
-    this.#full = engine.counters.full;
+    if (engine.counters.fullPasses > this.#fullPassCount) this.#pendingRecompute = new Set(this.stages);
+    this.#fullPassCount = engine.counters.fullPasses;
     for (const stage of this.stages) {
-      const { units, milliseconds } = stage.turn;
-      if (units === 0) continue;
-      stage.turn = { units: 0, milliseconds: 0 };
-      stage.units += units;
-      const full = this.#behind.delete(stage);
+      const { items, milliseconds } = stage.iteration;
+      if (items === 0) continue;
+      stage.iteration = { items: 0, milliseconds: 0 };
+      stage.items += items;
+      const full = this.#pendingRecompute.delete(stage);
       if (full) stage.recomputed++;
       else stage.computed++;
       for (const listener of this.#listeners) listener(stage, milliseconds, full);
     }
-    if (engine.view.incomplete.size === 0) this.#behind.clear();
+    if (engine.view.incompleteTables.size === 0) this.#pendingRecompute.clear();
   }
 
-  clearStages(): void {
+  clearReconcilerStats(): void {
     for (const stage of this.stages) Object.assign(stage, { recomputed: 0, computed: 0 });
   }
 }

@@ -2,36 +2,36 @@
 import { performance } from "node:perf_hooks";
 import type { DatabaseName } from "../../../core/databases.ts";
 import { DATABASE_NAMES, SCHEMAS } from "../../../core/model/index.ts";
-import { printable } from "../../../core/printable.ts";
+import { toPrintable } from "../../../core/printable.ts";
 import type { Controller } from "../../../core/sync/run/index.ts";
-import { Coverage } from "../../../daemon/coverage.ts";
-import type { Log } from "../../../daemon/log.ts";
+import { CoverageCounters } from "../../../daemon/coverage.ts";
+import type { Logger } from "../../../daemon/log.ts";
 import { Stopwatches } from "../../../daemon/stopwatch.ts";
 import type { UnixctlCommand } from "../../../daemon/unixctl-server.ts";
 import { UnixctlError } from "../../../daemon/unixctl-server.ts";
-import type { Activity, Stage } from "./activity.ts";
-import { firstAnswer } from "./first-answer.ts";
-import type { Outages } from "./outages.ts";
+import type { ControllerStats, ReconcilerStats } from "./activity.ts";
+import { waitForInitialLockReply } from "./first-answer.ts";
+import type { OutageMonitor } from "./outages.ts";
 
 /** What the commands speak of. */
-export interface CommandContext {
+export interface UnixctlContext {
   readonly controller: Controller;
-  readonly activity: Activity;
-  readonly outages: Pick<Outages, "current">;
-  readonly log: Log;
+  readonly stats: ControllerStats;
+  readonly outages: Pick<OutageMonitor, "current">;
+  readonly log: Logger;
 }
 
 /** By the command that tells whether they are connected. */
-export const CONNECTIONS: readonly (readonly [command: string, database: DatabaseName])[] = [
+export const CONNECTION_STATUS_COMMANDS: readonly (readonly [command: string, database: DatabaseName])[] = [
   ["nb-connection-status", "nb"],
   ["sb-connection-status", "sb"],
   ["ic-nb-connection-status", "icNb"],
   ["ic-sb-connection-status", "icSb"],
 ];
 
-export function controllerCommands(context: CommandContext): UnixctlCommand[] {
+export function createControllerCommands(context: UnixctlContext): UnixctlCommand[] {
   const { controller, outages, log } = context;
-  const answered = firstAnswer(controller.connections.sb.client.session);
+  const answered = waitForInitialLockReply(controller.connections.sb.client.session);
   return [
     {
       name: "status",
@@ -43,27 +43,29 @@ export function controllerCommands(context: CommandContext): UnixctlCommand[] {
         await answered;
         return [
           `Status: ${describeState(controller)}`,
-          ...describeFeeds(controller),
+          ...describeRelays(controller),
           ...describeOutages(outages),
           ...describeHold(controller),
         ].join("\n");
       },
     },
-    simple("is-paused", () => String(controller.paused)),
-    simple("pause", () => {
+    noArgCommand("is-paused", () => String(controller.paused)),
+    noArgCommand("pause", () => {
       if (!controller.paused) log.info("ovn_ic", "This ovn-ic instance is now paused.");
       controller.pause();
       return "";
     }),
-    simple("resume", () => {
+    noArgCommand("resume", () => {
       controller.resume();
       return "";
     }),
-    ...CONNECTIONS.map(([name, database]) =>
-      simple(name, () => (controller.connections[database].client.connected ? "connected" : "not connected")),
+    ...CONNECTION_STATUS_COMMANDS.map(([name, database]) =>
+      noArgCommand(name, () =>
+        controller.connections[database].client.connected ? "connected" : "not connected",
+      ),
     ),
-    simple("memory/show", () => showMemory(controller)),
-    ...engineCommands(context),
+    noArgCommand("memory/show", () => showMemory(controller)),
+    ...createIncEngineCommands(context),
   ];
 }
 
@@ -73,16 +75,16 @@ export function describeState(controller: Controller): "active" | "standby" | "p
   return controller.status.locked ? "active" : "standby";
 }
 
-function describeHold({ hold }: Controller): string[] {
-  return hold === null ? [] : [printable(hold.fact ?? hold.text)];
+function describeHold({ blockedReason: hold }: Controller): string[] {
+  return hold === null ? [] : [toPrintable(hold.summary ?? hold.text)];
 }
 
 /** A line for each database that is read from relays. */
-function describeFeeds({ connections }: Controller): string[] {
+function describeRelays({ connections }: Controller): string[] {
   return DATABASE_NAMES.flatMap((name) => {
-    const { feed } = connections[name].client;
+    const { replicationSource: feed } = connections[name].client;
     if (feed === null) return [];
-    const { remote, relayed, behind } = feed;
+    const { remote, isRelay: relayed, lagMs: behind } = feed;
     const what = relayed
       ? `a relay, ${behind === null ? "not connected" : `${Math.ceil(behind)} ms behind`}`
       : "no relay is there";
@@ -91,11 +93,11 @@ function describeFeeds({ connections }: Controller): string[] {
 }
 
 /** One line for the databases that are away; none if all are there. */
-export function describeOutages({ current }: Pick<Outages, "current">): string[] {
+export function describeOutages({ current }: Pick<OutageMonitor, "current">): string[] {
   return current.length === 0 ? [] : [`not connected: ${current.join("; ")}`];
 }
 
-function simple(name: string, run: () => string): UnixctlCommand {
+function noArgCommand(name: string, run: () => string): UnixctlCommand {
   return { name, usage: "", args: [0, 0], run };
 }
 
@@ -105,12 +107,12 @@ function showMemory({ status }: Controller): string {
 }
 
 /** Milliseconds of one stage in one turn, after which the log mentions it. */
-const SLOW = 500;
+const DEFAULT_COMPUTE_LOG_THRESHOLD_MS = 500;
 
-function engineCommands({ controller, activity, log }: CommandContext): UnixctlCommand[] {
-  const stopwatches = new Stopwatches(activity.stages.map(({ name }) => name));
-  let slow = SLOW;
-  activity.onTurn((stage, milliseconds, full) => {
+function createIncEngineCommands({ controller, stats, log }: UnixctlContext): UnixctlCommand[] {
+  const stopwatches = new Stopwatches(stats.stages.map(({ name }) => name));
+  let slow = DEFAULT_COMPUTE_LOG_THRESHOLD_MS;
+  stats.onIteration((stage, milliseconds, full) => {
     stopwatches.add(stage.name, milliseconds);
     if (milliseconds < slow) return;
     const what = full ? "recompute" : "compute";
@@ -118,7 +120,7 @@ function engineCommands({ controller, activity, log }: CommandContext): UnixctlC
   });
   return [
     ...stopwatches.commands,
-    simple("inc-engine/recompute", () => {
+    noArgCommand("inc-engine/recompute", () => {
       log.info("inc_proc_eng", "User triggered force recompute.");
       controller.recompute();
       return "";
@@ -127,10 +129,10 @@ function engineCommands({ controller, activity, log }: CommandContext): UnixctlC
       name: "inc-engine/show-stats",
       usage: "",
       args: [0, 2],
-      run: ([node, stat]) => showStats(activity.stages, node, stat),
+      run: ([node, stat]) => showStats(stats.stages, node, stat),
     },
-    simple("inc-engine/clear-stats", () => {
-      activity.clearStages();
+    noArgCommand("inc-engine/clear-stats", () => {
+      stats.clearReconcilerStats();
       return "";
     }),
     {
@@ -153,9 +155,13 @@ function engineCommands({ controller, activity, log }: CommandContext): UnixctlC
   ];
 }
 
-function showStats(stages: readonly Stage[], node: string | undefined, stat: string | undefined): string {
+function showStats(
+  stages: readonly ReconcilerStats[],
+  node: string | undefined,
+  stat: string | undefined,
+): string {
   const chosen = stages.filter(({ name }) => node === undefined || name === node);
-  const counts = ({ recomputed, computed }: Stage) =>
+  const counts = ({ recomputed, computed }: ReconcilerStats) =>
     new Map([
       ["recompute", recomputed],
       ["compute", computed],
@@ -170,26 +176,26 @@ function showStats(stages: readonly Stage[], node: string | undefined, stat: str
 }
 
 /** Of the event loop; a runtime other than Node.js doesn't count them. */
-function turns(): { readonly loopCount: number; readonly eventsWaiting: number } {
+function getEventLoopMetrics(): { readonly loopCount: number; readonly eventsWaiting: number } {
   const { nodeTiming }: Partial<typeof performance> = performance;
   return nodeTiming?.uvMetricsInfo ?? { loopCount: 0, eventsWaiting: 0 };
 }
 
 /** What is counted, by the names of the C program where it counts the same. */
-export function makeCoverage({ controller, activity }: CommandContext): Coverage {
-  const { transactions } = activity;
-  const { counters } = controller.engine;
+export function createCoverageCounters({ controller, stats }: UnixctlContext): CoverageCounters {
+  const { transactions } = stats;
+  const { counters } = controller.scheduler;
   const answered = () => Object.values(transactions).reduce((sum, count) => sum + count, 0);
-  return new Coverage({
-    poll_create_node: () => turns().loopCount,
-    poll_zero_timeout: () => turns().eventsWaiting,
+  return new CoverageCounters({
+    poll_create_node: () => getEventLoopMetrics().loopCount,
+    poll_zero_timeout: () => getEventLoopMetrics().eventsWaiting,
     txn_error: () => transactions.error + transactions.unavailable,
     txn_incomplete: () => answered() - transactions.unchanged,
     txn_success: () => transactions.committed,
     txn_try_again: () => transactions.tryAgain + transactions.notLocked,
     txn_unchanged: () => transactions.unchanged,
     txn_uncommitted: () => transactions.unknown,
-    engine_full_pass: () => counters.full,
+    engine_full_pass: () => counters.fullPasses,
     engine_units_planned: () => counters.planned,
     engine_rows_read: () => counters.rowsRead,
   });

@@ -1,5 +1,5 @@
 /** Why planners leave things out, counted over all that is left out now. */
-import type { PlanObserver, Unit } from "../../../core/planning/index.ts";
+import type { PlanObserver, WorkItem } from "../../../core/planning/index.ts";
 import type { ControllerOptions } from "../../../core/sync/run/index.ts";
 
 export class Dropped implements PlanObserver {
@@ -9,7 +9,7 @@ export class Dropped implements PlanObserver {
   #unit = "";
 
   /** To be handed to the controller, as `explain` is: which unit it is that notes are about. */
-  readonly planning = ({ planner, key }: Unit): void => {
+  readonly beforePlan = ({ reconciler: planner, key }: WorkItem): void => {
     this.#unit = `${planner.name}\0${key}`;
     for (const reason of this.#units.get(this.#unit) ?? []) this.#add(reason, -1);
     this.#units.delete(this.#unit);

@@ -5,69 +5,73 @@
 import { subscribe } from "node:diagnostics_channel";
 import type { Log as ClientLog, TransactMessage } from "ovsdb-client-ts";
 import { stringifyJson } from "ovsdb-client-ts";
-import { RULES } from "../../../core/planners/index.ts";
+import { CONTROLLER_RULES } from "../../../core/planners/index.ts";
 import type { PlannedTransaction } from "../../../core/planning/index.ts";
-import { describeProblem, GLOBAL_LOCK } from "../../../core/planning/index.ts";
-import { printable } from "../../../core/printable.ts";
+import { describeProblem, IC_SB_LOCK } from "../../../core/planning/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
 import type { Controller, ControllerOptions } from "../../../core/sync/run/index.ts";
 import { ZONE_LOCK } from "../../../core/sync/run/index.ts";
-import type { Log } from "../../../daemon/log.ts";
-import { RateLimit } from "../../../daemon/rate-limit.ts";
+import type { Logger } from "../../../daemon/log.ts";
+import { LogRateLimiter } from "../../../daemon/rate-limit.ts";
 
 /** Warnings about bad rows, and messages about servers, per minute and at once. */
-const WARNINGS = [20, 20] as const;
+const WARNING_RATE_LIMIT = [20, 20] as const;
 
 const LEVELS = { debug: "DBG", info: "INFO", warn: "WARN" } as const;
 
 /** What is said when a lock is got or lost. */
-const LOCK_LINES = {
+const LOCK_MESSAGES = {
   [ZONE_LOCK]: {
     got: "ovn-ic lock acquired. This ovn-ic instance is now active.",
     lost: "ovn-ic lock lost. This ovn-ic instance is now on standby.",
   },
-  [GLOBAL_LOCK]: {
+  [IC_SB_LOCK]: {
     got: "OVN ISB lock acquired. This ovn-ic instance is now active.",
     lost: "OVN ISB lock lost.",
   },
 } as const;
 
-export type LoggedEvents = Required<
+export type LoggingCallbacks = Required<
   Pick<
     ControllerOptions,
     "warn" | "problem" | "committed" | "refused" | "lockChanged" | "featuresOff" | "log"
   >
 >;
 
-/** @param controller the controller, once there is one. @param ending whether it is being closed. */
-export function logEvents(log: Log, controller: () => Controller, ending: () => boolean): LoggedEvents {
-  const notes = new RateLimit(...WARNINGS);
-  const problems = new RateLimit(...WARNINGS);
-  const client = new RateLimit(...WARNINGS);
-  const say = (level: keyof typeof LEVELS, module: string, text: string) => {
+/** @param controller the controller, once there is one. @param isShuttingDown whether it is being closed. */
+export function createLoggingCallbacks(
+  log: Logger,
+  controller: () => Controller,
+  isShuttingDown: () => boolean,
+): LoggingCallbacks {
+  const notes = new LogRateLimiter(...WARNING_RATE_LIMIT);
+  const problems = new LogRateLimiter(...WARNING_RATE_LIMIT);
+  const client = new LogRateLimiter(...WARNING_RATE_LIMIT);
+  const logClientMessage = (level: keyof typeof LEVELS, module: string, text: string) => {
     // Attempts to connect grow rarer, and are passed over in silence, by the client's own rule.
-    if (module === "reconnect") log.line(LEVELS[level], module, printable(text));
+    if (module === "reconnect") log.write(LEVELS[level], module, toPrintable(text));
     // Who asks for the messages themselves wants all of them, whole.
-    else if (module === "jsonrpc") log.line(LEVELS[level], module, text);
-    else log.limited(client, LEVELS[level], module, text);
+    else if (module === "jsonrpc") log.write(LEVELS[level], module, text);
+    else log.writeRateLimited(client, LEVELS[level], module, text);
   };
-  const sayOfClient: ClientLog = Object.assign(say, {
-    wants: (level: keyof typeof LEVELS, module: string) => log.shows(LEVELS[level], module),
+  const clientLog: ClientLog = Object.assign(logClientMessage, {
+    wants: (level: keyof typeof LEVELS, module: string) => log.isEnabled(LEVELS[level], module),
   });
   return {
-    warn: ({ text }) => log.limited(notes, "WARN", "ovn_ic", text),
-    problem: (problem) => log.limited(problems, "WARN", "ovn_ic", describeProblem(problem)),
-    committed: (transaction) => sayCommitted(log, controller(), transaction),
-    refused: ({ database }, { status, text }) =>
-      log.debug("ovn_ic", () => `${database}: transaction not committed: ${printable(text ?? status)}`),
-    lockChanged: (lock, held) => {
+    warn: ({ text }) => log.writeRateLimited(notes, "WARN", "ovn_ic", text),
+    problem: (problem) => log.writeRateLimited(problems, "WARN", "ovn_ic", describeProblem(problem)),
+    onCommitted: (transaction) => logCommit(log, controller(), transaction),
+    onRejected: ({ database }, { status, text }) =>
+      log.debug("ovn_ic", () => `${database}: transaction not committed: ${toPrintable(text ?? status)}`),
+    onLockChange: (lock, held) => {
       // What is given up on purpose is not lost.
-      if (!held && (ending() || controller().paused)) return;
-      log.info("ovn_ic", held ? LOCK_LINES[lock].got : LOCK_LINES[lock].lost);
+      if (!held && (isShuttingDown() || controller().paused)) return;
+      log.info("ovn_ic", held ? LOCK_MESSAGES[lock].got : LOCK_MESSAGES[lock].lost);
     },
-    featuresOff: (features) => {
+    onFeaturesDisabled: (features) => {
       for (const feature of features) log.info("ovn_ic", feature);
     },
-    log: sayOfClient,
+    log: clientLog,
   };
 }
 
@@ -78,7 +82,7 @@ export function onTransaction(listener: (transaction: TransactMessage) => void):
 }
 
 /** Has each transaction logged, with its operations and what became of it: `-vtxn:dbg`. */
-export function logTransactions(log: Log): void {
+export function logTransactions(log: Logger): void {
   onTransaction(({ database, remote, id, operations, status, milliseconds }) => {
     log.debug("txn", () => {
       const ended = `${status} after ${milliseconds.toFixed(1)} ms`;
@@ -87,13 +91,13 @@ export function logTransactions(log: Log): void {
   });
 }
 
-function sayCommitted(log: Log, controller: Controller, { database, parts }: PlannedTransaction): void {
+function logCommit(log: Logger, controller: Controller, { database, parts }: PlannedTransaction): void {
   const operations = parts.flatMap((part) => part.operations);
   const registers = operations.some(({ kind, table }) => kind === "insert" && table === "Availability_Zone");
-  const zone = printable(controller.status.zone);
+  const zone = toPrintable(controller.status.zone);
   if (registers) log.info("ovn_ic", `Register AZ ${zone} to interconnection DB.`);
-  if (!controller.status.locked && parts[0]?.unit.planner === RULES.failover?.moves) {
-    const moves = printable(operations.map(({ why }) => why).join("; "));
+  if (!controller.status.locked && parts[0]?.item.reconciler === CONTROLLER_RULES.failover?.moves) {
+    const moves = toPrintable(operations.map(({ why }) => why).join("; "));
     log.warn(
       "ovn_ic",
       `the active instance did not write a gateway move, so this standby wrote it: ${moves}`,

@@ -1,12 +1,12 @@
 /** The texts of `--help` and `--options` of the daemon form. */
 import type { DatabaseName, Environment } from "../../../core/databases.ts";
-import { defaultRemote } from "../../../core/databases.ts";
-import { CONNECTIONS } from "../../cli/index.ts";
-import { PROGRAM } from "../version.ts";
+import { getDefaultRemote } from "../../../core/databases.ts";
+import { CONNECTION_METHODS_HELP } from "../../cli/index.ts";
+import { PROGRAM_NAME } from "../version.ts";
 import { DAEMON_OPTIONS } from "./options.ts";
 
 /** What `--options` prints. */
-export function optionUsages(): string {
+export function formatDaemonOptionList(): string {
   return DAEMON_OPTIONS.map(({ name, short, value }) => {
     const argument = { none: "", required: "ARG", optional: "[ARG]" }[value];
     const long = argument === "" ? `--${name}` : `--${name}=${argument}`;
@@ -14,24 +14,24 @@ export function optionUsages(): string {
   }).join("");
 }
 
-export function help(environment: Environment, subcommands: string): string {
+export function formatDaemonHelp(environment: Environment, subcommands: string): string {
   const remote = (option: string, database: DatabaseName, title: string) =>
     `  ${`${option}=DATABASE`.padEnd(23)}   connect to ${title} database at DATABASE\n` +
-    `${" ".repeat(28)}(default: ${defaultRemote(database, environment)})\n`;
+    `${" ".repeat(28)}(default: ${getDefaultRemote(database, environment)})\n`;
   return [
-    `${PROGRAM}: OVN interconnection management daemon\n`,
-    `usage: ${PROGRAM} [OPTIONS]\n       ${PROGRAM} SUBCOMMAND ...\n\nOptions:\n`,
+    `${PROGRAM_NAME}: OVN interconnection management daemon\n`,
+    `usage: ${PROGRAM_NAME} [OPTIONS]\n       ${PROGRAM_NAME} SUBCOMMAND ...\n\nOptions:\n`,
     remote("-D, --ovnnb-db", "nb", "ovn-nb"),
     remote("-d, --ovnsb-db", "sb", "ovn-sb"),
     remote("-I, --ic-nb-db", "icNb", "ovn-ic-nb"),
     remote("-i, --ic-sb-db", "icSb", "ovn-ic-sb"),
-    OPTIONS,
-    CONNECTIONS,
+    OPTIONS_HELP,
+    CONNECTION_METHODS_HELP,
     `\nSubcommands, each with a --help of its own:\n${subcommands}`,
   ].join("");
 }
 
-const OPTIONS = `  -u, --unixctl=SOCKET      override default control socket name
+const OPTIONS_HELP = `  -u, --unixctl=SOCKET      override default control socket name
   --ic-nb-read=DATABASE     relays of the ovn-ic-nb database to read from
   --ic-sb-read=DATABASE     relays of the ovn-ic-sb database to read from
   --metrics-listen=[ADDR:]PORT

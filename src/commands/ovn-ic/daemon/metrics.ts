@@ -5,28 +5,28 @@
 import { Histogram, Registry } from "prom-client";
 import { DATABASE_NAMES, SCHEMAS } from "../../../core/model/index.ts";
 import type { Controller } from "../../../core/sync/run/index.ts";
-import type { HttpPaths } from "../../../daemon/http-server.ts";
-import type { Findings } from "../findings.ts";
-import type { Activity } from "./activity.ts";
-import { CONNECTIONS, describeState } from "./commands.ts";
+import type { HttpRoutes } from "../../../daemon/http-server.ts";
+import type { FindingTracker } from "../findings.ts";
+import type { ControllerStats } from "./activity.ts";
+import { CONNECTION_STATUS_COMMANDS, describeState } from "./commands.ts";
 import type { Dropped } from "./dropped.ts";
 import { onTransaction } from "./events.ts";
-import { Series } from "./series.ts";
+import { BoundedMetrics } from "./series.ts";
 
 export interface MetricsContext {
   readonly controller: Controller;
-  readonly activity: Activity;
-  readonly dropped: Dropped;
-  readonly findings: Findings;
+  readonly stats: ControllerStats;
+  readonly rejections: Dropped;
+  readonly findings: FindingTracker;
 }
 
 /** As in metrics of other OVN daemons. */
-const STATES = { standby: 0, active: 1, paused: 2 } as const;
+const STATE_VALUES = { standby: 0, active: 1, paused: 2 } as const;
 
 /** Milliseconds that a text is kept: nobody needs newer figures, and to make one goes over all routes. */
-const KEPT = 1000;
+const METRICS_CACHE_TTL_MS = 1000;
 
-const BUCKETS = [0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10];
+const DURATION_BUCKETS_SECONDS = [0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10];
 
 /** Names, kinds and meanings, for the manual page too. */
 export const METRICS = {
@@ -61,20 +61,20 @@ export const METRICS = {
 } as const;
 
 type MetricName = keyof typeof METRICS;
-type MetricSeries = Series<MetricName>;
+type MetricSeries = BoundedMetrics<MetricName>;
 
-export function metricsPaths(context: MetricsContext): HttpPaths {
+export function createMetricsHandlers(context: MetricsContext): HttpRoutes {
   const registry = new Registry();
-  const series = new Series(registry, METRICS);
-  addState(series, context);
-  addWork(series, registry, context);
-  addRoutes(series, context);
-  addProcess(series);
+  const series = new BoundedMetrics(registry, METRICS);
+  registerStateMetrics(series, context);
+  registerWorkMetrics(series, registry, context);
+  registerRouteMetrics(series, context);
+  registerProcessMetrics(series);
   // The last, since it counts what became of the others.
   series.gauge("ovn_ic_series_left_out", ["metric"], () =>
-    [...series.leftOut].map(([metric, count]) => [{ metric }, count] as const),
+    [...series.omittedCounts].map(([metric, count]) => [{ metric }, count] as const),
   );
-  const text = keep(async () => Buffer.from(await registry.metrics()));
+  const text = cacheWithTtl(async () => Buffer.from(await registry.metrics()));
   return {
     "/metrics": async () => ({ status: 200, type: registry.contentType, body: await text() }),
     "/healthz": () => ({ status: 200, type: "text/plain; charset=utf-8", body: "ok\n" }),
@@ -90,7 +90,7 @@ export function metricsPaths(context: MetricsContext): HttpPaths {
 }
 
 /** Makes something when somebody asks, and then not again for a while. */
-function keep<T>(make: () => Promise<T>): () => Promise<T> {
+function cacheWithTtl<T>(make: () => Promise<T>): () => Promise<T> {
   let made: Promise<T> | null = null;
   return () => {
     if (made !== null) return made;
@@ -99,22 +99,22 @@ function keep<T>(make: () => Promise<T>): () => Promise<T> {
     const forget = () => {
       made = null;
     };
-    now.then(() => setTimeout(forget, KEPT).unref(), forget);
+    now.then(() => setTimeout(forget, METRICS_CACHE_TTL_MS).unref(), forget);
     return now;
   };
 }
 
-function addState(series: MetricSeries, { controller }: MetricsContext): void {
-  series.gauge("ovn_ic_status", [], () => [[{}, STATES[describeState(controller)]]]);
-  for (const [command, database] of CONNECTIONS) {
+function registerStateMetrics(series: MetricSeries, { controller }: MetricsContext): void {
+  series.gauge("ovn_ic_status", [], () => [[{}, STATE_VALUES[describeState(controller)]]]);
+  for (const [command, database] of CONNECTION_STATUS_COMMANDS) {
     const name = `ovn_ic_${command.replaceAll("-", "_")}` as const;
-    series.gauge(connectionMetric(name), [], () => [
+    series.gauge(toMetricName(name), [], () => [
       [{}, Number(controller.connections[database].client.connected)],
     ]);
   }
   series.gauge("ovn_ic_read_behind_seconds", ["database"], () =>
     DATABASE_NAMES.flatMap((name) => {
-      const behind = controller.connections[name].client.feed?.behind ?? null;
+      const behind = controller.connections[name].client.replicationSource?.lagMs ?? null;
       return behind === null ? [] : [[{ database: SCHEMAS[name].name }, behind / 1000] as const];
     }),
   );
@@ -124,19 +124,19 @@ function addState(series: MetricSeries, { controller }: MetricsContext): void {
     return zone === "" ? [] : [[{ az: zone }, 1]];
   });
   series.gauge("ovn_ic_problems", [], () => [[{}, controller.status.problems.length]]);
-  series.gauge("ovn_ic_az_config_lag", ["az"], () => configLag(controller));
+  series.gauge("ovn_ic_az_config_lag", ["az"], () => listConfigLag(controller));
 }
 
-function connectionMetric(name: string): MetricName {
+function toMetricName(name: string): MetricName {
   const known = Object.keys(METRICS).find((metric): metric is MetricName => metric === name);
   if (known === undefined) throw new RangeError(`there is no metric ${name}`);
   return known;
 }
 
-function addWork(
+function registerWorkMetrics(
   series: MetricSeries,
   registry: Registry,
-  { controller, activity, dropped, findings }: MetricsContext,
+  { controller, stats: activity, rejections: dropped, findings }: MetricsContext,
 ): void {
   const { transactions } = activity;
   series.counter("ovn_ic_txn_success_total", [], () => [[{}, transactions.committed]]);
@@ -145,37 +145,41 @@ function addWork(
     [{}, transactions.tryAgain + transactions.notLocked],
   ]);
   series.counter("ovn_ic_units_planned_total", ["planner"], () =>
-    activity.stages.map(({ name, units }) => [{ planner: name }, units] as const),
+    activity.stages.map(({ name, items: units }) => [{ planner: name }, units] as const),
   );
   series.gauge("ovn_ic_dropped_candidates", ["reason"], () =>
     [...dropped.counts].map(([reason, count]) => [{ reason }, count] as const),
   );
   series.gauge("ovn_ic_findings", ["reason"], () => {
-    const { hold } = controller;
+    const { blockedReason: hold } = controller;
     const counts = [...findings.counts, ...(hold === null ? [] : [[hold.reason, 1] as const])];
     return counts.map(([reason, count]) => [{ reason }, count] as const);
   });
-  const passes = durations(registry, "ovn_ic_pass_duration_seconds", "stage");
-  activity.onTurn(({ name: stage }, milliseconds) => passes.observe({ stage }, milliseconds / 1000));
-  const answers = durations(registry, "ovn_ic_txn_duration_seconds", "database");
+  const passes = createDurationHistogram(registry, "ovn_ic_pass_duration_seconds", "stage");
+  activity.onIteration(({ name: stage }, milliseconds) => passes.observe({ stage }, milliseconds / 1000));
+  const answers = createDurationHistogram(registry, "ovn_ic_txn_duration_seconds", "database");
   onTransaction(({ database, milliseconds }) => answers.observe({ database }, milliseconds / 1000));
 }
 
-function durations<L extends string>(registry: Registry, name: MetricName, label: L): Histogram<L> {
+function createDurationHistogram<L extends string>(
+  registry: Registry,
+  name: MetricName,
+  label: L,
+): Histogram<L> {
   return new Histogram({
     name,
     help: METRICS[name],
     labelNames: [label],
-    buckets: BUCKETS,
+    buckets: DURATION_BUCKETS_SECONDS,
     registers: [registry],
   });
 }
 
-function addRoutes(series: MetricSeries, { controller }: MetricsContext): void {
+function registerRouteMetrics(series: MetricSeries, { controller }: MetricsContext): void {
   const labels = ["az", "transit_switch", "direction", "origin"] as const;
   series.gauge("ovn_ic_routes", labels, () => {
     const counts = new Map<string, [Record<(typeof labels)[number], string>, number]>();
-    for (const one of routes(controller)) {
+    for (const one of listRouteLabels(controller)) {
       const key = Object.values(one).join("\0");
       const known = counts.get(key);
       if (known === undefined) counts.set(key, [one, 1]);
@@ -186,7 +190,7 @@ function addRoutes(series: MetricSeries, { controller }: MetricsContext): void {
 }
 
 /** The routes of our own zone, and those of others that routers here have. */
-function* routes({ connections, view }: Controller) {
+function* listRouteLabels({ connections, view }: Controller) {
   const zones = new Map(
     [...connections.icSb.replica.table("Availability_Zone")].map((zone) => [zone._uuid, zone.name]),
   );
@@ -195,26 +199,26 @@ function* routes({ connections, view }: Controller) {
     learned.add(route.external_ids.get("ic-learned-route"));
   }
   for (const route of connections.icSb.replica.table("Route")) {
-    const ours = route.availability_zone === view.zone;
-    if (!ours && !learned.has(route._uuid)) continue;
+    const isLocal = route.availability_zone === view.zone;
+    if (!isLocal && !learned.has(route._uuid)) continue;
     yield {
       az: zones.get(route.availability_zone) ?? "",
       transit_switch: route.transit_switch,
-      direction: ours ? "advertised" : "learned",
+      direction: isLocal ? "advertised" : "learned",
       origin: route.origin,
     };
   }
 }
 
-function* configLag({ connections, view }: Controller) {
-  if (!view.can("sequence numbers")) return;
+function* listConfigLag({ connections, view }: Controller) {
+  if (!view.supports("sequence numbers")) return;
   const [global] = connections.icNb.replica.table("IC_NB_Global");
   for (const zone of connections.icSb.replica.table("Availability_Zone")) {
     yield [{ az: zone.name }, Number(global?.nb_ic_cfg ?? 0) - Number(zone.nb_ic_cfg)] as const;
   }
 }
 
-function addProcess(series: MetricSeries): void {
+function registerProcessMetrics(series: MetricSeries): void {
   const started = Date.now() / 1000 - process.uptime();
   series.counter("process_cpu_seconds_total", [], () => {
     const { user, system } = process.cpuUsage();

@@ -2,20 +2,20 @@
 import { resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { DatabaseName, Environment } from "../../../core/databases.ts";
-import { defaultRemote, runDirectory } from "../../../core/databases.ts";
+import { getDefaultRemote, getRunDirectory } from "../../../core/databases.ts";
 import { LogLevels } from "../../../daemon/log-levels.ts";
 import type { OptionSpec } from "../../cli/index.ts";
 import {
-  absoluteTls,
   CommandError,
   checkSyslogMethod,
   readOptions,
-  setTls,
+  resolveTlsPaths,
+  setTlsOption,
   TLS_OPTIONS,
 } from "../../cli/index.ts";
-import { absoluteRemotes } from "../../cli/remotes.ts";
-import { mebibytes } from "../mebibytes.ts";
-import { requireZone } from "../sandbox-zone.ts";
+import { resolveRemotePaths } from "../../cli/remotes.ts";
+import { parseMebibytesToBytes } from "../mebibytes.ts";
+import { requireSandboxZone } from "../sandbox-zone.ts";
 
 export interface DaemonSettings {
   /** What to do besides being a daemon: these end the program. */
@@ -88,21 +88,29 @@ export const DAEMON_OPTIONS: readonly DaemonOption[] = [
     ...spec,
     // C's ovn-ic lacks it, unlike its other programs.
     ...(spec.name === "bootstrap-ca-cert" ? { isOurs: true } : {}),
-    apply: ({ tls }: DaemonSettings, value: string) => setTls(tls, spec, value),
+    apply: ({ tls }: DaemonSettings, value: string) => setTlsOption(tls, spec, value),
   })),
-  ours(
+  asExtension(
     option(
       "max-message-size",
       "required",
-      (settings, value) => (settings.maxMessageSize = parseMebibytes(value)),
+      (settings, value) => (settings.maxMessageSize = parseMaxMessageSize(value)),
     ),
   ),
-  ours(option("ic-nb-read", "required", ({ readFrom }, value) => (readFrom.icNb = value))),
-  ours(option("ic-sb-read", "required", ({ readFrom }, value) => (readFrom.icSb = value))),
-  ours(option("log-format", "required", (settings, value) => (settings.logJson = parseLogFormat(value)))),
-  ours(option("metrics-listen", "required", (settings, value) => (settings.metricsListen = value))),
-  ours(option("metrics-host", "required", ({ metricsHosts }, value) => metricsHosts.push(checkName(value)))),
-  ours(option("http-token-file", "required", (settings, value) => (settings.httpTokenFile = resolve(value)))),
+  asExtension(option("ic-nb-read", "required", ({ readFrom }, value) => (readFrom.icNb = value))),
+  asExtension(option("ic-sb-read", "required", ({ readFrom }, value) => (readFrom.icSb = value))),
+  asExtension(
+    option("log-format", "required", (settings, value) => (settings.logJson = parseLogFormat(value))),
+  ),
+  asExtension(option("metrics-listen", "required", (settings, value) => (settings.metricsListen = value))),
+  asExtension(
+    option("metrics-host", "required", ({ metricsHosts }, value) =>
+      metricsHosts.push(validateHostName(value)),
+    ),
+  ),
+  asExtension(
+    option("http-token-file", "required", (settings, value) => (settings.httpTokenFile = resolve(value))),
+  ),
 ];
 
 /**
@@ -111,7 +119,7 @@ export const DAEMON_OPTIONS: readonly DaemonOption[] = [
  * @throws CommandError in the words of getopt_long(3); in a sandbox, if nobody says which zone is meant.
  */
 export function parseDaemonOptions(args: readonly string[], environment: Environment): DaemonSettings {
-  const settings = defaults(environment);
+  const settings = createDefaultSettings(environment);
   const options = readOptions(args, DAEMON_OPTIONS);
   for (;;) {
     const step = options.next();
@@ -121,18 +129,18 @@ export function parseDaemonOptions(args: readonly string[], environment: Environ
         throw new CommandError(`"${word}" is one word too many: the daemon takes options only`);
       // Sockets with relative names are in the run directory.
       const { nb, sb, icNb, icSb } = settings.remotes;
-      const asked = (database: "nb" | "sb") =>
-        settings.remotes[database] === defaultRemote(database, environment)
+      const getExplicitRemote = (database: "nb" | "sb") =>
+        settings.remotes[database] === getDefaultRemote(database, environment)
           ? undefined
           : settings.remotes[database];
-      requireZone(environment, asked("nb"), asked("sb"));
-      const absolute = (remotes: string) => absoluteRemotes(remotes, runDirectory(environment));
+      requireSandboxZone(environment, getExplicitRemote("nb"), getExplicitRemote("sb"));
+      const absolute = (remotes: string) => resolveRemotePaths(remotes, getRunDirectory(environment));
       settings.remotes = { nb: absolute(nb), sb: absolute(sb), icNb: absolute(icNb), icSb: absolute(icSb) };
       for (const name of ["icNb", "icSb"] as const) {
         const relays = settings.readFrom[name];
         if (relays !== undefined) settings.readFrom[name] = absolute(relays);
       }
-      settings.tls = absoluteTls(settings.tls);
+      settings.tls = resolveTlsPaths(settings.tls);
       return settings;
     }
     step.value.spec.apply(settings, step.value.value ?? "");
@@ -141,12 +149,12 @@ export function parseDaemonOptions(args: readonly string[], environment: Environ
 }
 
 /** The levels that a daemon begins with. */
-export function daemonLevels(): LogLevels {
+export function createDefaultLogLevels(): LogLevels {
   return new LogLevels({ modules: ["ovn_ic", "ovn_util", "inc_proc_eng", "txn"], console: "INFO" });
 }
 
-function defaults(environment: Environment): DaemonSettings {
-  const remote = (database: DatabaseName) => defaultRemote(database, environment);
+function createDefaultSettings(environment: Environment): DaemonSettings {
+  const remote = (database: DatabaseName) => getDefaultRemote(database, environment);
   return {
     action: "run",
     remotes: { nb: remote("nb"), sb: remote("sb"), icNb: remote("icNb"), icSb: remote("icSb") },
@@ -179,17 +187,17 @@ function option(
   return short === undefined ? { name, value, apply } : { name, value, apply, short };
 }
 
-function ours(spec: DaemonOption): DaemonOption {
+function asExtension(spec: DaemonOption): DaemonOption {
   return { ...spec, isOurs: true };
 }
 
-function checkName(text: string): string {
+function validateHostName(text: string): string {
   if (/^[A-Za-z0-9._-]+$/.test(text)) return text;
   throw new CommandError(`--metrics-host is a name without a port, not "${text}"`);
 }
 
-function parseMebibytes(text: string): number {
-  const size = mebibytes(text);
+function parseMaxMessageSize(text: string): number {
+  const size = parseMebibytesToBytes(text);
   if (size !== null) return size;
   throw new CommandError(`--max-message-size is a number of MiB from 1 to 1024, not "${text}"`);
 }

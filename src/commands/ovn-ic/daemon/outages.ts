@@ -10,16 +10,16 @@
 
 import type { DatabaseName } from "../../../core/model/index.ts";
 import { DATABASE_NAMES, SCHEMAS } from "../../../core/model/index.ts";
-import { printable } from "../../../core/printable.ts";
-import type { Connections } from "../../../core/sync/run/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
+import type { DatabaseConnections } from "../../../core/sync/run/index.ts";
 
 /** Milliseconds until something is said, and said again. The last one goes on. */
-const PAUSES = [5_000, 10 * 60_000, 60 * 60_000] as const;
+const WARNING_DELAYS_MS = [5_000, 10 * 60_000, 60 * 60_000] as const;
 
 interface Outage {
   readonly since: number;
   /** How often it was said. */
-  said: number;
+  warningCount: number;
   timer: NodeJS.Timeout;
 }
 
@@ -30,20 +30,20 @@ export interface OutageListener {
   readonly changed: () => void;
 }
 
-export class Outages {
-  readonly #connections: Connections;
+export class OutageMonitor {
+  readonly #connections: DatabaseConnections;
   readonly #listener: OutageListener;
   readonly #outages = new Map<DatabaseName, Outage>();
 
   /** Begins with the connections as they are: to be made when they are about to be started. */
-  constructor(connections: Connections, listener: OutageListener) {
+  constructor(connections: DatabaseConnections, listener: OutageListener) {
     this.#connections = connections;
     this.#listener = listener;
     for (const name of DATABASE_NAMES) {
       const { session } = connections[name].client;
       session.onStateChange((state) => {
-        if (state === "up" || state === "closed") this.#ended(name, state);
-        else this.#missed(name);
+        if (state === "up" || state === "closed") this.#endOutage(name, state);
+        else this.#onDisconnected(name);
       });
     }
   }
@@ -51,47 +51,49 @@ export class Outages {
   /** The databases that are away, and why, for people. */
   get current(): string[] {
     return DATABASE_NAMES.flatMap((name) =>
-      (this.#outages.get(name)?.said ?? 0) > 0 ? `${SCHEMAS[name].name} (${this.#failure(name)})` : [],
+      (this.#outages.get(name)?.warningCount ?? 0) > 0
+        ? `${SCHEMAS[name].name} (${this.#describeFailure(name)})`
+        : [],
     );
   }
 
-  #missed(name: DatabaseName): void {
+  #onDisconnected(name: DatabaseName): void {
     if (this.#outages.has(name)) return;
-    const timer = setTimeout(() => this.#say(name), PAUSES[0]).unref();
-    this.#outages.set(name, { since: performance.now(), said: 0, timer });
+    const timer = setTimeout(() => this.#logOutage(name), WARNING_DELAYS_MS[0]).unref();
+    this.#outages.set(name, { since: performance.now(), warningCount: 0, timer });
   }
 
-  #say(name: DatabaseName): void {
+  #logOutage(name: DatabaseName): void {
     const outage = this.#outages.get(name);
     if (outage === undefined) return;
-    outage.said++;
-    const pause = PAUSES[outage.said] ?? PAUSES[PAUSES.length - 1];
-    outage.timer = setTimeout(() => this.#say(name), pause).unref();
-    const what = `${SCHEMAS[name].name} is not connected for ${seconds(outage)} s (${this.#failure(name)})`;
+    outage.warningCount++;
+    const pause = WARNING_DELAYS_MS[outage.warningCount] ?? WARNING_DELAYS_MS[WARNING_DELAYS_MS.length - 1];
+    outage.timer = setTimeout(() => this.#logOutage(name), pause).unref();
+    const what = `${SCHEMAS[name].name} is not connected for ${elapsedSeconds(outage)} s (${this.#describeFailure(name)})`;
     const effect =
       name === "nb" || name === "icNb"
         ? "synchronization is suspended, except for gateway failover"
         : "synchronization and gateway failover are suspended";
     this.#listener.warn(`${what}: ${effect}`);
-    if (outage.said === 1) this.#listener.changed();
+    if (outage.warningCount === 1) this.#listener.changed();
   }
 
-  #ended(name: DatabaseName, state: "up" | "closed"): void {
+  #endOutage(name: DatabaseName, state: "up" | "closed"): void {
     const outage = this.#outages.get(name);
     if (outage === undefined) return;
     clearTimeout(outage.timer);
     this.#outages.delete(name);
-    if (outage.said === 0 || state === "closed") return;
-    this.#listener.info(`${SCHEMAS[name].name} is connected again after ${seconds(outage)} s`);
+    if (outage.warningCount === 0 || state === "closed") return;
+    this.#listener.info(`${SCHEMAS[name].name} is connected again after ${elapsedSeconds(outage)} s`);
     this.#listener.changed();
   }
 
-  #failure(name: DatabaseName): string {
+  #describeFailure(name: DatabaseName): string {
     // It may quote what a server has sent.
-    return printable(this.#connections[name].failure ?? "no answer yet");
+    return toPrintable(this.#connections[name].failure ?? "no answer yet");
   }
 }
 
-function seconds({ since }: Outage): number {
+function elapsedSeconds({ since }: Outage): number {
   return Math.round((performance.now() - since) / 1000);
 }

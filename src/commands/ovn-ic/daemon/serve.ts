@@ -3,35 +3,40 @@ import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ConnectionError } from "ovsdb-client-ts";
 import type { Environment } from "../../../core/databases.ts";
-import { runDirectory } from "../../../core/databases.ts";
-import { RULES } from "../../../core/planners/index.ts";
-import { printable } from "../../../core/printable.ts";
+import { getRunDirectory } from "../../../core/databases.ts";
+import { CONTROLLER_RULES } from "../../../core/planners/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
 import { Controller } from "../../../core/sync/run/index.ts";
-import { closeDebugger } from "../../../daemon/debugger.ts";
+import { closeInspector } from "../../../daemon/debugger.ts";
 import type { HttpServer } from "../../../daemon/http-server.ts";
-import type { Log } from "../../../daemon/log.ts";
+import type { Logger } from "../../../daemon/log.ts";
 import type { Pidfile } from "../../../daemon/pidfile.ts";
-import { ServiceManager } from "../../../daemon/service-manager.ts";
-import { createPidfile, DaemonError, exitCommand, listenAt } from "../../../daemon/start.ts";
+import { SystemdNotifier } from "../../../daemon/service-manager.ts";
+import { createExitCommand, createPidfile, DaemonError, openControlSocket } from "../../../daemon/start.ts";
 import type { UnixctlCommand } from "../../../daemon/unixctl-server.ts";
-import { becomeUser } from "../../../daemon/user.ts";
-import { vlogCommands } from "../../../daemon/vlog-commands.ts";
-import { keepCompiled, warnOfTls } from "../../cli/index.ts";
-import { checkRemotes } from "../../cli/remotes.ts";
-import { Findings } from "../findings.ts";
-import type { PageBeside } from "../live/beside.ts";
+import { dropPrivileges } from "../../../daemon/user.ts";
+import { createVlogCommands } from "../../../daemon/vlog-commands.ts";
+import { keepCompiled, warnIfPeerValidationDisabled } from "../../cli/index.ts";
+import { validateRemotes } from "../../cli/remotes.ts";
+import { FindingTracker } from "../findings.ts";
+import type { WebServerProcess } from "../live/beside.ts";
 import { letYoungGenerationGrow, setUpV8 } from "../v8.ts";
-import { PROGRAM, version } from "../version.ts";
-import { Activity } from "./activity.ts";
-import type { CommandContext } from "./commands.ts";
-import { controllerCommands, describeOutages, describeState, makeCoverage } from "./commands.ts";
+import { formatOvnIcVersion, PROGRAM_NAME } from "../version.ts";
+import { ControllerStats } from "./activity.ts";
+import type { UnixctlContext } from "./commands.ts";
+import {
+  createControllerCommands,
+  createCoverageCounters,
+  describeOutages,
+  describeState,
+} from "./commands.ts";
 import { Dropped } from "./dropped.ts";
-import { logEvents, logTransactions } from "./events.ts";
+import { createLoggingCallbacks, logTransactions } from "./events.ts";
 import type { DaemonSettings } from "./options.ts";
-import { Outages } from "./outages.ts";
+import { OutageMonitor } from "./outages.ts";
 
 /** Milliseconds that saying goodbye to servers may take. */
-const FAREWELL = 1000;
+const SHUTDOWN_TIMEOUT_MS = 1000;
 
 /**
  * Runs until it is told to end, by `exit` or a signal.
@@ -39,197 +44,209 @@ const FAREWELL = 1000;
  * @param ready called when the pidfile is written and the control socket listens.
  * @throws DaemonError if it can't start.
  */
-export async function serve(
+export async function runControllerDaemon(
   settings: DaemonSettings,
   environment: Environment,
-  log: Log,
+  log: Logger,
   ready: () => void,
 ): Promise<void> {
-  nameProcess();
-  closeDebugger();
+  setProcessName();
+  closeInspector();
   // A token may be for root's eyes only.
-  const page = await pageOf(settings, () => context.controller.status.zone);
-  if (settings.user !== null) becomeUser(settings.user, log);
-  refuseUnusable(settings);
-  const directory = runDirectory(environment);
-  const pidfile = await makePidfile(settings, directory, log);
+  const webServer = await createWebServerProcess(settings, () => context.controller.status.zone);
+  if (settings.user !== null) dropPrivileges(settings.user, log);
+  validateConnectionSettings(settings);
+  const directory = getRunDirectory(environment);
+  const pidfile = await createDaemonPidfile(settings, directory, log);
   let exit: () => void = () => undefined;
   const ended = new Promise<void>((resolve) => {
     exit = resolve;
   });
-  let ending = false;
-  const systemd = await ServiceManager.find(process.env);
-  const context: Context = makeContext(settings, log, systemd, page, () => ending);
-  const control = controlCommands(context, exit);
+  let shuttingDown = false;
+  const systemd = await SystemdNotifier.fromEnvironment(process.env);
+  const context: DaemonContext = createDaemonContext(settings, log, systemd, webServer, () => shuttingDown);
+  const control = createUnixctlCommands(context, exit);
   let metrics: HttpServer | null = null;
   try {
     if (settings.metricsListen !== null)
-      metrics = await serveMetrics(settings.metricsListen, settings, context, page);
+      metrics = await serveMetrics(settings.metricsListen, settings, context, webServer);
     const server =
       settings.unixctl === "none"
         ? null
-        : await listenAt({
-            path: resolve(directory, settings.unixctl ?? `${PROGRAM}.${process.pid}.ctl`),
-            version: version(),
+        : await openControlSocket({
+            path: resolve(directory, settings.unixctl ?? `${PROGRAM_NAME}.${process.pid}.ctl`),
+            version: formatOvnIcVersion(),
             commands: control.commands,
             debug: (text) => log.debug("unixctl", text),
           });
     handleSignals(exit, log);
     logTransactions(log);
     if (settings.detach && settings.chdir) process.chdir("/");
-    pidfile?.settle();
+    pidfile?.commit();
     ready();
-    warnOfTls(log, settings.tls.caCert);
-    systemd?.tell("READY=1", `STATUS=${describeState(context.controller)}`);
+    warnIfPeerValidationDisabled(log, settings.tls.caCert);
+    systemd?.notify("READY=1", `STATUS=${describeState(context.controller)}`);
     context.controller.start();
     await ended;
-    ending = true;
-    systemd?.tell("STOPPING=1");
-    await Promise.race([Promise.all([server?.close(), context.controller.close()]), pause(FAREWELL)]);
+    shuttingDown = true;
+    systemd?.notify("STOPPING=1");
+    await Promise.race([
+      Promise.all([server?.close(), context.controller.close()]),
+      sleep(SHUTDOWN_TIMEOUT_MS),
+    ]);
   } finally {
     control.close();
     systemd?.close();
     metrics?.close();
-    page?.close();
+    webServer?.close();
     pidfile?.remove();
   }
 }
 
 /** All commands of the control socket; `close` ends what measures for them. */
-export function controlCommands(
-  context: CommandContext,
+export function createUnixctlCommands(
+  context: UnixctlContext,
   exit: () => void,
 ): { readonly commands: readonly UnixctlCommand[]; readonly close: () => void } {
-  const coverage = makeCoverage(context);
+  const coverage = createCoverageCounters(context);
   return {
     commands: [
-      ...controllerCommands(context),
+      ...createControllerCommands(context),
       ...coverage.commands,
-      ...vlogCommands(context.log),
-      exitCommand(exit),
+      ...createVlogCommands(context.log),
+      createExitCommand(exit),
     ],
     close: () => coverage.close(),
   };
 }
 
 /** @throws DaemonError for what no server could mend. */
-function refuseUnusable(settings: DaemonSettings): void {
+function validateConnectionSettings(settings: DaemonSettings): void {
   try {
-    checkRemotes([...Object.values(settings.remotes), ...Object.values(settings.readFrom)], settings.tls);
+    validateRemotes([...Object.values(settings.remotes), ...Object.values(settings.readFrom)], settings.tls);
   } catch (error) {
     throw error instanceof ConnectionError ? new DaemonError(error.message) : error;
   }
 }
 
-interface Context extends CommandContext {
-  readonly dropped: Dropped;
-  readonly findings: Findings;
+interface DaemonContext extends UnixctlContext {
+  readonly rejections: Dropped;
+  readonly findings: FindingTracker;
 }
 
-function makeContext(
+function createDaemonContext(
   settings: DaemonSettings,
-  log: Log,
-  systemd: ServiceManager | null,
-  page: PageBeside | null,
-  ending: () => boolean,
-): Context {
+  log: Logger,
+  systemd: SystemdNotifier | null,
+  webServer: WebServerProcess | null,
+  shuttingDown: () => boolean,
+): DaemonContext {
   setUpV8();
   keepCompiled();
-  const dropped = new Dropped();
+  const rejections = new Dropped();
   const explained = settings.metricsListen !== null;
-  const findings = new Findings(({ text }) => log.info("ovn_ic", printable(text)));
-  const activity = new Activity(RULES.planners);
-  const events = logEvents(log, () => controller, ending);
+  const findings = new FindingTracker(({ text }) => log.info("ovn_ic", toPrintable(text)));
+  const stats = new ControllerStats(CONTROLLER_RULES.reconcilers);
+  const events = createLoggingCallbacks(log, () => controller, shuttingDown);
   const controller: Controller = new Controller({
     remotes: settings.remotes,
     readFrom: settings.readFrom,
     tls: settings.tls,
-    rules: RULES,
-    observers: [activity, findings, ...(explained ? [dropped] : [])],
+    rules: CONTROLLER_RULES,
+    observers: [stats, findings, ...(explained ? [rejections] : [])],
     maxMessageSize: settings.maxMessageSize,
     ...events,
-    committed: (transaction) => {
-      events.committed(transaction);
-      page?.wrote(transaction);
+    onCommitted: (transaction) => {
+      events.onCommitted(transaction);
+      webServer?.recordCommit(transaction);
     },
-    ...(explained ? { explain: dropped.explain } : {}),
+    ...(explained ? { explain: rejections.explain } : {}),
     finding: findings.finding,
-    answered: activity.answered,
-    planned: () => {
-      activity.turnEnded(controller);
-      if (!controller.engine.interrupted) letYoungGenerationGrow(false);
+    onOutcome: stats.recordTransaction,
+    onPlanned: () => {
+      stats.recordIteration(controller);
+      if (!controller.scheduler.interrupted) letYoungGenerationGrow(false);
     },
-    stateChanged: (state) => {
+    onStateChange: (state) => {
       letYoungGenerationGrow(state !== "standby");
       if (state !== "active") {
-        dropped.clear();
+        rejections.clear();
         findings.clear();
       }
-      tellStatus();
+      notifySystemdStatus();
     },
   });
-  const outages = new Outages(controller.connections, {
+  const outages = new OutageMonitor(controller.connections, {
     warn: (text) => log.warn("ovn_ic", text),
     info: (text) => log.info("ovn_ic", text),
-    changed: () => tellStatus(),
+    changed: () => notifySystemdStatus(),
   });
-  const tellStatus = () =>
-    systemd?.tell(`STATUS=${[controller.state, ...describeOutages(outages)].join("; ")}`);
-  return { controller, activity, outages, dropped, findings, log };
+  const notifySystemdStatus = () =>
+    systemd?.notify(`STATUS=${[controller.state, ...describeOutages(outages)].join("; ")}`);
+  return { controller, stats, outages, rejections, findings, log };
 }
 
 /** The page that is at the metrics' port, too. @throws DaemonError */
-async function pageOf(settings: DaemonSettings, zone: () => string): Promise<PageBeside | null> {
+async function createWebServerProcess(
+  settings: DaemonSettings,
+  zone: () => string,
+): Promise<WebServerProcess | null> {
   const { metricsListen: where, httpTokenFile: tokenFile } = settings;
   if (where === null) return null;
-  const { PageBeside } = await import("../live/beside.ts");
-  return new PageBeside({ ...settings, where, tokenFile, zone });
+  const { WebServerProcess } = await import("../live/beside.ts");
+  return new WebServerProcess({ ...settings, listenAddress: where, tokenFile, zone });
 }
 
 async function serveMetrics(
   where: string,
   { metricsHosts }: DaemonSettings,
-  context: Context,
-  page: PageBeside | null,
+  context: DaemonContext,
+  webServer: WebServerProcess | null,
 ): Promise<HttpServer> {
   const { listenHttp } = await import("../../../daemon/http-server.ts");
-  const { metricsPaths } = await import("./metrics.ts");
-  const server = await listenHttp(where, metricsPaths(context), {
-    names: metricsHosts,
-    namesOption: "--metrics-host",
-    ...(page === null ? {} : { others: (request, socket) => page.take(request, socket) }),
+  const { createMetricsHandlers } = await import("./metrics.ts");
+  const server = await listenHttp(where, createMetricsHandlers(context), {
+    allowedHosts: metricsHosts,
+    allowedHostsFlag: "--metrics-host",
+    ...(webServer === null
+      ? {}
+      : { fallback: (request, socket) => webServer.forwardRequest(request, socket) }),
   });
   context.log.info("ovn_ic", `metrics at http://${server.address}/metrics`);
   return server;
 }
 
-async function makePidfile(settings: DaemonSettings, directory: string, log: Log): Promise<Pidfile | null> {
+async function createDaemonPidfile(
+  settings: DaemonSettings,
+  directory: string,
+  log: Logger,
+): Promise<Pidfile | null> {
   if (settings.pidfile === null) return null;
-  const path = resolve(directory, settings.pidfile || `${PROGRAM}.pid`);
+  const path = resolve(directory, settings.pidfile || `${PROGRAM_NAME}.pid`);
   return createPidfile(path, settings.overwritePidfile, (text) => log.warn("daemon_unix", text));
 }
 
-function handleSignals(exit: () => void, log: Log): void {
+function handleSignals(exit: () => void, log: Logger): void {
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, exit);
   process.on("SIGHUP", () => log.reopenFile());
   // SIGUSR1 is ignored from the first line of the program on.
   process.on("SIGUSR2", () => undefined);
   process.on("uncaughtException", (error) => {
-    log.line("EMER", "ovn_ic", `mistake in this program: ${error.stack ?? error.message}`);
+    log.write("EMER", "ovn_ic", `mistake in this program: ${error.stack ?? error.message}`);
     // What a mistake in a C program ends in: a monitor or systemd starts it again.
     process.kill(process.pid, "SIGABRT");
   });
 }
 
 /** Scripts know a daemon by the name of its process. */
-function nameProcess(): void {
+function setProcessName(): void {
   try {
-    writeFileSync("/proc/self/comm", PROGRAM);
+    writeFileSync("/proc/self/comm", PROGRAM_NAME);
   } catch {
     // Not Linux.
   }
 }
 
-function pause(milliseconds: number): Promise<void> {
+function sleep(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds).unref());
 }

@@ -1,23 +1,27 @@
 // Clients of the databases that a command follows, each made when it is needed.
 
 import { OvsdbClient } from "ovsdb-client-ts";
-import type { FollowedClients, GlobalClients } from "../../../core/insight/index.ts";
+import type { FleetClients, IcClients } from "../../../core/insight/index.ts";
 import type { DatabaseName, Schemas } from "../../../core/model/index.ts";
 import { SCHEMAS } from "../../../core/model/index.ts";
-import type { Place } from "./config.ts";
-import type { PlaceOptions, Places } from "./places.ts";
-import { findPlaces } from "./places.ts";
+import type { DatabaseEndpoint } from "./config.ts";
+import type { EndpointOptions, FleetEndpoints } from "./places.ts";
+import { resolveFleetEndpoints } from "./places.ts";
 
-export class Clients {
+export class ClientPool {
   readonly #options: { readonly maxMessageSize?: number };
   readonly #clients: Pick<OvsdbClient, "close">[] = [];
 
-  constructor({ maxMessageSize }: PlaceOptions) {
+  constructor({ maxMessageSize }: EndpointOptions) {
     this.#options = maxMessageSize === undefined ? {} : { maxMessageSize };
   }
 
   /** Begins to connect, to any server that has the rows, and goes on trying unless `retry` is false. */
-  open<D extends DatabaseName>(database: D, { remotes, tls }: Place, retry = true): OvsdbClient<Schemas[D]> {
+  open<D extends DatabaseName>(
+    database: D,
+    { remotes, tls }: DatabaseEndpoint,
+    retry = true,
+  ): OvsdbClient<Schemas[D]> {
     const client = new OvsdbClient<Schemas[D]>({
       remotes,
       tls,
@@ -31,17 +35,17 @@ export class Clients {
     return client;
   }
 
-  openGlobal({ icNb, icSb }: Places): GlobalClients {
+  openIc({ icNb, icSb }: FleetEndpoints): IcClients {
     return { icNb: this.open("icNb", icNb), icSb: this.open("icSb", icSb) };
   }
 
-  openAll(places: Places): FollowedClients {
-    const zones = places.zones.map(({ name, nb, sb }) => ({
+  openAll(endpoints: FleetEndpoints): FleetClients {
+    const zones = endpoints.zones.map(({ name, nb, sb }) => ({
       name,
       nb: nb && this.open("nb", nb),
       sb: sb && this.open("sb", sb),
     }));
-    return { ...this.openGlobal(places), zones };
+    return { ...this.openIc(endpoints), zones };
   }
 
   async close(): Promise<void> {
@@ -49,14 +53,14 @@ export class Clients {
   }
 }
 
-/** Runs something with clients, which are closed afterwards. @throws CommandError as `findPlaces` */
+/** Runs something with clients, which are closed afterwards. @throws CommandError as `resolveFleetEndpoints` */
 export async function withClients<T>(
-  options: PlaceOptions,
-  work: (clients: Clients, places: Places) => Promise<T>,
+  options: EndpointOptions,
+  work: (clients: ClientPool, endpoints: FleetEndpoints) => Promise<T>,
 ): Promise<T> {
-  const clients = new Clients(options);
+  const clients = new ClientPool(options);
   try {
-    return await work(clients, findPlaces(options, process.env));
+    return await work(clients, resolveFleetEndpoints(options, process.env));
   } finally {
     await clients.close();
   }

@@ -1,20 +1,20 @@
 // How differences are told to people: a gateway has come, 14 routes are withdrawn.
 
-import type { Difference, KindName } from "../../../core/insight/index.ts";
-import { count } from "../../../core/insight/index.ts";
-import { printable } from "../../../core/printable.ts";
+import type { ResourceDiff, ResourceKindName } from "../../../core/insight/index.ts";
+import { formatCountedNoun } from "../../../core/insight/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
 
-type Thing = Difference["things"][number];
+type ChangedResource = ResourceDiff["things"][number];
 
 /** How a kind of thing is told of: the one thing by its name, several by how many there are. */
-interface Words {
+interface ChangeLabels {
   readonly one: string;
   readonly several?: string;
   readonly added: string;
   readonly removed: string;
 }
 
-const WORDS: Readonly<Record<KindName, Words>> = {
+const CHANGE_LABELS: Readonly<Record<ResourceKindName, ChangeLabels>> = {
   zone: { one: "zone", added: "has registered", removed: "is gone" },
   "transit switch": {
     one: "transit switch",
@@ -32,26 +32,26 @@ const WORDS: Readonly<Record<KindName, Words>> = {
   "learned route": { one: "route", added: "is learned", removed: "is learned no more" },
 };
 
-export function describe({ kind, zone, change, things }: Difference): string {
-  const words = WORDS[kind];
+export function formatDifference({ kind, zone, change, things }: ResourceDiff): string {
+  const words = CHANGE_LABELS[kind];
   const [first] = things;
-  const who = zone === null ? "" : `${printable(zone)}: `;
-  if (first === undefined) return who;
+  const zonePrefix = zone === null ? "" : `${toPrintable(zone)}: `;
+  if (first === undefined) return zonePrefix;
   if (things.length === 1)
-    return `${who}${words.one} ${rowOf(first, change === "changed" ? "" : words[change])}`;
-  const many = count(things.length, words.one, words.several);
-  return `${who}${many} ${change === "changed" ? "changed" : plural(words[change])}`;
+    return `${zonePrefix}${words.one} ${formatChangedResource(first, change === "changed" ? "" : words[change])}`;
+  const many = formatCountedNoun(things.length, words.one, words.several);
+  return `${zonePrefix}${many} ${change === "changed" ? "changed" : pluralizeVerb(words[change])}`;
 }
 
-function plural(predicate: string): string {
+function pluralizeVerb(predicate: string): string {
   return predicate.replace(
     /^(is|was|has)\b/,
     (verb) => ({ is: "are", was: "were", has: "have" })[verb] ?? verb,
   );
 }
 
-export function rowOf({ name, old, new: now }: Thing, predicate = ""): string {
+export function formatChangedResource({ name, old, new: now }: ChangedResource, predicate = ""): string {
   const value =
     old !== undefined && now !== undefined ? `: ${old} -> ${now}` : old || now ? ` (${old || now})` : "";
-  return printable(`${name}${value}${predicate === "" ? "" : ` ${predicate}`}`);
+  return toPrintable(`${name}${value}${predicate === "" ? "" : ` ${predicate}`}`);
 }

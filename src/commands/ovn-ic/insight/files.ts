@@ -1,16 +1,16 @@
 // Files that stand for databases: snapshots, and recordings at any time.
 
 import { existsSync } from "node:fs";
-import type { Readings, Recording } from "../../../core/insight/index.ts";
+import type { FleetDumps, Recording } from "../../../core/insight/index.ts";
 import {
   isRecording,
-  readingsAt,
   readRecording,
   readSnapshot,
+  reconstructDumpsAt,
   SnapshotError,
 } from "../../../core/insight/index.ts";
 import { CommandError } from "../../cli/index.ts";
-import { readWhole } from "../read-file.ts";
+import { readInputFile } from "../read-file.ts";
 
 /**
  * What a file has: of a recording what there was at its end, or at the time that is named.
@@ -18,63 +18,65 @@ import { readWhole } from "../read-file.ts";
  * @param name FILE, or FILE@TIME: `rec@14:05`, `rec@2026-12-18T14:05:30Z`
  * @throws CommandError
  */
-export async function readStored(name: string): Promise<Readings> {
-  const { file, time } = splitTime(name);
-  return guarded(name, async () => {
-    const bytes = readWhole(file);
+export async function readDumpFile(name: string): Promise<FleetDumps> {
+  const { file, time } = splitTimeSuffix(name);
+  return withFileErrors(name, async () => {
+    const bytes = readInputFile(file);
     if (isRecording(bytes)) {
       const recording = await readRecording(bytes);
-      return time === null ? readingsAt(recording, LAST) : await at(file, recording, time);
+      return time === null
+        ? reconstructDumpsAt(recording, MAX_DATE)
+        : await readRecordingAt(file, recording, time);
     }
     if (time !== null) throw new SnapshotError("it is a snapshot, which is of one time only");
-    return (await readSnapshot(bytes)).readings;
+    return (await readSnapshot(bytes)).dumps;
   });
 }
 
 /** @throws CommandError for what is no recording */
 export async function openRecording(file: string): Promise<Recording> {
-  return guarded(file, async () => {
-    const bytes = readWhole(file);
+  return withFileErrors(file, async () => {
+    const bytes = readInputFile(file);
     if (!isRecording(bytes))
       throw new SnapshotError("it is no recording: `ovn-ic watch --record` makes them");
     return readRecording(bytes);
   });
 }
 
-const LAST = new Date(8.64e15);
+const MAX_DATE = new Date(8.64e15);
 
-async function guarded<T>(name: string, work: () => Promise<T>): Promise<T> {
+async function withFileErrors<T>(name: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
-    const isOurs = error instanceof SnapshotError || (error instanceof Error && "code" in error);
-    throw isOurs ? new CommandError(`${name}: ${error.message}`) : error;
+    const isFileError = error instanceof SnapshotError || (error instanceof Error && "code" in error);
+    throw isFileError ? new CommandError(`${name}: ${error.message}`) : error;
   }
 }
 
-function splitTime(name: string): { readonly file: string; readonly time: string | null } {
+function splitTimeSuffix(name: string): { readonly file: string; readonly time: string | null } {
   const [, file = "", time = ""] = /^(.+)@([^@/]+)$/.exec(name) ?? [];
   return existsSync(name) || file === "" ? { file: name, time: null } : { file, time };
 }
 
 /** Older files lie beside it: FILE.1 is the one before FILE. */
-async function at(file: string, last: Recording, text: string): Promise<Readings> {
-  const time = parseTime(text, last.end);
+async function readRecordingAt(file: string, last: Recording, text: string): Promise<FleetDumps> {
+  const time = parseRecordingTime(text, last.end);
   let recording = last;
   for (let n = 1; time < new Date(recording.taken) && existsSync(`${file}.${n}`); n++)
-    recording = await readRecording(readWhole(`${file}.${n}`));
-  return readingsAt(recording, time);
+    recording = await readRecording(readInputFile(`${file}.${n}`));
+  return reconstructDumpsAt(recording, time);
 }
 
 /** Milliseconds after its last line that a recording still goes for: it has one a minute. */
-const GRACE = 60_000;
+const RECORDING_END_GRACE_MS = 60_000;
 
 /**
  * A time of day is the last such one before a recording ended.
  *
  * @throws CommandError
  */
-export function parseTime(text: string, end: string): Date {
+export function parseRecordingTime(text: string, end: string): Date {
   const [, hours, minutes, seconds = "0"] = /^(\d{1,2}):(\d\d)(?::(\d\d))?$/.exec(text) ?? [];
   if (hours === undefined) {
     const time = new Date(text);
@@ -82,7 +84,7 @@ export function parseTime(text: string, end: string): Date {
       throw new CommandError(`${text} is no time, as 14:05, 14:05:30 or 2026-12-18T14:05:30Z are`);
     return time;
   }
-  const latest = Date.parse(end) + GRACE;
+  const latest = Date.parse(end) + RECORDING_END_GRACE_MS;
   const time = new Date(end);
   time.setHours(Number(hours), Number(minutes), Number(seconds), 999);
   if (time.getTime() > latest) time.setDate(time.getDate() - 1);

@@ -4,14 +4,14 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Command } from "commander";
-import { runDirectory } from "../../../core/databases.ts";
-import { CHECKS, examine } from "../../../core/insight/doctor/index.ts";
-import type { Readings, Reports } from "../../../core/insight/index.ts";
+import { getRunDirectory } from "../../../core/databases.ts";
+import { DOCTOR_CHECKS, runChecks } from "../../../core/insight/doctor/index.ts";
+import type { FleetDumps, SnapshotReports } from "../../../core/insight/index.ts";
 import { callUnixctl } from "../../../daemon/unixctl-client.ts";
-import { jsonText } from "../json-text.ts";
-import { run } from "./output.ts";
-import type { SaveOptions } from "./save.ts";
-import { save } from "./save.ts";
+import { formatJsonOutput } from "../json-text.ts";
+import { runSubcommand } from "./output.ts";
+import type { SaveSnapshotOptions } from "./save.ts";
+import { saveSnapshot } from "./save.ts";
 import { addWorldOptions, makeWorld } from "./world.ts";
 
 export function gatherCommand(): Command {
@@ -19,26 +19,26 @@ export function gatherCommand(): Command {
     .description("a snapshot with a diagnosis, versions and the controller's state: for who is to help")
     .argument("<FILE>")
     .option("--force", "write over a file that is there");
-  return addWorldOptions(command, true).action((file: string, options: SaveOptions) =>
-    run("gather", () => save("gather", file, options, report)),
+  return addWorldOptions(command, true).action((file: string, options: SaveSnapshotOptions) =>
+    runSubcommand("gather", () => saveSnapshot("gather", file, options, collectReports)),
   );
 }
 
-async function report(readings: Readings): Promise<Reports> {
+async function collectReports(dumps: FleetDumps): Promise<SnapshotReports> {
   return new Map([
-    ["doctor", jsonText("doctor", examine(makeWorld(readings), CHECKS))],
-    ["versions", jsonText("versions", versions())],
-    ["controller", await askController()],
+    ["doctor", formatJsonOutput("doctor", runChecks(makeWorld(dumps), DOCTOR_CHECKS))],
+    ["versions", formatJsonOutput("versions", collectVersions())],
+    ["controller", await queryControllers()],
   ]);
 }
 
-function versions(): object {
+function collectVersions(): object {
   const { versions: node, platform, arch } = process;
   return { tools: __OVN_IC_TOOLS_VERSION__, node: node.node, platform, arch };
 }
 
 /** What both C's controller and ours know. None of it changes anything. */
-const QUESTIONS = [
+const APPCTL_COMMANDS = [
   "version",
   "status",
   "nb-connection-status",
@@ -50,20 +50,22 @@ const QUESTIONS = [
 ];
 
 /** Milliseconds for each answer. */
-const PATIENCE = 2000;
+const APPCTL_TIMEOUT_MS = 2000;
 
 /** Asks each controller that has a control socket in the run directory, as `ovn-appctl` does. */
-async function askController(): Promise<string> {
-  const directory = runDirectory(process.env);
+async function queryControllers(): Promise<string> {
+  const directory = getRunDirectory(process.env);
   const parts: string[] = [];
-  for (const name of socketsIn(directory)) {
-    for (const question of QUESTIONS)
-      parts.push(`$ ovn-appctl -t ${name} ${question}\n${await ask(name, question)}\n`);
+  for (const name of findControlSockets(directory)) {
+    for (const appctlCommand of APPCTL_COMMANDS)
+      parts.push(
+        `$ ovn-appctl -t ${name} ${appctlCommand}\n${await runAppctlCommand(name, appctlCommand)}\n`,
+      );
   }
   return parts.length === 0 ? `no controller has a control socket in ${directory}\n` : parts.join("\n");
 }
 
-function socketsIn(directory: string): string[] {
+function findControlSockets(directory: string): string[] {
   try {
     return readdirSync(directory)
       .filter((name) => /^ovn-ic\.\d+\.ctl$/.test(name))
@@ -73,12 +75,15 @@ function socketsIn(directory: string): string[] {
   }
 }
 
-async function ask(socket: string, question: string): Promise<string> {
+async function runAppctlCommand(socket: string, appctlCommand: string): Promise<string> {
   const late = new Promise<never>((_, reject) => {
-    setTimeout(() => reject(new Error(`no answer within ${PATIENCE} ms`)), PATIENCE).unref();
+    setTimeout(
+      () => reject(new Error(`no answer within ${APPCTL_TIMEOUT_MS} ms`)),
+      APPCTL_TIMEOUT_MS,
+    ).unref();
   });
   try {
-    const reply = await Promise.race([callUnixctl(socket, question, []), late]);
+    const reply = await Promise.race([callUnixctl(socket, appctlCommand, []), late]);
     return "result" in reply ? reply.result.trimEnd() : reply.error.trimEnd();
   } catch (error) {
     return error instanceof Error ? error.message : String(error);

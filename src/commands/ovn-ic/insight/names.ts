@@ -1,72 +1,87 @@
 // `ovn-ic names`: what there is of a kind, a name a line: completion asks for it, and nobody types it.
 
 import { Command } from "commander";
-import type { TableNeeds } from "../../../core/insight/index.ts";
-import { capture, isCapture } from "../../../core/insight/index.ts";
+import type { DatabaseSelection } from "../../../core/insight/index.ts";
+import { dumpDatabase, isDatabaseDump } from "../../../core/insight/index.ts";
 import type { DatabaseName } from "../../../core/model/index.ts";
-import { printable } from "../../../core/printable.ts";
-import type { Place } from "./config.ts";
-import { print, run } from "./output.ts";
-import type { PlaceOptions, Places } from "./places.ts";
-import { addPlaceOptions, findPlaces } from "./places.ts";
+import { toPrintable } from "../../../core/printable.ts";
+import type { DatabaseEndpoint } from "./config.ts";
+import { print, runSubcommand } from "./output.ts";
+import type { EndpointOptions, FleetEndpoints } from "./places.ts";
+import { addEndpointOptions, resolveFleetEndpoints } from "./places.ts";
 
 /** Says names as they become known: whoever asks does not wait for a server that is slow. */
-type Tell = (names: Iterable<string>) => void;
+type EmitNames = (names: Iterable<string>) => void;
 
-const KINDS: Readonly<Record<string, (places: Places, tell: Tell) => Promise<unknown>>> = {
-  zones: zonesOf,
-  places: (places, tell) => Promise.all([zonesOf(places, tell), within(places, tell, ["Logical_Router"])]),
+const NAME_SOURCES: Readonly<
+  Record<string, (endpoints: FleetEndpoints, emit: EmitNames) => Promise<unknown>>
+> = {
+  zones: emitZoneNames,
+  places: (endpoints, emit) =>
+    Promise.all([emitZoneNames(endpoints, emit), emitZoneResourceNames(endpoints, emit, ["Logical_Router"])]),
   // What a packet can come from, and go to.
-  ends: (places, tell) => within(places, tell, ["Logical_Router", "Logical_Switch_Port"]),
-  switches: async ({ icNb }, tell) => tell(await column("icNb", icNb, "Transit_Switch", "name")),
-  prefixes: async ({ icSb }, tell) => tell(await column("icSb", icSb, "Route", "ip_prefix")),
-  ports: async ({ icSb }, tell) => tell(await column("icSb", icSb, "Port_Binding", "logical_port")),
+  ends: (endpoints, emit) =>
+    emitZoneResourceNames(endpoints, emit, ["Logical_Router", "Logical_Switch_Port"]),
+  switches: async ({ icNb }, emit) => emit(await readColumnValues("icNb", icNb, "Transit_Switch", "name")),
+  prefixes: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Route", "ip_prefix")),
+  ports: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Port_Binding", "logical_port")),
 };
 
-export function namesCommand(): Command {
+export function completionNamesCommand(): Command {
   const command = new Command("names")
     .argument("<KINDS>")
     // The rest of a line that is not complete: where the databases are is all that matters of it.
     .allowUnknownOption()
     .allowExcessArguments()
     .helpOption(false);
-  return addPlaceOptions(command).action((kinds: string, options: PlaceOptions) =>
-    run("names", async () => {
-      const told = new Set<string>();
-      const tell = (names: Iterable<string>) => {
-        const news = [...new Set(names)].filter((name) => !told.has(name));
-        for (const name of news) told.add(name);
-        print(news.map((name) => `${printable(name)}\n`).join(""));
+  return addEndpointOptions(command).action((kinds: string, options: EndpointOptions) =>
+    runSubcommand("names", async () => {
+      const emitted = new Set<string>();
+      const emit = (names: Iterable<string>) => {
+        const newNames = [...new Set(names)].filter((name) => !emitted.has(name));
+        for (const name of newNames) emitted.add(name);
+        print(newNames.map((name) => `${toPrintable(name)}\n`).join(""));
       };
-      const places = findPlaces(options, process.env);
-      await Promise.all(kinds.split(",").map((kind) => KINDS[kind]?.(places, tell)));
+      const endpoints = resolveFleetEndpoints(options, process.env);
+      await Promise.all(kinds.split(",").map((kind) => NAME_SOURCES[kind]?.(endpoints, emit)));
       return 0;
     }),
   );
 }
 
 /** Names in the zones' own databases, each behind that of its zone. */
-async function within({ zones }: Places, tell: Tell, tables: readonly string[]): Promise<void> {
+async function emitZoneResourceNames(
+  { zones }: FleetEndpoints,
+  emit: EmitNames,
+  tables: readonly string[],
+): Promise<void> {
   await Promise.all(
     zones.map(async ({ name, nb }) => {
       if (nb === null) return;
-      const names = (await Promise.all(tables.map((table) => column("nb", nb, table, "name")))).flat();
-      const zone = name ?? (await column("nb", nb, "NB_Global", "name"))[0] ?? "";
-      tell(names.map((one) => `${zone}/${one}`));
+      const names = (
+        await Promise.all(tables.map((table) => readColumnValues("nb", nb, table, "name")))
+      ).flat();
+      const zone = name ?? (await readColumnValues("nb", nb, "NB_Global", "name"))[0] ?? "";
+      emit(names.map((one) => `${zone}/${one}`));
     }),
   );
 }
 
-async function zonesOf({ icSb, zones }: Places, tell: Tell): Promise<void> {
-  tell(zones.flatMap(({ name }) => name ?? []));
-  tell(await column("icSb", icSb, "Availability_Zone", "name"));
+async function emitZoneNames({ icSb, zones }: FleetEndpoints, emit: EmitNames): Promise<void> {
+  emit(zones.flatMap(({ name }) => name ?? []));
+  emit(await readColumnValues("icSb", icSb, "Availability_Zone", "name"));
 }
 
 /** The values of one column; none if they can't be had. */
-async function column(database: DatabaseName, { remotes, tls }: Place, table: string, name: string) {
-  const needs: TableNeeds = { [table]: [name] };
-  const reading = await capture(database, remotes, { tls, needs });
-  const rows = isCapture(reading) ? (reading.tables[table] ?? []) : [];
+async function readColumnValues(
+  database: DatabaseName,
+  { remotes, tls }: DatabaseEndpoint,
+  table: string,
+  name: string,
+) {
+  const tables: DatabaseSelection = { [table]: [name] };
+  const dump = await dumpDatabase(database, remotes, { tls, needs: tables });
+  const rows = isDatabaseDump(dump) ? (dump.tables[table] ?? []) : [];
   return rows.flatMap((row) => {
     const value = typeof row === "object" && row !== null && name in row ? Object(row)[name] : undefined;
     return typeof value === "string" ? [value] : [];

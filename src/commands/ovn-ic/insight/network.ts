@@ -1,34 +1,36 @@
 // Reading what has to do with one network: of 100,000 routes, a few.
 
-import type { Needs, World } from "../../../core/insight/index.ts";
+import type { FleetState, TableSelection } from "../../../core/insight/index.ts";
 import {
+  collectStoredPrefixes,
+  filterFleetDumps,
   hasRouteLimit,
-  narrowed,
-  needsOfNetwork,
-  PREFIX_NEEDS,
-  ROUTE_NEEDS,
-  writtenPrefixes,
+  PREFIX_TABLES,
+  ROUTE_TABLES,
+  selectTablesForNetwork,
 } from "../../../core/insight/index.ts";
 import type { WorldOptions } from "./world.ts";
 import { makeWorld, readDatabases } from "./world.ts";
 
-export interface NetworkWorld {
+export interface PrefixFleetState {
   /** With all that is to be known of the network. */
-  readonly world: World;
+  readonly fleet: FleetState;
   /** How all networks are written, if the world has not all routes. */
-  readonly written?: ReadonlySet<string>;
+  readonly knownPrefixes?: ReadonlySet<string>;
 }
 
 /**
  * @param text a prefix or an address
  * @throws CommandError as `readDatabases`
  */
-export async function readNetwork(text: string, options: WorldOptions): Promise<NetworkWorld> {
+export async function readFleetForPrefix(text: string, options: WorldOptions): Promise<PrefixFleetState> {
   const isStored = options.from !== undefined;
-  const first = await readDatabases(options, process.env, isStored ? undefined : PREFIX_NEEDS);
-  const written = writtenPrefixes(first);
-  const read = async (needs: Needs) =>
-    makeWorld(isStored ? narrowed(first, needs) : await readDatabases(options, process.env, needs, first));
-  const world = await read(needsOfNetwork(written, text));
-  return { world: hasRouteLimit(world) ? await read(ROUTE_NEEDS) : world, written };
+  const first = await readDatabases(options, process.env, isStored ? undefined : PREFIX_TABLES);
+  const knownPrefixes = collectStoredPrefixes(first);
+  const read = async (tables: TableSelection) =>
+    makeWorld(
+      isStored ? filterFleetDumps(first, tables) : await readDatabases(options, process.env, tables, first),
+    );
+  const fleet = await read(selectTablesForNetwork(knownPrefixes, text));
+  return { fleet: hasRouteLimit(fleet) ? await read(ROUTE_TABLES) : fleet, knownPrefixes };
 }

@@ -5,17 +5,17 @@ import Table from "cli-table3";
 import { Option } from "commander";
 import type { Severity } from "../../../core/insight/index.ts";
 import { SEVERITIES } from "../../../core/insight/index.ts";
-import { printable } from "../../../core/printable.ts";
-import { write } from "../../../daemon/write.ts";
-import { CommandError, keepCompiled, show } from "../../cli/index.ts";
-import { jsonText } from "../json-text.ts";
+import { toPrintable } from "../../../core/printable.ts";
+import { writeStdio } from "../../../daemon/write.ts";
+import { CommandError, keepCompiled, writeEscaped } from "../../cli/index.ts";
+import { formatJsonOutput } from "../json-text.ts";
 
-export { pasted } from "../../../core/printable.ts";
+export { shellQuote } from "../../../core/printable.ts";
 
 /** The exit statuses of all of them (ovn-ic(8), EXIT STATUS). */
-export const EXIT = { fine: 0, unknown: 1, found: 2, late: 4, never: 5 } as const;
+export const EXIT_STATUS = { ok: 0, unknown: 1, findings: 2, timeout: 4, unsatisfiable: 5 } as const;
 
-export type FailOn = Severity | "never";
+export type FailOnSeverity = Severity | "never";
 
 export function failOnOption(): Option {
   return new Option("--fail-on <SEVERITY>", "end with status 2 for what is found from there on")
@@ -24,24 +24,24 @@ export function failOnOption(): Option {
 }
 
 /** Whether something of that severity is to be told by the exit status. */
-export function fails(severity: Severity, failOn: FailOn): boolean {
+export function meetsFailThreshold(severity: Severity, failOn: FailOnSeverity): boolean {
   return failOn !== "never" && SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(failOn);
 }
 
 /**
- * Prints for people. Unlike `show` it lets a terminal obey, for colours: whatever comes from a database has
- * to be `printable` before it gets here.
+ * Prints for people. Unlike `writeEscaped` it lets a terminal obey, for colours: whatever comes from a database has
+ * to be `toPrintable` before it gets here.
  */
 export function print(text: string): boolean {
-  return write(1, text);
+  return writeStdio(1, text);
 }
 
 export function printJson(command: string, body: object): void {
-  show(1, jsonText(command, body));
+  writeEscaped(1, formatJsonOutput(command, body));
 }
 
 /** Runs what a subcommand does; says on stderr what keeps it from being done, and sets the exit status. */
-export async function run(name: string, work: () => Promise<number>): Promise<void> {
+export async function runSubcommand(name: string, work: () => Promise<number>): Promise<void> {
   // A reader that has seen enough (`| head -1`) is no reason for an error.
   process.stdout.on("error", () => {});
   try {
@@ -49,24 +49,24 @@ export async function run(name: string, work: () => Promise<number>): Promise<vo
     keepCompiled();
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
-    show(2, `ovn-ic ${name}: ${error.message}\n`);
-    process.exitCode = EXIT.unknown;
+    writeEscaped(2, `ovn-ic ${name}: ${error.message}\n`);
+    process.exitCode = EXIT_STATUS.unknown;
   }
 }
 
 /** cli-table3 takes time by the square of the rows. */
-const MANY = 500;
+const MAX_WRAPPED_ROWS = 500;
 
 /**
  * Columns beside each other, without lines; the last one wraps where the terminal ends, unless there are many
  * rows.
  */
-export function columns(
+export function formatTextTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],
   output: Pick<WriteStream, "isTTY" | "columns">,
 ): string {
-  if (rows.length > MANY) return padded([head, ...rows]);
+  if (rows.length > MAX_WRAPPED_ROWS) return formatPaddedTable([head, ...rows]);
   const none = "";
   const table = new Table({
     head: [...head],
@@ -89,14 +89,14 @@ export function columns(
     },
     style: { "padding-left": 0, "padding-right": 2, head: [], border: [], compact: true },
     wordWrap: true,
-    colWidths: widths(head, rows, output),
+    colWidths: computeColumnWidths(head, rows, output),
   });
-  for (const row of rows) table.push(row.map((cell) => printable(cell)));
+  for (const row of rows) table.push(row.map((cell) => toPrintable(cell)));
   return `${table.toString().replace(/ +$/gm, "")}\n`;
 }
 
-function padded(rows: readonly (readonly string[])[]): string {
-  const cells = rows.map((row) => row.map((cell) => printable(cell)));
+function formatPaddedTable(rows: readonly (readonly string[])[]): string {
+  const cells = rows.map((row) => row.map((cell) => toPrintable(cell)));
   const widest: number[] = [];
   for (const row of cells)
     for (const [i, { length }] of row.entries()) widest[i] = Math.max(widest[i] ?? 0, length);
@@ -110,7 +110,7 @@ function padded(rows: readonly (readonly string[])[]): string {
 }
 
 /** null: as wide as its widest cell. */
-function widths(
+function computeColumnWidths(
   head: readonly string[],
   rows: readonly (readonly string[])[],
   output: Pick<WriteStream, "isTTY" | "columns">,
@@ -121,7 +121,7 @@ function widths(
     .slice(0, last)
     .map(
       (title, i) =>
-        rows.reduce((most, row) => Math.max(most, printable(row[i] ?? "").length), title.length) + 2,
+        rows.reduce((most, row) => Math.max(most, toPrintable(row[i] ?? "").length), title.length) + 2,
     );
   // A terminal that doesn't know how wide it is says 0.
   const left = (output.columns || 80) - taken.reduce((sum, width) => sum + width, 0);

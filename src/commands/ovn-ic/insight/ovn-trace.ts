@@ -1,12 +1,12 @@
 // What ovn-trace(8) says of the same packets: it follows the flows that ovn-northd(8) has made of the rows.
 
 import { execFile } from "node:child_process";
-import type { Passage, Trace } from "../../../core/insight/trace/index.ts";
+import type { TraceResult, ZoneSegment } from "../../../core/insight/trace/index.ts";
 import { CommandError } from "../../cli/index.ts";
-import type { Place } from "./config.ts";
+import type { DatabaseEndpoint } from "./config.ts";
 
 /** What becomes of one packet in one zone, by ovn-trace(8) and by us. */
-export interface Comparison {
+export interface OvnTraceComparison {
   readonly zone: string;
   /** What was asked, as it can be typed. */
   readonly argv: readonly string[];
@@ -18,27 +18,30 @@ export interface Comparison {
 }
 
 /** So many packets are compared: a load balancer can make a lot of them. */
-const MOST = 20;
+const MAX_COMPARED_PACKETS = 20;
 
-interface Options {
+interface OvnTraceOptions {
   /** Where a zone's southbound database is; null if nobody said. */
-  readonly placeOf: (zone: string) => Place | null;
+  readonly findSbEndpoint: (zone: string) => DatabaseEndpoint | null;
   /** Milliseconds for each packet: all flows of the zone are read anew. */
   readonly timeout: number;
 }
 
 /** @throws CommandError if there is no ovn-trace, or it can't tell */
-export async function askOvnTrace(found: Trace, { placeOf, timeout }: Options): Promise<Comparison[]> {
-  const compared: Comparison[] = [];
-  for (const passages of packetsOf(found).slice(0, MOST)) {
+export async function compareWithOvnTrace(
+  found: TraceResult,
+  { findSbEndpoint, timeout }: OvnTraceOptions,
+): Promise<OvnTraceComparison[]> {
+  const compared: OvnTraceComparison[] = [];
+  for (const passages of groupByPacket(found).slice(0, MAX_COMPARED_PACKETS)) {
     const [{ zone, microflow, isReply }] = passages;
-    const place = placeOf(zone);
-    if (place === null) continue;
+    const endpoint = findSbEndpoint(zone);
+    if (endpoint === null) continue;
     // Each time that a flow asks for the state of its connection, the next one of these is the answer.
     const states = Array.from({ length: 8 }, () => (isReply ? "--ct=est,rpl" : "--ct=new"));
-    const server = [`--db=${place.remotes}`, "--no-leader-only", ...tlsWords(place)];
+    const server = [`--db=${endpoint.remotes}`, "--no-leader-only", ...formatTlsArguments(endpoint)];
     const argv = ["ovn-trace", "--minimal", ...server, ...states, microflow];
-    const ports = outputsIn(await ask(argv, timeout));
+    const ports = parseOutputPorts(await execOvnTrace(argv, timeout));
     const expected = [...new Set(passages.map(({ port }) => port))];
     const agrees =
       ports.length === 0 ? expected.includes(null) : ports.every((one) => expected.includes(one));
@@ -47,11 +50,11 @@ export async function askOvnTrace(found: Trace, { placeOf, timeout }: Options): 
   return compared;
 }
 
-type Passages = readonly [Passage, ...Passage[]];
+type ZoneTraversals = readonly [ZoneSegment, ...ZoneSegment[]];
 
 /** What becomes of each packet, on all ways that it can take; without those of which somebody can't tell. */
-function packetsOf({ forward, return: back }: Trace): Passages[] {
-  const packets = new Map<string, Passages>();
+function groupByPacket({ forward, return: back }: TraceResult): ZoneTraversals[] {
+  const packets = new Map<string, ZoneTraversals>();
   for (const { passages } of [...forward.ways, ...back.ways])
     for (const passage of passages) {
       const key = `${passage.zone} ${passage.isReply} ${passage.microflow}`;
@@ -61,12 +64,12 @@ function packetsOf({ forward, return: back }: Trace): Passages[] {
   return [...packets.values()].filter((passages) => passages.every(({ certain }) => certain));
 }
 
-function tlsWords({ tls: { privateKey, certificate, caCert } }: Place): string[] {
+function formatTlsArguments({ tls: { privateKey, certificate, caCert } }: DatabaseEndpoint): string[] {
   const files = { "private-key": privateKey, certificate, "ca-cert": caCert };
   return Object.entries(files).flatMap(([name, file]) => (file === undefined ? [] : [`--${name}=${file}`]));
 }
 
-function ask([program = "", ...args]: readonly string[], timeout: number): Promise<string> {
+function execOvnTrace([program = "", ...args]: readonly string[], timeout: number): Promise<string> {
   return new Promise((resolve, reject) => {
     execFile(program, args, { timeout, encoding: "utf8", maxBuffer: 2 ** 26 }, (error, stdout, stderr) => {
       if (error === null) resolve(stdout);
@@ -81,7 +84,7 @@ function ask([program = "", ...args]: readonly string[], timeout: number): Promi
  * The ports that `--minimal` says the packet itself goes to, rather than another one that is made of it: a
  * question for a MAC, a refusal.
  */
-export function outputsIn(text: string): string[] {
+export function parseOutputPorts(text: string): string[] {
   const blocks: string[] = [];
   const ports: string[] = [];
   for (const line of text.split("\n").map((one) => one.trim())) {

@@ -4,14 +4,14 @@ import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { ConnectionError, parseRemotes } from "ovsdb-client-ts";
 import type { Environment } from "../../../core/databases.ts";
-import { defaultRemote, runDirectory } from "../../../core/databases.ts";
+import { getDefaultRemote, getRunDirectory } from "../../../core/databases.ts";
 import type { DatabaseName } from "../../../core/model/index.ts";
 import { CommandError } from "../../cli/index.ts";
-import { addConnectionOptions, tlsOf } from "../tls-options.ts";
-import type { Config, Place } from "./config.ts";
-import { ConfigError, defaultConfig, readConfig } from "./config.ts";
+import { addConnectionOptions, extractTlsOptions } from "../tls-options.ts";
+import type { DatabaseEndpoint, FleetConfig } from "./config.ts";
+import { ConfigError, getDefaultConfigPath, readConfig } from "./config.ts";
 
-export interface PlaceOptions {
+export interface EndpointOptions {
   readonly az?: readonly string[];
   readonly config?: string;
   readonly icNbDb?: string;
@@ -20,7 +20,7 @@ export interface PlaceOptions {
 }
 
 /** Adds what says where zones are. */
-export function addPlaceOptions(command: Command): Command {
+export function addEndpointOptions(command: Command): Command {
   command
     .option(
       "--az <NAME,nb=REMOTES,sb=REMOTES>",
@@ -42,24 +42,24 @@ export function addPlaceOptions(command: Command): Command {
   return addConnectionOptions(command);
 }
 
-function configOf({ config }: PlaceOptions, environment: Environment): Config {
+function loadConfig({ config }: EndpointOptions, environment: Environment): FleetConfig {
   try {
-    return readConfig(config ?? defaultConfig(environment), config !== undefined);
+    return readConfig(config ?? getDefaultConfigPath(environment), config !== undefined);
   } catch (error) {
     throw error instanceof ConfigError ? new CommandError(error.message) : error;
   }
 }
 
-export interface ZonePlaces {
+export interface ZoneEndpoints {
   readonly name: string | null;
-  readonly nb: Place | null;
-  readonly sb: Place | null;
+  readonly nb: DatabaseEndpoint | null;
+  readonly sb: DatabaseEndpoint | null;
 }
 
-export interface Places {
-  readonly icNb: Place;
-  readonly icSb: Place;
-  readonly zones: readonly ZonePlaces[];
+export interface FleetEndpoints {
+  readonly icNb: DatabaseEndpoint;
+  readonly icSb: DatabaseEndpoint;
+  readonly zones: readonly ZoneEndpoints[];
 }
 
 /**
@@ -67,51 +67,51 @@ export interface Places {
  *
  * @throws CommandError for what somebody typed or wrote into a config
  */
-export function findPlaces(options: PlaceOptions, environment: Environment): Places {
-  const config = configOf(options, environment);
-  const tls = tlsOf(options);
-  const at = (remotes: string): Place => ({ remotes, tls: {} });
-  const complete = (place: Place): Place => ({
-    remotes: checked(place.remotes),
-    tls: { ...place.tls, ...tls },
+export function resolveFleetEndpoints(options: EndpointOptions, environment: Environment): FleetEndpoints {
+  const config = loadConfig(options, environment);
+  const tls = extractTlsOptions(options);
+  const at = (remotes: string): DatabaseEndpoint => ({ remotes, tls: {} });
+  const complete = (endpoint: DatabaseEndpoint): DatabaseEndpoint => ({
+    remotes: validateRemoteSyntax(endpoint.remotes),
+    tls: { ...endpoint.tls, ...tls },
   });
-  const global = (database: "icNb" | "icSb", typed: string | undefined): Place =>
+  const resolveIcEndpoint = (database: "icNb" | "icSb", typed: string | undefined): DatabaseEndpoint =>
     complete(
-      typed !== undefined ? at(typed) : (config[database] ?? at(defaultRemote(database, environment))),
+      typed !== undefined ? at(typed) : (config[database] ?? at(getDefaultRemote(database, environment))),
     );
-  const zones = new Map<string, ZonePlaces>();
-  for (const [name, place] of config.zones) zones.set(name, { name, ...place });
+  const zones = new Map<string, ZoneEndpoints>();
+  for (const [name, endpoint] of config.zones) zones.set(name, { name, ...endpoint });
   for (const text of options.az ?? []) {
-    const zone = parseZone(text);
+    const zone = parseAzOption(text);
     zones.set(zone.name, { ...zones.get(zone.name), ...zone });
   }
   const known = [...zones.values()];
-  const all = known.length > 0 || !isLocalZone(environment) ? known : [localZone(environment)];
+  const all = known.length > 0 || !hasLocalZone(environment) ? known : [getLocalZoneEndpoints(environment)];
   return {
-    icNb: global("icNb", options.icNbDb),
-    icSb: global("icSb", options.icSbDb),
+    icNb: resolveIcEndpoint("icNb", options.icNbDb),
+    icSb: resolveIcEndpoint("icSb", options.icSbDb),
     zones: all.map(({ name, nb, sb }) => ({ name, nb: nb && complete(nb), sb: sb && complete(sb) })),
   };
 }
 
 /** @throws CommandError */
-function parseZone(text: string): ZonePlaces & { readonly name: string } {
+function parseAzOption(text: string): ZoneEndpoints & { readonly name: string } {
   const wrong = (what: string) => new CommandError(`--az ${text}: ${what}: it is NAME,nb=REMOTES,sb=REMOTES`);
   // Remotes may have commas themselves: the next database begins at `,nb=` or `,sb=`.
   const [name = "", ...parts] = text.split(/,(?=(?:nb|sb)=)/);
   if (name === "" || name.includes("=")) throw wrong("it has no name");
-  const places = new Map<string, Place>();
+  const endpoints = new Map<string, DatabaseEndpoint>();
   for (const part of parts) {
     const remotes = part.slice(3);
     if (remotes === "") throw wrong(`${part} names no server`);
-    places.set(part.slice(0, 2), { remotes: checked(remotes), tls: {} });
+    endpoints.set(part.slice(0, 2), { remotes: validateRemoteSyntax(remotes), tls: {} });
   }
-  if (places.size === 0) throw wrong("it names no database");
-  return { name, nb: places.get("nb") ?? null, sb: places.get("sb") ?? null };
+  if (endpoints.size === 0) throw wrong("it names no database");
+  return { name, nb: endpoints.get("nb") ?? null, sb: endpoints.get("sb") ?? null };
 }
 
 /** @throws CommandError for what is no list of remotes */
-function checked(remotes: string): string {
+function validateRemoteSyntax(remotes: string): string {
   try {
     parseRemotes(remotes);
     return remotes;
@@ -121,15 +121,15 @@ function checked(remotes: string): string {
 }
 
 /** Whether this machine has, or knows of, a zone of its own. */
-function isLocalZone(environment: Environment): boolean {
+function hasLocalZone(environment: Environment): boolean {
   const isNamed = (environment["OVN_NB_DB"] ?? "") !== "" || (environment["OVN_SB_DB"] ?? "") !== "";
-  return isNamed || existsSync(`${runDirectory(environment)}/ovnnb_db.sock`);
+  return isNamed || existsSync(`${getRunDirectory(environment)}/ovnnb_db.sock`);
 }
 
-function localZone(environment: Environment): ZonePlaces {
-  const place = (database: DatabaseName): Place => ({
-    remotes: defaultRemote(database, environment),
+function getLocalZoneEndpoints(environment: Environment): ZoneEndpoints {
+  const endpoint = (database: DatabaseName): DatabaseEndpoint => ({
+    remotes: getDefaultRemote(database, environment),
     tls: {},
   });
-  return { name: null, nb: place("nb"), sb: place("sb") };
+  return { name: null, nb: endpoint("nb"), sb: endpoint("sb") };
 }

@@ -2,27 +2,42 @@
 
 import { Command, Option } from "commander";
 import type { ListedRoute, RouteState } from "../../../core/insight/index.ts";
-import { count, listRoutes, ROUTE_NEEDS, ROUTE_STATES, unreadOf } from "../../../core/insight/index.ts";
-import { printable } from "../../../core/printable.ts";
-import { show } from "../../cli/index.ts";
-import { paintFor } from "../colours.ts";
-import type { FailOn } from "./output.ts";
-import { columns, EXIT, failOnOption, fails, pasted, print, printJson, run } from "./output.ts";
-import { listed, reasonOf } from "./route-output.ts";
+import {
+  formatCountedNoun,
+  listRoutes,
+  listUnreadDatabases,
+  ROUTE_STATES,
+  ROUTE_TABLES,
+} from "../../../core/insight/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
+import { writeEscaped } from "../../cli/index.ts";
+import { selectPalette } from "../colours.ts";
+import type { FailOnSeverity } from "./output.ts";
+import {
+  EXIT_STATUS,
+  failOnOption,
+  formatTextTable,
+  meetsFailThreshold,
+  print,
+  printJson,
+  runSubcommand,
+  shellQuote,
+} from "./output.ts";
+import { formatCause, formatTruncatedNames } from "./route-output.ts";
 import type { WorldOptions } from "./world.ts";
 import { addWorldOptions, readWorld } from "./world.ts";
 
-interface Options extends WorldOptions {
+interface RouteListOptions extends WorldOptions {
   readonly state?: readonly RouteState[];
   readonly zone?: readonly string[];
   readonly origin?: readonly string[];
   readonly json?: boolean;
-  readonly failOn: FailOn;
+  readonly failOn: FailOnSeverity;
 }
 
 const ORIGINS = ["static", "connected", "loadbalancer", "connected-dynamic"];
 
-export function listCommand(): Command {
+export function routeListCommand(): Command {
   const command = new Command("list")
     .description("all routes of all zones, with the reasons of those that are kept back")
     .addOption(new Option("--state <STATE...>", "only those in these states").choices(ROUTE_STATES))
@@ -30,52 +45,58 @@ export function listCommand(): Command {
     .addOption(new Option("--origin <ORIGIN...>", "only those of these origins").choices(ORIGINS))
     .option("--json", "print JSON")
     .addOption(failOnOption());
-  return addWorldOptions(command).action((options: Options) => run("route list", () => list(options)));
+  return addWorldOptions(command).action((options: RouteListOptions) =>
+    runSubcommand("route list", () => runRouteList(options)),
+  );
 }
 
-async function list(options: Options): Promise<number> {
+async function runRouteList(options: RouteListOptions): Promise<number> {
   const { state, zone, origin, json } = options;
-  const world = await readWorld(options, process.env, ROUTE_NEEDS);
+  const fleet = await readWorld(options, process.env, ROUTE_TABLES);
   const is = (wanted: readonly string[] | undefined, value: string | null) =>
     wanted === undefined || (value !== null && wanted.includes(value));
-  const routes = listRoutes(world).filter(
+  const routes = listRoutes(fleet).filter(
     (route) => is(state, route.state) && is(zone, route.zone) && is(origin, route.origin),
   );
-  const kept = routes.find((route) => route.state === "filtered");
-  const unread = unreadOf(world);
+  const firstFiltered = routes.find((route) => route.state === "filtered");
+  const unread = listUnreadDatabases(fleet);
   if (json === true) printJson("route list", { routes, unread });
   else {
-    const paint = await paintFor(process.stdout, process.env);
-    print(`${summary(routes)}\n`);
-    if (routes.length > 0) print(`\n${table(routes)}`);
-    if (kept !== undefined) {
-      const next = pasted(["ovn-ic", "route", "explain", kept.prefix]);
-      print(`\n${paint.heading(`Next: ${next}`)}\n`);
+    const palette = await selectPalette(process.stdout, process.env);
+    print(`${formatRouteSummary(routes)}\n`);
+    if (routes.length > 0) print(`\n${formatRouteTable(routes)}`);
+    if (firstFiltered !== undefined) {
+      const next = shellQuote(["ovn-ic", "route", "explain", firstFiltered.prefix]);
+      print(`\n${palette.heading(`Next: ${next}`)}\n`);
     }
   }
   for (const reason of new Set(unread.map((one) => one.reason))) {
-    const places = unread.filter((one) => one.reason === reason).map((one) => one.zone ?? "global databases");
-    show(2, `ovn-ic route list: ${listed(places)}: ${printable(reason)}\n`);
+    const zoneNames = unread
+      .filter((one) => one.reason === reason)
+      .map((one) => one.zone ?? "global databases");
+    writeEscaped(2, `ovn-ic route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
   }
-  if (!world.isKnown("icSb") || !world.isKnown("icNb")) return EXIT.unknown;
+  if (!fleet.isAvailable("icSb") || !fleet.isAvailable("icNb")) return EXIT_STATUS.unknown;
   // Most of what is kept back is so on purpose.
-  return kept !== undefined && fails("info", options.failOn) ? EXIT.found : EXIT.fine;
+  return firstFiltered !== undefined && meetsFailThreshold("info", options.failOn)
+    ? EXIT_STATUS.findings
+    : EXIT_STATUS.ok;
 }
 
-function summary(routes: readonly ListedRoute[]): string {
+function formatRouteSummary(routes: readonly ListedRoute[]): string {
   if (routes.length === 0) return "No such routes.";
   const parts = ROUTE_STATES.flatMap((state) => {
     const number = routes.filter((route) => route.state === state).length;
     return number === 0 ? [] : [`${number} ${state}`];
   });
-  return `${count(routes.length, "route")}: ${parts.join(", ")}.`;
+  return `${formatCountedNoun(routes.length, "route")}: ${parts.join(", ")}.`;
 }
 
-function table(routes: readonly ListedRoute[]): string {
+function formatRouteTable(routes: readonly ListedRoute[]): string {
   const rows = routes.map((route) => {
     const { zone, router, state, prefix, origin, transitSwitch, from } = route;
-    const reason = route.reason === undefined ? (zone === from ? "" : `of ${from}`) : reasonOf(route);
+    const reason = route.reason === undefined ? (zone === from ? "" : `of ${from}`) : formatCause(route);
     return [zone, router ?? "?", state, prefix, origin ?? "", transitSwitch, reason];
   });
-  return columns(["ZONE", "ROUTER", "STATE", "PREFIX", "ORIGIN", "SWITCH", ""], rows, process.stdout);
+  return formatTextTable(["ZONE", "ROUTER", "STATE", "PREFIX", "ORIGIN", "SWITCH", ""], rows, process.stdout);
 }

@@ -1,34 +1,34 @@
 // `ovn-ic route`: where routes come from, where they get to, and what stops them.
 
 import { Command, InvalidArgumentError } from "commander";
-import type { Explanation, Place } from "../../../core/insight/index.ts";
+import type { RouteExplanation, RouterSelector } from "../../../core/insight/index.ts";
 import { explainRoute } from "../../../core/insight/index.ts";
 import { parsePrefix } from "../../../core/net/prefix.ts";
-import { printable } from "../../../core/printable.ts";
+import { toPrintable } from "../../../core/printable.ts";
 import { CommandError } from "../../cli/index.ts";
-import { paintFor } from "../colours.ts";
-import { readNetwork } from "./network.ts";
-import type { FailOn } from "./output.ts";
-import { EXIT, failOnOption, fails, print, printJson, run } from "./output.ts";
-import { listCommand } from "./route-list.ts";
-import { formatExplanation } from "./route-output.ts";
+import { selectPalette } from "../colours.ts";
+import { readFleetForPrefix } from "./network.ts";
+import type { FailOnSeverity } from "./output.ts";
+import { EXIT_STATUS, failOnOption, meetsFailThreshold, print, printJson, runSubcommand } from "./output.ts";
+import { routeListCommand } from "./route-list.ts";
+import { formatRouteExplanation } from "./route-output.ts";
 import type { WorldOptions } from "./world.ts";
 import { addWorldOptions } from "./world.ts";
 
 interface ExplainOptions extends WorldOptions {
-  readonly source?: Place;
-  readonly to?: Place;
+  readonly source?: RouterSelector;
+  readonly to?: RouterSelector;
   readonly verbose?: boolean;
   readonly json?: boolean;
-  readonly failOn: FailOn;
+  readonly failOn: FailOnSeverity;
 }
 
 export function routeCommand(): Command {
   const explain = new Command("explain")
     .description("why a route is, or is not, where it is expected")
     .argument("<PREFIX|IP>", "of an address, the longest prefix that covers it")
-    .option("--source <ZONE[/ROUTER]>", "only as this zone, or this router of it, has it", parsePlace)
-    .option("--to <ZONE[/ROUTER]>", "only as it gets to this zone, or this router of it", parsePlace)
+    .option("--source <ZONE[/ROUTER]>", "only as this zone, or this router of it, has it", parseZoneRouter)
+    .option("--to <ZONE[/ROUTER]>", "only as it gets to this zone, or this router of it", parseZoneRouter)
     .option("-v, --verbose", "each rule on a line of its own")
     .option("--json", "print JSON")
     .addOption(failOnOption());
@@ -36,40 +36,40 @@ export function routeCommand(): Command {
     .description("where routes come from, where they get to, and what stops them")
     .addCommand(
       addWorldOptions(explain).action((text: string, options: ExplainOptions) =>
-        run("route explain", () => explainOne(text, options)),
+        runSubcommand("route explain", () => runRouteExplain(text, options)),
       ),
     )
-    .addCommand(listCommand());
+    .addCommand(routeListCommand());
 }
 
 /** Names of zones can have slashes, as those of routers can: the first one divides. */
-function parsePlace(text: string): Place {
+function parseZoneRouter(text: string): RouterSelector {
   const slash = text.indexOf("/");
-  const place =
+  const location =
     slash < 0 ? { zone: text, router: null } : { zone: text.slice(0, slash), router: text.slice(slash + 1) };
-  if (place.zone === "" || place.router === "")
+  if (location.zone === "" || location.router === "")
     throw new InvalidArgumentError("It must be ZONE or ZONE/ROUTER.");
-  return place;
+  return location;
 }
 
-async function explainOne(text: string, options: ExplainOptions): Promise<number> {
-  const { world, written } = await readNetwork(text, options);
+async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {
+  const { fleet: world, knownPrefixes: written } = await readFleetForPrefix(text, options);
   const { source = null, to = null } = options;
-  for (const place of [source, to])
-    if (place !== null && !world.zones.has(place.zone) && world.isKnown("icSb"))
+  for (const location of [source, to])
+    if (location !== null && !world.zones.has(location.zone) && world.isAvailable("icSb"))
       throw new CommandError(
-        `there is no zone ${printable(place.zone)}: there are ${printable([...world.zones.keys()].join(", ") || "none")}`,
+        `there is no zone ${toPrintable(location.zone)}: there are ${toPrintable([...world.zones.keys()].join(", ") || "none")}`,
       );
-  const found: Explanation = explainRoute(world, { text, from: source, to }, written);
+  const found: RouteExplanation = explainRoute(world, { text, from: source, to }, written);
   // Rows may say what is no prefix, and then it is explained why that goes nowhere.
   if (found.paths.length === 0 && parsePrefix(text) === null)
-    throw new CommandError(`${printable(text)} is neither a prefix nor an address`);
+    throw new CommandError(`${toPrintable(text)} is neither a prefix nor an address`);
   if (options.json === true) printJson("route explain", found);
   else {
-    const paint = await paintFor(process.stdout, process.env);
-    print(formatExplanation(found, options.verbose === true, paint));
+    const palette = await selectPalette(process.stdout, process.env);
+    print(formatRouteExplanation(found, options.verbose === true, palette));
   }
-  if (found.verdict === "undetermined") return EXIT.unknown;
+  if (found.verdict === "undetermined") return EXIT_STATUS.unknown;
   const isWrong = found.verdict === "stopped" || found.verdict === "not-seen";
-  return isWrong && fails("error", options.failOn) ? EXIT.found : EXIT.fine;
+  return isWrong && meetsFailThreshold("error", options.failOn) ? EXIT_STATUS.findings : EXIT_STATUS.ok;
 }

@@ -1,15 +1,15 @@
 // Writing a snapshot: all that can be read, whole or not at all.
 
-import type { Reading, Readings, Reports } from "../../../core/insight/index.ts";
-import { capturesOf, isCapture, writeSnapshot } from "../../../core/insight/index.ts";
-import { printable } from "../../../core/printable.ts";
-import { CommandError, show } from "../../cli/index.ts";
-import { checkPlace, writeWhole } from "../write-file.ts";
-import { EXIT, print } from "./output.ts";
+import type { DumpResult, FleetDumps, SnapshotReports } from "../../../core/insight/index.ts";
+import { isDatabaseDump, iterateDumps, writeSnapshot } from "../../../core/insight/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
+import { CommandError, writeEscaped } from "../../cli/index.ts";
+import { checkOverwrite, writeFileAtomically } from "../write-file.ts";
+import { EXIT_STATUS, print } from "./output.ts";
 import type { WorldOptions } from "./world.ts";
 import { readDatabases } from "./world.ts";
 
-export interface SaveOptions extends WorldOptions {
+export interface SaveSnapshotOptions extends WorldOptions {
   readonly force?: boolean;
 }
 
@@ -20,34 +20,39 @@ export interface SaveOptions extends WorldOptions {
  * @param report what is to be said besides of what was read.
  * @returns the exit status: not all could be read is something that was found.
  */
-export async function save(
+export async function saveSnapshot(
   command: string,
   file: string,
-  options: SaveOptions,
-  report?: (readings: Readings) => Promise<Reports>,
+  options: SaveSnapshotOptions,
+  report?: (dumps: FleetDumps) => Promise<SnapshotReports>,
 ): Promise<number> {
-  checkPlace(file, options.force === true);
-  const readings = await readDatabases(options, process.env);
-  const away = allOf(readings).filter(([, reading]) => !isCapture(reading));
-  for (const [zone, reading] of away) {
-    if (!isCapture(reading))
-      show(2, `ovn-ic ${command}: ${nameOf(zone, reading)} is left out: ${printable(reading.reason)}\n`);
+  checkOverwrite(file, options.force === true);
+  const dumps = await readDatabases(options, process.env);
+  const unreachable = flattenDumps(dumps).filter(([, reading]) => !isDatabaseDump(reading));
+  for (const [zone, reading] of unreachable) {
+    if (!isDatabaseDump(reading))
+      writeEscaped(
+        2,
+        `ovn-ic ${command}: ${formatDatabaseName(zone, reading)} is left out: ${toPrintable(reading.reason)}\n`,
+      );
   }
-  const captures = [...capturesOf(readings)];
-  if (captures.length === 0) throw new CommandError("no database could be read: nothing is written");
-  const reports = await report?.(readings);
-  const bytes = await writeSnapshot(readings, new Date().toISOString(), reports);
-  writeWhole(file, bytes);
+  const successfulDumps = [...iterateDumps(dumps)];
+  if (successfulDumps.length === 0) throw new CommandError("no database could be read: nothing is written");
+  const reports = await report?.(dumps);
+  const bytes = await writeSnapshot(dumps, new Date().toISOString(), reports);
+  writeFileAtomically(file, bytes);
   const also = reports === undefined ? "" : `, reports ${[...reports.keys()].join(", ")}`;
-  print(`${printable(file)}: ${captures.length} databases${also}, ${Math.ceil(bytes.length / 1024)} KiB\n`);
-  return away.length === 0 ? EXIT.fine : EXIT.found;
+  print(
+    `${toPrintable(file)}: ${successfulDumps.length} databases${also}, ${Math.ceil(bytes.length / 1024)} KiB\n`,
+  );
+  return unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.findings;
 }
 
-export function allOf({ icNb, icSb, zones }: Readings): (readonly [string | null, Reading])[] {
+export function flattenDumps({ icNb, icSb, zones }: FleetDumps): (readonly [string | null, DumpResult])[] {
   const own = zones.flatMap(({ name, nb, sb }) => [[name, nb] as const, [name, sb] as const]);
   return [[null, icNb], [null, icSb], ...own];
 }
 
-function nameOf(zone: string | null, { database }: Reading): string {
-  return zone === null ? database : `${database} of ${printable(zone)}`;
+function formatDatabaseName(zone: string | null, { database }: DumpResult): string {
+  return zone === null ? database : `${database} of ${toPrintable(zone)}`;
 }

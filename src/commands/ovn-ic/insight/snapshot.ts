@@ -2,16 +2,16 @@
 
 import { createHash } from "node:crypto";
 import { Command } from "commander";
-import type { Reading, Readings, Reports } from "../../../core/insight/index.ts";
-import { capturesOf, isCapture, readSnapshot, SnapshotError } from "../../../core/insight/index.ts";
-import { printable, printableJson } from "../../../core/printable.ts";
-import { CommandError, show } from "../../cli/index.ts";
+import type { DumpResult, FleetDumps, SnapshotReports } from "../../../core/insight/index.ts";
+import { isDatabaseDump, iterateDumps, readSnapshot, SnapshotError } from "../../../core/insight/index.ts";
+import { toPrintable, toPrintableJson } from "../../../core/printable.ts";
+import { CommandError, writeEscaped } from "../../cli/index.ts";
 import { restoreCommand } from "../operate/restore.ts";
-import { readWhole } from "../read-file.ts";
-import { columns, EXIT, print, printJson, run } from "./output.ts";
-import type { SaveOptions } from "./save.ts";
-import { allOf, save } from "./save.ts";
-import { diffCommand } from "./snapshot-diff.ts";
+import { readInputFile } from "../read-file.ts";
+import { EXIT_STATUS, formatTextTable, print, printJson, runSubcommand } from "./output.ts";
+import type { SaveSnapshotOptions } from "./save.ts";
+import { flattenDumps, saveSnapshot } from "./save.ts";
+import { snapshotDiffCommand } from "./snapshot-diff.ts";
 import { addWorldOptions } from "./world.ts";
 
 interface ShowOptions {
@@ -34,31 +34,31 @@ export function snapshotCommand(): Command {
   return new Command("snapshot")
     .description("all databases in one file: save it, look at it, compare it")
     .addCommand(
-      addWorldOptions(saving, true).action((file: string, options: SaveOptions) =>
-        run("snapshot save", () => save("snapshot save", file, options)),
+      addWorldOptions(saving, true).action((file: string, options: SaveSnapshotOptions) =>
+        runSubcommand("snapshot save", () => saveSnapshot("snapshot save", file, options)),
       ),
     )
     .addCommand(
       print.action((file: string, options: ShowOptions) =>
-        run("snapshot show", () => showSnapshot(file, options)),
+        runSubcommand("snapshot show", () => showSnapshot(file, options)),
       ),
     )
-    .addCommand(diffCommand())
+    .addCommand(snapshotDiffCommand())
     .addCommand(restoreCommand());
 }
 
 async function showSnapshot(file: string, { table, report, json }: ShowOptions): Promise<number> {
-  const bytes = readWhole(file);
-  const { readings, reports, taken } = await readSnapshot(bytes).catch((error: unknown) => {
+  const bytes = readInputFile(file);
+  const { dumps, reports, taken } = await readSnapshot(bytes).catch((error: unknown) => {
     throw error instanceof SnapshotError ? new CommandError(`${file}: ${error.message}`) : error;
   });
-  if (table !== undefined) return showTable(readings, table);
+  if (table !== undefined) return showTable(dumps, table);
   if (report !== undefined) return showReport(reports, report);
-  const databases = allOf(readings).map(([zone, reading]) => describe(zone, reading));
+  const databases = flattenDumps(dumps).map(([zone, dump]) => summarizeDump(zone, dump));
   if (json === true)
     printJson("snapshot show", { taken, sha256: sha256(bytes), databases, reports: [...reports.keys()] });
   else {
-    print(`Taken ${printable(taken)}, SHA-256 ${sha256(bytes)}\n\n`);
+    print(`Taken ${toPrintable(taken)}, SHA-256 ${sha256(bytes)}\n\n`);
     const rows = databases.map(({ zone, database, schemaVersion, remote, rows, reason }) => [
       zone ?? "",
       database,
@@ -71,20 +71,20 @@ async function showSnapshot(file: string, { table, report, json }: ShowOptions):
           .join(", ") ||
           "no rows"),
     ]);
-    print(columns(["ZONE", "DATABASE", "SCHEMA", "FROM", "ROWS"], rows, process.stdout));
-    if (reports.size > 0) print(`\nReports: ${printable([...reports.keys()].join(", "))}\n`);
+    print(formatTextTable(["ZONE", "DATABASE", "SCHEMA", "FROM", "ROWS"], rows, process.stdout));
+    if (reports.size > 0) print(`\nReports: ${toPrintable([...reports.keys()].join(", "))}\n`);
   }
-  return EXIT.fine;
+  return EXIT_STATUS.ok;
 }
 
-function showReport(reports: Reports, name: string): number {
+function showReport(reports: SnapshotReports, name: string): number {
   const text = reports.get(name);
   if (text === undefined)
     throw new CommandError(
-      `it has no report ${name}: there are ${printable([...reports.keys()].join(", ") || "none")}`,
+      `it has no report ${name}: there are ${toPrintable([...reports.keys()].join(", ") || "none")}`,
     );
-  show(1, text);
-  return EXIT.fine;
+  writeEscaped(1, text);
+  return EXIT_STATUS.ok;
 }
 
 function sha256(bytes: Buffer): string {
@@ -92,25 +92,25 @@ function sha256(bytes: Buffer): string {
 }
 
 /** The rows of one table, in all databases that have it, a line of JSON each. */
-function showTable(readings: Readings, table: string): number {
+function showTable(dumps: FleetDumps, table: string): number {
   let found = false;
-  for (const [zone, capture] of capturesOf(readings)) {
+  for (const [zone, capture] of iterateDumps(dumps)) {
     const rows = capture.tables[table];
     if (rows === undefined) continue;
     found = true;
-    for (const row of rows) print(`${printableJson({ zone, database: capture.database, row })}\n`);
+    for (const row of rows) print(`${toPrintableJson({ zone, database: capture.database, row })}\n`);
   }
-  if (!found) throw new CommandError(`no database of it has a table ${printable(table)}`);
-  return EXIT.fine;
+  if (!found) throw new CommandError(`no database of it has a table ${toPrintable(table)}`);
+  return EXIT_STATUS.ok;
 }
 
-function describe(zone: string | null, reading: Reading) {
-  const { database, remote } = reading;
-  if (!isCapture(reading)) return { zone, database, remote, reason: reading.reason };
-  const rows = Object.entries(reading.tables).flatMap(([name, list]) =>
+function summarizeDump(zone: string | null, dump: DumpResult) {
+  const { database, remote } = dump;
+  if (!isDatabaseDump(dump)) return { zone, database, remote, reason: dump.reason };
+  const rows = Object.entries(dump.tables).flatMap(([name, list]) =>
     list.length === 0 ? [] : [[name, list.length] as const],
   );
-  const { schema, taken, server } = reading;
+  const { schema, taken, server } = dump;
   return {
     zone,
     database,

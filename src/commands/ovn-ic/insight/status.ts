@@ -3,38 +3,53 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import { OvsdbError, SchemaError } from "ovsdb-client-ts";
-import type { Echoes, Severity, Status, StepState, ZoneStatus } from "../../../core/insight/index.ts";
-import {
-  askForEchoes,
-  COUNTED_STATUS_NEEDS,
-  count,
-  decisiveStep,
-  describeUnreachable,
-  needsMore,
-  STATUS_NEEDS,
-  statusOf,
-  withMore,
+import type {
+  FleetStatus,
+  PingResults,
+  Severity,
+  StageState,
+  ZoneStatus,
 } from "../../../core/insight/index.ts";
-import { printable } from "../../../core/printable.ts";
-import { CommandError, show } from "../../cli/index.ts";
-import type { Paint } from "../colours.ts";
-import { paintFor } from "../colours.ts";
-import { EndSignals } from "../end-signals.ts";
-import { jsonText } from "../json-text.ts";
-import { timeoutMs } from "../seconds.ts";
-import { Clients } from "./clients.ts";
-import type { FailOn } from "./output.ts";
-import { columns, EXIT, failOnOption, fails, pasted, print, printJson, run } from "./output.ts";
-import { findPlaces } from "./places.ts";
+import {
+  COUNTED_STATUS_TABLES,
+  computeStatus,
+  describeUnreachable,
+  findDecisiveStage,
+  formatCountedNoun,
+  pingControllers,
+  requiresPortDetails,
+  STATUS_TABLES,
+  withPortDetailTables,
+} from "../../../core/insight/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
+import { CommandError, writeEscaped } from "../../cli/index.ts";
+import type { TerminalPalette } from "../colours.ts";
+import { selectPalette } from "../colours.ts";
+import { TerminationSignals } from "../end-signals.ts";
+import { formatJsonOutput } from "../json-text.ts";
+import { toTimeoutMs } from "../seconds.ts";
+import { ClientPool } from "./clients.ts";
+import type { FailOnSeverity } from "./output.ts";
+import {
+  EXIT_STATUS,
+  failOnOption,
+  formatTextTable,
+  meetsFailThreshold,
+  print,
+  printJson,
+  runSubcommand,
+  shellQuote,
+} from "./output.ts";
+import { resolveFleetEndpoints } from "./places.ts";
 import type { WorldOptions } from "./world.ts";
 import { addWorldOptions, readWorld } from "./world.ts";
 
-interface Options extends WorldOptions {
+interface StatusCommandOptions extends WorldOptions {
   readonly json?: boolean;
   readonly verbose?: boolean;
   readonly probe?: boolean;
   readonly watch?: boolean;
-  readonly failOn: FailOn;
+  readonly failOn: FailOnSeverity;
 }
 
 export function statusCommand(): Command {
@@ -46,81 +61,88 @@ export function statusCommand(): Command {
     .option("--watch", "print it again whenever it has changed, until Ctrl-C")
     .option("--json", "print JSON")
     .addOption(failOnOption());
-  return addWorldOptions(command).action((zones: readonly string[], options: Options) =>
-    run("status", () => (options.watch === true ? watch(zones, options) : status(zones, options))),
+  return addWorldOptions(command).action((zones: readonly string[], options: StatusCommandOptions) =>
+    runSubcommand("status", () =>
+      options.watch === true ? watchStatus(zones, options) : runStatus(zones, options),
+    ),
   );
 }
 
-const SEVERITY: Readonly<Record<StepState, Severity | null>> = {
+const SEVERITY_BY_STATE: Readonly<Record<StageState, Severity | null>> = {
   failed: "error",
   undetermined: "warning",
   off: "info",
   ok: null,
 };
 
-async function status(names: readonly string[], options: Options): Promise<number> {
-  const { shown, text } = await look(names, options);
+async function runStatus(names: readonly string[], options: StatusCommandOptions): Promise<number> {
+  const { shown, text } = await collectStatus(names, options);
   if (options.json === true) printJson("status", shown);
   else print(text);
   for (const database of shown.unreachable)
-    show(2, `ovn-ic status: ${printable(describeUnreachable(database))}\n`);
-  return exitStatus(shown, options.failOn);
+    writeEscaped(2, `ovn-ic status: ${toPrintable(describeUnreachable(database))}\n`);
+  return computeExitStatus(shown, options.failOn);
 }
 
-interface Look {
-  readonly shown: Status;
+interface StatusOutput {
+  readonly shown: FleetStatus;
   /** For people. */
   readonly text: string;
 }
 
-async function look(names: readonly string[], options: Options): Promise<Look> {
+async function collectStatus(names: readonly string[], options: StatusCommandOptions): Promise<StatusOutput> {
   const isDetailed = options.verbose === true || names.length > 0;
-  const echoes = options.probe === true ? await probe(options) : undefined;
-  const needs = isDetailed ? COUNTED_STATUS_NEEDS : STATUS_NEEDS;
-  const first = await readWorld(options, process.env, needs);
-  const world = needsMore(first) ? await readWorld(options, process.env, withMore(needs)) : first;
-  const unknown = names.find((name) => !world.zones.has(name));
-  if (unknown !== undefined && world.isKnown("icSb")) {
-    const known = [...world.zones.keys()].join(", ") || "none";
-    throw new CommandError(`there is no zone ${printable(unknown)}: there are ${printable(known)}`);
+  const echoes = options.probe === true ? await probeControllers(options) : undefined;
+  const tables = isDetailed ? COUNTED_STATUS_TABLES : STATUS_TABLES;
+  const first = await readWorld(options, process.env, tables);
+  const fleet = requiresPortDetails(first)
+    ? await readWorld(options, process.env, withPortDetailTables(tables))
+    : first;
+  const unknown = names.find((name) => !fleet.zones.has(name));
+  if (unknown !== undefined && fleet.isAvailable("icSb")) {
+    const known = [...fleet.zones.keys()].join(", ") || "none";
+    throw new CommandError(`there is no zone ${toPrintable(unknown)}: there are ${toPrintable(known)}`);
   }
-  const all = statusOf(world, { counted: isDetailed, ...(echoes === undefined ? {} : { echoes }) });
+  const all = computeStatus(fleet, { counted: isDetailed, ...(echoes === undefined ? {} : { echoes }) });
   const zones = names.length === 0 ? all.zones : all.zones.filter(({ zone }) => names.includes(zone));
-  const shown: Status = { ...all, zones };
-  const paint = await paintFor(process.stdout, process.env);
-  return { shown, text: format(shown, { verbose: isDetailed, live: options.from === undefined }, paint) };
+  const shown: FleetStatus = { ...all, zones };
+  const palette = await selectPalette(process.stdout, process.env);
+  return {
+    shown,
+    text: formatStatus(shown, { verbose: isDetailed, live: options.from === undefined }, palette),
+  };
 }
 
 /** Seconds between two looks; more, if to look takes long: servers have other things to do. */
-const INTERVAL = 2;
-const SHARE = 0.1;
+const WATCH_INTERVAL_SECONDS = 2;
+const MAX_POLL_DUTY_CYCLE = 0.1;
 /** Has a terminal go to its first line, and empty itself. */
-const CLEAR = "\u001b[H\u001b[J";
+const CLEAR_SCREEN = "\u001b[H\u001b[J";
 
-async function watch(names: readonly string[], options: Options): Promise<number> {
+async function watchStatus(names: readonly string[], options: StatusCommandOptions): Promise<number> {
   if (options.from !== undefined) throw new CommandError("--watch: a file never changes");
   // Whatever a look waits for then: what was printed is written, and nothing else can be lost.
-  new EndSignals().onSignal = () => process.exit(EXIT.fine);
+  new TerminationSignals().onSignal = () => process.exit(EXIT_STATUS.ok);
   for (let last = ""; ; ) {
     const began = performance.now();
-    const { shown, text } = await look(names, options);
+    const { shown, text } = await collectStatus(names, options);
     if (text !== last) {
-      const next = process.stdout.isTTY ? `${CLEAR}${text}` : `${last === "" ? "" : "\n"}${text}`;
+      const next = process.stdout.isTTY ? `${CLEAR_SCREEN}${text}` : `${last === "" ? "" : "\n"}${text}`;
       // Nobody reads on (`| head`): as with `tail -f`, that shows when there is more to say.
-      if (!print(options.json === true ? jsonText("status", shown) : next)) return EXIT.fine;
+      if (!print(options.json === true ? formatJsonOutput("status", shown) : next)) return EXIT_STATUS.ok;
     }
     last = text;
-    await delay(Math.max(INTERVAL * 1000, (performance.now() - began) / SHARE));
+    await delay(Math.max(WATCH_INTERVAL_SECONDS * 1000, (performance.now() - began) / MAX_POLL_DUTY_CYCLE));
   }
 }
 
-async function probe(options: Options): Promise<Echoes> {
+async function probeControllers(options: StatusCommandOptions): Promise<PingResults> {
   if (options.from !== undefined) throw new CommandError("--probe asks controllers: a file has none");
-  const clients = new Clients(options);
+  const clients = new ClientPool(options);
   try {
-    return await askForEchoes(
-      clients.openGlobal(findPlaces(options, process.env)),
-      timeoutMs(options.timeout),
+    return await pingControllers(
+      clients.openIc(resolveFleetEndpoints(options, process.env)),
+      toTimeoutMs(options.timeout),
     );
   } catch (error) {
     if (error instanceof SchemaError)
@@ -131,29 +153,36 @@ async function probe(options: Options): Promise<Echoes> {
   }
 }
 
-function exitStatus({ zones, unreachable }: Status, failOn: FailOn): number {
-  const severities = zones.flatMap(({ state }) => SEVERITY[state] ?? []);
-  if (severities.includes("error") && fails("error", failOn)) return EXIT.found;
-  if (unreachable.length > 0) return EXIT.unknown;
-  return severities.some((severity) => fails(severity, failOn)) ? EXIT.found : EXIT.fine;
+function computeExitStatus({ zones, unreachable }: FleetStatus, failOn: FailOnSeverity): number {
+  const severities = zones.flatMap(({ state }) => SEVERITY_BY_STATE[state] ?? []);
+  if (severities.includes("error") && meetsFailThreshold("error", failOn)) return EXIT_STATUS.findings;
+  if (unreachable.length > 0) return EXIT_STATUS.unknown;
+  return severities.some((severity) => meetsFailThreshold(severity, failOn))
+    ? EXIT_STATUS.findings
+    : EXIT_STATUS.ok;
 }
 
-interface Shown {
+interface FormatOptions {
   readonly verbose: boolean;
   /** Not from a file. */
   readonly live: boolean;
 }
 
-function format(status: Status, { verbose, live }: Shown, paint: Paint): string {
-  const parts = [`${verdict(status)}\n`];
-  if (status.zones.length > 0) parts.push(verbose ? details(status.zones) : overview(status.zones));
-  parts.push(`${describeGlobal(status)}\n`);
-  const next = nextSteps(status, live);
-  if (next.length > 0) parts.push(`${next.map((line) => paint.heading(line)).join("\n")}\n`);
+function formatStatus(
+  status: FleetStatus,
+  { verbose, live }: FormatOptions,
+  palette: TerminalPalette,
+): string {
+  const parts = [`${formatHeadline(status)}\n`];
+  if (status.zones.length > 0)
+    parts.push(verbose ? formatDetailTable(status.zones) : formatOverviewTable(status.zones));
+  parts.push(`${formatIcSummary(status)}\n`);
+  const next = suggestCommands(status, live);
+  if (next.length > 0) parts.push(`${next.map((line) => palette.heading(line)).join("\n")}\n`);
   return parts.join("\n");
 }
 
-function verdict({ zones, unreachable }: Status): string {
+function formatHeadline({ zones, unreachable }: FleetStatus): string {
   const failed = zones.filter(({ state }) => state === "failed").length;
   // Without one of these nothing is exchanged any more, and no zone is known to be in order.
   if (unreachable.length > 0 && failed === 0)
@@ -162,52 +191,55 @@ function verdict({ zones, unreachable }: Status): string {
   const unclear = zones.filter(({ state }) => state === "undetermined").length;
   if (failed > 0)
     return zones.length === 1
-      ? `Zone ${printable(zones[0]?.zone ?? "")} is not in order.`
-      : `${failed} of ${count(zones.length, "zone")} ${failed === 1 ? "is" : "are"} not in order.`;
+      ? `Zone ${toPrintable(zones[0]?.zone ?? "")} is not in order.`
+      : `${failed} of ${formatCountedNoun(zones.length, "zone")} ${failed === 1 ? "is" : "are"} not in order.`;
   if (unclear > 0)
-    return `${count(zones.length, "zone")}, no step failed; of ${unclear} not all could be told.`;
+    return `${formatCountedNoun(zones.length, "zone")}, no step failed; of ${unclear} not all could be told.`;
   const off = zones.filter(({ state }) => state === "off").length;
-  if (off > 0) return `${count(zones.length, "zone")}, nothing broken; ${off} with something switched off.`;
+  if (off > 0)
+    return `${formatCountedNoun(zones.length, "zone")}, nothing broken; ${off} with something switched off.`;
   // There is more that can be wrong than these steps show.
-  return `${count(zones.length, "zone")}, all steps done.`;
+  return `${formatCountedNoun(zones.length, "zone")}, all steps done.`;
 }
 
-const WORDS: Readonly<Record<StepState, string>> = {
+const STATE_LABELS: Readonly<Record<StageState, string>> = {
   ok: "ok",
   failed: "FAILED",
   off: "off",
   undetermined: "?",
 };
 
-function overview(zones: readonly ZoneStatus[]): string {
+function formatOverviewTable(zones: readonly ZoneStatus[]): string {
   const rows = zones.map((zone) => {
-    const step = decisiveStep(zone.steps);
-    const text = step === undefined ? summary(zone) : `${step.rung}: ${step.text}`;
-    return [zone.zone, WORDS[zone.state], text];
+    const step = findDecisiveStage(zone.steps);
+    const text = step === undefined ? summarizeZone(zone) : `${step.rung}: ${step.text}`;
+    return [zone.zone, STATE_LABELS[zone.state], text];
   });
-  return columns(["ZONE", "STATE", ""], rows, process.stdout);
+  return formatTextTable(["ZONE", "STATE", ""], rows, process.stdout);
 }
 
 /** What of a zone in order is worth a line. */
-function summary({ steps }: ZoneStatus): string {
-  const told = steps.filter(({ rung }) => ["gateways", "ports", "routes-out", "routes-in"].includes(rung));
-  return told.map(({ text }) => text).join(", ");
-}
-
-function details(zones: readonly ZoneStatus[]): string {
-  const rows = zones.flatMap(({ zone, steps }) =>
-    steps.map(({ rung, state, text }, i) => [i === 0 ? zone : "", rung, WORDS[state], text]),
+function summarizeZone({ steps }: ZoneStatus): string {
+  const summarySteps = steps.filter(({ rung }) =>
+    ["gateways", "ports", "routes-out", "routes-in"].includes(rung),
   );
-  return columns(["ZONE", "STEP", "STATE", ""], rows, process.stdout);
+  return summarySteps.map(({ text }) => text).join(", ");
 }
 
-function describeGlobal({ global, unreachable }: Status): string {
+function formatDetailTable(zones: readonly ZoneStatus[]): string {
+  const rows = zones.flatMap(({ zone, steps }) =>
+    steps.map(({ rung, state, text }, i) => [i === 0 ? zone : "", rung, STATE_LABELS[state], text]),
+  );
+  return formatTextTable(["ZONE", "STEP", "STATE", ""], rows, process.stdout);
+}
+
+function formatIcSummary({ global, unreachable }: FleetStatus): string {
   if (unreachable.length > 0) return "Not all of the global databases could be read.";
   const { transitSwitches, transitRouters, routes } = global;
   const counts = [
-    count(transitSwitches, "transit switch", "transit switches"),
-    count(transitRouters, "transit router"),
-    ...(routes === null ? [] : [count(routes, "route")]),
+    formatCountedNoun(transitSwitches, "transit switch", "transit switches"),
+    formatCountedNoun(transitRouters, "transit router"),
+    ...(routes === null ? [] : [formatCountedNoun(routes, "route")]),
   ];
   const missing =
     global.asked === null
@@ -217,12 +249,14 @@ function describeGlobal({ global, unreachable }: Status): string {
 }
 
 /** What to type next. */
-function nextSteps({ zones, global, unreachable }: Status, live: boolean): string[] {
+function suggestCommands({ zones, global, unreachable }: FleetStatus, live: boolean): string[] {
   if (unreachable.length > 0) {
     if (!live) return [];
     // Both are looked for on this machine, and aren't there: most likely nobody has said where they are.
-    const isUnsaid = unreachable.every(({ remote }) => remote === null || remote.startsWith("unix:"));
-    if (!isUnsaid || unreachable.length < 2)
+    const usesDefaultRemotes = unreachable.every(
+      ({ remote }) => remote === null || remote.startsWith("unix:"),
+    );
+    if (!usesDefaultRemotes || unreachable.length < 2)
       return ["Next: see whether the servers run that could not be read, and ask again"];
     return [
       "Next: say where they are (OVN_IC_NB_DB and OVN_IC_SB_DB, or --ic-nb-db and --ic-sb-db), or start them here:",
@@ -233,11 +267,11 @@ function nextSteps({ zones, global, unreachable }: Status, live: boolean): strin
     return [
       "Next: name a zone (ovn-nbctl set NB_Global . name=az1), and run its controller (ovn-ic sync, or ovn-ic).",
     ];
-  const remedies = zones.flatMap((zone) => {
-    const remedy = decisiveStep(zone.steps)?.remedy;
-    return remedy === undefined ? [] : [`Next, in ${printable(zone.zone)}: ${pasted(remedy)}`];
+  const fixes = zones.flatMap((zone) => {
+    const fix = findDecisiveStage(zone.steps)?.remedy;
+    return fix === undefined ? [] : [`Next, in ${toPrintable(zone.zone)}: ${shellQuote(fix)}`];
   });
-  if (remedies.length > 0) return remedies;
+  if (fixes.length > 0) return fixes;
   // Where there are ports on some, a database without any is not the one that they come from.
   const hasPorts = zones.some(({ steps }) =>
     steps.some(({ rung, state }) => rung === "ports" && state === "ok"),

@@ -1,10 +1,10 @@
 // What a command of ovn-ic-nbctl would bring about, without running it.
 
 import { TransactionError } from "ovsdb-client-ts";
-import type { World } from "../../../core/insight/index.ts";
-import { suppose } from "../../../core/insight/index.ts";
+import type { FleetState } from "../../../core/insight/index.ts";
+import { simulateIcChange } from "../../../core/insight/index.ts";
 import { CommandError } from "../../cli/index.ts";
-import { fillFrom } from "../../ctl/modes/fill-from.ts";
+import { applyCommandText } from "../../ctl/modes/fill-from.ts";
 import { nbctl } from "../../nbctl/program.ts";
 
 /**
@@ -14,9 +14,11 @@ import { nbctl } from "../../nbctl/program.ts";
  * @throws CommandError as the program does
  * @example const then = await supposing(world, "ts-add ts8 -- ts-add ts9");
  */
-export async function supposing(world: World, line: string): Promise<World> {
+export async function simulateNbctlCommand(fleet: FleetState, line: string): Promise<FleetState> {
   try {
-    return await suppose(world, (transaction, schema) => fillFrom(nbctl, line, transaction, schema));
+    return await simulateIcChange(fleet, (transaction, schema) =>
+      applyCommandText(nbctl, line, transaction, schema),
+    );
   } catch (error) {
     if (error instanceof TransactionError) throw new CommandError(error.message);
     throw error;

@@ -1,30 +1,30 @@
 // `ovn-ic trace`: whether packets get from one place to another, and the answers back.
 
 import { Command, InvalidArgumentError } from "commander";
-import type { World } from "../../../core/insight/index.ts";
-import { unreadOf } from "../../../core/insight/index.ts";
-import type { End, Service, Trace } from "../../../core/insight/trace/index.ts";
-import { findEnds, TRACE_NEEDS, traceBetween } from "../../../core/insight/trace/index.ts";
-import { printable } from "../../../core/printable.ts";
+import type { FleetState } from "../../../core/insight/index.ts";
+import { listUnreadDatabases } from "../../../core/insight/index.ts";
+import type { TraceEndpoint, TraceResult, TraceService } from "../../../core/insight/trace/index.ts";
+import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "../../../core/insight/trace/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
 import { CommandError } from "../../cli/index.ts";
-import { paintFor } from "../colours.ts";
-import { timeoutMs } from "../seconds.ts";
-import type { FailOn } from "./output.ts";
-import { EXIT, failOnOption, fails, print, printJson, run } from "./output.ts";
-import type { Comparison } from "./ovn-trace.ts";
-import { askOvnTrace } from "./ovn-trace.ts";
-import { findPlaces } from "./places.ts";
-import { formatComparison, formatTrace } from "./trace-output.ts";
+import { selectPalette } from "../colours.ts";
+import { toTimeoutMs } from "../seconds.ts";
+import type { FailOnSeverity } from "./output.ts";
+import { EXIT_STATUS, failOnOption, meetsFailThreshold, print, printJson, runSubcommand } from "./output.ts";
+import type { OvnTraceComparison } from "./ovn-trace.ts";
+import { compareWithOvnTrace } from "./ovn-trace.ts";
+import { resolveFleetEndpoints } from "./places.ts";
+import { formatOvnTraceComparison, formatTrace } from "./trace-output.ts";
 import type { WorldOptions } from "./world.ts";
 import { addWorldOptions, readWorld } from "./world.ts";
 
-interface Options extends WorldOptions {
+interface TraceCommandOptions extends WorldOptions {
   readonly tcp?: number;
   readonly udp?: number;
   readonly ovnTrace?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
-  readonly failOn: FailOn;
+  readonly failOn: FailOnSeverity;
 }
 
 export function traceCommand(): Command {
@@ -38,8 +38,8 @@ export function traceCommand(): Command {
     .option("-v, --verbose", "every way that packets can take, and what is behind an obstacle")
     .option("--json", "print JSON")
     .addOption(failOnOption());
-  return addWorldOptions(command).action((from: string, to: string, options: Options) =>
-    run("trace", () => trace(from, to, options)),
+  return addWorldOptions(command).action((from: string, to: string, options: TraceCommandOptions) =>
+    runSubcommand("trace", () => runTrace(from, to, options)),
   );
 }
 
@@ -50,49 +50,59 @@ function parsePort(text: string): number {
   return port;
 }
 
-async function trace(source: string, target: string, options: Options): Promise<number> {
-  const service = serviceOf(options);
+async function runTrace(source: string, target: string, options: TraceCommandOptions): Promise<number> {
+  const service = parseServiceOptions(options);
   if (options.ovnTrace === true && options.from !== undefined)
     throw new CommandError("--ovn-trace needs live databases: a snapshot has no logical flows");
-  const world = await readWorld(options, process.env, TRACE_NEEDS);
-  const [from, to] = [findEnd(world, source), findEnd(world, target)];
-  const found = traceBetween(world, from, to, service);
+  const fleet = await readWorld(options, process.env, TRACE_TABLES);
+  const [from, to] = [requireTraceEndpoint(fleet, source), requireTraceEndpoint(fleet, target)];
+  const found = tracePacket(fleet, from, to, service);
   if (found === null)
-    throw new CommandError(`${printable(source)} and ${printable(target)} have no addresses of one family`);
-  const compared = options.ovnTrace === true ? await compare(world, found, options) : null;
+    throw new CommandError(
+      `${toPrintable(source)} and ${toPrintable(target)} have no addresses of one family`,
+    );
+  const compared = options.ovnTrace === true ? await runOvnTraceComparison(fleet, found, options) : null;
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
   else {
-    const paint = await paintFor(process.stdout, process.env);
-    print(formatTrace(found, { source, target }, options.verbose === true, paint));
-    if (compared !== null) print(`\n${formatComparison(compared)}`);
+    const palette = await selectPalette(process.stdout, process.env);
+    print(formatTrace(found, { source, target }, options.verbose === true, palette));
+    if (compared !== null) print(`\n${formatOvnTraceComparison(compared)}`);
   }
-  if (found.verdict === "undetermined" || compared?.some(({ agrees }) => !agrees)) return EXIT.unknown;
-  return found.verdict !== "reachable" && fails("error", options.failOn) ? EXIT.found : EXIT.fine;
+  if (found.verdict === "undetermined" || compared?.some(({ agrees }) => !agrees)) return EXIT_STATUS.unknown;
+  return found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn)
+    ? EXIT_STATUS.findings
+    : EXIT_STATUS.ok;
 }
 
-function compare(world: World, found: Trace, options: Options): Promise<Comparison[]> {
-  const { zones } = findPlaces(options, process.env);
+function runOvnTraceComparison(
+  fleet: FleetState,
+  found: TraceResult,
+  options: TraceCommandOptions,
+): Promise<OvnTraceComparison[]> {
+  const { zones } = resolveFleetEndpoints(options, process.env);
   // What was read is in the order of the places: zones may call themselves otherwise than we do.
-  const placeOf = (name: string) => {
-    const readings = world.zones.get(name)?.readings ?? null;
-    return (readings && zones[world.readings.zones.indexOf(readings)]?.sb) ?? null;
+  const findSbEndpoint = (name: string) => {
+    const dumps = fleet.zones.get(name)?.dumps ?? null;
+    return (dumps && zones[fleet.dumps.zones.indexOf(dumps)]?.sb) ?? null;
   };
-  return askOvnTrace(found, { placeOf, timeout: timeoutMs(options.timeout) });
+  return compareWithOvnTrace(found, { findSbEndpoint, timeout: toTimeoutMs(options.timeout) });
 }
 
-function serviceOf({ tcp, udp }: Options): Service | null {
+function parseServiceOptions({ tcp, udp }: TraceCommandOptions): TraceService | null {
   if (tcp !== undefined && udp !== undefined) throw new CommandError("--tcp and --udp exclude each other");
   if (tcp !== undefined) return { protocol: "tcp", port: tcp };
   return udp === undefined ? null : { protocol: "udp", port: udp };
 }
 
 /** @throws CommandError unless the text means one place */
-function findEnd(world: World, text: string): End {
-  const [first, ...others] = findEnds(world, text);
+function requireTraceEndpoint(fleet: FleetState, text: string): TraceEndpoint {
+  const [first, ...others] = findTraceEndpoints(fleet, text);
   if (first === undefined) {
-    const unread = unreadOf(world).map(({ zone, reason }) => `${zone ?? "global databases"} (${reason})`);
+    const unread = listUnreadDatabases(fleet).map(
+      ({ zone, reason }) => `${zone ?? "global databases"} (${reason})`,
+    );
     throw new CommandError(
-      printable(
+      toPrintable(
         unread.length === 0
           ? `no port or router is called ${text}`
           : `it can't be told where ${text} is, for not all could be read: ${unread.join(", ")}`,
@@ -101,8 +111,8 @@ function findEnd(world: World, text: string): End {
   }
   if (others.length > 0) {
     const names = [first, ...others].map(({ at }) => `${at?.zone}/${at?.row.name} (${at?.row.table})`);
-    throw new CommandError(printable(`${text} can be one of ${names.join(", ")}: say which`));
+    throw new CommandError(toPrintable(`${text} can be one of ${names.join(", ")}: say which`));
   }
-  if (first.addresses.length === 0) throw new CommandError(`${printable(text)} has no IP address`);
+  if (first.addresses.length === 0) throw new CommandError(`${toPrintable(text)} has no IP address`);
   return first;
 }

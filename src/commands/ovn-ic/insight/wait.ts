@@ -2,22 +2,29 @@
 
 import { Command } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
-import type { GlobalClients, Goal, Judgement } from "../../../core/insight/index.ts";
-import { acknowledged, bound, explainRoute, forbiddenBy, gone, routed } from "../../../core/insight/index.ts";
+import type { IcClients, WaitCondition, WaitResult } from "../../../core/insight/index.ts";
+import {
+  explainRoute,
+  findBlockingOption,
+  portBoundCondition,
+  routePresentCondition,
+  zoneAcknowledgedCondition,
+  zoneRemovedCondition,
+} from "../../../core/insight/index.ts";
 import { parsePrefix } from "../../../core/net/prefix.ts";
-import { printable } from "../../../core/printable.ts";
-import { CommandError, show } from "../../cli/index.ts";
-import { EndSignals } from "../end-signals.ts";
-import { parseSeconds, timeoutMs } from "../seconds.ts";
-import { Clients } from "./clients.ts";
-import type { Place } from "./config.ts";
-import { readNetwork } from "./network.ts";
-import { EXIT, print, printJson, run } from "./output.ts";
-import type { PlaceOptions, Places } from "./places.ts";
-import { addPlaceOptions, findPlaces } from "./places.ts";
-import { reasonOf } from "./route-output.ts";
+import { toPrintable } from "../../../core/printable.ts";
+import { CommandError, writeEscaped } from "../../cli/index.ts";
+import { TerminationSignals } from "../end-signals.ts";
+import { parseSeconds, toTimeoutMs } from "../seconds.ts";
+import { ClientPool } from "./clients.ts";
+import type { DatabaseEndpoint } from "./config.ts";
+import { readFleetForPrefix } from "./network.ts";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "./output.ts";
+import type { EndpointOptions, FleetEndpoints } from "./places.ts";
+import { addEndpointOptions, resolveFleetEndpoints } from "./places.ts";
+import { formatCause } from "./route-output.ts";
 
-interface Options extends PlaceOptions {
+interface WaitCommandOptions extends EndpointOptions {
   readonly all?: boolean;
   readonly except: readonly string[];
   readonly route: readonly string[];
@@ -29,49 +36,51 @@ interface Options extends PlaceOptions {
 }
 
 export function waitCommand(): Command {
-  const several = (value: string, before: readonly string[]) => [...before, value];
+  const collect = (value: string, before: readonly string[]) => [...before, value];
   const command = new Command("wait")
     .description("until zones, routes or ports are there, or a zone is gone")
     .argument("[ZONE...]", "their controllers have done what was asked for so far")
     .option("--all", "all zones that are registered now")
-    .option("--except <ZONE>", "with --all: not this one, which is known to be down", several, [])
-    .option("--route <PREFIX@ZONE[/ROUTER]>", "the zone, or that router of it, has the route", several, [])
-    .option("--port <SWITCH-PORT>", "the port on a transit switch is bound to a gateway", several, [])
-    .option("--gone <ZONE>", "nothing is left of the zone", several, [])
+    .option("--except <ZONE>", "with --all: not this one, which is known to be down", collect, [])
+    .option("--route <PREFIX@ZONE[/ROUTER]>", "the zone, or that router of it, has the route", collect, [])
+    .option("--port <SWITCH-PORT>", "the port on a transit switch is bound to a gateway", collect, [])
+    .option("--gone <ZONE>", "nothing is left of the zone", collect, [])
     .option("--any", "one of them is enough")
     .option("--timeout <SECONDS>", "give up after so long; 0: never", parseSeconds, 60)
     .option("--json", "print JSON at the end");
-  return addPlaceOptions(command).action(async (zones: readonly string[], options: Options) => {
-    await run("wait", () => wait(zones, options));
-    // What `whyNever` is still reading is of no use any more, and a server may never answer.
+  return addEndpointOptions(command).action(async (zones: readonly string[], options: WaitCommandOptions) => {
+    await runSubcommand("wait", () => runWait(zones, options));
+    // What `findUnsatisfiableReason` is still reading is of no use any more, and a server may never answer.
     process.exit();
   });
 }
 
-async function wait(zones: readonly string[], options: Options): Promise<number> {
+async function runWait(zones: readonly string[], options: WaitCommandOptions): Promise<number> {
   if (options.except.length > 0 && options.all !== true)
     throw new CommandError("--except leaves a zone out of --all, which was not given");
-  const places = findPlaces(options, process.env);
-  const clients = new Clients(options);
-  const signals = new EndSignals();
+  const endpoints = resolveFleetEndpoints(options, process.env);
+  const clients = new ClientPool(options);
+  const signals = new TerminationSignals();
   const began = performance.now();
   try {
-    const goals = await makeGoals(zones, options, places, clients, signals.aborted);
+    const goals = await buildGoals(zones, options, endpoints, clients, signals.abortSignal);
     if (goals.length === 0)
       throw new CommandError("nothing to wait for: name a zone, or use --all, --route, --port or --gone");
-    const end = await followed(goals, options, signals.aborted, () => whyNever(options));
-    if (signals.first !== undefined) return signals.exitStatus;
+    const end = await waitForGoals(goals, options, signals.abortSignal, () =>
+      findUnsatisfiableReason(options),
+    );
+    if (signals.firstSignal !== undefined) return signals.exitStatus;
     const met = end === "met";
     const seconds = (performance.now() - began) / 1000;
-    const results = goals.map((goal) => ({ name: goal.name, ...goal.judge() }));
+    const results = goals.map((goal) => ({ name: goal.name, ...goal.evaluate() }));
     if (options.json === true) printJson("wait", { met, seconds, goals: results });
-    else tell(results, met, seconds);
-    if (met) return EXIT.fine;
-    if (end === "never") return EXIT.never;
-    return results.every(({ state }) => state === "unknown") ? EXIT.unknown : EXIT.late;
+    else printResults(results, met, seconds);
+    if (met) return EXIT_STATUS.ok;
+    if (end === "never") return EXIT_STATUS.unsatisfiable;
+    return results.every(({ state }) => state === "unknown") ? EXIT_STATUS.unknown : EXIT_STATUS.timeout;
   } catch (error) {
     // Whoever ends it while it asks which zones there are has no use for an error.
-    if (signals.first !== undefined) return signals.exitStatus;
+    if (signals.firstSignal !== undefined) return signals.exitStatus;
     throw error;
   } finally {
     signals.release();
@@ -79,15 +88,15 @@ async function wait(zones: readonly string[], options: Options): Promise<number>
   }
 }
 
-async function makeGoals(
+async function buildGoals(
   zones: readonly string[],
-  options: Options,
-  places: Places,
-  clients: Clients,
+  options: WaitCommandOptions,
+  endpoints: FleetEndpoints,
+  clients: ClientPool,
   signal: AbortSignal,
-): Promise<Goal[]> {
-  const global = clients.openGlobal(places);
-  const registered = options.all === true ? await zonesNow(global, options, signal) : [];
+): Promise<WaitCondition[]> {
+  const ic = clients.openIc(endpoints);
+  const registered = options.all === true ? await listRegisteredZones(ic, options, signal) : [];
   const unknown = options.except.find((name) => !registered.includes(name));
   if (unknown !== undefined)
     throw new CommandError(
@@ -95,18 +104,23 @@ async function makeGoals(
     );
   const names = new Set([...zones, ...registered.filter((name) => !options.except.includes(name))]);
   return [
-    ...[...names].map((zone) => acknowledged(global, zone)),
+    ...[...names].map((zone) => zoneAcknowledgedCondition(ic, zone)),
     ...options.route.map((text) => {
-      const { prefix, zone, router } = parseRoute(text);
-      return routed(clients.open("nb", placeOf(places, zone)), prefix, zone, router);
+      const { prefix, zone, router } = parseRouteOption(text);
+      return routePresentCondition(
+        clients.open("nb", requireNbEndpoint(endpoints, zone)),
+        prefix,
+        zone,
+        router,
+      );
     }),
-    ...options.port.map((port) => bound(global, port)),
-    ...options.gone.map((zone) => gone(global, zone)),
+    ...options.port.map((port) => portBoundCondition(ic, port)),
+    ...options.gone.map((zone) => zoneRemovedCondition(ic, zone)),
   ];
 }
 
 /** @throws CommandError */
-function parseRoute(text: string): { prefix: string; zone: string; router: string | null } {
+function parseRouteOption(text: string): { prefix: string; zone: string; router: string | null } {
   const [, prefix = "", zone = "", router = null] = /^([^@]+)@([^/]+)(?:\/(.+))?$/.exec(text) ?? [];
   if (zone === "") throw new CommandError(`--route ${text}: it is PREFIX@ZONE or PREFIX@ZONE/ROUTER`);
   if (parsePrefix(prefix) === null)
@@ -115,26 +129,26 @@ function parseRoute(text: string): { prefix: string; zone: string; router: strin
 }
 
 /** Why one of the routes will not come as things are set; null if all may. With --any others may do. */
-async function whyNever(options: Options): Promise<string | null> {
+async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<string | null> {
   if (options.route.length === 0 || options.any === true) return null;
   for (const route of options.route) {
-    const { prefix, zone, router } = parseRoute(route);
-    const { world, written } = await readNetwork(prefix, options);
-    const stop = forbiddenBy(
+    const { prefix, zone, router } = parseRouteOption(route);
+    const { fleet: world, knownPrefixes: written } = await readFleetForPrefix(prefix, options);
+    const stop = findBlockingOption(
       explainRoute(world, { text: prefix, from: null, to: { zone, router } }, written),
     );
-    if (stop !== null) return `${route} will not come, as it is set: ${reasonOf(stop)}`;
+    if (stop !== null) return `${route} will not come, as it is set: ${formatCause(stop)}`;
   }
   return null;
 }
 
-async function zonesNow(
-  { icSb }: GlobalClients,
-  { timeout }: Options,
+async function listRegisteredZones(
+  { icSb }: IcClients,
+  { timeout }: WaitCommandOptions,
   signal: AbortSignal,
 ): Promise<string[]> {
   try {
-    const options = { columns: ["name"], signal, timeout: timeoutMs(timeout) } as const;
+    const options = { columns: ["name"], signal, timeout: toTimeoutMs(timeout) } as const;
     return (await icSb.select("Availability_Zone", options)).map(({ name }) => name).sort();
   } catch (error) {
     throw error instanceof OvsdbError ? new CommandError(`--all: ${error.message}`) : error;
@@ -142,7 +156,7 @@ async function zonesNow(
 }
 
 /** @throws CommandError */
-function placeOf({ zones }: Places, zone: string): Place {
+function requireNbEndpoint({ zones }: FleetEndpoints, zone: string): DatabaseEndpoint {
   // The environment knows one zone, and not its name: the database says whether it is this one.
   const found = zones.find(({ name }) => name === zone) ?? zones.find(({ name }) => name === null);
   if (found?.nb != null) return found.nb;
@@ -150,78 +164,79 @@ function placeOf({ zones }: Places, zone: string): Place {
 }
 
 /** Milliseconds that a database has to answer before it is said that it doesn't. */
-const PATIENCE = 1000;
+const CONNECT_GRACE_MS = 1000;
 
 /** Milliseconds between two looks for what keeps a route back, at most. */
-const LONGEST_PAUSE = 60_000;
+const MAX_RECHECK_INTERVAL_MS = 60_000;
 
-type End = "met" | "late" | "never";
+type WaitOutcome = "met" | "late" | "never";
 
 /**
  * Resolves when the goals are reached, can't be, or there is no more time; says what is missing, as it
  * changes.
  */
-function followed(
-  goals: readonly Goal[],
-  { any, timeout }: Options,
+function waitForGoals(
+  goals: readonly WaitCondition[],
+  { any, timeout }: WaitCommandOptions,
   signal: AbortSignal,
-  whyNever: () => Promise<string | null>,
-): Promise<End> {
+  findUnsatisfiableReason: () => Promise<string | null>,
+): Promise<WaitOutcome> {
   return new Promise((resolve, reject) => {
-    const said = new Map<Goal, string>();
-    let patient = true;
+    const lastMessages = new Map<WaitCondition, string>();
+    let inGracePeriod = true;
     let finished = false;
-    const ends: (() => void)[] = [];
-    const finish = (end: End) => {
+    const cleanups: (() => void)[] = [];
+    const finish = (end: WaitOutcome) => {
       finished = true;
-      for (const stop of ends) stop();
+      for (const stop of cleanups) stop();
       resolve(end);
     };
-    const look = () => {
-      const judgements = goals.map((goal) => [goal, goal.judge()] as const);
-      const reached = judgements.filter(([, { state }]) => state === "reached").length;
+    const evaluateGoals = () => {
+      const evaluations = goals.map((goal) => [goal, goal.evaluate()] as const);
+      const reached = evaluations.filter(([, { state }]) => state === "reached").length;
       if (any === true ? reached > 0 : reached === goals.length) return finish("met");
-      for (const [goal, { state, text }] of judgements) {
-        if (said.get(goal) === text || (state === "unknown" && patient)) continue;
-        said.set(goal, text);
-        if (state !== "reached") show(2, `ovn-ic wait: ${printable(text)}\n`);
+      for (const [goal, { state, text }] of evaluations) {
+        if (lastMessages.get(goal) === text || (state === "unknown" && inGracePeriod)) continue;
+        lastMessages.set(goal, text);
+        if (state !== "reached") writeEscaped(2, `ovn-ic wait: ${toPrintable(text)}\n`);
       }
     };
     const giveUp = () => finish("late");
     const timeUp = () => {
       // A database that doesn't answer may not have been named yet.
-      patient = false;
-      look();
+      inGracePeriod = false;
+      evaluateGoals();
       giveUp();
     };
     const after = (milliseconds: number, work: () => void) => {
       const timer = setTimeout(work, milliseconds);
-      ends.push(() => clearTimeout(timer));
+      cleanups.push(() => clearTimeout(timer));
     };
     // The route, or what keeps it back, may come at any time. To look costs servers a read: ever more rarely.
-    const lookForObstacles = (pause: number) => {
-      whyNever().then((text) => {
+    const checkSatisfiable = (pause: number) => {
+      findUnsatisfiableReason().then((text) => {
         if (finished) return;
-        if (text === null) return after(pause, () => lookForObstacles(Math.min(2 * pause, LONGEST_PAUSE)));
-        show(2, `ovn-ic wait: ${printable(text)}\n`);
+        if (text === null)
+          return after(pause, () => checkSatisfiable(Math.min(2 * pause, MAX_RECHECK_INTERVAL_MS)));
+        writeEscaped(2, `ovn-ic wait: ${toPrintable(text)}\n`);
         finish("never");
       }, reject);
     };
-    after(PATIENCE, () => {
-      patient = false;
-      look();
-      lookForObstacles(2 * PATIENCE);
+    after(CONNECT_GRACE_MS, () => {
+      inGracePeriod = false;
+      evaluateGoals();
+      checkSatisfiable(2 * CONNECT_GRACE_MS);
     });
-    if (timeout > 0) after(timeoutMs(timeout), timeUp);
+    if (timeout > 0) after(toTimeoutMs(timeout), timeUp);
     signal.addEventListener("abort", giveUp);
-    ends.push(() => signal.removeEventListener("abort", giveUp));
-    for (const goal of goals) ends.push(goal.subscribe(look));
-    look();
+    cleanups.push(() => signal.removeEventListener("abort", giveUp));
+    for (const goal of goals) cleanups.push(goal.subscribe(evaluateGoals));
+    evaluateGoals();
   });
 }
 
 /** What is missing was said while it waited. */
-function tell(results: readonly Judgement[], met: boolean, seconds: number): void {
+function printResults(results: readonly WaitResult[], met: boolean, seconds: number): void {
   print(met ? `Reached after ${seconds.toFixed(1)} s:\n` : `Not reached after ${seconds.toFixed(1)} s.\n`);
-  if (met) for (const { state, text } of results) if (state === "reached") print(`  ${printable(text)}\n`);
+  if (met) for (const { state, text } of results) if (state === "reached") print(`  ${toPrintable(text)}\n`);
 }

@@ -2,18 +2,18 @@
 
 import type { Command } from "commander";
 import type { Environment } from "../../../core/databases.ts";
-import type { Needs, Reading, Readings, ZoneReadings } from "../../../core/insight/index.ts";
-import { capture, isCapture, narrowed, World } from "../../../core/insight/index.ts";
+import type { DumpResult, FleetDumps, TableSelection, ZoneDumps } from "../../../core/insight/index.ts";
+import { dumpDatabase, FleetState, filterFleetDumps, isDatabaseDump } from "../../../core/insight/index.ts";
 import type { DatabaseName } from "../../../core/model/index.ts";
 import { CommandError } from "../../cli/index.ts";
-import { parseSeconds, timeoutMs } from "../seconds.ts";
+import { parseSeconds, toTimeoutMs } from "../seconds.ts";
 import { setUpV8 } from "../v8.ts";
-import type { Place } from "./config.ts";
-import { readStored } from "./files.ts";
-import type { PlaceOptions } from "./places.ts";
-import { addPlaceOptions, findPlaces } from "./places.ts";
+import type { DatabaseEndpoint } from "./config.ts";
+import { readDumpFile } from "./files.ts";
+import type { EndpointOptions } from "./places.ts";
+import { addEndpointOptions, resolveFleetEndpoints } from "./places.ts";
 
-export interface WorldOptions extends PlaceOptions {
+export interface WorldOptions extends EndpointOptions {
   readonly from?: string;
   readonly timeout: number;
 }
@@ -31,7 +31,7 @@ export function addWorldOptions(command: Command, live = false): Command {
     parseSeconds,
     30,
   );
-  return addPlaceOptions(command);
+  return addEndpointOptions(command);
 }
 
 /**
@@ -44,30 +44,30 @@ export function addWorldOptions(command: Command, live = false): Command {
 export async function readDatabases(
   options: WorldOptions,
   environment: Environment,
-  needs?: Needs,
-  before?: Readings,
-): Promise<Readings> {
+  needs?: TableSelection,
+  before?: FleetDumps,
+): Promise<FleetDumps> {
   setUpV8();
   if (options.from !== undefined) {
-    const stored = await readStored(options.from);
-    return needs === undefined ? stored : narrowed(stored, needs);
+    const stored = await readDumpFile(options.from);
+    return needs === undefined ? stored : filterFleetDumps(stored, needs);
   }
-  const places = findPlaces(options, environment);
+  const places = resolveFleetEndpoints(options, environment);
   const read = async (
     database: DatabaseName,
-    place: Place | null,
-    known: Reading | undefined,
-  ): Promise<Reading> => {
-    if (known !== undefined && !isCapture(known)) return known;
+    place: DatabaseEndpoint | null,
+    known: DumpResult | undefined,
+  ): Promise<DumpResult> => {
+    if (known !== undefined && !isDatabaseDump(known)) return known;
     if (place === null) return { database, remote: null, reason: "nobody said where it is" };
-    return capture(database, place.remotes, {
+    return dumpDatabase(database, place.remotes, {
       tls: place.tls,
-      timeout: timeoutMs(options.timeout),
+      timeout: toTimeoutMs(options.timeout),
       ...(needs === undefined ? {} : { needs: needs[database] }),
       ...(options.maxMessageSize === undefined ? {} : { maxMessageSize: options.maxMessageSize }),
     });
   };
-  const zones = places.zones.map(async ({ name, nb, sb }, i): Promise<ZoneReadings> => {
+  const zones = places.zones.map(async ({ name, nb, sb }, i): Promise<ZoneDumps> => {
     const known = before?.zones[i];
     const [ofNb, ofSb] = await Promise.all([read("nb", nb, known?.nb), read("sb", sb, known?.sb)]);
     return { name, nb: ofNb, sb: ofSb };
@@ -88,15 +88,15 @@ export async function readDatabases(
 export async function readWorld(
   options: WorldOptions,
   environment: Environment,
-  needs?: Needs,
-): Promise<World> {
+  needs?: TableSelection,
+): Promise<FleetState> {
   return makeWorld(await readDatabases(options, environment, needs));
 }
 
 /** @throws CommandError */
-export function makeWorld(readings: Readings): World {
+export function makeWorld(readings: FleetDumps): FleetState {
   try {
-    return new World(readings);
+    return new FleetState(readings);
   } catch (error) {
     throw new CommandError(
       `what was read is no OVN database: ${error instanceof Error ? error.message : error}`,

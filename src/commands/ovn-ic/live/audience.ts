@@ -2,47 +2,49 @@
 // read is kept for them up to a limit, and then they are gone.
 
 import type { Socket } from "node:net";
-import { headOf } from "../../../daemon/http-server.ts";
+import { formatResponseHead } from "../../../daemon/http-server.ts";
 
 /** Listeners at once. */
-const MOST = 256;
+const MAX_CLIENTS = 256;
 /** Bytes that one may leave unread. */
-const UNREAD = 4 * 2 ** 20;
+const MAX_BUFFERED_BYTES = 4 * 2 ** 20;
 /** Milliseconds between two signs of life; who has not read one when the next one comes has none. */
-const BEAT = 15_000;
+const HEARTBEAT_INTERVAL_MS = 15_000;
 
-export interface ServerEvent {
+export interface SseEvent {
   /** By which a browser says what it had last; null: it has not all of it yet. */
   readonly id: string | null;
   readonly name: string;
   readonly data: unknown;
 }
 
-export class Audience {
+export class SseClients {
   readonly #listeners = new Set<Socket>();
-  readonly #timer = setInterval(() => this.#beat(), BEAT);
+  readonly #timer = setInterval(() => this.#sendHeartbeat(), HEARTBEAT_INTERVAL_MS);
 
   get size(): number {
     return this.#listeners.size;
   }
 
   get isFull(): boolean {
-    return this.size >= MOST;
+    return this.size >= MAX_CLIENTS;
   }
 
   /** @param missed what the listener is told first */
-  add(listener: Socket, missed: readonly ServerEvent[]): void {
+  add(listener: Socket, missed: readonly SseEvent[]): void {
     this.#listeners.add(listener);
     listener.once("close", () => this.#listeners.delete(listener));
-    listener.write(`${headOf(200, "text/event-stream", [])}retry: 2000\n\n${missed.map(textOf).join("")}`);
+    listener.write(
+      `${formatResponseHead(200, "text/event-stream", [])}retry: 2000\n\n${missed.map(formatSseEvent).join("")}`,
+    );
   }
 
-  tell(event: ServerEvent): void {
+  broadcast(event: SseEvent): void {
     if (this.size === 0) return;
     // All share these bytes.
-    const bytes = Buffer.from(textOf(event));
+    const bytes = Buffer.from(formatSseEvent(event));
     for (const listener of this.#listeners)
-      if (listener.writableLength + bytes.length > UNREAD) listener.destroy();
+      if (listener.writableLength + bytes.length > MAX_BUFFERED_BYTES) listener.destroy();
       else listener.write(bytes);
   }
 
@@ -51,7 +53,7 @@ export class Audience {
     for (const listener of this.#listeners) listener.destroy();
   }
 
-  #beat(): void {
+  #sendHeartbeat(): void {
     for (const listener of this.#listeners)
       if (listener.writableLength > 0) listener.destroy();
       else listener.write(":\n\n");
@@ -59,6 +61,6 @@ export class Audience {
 }
 
 /** JSON has no line breaks, which would end the event. */
-function textOf({ id, name, data }: ServerEvent): string {
+function formatSseEvent({ id, name, data }: SseEvent): string {
   return `${id === null ? "" : `id: ${id}\n`}event: ${name}\ndata: ${JSON.stringify(data)}\n\n`;
 }

@@ -6,81 +6,82 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
-import type { News } from "../../../core/insight/topology/news.ts";
+import type { ActivityEntry } from "../../../core/insight/topology/news.ts";
 import type { PlannedTransaction } from "../../../core/planning/index.ts";
-import type { ConnectOptions } from "../../../core/sync/run/index.ts";
+import type { ControllerConnectOptions } from "../../../core/sync/run/index.ts";
 import type { HttpRequest } from "../../../daemon/http-request.ts";
-import type { HttpReply } from "../../../daemon/http-server.ts";
-import { isLoopback, plainText } from "../../../daemon/http-server.ts";
-import { HttpToken } from "../../../daemon/http-token.ts";
-import { itself } from "../../../daemon/itself.ts";
-import type { Place } from "../insight/config.ts";
-import type { ToPage } from "./messages.ts";
-import { isIdle } from "./messages.ts";
-import { newsOf } from "./written.ts";
+import type { HttpResponse } from "../../../daemon/http-server.ts";
+import { isLoopback, textResponse } from "../../../daemon/http-server.ts";
+import { HttpTokenAuth } from "../../../daemon/http-token.ts";
+import { selfExecCommand } from "../../../daemon/itself.ts";
+import type { DatabaseEndpoint } from "../insight/config.ts";
+import type { WebServerMessage } from "./messages.ts";
+import { isIdleMessage } from "./messages.ts";
+import { summarizeCommit } from "./written.ts";
 
 /** The subcommand that this process runs. */
-export const PAGE_SERVER = "page-server";
+export const WEB_SERVER_SUBCOMMAND = "page-server";
 
 /** News that are kept for who comes later. */
-const KEPT = 100;
+const MAX_ACTIVITY_ENTRIES = 100;
 
 /** Connections that may wait to be handed on; each takes as long as the other process needs to look up. */
-const WAITING = 256;
+const MAX_PENDING_CONNECTIONS = 256;
 
-export interface PageOptions extends Pick<ConnectOptions, "remotes" | "tls" | "maxMessageSize"> {
+export interface WebServerOptions
+  extends Pick<ControllerConnectOptions, "remotes" | "tls" | "maxMessageSize"> {
   /** Where the controller listens. */
-  readonly where: string;
+  readonly listenAddress: string;
   readonly tokenFile: string | null;
   /** What the controller's zone is called; "" as long as that is not known. */
   readonly zone: () => string;
 }
 
-export class PageBeside {
-  readonly #options: PageOptions;
-  readonly #token: HttpToken | null;
-  #news: News[] = [];
+export class WebServerProcess {
+  readonly #options: WebServerOptions;
+  readonly #token: HttpTokenAuth | null;
+  #activity: ActivityEntry[] = [];
   #child: ChildProcess | null = null;
   /** Connections that were handed to it, and those of them that it has not got yet. */
-  #handed = 0;
-  #waiting = 0;
+  #forwardedCount = 0;
+  #pendingCount = 0;
 
   /** @throws DaemonError for a token that is none */
-  constructor(options: PageOptions) {
+  constructor(options: WebServerOptions) {
     this.#options = options;
-    this.#token = options.tokenFile === null ? null : new HttpToken(options.tokenFile);
+    this.#token = options.tokenFile === null ? null : new HttpTokenAuth(options.tokenFile);
   }
 
   /** Whether others than this machine's own may ask, and nothing tells who they are. */
-  get isOpenToAll(): boolean {
-    return this.#token === null && !isLoopback(this.#options.where);
+  get isExposedWithoutToken(): boolean {
+    return this.#token === null && !isLoopback(this.#options.listenAddress);
   }
 
   /** Answers who may not ask; any other connection is handed on, and null returned. */
-  take({ method, path, query, fields }: HttpRequest, socket: Socket): HttpReply | null {
-    if (this.isOpenToAll)
-      return plainText(403, "other machines can reach this address: it needs a --http-token-file\n");
-    const refusal = this.#token?.refuse({ fields }) ?? null;
-    if (refusal !== null) return refusal;
+  forwardRequest({ method, path, query, fields }: HttpRequest, socket: Socket): HttpResponse | null {
+    if (this.isExposedWithoutToken)
+      return textResponse(403, "other machines can reach this address: it needs a --http-token-file\n");
+    const authError = this.#token?.checkRequest({ fields }) ?? null;
+    if (authError !== null) return authError;
     const child = this.#child ?? this.#start();
-    if (!child.connected || this.#waiting >= WAITING)
-      return plainText(503, "too much to do: ask again later\n");
+    if (!child.connected || this.#pendingCount >= MAX_PENDING_CONNECTIONS)
+      return textResponse(503, "too much to do: ask again later\n");
     const lastEvent = fields.get("last-event-id") ?? null;
-    this.#handed++;
-    this.#waiting++;
-    const asked: ToPage = { kind: "request", asked: { method, path, query, lastEvent } };
+    this.#forwardedCount++;
+    this.#pendingCount++;
+    const asked: WebServerMessage = { kind: "request", asked: { method, path, query, lastEvent } };
     child.send(asked, socket, {}, () => {
-      this.#waiting--;
+      this.#pendingCount--;
     });
     return null;
   }
 
   /** The controller has written something. */
-  wrote(transaction: PlannedTransaction): void {
-    const news = newsOf(transaction, this.#options.zone());
-    this.#news = [...this.#news, ...news].slice(-KEPT);
+  recordCommit(transaction: PlannedTransaction): void {
+    const news = summarizeCommit(transaction, this.#options.zone());
+    this.#activity = [...this.#activity, ...news].slice(-MAX_ACTIVITY_ENTRIES);
     // One that doesn't listen gets no more to remember.
-    if (this.#waiting < WAITING) this.#tell({ kind: "news", news });
+    if (this.#pendingCount < MAX_PENDING_CONNECTIONS) this.#send({ kind: "news", news });
   }
 
   close(): void {
@@ -88,34 +89,39 @@ export class PageBeside {
     this.#child = null;
   }
 
-  #tell(message: ToPage): void {
+  #send(message: WebServerMessage): void {
     if (this.#child?.connected === true) this.#child.send(message, () => {});
   }
 
   #start(): ChildProcess {
     const { remotes, tls = {}, maxMessageSize = null, zone } = this.#options;
-    const { file, args, options } = itself([PAGE_SERVER]);
+    const { file, args, options } = selfExecCommand([WEB_SERVER_SUBCOMMAND]);
     const child = spawn(file, args, {
       ...options,
       stdio: ["ignore", "ignore", "inherit", "ipc"],
     });
     this.#child = child;
-    this.#handed = this.#waiting = 0;
-    const gone = () => {
+    this.#forwardedCount = this.#pendingCount = 0;
+    const onExit = () => {
       if (this.#child === child) this.#child = null;
     };
-    child.once("exit", gone);
-    child.once("error", gone);
+    child.once("exit", onExit);
+    child.once("error", onExit);
     child.on("message", (message) => {
       // What was handed on meanwhile is still to be answered.
-      if (!isIdle(message) || message.requests !== this.#handed) return;
-      gone();
+      if (!isIdleMessage(message) || message.requests !== this.#forwardedCount) return;
+      onExit();
       child.disconnect();
     });
-    const place = (name: keyof typeof remotes): Place => ({ remotes: remotes[name], tls });
-    const places = { icNb: place("icNb"), icSb: place("icSb"), nb: place("nb"), sb: place("sb") };
-    this.#tell({ kind: "begin", places, zone: zone(), maxMessageSize });
-    this.#tell({ kind: "news", news: this.#news });
+    const endpoint = (name: keyof typeof remotes): DatabaseEndpoint => ({ remotes: remotes[name], tls });
+    const endpoints = {
+      icNb: endpoint("icNb"),
+      icSb: endpoint("icSb"),
+      nb: endpoint("nb"),
+      sb: endpoint("sb"),
+    };
+    this.#send({ kind: "begin", places: endpoints, zone: zone(), maxMessageSize });
+    this.#send({ kind: "news", news: this.#activity });
     return child;
   }
 }

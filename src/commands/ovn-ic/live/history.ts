@@ -5,47 +5,47 @@
 // beginning, and nobody's earlier topology.
 
 import type { Topology } from "../../../core/insight/topology/index.ts";
-import type { News } from "../../../core/insight/topology/news.ts";
+import type { ActivityEntry } from "../../../core/insight/topology/news.ts";
 import type { PatchOperation } from "../../../core/insight/topology/patch.ts";
-import { patchOf } from "../../../core/insight/topology/patch.ts";
-import type { ServerEvent } from "./audience.ts";
+import { createPatch } from "../../../core/insight/topology/patch.ts";
+import type { SseEvent } from "./audience.ts";
 
 /** Steps that are kept. */
-const KEPT = 100;
+const MAX_HISTORY_ENTRIES = 100;
 
-export class History {
-  readonly #beginning = Date.now().toString(36);
+export class EventHistory {
+  readonly #epoch = Date.now().toString(36);
   #topology: Topology | null = null;
   /** The last ones; the newest leads to revision `#revision`. */
   #patches: (readonly PatchOperation[])[] = [];
   #revision = 0;
-  #news: News[] = [];
-  #told = 0;
+  #activity: ActivityEntry[] = [];
+  #activityCount = 0;
 
   get id(): string {
-    return `${this.#beginning}-${this.#revision}-${this.#told}`;
+    return `${this.#epoch}-${this.#revision}-${this.#activityCount}`;
   }
 
   /** Of a page that has the topology, and no news yet. */
-  get pageId(): string {
-    return `${this.#beginning}-${this.#revision}-0`;
+  get initialEventId(): string {
+    return `${this.#epoch}-${this.#revision}-0`;
   }
 
   /** @returns what to tell those who have the last one; null if nothing has changed but the time */
-  advance(now: Topology): ServerEvent | null {
+  updateTopology(now: Topology): SseEvent | null {
     const before = this.#topology;
-    const patch = before === null ? [] : patchOf(before, now);
+    const patch = before === null ? [] : createPatch(before, now);
     if (before !== null && patch.every(({ path }) => path === "/taken")) return null;
     this.#topology = now;
     this.#revision++;
-    this.#patches = [...this.#patches, patch].slice(-KEPT);
+    this.#patches = [...this.#patches, patch].slice(-MAX_HISTORY_ENTRIES);
     return { id: this.id, name: "topology", data: patch };
   }
 
-  add(news: readonly News[]): ServerEvent {
-    this.#news = [...this.#news, ...news].slice(-KEPT);
-    this.#told += news.length;
-    return { id: this.id, name: "news", data: news };
+  addActivity(entries: readonly ActivityEntry[]): SseEvent {
+    this.#activity = [...this.#activity, ...entries].slice(-MAX_HISTORY_ENTRIES);
+    this.#activityCount += entries.length;
+    return { id: this.id, name: "news", data: entries };
   }
 
   /**
@@ -53,16 +53,16 @@ export class History {
    *
    * @param id "" if they have nothing: then they get what happened of late, and all that is to come
    */
-  since(id: string): ServerEvent[] {
-    const [beginning, revision, told] = id.split("-");
-    const isOurs = beginning === this.#beginning;
-    const missed = isOurs ? this.#revision - Number(revision) : 0;
-    const untold = isOurs ? this.#told - Number(told) : this.#news.length;
-    const news = untold > 0 ? this.#news.slice(-untold) : [];
-    const isLost = (id !== "" && !isOurs) || !(missed >= 0 && missed <= this.#patches.length);
+  getEventsSince(id: string): SseEvent[] {
+    const [epoch, revision, seenCount] = id.split("-");
+    const isSameEpoch = epoch === this.#epoch;
+    const missed = isSameEpoch ? this.#revision - Number(revision) : 0;
+    const unseenCount = isSameEpoch ? this.#activityCount - Number(seenCount) : this.#activity.length;
+    const entries = unseenCount > 0 ? this.#activity.slice(-unseenCount) : [];
+    const isLost = (id !== "" && !isSameEpoch) || !(missed >= 0 && missed <= this.#patches.length);
     const patches = missed === 0 || isLost ? [] : this.#patches.slice(-missed);
     return [
-      ...(news.length === 0 ? [] : [{ id: null, name: "news", data: news }]),
+      ...(entries.length === 0 ? [] : [{ id: null, name: "news", data: entries }]),
       ...patches.map((data) => ({ id: null, name: "topology", data })),
       { id: this.id, name: isLost ? "stale" : "current", data: {} },
     ];

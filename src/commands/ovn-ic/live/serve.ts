@@ -4,38 +4,43 @@ import type { PlannedTransaction } from "../../../core/planning/index.ts";
 import { listenHttp } from "../../../daemon/http-server.ts";
 import { DaemonError } from "../../../daemon/start.ts";
 import { CommandError } from "../../cli/index.ts";
-import type { PageOptions } from "./beside.ts";
-import { PageBeside } from "./beside.ts";
+import type { WebServerOptions } from "./beside.ts";
+import { WebServerProcess } from "./beside.ts";
 
-export interface ServedPage {
+export interface WebUiListener {
   /** `127.0.0.1:8080`. */
   readonly address: string;
-  wrote(transaction: PlannedTransaction): void;
+  recordCommit(transaction: PlannedTransaction): void;
   close(): void;
 }
 
 /**
- * @param where [ADDRESS:]PORT
+ * @param listenAddress [ADDRESS:]PORT
  * @throws CommandError if nothing can be served there, or should
  */
-export async function servePageAt(
-  where: string,
-  { names, ...options }: Omit<PageOptions, "where"> & { readonly names: readonly string[] },
-): Promise<ServedPage> {
+export async function listenWebUi(
+  listenAddress: string,
+  { names, ...options }: Omit<WebServerOptions, "where"> & { readonly names: readonly string[] },
+): Promise<WebUiListener> {
   try {
-    const page = new PageBeside({ ...options, where });
-    if (page.isOpenToAll)
+    const webServer = new WebServerProcess({ ...options, listenAddress });
+    if (webServer.isExposedWithoutToken)
       throw new CommandError(
-        `--http ${where}: other machines can reach this address: say --http-token-file, too`,
+        `--http ${listenAddress}: other machines can reach this address: say --http-token-file, too`,
       );
-    const others: typeof page.take = (request, socket) => page.take(request, socket);
-    const server = await listenHttp(where, {}, { names, namesOption: "--http-host", others });
+    const others: typeof webServer.forwardRequest = (request, socket) =>
+      webServer.forwardRequest(request, socket);
+    const server = await listenHttp(
+      listenAddress,
+      {},
+      { allowedHosts: names, allowedHostsFlag: "--http-host", fallback: others },
+    );
     return {
       address: server.address,
-      wrote: (transaction) => page.wrote(transaction),
+      recordCommit: (transaction) => webServer.recordCommit(transaction),
       close: () => {
         server.close();
-        page.close();
+        webServer.close();
       },
     };
   } catch (error) {

@@ -8,64 +8,64 @@ import { constants, setPriority } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
-import { Chronicle, eventsOf } from "../../../core/insight/index.ts";
-import type { News } from "../../../core/insight/topology/news.ts";
-import { plainText, sendReply } from "../../../daemon/http-server.ts";
-import { CommandError, show } from "../../cli/index.ts";
-import { Clients } from "../insight/clients.ts";
-import { EXIT, run } from "../insight/output.ts";
-import type { Places } from "../insight/places.ts";
-import { findPlaces } from "../insight/places.ts";
-import { pageOf } from "../insight/topology/html.ts";
-import { linesOf } from "../insight/watch/lines.ts";
-import { LiveFeed } from "../insight/watch/live.ts";
-import { Troubles } from "../insight/watch/troubles.ts";
-import { Answers } from "./answers.ts";
-import { Audience } from "./audience.ts";
-import { PAGE_SERVER } from "./beside.ts";
-import { History } from "./history.ts";
-import type { Asked, Idle, ToPage } from "./messages.ts";
-import { isToPage } from "./messages.ts";
+import { buildChangeEvents, ChangeTracker } from "../../../core/insight/index.ts";
+import type { ActivityEntry } from "../../../core/insight/topology/news.ts";
+import { sendResponse, textResponse } from "../../../daemon/http-server.ts";
+import { CommandError, writeEscaped } from "../../cli/index.ts";
+import { ClientPool } from "../insight/clients.ts";
+import { EXIT_STATUS, runSubcommand } from "../insight/output.ts";
+import type { FleetEndpoints } from "../insight/places.ts";
+import { resolveFleetEndpoints } from "../insight/places.ts";
+import { renderHtml } from "../insight/topology/html.ts";
+import { formatEventLines } from "../insight/watch/lines.ts";
+import { FleetWatcher } from "../insight/watch/live.ts";
+import { OutageEventSource } from "../insight/watch/troubles.ts";
+import { WebApi } from "./answers.ts";
+import { SseClients } from "./audience.ts";
+import { WEB_SERVER_SUBCOMMAND } from "./beside.ts";
+import { EventHistory } from "./history.ts";
+import type { ForwardedRequest, IdleMessage, WebServerMessage } from "./messages.ts";
+import { isWebServerMessage } from "./messages.ts";
 
 /** Milliseconds without a request after which there may be nobody. */
-const IDLE = 300_000;
+const IDLE_TIMEOUT_MS = 300_000;
 /** Milliseconds that databases have to answer before who asks is told that they don't. */
-const FIRST_PATIENCE = 10_000;
+const INITIAL_LOAD_TIMEOUT_MS = 10_000;
 /** Milliseconds between two looks at servers, and that one of them may take to answer. */
-const INSPECTION = 60_000;
-const SERVER_PATIENCE = 5000;
+const PROBE_INTERVAL_MS = 60_000;
+const PROBE_TIMEOUT_MS = 5000;
 /** Milliseconds that somebody may take to read an answer. */
-const PATIENCE = 60_000;
+const RESPONSE_TIMEOUT_MS = 60_000;
 /** Answers that may be on their way at once. */
-const MOST = 256;
+const MAX_CONCURRENT_REQUESTS = 256;
 /** Bytes that are thrown away of who goes on sending after a request. */
-const SURPLUS = 8192;
+const MAX_TRAILING_BYTES = 8192;
 /** Of the time, three parts in four are for those who ask. */
-const REST = 3;
+const THROTTLE_FACTOR = 3;
 
-export function pageServerCommand(): Command {
-  return new Command(PAGE_SERVER).action(() => run(PAGE_SERVER, serve));
+export function webServerCommand(): Command {
+  return new Command(WEB_SERVER_SUBCOMMAND).action(() => runSubcommand(WEB_SERVER_SUBCOMMAND, runWebServer));
 }
 
-async function serve(): Promise<number> {
+async function runWebServer(): Promise<number> {
   if (process.send === undefined)
     throw new CommandError("a controller starts it: ovn-ic sync --watch --http=PORT");
-  stepBack();
+  lowerProcessPriority();
   // A terminal sends it to both; the controller says when it is over.
   process.on("SIGINT", () => {});
-  let server: PageServer | null = null;
+  let server: WebServer | null = null;
   process.on("message", (message: unknown, socket: unknown) => {
-    if (!isToPage(message)) return;
-    if (message.kind === "begin") server = new PageServer(message);
-    else if (message.kind === "news") server?.tell(message.news);
-    else void server?.take(message.asked, socket instanceof AnySocket ? socket : null);
+    if (!isWebServerMessage(message)) return;
+    if (message.kind === "begin") server = new WebServer(message);
+    else if (message.kind === "news") server?.publishActivity(message.news);
+    else void server?.handleRequest(message.asked, socket instanceof AnySocket ? socket : null);
   });
   await new Promise<void>((resolve) => process.once("disconnect", resolve));
-  process.exit(EXIT.fine);
+  process.exit(EXIT_STATUS.ok);
 }
 
 /** Whatever is asked here, the controller goes first: for processors, and when memory is short. */
-function stepBack(): void {
+function lowerProcessPriority(): void {
   for (const step of [
     () => setPriority(constants.priority.PRIORITY_BELOW_NORMAL),
     () => writeFileSync("/proc/self/oom_score_adj", "1000"),
@@ -77,17 +77,17 @@ function stepBack(): void {
     }
 }
 
-type Begin = Extract<ToPage, { kind: "begin" }>;
+type InitMessage = Extract<WebServerMessage, { kind: "begin" }>;
 
 /** The controller's zone, and the others that a config knows: as commands do that are run here. */
-function placesOf({ places: { icNb, icSb, nb, sb }, zone }: Begin): Places {
-  let known: Places["zones"] = [];
+function resolveServerEndpoints({ places: { icNb, icSb, nb, sb }, zone }: InitMessage): FleetEndpoints {
+  let known: FleetEndpoints["zones"] = [];
   try {
-    known = findPlaces({}, process.env).zones;
+    known = resolveFleetEndpoints({}, process.env).zones;
   } catch (error) {
     // Somebody's file is no reason to show nothing.
     if (!(error instanceof CommandError)) throw error;
-    show(2, `ovn-ic: the page shows one zone's databases only: ${error.message}\n`);
+    writeEscaped(2, `ovn-ic: the page shows one zone's databases only: ${error.message}\n`);
   }
   const others = known.filter(
     (one) => one.name !== null && one.name !== zone && one.nb?.remotes !== nb.remotes,
@@ -95,32 +95,37 @@ function placesOf({ places: { icNb, icSb, nb, sb }, zone }: Begin): Places {
   return { icNb, icSb, zones: [{ name: null, nb, sb }, ...others] };
 }
 
-class PageServer {
-  readonly #audience = new Audience();
-  readonly #history = new History();
-  readonly #feed: LiveFeed;
-  readonly #answers: Answers;
+class WebServer {
+  readonly #sseClients = new SseClients();
+  readonly #history = new EventHistory();
+  readonly #watcher: FleetWatcher;
+  readonly #api: WebApi;
   readonly #ready: Promise<void>;
-  readonly #never = new AbortController().signal;
+  readonly #neverAborted = new AbortController().signal;
   #requests = 0;
-  #answering = 0;
+  #activeRequests = 0;
   #lastRequest = Date.now();
   /** The page as it was written last, and for which event. */
-  #written: { readonly id: string; readonly body: Promise<string> } | null = null;
+  #cachedHtml: { readonly id: string; readonly body: Promise<string> } | null = null;
 
-  constructor(begin: Begin) {
-    const { maxMessageSize } = begin;
-    const clients = new Clients(maxMessageSize === null ? {} : { maxMessageSize });
-    const places = placesOf(begin);
-    this.#feed = new LiveFeed(clients.openAll(places));
-    this.#answers = new Answers(this.#feed);
-    this.#ready = this.#feed.ready(this.#never, FIRST_PATIENCE).then(() => this.#readSchemas());
-    void this.#follow();
-    void this.#inspect(places);
+  constructor(init: InitMessage) {
+    const { maxMessageSize } = init;
+    const clients = new ClientPool(maxMessageSize === null ? {} : { maxMessageSize });
+    const endpoints = resolveServerEndpoints(init);
+    this.#watcher = new FleetWatcher(clients.openAll(endpoints));
+    this.#api = new WebApi(this.#watcher);
+    this.#ready = this.#watcher
+      .ready(this.#neverAborted, INITIAL_LOAD_TIMEOUT_MS)
+      .then(() => this.#readSchemas());
+    void this.#watchLoop();
+    void this.#probeServersLoop(endpoints);
   }
 
   /** @param socket null if the connection has ended meanwhile */
-  async take({ method, path, query, lastEvent }: Asked, socket: Socket | null): Promise<void> {
+  async handleRequest(
+    { method, path, query, lastEvent }: ForwardedRequest,
+    socket: Socket | null,
+  ): Promise<void> {
     this.#requests++;
     this.#lastRequest = Date.now();
     if (socket === null) return;
@@ -130,71 +135,71 @@ class PageServer {
     let surplus = 0;
     socket.on("data", ({ length }) => {
       surplus += length;
-      if (surplus > SURPLUS) socket.destroy();
+      if (surplus > MAX_TRAILING_BYTES) socket.destroy();
     });
-    if (this.#answering >= MOST) return void socket.destroy();
-    this.#answering++;
-    const impatience = setTimeout(() => socket.destroy(), PATIENCE);
-    const isOver = () => {
-      clearTimeout(impatience);
-      this.#answering--;
+    if (this.#activeRequests >= MAX_CONCURRENT_REQUESTS) return void socket.destroy();
+    this.#activeRequests++;
+    const responseTimer = setTimeout(() => socket.destroy(), RESPONSE_TIMEOUT_MS);
+    const onFinished = () => {
+      clearTimeout(responseTimer);
+      this.#activeRequests--;
     };
-    socket.once("close", isOver);
+    socket.once("close", onFinished);
     try {
       await this.#ready;
-      if (path === "/api/v1/events" && !this.#audience.isFull) {
-        this.#listen(socket, lastEvent ?? new URLSearchParams(query).get("since") ?? "");
-        socket.off("close", isOver);
-        return isOver();
+      if (path === "/api/v1/events" && !this.#sseClients.isFull) {
+        this.#subscribe(socket, lastEvent ?? new URLSearchParams(query).get("since") ?? "");
+        socket.off("close", onFinished);
+        return onFinished();
       }
-      sendReply(socket, method, path === "/" ? await this.#page() : this.#answer(path));
+      sendResponse(socket, method, path === "/" ? await this.#renderIndex() : this.#handleApiRequest(path));
     } catch (error) {
-      sendReply(
+      sendResponse(
         socket,
         method,
-        plainText(500, `${error instanceof Error ? error.message : String(error)}\n`),
+        textResponse(500, `${error instanceof Error ? error.message : String(error)}\n`),
       );
     }
   }
 
   /** Something has happened. */
-  tell(news: readonly News[]): void {
-    if (news.length > 0) this.#audience.tell(this.#history.add(news));
+  publishActivity(news: readonly ActivityEntry[]): void {
+    if (news.length > 0) this.#sseClients.broadcast(this.#history.addActivity(news));
   }
 
-  #answer(path: string) {
+  #handleApiRequest(path: string) {
     return path === "/api/v1/events"
-      ? plainText(503, "too many listen already: ask again later\n")
-      : this.#answers.answer(path);
+      ? textResponse(503, "too many listen already: ask again later\n")
+      : this.#api.handle(path);
   }
 
-  #listen(socket: Socket, since: string): void {
+  #subscribe(socket: Socket, since: string): void {
     if (socket.destroyed) return;
     // A browser that closes the page ends its half only.
     socket.once("end", () => socket.destroy());
-    this.#advance();
-    this.#audience.add(socket, this.#history.since(since));
+    this.#refreshTopology();
+    this.#sseClients.add(socket, this.#history.getEventsSince(since));
   }
 
-  async #page() {
-    const topology = this.#advance();
-    const { pageId: id } = this.#history;
-    if (this.#written?.id !== id) this.#written = { id, body: pageOf(topology, id) };
-    return { status: 200, type: "text/html; charset=utf-8", body: await this.#written.body };
+  async #renderIndex() {
+    const topology = this.#refreshTopology();
+    const { initialEventId: id } = this.#history;
+    if (this.#cachedHtml?.id !== id) this.#cachedHtml = { id, body: renderHtml(topology, id) };
+    return { status: 200, type: "text/html; charset=utf-8", body: await this.#cachedHtml.body };
   }
 
   /** Looks at what there is now, and tells who listens what has changed of it. */
-  #advance() {
-    const topology = this.#answers.topology();
-    const event = this.#history.advance(topology);
-    if (event !== null) this.#audience.tell(event);
+  #refreshTopology() {
+    const topology = this.#api.topology();
+    const event = this.#history.updateTopology(topology);
+    if (event !== null) this.#sseClients.broadcast(event);
     return topology;
   }
 
   /** Some findings are about them. One that is not there yet is read when it can be. */
   async #readSchemas(): Promise<void> {
     await Promise.all(
-      this.#feed.follower.databases.map((database) =>
+      this.#watcher.follower.databases.map((database) =>
         database.readSchema().catch((error: unknown) => {
           if (!(error instanceof OvsdbError)) throw error;
         }),
@@ -203,50 +208,52 @@ class PageServer {
   }
 
   /** Keeps asking servers about themselves. */
-  async #inspect(places: Places): Promise<never> {
-    for (; ; await delay(INSPECTION)) {
+  async #probeServersLoop(endpoints: FleetEndpoints): Promise<never> {
+    for (; ; await delay(PROBE_INTERVAL_MS)) {
       await Promise.all(
-        this.#feed.follower.databases.map(async (one) => {
+        this.#watcher.follower.databases.map(async (one) => {
           const { database, zone } = one;
-          const place =
+          const endpoint =
             database === "icNb" || database === "icSb"
-              ? places[database]
-              : places.zones[zone ?? 0]?.[database];
-          if (place != null)
-            await one.askServers(place.remotes, { tls: place.tls, timeout: SERVER_PATIENCE });
+              ? endpoints[database]
+              : endpoints.zones[zone ?? 0]?.[database];
+          if (endpoint != null)
+            await one.refreshProbe(endpoint.remotes, { tls: endpoint.tls, timeout: PROBE_TIMEOUT_MS });
         }),
       );
-      this.#feed.renew();
+      this.#watcher.invalidate();
     }
   }
 
-  async #follow(): Promise<never> {
+  async #watchLoop(): Promise<never> {
     await this.#ready;
-    const { follower } = this.#feed;
-    const chronicle = new Chronicle(follower.world());
-    const troubles = new Troubles(follower.databases);
+    const { follower } = this.#watcher;
+    const tracker = new ChangeTracker(follower.fleet());
+    const outages = new OutageEventSource(follower.databases);
     for (;;) {
-      const due = this.#audience.size === 0 ? null : this.#answers.due;
-      const deadline = Math.min(Date.now() + (due ?? IDLE), troubles.next);
-      const moment = await this.#feed.next(deadline, this.#never);
+      const refreshDelayMs = this.#sseClients.size === 0 ? null : this.#api.refreshDelayMs;
+      const deadline = Math.min(Date.now() + (refreshDelayMs ?? IDLE_TIMEOUT_MS), outages.nextDeadline);
+      const batch = await this.#watcher.next(deadline, this.#neverAborted);
       const began = performance.now();
-      for (const [database, tables] of moment.touched) chronicle.touch(database, tables);
-      const world = follower.world();
+      for (const [database, tables] of batch.touched) tracker.markChanged(database, tables);
+      const fleet = follower.fleet();
       const events = [
-        ...troubles.events(moment.at, world),
-        ...eventsOf(chronicle.tell(world), world, moment.at),
+        ...outages.poll(batch.at, fleet),
+        ...buildChangeEvents(tracker.takeDifferences(fleet), fleet, batch.at),
       ];
-      if (moment.loaded.length > 0) {
-        chronicle.learn(world);
+      if (batch.loaded.length > 0) {
+        tracker.resetBaseline(fleet);
         await this.#readSchemas();
       }
-      this.tell(
-        events.flatMap((event) => linesOf(event).map((line) => ({ at: event.at, kind: "changed", ...line }))),
+      this.publishActivity(
+        events.flatMap((event) =>
+          formatEventLines(event).map((line) => ({ at: event.at, kind: "changed", ...line })),
+        ),
       );
-      if (this.#audience.size > 0) this.#advance();
-      else if (Date.now() - this.#lastRequest >= IDLE)
-        process.send?.({ kind: "idle", requests: this.#requests } satisfies Idle);
-      await delay((performance.now() - began) * REST);
+      if (this.#sseClients.size > 0) this.#refreshTopology();
+      else if (Date.now() - this.#lastRequest >= IDLE_TIMEOUT_MS)
+        process.send?.({ kind: "idle", requests: this.#requests } satisfies IdleMessage);
+      await delay((performance.now() - began) * THROTTLE_FACTOR);
     }
   }
 }

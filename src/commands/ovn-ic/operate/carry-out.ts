@@ -4,20 +4,25 @@
 // was killed can be run again: what is done is no more to be done.
 
 import { OvsdbError } from "ovsdb-client-ts";
-import { count } from "../../../core/insight/index.ts";
+import { formatCountedNoun } from "../../../core/insight/index.ts";
 import type { DatabaseName } from "../../../core/model/index.ts";
-import type { Edit } from "../../../core/operate/index.ts";
-import { Moved, write as makeEdit, Refusal, rehearse } from "../../../core/operate/index.ts";
-import { printable } from "../../../core/printable.ts";
-import { CommandError, show } from "../../cli/index.ts";
-import { ask } from "../ask.ts";
-import { EXIT, pasted, print, printJson } from "../insight/output.ts";
-import { timeoutMs } from "../seconds.ts";
-import { commandLine } from "./command-line.ts";
-import type { Rows } from "./databases.ts";
-import { driftOf } from "./drift.ts";
+import type { DatabaseEdit } from "../../../core/operate/index.ts";
+import {
+  ConflictError,
+  commitEdit as makeEdit,
+  PreconditionError,
+  simulateEdit,
+} from "../../../core/operate/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
+import { CommandError, writeEscaped } from "../../cli/index.ts";
+import { promptConfirmation } from "../ask.ts";
+import { EXIT_STATUS, print, printJson, shellQuote } from "../insight/output.ts";
+import { toTimeoutMs } from "../seconds.ts";
+import { buildCtlCommandLine } from "./command-line.ts";
+import type { OpenDatabase } from "./databases.ts";
+import { describeDrift } from "./drift.ts";
 
-export interface CarryOutOptions {
+export interface ConfirmAndApplyOptions {
   readonly dryRun?: boolean;
   readonly yes?: boolean;
   readonly json?: boolean;
@@ -28,7 +33,7 @@ export interface CarryOutOptions {
 }
 
 /** An edit with the rows that it is about. */
-export interface Step {
+export interface EditStep {
   /** Whose databases it writes to; null: global ones. */
   readonly zone: string | null;
   /** The words of the command line that does it; none if there is nothing to be done. */
@@ -39,132 +44,146 @@ export interface Step {
   readonly write: (planned: readonly string[], timeout: number) => Promise<void>;
 }
 
-export function stepOf<D extends DatabaseName>(edit: Edit<D>, rows: Rows<D>): Step {
-  const plan = async () => commandLine(edit.database, await rehearse(edit, rows));
+export function createEditStep<D extends DatabaseName>(
+  edit: DatabaseEdit<D>,
+  rows: OpenDatabase<D>,
+): EditStep {
+  const plan = async () => buildCtlCommandLine(edit.database, await simulateEdit(edit, rows));
   const write = async (planned: readonly string[], timeout: number): Promise<void> => {
-    const isLeft = async () => {
+    const isStillNeeded = async () => {
       const now = await plan();
-      if (now.length > 0 && pasted(now) !== pasted(planned))
-        throw new Moved("rows have moved since it was planned, and it was not written: run it again");
+      if (now.length > 0 && shellQuote(now) !== shellQuote(planned))
+        throw new ConflictError("rows have moved since it was planned, and it was not written: run it again");
       return now.length > 0;
     };
-    await leaveToOthers(edit, rows, edit.missing === undefined ? PATIENCE : timeoutMs(timeout));
-    await makeEdit(edit, rows.replica, timeoutMs(timeout), isLeft);
+    await waitForControllerRows(
+      edit,
+      rows,
+      edit.prerequisiteError === undefined ? CONTROLLER_WAIT_MS : toTimeoutMs(timeout),
+    );
+    await makeEdit(edit, rows.replica, toTimeoutMs(timeout), isStillNeeded);
   };
-  const drift = async () => driftOf(edit.database, (await rehearse(edit, rows)).changes);
+  const drift = async () => describeDrift(edit.database, (await simulateEdit(edit, rows)).changes);
   return { zone: edit.zone, plan, drift, write };
 }
 
 /** Milliseconds that a controller has for what is its to do: usually it takes some. */
-const PATIENCE = 2000;
+const CONTROLLER_WAIT_MS = 2000;
 
-async function leaveToOthers<D extends DatabaseName>(
-  { given, missing, ...edit }: Edit<D>,
-  rows: Rows<D>,
-  patience: number,
+async function waitForControllerRows<D extends DatabaseName>(
+  { prerequisite: given, prerequisiteError: missing, ...edit }: DatabaseEdit<D>,
+  rows: OpenDatabase<D>,
+  waitMs: number,
 ): Promise<void> {
   if (given === undefined) return;
-  const isDone = async () => (await rehearse({ ...edit, fill: given }, rows)).changes.length === 0;
+  const isDone = async () => (await simulateEdit({ ...edit, fill: given }, rows)).changes.length === 0;
   if (await isDone()) return;
-  const signal = AbortSignal.timeout(patience);
+  const signal = AbortSignal.timeout(waitMs);
   try {
     for await (const _ of rows.replica.changes({ signal })) if (await isDone()) return;
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-  if (missing !== undefined) throw new Refusal(missing);
+  if (missing !== undefined) throw new PreconditionError(missing);
 }
 
 /** What can't be done is told in one line. */
-export async function refusable<T>(work: () => Promise<T>): Promise<T> {
+export async function withCommandErrors<T>(work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
-    throw error instanceof Refusal || error instanceof OvsdbError ? new CommandError(error.message) : error;
+    throw error instanceof PreconditionError || error instanceof OvsdbError
+      ? new CommandError(error.message)
+      : error;
   }
 }
 
 /** How often others may write meanwhile, before it is left to whoever asks. */
-const PLANS = 20;
+const MAX_PLAN_ATTEMPTS = 20;
 
 /**
- * @param stepsOf the steps, as rows are: asked again when others have written meanwhile
+ * @param buildSteps the steps, as rows are: asked again when others have written meanwhile
  * @returns the exit status
  */
-export function carryOut(
+export function confirmAndApply(
   name: string,
-  stepsOf: () => readonly Step[],
-  options: CarryOutOptions,
+  buildSteps: () => readonly EditStep[],
+  options: ConfirmAndApplyOptions,
 ): Promise<number> {
-  const done: Line[] = [];
-  return refusable(async () => {
+  const done: PlannedCommand[] = [];
+  return withCommandErrors(async () => {
     for (let plans = 1; ; plans++) {
       try {
-        return await carryOutOnce(name, stepsOf(), options, done);
+        return await confirmAndApplyOnce(name, buildSteps(), options, done);
       } catch (error) {
-        if (!(error instanceof Moved) || plans === PLANS) throw error;
-        show(2, `ovn-ic ${name}: others have written meanwhile: planned again\n`);
+        if (!(error instanceof ConflictError) || plans === MAX_PLAN_ATTEMPTS) throw error;
+        writeEscaped(2, `ovn-ic ${name}: others have written meanwhile: planned again\n`);
       }
     }
   });
 }
 
-const NOBODY = "it asks on a terminal before it writes, and there is none: see --yes";
+const NO_TERMINAL_MESSAGE = "it asks on a terminal before it writes, and there is none: see --yes";
 
 /** @param done what was done by earlier plans */
-async function carryOutOnce(
+async function confirmAndApplyOnce(
   name: string,
-  steps: readonly Step[],
-  { dryRun = false, yes = false, json = false, quiet = false, timeout }: CarryOutOptions,
-  done: Line[],
+  steps: readonly EditStep[],
+  { dryRun = false, yes = false, json = false, quiet = false, timeout }: ConfirmAndApplyOptions,
+  done: PlannedCommand[],
 ): Promise<number> {
   const plans = await Promise.all(steps.map(async (step) => ({ step, argv: await step.plan() })));
   const todo = plans.filter(({ argv }) => argv.length > 0);
   const lines = todo.map(({ step: { zone }, argv }) => ({ zone, argv }));
-  if (todo.length === 0 && quiet) return EXIT.fine;
+  if (todo.length === 0 && quiet) return EXIT_STATUS.ok;
   if (quiet && !json) {
-    const told = await Promise.all(
+    const driftLines = await Promise.all(
       todo.map(async ({ step }) =>
         (await step.drift()).map((line) => `${step.zone === null ? "" : `${step.zone}: `}${line}`),
       ),
     );
     print(
-      `${told
+      `${driftLines
         .flat()
-        .map((line) => printable(line))
+        .map((line) => toPrintable(line))
         .join("\n")}\n`,
     );
-    return EXIT.found;
+    return EXIT_STATUS.findings;
   }
-  if (!json) print(todo.length === 0 ? "Nothing is left to be done.\n" : textOf(lines, dryRun));
-  const isAgreed = todo.length === 0 || (!dryRun && (yes || (await ask("Do it?", NOBODY))));
-  if (isAgreed)
+  if (!json)
+    print(todo.length === 0 ? "Nothing is left to be done.\n" : formatPlannedCommands(lines, dryRun));
+  const isConfirmed =
+    todo.length === 0 || (!dryRun && (yes || (await promptConfirmation("Do it?", NO_TERMINAL_MESSAGE))));
+  if (isConfirmed)
     for (const { step, argv } of todo) {
       await step.write(argv, timeout);
       done.push({ zone: step.zone, argv });
     }
-  if (json) printJson(name, { done: isAgreed && !dryRun, commands: isAgreed ? done : lines });
-  else if (isAgreed && todo.length > 0) print("Done.\n");
-  return isAgreed ? EXIT.fine : EXIT.found;
+  if (json) printJson(name, { done: isConfirmed && !dryRun, commands: isConfirmed ? done : lines });
+  else if (isConfirmed && todo.length > 0) print("Done.\n");
+  return isConfirmed ? EXIT_STATUS.ok : EXIT_STATUS.findings;
 }
 
 /** Commands of one line that are shown, unless somebody wants all. */
-const SHOWN = 20;
+const MAX_DISPLAYED_COMMANDS = 20;
 
-interface Line {
+interface PlannedCommand {
   readonly zone: string | null;
   readonly argv: readonly string[];
 }
 
-function textOf(lines: readonly Line[], dryRun: boolean): string {
+function formatPlannedCommands(lines: readonly PlannedCommand[], dryRun: boolean): string {
   const texts = lines.map(({ zone, argv }) => {
-    const commands = pasted(argv).split(" -- ");
-    const more = commands.length - SHOWN;
+    const commands = shellQuote(argv).split(" -- ");
+    const more = commands.length - MAX_DISPLAYED_COMMANDS;
     const shown =
       more > 0
-        ? [...commands.slice(0, SHOWN), `... and ${count(more, "more command")}: see --json`]
+        ? [
+            ...commands.slice(0, MAX_DISPLAYED_COMMANDS),
+            `... and ${formatCountedNoun(more, "more command")}: see --json`,
+          ]
         : commands;
-    const where = zone === null ? "" : `  # in ${printable(zone)}`;
+    const where = zone === null ? "" : `  # in ${toPrintable(zone)}`;
     return `  ${shown.join(" \\\n    -- ")}${where}\n`;
   });
   return `${dryRun ? "To be done" : "What is to be done"}, as it would be typed:\n${texts.join("")}`;

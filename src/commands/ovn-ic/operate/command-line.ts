@@ -13,10 +13,10 @@ import type {
 import { datumEquals, isUuid, parseConstantSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "../../../core/model/index.ts";
 import { SCHEMAS } from "../../../core/model/index.ts";
-import type { Rehearsed } from "../../../core/operate/index.ts";
-import { elementsOf, formatAtom, formatDatum } from "../../ctl/datum/index.ts";
+import type { SimulatedEdit } from "../../../core/operate/index.ts";
+import { datumToElements, formatAtom, formatDatum } from "../../ctl/datum/index.ts";
 
-const PROGRAMS: Readonly<Record<DatabaseName, string>> = {
+const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nbctl",
   sb: "ovn-sbctl",
   icNb: "ovn-ic-nbctl",
@@ -24,30 +24,30 @@ const PROGRAMS: Readonly<Record<DatabaseName, string>> = {
 };
 
 /** The words of one command line that makes some changes; none if there are none. */
-export function commandLine(database: DatabaseName, { changes, rows }: Rehearsed): string[] {
-  const commands = new CommandLine(parseConstantSchema(SCHEMAS[database]), changes, rows).commands();
+export function buildCtlCommandLine(database: DatabaseName, { changes, rows }: SimulatedEdit): string[] {
+  const commands = new CtlCommandBuilder(parseConstantSchema(SCHEMAS[database]), changes, rows).commands();
   const [first] = commands;
   if (first === undefined) return [];
   // An option of the first command would be one of the program.
   const beginning = first[0]?.startsWith("--") === true ? ["--"] : [];
   return [
-    PROGRAMS[database],
+    CTL_PROGRAMS[database],
     ...beginning,
     ...commands.flatMap((command, i) => (i === 0 ? command : ["--", ...command])),
   ];
 }
 
-class CommandLine {
+class CtlCommandBuilder {
   readonly #schema: DatabaseSchema;
   readonly #changes: readonly Change[];
   /** What new rows are called by others of the same line. */
   readonly #symbols = new Map<Uuid, string>();
   /** Rows that are no more, so that what goes can be read: by uuid, what they are called. */
-  readonly #gone = new Map<string, { readonly table: string; readonly name: string }>();
-  readonly #rows: Rehearsed["rows"];
+  readonly #deletedRows = new Map<string, { readonly table: string; readonly name: string }>();
+  readonly #rows: SimulatedEdit["rows"];
   #lookups = 0;
 
-  constructor(schema: DatabaseSchema, changes: readonly Change[], rows: Rehearsed["rows"]) {
+  constructor(schema: DatabaseSchema, changes: readonly Change[], rows: SimulatedEdit["rows"]) {
     this.#schema = schema;
     this.#changes = changes;
     this.#rows = rows;
@@ -56,11 +56,11 @@ class CommandLine {
       if (old === null) this.#symbols.set(uuid, `@new${this.#symbols.size + 1}`);
       const column = table === "Port_Binding" ? "logical_port" : "name";
       const name = old?.[column];
-      if (row !== null || !isPlain(name) || this.#countOf(table, column, name) > 0) continue;
+      if (row !== null || !isPlainName(name) || this.#countRows(table, column, name) > 0) continue;
       // Two of one name can only be told apart by their uuids.
       const other = seen.get(`${table} ${name}`);
-      if (other === undefined) this.#gone.set(uuid, { table, name });
-      else this.#gone.delete(other);
+      if (other === undefined) this.#deletedRows.set(uuid, { table, name });
+      else this.#deletedRows.delete(other);
       seen.set(`${table} ${name}`, uuid);
     }
   }
@@ -69,29 +69,31 @@ class CommandLine {
     return this.#changes.flatMap(({ table: name, uuid, old, new: row }) => {
       const table = this.#schema.tables.get(name);
       if (table === undefined) return [];
-      if (old === null) return row === null ? [] : [this.#create(table, uuid, row)];
+      if (old === null) return row === null ? [] : [this.#buildCreate(table, uuid, row)];
       // What nothing holds any more goes by itself.
-      if (row === null) return table.isRoot ? [["destroy", name, this.#gone.get(uuid)?.name ?? uuid]] : [];
+      if (row === null)
+        return table.isRoot ? [["destroy", name, this.#deletedRows.get(uuid)?.name ?? uuid]] : [];
       return [...table.columns.values()].flatMap((column) =>
-        this.#change(table, old, column, old[column.name] ?? null, row[column.name] ?? null),
+        this.#buildUpdate(table, old, column, old[column.name] ?? null, row[column.name] ?? null),
       );
     });
   }
 
-  #create(table: TableSchema, uuid: Uuid, row: AnyRow): string[] {
+  #buildCreate(table: TableSchema, uuid: Uuid, row: AnyRow): string[] {
     const values = [...table.columns.values()].flatMap((column) => {
       const value = row[column.name] ?? null;
-      return isEmpty(value) ? [] : [`${column.name}=${this.#value(value, column)}`];
+      return isEmpty(value) ? [] : [`${column.name}=${this.#formatValue(value, column)}`];
     });
     return [`--id=${this.#symbols.get(uuid)}`, "create", table.name, ...values];
   }
 
-  #change(table: TableSchema, row: AnyRow, column: ColumnSchema, old: Datum, now: Datum): string[][] {
+  #buildUpdate(table: TableSchema, row: AnyRow, column: ColumnSchema, old: Datum, now: Datum): string[][] {
     if (datumEquals(old, now)) return [];
-    const record = [table.name, this.#nameOf(table, row)];
-    if (column.kind === "scalar") return [["set", ...record, `${column.name}=${this.#value(now, column)}`]];
-    const [before, after] = [elementsOf(old), elementsOf(now)].map(
-      (elements) => new Map(elements.map(([key, value]) => [this.#element(column, key), value])),
+    const record = [table.name, this.#getRecordId(table, row)];
+    if (column.kind === "scalar")
+      return [["set", ...record, `${column.name}=${this.#formatValue(now, column)}`]];
+    const [before, after] = [datumToElements(old), datumToElements(now)].map(
+      (elements) => new Map(elements.map(([key, value]) => [this.#formatElement(column, key), value])),
     );
     const removed = [...(before ?? [])].flatMap(([key]) => (after?.has(key) === true ? [] : [key]));
     const added = [...(after ?? [])].filter(
@@ -100,7 +102,7 @@ class CommandLine {
     const isMap = column.kind === "map";
     // References are uuids for the programs: they look these up by name first.
     const lookups = removed.flatMap((key, i) => {
-      const gone = this.#gone.get(key);
+      const gone = this.#deletedRows.get(key);
       if (gone === undefined) return [];
       const symbol = `@old${++this.#lookups}`;
       removed[i] = symbol;
@@ -120,33 +122,33 @@ class CommandLine {
     ];
   }
 
-  #nameOf({ name: table, columns }: TableSchema, { _uuid: uuid, name }: AnyRow): string {
-    const isOne = columns.has("name") && isPlain(name) && this.#countOf(table, "name", name) === 1;
+  #getRecordId({ name: table, columns }: TableSchema, { _uuid: uuid, name }: AnyRow): string {
+    const isOne = columns.has("name") && isPlainName(name) && this.#countRows(table, "name", name) === 1;
     return isOne ? name : uuid;
   }
 
-  #countOf(table: string, column: string, name: string): number {
+  #countRows(table: string, column: string, name: string): number {
     return this.#rows.table(table).index([column]).count(name);
   }
 
-  #value(value: Datum, column: ColumnSchema): string {
+  #formatValue(value: Datum, column: ColumnSchema): string {
     const { key } = column;
     if (key.type !== "uuid") return formatDatum(value, column);
-    const atoms = elementsOf(value).map(([atom]) => this.#element(column, atom));
+    const atoms = datumToElements(value).map(([atom]) => this.#formatElement(column, atom));
     return column.kind === "set" ? `[${atoms.join(",")}]` : atoms.join();
   }
 
-  #element({ key: { type } }: ColumnSchema, atom: Atom): string {
+  #formatElement({ key: { type } }: ColumnSchema, atom: Atom): string {
     return type === "uuid" ? (this.#symbols.get(String(atom)) ?? String(atom)) : formatAtom(atom);
   }
 }
 
 /** Whether a program takes it for a row's name, and for nothing else. */
-function isPlain(name: Datum | undefined): name is string {
+function isPlainName(name: Datum | undefined): name is string {
   return typeof name === "string" && /^[A-Za-z_][\w.-]*$/.test(name) && !isUuid(name);
 }
 
 function isEmpty(value: Datum): boolean {
   if (value === null || value === "" || value === 0 || value === false) return true;
-  return typeof value === "object" && elementsOf(value).length === 0;
+  return typeof value === "object" && datumToElements(value).length === 0;
 }

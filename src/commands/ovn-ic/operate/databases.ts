@@ -2,22 +2,22 @@
 
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbError, TimeoutError } from "ovsdb-client-ts";
-import type { TableNeeds } from "../../../core/insight/index.ts";
-import { requestsOf } from "../../../core/insight/index.ts";
+import type { DatabaseSelection } from "../../../core/insight/index.ts";
+import { buildTableRequests } from "../../../core/insight/index.ts";
 import type { DatabaseName, RowSource, Schemas } from "../../../core/model/index.ts";
 import { SCHEMAS } from "../../../core/model/index.ts";
 import { CommandError } from "../../cli/index.ts";
-import type { Clients } from "../insight/clients.ts";
-import type { Place } from "../insight/config.ts";
-import { timeoutMs } from "../seconds.ts";
+import type { ClientPool } from "../insight/clients.ts";
+import type { DatabaseEndpoint } from "../insight/config.ts";
+import { toTimeoutMs } from "../seconds.ts";
 
 /** A database's rows: they can be looked at, copied and written. */
-export interface Rows<D extends DatabaseName> extends RowSource<Schemas[D]> {
+export interface OpenDatabase<D extends DatabaseName> extends RowSource<Schemas[D]> {
   readonly replica: Replica<Schemas[D]>;
 }
 
 /** All tables of a database. */
-export function everythingIn(database: DatabaseName): TableNeeds {
+export function selectAllTables(database: DatabaseName): DatabaseSelection {
   return Object.fromEntries(Object.keys(SCHEMAS[database].tables).map((table) => [table, true] as const));
 }
 
@@ -27,30 +27,32 @@ export function everythingIn(database: DatabaseName): TableNeeds {
  * @param timeout seconds
  * @throws CommandError if it can't be read
  */
-export async function openRows<D extends DatabaseName>(
-  clients: Clients,
+export async function openDatabase<D extends DatabaseName>(
+  clients: ClientPool,
   database: D,
-  place: Place,
-  needs: TableNeeds,
+  endpoint: DatabaseEndpoint,
+  tables: DatabaseSelection,
   timeout: number,
-): Promise<Rows<D>> {
+): Promise<OpenDatabase<D>> {
   // Somebody waits for the answer: a server that isn't there is said at once, as `ovn-ic status` does.
-  const client = clients.open(database, place, false);
-  const replica = client.replica(requestsOf<Schemas[D]>(SCHEMAS[database], needs));
+  const client = clients.open(database, endpoint, false);
+  const replica = client.replica(buildTableRequests<Schemas[D]>(SCHEMAS[database], tables));
   try {
-    await replica.synced({ timeout: timeoutMs(timeout) });
+    await replica.synced({ timeout: toTimeoutMs(timeout) });
     client.session.setRetry(true);
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     const { remote, lastError } = client.session;
-    const silent = `${SCHEMAS[database].name} at ${remote ?? place.remotes} has not answered within ${timeout} s`;
-    throw new CommandError(lastError?.message ?? (error instanceof TimeoutError ? silent : error.message));
+    const timeoutMessage = `${SCHEMAS[database].name} at ${remote ?? endpoint.remotes} has not answered within ${timeout} s`;
+    throw new CommandError(
+      lastError?.message ?? (error instanceof TimeoutError ? timeoutMessage : error.message),
+    );
   }
   return { replica, table: (name) => replica.table(name), serverSchema: client.serverSchema };
 }
 
 /** What there is to be known of routers' places on transit switches. */
-export const ATTACHMENT_NEEDS = {
+export const ATTACHMENT_TABLES = {
   Logical_Router: true,
   Logical_Router_Port: true,
   Logical_Switch: true,
@@ -60,12 +62,12 @@ export const ATTACHMENT_NEEDS = {
   HA_Chassis: true,
 } as const;
 
-/** What `userOf` looks at. */
-export const USER_NEEDS = { Port_Binding: true, Availability_Zone: true } as const;
+/** What `findAttachedZone` looks at. */
+export const ATTACHED_ZONE_TABLES = { Port_Binding: true, Availability_Zone: true } as const;
 
 /** A zone that has ports on a transit switch or router, of all but some; null: none has. */
-export function userOf(
-  icSb: Rows<"icSb">,
+export function findAttachedZone(
+  icSb: OpenDatabase<"icSb">,
   transit: string,
   others: ReadonlySet<string> = new Set(),
 ): string | null {

@@ -4,14 +4,14 @@ import type { AnyRow, Change, Datum } from "ovsdb-client-ts";
 import { datumEquals, parseConstantSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "../../../core/model/index.ts";
 import { SCHEMAS } from "../../../core/model/index.ts";
-import { nameOf } from "../../../core/planning/index.ts";
+import { getRowName } from "../../../core/planning/index.ts";
 import { formatBareDatum } from "../../ctl/datum/index.ts";
 
 /** @param changes what would set it right */
-export function driftOf(database: DatabaseName, changes: readonly Change[]): string[] {
+export function describeDrift(database: DatabaseName, changes: readonly Change[]): string[] {
   const { tables } = parseConstantSchema(SCHEMAS[database]);
   return changes.flatMap(({ table, old, new: now }) => {
-    const name = `${table} ${nameOf(old ?? now ?? {})}`;
+    const name = `${table} ${getRowName(old ?? now ?? {})}`;
     if (old === null) return [`${name} is missing`];
     if (now === null) return [`${name} is one too many`];
     return [...(tables.get(table)?.columns.values() ?? [])].flatMap(({ name: column, key, kind }) => {
@@ -20,7 +20,7 @@ export function driftOf(database: DatabaseName, changes: readonly Change[]): str
         return kind === "optional" && !datumEquals(old[column] ?? null, now[column] ?? null)
           ? [`${name}: ${column} is another one than it should be`]
           : [];
-      return differences(column, old, now).map(
+      return diffColumn(column, old, now).map(
         ([what, is, should]) =>
           `${name}: ${what} is ${is || "not set"}, and should be ${should || "not set"}`,
       );
@@ -28,7 +28,7 @@ export function driftOf(database: DatabaseName, changes: readonly Change[]): str
   });
 }
 
-function differences(column: string, old: AnyRow, now: AnyRow): (readonly [string, string, string])[] {
+function diffColumn(column: string, old: AnyRow, now: AnyRow): (readonly [string, string, string])[] {
   const [is, should]: [Datum, Datum] = [old[column] ?? null, now[column] ?? null];
   if (datumEquals(is, should)) return [];
   if (!(is instanceof Map && should instanceof Map))

@@ -2,29 +2,29 @@
 
 import { randomUUID } from "node:crypto";
 import { Command } from "commander";
-import { reservationKey } from "../../../core/model/index.ts";
-import { compareAddresses, formatPrefix, networkOf, parsePrefix } from "../../../core/net/prefix.ts";
-import type { AddressPool, Edit } from "../../../core/operate/index.ts";
-import { macFor, Refusal, write } from "../../../core/operate/index.ts";
-import { printable } from "../../../core/printable.ts";
+import { formatReservationKey } from "../../../core/model/index.ts";
+import { clearHostBits, compareAddresses, formatPrefix, parsePrefix } from "../../../core/net/prefix.ts";
+import type { AddressPool, DatabaseEdit } from "../../../core/operate/index.ts";
+import { commitEdit, deriveMac, PreconditionError } from "../../../core/operate/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
 import { withClients } from "../insight/clients.ts";
-import { columns, EXIT, print, printJson, run } from "../insight/output.ts";
-import type { PlaceOptions } from "../insight/places.ts";
-import { addPlaceOptions } from "../insight/places.ts";
-import { timeoutMs } from "../seconds.ts";
-import type { CarryOutOptions } from "./carry-out.ts";
-import { carryOut, refusable, stepOf } from "./carry-out.ts";
-import { openRows } from "./databases.ts";
-import { addAskingOptions, addWritingOptions } from "./options.ts";
-import type { GlobalRows } from "./pool.ts";
-import { findPool } from "./pool.ts";
+import { EXIT_STATUS, formatTextTable, print, printJson, runSubcommand } from "../insight/output.ts";
+import type { EndpointOptions } from "../insight/places.ts";
+import { addEndpointOptions } from "../insight/places.ts";
+import { toTimeoutMs } from "../seconds.ts";
+import type { ConfirmAndApplyOptions } from "./carry-out.ts";
+import { confirmAndApply, createEditStep, withCommandErrors } from "./carry-out.ts";
+import { openDatabase } from "./databases.ts";
+import { addQueryOptions, addWriteOptions } from "./options.ts";
+import type { OpenIcDatabases } from "./pool.ts";
+import { requireAddressPool } from "./pool.ts";
 
-interface Options extends PlaceOptions, CarryOutOptions {
+interface IpamOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly for?: string;
 }
 
 export function ipamCommand(): Command {
-  const common = (command: Command) => addPlaceOptions(addAskingOptions(command));
+  const common = (command: Command) => addEndpointOptions(addQueryOptions(command));
   const next = new Command("next")
     .description("reserve the next free address of each network, and print them with an Ethernet address")
     .argument("<TS>", "the transit switch")
@@ -38,71 +38,77 @@ export function ipamCommand(): Command {
   return new Command("ipam")
     .description("the addresses of transit switches: which are taken, and the next free one")
     .addCommand(
-      common(next).action((name: string, options: Options) => run("ipam next", () => reserve(name, options))),
-    )
-    .addCommand(
-      common(list).action((name: string, options: Options) =>
-        run("ipam list", () => listTaken(name, options)),
+      common(next).action((name: string, options: IpamOptions) =>
+        runSubcommand("ipam next", () => reserveAddresses(name, options)),
       ),
     )
     .addCommand(
-      addPlaceOptions(addWritingOptions(free)).action((name: string, what: string, options: Options) =>
-        run("ipam free", () => release(name, what, options)),
+      common(list).action((name: string, options: IpamOptions) =>
+        runSubcommand("ipam list", () => listAllocations(name, options)),
+      ),
+    )
+    .addCommand(
+      addEndpointOptions(addWriteOptions(free)).action((name: string, what: string, options: IpamOptions) =>
+        runSubcommand("ipam free", () => releaseReservation(name, what, options)),
       ),
     );
 }
 
-async function withGlobal(options: Options, work: (global: GlobalRows) => Promise<number>): Promise<number> {
-  return withClients(options, async (clients, places) => {
+async function withIcDatabases(
+  options: IpamOptions,
+  work: (ic: OpenIcDatabases) => Promise<number>,
+): Promise<number> {
+  return withClients(options, async (clients, endpoints) => {
     const [icNb, icSb] = await Promise.all([
-      openRows(clients, "icNb", places.icNb, { Transit_Switch: true }, options.timeout),
-      openRows(clients, "icSb", places.icSb, { Port_Binding: true }, options.timeout),
+      openDatabase(clients, "icNb", endpoints.icNb, { Transit_Switch: true }, options.timeout),
+      openDatabase(clients, "icSb", endpoints.icSb, { Port_Binding: true }, options.timeout),
     ]);
-    return await refusable(() => work({ icNb, icSb }));
+    return await withCommandErrors(() => work({ icNb, icSb }));
   });
 }
 
-function reserve(name: string, options: Options): Promise<number> {
-  return withGlobal(options, async (global) => {
+function reserveAddresses(name: string, options: IpamOptions): Promise<number> {
+  return withIcDatabases(options, async (ic) => {
     let addresses: string[] = [];
     // Whoever gives no name is nobody else, even if both ask at the same time.
     const owner = options.for ?? `${new Date().toISOString()} ${randomUUID().slice(0, 8)}`;
-    const fill: Edit<"icNb">["fill"] = (transaction) => {
-      const { ts, pool } = findPool(global, name);
+    const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
+      const { ts, pool } = requireAddressPool(ic, name);
       transaction.verify("Transit_Switch", ts._uuid, ["external_ids"]);
       const known = pool.reservedBy(owner);
-      addresses = known.length > 0 ? known : nextOf(name, pool);
+      addresses = known.length > 0 ? known : requireNextAddresses(name, pool);
       for (const address of addresses)
-        transaction.setKey("Transit_Switch", ts._uuid, "external_ids", reservationKey(address), owner);
+        transaction.setKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address), owner);
     };
-    const isTried = options.dryRun === true;
-    if (isTried) fill(global.icNb.replica.transaction());
-    else await write({ database: "icNb", zone: null, fill }, global.icNb.replica, timeoutMs(options.timeout));
-    const mac = macFor(addresses[0] ?? "");
+    const isDryRun = options.dryRun === true;
+    if (isDryRun) fill(ic.icNb.replica.transaction());
+    else
+      await commitEdit({ database: "icNb", zone: null, fill }, ic.icNb.replica, toTimeoutMs(options.timeout));
+    const mac = deriveMac(addresses[0] ?? "");
     if (options.json === true) printJson("ipam next", { transitSwitch: name, addresses, mac });
     else print(`${[mac, ...addresses].join(" ")}\n`);
-    return isTried ? EXIT.found : EXIT.fine;
+    return isDryRun ? EXIT_STATUS.findings : EXIT_STATUS.ok;
   });
 }
 
 /** @throws Refusal */
-function nextOf(name: string, pool: AddressPool): string[] {
+function requireNextAddresses(name: string, pool: AddressPool): string[] {
   if (pool.networks.length === 0)
-    throw new Refusal(
-      `${printable(name)} has no network yet: ovn-ic-nbctl set Transit_Switch ${printable(name)} other_config:subnet=169.254.100.0/24`,
+    throw new PreconditionError(
+      `${toPrintable(name)} has no network yet: ovn-ic-nbctl set Transit_Switch ${toPrintable(name)} other_config:subnet=169.254.100.0/24`,
     );
-  const next = pool.next();
+  const next = pool.nextFreeAddresses();
   const full = pool.networks.filter((_, i) => next[i] === null);
   if (full.length > 0)
-    throw new Refusal(
-      `${full.map((network) => formatPrefix(networkOf(network))).join(", ")} has no free address`,
+    throw new PreconditionError(
+      `${full.map((network) => formatPrefix(clearHostBits(network))).join(", ")} has no free address`,
     );
   return next.flatMap((address) => address ?? []);
 }
 
-function listTaken(name: string, options: Options): Promise<number> {
-  return withGlobal(options, async (global) => {
-    const { pool } = findPool(global, name);
+function listAllocations(name: string, options: IpamOptions): Promise<number> {
+  return withIcDatabases(options, async (ic) => {
+    const { pool } = requireAddressPool(ic, name);
     const networks = pool.networks.map(formatPrefix);
     const taken = [...pool.taken].sort((a, b) => {
       const [one, other] = [parsePrefix(a.address), parsePrefix(b.address)];
@@ -112,24 +118,24 @@ function listTaken(name: string, options: Options): Promise<number> {
     if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, taken });
     else {
       const rows = taken.map(({ address, by, reserved }) => [address, reserved ? "reserved" : "port", by]);
-      print(`${printable(name)}: ${networks.join(", ") || "no network"}\n`);
-      if (rows.length > 0) print(`\n${columns(["ADDRESS", "", "BY"], rows, process.stdout)}`);
+      print(`${toPrintable(name)}: ${networks.join(", ") || "no network"}\n`);
+      if (rows.length > 0) print(`\n${formatTextTable(["ADDRESS", "", "BY"], rows, process.stdout)}`);
     }
-    return EXIT.fine;
+    return EXIT_STATUS.ok;
   });
 }
 
-function release(name: string, what: string, options: Options): Promise<number> {
-  return withGlobal(options, (global) => {
-    const fill: Edit<"icNb">["fill"] = (transaction) => {
-      const { ts, pool } = findPool(global, name);
+function releaseReservation(name: string, what: string, options: IpamOptions): Promise<number> {
+  return withIcDatabases(options, (ic) => {
+    const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
+      const { ts, pool } = requireAddressPool(ic, name);
       for (const { address, by, reserved } of pool.taken)
         if (reserved && (by === what || address === what || address.startsWith(`${what}/`)))
-          transaction.removeKey("Transit_Switch", ts._uuid, "external_ids", reservationKey(address));
+          transaction.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
     };
-    return carryOut(
+    return confirmAndApply(
       "ipam free",
-      () => [stepOf({ database: "icNb", zone: null, fill }, global.icNb)],
+      () => [createEditStep({ database: "icNb", zone: null, fill }, ic.icNb)],
       options,
     );
   });

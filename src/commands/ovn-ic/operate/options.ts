@@ -3,8 +3,8 @@
 import type { Command } from "commander";
 import { parseSeconds } from "../seconds.ts";
 
-export function addWritingOptions(command: Command): Command {
-  return addAskingOptions(
+export function addWriteOptions(command: Command): Command {
+  return addQueryOptions(
     command
       .option("--dry-run", "say what is to be done, and end with status 2 if there is anything")
       .option("-y, --yes", "don't ask"),
@@ -12,7 +12,7 @@ export function addWritingOptions(command: Command): Command {
 }
 
 /** Those of commands, too, that only ask. */
-export function addAskingOptions(command: Command): Command {
+export function addQueryOptions(command: Command): Command {
   return command
     .option("--json", "print JSON")
     .option(

@@ -1,21 +1,21 @@
 // The addresses of a transit switch, as the global databases have them now.
 
-import { AddressPool, Refusal } from "../../../core/operate/index.ts";
+import { AddressPool, PreconditionError } from "../../../core/operate/index.ts";
 import type { TransitSwitch } from "../../../core/schema/ic-nb.ts";
-import type { Rows } from "./databases.ts";
+import type { OpenDatabase } from "./databases.ts";
 
-export interface GlobalRows {
-  readonly icNb: Rows<"icNb">;
-  readonly icSb: Rows<"icSb">;
+export interface OpenIcDatabases {
+  readonly icNb: OpenDatabase<"icNb">;
+  readonly icSb: OpenDatabase<"icSb">;
 }
 
 /** @throws Refusal if there is no such switch */
-export function findPool(
-  { icNb, icSb }: GlobalRows,
+export function requireAddressPool(
+  { icNb, icSb }: OpenIcDatabases,
   name: string,
 ): { readonly ts: TransitSwitch; readonly pool: AddressPool } {
   const ts = icNb.table("Transit_Switch").index(["name"]).get(name);
   if (ts === undefined)
-    throw new Refusal(`there is no transit switch ${name}: ovn-ic-nbctl ts-add ${name} makes one`);
+    throw new PreconditionError(`there is no transit switch ${name}: ovn-ic-nbctl ts-add ${name} makes one`);
   return { ts, pool: new AddressPool(ts, icSb.table("Port_Binding").index(["transit_switch"]).find(name)) };
 }

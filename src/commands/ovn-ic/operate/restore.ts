@@ -3,35 +3,35 @@
 import { randomUUID } from "node:crypto";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { MemoryDatabase, OvsSchema, Transaction } from "ovsdb-client-ts";
-import type { Readings } from "../../../core/insight/index.ts";
-import { capturesOf, count, loadCapture } from "../../../core/insight/index.ts";
+import type { FleetDumps } from "../../../core/insight/index.ts";
+import { formatCountedNoun, iterateDumps, loadDump } from "../../../core/insight/index.ts";
 import type { DatabaseName } from "../../../core/model/index.ts";
-import { SCHEMAS, SET_UP_TABLES } from "../../../core/model/index.ts";
-import type { Edit, Stored } from "../../../core/operate/index.ts";
-import { isOfZones, restoreShared, restoreZones } from "../../../core/operate/index.ts";
-import { printable } from "../../../core/printable.ts";
-import { CommandError, show } from "../../cli/index.ts";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "../../../core/model/index.ts";
+import type { DatabaseEdit, RestoreSource } from "../../../core/operate/index.ts";
+import { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "../../../core/operate/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
+import { CommandError, writeEscaped } from "../../cli/index.ts";
 import { withClients } from "../insight/clients.ts";
-import { readStored } from "../insight/files.ts";
-import { pasted, run } from "../insight/output.ts";
-import type { PlaceOptions } from "../insight/places.ts";
-import { addPlaceOptions } from "../insight/places.ts";
-import type { CarryOutOptions, Step } from "./carry-out.ts";
-import { carryOut, stepOf } from "./carry-out.ts";
-import type { Rows } from "./databases.ts";
-import { everythingIn, openRows, userOf } from "./databases.ts";
-import { addWritingOptions } from "./options.ts";
+import { readDumpFile } from "../insight/files.ts";
+import { runSubcommand, shellQuote } from "../insight/output.ts";
+import type { EndpointOptions } from "../insight/places.ts";
+import { addEndpointOptions } from "../insight/places.ts";
+import type { ConfirmAndApplyOptions, EditStep } from "./carry-out.ts";
+import { confirmAndApply, createEditStep } from "./carry-out.ts";
+import type { OpenDatabase } from "./databases.ts";
+import { findAttachedZone, openDatabase, selectAllTables } from "./databases.ts";
+import { addWriteOptions } from "./options.ts";
 
-interface Options extends PlaceOptions, CarryOutOptions {
+interface RestoreCommandOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly only?: readonly string[];
   readonly except: readonly string[];
   readonly force?: boolean;
 }
 
-const GLOBAL = ["icNb", "icSb"] as const satisfies readonly DatabaseName[];
+const IC_DATABASES = ["icNb", "icSb"] as const satisfies readonly DatabaseName[];
 
-const TABLES = GLOBAL.flatMap((name) => Object.keys(SCHEMAS[name].tables)).filter(
-  (name) => !SET_UP_TABLES.has(name) && !isOfZones(name),
+const RESTORABLE_TABLES = IC_DATABASES.flatMap((name) => Object.keys(SCHEMAS[name].tables)).filter(
+  (name) => !SERVER_CONFIG_TABLES.has(name) && !isZoneOwnedTable(name),
 );
 
 export function restoreCommand(): Command {
@@ -40,8 +40,9 @@ export function restoreCommand(): Command {
     .argument("<FILE>", "a snapshot, or FILE@TIME of a recording")
     .addOption(
       new Option("--only <TABLES>", "these tables only, separated by commas").argParser((text: string) => {
-        const unknown = text.split(",").find((name) => !TABLES.includes(name));
-        if (unknown !== undefined) throw new InvalidArgumentError(`It is some of ${TABLES.join(", ")}.`);
+        const unknown = text.split(",").find((name) => !RESTORABLE_TABLES.includes(name));
+        if (unknown !== undefined)
+          throw new InvalidArgumentError(`It is some of ${RESTORABLE_TABLES.join(", ")}.`);
         return text.split(",");
       }),
     )
@@ -52,37 +53,38 @@ export function restoreCommand(): Command {
       [],
     )
     .option("--force", "remove transit switches, too, that came later and have ports");
-  return addPlaceOptions(addWritingOptions(command)).action((file: string, options: Options) =>
-    run("snapshot restore", () => restore(file, options)),
+  return addEndpointOptions(addWriteOptions(command)).action((file: string, options: RestoreCommandOptions) =>
+    runSubcommand("snapshot restore", () => runRestore(file, options)),
   );
 }
 
-async function restore(file: string, options: Options): Promise<number> {
-  const readings = await readStored(file);
+async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
+  const dumps = await readDumpFile(file);
   const { only, except, force = false, timeout } = options;
-  return withClients(options, async (clients, places) => {
+  return withClients(options, async (clients, endpoints) => {
     const [icNb, icSb] = await Promise.all([
-      openRows(clients, "icNb", places.icNb, everythingIn("icNb"), timeout),
-      openRows(clients, "icSb", places.icSb, everythingIn("icSb"), timeout),
+      openDatabase(clients, "icNb", endpoints.icNb, selectAllTables("icNb"), timeout),
+      openDatabase(clients, "icSb", endpoints.icSb, selectAllTables("icSb"), timeout),
     ]);
-    const steps: Step[] = [];
-    for (const database of GLOBAL) {
+    const steps: EditStep[] = [];
+    for (const database of IC_DATABASES) {
       const rows = database === "icNb" ? icNb : icSb;
-      const toStep = (edit: Edit) => stepOf(edit, rows as unknown as Rows<DatabaseName>);
-      const stored: Stored = {
+      const toStep = (edit: DatabaseEdit) =>
+        createEditStep(edit, rows as unknown as OpenDatabase<DatabaseName>);
+      const stored: RestoreSource = {
         database,
-        rows: storedRows(readings, database),
+        rows: loadSnapshotRows(dumps, database),
         server: rows.serverSchema,
-        userOf: (name) => (force ? null : userOf(icSb, name)),
+        findUser: (name) => (force ? null : findAttachedZone(icSb, name)),
         isWanted: (table) => only === undefined || only.includes(table),
         // Any table is as good as another.
-        keepUuids: await takesUuids(
+        keepUuids: await supportsClientUuids(
           rows.replica.transaction() as unknown as Transaction<OvsSchema>,
           database,
         ),
       };
-      steps.push(toStep(restoreShared(stored)));
-      const zones = restoreZones(stored);
+      steps.push(toStep(planSharedRestore(stored)));
+      const zones = planZoneRestores(stored);
       const unknown = database === "icSb" ? except.find((name) => !zones.has(name)) : undefined;
       if (unknown !== undefined)
         throw new CommandError(
@@ -91,36 +93,39 @@ async function restore(file: string, options: Options): Promise<number> {
       for (const [name, edit] of zones) {
         if (except.includes(name)) continue;
         const step = toStep(edit);
-        if ((await step.plan()).length > 0) warnOf(name, stored.rows);
+        if ((await step.plan()).length > 0) warnZoneRestored(name, stored.rows);
         steps.push(step);
       }
     }
-    return await carryOut("snapshot restore", () => steps, options);
+    return await confirmAndApply("snapshot restore", () => steps, options);
   });
 }
 
 /** It may have been decommissioned since. */
-function warnOf(name: string, rows: MemoryDatabase<OvsSchema>): void {
+function warnZoneRestored(name: string, rows: MemoryDatabase<OvsSchema>): void {
   const zone = rows.table("Availability_Zone").index(["name"]).get(name);
   const routes = [...rows.table("Route")].filter(
     (route) => route["availability_zone"] === zone?._uuid,
   ).length;
-  const what = routes === 0 ? "" : `, with ${count(routes, "route")} that others will learn`;
-  show(
+  const what = routes === 0 ? "" : `, with ${formatCountedNoun(routes, "route")} that others will learn`;
+  writeEscaped(
     2,
-    `ovn-ic snapshot restore: zone ${printable(name)} is gone, and comes back${what}: ${pasted(["--except", name])} leaves it out\n`,
+    `ovn-ic snapshot restore: zone ${toPrintable(name)} is gone, and comes back${what}: ${shellQuote(["--except", name])} leaves it out\n`,
   );
 }
 
 /** @throws CommandError if the snapshot lacks the database */
-function storedRows(readings: Readings, database: "icNb" | "icSb") {
-  for (const [, capture] of capturesOf(readings))
-    if (capture.database === database) return loadCapture<OvsSchema>(SCHEMAS[database], capture);
+function loadSnapshotRows(dumps: FleetDumps, database: "icNb" | "icSb") {
+  for (const [, capture] of iterateDumps(dumps))
+    if (capture.database === database) return loadDump<OvsSchema>(SCHEMAS[database], capture);
   throw new CommandError(`the snapshot lacks ${SCHEMAS[database].name}: it could not be read then`);
 }
 
 /** Whether a server lets its clients choose uuids, as Open vSwitch 3.1 and later do: tried, and not done. */
-async function takesUuids(transaction: Transaction<OvsSchema>, database: "icNb" | "icSb"): Promise<boolean> {
+async function supportsClientUuids(
+  transaction: Transaction<OvsSchema>,
+  database: "icNb" | "icSb",
+): Promise<boolean> {
   const table = database === "icNb" ? "Transit_Switch" : "Availability_Zone";
   transaction.insert(table, { name: randomUUID() }, { uuid: randomUUID() });
   return (await transaction.commit({ dryRun: true })).status !== "error";

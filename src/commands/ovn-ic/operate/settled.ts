@@ -1,17 +1,17 @@
 // Waiting until what was written has had its effect in all zones.
 
-import type { World } from "../../../core/insight/index.ts";
-import { CHANGE_NEEDS } from "../../../core/insight/index.ts";
-import { printable } from "../../../core/printable.ts";
-import { show } from "../../cli/index.ts";
-import { EndSignals } from "../end-signals.ts";
-import { Clients } from "../insight/clients.ts";
-import { EXIT, print } from "../insight/output.ts";
-import type { PlaceOptions } from "../insight/places.ts";
-import { findPlaces } from "../insight/places.ts";
-import { LiveFeed } from "../insight/watch/live.ts";
-import { timeoutMs } from "../seconds.ts";
-import type { CarryOutOptions } from "./carry-out.ts";
+import type { FleetState } from "../../../core/insight/index.ts";
+import { CHANGE_TABLES } from "../../../core/insight/index.ts";
+import { toPrintable } from "../../../core/printable.ts";
+import { writeEscaped } from "../../cli/index.ts";
+import { TerminationSignals } from "../end-signals.ts";
+import { ClientPool } from "../insight/clients.ts";
+import { EXIT_STATUS, print } from "../insight/output.ts";
+import type { EndpointOptions } from "../insight/places.ts";
+import { resolveFleetEndpoints } from "../insight/places.ts";
+import { FleetWatcher } from "../insight/watch/live.ts";
+import { toTimeoutMs } from "../seconds.ts";
+import type { ConfirmAndApplyOptions } from "./carry-out.ts";
 
 /** How it has ended. */
 export interface Ended {
@@ -20,7 +20,7 @@ export interface Ended {
 }
 
 export function well(said: string): Ended {
-  return { said, status: EXIT.fine };
+  return { said, status: EXIT_STATUS.ok };
 }
 
 /**
@@ -31,31 +31,34 @@ export function well(said: string): Ended {
  */
 export async function settled(
   name: string,
-  options: PlaceOptions & CarryOutOptions,
-  judge: (world: World) => string | Ended,
+  options: EndpointOptions & ConfirmAndApplyOptions,
+  judge: (world: FleetState) => string | Ended,
 ): Promise<number> {
   const { timeout, json = false } = options;
-  const signals = new EndSignals();
-  const clients = new Clients(options);
-  const end = Date.now() + timeoutMs(timeout);
+  const signals = new TerminationSignals();
+  const clients = new ClientPool(options);
+  const end = Date.now() + toTimeoutMs(timeout);
   let said: string | null = null;
   try {
-    const feed = new LiveFeed(clients.openAll(findPlaces(options, process.env)), CHANGE_NEEDS);
-    await feed.ready(signals.aborted);
-    while (signals.first === undefined) {
-      const world = feed.follower.world();
-      const what = world.isKnown("icSb") ? judge(world) : "OVN_IC_Southbound can't be read";
+    const feed = new FleetWatcher(
+      clients.openAll(resolveFleetEndpoints(options, process.env)),
+      CHANGE_TABLES,
+    );
+    await feed.ready(signals.abortSignal);
+    while (signals.firstSignal === undefined) {
+      const world = feed.follower.fleet();
+      const what = world.isAvailable("icSb") ? judge(world) : "OVN_IC_Southbound can't be read";
       if (typeof what !== "string") {
         if (!json) print(`${what.said}\n`);
         return what.status;
       }
       if (Date.now() >= end) {
-        show(2, `ovn-ic ${name}: after ${timeout} s: ${printable(what)}\n`);
-        return EXIT.late;
+        writeEscaped(2, `ovn-ic ${name}: after ${timeout} s: ${toPrintable(what)}\n`);
+        return EXIT_STATUS.timeout;
       }
-      if (what !== said) show(2, `ovn-ic ${name}: waiting: ${printable(what)}\n`);
+      if (what !== said) writeEscaped(2, `ovn-ic ${name}: waiting: ${toPrintable(what)}\n`);
       said = what;
-      await feed.next(end, signals.aborted);
+      await feed.next(end, signals.abortSignal);
     }
     return signals.exitStatus;
   } finally {

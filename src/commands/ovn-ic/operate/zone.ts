@@ -1,38 +1,38 @@
 // The zone whose own databases a command writes to.
 
 import type { Environment } from "../../../core/databases.ts";
-import type { TableNeeds } from "../../../core/insight/index.ts";
+import type { DatabaseSelection } from "../../../core/insight/index.ts";
 import { CommandError } from "../../cli/index.ts";
-import type { Clients } from "../insight/clients.ts";
-import type { Places, ZonePlaces } from "../insight/places.ts";
-import type { Rows } from "./databases.ts";
-import { openRows } from "./databases.ts";
+import type { ClientPool } from "../insight/clients.ts";
+import type { FleetEndpoints, ZoneEndpoints } from "../insight/places.ts";
+import type { OpenDatabase } from "./databases.ts";
+import { openDatabase } from "./databases.ts";
 
 /**
  * Opens a zone's northbound database.
  *
  * @param name null: the one that the environment leads to
- * @param otherwise a name that it may have by now
+ * @param alternateName a name that it may have by now
  * @throws CommandError if nobody said where it is, or it is another zone's
  */
-export async function openZone(
-  clients: Clients,
-  { zones }: Places,
+export async function openZoneNb(
+  clients: ClientPool,
+  { zones }: FleetEndpoints,
   name: string | null,
-  needs: TableNeeds,
+  tables: DatabaseSelection,
   timeout: number,
-  otherwise: string | null = name,
-): Promise<Rows<"nb">> {
+  alternateName: string | null = name,
+): Promise<OpenDatabase<"nb">> {
   // The environment knows one zone, and not its name.
-  const place = zones.find((zone) => zone.name === name) ?? zones.find((zone) => zone.name === null);
-  if (place?.nb == null)
+  const endpoint = zones.find((zone) => zone.name === name) ?? zones.find((zone) => zone.name === null);
+  if (endpoint?.nb == null)
     throw new CommandError(
       `nobody said where the databases of zone ${name ?? ""} are: --az ${name ?? "ZONE"},nb=REMOTES does`,
     );
-  const rows = await openRows(clients, "nb", place.nb, { ...needs, NB_Global: true }, timeout);
+  const rows = await openDatabase(clients, "nb", endpoint.nb, { ...tables, NB_Global: true }, timeout);
   const own = [...rows.table("NB_Global")][0]?.name ?? "";
-  if (place.name === null && name !== null && own !== name && own !== otherwise)
-    throw new CommandError(`the database at ${place.nb.remotes} is that of zone "${own}", not of ${name}`);
+  if (endpoint.name === null && name !== null && own !== name && own !== alternateName)
+    throw new CommandError(`the database at ${endpoint.nb.remotes} is that of zone "${own}", not of ${name}`);
   return rows;
 }
 
@@ -42,13 +42,13 @@ export async function openZone(
  *
  * @throws CommandError
  */
-export async function zoneOf(
+export async function inferZone(
   router: string,
-  clients: Clients,
-  { zones }: Places,
+  clients: ClientPool,
+  { zones }: FleetEndpoints,
   environment: Environment,
   timeout: number,
-): Promise<ZonePlaces> {
+): Promise<ZoneEndpoints> {
   const remotes = environment["OVN_NB_DB"] ?? "";
   const here = zones.find(({ nb }) => remotes !== "" && nb?.remotes === remotes);
   const [only] = zones;
@@ -58,11 +58,11 @@ export async function zoneOf(
     throw new CommandError(
       "nobody said where a zone's databases are: OVN_NB_DB or --az ZONE,nb=REMOTES does",
     );
-  const having = await Promise.all(zones.map((zone) => has(zone, router, clients, timeout)));
+  const having = await Promise.all(zones.map((zone) => hasRouterOrSwitch(zone, router, clients, timeout)));
   const found = zones.filter((_, i) => having[i]);
   const [one] = found;
   if (one !== undefined && found.length === 1) return one;
-  const names = (some: readonly ZonePlaces[]) => some.map(({ name }) => name ?? "?").join(", ");
+  const names = (some: readonly ZoneEndpoints[]) => some.map(({ name }) => name ?? "?").join(", ");
   throw new CommandError(
     found.length === 0
       ? `no zone has a router ${router}: there are ${names(zones)}`
@@ -70,12 +70,17 @@ export async function zoneOf(
   );
 }
 
-const NAMED = { Logical_Router: ["name"], Logical_Switch: ["name"] } as const;
+const NAME_COLUMNS = { Logical_Router: ["name"], Logical_Switch: ["name"] } as const;
 
 /** @throws CommandError if it can't be told: then it may be this one that is meant. */
-async function has({ nb }: ZonePlaces, name: string, clients: Clients, timeout: number): Promise<boolean> {
+async function hasRouterOrSwitch(
+  { nb }: ZoneEndpoints,
+  name: string,
+  clients: ClientPool,
+  timeout: number,
+): Promise<boolean> {
   if (nb === null) return false;
-  const rows = await openRows(clients, "nb", nb, NAMED, timeout);
+  const rows = await openDatabase(clients, "nb", nb, NAME_COLUMNS, timeout);
   const names = [...rows.table("Logical_Router"), ...rows.table("Logical_Switch")].map((row) => row.name);
   return names.includes(name);
 }

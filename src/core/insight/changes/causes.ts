@@ -1,55 +1,66 @@
 /** Why a route is not there any more: asked of the planners, as `explainRoute` does. */
 import { networkKey } from "../../model/index.ts";
-import type { Rung } from "../routes/index.ts";
-import { arrivalsIn, departuresOf, settled, stopsOf } from "../routes/index.ts";
-import type { World, Zone } from "../world.ts";
-import type { Changed, Difference } from "./compare.ts";
+import type { RuleResult } from "../routes/index.ts";
+import { evaluateAdvertising, evaluateLearning, listFailedRules, withMemoization } from "../routes/index.ts";
+import type { FleetState, ZoneState } from "../world.ts";
+import type { ResourceChange, ResourceDiff } from "./compare.ts";
 
-export interface Cause extends Pick<Rung, "decidedBy"> {
+export interface ChangeCause extends Pick<RuleResult, "decidedBy"> {
   /** A `Reason`, or in words what kept a database from being read. */
   readonly reason?: string;
 }
 
 /** @returns null if there is none that could be told, or none is needed. */
-export function causeOf(
-  world: World,
-  { kind, zone: name, change }: Pick<Difference, "kind" | "zone" | "change">,
-  thing: Changed,
-): Cause | null {
-  const zone = world.zones.get(name ?? "");
-  if (change !== "removed" || thing.prefix === undefined || zone === undefined || zone.view === null)
+export function findChangeCause(
+  fleet: FleetState,
+  { kind, zone: name, change }: Pick<ResourceDiff, "kind" | "zone" | "change">,
+  resource: ResourceChange,
+): ChangeCause | null {
+  const zone = fleet.zones.get(name ?? "");
+  if (change !== "removed" || resource.prefix === undefined || zone === undefined || zone.view === null)
     return null;
-  const network = networkKey(thing.prefix);
-  if (kind === "advertised route") return settled(world, () => whyWithdrawn(world, zone, network, thing));
-  if (kind === "learned route") return settled(world, () => whyUnlearned(world, zone, network, thing));
+  const network = networkKey(resource.prefix);
+  if (kind === "advertised route")
+    return withMemoization(fleet, () => explainWithdrawal(fleet, zone, network, resource));
+  if (kind === "learned route")
+    return withMemoization(fleet, () => explainLearnedRouteRemoval(fleet, zone, network, resource));
   return null;
 }
 
-function whyWithdrawn(
-  world: World,
-  zone: Zone,
+function explainWithdrawal(
+  fleet: FleetState,
+  zone: ZoneState,
   network: string,
-  { transitSwitch = "" }: Changed,
-): Cause | null {
-  const left = departuresOf(world, zone, network)
-    .map(({ departure }) => departure)
+  { transitSwitch = "" }: ResourceChange,
+): ChangeCause | null {
+  const left = evaluateAdvertising(fleet, zone, network)
+    .map(({ advertisement }) => advertisement)
     .filter((one) => one.transitSwitch === transitSwitch);
   if (left.length === 0) return { reason: "no-source" };
-  return left.some(({ advertised }) => advertised !== null) ? null : firstStop(left);
+  return left.some(({ advertised }) => advertised !== null) ? null : findFirstRejection(left);
 }
 
-function whyUnlearned(world: World, zone: Zone, network: string, { router }: Changed): Cause | null {
-  const offered = world.global.icSbIndexes.routeByNetwork
+function explainLearnedRouteRemoval(
+  fleet: FleetState,
+  zone: ZoneState,
+  network: string,
+  { router }: ResourceChange,
+): ChangeCause | null {
+  const offered = fleet.ic.icSbIndexes.routeByNetwork
     .find(network)
     .filter((route) => route.availability_zone !== zone.row?._uuid);
   if (offered.length === 0) return { reason: "withdrawn" };
   const to = { zone: zone.name, router: router ?? null };
-  return firstStop(offered.flatMap((route) => arrivalsIn(world, zone, route, true, to)));
+  return findFirstRejection(offered.flatMap((route) => evaluateLearning(fleet, zone, route, true, to)));
 }
 
 /** That a controller has not got to it yet is no reason for what it did. */
-function firstStop(ladders: readonly { readonly ladder: readonly Rung[] }[]): Cause | null {
-  const [stop] = ladders.flatMap(({ ladder }) => stopsOf(ladder).filter(({ rule }) => rule !== "controller"));
+function findFirstRejection(
+  results: readonly { readonly ladder: readonly RuleResult[] }[],
+): ChangeCause | null {
+  const [stop] = results.flatMap(({ ladder }) =>
+    listFailedRules(ladder).filter(({ rule }) => rule !== "controller"),
+  );
   if (stop === undefined) return null;
   const { reason, decidedBy } = stop;
   return { reason, ...(decidedBy === undefined ? {} : { decidedBy }) };

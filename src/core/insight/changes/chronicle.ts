@@ -4,101 +4,109 @@
  *
  * That a row moves from one holder to another, as no program does it, goes untold.
  *
- * Invariant: after `tell` it knows of each row the things that were told of it last.
+ * Invariant: after `takeDifferences` it knows of each row the things that were told of it last.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { DatabaseName } from "../../model/index.ts";
-import type { World } from "../world.ts";
-import type { Difference } from "./compare.ts";
-import { differencesOf } from "./compare.ts";
-import type { Kind, Thing } from "./things.ts";
-import { KINDS, placesOf } from "./things.ts";
+import type { FleetState } from "../world.ts";
+import type { ResourceDiff } from "./compare.ts";
+import { diffResources } from "./compare.ts";
+import type { Resource, ResourceKind } from "./things.ts";
+import { findResourceTables, RESOURCE_KINDS } from "./things.ts";
 
 /** A database that is followed: a zone's own, by its place among those that were read, or a global one. */
-export interface Followed {
+export interface DatabaseId {
   readonly database: DatabaseName;
   readonly zone: number | null;
 }
 
 /** Rows of a database that have come, gone or changed, by table. */
-export type Touched = ReadonlyMap<string, ReadonlySet<Uuid>>;
+export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
 
-const NOTHING: readonly Thing[] = [];
+const NO_RESOURCES: readonly Resource[] = [];
 
-export class Chronicle {
-  /** By table, as `keyOf` calls it. */
-  readonly #known = new Map<string, Map<Uuid, readonly Thing[]>>();
-  readonly #touched = new Map<string, Set<Uuid>>();
-  #names = "";
+export class ChangeTracker {
+  /** By table, as `tableKey` calls it. */
+  readonly #resourcesByRow = new Map<string, Map<Uuid, readonly Resource[]>>();
+  readonly #dirtyRows = new Map<string, Set<Uuid>>();
+  #nameFingerprint = "";
 
-  /** @param world what there is: nothing is told of that */
-  constructor(world: World) {
-    this.learn(world);
+  /** @param fleet what there is: nothing is told of that */
+  constructor(fleet: FleetState) {
+    this.resetBaseline(fleet);
   }
 
   /** Takes all that there is for known. */
-  learn(world: World): void {
-    this.#touched.clear();
-    this.#names = namesOf(world);
-    for (const kind of KINDS)
-      for (const { rows, zone, index } of placesOf(kind, world)) {
-        const things = [...rows].map((row) => [row._uuid, kind.things(row, world, zone)] as const);
-        this.#known.set(keyOf(kind, index), new Map(things.filter(([, { length }]) => length > 0)));
+  resetBaseline(fleet: FleetState): void {
+    this.#dirtyRows.clear();
+    this.#nameFingerprint = computeNameFingerprint(fleet);
+    for (const kind of RESOURCE_KINDS)
+      for (const { rows, zone, index } of findResourceTables(kind, fleet)) {
+        const resources = [...rows].map((row) => [row._uuid, kind.toResources(row, fleet, zone)] as const);
+        this.#resourcesByRow.set(
+          tableKey(kind, index),
+          new Map(resources.filter(([, { length }]) => length > 0)),
+        );
       }
   }
 
   /** Rows have come, gone or changed. */
-  touch({ database, zone }: Followed, touched: Touched): void {
+  markChanged({ database, zone }: DatabaseId, touched: ChangedRowIds): void {
     for (const [table, uuids] of touched) {
-      const key = keyOf({ database, table }, zone);
-      const all = this.#touched.get(key) ?? new Set();
+      const key = tableKey({ database, table }, zone);
+      const all = this.#dirtyRows.get(key) ?? new Set();
       for (const uuid of uuids) all.add(uuid);
-      this.#touched.set(key, all);
+      this.#dirtyRows.set(key, all);
     }
   }
 
   /** What has become of it since it was asked last. What came and went meanwhile is nothing. */
-  tell(world: World): Difference[] {
+  takeDifferences(fleet: FleetState): ResourceDiff[] {
     // Things are known by the names of their zones and routers, too.
-    const names = namesOf(world);
-    const isRenamed = names !== this.#names;
-    this.#names = names;
-    const told = KINDS.flatMap((kind) => this.#tellOf(kind, world, isRenamed));
-    this.#touched.clear();
-    return told;
+    const names = computeNameFingerprint(fleet);
+    const isRenamed = names !== this.#nameFingerprint;
+    this.#nameFingerprint = names;
+    const differences = RESOURCE_KINDS.flatMap((kind) => this.#diffKind(kind, fleet, isRenamed));
+    this.#dirtyRows.clear();
+    return differences;
   }
 
   /** @param all whether all things may be others */
-  #tellOf(kind: Kind, world: World, all: boolean): Difference[] {
-    const [before, now]: [Thing[], Thing[]] = [[], []];
-    for (const { rows, zone, index } of placesOf(kind, world)) {
-      const key = keyOf(kind, index);
-      const known = this.#known.get(key) ?? new Map<Uuid, readonly Thing[]>();
-      this.#known.set(key, known);
+  #diffKind(kind: ResourceKind, fleet: FleetState, all: boolean): ResourceDiff[] {
+    const [before, now]: [Resource[], Resource[]] = [[], []];
+    for (const { rows, zone, index } of findResourceTables(kind, fleet)) {
+      const key = tableKey(kind, index);
+      const known = this.#resourcesByRow.get(key) ?? new Map<Uuid, readonly Resource[]>();
+      this.#resourcesByRow.set(key, known);
       const everything = all ? [...known.keys(), ...[...rows].map(({ _uuid }) => _uuid)] : [];
-      for (const uuid of new Set([...everything, ...this.#touchedOf(kind, key, index, world)])) {
+      for (const uuid of new Set([...everything, ...this.#findChangedRows(kind, key, index, fleet)])) {
         const row = rows.get(uuid);
-        const things = row === undefined ? NOTHING : kind.things(row, world, zone);
-        for (const thing of known.get(uuid) ?? NOTHING) before.push(thing);
-        for (const thing of things) now.push(thing);
-        if (things.length === 0) known.delete(uuid);
-        else known.set(uuid, things);
+        const resources = row === undefined ? NO_RESOURCES : kind.toResources(row, fleet, zone);
+        for (const resource of known.get(uuid) ?? NO_RESOURCES) before.push(resource);
+        for (const resource of resources) now.push(resource);
+        if (resources.length === 0) known.delete(uuid);
+        else known.set(uuid, resources);
       }
     }
-    return differencesOf(kind.name, before, now);
+    return diffResources(kind.name, before, now);
   }
 
-  #touchedOf({ database, parts }: Kind, key: string, index: number | null, world: World): Set<Uuid> {
-    const touched = new Set(this.#touched.get(key));
+  #findChangedRows(
+    { database, children: parts }: ResourceKind,
+    key: string,
+    index: number | null,
+    fleet: FleetState,
+  ): Set<Uuid> {
+    const touched = new Set(this.#dirtyRows.get(key));
     if (parts === undefined) return touched;
-    for (const part of this.#touched.get(keyOf({ database, table: parts.table }, index)) ?? [])
-      for (const holder of parts.holders(part, world)) touched.add(holder);
+    for (const part of this.#dirtyRows.get(tableKey({ database, table: parts.table }, index)) ?? [])
+      for (const parent of parts.findParents(part, fleet)) touched.add(parent);
     return touched;
   }
 }
 
-function namesOf({ global, zones }: World): string {
-  const registered = [...global.icSb.Availability_Zone].map(({ _uuid, name }) => `${_uuid} ${name}`);
+function computeNameFingerprint({ ic, zones }: FleetState): string {
+  const registered = [...ic.icSb.Availability_Zone].map(({ _uuid, name }) => `${_uuid} ${name}`);
   const routers = [...zones.values()].map(({ name, view }) => [
     name,
     [...(view?.nb.Logical_Router ?? [])].map((router) => `${router._uuid} ${router.name}`).sort(),
@@ -106,6 +114,9 @@ function namesOf({ global, zones }: World): string {
   return JSON.stringify([registered.sort(), routers]);
 }
 
-function keyOf({ database, table }: Pick<Kind, "database" | "table">, zone: number | null): string {
+function tableKey(
+  { database, table }: Pick<ResourceKind, "database" | "table">,
+  zone: number | null,
+): string {
   return `${zone ?? ""}/${database}/${table}`;
 }

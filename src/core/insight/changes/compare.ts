@@ -2,45 +2,49 @@
  * What is other in one world than in another, told by what follows from it: a zone withdraws routes, a
  * gateway moves.
  */
-import { grouped } from "../../model/index.ts";
-import type { World } from "../world.ts";
-import type { Kind, KindName, Thing } from "./things.ts";
-import { KINDS, placesOf } from "./things.ts";
+import { groupByKeys } from "../../model/index.ts";
+import type { FleetState } from "../world.ts";
+import type { Resource, ResourceKind, ResourceKindName } from "./things.ts";
+import { findResourceTables, RESOURCE_KINDS } from "./things.ts";
 
-export interface Changed extends Pick<Thing, "name" | "transitSwitch" | "prefix" | "router"> {
+export interface ResourceChange extends Pick<Resource, "name" | "transitSwitch" | "prefix" | "router"> {
   /** What it was, and what it is, as far as it was and is there. */
   readonly old?: string;
   readonly new?: string;
 }
 
 /** Things of one kind and zone with which the same has happened. */
-export interface Difference {
-  readonly kind: KindName;
+export interface ResourceDiff {
+  readonly kind: ResourceKindName;
   readonly zone: string | null;
   readonly change: "added" | "removed" | "changed";
-  readonly things: readonly Changed[];
+  readonly things: readonly ResourceChange[];
 }
 
-export interface Comparison {
-  readonly differences: readonly Difference[];
+export interface FleetComparison {
+  readonly differences: readonly ResourceDiff[];
   /** What could be read in one of them only: nothing is said of it. */
   readonly unknown: readonly string[];
 }
 
 /** @example compare(new World(before), new World(now)).differences.length === 0 */
-export function compare(before: World, now: World): Comparison {
-  const known = (world: World, { database }: Kind) =>
-    database === "nb" || database === "sb" || world.isKnown(database);
+export function compareFleets(before: FleetState, now: FleetState): FleetComparison {
+  const known = (fleet: FleetState, { database }: ResourceKind) =>
+    database === "nb" || database === "sb" || fleet.isAvailable(database);
   const zones = [...new Set([...before.zones.keys(), ...now.zones.keys()])];
-  const isRead = (world: World, zone: string) => (world.zones.get(zone)?.view ?? null) !== null;
+  const isRead = (fleet: FleetState, zone: string) => (fleet.zones.get(zone)?.view ?? null) !== null;
   const inBoth = new Set(zones.filter((zone) => isRead(before, zone) && isRead(now, zone)));
   return {
-    differences: KINDS.filter((kind) => known(before, kind) && known(now, kind)).flatMap((kind) =>
-      differencesOf(kind.name, [...thingsOf(kind, before, inBoth)], [...thingsOf(kind, now, inBoth)]),
+    differences: RESOURCE_KINDS.filter((kind) => known(before, kind) && known(now, kind)).flatMap((kind) =>
+      diffResources(
+        kind.name,
+        [...listResources(kind, before, inBoth)],
+        [...listResources(kind, now, inBoth)],
+      ),
     ),
     unknown: [
       ...(["icNb", "icSb"] as const)
-        .filter((database) => before.isKnown(database) !== now.isKnown(database))
+        .filter((database) => before.isAvailable(database) !== now.isAvailable(database))
         .map((database) => (database === "icNb" ? "OVN_IC_Northbound" : "OVN_IC_Southbound")),
       ...zones
         .filter((zone) => isRead(before, zone) !== isRead(now, zone))
@@ -49,59 +53,70 @@ export function compare(before: World, now: World): Comparison {
   };
 }
 
-function* thingsOf(kind: Kind, world: World, zones: ReadonlySet<string>): Generator<Thing> {
-  for (const { rows, zone } of placesOf(kind, world))
-    if (zone === null || zones.has(zone.name)) for (const row of rows) yield* kind.things(row, world, zone);
+function* listResources(
+  kind: ResourceKind,
+  fleet: FleetState,
+  zones: ReadonlySet<string>,
+): Generator<Resource> {
+  for (const { rows, zone } of findResourceTables(kind, fleet))
+    if (zone === null || zones.has(zone.name))
+      for (const row of rows) yield* kind.toResources(row, fleet, zone);
 }
 
 /**
  * Compares lists of things of one kind, zone by zone; each in the order of names. Several may have one name,
  * as routers may.
  */
-export function differencesOf(kind: KindName, before: readonly Thing[], now: readonly Thing[]): Difference[] {
-  const old = grouped(before, ({ zone }) => [zone]);
-  const current = grouped(now, ({ zone }) => [zone]);
-  const zones = [...new Set([...old.keys(), ...current.keys()])].sort((a, b) => order(a ?? "", b ?? ""));
+export function diffResources(
+  kind: ResourceKindName,
+  before: readonly Resource[],
+  now: readonly Resource[],
+): ResourceDiff[] {
+  const old = groupByKeys(before, ({ zone }) => [zone]);
+  const current = groupByKeys(now, ({ zone }) => [zone]);
+  const zones = [...new Set([...old.keys(), ...current.keys()])].sort((a, b) =>
+    compareStrings(a ?? "", b ?? ""),
+  );
   return zones.flatMap((zone) => {
-    const unequal = match(old.get(zone) ?? [], current.get(zone) ?? [], byNameAndValue);
-    const { gone, come, pairs } = match(unequal.gone, unequal.come, byName);
+    const unequal = pairResources(old.get(zone) ?? [], current.get(zone) ?? [], byNameAndValue);
+    const { gone, come, pairs } = pairResources(unequal.gone, unequal.come, byName);
     const all = {
-      added: come.map((thing) => changed(thing, null, thing)),
-      removed: gone.map((thing) => changed(thing, thing, null)),
-      changed: pairs.map(([former, thing]) => changed(thing, former, thing)),
+      added: come.map((resource) => toResourceChange(resource, null, resource)),
+      removed: gone.map((resource) => toResourceChange(resource, resource, null)),
+      changed: pairs.map(([former, resource]) => toResourceChange(resource, former, resource)),
     };
-    return (["added", "removed", "changed"] as const).flatMap((change): Difference[] =>
+    return (["added", "removed", "changed"] as const).flatMap((change): ResourceDiff[] =>
       all[change].length === 0 ? [] : [{ kind, zone, change, things: all[change] }],
     );
   });
 }
 
-const order = (a: string, b: string) => (a === b ? 0 : a < b ? -1 : 1);
-const byName = (a: Thing, b: Thing) => order(a.name, b.name);
-const byNameAndValue = (a: Thing, b: Thing) => byName(a, b) || order(a.value, b.value);
+const compareStrings = (a: string, b: string) => (a === b ? 0 : a < b ? -1 : 1);
+const byName = (a: Resource, b: Resource) => compareStrings(a.name, b.name);
+const byNameAndValue = (a: Resource, b: Resource) => byName(a, b) || compareStrings(a.value, b.value);
 
 /** Pairs things that are equal by some order, and says which are left; all in that order. */
-function match(before: readonly Thing[], now: readonly Thing[], by: typeof byName) {
-  const [gone, come, pairs]: [Thing[], Thing[], [Thing, Thing][]] = [[], [], []];
+function pairResources(before: readonly Resource[], now: readonly Resource[], by: typeof byName) {
+  const [gone, come, pairs]: [Resource[], Resource[], [Resource, Resource][]] = [[], [], []];
   const formers = before.toSorted(by);
   let at = 0;
-  for (const thing of now.toSorted(by)) {
+  for (const resource of now.toSorted(by)) {
     let former = formers[at];
-    for (; former !== undefined && by(former, thing) < 0; former = formers[++at]) gone.push(former);
-    if (former === undefined || by(former, thing) > 0) come.push(thing);
+    for (; former !== undefined && by(former, resource) < 0; former = formers[++at]) gone.push(former);
+    if (former === undefined || by(former, resource) > 0) come.push(resource);
     else {
-      pairs.push([former, thing]);
+      pairs.push([former, resource]);
       at++;
     }
   }
   return { gone: gone.concat(formers.slice(at)), come, pairs };
 }
 
-function changed(
-  { zone: _zone, value: _value, ...facts }: Thing,
-  old: Thing | null,
-  now: Thing | null,
-): Changed {
+function toResourceChange(
+  { zone: _zone, value: _value, ...facts }: Resource,
+  old: Resource | null,
+  now: Resource | null,
+): ResourceChange {
   return {
     ...facts,
     ...(old === null ? {} : { old: old.value }),

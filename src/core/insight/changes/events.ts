@@ -1,30 +1,34 @@
 /** What has happened, at what time and why: made of differences, one after the other. */
-import type { World } from "../world.ts";
-import type { Cause } from "./causes.ts";
-import { causeOf } from "./causes.ts";
-import type { Changed, Difference } from "./compare.ts";
+import type { FleetState } from "../world.ts";
+import type { ChangeCause } from "./causes.ts";
+import { findChangeCause } from "./causes.ts";
+import type { ResourceChange, ResourceDiff } from "./compare.ts";
 
-export interface Happened extends Changed {
-  readonly cause?: Cause;
+export interface ExplainedChange extends ResourceChange {
+  readonly cause?: ChangeCause;
 }
 
 /** Something that has happened to things of one kind and zone. */
-export interface ChangeEvent extends Difference {
+export interface ChangeEvent extends ResourceDiff {
   /** ISO 8601, UTC. */
   readonly at: string;
-  readonly things: readonly Happened[];
+  readonly things: readonly ExplainedChange[];
 }
 
 /** Of so many at once the causes are told; others are told of as a storm, and nobody reads each of them. */
-const EXPLAINED = 20;
+const MAX_EXPLAINED_CHANGES = 20;
 
-export function eventsOf(differences: readonly Difference[], world: World, at: string): ChangeEvent[] {
+export function buildChangeEvents(
+  differences: readonly ResourceDiff[],
+  fleet: FleetState,
+  at: string,
+): ChangeEvent[] {
   return differences.map((difference) => ({
     at,
     ...difference,
-    things: difference.things.map((thing, i) => {
-      const cause = i < EXPLAINED ? causeOf(world, difference, thing) : null;
-      return cause === null ? thing : { ...thing, cause };
+    things: difference.things.map((resource, i) => {
+      const cause = i < MAX_EXPLAINED_CHANGES ? findChangeCause(fleet, difference, resource) : null;
+      return cause === null ? resource : { ...resource, cause };
     }),
   }));
 }

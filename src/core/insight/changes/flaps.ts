@@ -4,13 +4,13 @@
  */
 
 /** So much, and it flaps; so little, and it has come to rest; and so little, and it is forgotten. */
-const FLAPS = 4;
-const RESTS = 1;
-const FORGOTTEN = 0.1;
+const SUPPRESS_THRESHOLD = 4;
+const REUSE_THRESHOLD = 1;
+const EXPIRY_THRESHOLD = 0.1;
 
-export type Steadiness = "steady" | "begins to flap" | "flaps";
+export type FlapState = "steady" | "begins to flap" | "flaps";
 
-interface Charge<T> {
+interface FlapHistory<T> {
   last: T;
   charge: number;
   at: number;
@@ -18,49 +18,49 @@ interface Charge<T> {
 }
 
 /** @typeParam T what is remembered of the last change of a thing */
-export class Flaps<T> {
-  readonly #halfLife: number;
-  readonly #charges = new Map<string, Charge<T>>();
+export class FlapDampener<T> {
+  readonly #halfLifeMs: number;
+  readonly #histories = new Map<string, FlapHistory<T>>();
 
   /** @param halfLife milliseconds; 0: nothing ever flaps */
   constructor(halfLife: number) {
-    this.#halfLife = halfLife;
+    this.#halfLifeMs = halfLife;
   }
 
   /** A thing has changed. @param at milliseconds, of any clock that doesn't go back */
-  note(thing: string, last: T, at: number): Steadiness {
-    if (this.#halfLife === 0) return "steady";
-    const known = this.#charges.get(thing) ?? { last, charge: 0, at, flaps: false };
+  recordChange(resource: string, last: T, at: number): FlapState {
+    if (this.#halfLifeMs === 0) return "steady";
+    const known = this.#histories.get(resource) ?? { last, charge: 0, at, flaps: false };
     // Several things may have one name, and change together.
-    const charge = known.at === at ? Math.max(known.charge, 1) : this.#chargeAt(known, at) + 1;
-    const flaps = known.flaps || charge > FLAPS;
-    this.#charges.set(thing, { last, charge, at, flaps });
+    const charge = known.at === at ? Math.max(known.charge, 1) : this.#penaltyAt(known, at) + 1;
+    const flaps = known.flaps || charge > SUPPRESS_THRESHOLD;
+    this.#histories.set(resource, { last, charge, at, flaps });
     return !flaps ? "steady" : known.flaps ? "flaps" : "begins to flap";
   }
 
   /** The last changes of those that have flapped, and have come to rest since this was asked last. */
-  rested(at: number): T[] {
+  takeStabilized(at: number): T[] {
     const rested: T[] = [];
-    for (const [thing, known] of this.#charges) {
-      const charge = this.#chargeAt(known, at);
-      if (known.flaps && charge < RESTS) {
+    for (const [resource, known] of this.#histories) {
+      const charge = this.#penaltyAt(known, at);
+      if (known.flaps && charge < REUSE_THRESHOLD) {
         known.flaps = false;
         rested.push(known.last);
       }
-      if (charge < FORGOTTEN) this.#charges.delete(thing);
+      if (charge < EXPIRY_THRESHOLD) this.#histories.delete(resource);
     }
     return rested;
   }
 
-  /** When `rested` will have more to say; null if never. */
-  next(): number | null {
-    const ends = [...this.#charges.values()].flatMap(({ charge, at, flaps }) =>
-      flaps ? [at + this.#halfLife * Math.log2(charge / RESTS)] : [],
+  /** When `takeStabilized` will have more to say; null if never. */
+  nextReuseTime(): number | null {
+    const ends = [...this.#histories.values()].flatMap(({ charge, at, flaps }) =>
+      flaps ? [at + this.#halfLifeMs * Math.log2(charge / REUSE_THRESHOLD)] : [],
     );
     return ends.length === 0 ? null : ends.reduce((a, b) => Math.min(a, b));
   }
 
-  #chargeAt({ charge, at }: Pick<Charge<T>, "charge" | "at">, now: number): number {
-    return charge * 2 ** ((at - now) / this.#halfLife);
+  #penaltyAt({ charge, at }: Pick<FlapHistory<T>, "charge" | "at">, now: number): number {
+    return charge * 2 ** ((at - now) / this.#halfLifeMs);
   }
 }

@@ -1,21 +1,21 @@
 /** IC09, certificates: by which servers and we prove to each other who we are. */
-import type { Certificate } from "../survey.ts";
-import type { World } from "../world.ts";
-import type { Check, Finding, Remedy } from "./check.ts";
-import { notSurveyed, surveysOf } from "./databases.ts";
+import type { CertificateInfo } from "../survey.ts";
+import type { FleetState } from "../world.ts";
+import type { DoctorCheck, Finding, Fix } from "./check.ts";
+import { listProbedDatabases, skipUnlessProbed } from "./databases.ts";
 
-export const CERTIFICATE_CHECKS: readonly Check[] = [
+export const CERTIFICATE_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0904",
     name: "certificate-invalid",
     severity: "error",
     title: "a certificate has expired, or is not valid yet",
-    needs: [],
-    unable: notSurveyed,
-    find: (world) =>
-      findCertificates(world, ({ from, until }, now) => {
-        if (now > Date.parse(until)) return `has expired on ${dayOf(until)}`;
-        return now < Date.parse(from) ? `is not valid before ${dayOf(from)}: is the time right?` : null;
+    requires: [],
+    skipReason: skipUnlessProbed,
+    find: (fleet) =>
+      findCertificateProblems(fleet, ({ from, until }, now) => {
+        if (now > Date.parse(until)) return `has expired on ${formatDate(until)}`;
+        return now < Date.parse(from) ? `is not valid before ${formatDate(from)}: is the time right?` : null;
       }),
   },
   {
@@ -23,12 +23,12 @@ export const CERTIFICATE_CHECKS: readonly Check[] = [
     name: "certificate-expires",
     severity: "warning",
     title: "a certificate expires within 30 days",
-    needs: [],
-    unable: notSurveyed,
-    find: (world) =>
-      findCertificates(world, ({ until }, now) => {
+    requires: [],
+    skipReason: skipUnlessProbed,
+    find: (fleet) =>
+      findCertificateProblems(fleet, ({ until }, now) => {
         const left = Date.parse(until) - now;
-        return left >= 0 && left < SOON ? `expires on ${dayOf(until)}` : null;
+        return left >= 0 && left < EXPIRY_WARNING_MS ? `expires on ${formatDate(until)}` : null;
       }),
   },
   {
@@ -36,20 +36,20 @@ export const CERTIFICATE_CHECKS: readonly Check[] = [
     name: "server-not-verified",
     severity: "warning",
     title: "a server is believed whoever it is",
-    needs: [],
-    unable: notSurveyed,
-    find: findUnverified,
+    requires: [],
+    skipReason: skipUnlessProbed,
+    find: findUnverifiedServers,
   },
 ];
 
-const SOON = 30 * 24 * 60 * 60 * 1000;
+const EXPIRY_WARNING_MS = 30 * 24 * 60 * 60 * 1000;
 
-function dayOf(time: string): string {
+function formatDate(time: string): string {
   return time.slice(0, 10);
 }
 
-interface Shown {
-  readonly certificate: Certificate;
+interface ObservedCertificate {
+  readonly certificate: CertificateInfo;
   /** Where it was seen: a server, or a file of ours. */
   readonly source: string;
   /** What stands before `certificate …`. */
@@ -57,16 +57,16 @@ interface Shown {
 }
 
 /** Each certificate once, though several databases may be behind it. */
-function* findCertificates(
-  world: World,
-  judge: (certificate: Certificate, now: number) => string | null,
+function* findCertificateProblems(
+  fleet: FleetState,
+  validate: (certificate: CertificateInfo, now: number) => string | null,
 ): Generator<Finding> {
-  for (const { zone, survey } of surveysOf(world)) {
-    const shown = [
+  for (const { zone, survey } of listProbedDatabases(fleet)) {
+    const observed = [
       ...survey.servers.flatMap(({ remote, certificates }) =>
         certificates.map(
           // Behind its own come those that it was signed by.
-          (certificate, i): Shown => ({
+          (certificate, i): ObservedCertificate => ({
             certificate,
             source: remote,
             whose: i === 0 ? "the server's" : "the authority's",
@@ -75,7 +75,7 @@ function* findCertificates(
       ),
       ...survey.files.flatMap(({ option, file, certificates }) =>
         certificates.map(
-          (certificate): Shown => ({
+          (certificate): ObservedCertificate => ({
             certificate,
             source: file,
             whose: option === "certificate" ? "our own" : "the authority's",
@@ -83,23 +83,23 @@ function* findCertificates(
         ),
       ),
     ];
-    for (const { certificate, source, whose } of shown) {
-      const flaw = judge(certificate, Date.parse(survey.taken));
-      if (flaw === null) continue;
+    for (const { certificate, source, whose } of observed) {
+      const problem = validate(certificate, Date.parse(survey.taken));
+      if (problem === null) continue;
       const { subject, until } = certificate;
       yield {
         zone,
-        text: `${source}: ${whose} certificate ${subject} ${flaw}`,
+        text: `${source}: ${whose} certificate ${subject} ${problem}`,
         rows: [],
         key: `${subject} ${until}`,
-        remedy: whose === "the authority's" ? [] : [renew()],
+        remedy: whose === "the authority's" ? [] : [renewCertificateFix()],
       };
     }
   }
 }
 
 /** With the tool that Open vSwitch has for it: whoever has another authority knows its ways. */
-function renew(): Remedy {
+function renewCertificateFix(): Fix {
   return {
     zone: null,
     argv: ["ovs-pki", "req+sign", "NAME", "AUTHORITY"],
@@ -109,8 +109,8 @@ function renew(): Remedy {
   };
 }
 
-function* findUnverified(world: World): Generator<Finding> {
-  for (const { zone, survey } of surveysOf(world)) {
+function* findUnverifiedServers(fleet: FleetState): Generator<Finding> {
+  for (const { zone, survey } of listProbedDatabases(fleet)) {
     if (!survey.unverified) continue;
     const remotes = survey.servers.map(({ remote }) => remote).filter((remote) => remote.startsWith("ssl:"));
     yield {

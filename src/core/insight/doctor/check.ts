@@ -4,13 +4,13 @@
  * Its code and its name never change, and are never used again for something else. What planners know already
  * is taken from them (planned.ts): a check only says how bad it is, and what to do.
  */
-import type { Subject, View } from "../../model/index.ts";
+import type { RowRef, ZoneView } from "../../model/index.ts";
 import type { Severity } from "../severity.ts";
-import type { World, Zone } from "../world.ts";
-import type { PlannedZone } from "./planned.ts";
+import type { FleetState, ZoneState } from "../world.ts";
+import type { ZoneDryRun } from "./planned.ts";
 
 /** The groups, in the order of their codes: those about gateways begin with IC01. */
-export const GROUPS = [
+export const CHECK_GROUPS = [
   "gateways",
   "zones",
   "switches",
@@ -21,18 +21,18 @@ export const GROUPS = [
   "keys",
   "servers",
 ] as const;
-export type Group = (typeof GROUPS)[number];
+export type CheckGroup = (typeof CHECK_GROUPS)[number];
 
-export type Code = `IC0${number}`;
+export type CheckCode = `IC0${number}`;
 
-export function groupOf(code: Code): Group {
-  const group = GROUPS[Number(code.slice(2, 4)) - 1];
+export function getCheckGroup(code: CheckCode): CheckGroup {
+  const group = CHECK_GROUPS[Number(code.slice(2, 4)) - 1];
   if (group === undefined) throw new RangeError(`${code} is in no group`);
   return group;
 }
 
 /** A command that mends something, or a part of it. */
-export interface Remedy {
+export interface Fix {
   /** The zone whose databases it is about; null: those of the interconnection. */
   readonly zone: string | null;
   readonly argv: readonly string[];
@@ -50,45 +50,45 @@ export interface Finding {
   /** One sentence, for people: what is. */
   readonly text: string;
   /** What it is about, the row to blame first. */
-  readonly rows: readonly Subject[];
+  readonly rows: readonly RowRef[];
   /** In order. */
-  readonly remedy: readonly Remedy[];
+  readonly remedy: readonly Fix[];
   /** By what it is known to be the same as what another zone shows of it; default: its first row. */
   readonly key?: string;
 }
 
-export interface About {
-  readonly code: Code;
+export interface CheckMetadata {
+  readonly code: CheckCode;
   readonly name: string;
   readonly severity: Severity;
   /** What it finds, in a few words. */
   readonly title: string;
   /** The first check that may find what follows from this: the cause is told before that. */
-  readonly leadsTo?: Code;
+  readonly leadsTo?: CheckCode;
   /** What people are told instead of each finding, unless they want to see all. */
   readonly brief?: string;
 }
 
 /** A check of the interconnection databases, and of whatever else is known. */
-export interface GlobalCheck extends About {
+export interface FleetCheck extends CheckMetadata {
   /** Without these it can't tell. */
-  readonly needs: readonly ("icNb" | "icSb")[];
+  readonly requires: readonly ("icNb" | "icSb")[];
   /** Why it can't tell, though all could be read; null if it can. */
-  readonly unable?: (world: World) => string | null;
-  /** `asRead`: with the databases that are not to be relied on, too (mixed.ts). */
-  readonly find: (world: World, asRead: World) => Iterable<Finding>;
+  readonly skipReason?: (fleet: FleetState) => string | null;
+  /** `rawFleet`: with the databases that are not to be relied on, too (mixed.ts). */
+  readonly find: (fleet: FleetState, rawFleet: FleetState) => Iterable<Finding>;
 }
 
 /** A zone all of whose databases could be read. */
-export type ReadZone = Zone & { readonly view: View };
+export type LoadedZone = ZoneState & { readonly view: ZoneView };
 
 /** A check of one zone, made of each whose databases could be read. */
-export interface ZoneCheck extends About {
-  readonly findIn: (zone: ReadZone, planned: PlannedZone, world: World) => Iterable<Finding>;
+export interface ZoneCheck extends CheckMetadata {
+  readonly findIn: (zone: LoadedZone, planned: ZoneDryRun, fleet: FleetState) => Iterable<Finding>;
 }
 
-export type Check = GlobalCheck | ZoneCheck;
+export type DoctorCheck = FleetCheck | ZoneCheck;
 
-export function isGlobal(check: Check): check is GlobalCheck {
+export function isFleetCheck(check: DoctorCheck): check is FleetCheck {
   return "find" in check;
 }

@@ -3,34 +3,34 @@ import type { AnyRow, OvsSchema, ReplicaTable, TableSchema } from "ovsdb-client-
 import { parseConstantSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "../../model/index.ts";
 import { SCHEMAS } from "../../model/index.ts";
-import { isCapture } from "../capture.ts";
-import { count } from "../status.ts";
-import type { World } from "../world.ts";
-import { tableOf } from "../world.ts";
-import type { Check, Finding, Remedy } from "./check.ts";
-import { aboutServers, databasesOf, statesOf } from "./databases.ts";
-import { icSbctl, onChassis } from "./remedies.ts";
+import { isDatabaseDump } from "../capture.ts";
+import { formatCountedNoun } from "../status.ts";
+import type { FleetState } from "../world.ts";
+import { getTable } from "../world.ts";
+import type { DoctorCheck, Finding, Fix } from "./check.ts";
+import { createServerFinding, listDatabases, listServerStates } from "./databases.ts";
+import { chassisSettingFix, icSbctlFix } from "./remedies.ts";
 
-export const CONVERSION_CHECKS: readonly Check[] = [
+export const CONVERSION_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0910",
     name: "conversion-not-seen",
     severity: "warning",
     title: "a server was converted, and tells C programs its old schema",
-    needs: [],
-    find: findUnseen,
+    requires: [],
+    find: findStaleReportedSchemas,
   },
   {
     code: "IC0911",
     name: "conversion-blocked",
     severity: "warning",
     title: "rows are in the way of a newer schema",
-    needs: [],
-    find: findBlocking,
+    requires: [],
+    find: findConversionBlockers,
   },
 ];
 
-const RESTART: Readonly<Record<DatabaseName, string>> = {
+const RESTART_COMMANDS: Readonly<Record<DatabaseName, string>> = {
   nb: "restart_nb_ovsdb",
   sb: "restart_sb_ovsdb",
   icNb: "restart_ic_nb_ovsdb",
@@ -38,36 +38,37 @@ const RESTART: Readonly<Record<DatabaseName, string>> = {
 };
 
 /** A standalone server tells what it had when it started, in the place where the C library looks. */
-function* findUnseen(world: World): Generator<Finding> {
-  for (const database of databasesOf(world)) {
+function* findStaleReportedSchemas(fleet: FleetState): Generator<Finding> {
+  for (const database of listDatabases(fleet)) {
     const { reading, zone } = database;
-    if (!isCapture(reading)) continue;
+    if (!isDatabaseDump(reading)) continue;
     const { schema, remote } = reading;
-    const told = statesOf(reading).find((one) => one.remote === remote)?.state.schemaVersion ?? null;
-    if (told === null || told === schema["version"]) continue;
-    const argv = ["/usr/share/ovn/scripts/ovn-ctl", RESTART[reading.database]];
-    yield aboutServers(
+    const reported =
+      listServerStates(reading).find((one) => one.remote === remote)?.state.schemaVersion ?? null;
+    if (reported === null || reported === schema["version"]) continue;
+    const argv = ["/usr/share/ovn/scripts/ovn-ctl", RESTART_COMMANDS[reading.database]];
+    yield createServerFinding(
       database,
       [remote],
-      `has schema ${String(schema["version"])}, and tells C programs that it is ${told}: they leave out what is new until it is restarted`,
+      `has schema ${String(schema["version"])}, and tells C programs that it is ${reported}: they leave out what is new until it is restarted`,
       [{ zone, argv, host: "the host of the server" }],
     );
   }
 }
 
-function* findBlocking(world: World): Generator<Finding> {
-  for (const { zone, reading, rows } of databasesOf(world)) {
-    if (!isCapture(reading)) continue;
+function* findConversionBlockers(fleet: FleetState): Generator<Finding> {
+  for (const { zone, reading, rows } of listDatabases(fleet)) {
+    if (!isDatabaseDump(reading)) continue;
     const { database, schema } = reading;
     const description: OvsSchema = SCHEMAS[database];
     const served = parseConstantSchema(schema).tables;
     for (const table of parseConstantSchema(description).tables.values()) {
       const old = served.get(table.name);
       if (old === undefined) continue;
-      const found = tableOf(rows, table.name);
+      const found = getTable(rows, table.name);
       for (const { text, remedy } of [
-        ...forbidden(found, old, table),
-        ...doubled(database, found, old, table),
+        ...findRemovedEnumValues(found, old, table),
+        ...findIndexViolations(database, found, old, table),
       ])
         yield {
           zone,
@@ -80,13 +81,17 @@ function* findBlocking(world: World): Generator<Finding> {
   }
 }
 
-interface Flaw {
+interface ConversionBlocker {
   readonly text: string;
-  readonly remedy: readonly Remedy[];
+  readonly remedy: readonly Fix[];
 }
 
 /** Values that were allowed once. */
-function* forbidden(found: ReplicaTable, old: TableSchema, table: TableSchema): Generator<Flaw> {
+function* findRemovedEnumValues(
+  found: ReplicaTable,
+  old: TableSchema,
+  table: TableSchema,
+): Generator<ConversionBlocker> {
   for (const { name, key } of table.columns.values()) {
     const gone = (old.columns.get(name)?.key.enum ?? []).filter(
       (value) => key.enum?.includes(value) === false,
@@ -95,26 +100,26 @@ function* forbidden(found: ReplicaTable, old: TableSchema, table: TableSchema): 
       const rows = [...found].filter((row) => row[name] === value);
       if (rows.length === 0) continue;
       yield {
-        text: `${count(rows.length, "row")} of ${table.name} ${rows.length === 1 ? "has" : "have"} ${name} ${value}`,
-        remedy: table.name === "Encap" ? rows.map(otherTunnel) : [],
+        text: `${formatCountedNoun(rows.length, "row")} of ${table.name} ${rows.length === 1 ? "has" : "have"} ${name} ${value}`,
+        remedy: table.name === "Encap" ? rows.map(useGeneveFix) : [],
       };
     }
   }
 }
 
 /** Only the chassis can say that its tunnel is another one. */
-function otherTunnel({ gateway_name: gateway, chassis_name: chassis }: AnyRow): Remedy {
+function useGeneveFix({ gateway_name: gateway, chassis_name: chassis }: AnyRow): Fix {
   const name = String(gateway ?? chassis ?? "");
-  return { ...onChassis("", { name, hostname: "" }, "ovn-encap-type=geneve"), zone: null };
+  return { ...chassisSettingFix("", { name, hostname: "" }, "ovn-encap-type=geneve"), zone: null };
 }
 
 /** Rows that a newer index allows once only. */
-function* doubled(
+function* findIndexViolations(
   database: DatabaseName,
   found: ReplicaTable,
   old: TableSchema,
   table: TableSchema,
-): Generator<Flaw> {
+): Generator<ConversionBlocker> {
   for (const index of table.indexes) {
     if (old.indexes.some((one) => [...one].sort().join() === [...index].sort().join())) continue;
     const seen = new Set<string>();
@@ -126,10 +131,10 @@ function* doubled(
     });
     if (again.length === 0) continue;
     yield {
-      text: `${count(again.length, "row")} of ${table.name} ${again.length === 1 ? "is" : "are"} there twice`,
+      text: `${formatCountedNoun(again.length, "row")} of ${table.name} ${again.length === 1 ? "is" : "are"} there twice`,
       remedy:
         database === "icSb"
-          ? again.map(({ _uuid: uuid }) => icSbctl("--if-exists", "destroy", table.name, uuid))
+          ? again.map(({ _uuid: uuid }) => icSbctlFix("--if-exists", "destroy", table.name, uuid))
           : [],
     };
   }

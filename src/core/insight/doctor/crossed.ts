@@ -2,29 +2,29 @@
  * IC0213: a controller that works with the northbound database of one zone, and the southbound one of
  * another: it registers the gateways of the latter under the name of the former.
  */
-import type { World } from "../world.ts";
-import type { Finding, ReadZone } from "./check.ts";
-import { mixedIn } from "./mixed.ts";
-import { restartController } from "./remedies.ts";
+import type { FleetState } from "../world.ts";
+import type { Finding, LoadedZone } from "./check.ts";
+import { detectDatabaseMismatches } from "./mixed.ts";
+import { restartControllerFix } from "./remedies.ts";
 
-interface Crossed {
+interface MiswiredController {
   /** Whose gateway it is. */
-  readonly zone: ReadZone;
+  readonly zone: LoadedZone;
   /** Under whose name it is registered. */
-  readonly other: ReadZone;
+  readonly other: LoadedZone;
   readonly gateway: string;
 }
 
-export function crossedIn(world: World): Crossed[] {
-  const { zones, global } = world;
+export function detectMiswiredControllers(fleet: FleetState): MiswiredController[] {
+  const { zones, ic } = fleet;
   // Whoever asks may have mixed them up, and not a controller.
-  const mixed = new Set(mixedIn(world).map(({ zone }) => zone.name));
+  const mixed = new Set(detectDatabaseMismatches(fleet).map(({ zone }) => zone.name));
   const read = [...zones.values()].flatMap((zone) =>
     zone.view === null || mixed.has(zone.name) ? [] : [{ ...zone, view: zone.view }],
   );
   return read.flatMap((zone) =>
-    [...zone.view.ownGateways()].flatMap(([uuid, [gateway = ""]]): Crossed[] => {
-      const name = global.icSb.Availability_Zone.get(uuid)?.name;
+    [...zone.view.listOwnGatewaysByZone()].flatMap(([uuid, [gateway = ""]]): MiswiredController[] => {
+      const name = ic.icSb.Availability_Zone.get(uuid)?.name;
       // A name that no other zone has may be this one's former one (IC0203).
       const other = read.find(({ view }) => view !== zone.view && view.identity.name === name);
       return other === undefined || zone.view.identity.name === name ? [] : [{ zone, other, gateway }];
@@ -32,8 +32,8 @@ export function crossedIn(world: World): Crossed[] {
   );
 }
 
-export function* findCrossed(_world: World, asRead: World): Generator<Finding> {
-  for (const { zone, other, gateway } of crossedIn(asRead)) {
+export function* findMiswiredControllers(_fleet: FleetState, rawFleet: FleetState): Generator<Finding> {
+  for (const { zone, other, gateway } of detectMiswiredControllers(rawFleet)) {
     const row = zone.view.icSbIndexes.gatewayByName.get(gateway);
     yield {
       zone: zone.name,
@@ -42,7 +42,7 @@ export function* findCrossed(_world: World, asRead: World): Generator<Finding> {
         `a controller (ovn-ic) works with the northbound database of ${other.name} and the southbound one of ${zone.name}`,
       rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
       remedy: [zone, other].map(({ name }) => ({
-        ...restartController(name),
+        ...restartControllerFix(name),
         when: "its --ovnnb-db and --ovnsb-db are this zone's",
       })),
     };

@@ -1,9 +1,9 @@
 /** What is wrong, why, and what mends it. What others may use of it. */
-export { CHECKS } from "./all.ts";
-export type { Check, Remedy } from "./check.ts";
-export { GROUPS, groupOf } from "./check.ts";
-export type { Diagnosis, Problem, Undetermined } from "./examine.ts";
-export { examine } from "./examine.ts";
-export { joinSteps } from "./join.ts";
+export { DOCTOR_CHECKS } from "./all.ts";
+export type { DoctorCheck, Fix } from "./check.ts";
+export { CHECK_GROUPS, getCheckGroup } from "./check.ts";
+export type { DoctorProblem, DoctorReport, SkippedChecks } from "./examine.ts";
+export { runChecks } from "./examine.ts";
+export { buildJoinChecklist } from "./join.ts";
 export type { Mute, MuteState } from "./known.ts";
-export { isAbout, withoutKnown, withoutMuted } from "./known.ts";
+export { applyMutes, excludeBaseline, matchesMute } from "./known.ts";

@@ -1,22 +1,22 @@
 /** What a zone needs to take part, in the order in which it is to be done. */
-import { globalSubject, isTrue } from "../../model/index.ts";
-import { describeUnreachable, isCapture } from "../capture.ts";
-import type { World, Zone } from "../world.ts";
-import { NO_NAME } from "../world.ts";
-import type { ReadZone, Remedy } from "./check.ts";
-import { doubtsOf } from "./doubts.ts";
-import { hasGateway, northdOwes } from "./northd-work.ts";
+import { isTrue, nbGlobalRef } from "../../model/index.ts";
+import { describeUnreachable, isDatabaseDump } from "../capture.ts";
+import type { FleetState, ZoneState } from "../world.ts";
+import { UNNAMED_ZONE } from "../world.ts";
+import type { Fix, LoadedZone } from "./check.ts";
+import { findInconsistentZones } from "./doubts.ts";
+import { hasGatewayChassis, listPendingNorthdRows } from "./northd-work.ts";
 import {
-  gatewayChassis,
-  icNbctl,
-  nbctl,
-  onChassis,
-  restartNorthd,
-  setOption,
-  startNorthd,
-  syncOnce,
+  chassisSettingFix,
+  icNbctlFix,
+  listGatewayChassis,
+  nbctlFix,
+  restartNorthdFix,
+  setOptionFix,
+  startNorthdFix,
+  syncOnceFix,
 } from "./remedies.ts";
-import { rename } from "./zones.ts";
+import { renameZoneFix } from "./zones.ts";
 
 export interface JoinStep {
   readonly name: string;
@@ -24,56 +24,56 @@ export interface JoinStep {
   /** For people. */
   readonly text: string;
   /** What does it; empty if it is done. */
-  readonly remedy: readonly Remedy[];
+  readonly remedy: readonly Fix[];
 }
 
 /** What of a step can be told of a zone whose databases are known. */
-interface Judged {
+interface JoinStepResult {
   readonly done: boolean;
-  readonly remedy: readonly Remedy[];
+  readonly remedy: readonly Fix[];
 }
 
-interface Step {
+interface JoinStepDefinition {
   readonly name: string;
   readonly text: string;
-  readonly judge: (zone: ReadZone, plan: Joint) => Judged;
+  readonly evaluate: (zone: LoadedZone, plan: JoinTarget) => JoinStepResult;
 }
 
 /** By what the zone joins: what is there already, or else what will be made. */
-interface Joint {
+interface JoinTarget {
   readonly transitSwitch: string;
   readonly router: string;
   readonly ports: { readonly router: string; readonly switch: string } | null;
 }
 
-const STEPS: readonly Step[] = [
+const JOIN_STEPS: readonly JoinStepDefinition[] = [
   {
     name: "name",
     text: "the zone has a name that no other zone has",
-    judge: (zone) => ({
+    evaluate: (zone) => ({
       // One that calls itself as another one does goes by another name here.
       done: zone.view.identity.name === zone.name,
-      remedy: [rename(zone, zone.name === NO_NAME ? null : zone.name)],
+      remedy: [renameZoneFix(zone, zone.name === UNNAMED_ZONE ? null : zone.name)],
     }),
   },
   {
     name: "northd",
     text: "ovn-northd runs",
-    judge: ({ name, view }) => {
+    evaluate: ({ name, view }) => {
       const hasRun = view.options.has("northd_internal_version") || view.sb.Datapath_Binding.size > 0;
       return {
-        done: hasRun && northdOwes(view).length === 0,
-        remedy: [hasRun ? restartNorthd(name) : startNorthd(name)],
+        done: hasRun && listPendingNorthdRows(view).length === 0,
+        remedy: [hasRun ? restartNorthdFix(name) : startNorthdFix(name)],
       };
     },
   },
   {
     name: "gateway",
     text: "a chassis is an interconnection gateway",
-    judge: (zone) => ({
-      done: gatewayChassis(zone).length > 0,
+    evaluate: (zone) => ({
+      done: listGatewayChassis(zone).length > 0,
       remedy: [
-        onChassis(
+        chassisSettingFix(
           zone.name,
           [...zone.view.sb.Chassis][0] ?? { name: "", hostname: "" },
           "ovn-is-interconn=true",
@@ -84,42 +84,42 @@ const STEPS: readonly Step[] = [
   {
     name: "routes",
     text: "routes are advertised and learned",
-    judge: ({ name, view }) => {
+    evaluate: ({ name, view }) => {
       const off = ["ic-route-adv", "ic-route-learn"].filter((option) => !isTrue(view.options.get(option)));
       return {
         done: off.length === 0,
-        remedy: off.map((option) => setOption({ name, view }, globalSubject(view), option, "true")),
+        remedy: off.map((option) => setOptionFix({ name, view }, nbGlobalRef(view), option, "true")),
       };
     },
   },
   {
     name: "switch",
     text: "there is a transit switch",
-    judge: ({ view }, { transitSwitch }) => ({
+    evaluate: ({ view }, { transitSwitch }) => ({
       done: view.icNb.Transit_Switch.size > 0,
-      remedy: [icNbctl("ts-add", transitSwitch)],
+      remedy: [icNbctlFix("ts-add", transitSwitch)],
     }),
   },
   {
     name: "controller",
     text: "the zone's controller has registered it, and made its end of the transit switch",
-    judge: ({ name, row, view }, { transitSwitch }) => ({
+    evaluate: ({ name, row, view }, { transitSwitch }) => ({
       done: row !== undefined && view.nbIndexes.switchByTransitSwitch.has(transitSwitch),
-      remedy: [byController(name)],
+      remedy: [runControllerFix(name)],
     }),
   },
   {
     name: "router",
     text: "there is a router",
-    judge: ({ name, view }, { router }) => ({
+    evaluate: ({ name, view }, { router }) => ({
       done: view.nb.Logical_Router.size > 0,
-      remedy: [nbctl(name, ["lr-add", router])],
+      remedy: [nbctlFix(name, ["lr-add", router])],
     }),
   },
   {
     name: "port",
     text: "the router has a port on the transit switch, with a gateway chassis",
-    judge: ({ name, view }, { transitSwitch, router, ports }) => {
+    evaluate: ({ name, view }, { transitSwitch, router, ports }) => {
       // A router's port stays when its transit switch is removed.
       const left = `${router}-${transitSwitch}`;
       const options =
@@ -129,7 +129,8 @@ const STEPS: readonly Step[] = [
       return {
         done:
           ports !== null &&
-          (view.sbIndexes.portByName.has(`cr-${ports.router}`) || (own !== undefined && hasGateway(own))),
+          (view.sbIndexes.portByName.has(`cr-${ports.router}`) ||
+            (own !== undefined && hasGatewayChassis(own))),
         remedy: [{ zone: name, argv: ["ovn-ic", "attach", "--yes", ...options, router, transitSwitch] }],
       };
     },
@@ -137,54 +138,54 @@ const STEPS: readonly Step[] = [
   {
     name: "registered-port",
     text: "the controller has made the port known to other zones",
-    judge: ({ name, view }, { ports }) => ({
+    evaluate: ({ name, view }, { ports }) => ({
       done:
         view.zone !== null &&
         view.icSbIndexes.portByName.get(ports?.switch ?? "")?.availability_zone === view.zone,
-      remedy: [byController(name)],
+      remedy: [runControllerFix(name)],
     }),
   },
 ];
 
 /** A controller that runs does it by itself, and keeps others from doing it. */
-function byController(zone: string): Remedy {
-  return { ...syncOnce(zone), when: "no controller (ovn-ic) runs there: one does it by itself" };
+function runControllerFix(zone: string): Fix {
+  return { ...syncOnceFix(zone), when: "no controller (ovn-ic) runs there: one does it by itself" };
 }
 
 /** Each step with what does it, done or not: a later one may be done before an earlier one. */
-export function joinSteps(world: World, zone: Zone): JoinStep[] {
-  const { view, readings } = zone;
-  const away = [world.readings.icNb, world.readings.icSb, readings?.nb, readings?.sb].find(
-    (reading) => reading !== undefined && !isCapture(reading),
+export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): JoinStep[] {
+  const { view, dumps } = zone;
+  const away = [fleet.dumps.icNb, fleet.dumps.icSb, dumps?.nb, dumps?.sb].find(
+    (dumpResult) => dumpResult !== undefined && !isDatabaseDump(dumpResult),
   );
   // What would be missing then is there, and the commands would take it away.
-  const isDoubted = doubtsOf(world).has(zone.name);
+  const isInconsistent = findInconsistentZones(fleet).has(zone.name);
   const reached: JoinStep = {
     name: "databases",
-    state: view === null || isDoubted ? "undetermined" : "done",
-    text: isDoubted
+    state: view === null || isInconsistent ? "undetermined" : "done",
+    text: isInconsistent
       ? "these databases don't belong together: ovn-ic doctor says which"
-      : away === undefined || isCapture(away)
+      : away === undefined || isDatabaseDump(away)
         ? "the interconnection databases and the zone's own can be reached"
         : `a database can't be reached: ${describeUnreachable(away)}`,
     remedy: [],
   };
-  if (view === null || isDoubted)
+  if (view === null || isInconsistent)
     return [
       reached,
-      ...STEPS.map(({ name, text }) => ({ name, text, state: "undetermined" as const, remedy: [] })),
+      ...JOIN_STEPS.map(({ name, text }) => ({ name, text, state: "undetermined" as const, remedy: [] })),
     ];
   const known = { ...zone, view };
-  const joint = jointOf(known);
-  const steps = STEPS.map(({ name, text, judge }): JoinStep => {
-    const { done, remedy } = judge(known, joint);
+  const target = findJoinTarget(known);
+  const steps = JOIN_STEPS.map(({ name, text, evaluate: judge }): JoinStep => {
+    const { done, remedy } = judge(known, target);
     return { name, text, state: done ? "done" : "todo", remedy: done ? [] : remedy };
   });
   return [reached, ...steps];
 }
 
 /** What the zone has already of all that it takes. */
-function jointOf({ view }: ReadZone): Joint {
+function findJoinTarget({ view }: LoadedZone): JoinTarget {
   const names = [...view.icNb.Transit_Switch].map((row) => row.name).sort();
   for (const transitSwitch of names) {
     const row = view.nbIndexes.switchByTransitSwitch.get(transitSwitch);

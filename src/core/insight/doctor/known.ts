@@ -1,5 +1,5 @@
 /** Problems that somebody knows of already: muted for some time, or there in an earlier diagnosis. */
-import type { Diagnosis, Problem } from "./examine.ts";
+import type { DoctorProblem, DoctorReport } from "./examine.ts";
 
 /** What is not to be told for some time. */
 export interface Mute {
@@ -21,21 +21,21 @@ export interface MuteState {
 }
 
 /** Whether a mute is about a problem. */
-export function isAbout({ code, row }: Pick<Mute, "code" | "row">, problem: Problem): boolean {
+export function matchesMute({ code, row }: Pick<Mute, "code" | "row">, problem: DoctorProblem): boolean {
   if (code !== problem.code) return false;
   return row === null || problem.rows.some(({ uuid, name }) => uuid === row || name === row);
 }
 
 /** Leaves out what is muted, and says what has become of each mute that is not over. */
-export function withoutMuted(
-  diagnosis: Diagnosis,
+export function applyMutes(
+  diagnosis: DoctorReport,
   mutes: readonly Mute[],
   now: Date,
-): { readonly diagnosis: Diagnosis; readonly mutes: readonly MuteState[] } {
+): { readonly diagnosis: DoctorReport; readonly mutes: readonly MuteState[] } {
   const current = mutes.filter(({ until }) => until === null || new Date(until) > now);
-  const hidden = new Set<Problem>();
+  const hidden = new Set<DoctorProblem>();
   const states = current.map((mute): MuteState => {
-    const found = diagnosis.problems.filter((problem) => isAbout(mute, problem));
+    const found = diagnosis.problems.filter((problem) => matchesMute(mute, problem));
     if (found.length === 0) return { mute, state: "idle", problems: 0 };
     if (found.length > mute.problems) return { mute, state: "ended", problems: found.length };
     for (const problem of found) hidden.add(problem);
@@ -46,6 +46,6 @@ export function withoutMuted(
 }
 
 /** Leaves out what was there before. */
-export function withoutKnown(diagnosis: Diagnosis, ids: ReadonlySet<string>): Diagnosis {
-  return { ...diagnosis, problems: diagnosis.problems.filter(({ id }) => !ids.has(id)) };
+export function excludeBaseline(report: DoctorReport, ids: ReadonlySet<string>): DoctorReport {
+  return { ...report, problems: report.problems.filter(({ id }) => !ids.has(id)) };
 }

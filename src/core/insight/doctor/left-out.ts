@@ -1,36 +1,44 @@
 /** Checks of routes that planners leave out for some reason: one finding for all that one row decides. */
-import type { Reason } from "../../model/index.ts";
-import { count } from "../status.ts";
-import type { World } from "../world.ts";
-import type { About, ReadZone, Remedy, ZoneCheck } from "./check.ts";
-import { rowOf } from "./noted.ts";
-import type { Dropped } from "./planned.ts";
+import type { ReasonCode } from "../../model/index.ts";
+import { formatCountedNoun } from "../status.ts";
+import type { FleetState } from "../world.ts";
+import type { CheckMetadata, Fix, LoadedZone, ZoneCheck } from "./check.ts";
+import { toRowRef } from "./noted.ts";
+import type { RejectionGroup } from "./planned.ts";
 
-interface LeftOut extends About {
+interface RejectedRouteCheckSpec extends CheckMetadata {
   /** The planners' reasons that it is about. */
-  readonly reasons: readonly Reason[];
+  readonly reasons: readonly ReasonCode[];
   /** The option that must have decided, where a reason is given for several. */
   readonly option?: string;
   /** Whether it is worth a word in this zone; default: always. */
-  readonly matters?: (zone: ReadZone, world: World) => boolean;
+  readonly appliesTo?: (zone: LoadedZone, fleet: FleetState) => boolean;
   /** Whether what decided is a mistake, not a matter of time; default: always. */
-  readonly lasts?: (dropped: Dropped, zone: ReadZone) => boolean;
+  readonly isPersistent?: (dropped: RejectionGroup, zone: LoadedZone) => boolean;
   /** Why, as the end of a sentence. */
-  readonly because: (dropped: Dropped) => string;
-  readonly remedy: (dropped: Dropped, zone: ReadZone) => readonly Remedy[];
+  readonly because: (dropped: RejectionGroup) => string;
+  readonly remedy: (dropped: RejectionGroup, zone: LoadedZone) => readonly Fix[];
 }
 
-export function leftOut({ reasons, option, matters, lasts, because, remedy, ...about }: LeftOut): ZoneCheck {
+export function defineRejectedRouteCheck({
+  reasons,
+  option,
+  appliesTo,
+  isPersistent,
+  because,
+  remedy,
+  ...about
+}: RejectedRouteCheckSpec): ZoneCheck {
   return {
     ...about,
-    *findIn(zone, { dropped }, world) {
-      if (matters?.(zone, world) === false) return;
+    *findIn(zone, { rejections: dropped }, fleet) {
+      if (appliesTo?.(zone, fleet) === false) return;
       for (const one of dropped) {
         const { reason, decidedBy, example, count: all } = one;
         if (!reasons.includes(reason) || (option !== undefined && decidedBy?.option !== option)) continue;
-        if (lasts?.(one, zone) === false) continue;
-        const more = all === 1 ? "" : ` (and ${count(all - 1, "more route", "more routes")})`;
-        const row = rowOf(decidedBy ?? example.subject);
+        if (isPersistent?.(one, zone) === false) continue;
+        const more = all === 1 ? "" : ` (and ${formatCountedNoun(all - 1, "more route", "more routes")})`;
+        const row = toRowRef(decidedBy ?? example.subject);
         yield {
           zone: zone.name,
           text: `${example.text}${more}: ${because(one)}`,

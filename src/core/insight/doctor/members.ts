@@ -1,43 +1,43 @@
 /** IC09, several servers of one database: those of a cluster (ovsdb(7)), or a relay and its source. */
 import { SCHEMAS } from "../../model/index.ts";
-import { count } from "../status.ts";
-import type { World } from "../world.ts";
-import type { Check, Finding, Remedy } from "./check.ts";
-import type { KnownDatabase } from "./databases.ts";
-import { aboutServers, notSurveyed, statesOf, surveysOf } from "./databases.ts";
+import { formatCountedNoun } from "../status.ts";
+import type { FleetState } from "../world.ts";
+import type { DoctorCheck, Finding, Fix } from "./check.ts";
+import type { ConfiguredDatabase } from "./databases.ts";
+import { createServerFinding, listProbedDatabases, listServerStates, skipUnlessProbed } from "./databases.ts";
 
-export const MEMBER_CHECKS: readonly Check[] = [
+export const CLUSTER_MEMBER_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0907",
     name: "server-missing",
     severity: "warning",
     title: "some of a database's servers don't answer",
-    needs: [],
-    unable: notSurveyed,
-    find: findMissing,
+    requires: [],
+    skipReason: skipUnlessProbed,
+    find: findUnreachableServers,
   },
   {
     code: "IC0908",
     name: "server-behind",
     severity: "warning",
     title: "a server of a cluster has not got what the others have",
-    needs: [],
-    unable: notSurveyed,
-    find: findBehind,
+    requires: [],
+    skipReason: skipUnlessProbed,
+    find: findLaggingServers,
   },
   {
     code: "IC0909",
     name: "servers-not-one",
     severity: "error",
     title: "servers that are named together have different databases",
-    needs: [],
-    unable: notSurveyed,
-    find: findStrangers,
+    requires: [],
+    skipReason: skipUnlessProbed,
+    find: findClusterIdMismatches,
   },
 ];
 
-function* findMissing(world: World): Generator<Finding> {
-  for (const database of surveysOf(world)) {
+function* findUnreachableServers(fleet: FleetState): Generator<Finding> {
+  for (const database of listProbedDatabases(fleet)) {
     const { servers } = database.survey;
     const missing = servers.filter(({ reason }) => reason !== null);
     const left = servers.length - missing.length;
@@ -52,17 +52,17 @@ function* findMissing(world: World): Generator<Finding> {
           ? "there is one left, and nothing in its place"
           : `${left} are left`;
     const reasons = missing.map(({ remote, reason }) => (reason ?? "").replace(`${remote}: `, ""));
-    yield aboutServers(
+    yield createServerFinding(
       database,
       missing.map(({ remote }) => remote),
       `${missing.length === 1 ? "does" : "do"} not answer (${[...new Set(reasons)].join("; ")}): ${rest}`,
-      isCluster ? [hasMajority ? kick(database) : leaveCluster()] : [],
+      isCluster ? [hasMajority ? kickServerFix(database) : convertToStandaloneFix()] : [],
     );
   }
 }
 
 /** A member that never comes back is to be forgotten: else it counts when a majority is needed. */
-function kick({ reading: { database } }: KnownDatabase): Remedy {
+function kickServerFix({ reading: { database } }: ConfiguredDatabase): Fix {
   return {
     zone: null,
     argv: ["ovs-appctl", "-t", "CONTROL_SOCKET", "cluster/kick", SCHEMAS[database].name, "SERVER_ID"],
@@ -73,7 +73,7 @@ function kick({ reading: { database } }: KnownDatabase): Remedy {
 }
 
 /** Without a majority nobody can be forgotten: what is left becomes the beginning of a new cluster. */
-function leaveCluster(): Remedy {
+function convertToStandaloneFix(): Fix {
   return {
     zone: null,
     argv: ["ovsdb-tool", "cluster-to-standalone", "NEW_FILE", "OLD_FILE"],
@@ -83,15 +83,19 @@ function leaveCluster(): Remedy {
   };
 }
 
-function* findBehind(world: World): Generator<Finding> {
-  for (const database of surveysOf(world)) {
+function* findLaggingServers(fleet: FleetState): Generator<Finding> {
+  for (const database of listProbedDatabases(fleet)) {
     const { servers, index } = database.survey;
     for (const { remote, state } of servers) {
       const lag = (index ?? 0) - (state?.index ?? index ?? 0);
       // One that has lost the others is behind, too.
       if (lag <= 0 || state?.connected !== true) continue;
       yield {
-        ...aboutServers(database, [remote], `is ${count(lag, "change")} behind the other servers`),
+        ...createServerFinding(
+          database,
+          [remote],
+          `is ${formatCountedNoun(lag, "change")} behind the other servers`,
+        ),
         key: remote,
       };
     }
@@ -99,12 +103,12 @@ function* findBehind(world: World): Generator<Finding> {
 }
 
 /** Clients take any of them, and find now these rows and now those. */
-function* findStrangers(world: World): Generator<Finding> {
-  for (const database of surveysOf(world)) {
-    const known = statesOf(database.reading).filter(({ state }) => state.model !== "relay");
+function* findClusterIdMismatches(fleet: FleetState): Generator<Finding> {
+  for (const database of listProbedDatabases(fleet)) {
+    const known = listServerStates(database.reading).filter(({ state }) => state.model !== "relay");
     const clusters = new Map(known.map(({ remote, state }) => [state.cid, remote]));
     if (clusters.size < 2) continue;
-    yield aboutServers(
+    yield createServerFinding(
       database,
       [...clusters.values()],
       "are not of one cluster: which database a client gets is a matter of chance",

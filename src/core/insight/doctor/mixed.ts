@@ -2,26 +2,26 @@
  * IC0210: the southbound database that was named for a zone is not that of its northbound one. What one has
  * is missing in the other then, and the advice would be to delete it.
  */
-import { globalSubject } from "../../model/index.ts";
-import { isCapture } from "../capture.ts";
-import type { World } from "../world.ts";
-import type { Finding, ReadZone } from "./check.ts";
-import { northdMade } from "./northd-work.ts";
-import { restartNorthd } from "./remedies.ts";
+import { nbGlobalRef } from "../../model/index.ts";
+import { isDatabaseDump } from "../capture.ts";
+import type { FleetState } from "../world.ts";
+import type { Finding, LoadedZone } from "./check.ts";
+import { listTranslatedDatapaths } from "./northd-work.ts";
+import { restartNorthdFix } from "./remedies.ts";
 
-interface Mixed {
-  readonly zone: ReadZone;
+interface DatabaseMismatch {
+  readonly zone: LoadedZone;
   /** Whose southbound database it is; null: that of no zone that was read. */
   readonly owner: string | null;
 }
 
-export function mixedIn({ zones }: World): Mixed[] {
+export function detectDatabaseMismatches({ zones }: FleetState): DatabaseMismatch[] {
   const read = [...zones.values()].flatMap((zone) =>
     zone.view === null ? [] : [{ ...zone, view: zone.view }],
   );
-  return read.flatMap((zone): Mixed[] => {
-    const made = northdMade(zone.view);
-    const isMadeOf = ({ view: { nb } }: ReadZone) =>
+  return read.flatMap((zone): DatabaseMismatch[] => {
+    const made = listTranslatedDatapaths(zone.view);
+    const isMadeOf = ({ view: { nb } }: LoadedZone) =>
       [...made].some((uuid) => nb.Logical_Switch.get(uuid) ?? nb.Logical_Router.get(uuid));
     if (made.size === 0 || isMadeOf(zone)) return [];
     const owner = read.find(isMadeOf)?.name ?? null;
@@ -31,18 +31,18 @@ export function mixedIn({ zones }: World): Mixed[] {
   });
 }
 
-/** @param asRead with the zones that no other check looks at, because of this one */
-export function* findMixed(_world: World, asRead: World): Generator<Finding> {
-  for (const { zone, owner } of mixedIn(asRead)) {
-    const { name, view, readings } = zone;
-    const where = readings !== null && isCapture(readings.sb) ? ` (${readings.sb.remote})` : "";
+/** @param rawFleet with the zones that no other check looks at, because of this one */
+export function* findMismatchedDatabases(_fleet: FleetState, rawFleet: FleetState): Generator<Finding> {
+  for (const { zone, owner } of detectDatabaseMismatches(rawFleet)) {
+    const { name, view, dumps } = zone;
+    const where = dumps !== null && isDatabaseDump(dumps.sb) ? ` (${dumps.sb.remote})` : "";
     const whose =
       owner === null ? "it is another zone's, or ovn-northd has long ended" : `it is zone ${owner}'s`;
     yield {
       zone: name,
       text: `the southbound database that was named for zone ${name}${where} has nothing of its northbound one: ${whose}`,
-      rows: [globalSubject(view)],
-      remedy: owner === null ? [{ ...restartNorthd(name), when: "both are the zone's own" }] : [],
+      rows: [nbGlobalRef(view)],
+      remedy: owner === null ? [{ ...restartNorthdFix(name), when: "both are the zone's own" }] : [],
     };
   }
 }

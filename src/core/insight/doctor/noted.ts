@@ -1,33 +1,40 @@
 /** Checks that pass on what planners say: these know what is wrong, and we how bad it is and what to do. */
-import type { Note, Reason, Subject } from "../../model/index.ts";
-import type { World } from "../world.ts";
-import type { About, ReadZone, Remedy, ZoneCheck } from "./check.ts";
+import type { Diagnostic, ReasonCode, RowRef } from "../../model/index.ts";
+import type { FleetState } from "../world.ts";
+import type { CheckMetadata, Fix, LoadedZone, ZoneCheck } from "./check.ts";
 
-interface Noted extends About {
+interface DiagnosticCheckSpec extends CheckMetadata {
   /** The planners' reasons that it is about. */
-  readonly reasons: readonly Reason[];
-  readonly remedy: (note: Note, zone: ReadZone, world: World) => readonly Remedy[];
+  readonly reasons: readonly ReasonCode[];
+  readonly remedy: (diagnostic: Diagnostic, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
   /** Whether a note says what is not so, or follows from something else; default: never. */
-  readonly unless?: (note: Note, zone: ReadZone) => boolean;
+  readonly shouldIgnore?: (diagnostic: Diagnostic, zone: LoadedZone) => boolean;
   /** What is said instead of the fact, which a zone's controller says to its own people. */
-  readonly say?: (fact: string, note: Note, zone: ReadZone) => string;
+  readonly formatMessage?: (fact: string, diagnostic: Diagnostic, zone: LoadedZone) => string;
   /** See `Finding.key`. */
-  readonly keyOf?: (note: Note) => string;
+  readonly getKey?: (diagnostic: Diagnostic) => string;
 }
 
-export function noted({ reasons, remedy, unless, say, keyOf, ...about }: Noted): ZoneCheck {
+export function defineDiagnosticCheck({
+  reasons,
+  remedy,
+  shouldIgnore,
+  formatMessage,
+  getKey: keyOf,
+  ...about
+}: DiagnosticCheckSpec): ZoneCheck {
   return {
     ...about,
-    *findIn(zone, { notes }, world) {
-      for (const note of notes) {
-        if (!reasons.includes(note.reason) || unless?.(note, zone) === true) continue;
-        const { subject, decidedBy, text, fact = text } = note;
+    *findIn(zone, { diagnostics }, fleet) {
+      for (const diagnostic of diagnostics) {
+        if (!reasons.includes(diagnostic.reason) || shouldIgnore?.(diagnostic, zone) === true) continue;
+        const { subject, decidedBy, text, summary: fact = text } = diagnostic;
         yield {
           zone: zone.name,
-          text: say?.(fact, note, zone) ?? fact,
-          rows: decidedBy === undefined ? [subject] : [subject, rowOf(decidedBy)],
-          remedy: remedy(note, zone, world),
-          ...(keyOf === undefined ? {} : { key: keyOf(note) }),
+          text: formatMessage?.(fact, diagnostic, zone) ?? fact,
+          rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
+          remedy: remedy(diagnostic, zone, fleet),
+          ...(keyOf === undefined ? {} : { key: keyOf(diagnostic) }),
         };
       }
     },
@@ -35,6 +42,6 @@ export function noted({ reasons, remedy, unless, say, keyOf, ...about }: Noted):
 }
 
 /** The row of a decision, without what decided in it. */
-export function rowOf({ database, table, uuid, name }: Subject): Subject {
+export function toRowRef({ database, table, uuid, name }: RowRef): RowRef {
   return { database, table, uuid, name };
 }

@@ -1,8 +1,8 @@
 /** Options about routes that are misspelt: in their names, or in what they are set to. */
-import { globalSubject, isTrue, routerPortSubject, routerSubject, STRICT_OPTION } from "../../model/index.ts";
-import { nearestTo } from "../../nearest.ts";
-import type { Finding, ReadZone } from "./check.ts";
-import { removeOption, setOption } from "./remedies.ts";
+import { isTrue, nbGlobalRef, routerPortRef, routerRef, STRICT_OPTION } from "../../model/index.ts";
+import { findClosestMatch } from "../../nearest.ts";
+import type { Finding, LoadedZone } from "./check.ts";
+import { removeOptionFix, setOptionFix } from "./remedies.ts";
 
 /** All options about routes, of whatever table: of this program's controller, and of OVN's. */
 const ROUTE_OPTIONS = [
@@ -30,19 +30,19 @@ const ROUTE_OPTIONS = [
 
 const KNOWN_OPTIONS = [...ROUTE_OPTIONS, STRICT_OPTION];
 
-export function* findUnknown({ name: zone, view }: ReadZone): Generator<Finding> {
+export function* findUnknownOptions({ name: zone, view }: LoadedZone): Generator<Finding> {
   const { nb } = view;
   const rows = [
-    { subject: globalSubject(view), options: view.options },
-    ...[...nb.Logical_Router].map((row) => ({ subject: routerSubject(row), options: row.options })),
-    ...[...nb.Logical_Router_Port].map((row) => ({ subject: routerPortSubject(row), options: row.options })),
+    { subject: nbGlobalRef(view), options: view.options },
+    ...[...nb.Logical_Router].map((row) => ({ subject: routerRef(row), options: row.options })),
+    ...[...nb.Logical_Router_Port].map((row) => ({ subject: routerPortRef(row), options: row.options })),
   ];
   for (const { subject, options } of rows)
     for (const [option, value] of options) {
       // Other programs write theirs with other dashes.
       const plain = option.toLowerCase().replaceAll("_", "-");
       if (!/^ic-(route-|strict)/.test(plain) || KNOWN_OPTIONS.includes(option)) continue;
-      const meant = KNOWN_OPTIONS.includes(plain) ? plain : nearestTo(plain, KNOWN_OPTIONS);
+      const meant = KNOWN_OPTIONS.includes(plain) ? plain : findClosestMatch(plain, KNOWN_OPTIONS);
       yield {
         zone,
         text: `${subject.table} ${subject.name} has ${option}=${value}, and there is no such option`,
@@ -51,33 +51,33 @@ export function* findUnknown({ name: zone, view }: ReadZone): Generator<Finding>
         remedy: [
           ...(meant === undefined
             ? []
-            : [{ ...setOption({ name: zone, view }, subject, meant, value), when: `${meant} was meant` }]),
-          { ...removeOption({ name: zone, view }, subject, option), when: "it is not what you wanted" },
+            : [{ ...setOptionFix({ name: zone, view }, subject, meant, value), when: `${meant} was meant` }]),
+          { ...removeOptionFix({ name: zone, view }, subject, option), when: "it is not what you wanted" },
         ],
       };
     }
 }
 
 /** Those of a zone that are off unless they are true. */
-const SWITCHES = [
+const BOOLEAN_OPTIONS = [
   ...ROUTE_OPTIONS.filter((option) => /^ic-route-(adv|learn)(-default|-lb)?$/.test(option)),
   STRICT_OPTION,
 ];
 
 /** What nobody writes who wants them on. */
-const OFF = /^(false|no|off|0|)$/i;
+const FALSE_PATTERN = /^(false|no|off|0|)$/i;
 
-export function* findNeither({ name, view }: ReadZone): Generator<Finding> {
-  const subject = globalSubject(view);
-  for (const option of SWITCHES) {
+export function* findNonBooleanOptions({ name, view }: LoadedZone): Generator<Finding> {
+  const subject = nbGlobalRef(view);
+  for (const option of BOOLEAN_OPTIONS) {
     const value = view.options.get(option) ?? "";
-    if (isTrue(value) || OFF.test(value)) continue;
+    if (isTrue(value) || FALSE_PATTERN.test(value)) continue;
     yield {
       zone: name,
       text: `the zone's ${option} is ${JSON.stringify(value)}, and not "true": so it is off`,
       rows: [subject],
       key: `${subject.uuid} ${option}`,
-      remedy: [{ ...setOption({ name, view }, subject, option, "true"), when: "it is to be on" }],
+      remedy: [{ ...setOptionFix({ name, view }, subject, option, "true"), when: "it is to be on" }],
     };
   }
 }

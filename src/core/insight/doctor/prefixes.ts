@@ -1,32 +1,32 @@
 /** Prefixes that zones advertise, beside each other. */
-import { icRouteSubject, networkKey } from "../../model/index.ts";
+import { icRouteRef, networkKey } from "../../model/index.ts";
 import type { Prefix } from "../../net/prefix.ts";
-import { isDefaultRoute, networkOf, parseRoutePrefix, prefixContains } from "../../net/prefix.ts";
+import { clearHostBits, isDefaultRoute, parseRoutePrefix, prefixContains } from "../../net/prefix.ts";
 import type { Route } from "../../schema/ic-sb.ts";
-import type { World } from "../world.ts";
+import type { FleetState } from "../world.ts";
 import type { Finding } from "./check.ts";
 
 /** Prefixes that are named one by one. */
-const MOST = 20;
+const MAX_FINDINGS = 20;
 
 /** Which zones advertise a network, with a route of each. */
-interface Advertised {
+interface AdvertisedNetwork {
   readonly prefix: Prefix;
   readonly routes: ReadonlyMap<string, Route>;
 }
 
-const known = new WeakMap<World, ReadonlyMap<string, Advertised>>();
+const networkCache = new WeakMap<FleetState, ReadonlyMap<string, AdvertisedNetwork>>();
 
 /** By network; without default routes, which any zone may have. */
-function advertised(world: World): ReadonlyMap<string, Advertised> {
-  const networks = known.get(world) ?? findNetworks(world);
-  known.set(world, networks);
+function getAdvertisedNetworks(fleet: FleetState): ReadonlyMap<string, AdvertisedNetwork> {
+  const networks = networkCache.get(fleet) ?? indexAdvertisedNetworks(fleet);
+  networkCache.set(fleet, networks);
   return networks;
 }
 
-function findNetworks({ global }: World): ReadonlyMap<string, Advertised> {
+function indexAdvertisedNetworks({ ic }: FleetState): ReadonlyMap<string, AdvertisedNetwork> {
   const networks = new Map<string, { prefix: Prefix; routes: Map<string, Route> }>();
-  for (const route of global.icSb.Route) {
+  for (const route of ic.icSb.Route) {
     const key = networkKey(route.ip_prefix);
     const known = networks.get(key);
     if (known !== undefined) {
@@ -35,41 +35,43 @@ function findNetworks({ global }: World): ReadonlyMap<string, Advertised> {
     }
     const prefix = parseRoutePrefix(route.ip_prefix);
     if (prefix === null || isDefaultRoute(prefix)) continue;
-    networks.set(key, { prefix: networkOf(prefix), routes: new Map([[route.availability_zone, route]]) });
+    networks.set(key, { prefix: clearHostBits(prefix), routes: new Map([[route.availability_zone, route]]) });
   }
   return networks;
 }
 
-function nameOf({ global }: World, { availability_zone: zone }: Route): string {
-  return global.icSb.Availability_Zone.get(zone)?.name ?? "?";
+function getZoneName({ ic }: FleetState, { availability_zone: zone }: Route): string {
+  return ic.icSb.Availability_Zone.get(zone)?.name ?? "?";
 }
 
-export function* findShared(world: World): Generator<Finding> {
+export function* findDuplicatePrefixes(fleet: FleetState): Generator<Finding> {
   let found = 0;
-  for (const [network, { routes }] of advertised(world)) {
+  for (const [network, { routes }] of getAdvertisedNetworks(fleet)) {
     const [first, ...others] = [...routes.values()].sort((a, b) =>
-      nameOf(world, a) < nameOf(world, b) ? -1 : 1,
+      getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1,
     );
-    if (first === undefined || others.length === 0 || ++found > MOST) continue;
+    if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
     // A static route to what another zone is connected to is mostly a leftover: so it is told which is which.
     const differ = others.some(({ origin }) => origin !== first.origin);
     const zones = [first, ...others].map(
-      (route) => `${nameOf(world, route)}${differ ? ` (${route.origin})` : ""}`,
+      (route) => `${getZoneName(fleet, route)}${differ ? ` (${route.origin})` : ""}`,
     );
     yield {
       zone: null,
       text: `zones ${zones.join(" and ")} both advertise ${network}: what is sent there ends in either`,
-      rows: [first, ...others].map(icRouteSubject),
+      rows: [first, ...others].map(icRouteRef),
       key: network,
       remedy: [],
     };
   }
 }
 
-export function* findOverlaps(world: World): Generator<Finding> {
-  const sorted = [...advertised(world)].sort(([, a], [, b]) => compare(a.prefix, b.prefix));
+export function* findOverlappingPrefixes(fleet: FleetState): Generator<Finding> {
+  const sorted = [...getAdvertisedNetworks(fleet)].sort(([, a], [, b]) =>
+    comparePrefixes(a.prefix, b.prefix),
+  );
   // What contains the next one, the largest first.
-  const open: [string, Advertised][] = [];
+  const open: [string, AdvertisedNetwork][] = [];
   let found = 0;
   for (const [network, one] of sorted) {
     for (let last = open.at(-1); last !== undefined; last = open.at(-1)) {
@@ -81,11 +83,11 @@ export function* findOverlaps(world: World): Generator<Finding> {
     if (outer === undefined) continue;
     const [large, small] = [[...outer[1].routes.values()][0], [...one.routes.values()][0]];
     if (large === undefined || small === undefined) continue;
-    if ([...one.routes.keys()].every((zone) => outer[1].routes.has(zone)) || ++found > MOST) continue;
+    if ([...one.routes.keys()].every((zone) => outer[1].routes.has(zone)) || ++found > MAX_FINDINGS) continue;
     yield {
       zone: null,
-      text: `zone ${nameOf(world, small)} advertises ${network}, which is a part of ${outer[0]} of zone ${nameOf(world, large)}`,
-      rows: [small, large].map(icRouteSubject),
+      text: `zone ${getZoneName(fleet, small)} advertises ${network}, which is a part of ${outer[0]} of zone ${getZoneName(fleet, large)}`,
+      rows: [small, large].map(icRouteRef),
       key: `${network} ${outer[0]}`,
       remedy: [],
     };
@@ -93,7 +95,7 @@ export function* findOverlaps(world: World): Generator<Finding> {
 }
 
 /** By family and address, and what contains others first. */
-function compare(a: Prefix, b: Prefix): number {
+function comparePrefixes(a: Prefix, b: Prefix): number {
   if (a.family !== b.family) return a.family - b.family;
   for (const [i, word] of a.words.entries()) {
     const difference = word - (b.words[i] ?? 0);

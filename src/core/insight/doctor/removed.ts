@@ -2,41 +2,44 @@
  * IC0212: a zone has lost its end of a transit switch, with the ports of its routers. So it goes where
  * somebody deletes the logical switch, or a controller works with other interconnection databases.
  */
-import type { View } from "../../model/index.ts";
-import { globalSubject, icPortSubject, transitSwitchOf } from "../../model/index.ts";
+import type { ZoneView } from "../../model/index.ts";
+import { findTransitSwitchOfPort, icPortRef, nbGlobalRef } from "../../model/index.ts";
 import { hostKey, hostKeys } from "../../net/addresses.ts";
 import type { PortBinding } from "../../schema/ic-sb.ts";
-import type { Finding, ReadZone, Remedy } from "./check.ts";
-import { hasGateway } from "./northd-work.ts";
-import { nameOrUuid, syncOnce } from "./remedies.ts";
+import type { Finding, Fix, LoadedZone } from "./check.ts";
+import { hasGatewayChassis } from "./northd-work.ts";
+import { syncOnceFix, uniqueNameOrUuid } from "./remedies.ts";
 
 /** Whether a transit switch is there for all, and not in this zone. */
-export function isRemovedHere({ icNbIndexes, nbIndexes }: View, transitSwitch: string): boolean {
+export function isTransitSwitchMissingLocally(
+  { icNbIndexes, nbIndexes }: ZoneView,
+  transitSwitch: string,
+): boolean {
   return (
     icNbIndexes.transitSwitchByName.has(transitSwitch) && !nbIndexes.switchByTransitSwitch.has(transitSwitch)
   );
 }
 
-export function* findRemoved({ name: zone, view }: ReadZone): Generator<Finding> {
+export function* findLostTransitSwitches({ name: zone, view }: LoadedZone): Generator<Finding> {
   if (view.zone === null) return;
   for (const port of view.icSbIndexes.portByZone.find(view.zone)) {
     const { transit_switch: transitSwitch, logical_port: name } = port;
-    if (!isRemovedHere(view, transitSwitch)) continue;
+    if (!isTransitSwitchMissingLocally(view, transitSwitch)) continue;
     yield {
       zone,
       text: `zone ${zone} has lost transit switch ${transitSwitch}, on which it had port ${name}: somebody has deleted it, or its controller works with other interconnection databases`,
-      rows: [icPortSubject(port)],
-      remedy: [syncOnce(zone), ...attachAgain(zone, view, port)],
+      rows: [icPortRef(port)],
+      remedy: [syncOnceFix(zone), ...reattachFixes(zone, view, port)],
     };
   }
 }
 
 /** The router has kept its own port, which can be used again. */
-function attachAgain(
+function reattachFixes(
   zone: string,
-  view: View,
+  view: ZoneView,
   { address, transit_switch: to, external_ids: ids }: PortBinding,
-): Remedy[] {
+): Fix[] {
   const router = view.nb.Logical_Router.get(ids.get("router-id") ?? "");
   if (router === undefined) return [];
   const own = hostKeys([address]);
@@ -44,30 +47,35 @@ function attachAgain(
     .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
     .find(({ mac }) => own.includes(hostKey(mac) ?? ""));
   const options = left === undefined ? [] : ["--router-port", left.name];
-  const record = nameOrUuid(router, view.nb.Logical_Router);
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   return [{ zone, argv: ["ovn-ic", "attach", "--yes", ...options, record, to] }];
 }
 
 /** A zone that takes part, and has nothing on any transit switch: mostly a port was deleted. */
-export function* findUnattached({ name: zone, row, view }: ReadZone): Generator<Finding> {
+export function* findUnattachedZone({ name: zone, row, view }: LoadedZone): Generator<Finding> {
   const { nb, nbIndexes, icNb, icSbIndexes } = view;
   const [first] = [...icNb.Transit_Switch].filter(({ name }) => nbIndexes.switchByTransitSwitch.has(name));
   if (row === undefined || first === undefined || icSbIndexes.portByZone.has(row._uuid)) return;
-  if (nbIndexes.switchPortByType.find("router").some((port) => transitSwitchOf(view, port) !== undefined))
+  if (
+    nbIndexes.switchPortByType
+      .find("router")
+      .some((port) => findTransitSwitchOfPort(view, port) !== undefined)
+  )
     return;
   // The router's side stays when the switch's is deleted.
   const left = [...nb.Logical_Router_Port].find(
-    (port) => hasGateway(port) && port.peer === null && !nbIndexes.switchPortByRouterPort.has(port.name),
+    (port) =>
+      hasGatewayChassis(port) && port.peer === null && !nbIndexes.switchPortByRouterPort.has(port.name),
   );
   const router = left && nbIndexes.routerByPort.get(left._uuid);
   // A zone that has asked for none is in order.
   if (left === undefined || router === undefined) return;
-  const record = nameOrUuid(router, nb.Logical_Router);
+  const record = uniqueNameOrUuid(router, nb.Logical_Router);
   const argv = ["ovn-ic", "attach", "--yes", "--router-port", left.name, record, first.name];
   yield {
     zone,
     text: `zone ${zone} has no port on any transit switch, and port ${left.name} of router ${router.name} leads nowhere`,
-    rows: [globalSubject(view)],
+    rows: [nbGlobalRef(view)],
     remedy: [{ zone, argv, when: "it led there" }],
   };
 }

@@ -1,14 +1,14 @@
 /** IC06: routes that zones tell each other of. */
-import type { Subject, View } from "../../model/index.ts";
+import type { RowRef, ZoneView } from "../../model/index.ts";
 import {
-  globalSubject,
+  getLearnedRouteSource,
   isDrained,
-  isLearned,
+  isLearnedRoute,
   isTrue,
-  learnedFrom,
+  nbGlobalRef,
   networkKey,
-  routerPortSubject,
-  routerSubject,
+  routerPortRef,
+  routerRef,
 } from "../../model/index.ts";
 import type { Prefix } from "../../net/prefix.ts";
 import {
@@ -19,71 +19,71 @@ import {
   prefixContains,
 } from "../../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "../../schema/nb.ts";
-import { choiceOf, northdOf } from "../routes/index.ts";
-import { count } from "../status.ts";
-import type { World } from "../world.ts";
-import type { Check, Finding, ReadZone, Remedy } from "./check.ts";
-import { leftOut } from "./left-out.ts";
-import { noted } from "./noted.ts";
-import { findOverlaps, findShared } from "./prefixes.ts";
-import { PROTOCOL_CHECKS } from "./protocols.ts";
-import { denyRoute, nbctl, removeRoute, setOption, undrain } from "./remedies.ts";
+import { detectNorthdRelease, selectBestRoute } from "../routes/index.ts";
+import { formatCountedNoun } from "../status.ts";
+import type { FleetState } from "../world.ts";
+import type { DoctorCheck, Finding, Fix, LoadedZone } from "./check.ts";
+import { defineRejectedRouteCheck } from "./left-out.ts";
+import { defineDiagnosticCheck } from "./noted.ts";
+import { findDuplicatePrefixes, findOverlappingPrefixes } from "./prefixes.ts";
+import { DYNAMIC_ROUTING_CHECKS } from "./protocols.ts";
+import { denyRouteFixes, nbctlFix, removeRouteFixes, setOptionFix, undrainFix } from "./remedies.ts";
 
 /** An option that is off by default, and lets some routes pass. */
-const switchOn = (option: string) => ({
+const enableOptionSpec = (option: string) => ({
   because: () => `${option} is not true`,
-  remedy: (_dropped: unknown, zone: ReadZone): Remedy[] => {
-    const remedy =
+  remedy: (_dropped: unknown, zone: LoadedZone): Fix[] => {
+    const fix =
       option === "ic-route-adv" && isDrained(zone.view.options)
-        ? undrain(zone.name)
-        : setOption(zone, globalSubject(zone.view), option, "true");
-    return [{ ...remedy, when: "they are wanted" }];
+        ? undrainFix(zone.name)
+        : setOptionFix(zone, nbGlobalRef(zone.view), option, "true");
+    return [{ ...fix, when: "they are wanted" }];
   },
 });
 
-export const ROUTE_CHECKS: readonly Check[] = [
-  leftOut({
+export const ROUTE_CHECKS: readonly DoctorCheck[] = [
+  defineRejectedRouteCheck({
     code: "IC0601",
     name: "advertising-off",
     severity: "info",
     title: "a zone advertises no routes",
     reasons: ["advertising-off"],
-    ...switchOn("ic-route-adv"),
+    ...enableOptionSpec("ic-route-adv"),
   }),
-  leftOut({
+  defineRejectedRouteCheck({
     code: "IC0602",
     name: "learning-off",
     severity: "info",
     title: "a zone learns no routes",
     reasons: ["learning-off"],
-    ...switchOn("ic-route-learn"),
+    ...enableOptionSpec("ic-route-learn"),
   }),
-  leftOut({
+  defineRejectedRouteCheck({
     code: "IC0603",
     name: "default-route-not-learned",
     severity: "info",
     title: "a zone does not learn the default route that another one advertises",
     reasons: ["default-route-not-allowed"],
     option: "ic-route-learn-default",
-    ...switchOn("ic-route-learn-default"),
+    ...enableOptionSpec("ic-route-learn-default"),
   }),
-  leftOut({
+  defineRejectedRouteCheck({
     code: "IC0604",
     name: "load-balancer-not-learned",
     severity: "info",
     title: "a zone does not learn the load balancers' addresses that another one advertises",
     reasons: ["load-balancer-not-allowed"],
     option: "ic-route-learn-lb",
-    ...switchOn("ic-route-learn-lb"),
+    ...enableOptionSpec("ic-route-learn-lb"),
   }),
-  leftOut({
+  defineRejectedRouteCheck({
     code: "IC0605",
     name: "family-without-address",
     severity: "warning",
     title: "a port on a transit switch has no address for a router's IPv4, or IPv6, networks",
     reasons: ["no-ipv4-address-on-port", "no-ipv6-address-on-port"],
     // An address that the port has, and its global binding has not, the controller is about to write.
-    lasts: ({ reason, decidedBy }, { view }) => {
+    isPersistent: ({ reason, decidedBy }, { view }) => {
       const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
       const networks = port?.networks.flatMap((text) => parsePrefix(text) ?? []) ?? [];
       const family = reason.includes("4") ? 4 : 6;
@@ -92,12 +92,12 @@ export const ROUTE_CHECKS: readonly Check[] = [
     because: ({ reason, decidedBy }) =>
       `port ${decidedBy?.name} has no ${reason.includes("4") ? "IPv4" : "IPv6"} address to be reached by`,
     remedy: ({ decidedBy }, { name }) => [
-      nbctl(name, ["add", "Logical_Router_Port", decidedBy?.name ?? "", "networks", "ADDRESS"], {
+      nbctlFix(name, ["add", "Logical_Router_Port", decidedBy?.name ?? "", "networks", "ADDRESS"], {
         fill: ["ADDRESS"],
       }),
     ],
   }),
-  leftOut({
+  defineRejectedRouteCheck({
     code: "IC0606",
     name: "own-route-wins",
     severity: "info",
@@ -105,73 +105,73 @@ export const ROUTE_CHECKS: readonly Check[] = [
     reasons: ["own-static-route-wins", "own-load-balancer-wins"],
     because: ({ decidedBy }) => `the router's own ${decidedBy?.table} ${decidedBy?.name} comes first`,
     remedy: ({ decidedBy }, { name, view }) =>
-      removeRoute(name, view, decidedBy?.uuid ?? "", { when: "the other zone's is wanted" }),
+      removeRouteFixes(name, view, decidedBy?.uuid ?? "", { when: "the other zone's is wanted" }),
   }),
-  noted({
+  defineDiagnosticCheck({
     code: "IC0607",
     name: "route-unreadable",
     severity: "warning",
     title: "a route's prefix or next hop is none, or leads nowhere",
     reasons: ["invalid-prefix", "invalid-nexthop", "link-local-nexthop"],
-    keyOf: ({ subject }) => subject.uuid,
-    remedy: ({ subject }, { name, view }) => removeRoute(name, view, subject.uuid),
+    getKey: ({ subject }) => subject.uuid,
+    remedy: ({ subject }, { name, view }) => removeRouteFixes(name, view, subject.uuid),
   }),
   {
     code: "IC0608",
     name: "prefix-shared",
     severity: "warning",
     title: "two zones advertise one prefix",
-    needs: ["icSb"],
-    find: findShared,
+    requires: ["icSb"],
+    find: findDuplicatePrefixes,
   },
   {
     code: "IC0609",
     name: "prefix-overlaps",
     severity: "info",
     title: "a zone advertises a part of another one's prefix",
-    needs: ["icSb"],
-    find: findOverlaps,
+    requires: ["icSb"],
+    find: findOverlappingPrefixes,
   },
   {
     code: "IC0610",
     name: "learned-over-connected",
     severity: "error",
     title: "a learned route leads away from a network that the router is connected to",
-    findIn: findHijacked,
+    findIn: findHijackedConnectedNetworks,
   },
   {
     code: "IC0611",
     name: "routes-not-balanced",
     severity: "info",
     title: "a prefix is learned over several transit switches, and only one of them is used",
-    findIn: findUnbalanced,
+    findIn: findRoutesWithoutEcmp,
   },
-  leftOut({
+  defineRejectedRouteCheck({
     code: "IC0612",
     name: "default-route-not-advertised",
     severity: "info",
     title: "a zone keeps back a default route that another one is set to learn",
     reasons: ["default-route-not-allowed"],
     option: "ic-route-adv-default",
-    matters: isWanted("ic-route-learn-default"),
-    ...switchOn("ic-route-adv-default"),
+    appliesTo: isLearnedByPeer("ic-route-learn-default"),
+    ...enableOptionSpec("ic-route-adv-default"),
   }),
-  leftOut({
+  defineRejectedRouteCheck({
     code: "IC0613",
     name: "load-balancer-not-advertised",
     severity: "info",
     title: "a zone keeps back its load balancers' addresses, which another one is set to learn",
     reasons: ["load-balancer-not-allowed"],
     option: "ic-route-adv-lb",
-    matters: isWanted("ic-route-learn-lb"),
-    ...switchOn("ic-route-adv-lb"),
+    appliesTo: isLearnedByPeer("ic-route-learn-lb"),
+    ...enableOptionSpec("ic-route-adv-lb"),
   }),
-  ...PROTOCOL_CHECKS,
+  ...DYNAMIC_ROUTING_CHECKS,
 ];
 
 /** Whether another zone is set to learn what this one keeps back. */
-function isWanted(option: string) {
-  return (zone: ReadZone, { zones }: World): boolean =>
+function isLearnedByPeer(option: string) {
+  return (zone: LoadedZone, { zones }: FleetState): boolean =>
     [...zones.values()].some(
       ({ name, view }) =>
         name !== zone.name &&
@@ -181,7 +181,7 @@ function isWanted(option: string) {
 }
 
 /** A part of a connected network, or all of it, is sent to another zone. What is larger does no harm. */
-function* findHijacked({ name, view }: ReadZone): Generator<Finding> {
+function* findHijackedConnectedNetworks({ name, view }: LoadedZone): Generator<Finding> {
   for (const router of view.nb.Logical_Router) {
     const connected = router.ports.flatMap((uuid) => {
       const port = view.nb.Logical_Router_Port.get(uuid);
@@ -191,12 +191,12 @@ function* findHijacked({ name, view }: ReadZone): Generator<Finding> {
     if (connected.length === 0) continue;
     for (const uuid of router.static_routes) {
       const route = view.nb.Logical_Router_Static_Route.get(uuid);
-      if (route === undefined || !isLearned(route)) continue;
+      if (route === undefined || !isLearnedRoute(route)) continue;
       const prefix = parseRoutePrefix(route.ip_prefix);
       const hit = prefix && connected.find(({ network }) => covers(network, prefix));
       // To one and the same network northd mostly takes the connected port: then the route does no harm.
-      if (prefix === null || !hit || !isTaken(view, router, route)) continue;
-      const subject: Subject = {
+      if (prefix === null || !hit || !isBestRoute(view, router, route)) continue;
+      const subject: RowRef = {
         database: "nb",
         table: "Logical_Router_Static_Route",
         uuid,
@@ -205,16 +205,20 @@ function* findHijacked({ name, view }: ReadZone): Generator<Finding> {
       yield {
         zone: name,
         text: `router ${router.name} has learned ${route.ip_prefix} via ${route.nexthop}, and port ${hit.port.name} is connected to ${hit.port.networks.join(" ")}`,
-        rows: [subject, routerPortSubject(hit.port)],
-        remedy: denyRoute("learn", name, view, router, learnedFrom(route), route.ip_prefix),
+        rows: [subject, routerPortRef(hit.port)],
+        remedy: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(route), route.ip_prefix),
       };
     }
   }
 }
 
 /** Whether packets take this route, of all that the router has to the same network. */
-function isTaken(view: View, router: LogicalRouter, { _uuid, ip_prefix }: LogicalRouterStaticRoute): boolean {
-  const { contenders } = choiceOf(view, router, networkKey(ip_prefix));
+function isBestRoute(
+  view: ZoneView,
+  router: LogicalRouter,
+  { _uuid, ip_prefix }: LogicalRouterStaticRoute,
+): boolean {
+  const { contenders } = selectBestRoute(view, router, networkKey(ip_prefix));
   return contenders.some(({ row, wins }) => wins && row.uuid === _uuid);
 }
 
@@ -223,24 +227,25 @@ function covers(network: Prefix, prefix: Prefix): boolean {
 }
 
 /** northd from 25.03 on makes no group of learned routes with the origin `connected`. */
-function* findUnbalanced({ name, view }: ReadZone): Generator<Finding> {
-  const { release, certain } = northdOf(view);
+function* findRoutesWithoutEcmp({ name, view }: LoadedZone): Generator<Finding> {
+  const { release, certain } = detectNorthdRelease(view);
   if (release < "25.03" || !certain) return;
   for (const router of view.nb.Logical_Router) {
     const seen = new Map<string, number>();
     for (const uuid of router.static_routes) {
       const route = view.nb.Logical_Router_Static_Route.get(uuid);
-      if (route === undefined || !isLearned(route) || route.options.get("origin") !== "connected") continue;
+      if (route === undefined || !isLearnedRoute(route) || route.options.get("origin") !== "connected")
+        continue;
       const key = `${networkKey(route.ip_prefix)} ${route.route_table}`;
       seen.set(key, (seen.get(key) ?? 0) + 1);
     }
-    const several = [...seen].flatMap(([key, ways]) => (ways > 1 ? [key.trim()] : []));
+    const several = [...seen].flatMap(([key, pathCount]) => (pathCount > 1 ? [key.trim()] : []));
     const [first] = several;
     if (first === undefined) continue;
     yield {
       zone: name,
-      text: `router ${router.name} has several ways to ${count(several.length, "learned prefix", "learned prefixes")}, ${first} for example: this ovn-northd uses one of them`,
-      rows: [routerSubject(router)],
+      text: `router ${router.name} has several ways to ${formatCountedNoun(several.length, "learned prefix", "learned prefixes")}, ${first} for example: this ovn-northd uses one of them`,
+      rows: [routerRef(router)],
       remedy: [],
     };
   }

@@ -1,30 +1,30 @@
 /** IC09: the servers of databases, and what their schemas have. */
 import type { DatabaseName } from "../../model/index.ts";
-import { DATABASE_NAMES, missingFeatures } from "../../model/index.ts";
-import type { World } from "../world.ts";
+import { DATABASE_NAMES, findMissingFeatures } from "../../model/index.ts";
+import type { FleetState } from "../world.ts";
 import { CERTIFICATE_CHECKS } from "./certificates.ts";
-import type { Check, Finding, ReadZone } from "./check.ts";
+import type { DoctorCheck, Finding, LoadedZone } from "./check.ts";
 import { CONVERSION_CHECKS } from "./conversions.ts";
-import { aboutServers, databasesOf, statesOf } from "./databases.ts";
-import { MEMBER_CHECKS } from "./members.ts";
+import { createServerFinding, listDatabases, listServerStates } from "./databases.ts";
+import { CLUSTER_MEMBER_CHECKS } from "./members.ts";
 import { RELEASE_CHECKS } from "./releases.ts";
 
-export const SERVER_CHECKS: readonly Check[] = [
+export const SERVER_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0901",
     name: "schema-old",
     severity: "info",
     title: "a database's schema is old, which switches something off",
     brief: "schemas are older than this program, and some features are off",
-    findIn: findOld,
+    findIn: findOutdatedSchemas,
   },
   {
     code: "IC0902",
     name: "server-is-relay",
     severity: "warning",
     title: "a database that controllers lock is read through a relay",
-    needs: [],
-    find: findRelays,
+    requires: [],
+    find: findRelayServers,
   },
   {
     code: "IC0903",
@@ -32,42 +32,46 @@ export const SERVER_CHECKS: readonly Check[] = [
     name: "server-without-quorum",
     severity: "error",
     title: "a database's server has lost the others of its cluster",
-    needs: [],
-    find: findCutOff,
+    requires: [],
+    find: findDisconnectedServers,
   },
   ...CERTIFICATE_CHECKS,
-  ...MEMBER_CHECKS,
+  ...CLUSTER_MEMBER_CHECKS,
   ...CONVERSION_CHECKS,
   ...RELEASE_CHECKS,
 ];
 
 /** Where controllers hold locks. */
-const LOCKED: readonly DatabaseName[] = ["sb", "icSb"];
+const LOCK_DATABASES: readonly DatabaseName[] = ["sb", "icSb"];
 
-const FILES: Readonly<Record<DatabaseName, string>> = {
+const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nb.ovsschema",
   sb: "ovn-sb.ovsschema",
   icNb: "ovn-ic-nb.ovsschema",
   icSb: "ovn-ic-sb.ovsschema",
 };
 
-function* findOld({ name, readings, view }: ReadZone, _planned: unknown, world: World): Generator<Finding> {
-  const lacking = missingFeatures(view.schemas);
+function* findOutdatedSchemas(
+  { name, dumps, view }: LoadedZone,
+  _planned: unknown,
+  fleet: FleetState,
+): Generator<Finding> {
+  const lacking = findMissingFeatures(view.schemas);
   for (const database of DATABASE_NAMES) {
     const features = lacking.filter((one) => one.database === database);
     if (features.length === 0) continue;
-    const isGlobal = database === "icNb" || database === "icSb";
-    const reading = isGlobal ? world.readings[database] : readings?.[database];
-    const remote = reading?.remote ?? "REMOTE";
+    const isIc = database === "icNb" || database === "icSb";
+    const dumpResult = isIc ? fleet.dumps[database] : dumps?.[database];
+    const remote = dumpResult?.remote ?? "REMOTE";
     yield {
-      zone: isGlobal ? null : name,
+      zone: isIc ? null : name,
       text: features.map(({ text }) => text).join("; "),
       rows: [],
-      key: isGlobal ? database : `${name} ${database}`,
+      key: isIc ? database : `${name} ${database}`,
       remedy: [
         {
-          zone: isGlobal ? null : name,
-          argv: ["ovsdb-client", "convert", remote, `/usr/share/ovn/${FILES[database]}`],
+          zone: isIc ? null : name,
+          argv: ["ovsdb-client", "convert", remote, `/usr/share/ovn/${SCHEMA_FILES[database]}`],
           when: "a newer OVN is installed here",
         },
       ],
@@ -75,22 +79,22 @@ function* findOld({ name, readings, view }: ReadZone, _planned: unknown, world: 
   }
 }
 
-function* findRelays(world: World): Generator<Finding> {
-  for (const database of databasesOf(world)) {
-    if (!LOCKED.includes(database.reading.database)) continue;
-    for (const { remote, state } of statesOf(database.reading)) {
+function* findRelayServers(fleet: FleetState): Generator<Finding> {
+  for (const database of listDatabases(fleet)) {
+    if (!LOCK_DATABASES.includes(database.reading.database)) continue;
+    for (const { remote, state } of listServerStates(database.reading)) {
       if (state.model !== "relay") continue;
       const text =
         "is a relay, which grants locks that its source knows nothing of: a controller must not be told to use it";
-      yield { ...aboutServers(database, [remote], text), key: remote };
+      yield { ...createServerFinding(database, [remote], text), key: remote };
     }
   }
 }
 
 /** Servers are out of their cluster, or relays away from their source. */
-function* findCutOff(world: World): Generator<Finding> {
-  for (const database of databasesOf(world)) {
-    const states = statesOf(database.reading);
+function* findDisconnectedServers(fleet: FleetState): Generator<Finding> {
+  for (const database of listDatabases(fleet)) {
+    const states = listServerStates(database.reading);
     const cutOff = states.filter(({ state }) => !state.connected).map(({ remote }) => remote);
     if (cutOff.length === 0) continue;
     const what =
@@ -99,6 +103,6 @@ function* findCutOff(world: World): Generator<Finding> {
         : "have lost their cluster, or their source";
     const end =
       cutOff.length === states.length ? "no change is taken" : "what is read there may be out of date";
-    yield aboutServers(database, cutOff, `${what}: ${end}`);
+    yield createServerFinding(database, cutOff, `${what}: ${end}`);
   }
 }

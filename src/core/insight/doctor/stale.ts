@@ -1,16 +1,23 @@
 /** IC07: what is left over from something that is gone. */
-import type { DatabaseName, Subject } from "../../model/index.ts";
+import type { DatabaseName, RowRef } from "../../model/index.ts";
 import { isTrue, networkKey } from "../../model/index.ts";
-import type { Departure } from "../routes/index.ts";
-import { departuresOf, settled, stopsOf } from "../routes/index.ts";
-import { count } from "../status.ts";
-import type { World } from "../world.ts";
-import type { About, Check, ReadZone, Remedy, ZoneCheck } from "./check.ts";
-import type { Change } from "./planned.ts";
-import { gatewayChassis, icSbctl, nbctl, removeRoute, sbctl, syncOnce } from "./remedies.ts";
-import { isRemovedHere } from "./removed.ts";
+import type { AdvertiseResult } from "../routes/index.ts";
+import { evaluateAdvertising, listFailedRules, withMemoization } from "../routes/index.ts";
+import { formatCountedNoun } from "../status.ts";
+import type { FleetState } from "../world.ts";
+import type { CheckMetadata, DoctorCheck, Fix, LoadedZone, ZoneCheck } from "./check.ts";
+import type { PlannedRowChange } from "./planned.ts";
+import {
+  icSbctlFix,
+  listGatewayChassis,
+  nbctlFix,
+  removeRouteFixes,
+  sbctlFix,
+  syncOnceFix,
+} from "./remedies.ts";
+import { isTransitSwitchMissingLocally } from "./removed.ts";
 
-interface Leftovers extends About {
+interface StaleRowCheckSpec extends CheckMetadata {
   readonly database: DatabaseName;
   readonly table: string;
   /** `learned route`, and in which way it is left over. */
@@ -19,12 +26,12 @@ interface Leftovers extends About {
   /** Whether all zones have it in common: whichever leads takes it away. */
   readonly isShared?: boolean;
   /** Those that are left over for good; default: all. */
-  readonly among?: (rows: readonly Subject[], zone: ReadZone, world: World) => Subject[];
+  readonly filterRows?: (rows: readonly RowRef[], zone: LoadedZone, fleet: FleetState) => RowRef[];
   /** The command that takes one away. */
-  readonly remove: (row: Subject, zone: ReadZone, world: World) => readonly Remedy[];
+  readonly remove: (row: RowRef, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
 }
 
-const LEFTOVERS: readonly Leftovers[] = [
+const STALE_ROW_SPECS: readonly StaleRowCheckSpec[] = [
   {
     code: "IC0701",
     name: "learned-route-stale",
@@ -34,11 +41,11 @@ const LEFTOVERS: readonly Leftovers[] = [
     table: "Logical_Router_Static_Route",
     what: "learned route",
     why: "that no zone advertises any more, or that is not wanted",
-    among: withoutHeldUp,
-    remove: ({ uuid }, { name, view }, world) => {
-      const [unread] = [...world.zones.values()].filter((zone) => zone.view === null);
+    filterRows: excludePendingRoutes,
+    remove: ({ uuid }, { name, view }, fleet) => {
+      const [unread] = [...fleet.zones.values()].filter((zone) => zone.view === null);
       const when = { when: `zone ${unread?.name} doesn't have that network any more` };
-      return removeRoute(name, view, uuid, unread === undefined ? {} : when);
+      return removeRouteFixes(name, view, uuid, unread === undefined ? {} : when);
     },
   },
   {
@@ -50,8 +57,8 @@ const LEFTOVERS: readonly Leftovers[] = [
     table: "Chassis",
     what: "chassis",
     why: "of other zones' gateways that are gone",
-    among: withoutGateways,
-    remove: ({ name: chassis }, { name }) => [sbctl(name, "--if-exists", "chassis-del", chassis)],
+    filterRows: excludeLiveGateways,
+    remove: ({ name: chassis }, { name }) => [sbctlFix(name, "--if-exists", "chassis-del", chassis)],
   },
   {
     code: "IC0703",
@@ -62,8 +69,8 @@ const LEFTOVERS: readonly Leftovers[] = [
     table: "Route",
     what: "route",
     why: "that it still advertises, and doesn't have any more",
-    among: withoutRemoved,
-    remove: ({ uuid }) => [icSbctl("--if-exists", "destroy", "Route", uuid)],
+    filterRows: excludeLostSwitchRows,
+    remove: ({ uuid }) => [icSbctlFix("--if-exists", "destroy", "Route", uuid)],
   },
   {
     code: "IC0704",
@@ -74,7 +81,7 @@ const LEFTOVERS: readonly Leftovers[] = [
     table: "Gateway",
     what: "gateway",
     why: "that is registered, and no interconnection gateway any more",
-    remove: ({ uuid }) => [icSbctl("--if-exists", "destroy", "Gateway", uuid)],
+    remove: ({ uuid }) => [icSbctlFix("--if-exists", "destroy", "Gateway", uuid)],
   },
   {
     code: "IC0705",
@@ -85,8 +92,8 @@ const LEFTOVERS: readonly Leftovers[] = [
     table: "Port_Binding",
     what: "port",
     why: "that is registered, and no port on a transit switch any more",
-    among: withoutRemoved,
-    remove: ({ uuid }) => [icSbctl("--if-exists", "destroy", "Port_Binding", uuid)],
+    filterRows: excludeLostSwitchRows,
+    remove: ({ uuid }) => [icSbctlFix("--if-exists", "destroy", "Port_Binding", uuid)],
   },
   {
     code: "IC0706",
@@ -97,7 +104,7 @@ const LEFTOVERS: readonly Leftovers[] = [
     table: "Logical_Switch",
     what: "logical switch",
     why: "of transit switches that are gone",
-    remove: ({ uuid }, { name }) => [nbctl(name, ["--if-exists", "ls-del", uuid])],
+    remove: ({ uuid }, { name }) => [nbctlFix(name, ["--if-exists", "ls-del", uuid])],
   },
   {
     code: "IC0707",
@@ -108,7 +115,7 @@ const LEFTOVERS: readonly Leftovers[] = [
     table: "Logical_Router",
     what: "logical router",
     why: "of transit routers that are gone",
-    remove: ({ uuid }, { name }) => [nbctl(name, ["--if-exists", "lr-del", uuid])],
+    remove: ({ uuid }, { name }) => [nbctlFix(name, ["--if-exists", "lr-del", uuid])],
   },
   {
     code: "IC0708",
@@ -120,88 +127,99 @@ const LEFTOVERS: readonly Leftovers[] = [
     what: "datapath",
     why: "of transit switches or routers that are gone",
     isShared: true,
-    remove: ({ uuid }) => [icSbctl("--if-exists", "destroy", "Datapath_Binding", uuid)],
+    remove: ({ uuid }) => [icSbctlFix("--if-exists", "destroy", "Datapath_Binding", uuid)],
   },
 ];
 
 /** Whether a change takes away what one of these checks finds. */
-export function isStale({ database, table, action }: Change): boolean {
-  return action === "delete" && LEFTOVERS.some((one) => one.database === database && one.table === table);
+export function isStaleRowDeletion({ database, table, action }: PlannedRowChange): boolean {
+  return (
+    action === "delete" && STALE_ROW_SPECS.some((one) => one.database === database && one.table === table)
+  );
 }
 
 /**
  * Learned routes but for those that somebody is about to advertise again. Where a zone has the network, and
  * has withdrawn it by mistake, packets still get there.
  */
-function withoutHeldUp(rows: readonly Subject[], { name, view }: ReadZone, world: World): Subject[] {
+function excludePendingRoutes(
+  rows: readonly RowRef[],
+  { name, view }: LoadedZone,
+  fleet: FleetState,
+): RowRef[] {
   if (!isTrue(view.options.get("ic-route-learn"))) return [...rows];
-  const others = [...world.zones.values()].filter((zone) => zone.name !== name && zone.view !== null);
-  const heldUp = settled(
-    world,
+  const others = [...fleet.zones.values()].filter((zone) => zone.name !== name && zone.view !== null);
+  const pending = withMemoization(
+    fleet,
     () =>
       new Set(
         others
-          .flatMap((zone) => departuresOf(world, zone, null))
-          .flatMap(({ departure }) => (isHeldUp(departure) ? networkKey(departure.prefix) : [])),
+          .flatMap((zone) => evaluateAdvertising(fleet, zone, null))
+          .flatMap(({ advertisement }) =>
+            isAdvertisementPending(advertisement) ? networkKey(advertisement.prefix) : [],
+          ),
       ),
   );
   const networkOf = (uuid: string) => view.nb.Logical_Router_Static_Route.get(uuid)?.ip_prefix ?? "";
-  return rows.filter(({ uuid }) => !heldUp.has(networkKey(networkOf(uuid))));
+  return rows.filter(({ uuid }) => !pending.has(networkKey(networkOf(uuid))));
 }
 
 /** Chassis but for those that are gateways of other zones: these only have to be registered again. */
-function withoutGateways(rows: readonly Subject[], { name }: ReadZone, { zones }: World): Subject[] {
+function excludeLiveGateways(rows: readonly RowRef[], { name }: LoadedZone, { zones }: FleetState): RowRef[] {
   const gateways = [...zones.values()].flatMap(({ name: other, view }) =>
-    view === null || other === name ? [] : gatewayChassis({ view }).map((chassis) => chassis.name),
+    view === null || other === name ? [] : listGatewayChassis({ view }).map((chassis) => chassis.name),
   );
   return rows.filter((row) => !gateways.includes(row.name));
 }
 
 /** Routes and ports but for those whose transit switch the zone has lost, and is to get again. */
-function withoutRemoved(rows: readonly Subject[], { view }: ReadZone): Subject[] {
+function excludeLostSwitchRows(rows: readonly RowRef[], { view }: LoadedZone): RowRef[] {
   const { Route: routes, Port_Binding: ports } = view.icSb;
   return rows.filter(
-    ({ uuid }) => !isRemovedHere(view, (routes.get(uuid) ?? ports.get(uuid))?.transit_switch ?? ""),
+    ({ uuid }) =>
+      !isTransitSwitchMissingLocally(view, (routes.get(uuid) ?? ports.get(uuid))?.transit_switch ?? ""),
   );
 }
 
 /** Whether a route doesn't get out, and nobody wants it so. */
-function isHeldUp({ transitSwitch, advertised, ladder }: Departure): boolean {
+function isAdvertisementPending({ transitSwitch, advertised, ladder }: AdvertiseResult): boolean {
   return (
     transitSwitch !== null &&
     advertised === null &&
-    stopsOf(ladder).every(({ decidedBy }) => decidedBy?.option === undefined)
+    listFailedRules(ladder).every(({ decidedBy }) => decidedBy?.option === undefined)
   );
 }
 
 /** Rows for which there is a command each. */
-const LISTED = 20;
+const MAX_LISTED_ROWS = 20;
 
-function leftover(leftovers: Leftovers): ZoneCheck {
-  const { database, table, what, why, isShared = false, among, remove, ...about } = leftovers;
+function defineStaleRowCheck(spec: StaleRowCheckSpec): ZoneCheck {
+  const { database, table, what, why, isShared = false, filterRows, remove, ...about } = spec;
   return {
     ...about,
-    *findIn(zone, { changes }, world) {
-      const all = changes.flatMap((change): Subject[] =>
+    *findIn(zone, { changes }, fleet) {
+      const all = changes.flatMap((change): RowRef[] =>
         change.action === "delete" && change.database === database && change.table === table
           ? [{ database, table, uuid: change.uuid ?? "", name: change.name }]
           : [],
       );
-      const rows = all.length > 0 && among !== undefined ? among(all, zone, world) : all;
+      const rows = all.length > 0 && filterRows !== undefined ? filterRows(all, zone, fleet) : all;
       if (rows.length === 0) return;
       const names = rows.slice(0, 3).map(({ name }) => name);
       const more = rows.length > names.length ? ` and ${rows.length - names.length} more` : "";
       const several = what.endsWith("switch") ? `${what}es` : what === "chassis" ? what : `${what}s`;
       yield {
         zone: isShared ? null : zone.name,
-        text: `${isShared ? "there is" : `zone ${zone.name} has`} ${count(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
-        rows: rows.slice(0, LISTED),
+        text: `${isShared ? "there is" : `zone ${zone.name} has`} ${formatCountedNoun(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
+        rows: rows.slice(0, MAX_LISTED_ROWS),
         key: isShared ? "" : zone.name,
         remedy:
-          rows.length > LISTED ? [syncOnce(zone.name)] : rows.flatMap((row) => remove(row, zone, world)),
+          rows.length > MAX_LISTED_ROWS
+            ? [syncOnceFix(zone.name)]
+            : rows.flatMap((row) => remove(row, zone, fleet)),
       };
     },
   };
 }
 
-export const STALE_CHECKS: readonly Check[] = LEFTOVERS.map(leftover);
+export const STALE_CHECKS: readonly DoctorCheck[] = STALE_ROW_SPECS.map(defineStaleRowCheck);

@@ -1,20 +1,20 @@
 /** IC03: transit switches, and what stands for them in a zone. */
-import { switchOf, switchSubject } from "../../model/index.ts";
-import type { World } from "../world.ts";
-import type { Check, Finding, ReadZone } from "./check.ts";
-import { noted } from "./noted.ts";
-import { icNbctl, nameOrUuid, nbctl, quoted } from "./remedies.ts";
-import { strangersIn } from "./strangers.ts";
+import { findSwitchForTransitSwitch, switchRef } from "../../model/index.ts";
+import type { FleetState } from "../world.ts";
+import type { DoctorCheck, Finding, LoadedZone } from "./check.ts";
+import { defineDiagnosticCheck } from "./noted.ts";
+import { icNbctlFix, nbctlFix, quoteCtlValue, uniqueNameOrUuid } from "./remedies.ts";
+import { detectForeignIcDatabases } from "./strangers.ts";
 
-export const SWITCH_CHECKS: readonly Check[] = [
+export const SWITCH_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0301",
     name: "switch-name-taken",
     severity: "warning",
     title: "another logical switch has a transit switch's name",
-    findIn: findNamesakes,
+    findIn: findSwitchNameConflicts,
   },
-  noted({
+  defineDiagnosticCheck({
     code: "IC0302",
     name: "switch-claimed-twice",
     severity: "warning",
@@ -22,8 +22,8 @@ export const SWITCH_CHECKS: readonly Check[] = [
     reasons: ["doubly-claimed"],
     remedy: ({ subject: { table, uuid } }, { name }) => [
       table === "Logical_Switch"
-        ? nbctl(name, ["remove", table, uuid, "other_config", "interconn-ts"])
-        : nbctl(name, ["remove", table, uuid, "options", "interconn-tr"]),
+        ? nbctlFix(name, ["remove", table, uuid, "other_config", "interconn-ts"])
+        : nbctlFix(name, ["remove", table, uuid, "options", "interconn-tr"]),
     ],
   }),
   {
@@ -31,56 +31,57 @@ export const SWITCH_CHECKS: readonly Check[] = [
     name: "switch-unused",
     severity: "info",
     title: "a transit switch joins no zones",
-    needs: ["icNb", "icSb"],
-    find: findUnused,
+    requires: ["icNb", "icSb"],
+    find: findUnusedTransitSwitches,
   },
   {
     code: "IC0304",
     name: "switch-with-vni",
     severity: "warning",
     title: "a transit switch is in EVPN, too: packets may go in circles",
-    findIn: findEvpn,
+    findIn: findEvpnTransitSwitches,
   },
 ];
 
 /** From then on commands that name the switch fail: there are two. */
-function* findNamesakes({ name: zone, view }: ReadZone): Generator<Finding> {
+function* findSwitchNameConflicts({ name: zone, view }: LoadedZone): Generator<Finding> {
   for (const row of view.nb.Logical_Switch) {
     const { _uuid: uuid, name } = row;
     if (!view.icNbIndexes.transitSwitchByName.has(name) || row.other_config.has("interconn-ts")) continue;
-    const transit = switchOf(view, name);
+    const transit = findSwitchForTransitSwitch(view, name);
     yield {
       zone,
       text: `two logical switches are called ${name}: the transit switch, and one that has nothing to do with it`,
-      rows: [row, ...(transit === undefined ? [] : [transit])].map(switchSubject),
-      remedy: [nbctl(zone, ["set", "Logical_Switch", uuid, `name=${quoted(`${zone}-${name}`)}`])],
+      rows: [row, ...(transit === undefined ? [] : [transit])].map(switchRef),
+      remedy: [nbctlFix(zone, ["set", "Logical_Switch", uuid, `name=${quoteCtlValue(`${zone}-${name}`)}`])],
     };
   }
 }
 
-function* findUnused({ global }: World, asRead: World): Generator<Finding> {
+function* findUnusedTransitSwitches({ ic }: FleetState, rawFleet: FleetState): Generator<Finding> {
   // Who has ports on it stands in another database then.
-  if (strangersIn(asRead).length > 0) return;
-  for (const { _uuid: uuid, name } of global.icNb.Transit_Switch) {
-    const ports = global.icSbIndexes.portBySwitch.find(name);
+  if (detectForeignIcDatabases(rawFleet).length > 0) return;
+  for (const { _uuid: uuid, name } of ic.icNb.Transit_Switch) {
+    const ports = ic.icSbIndexes.portBySwitch.find(name);
     const zones = new Set(ports.map((port) => port.availability_zone));
     if (zones.size > 1) continue;
     const [only] = zones;
     const what =
       only === undefined
         ? "no zone has a port"
-        : `only zone ${global.icSb.Availability_Zone.get(only)?.name ?? "?"} has a port`;
+        : `only zone ${ic.icSb.Availability_Zone.get(only)?.name ?? "?"} has a port`;
     yield {
       zone: null,
       text: `transit switch ${name} joins nothing: ${what} on it`,
       rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
-      remedy: ports.length === 0 ? [{ ...icNbctl("ts-del", name), when: "nobody is going to use it" }] : [],
+      remedy:
+        ports.length === 0 ? [{ ...icNbctlFix("ts-del", name), when: "nobody is going to use it" }] : [],
     };
   }
 }
 
 /** Then there are two ways between the zones, of layer 2 and of layer 3. */
-function* findEvpn({ name: zone, view }: ReadZone): Generator<Finding> {
+function* findEvpnTransitSwitches({ name: zone, view }: LoadedZone): Generator<Finding> {
   const option = "dynamic-routing-vni";
   for (const row of view.nb.Logical_Switch) {
     const vni = row.other_config.get(option);
@@ -88,12 +89,12 @@ function* findEvpn({ name: zone, view }: ReadZone): Generator<Finding> {
     yield {
       zone,
       text: `transit switch ${row.name} has other_config:${option}=${vni}: zones are joined by it once more`,
-      rows: [switchSubject(row)],
+      rows: [switchRef(row)],
       remedy: [
-        nbctl(zone, [
+        nbctlFix(zone, [
           "remove",
           "Logical_Switch",
-          nameOrUuid(row, view.nb.Logical_Switch),
+          uniqueNameOrUuid(row, view.nb.Logical_Switch),
           "other_config",
           option,
         ]),

@@ -1,117 +1,129 @@
 /** How far a route of the global database gets on its way into the other zones: to each router there. */
-import type { Subject, View } from "../../model/index.ts";
+import type { RowRef, ZoneView } from "../../model/index.ts";
 import {
-  learnedFrom,
+  getLearnedRouteSource,
+  listAttachedRouters,
   networkKey,
-  routerSubject,
-  routersOnSwitch,
+  routerRef,
   STATIC_ROUTES_BY_NETWORK,
 } from "../../model/index.ts";
-import { judgeOffers } from "../../planners/index.ts";
+import { evaluateOffers } from "../../planners/index.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
-import type { World, Zone } from "../world.ts";
-import { approachesOf } from "./approaches.ts";
-import { registered } from "./departures.ts";
-import type { Rung } from "./ladder.ts";
-import { controllerRuling, ladderOf, stopsOf } from "./ladder.ts";
-import type { Stopped } from "./mends.ts";
+import type { FleetState, ZoneState } from "../world.ts";
+import { listTransitLinks } from "./approaches.ts";
+import { evaluateRegistration } from "./departures.ts";
+import type { RuleResult } from "./ladder.ts";
+import { buildRuleResults, evaluateControllerRule, listFailedRules } from "./ladder.ts";
+import type { RejectedRoute } from "./mends.ts";
 
 /**
  * `not-reached`: the route doesn't get out of its zone. `undetermined`: the zone's databases were not read.
  */
-export type ArrivalState = "learned" | "stopped" | "not-reached" | "undetermined";
+export type LearnState = "learned" | "stopped" | "not-reached" | "undetermined";
 
-export interface Arrival {
+export interface LearnResult {
   readonly zone: string;
   /** null if it isn't known. */
   readonly router: string | null;
   /** The router's port by which it comes. */
   readonly port: string | null;
-  readonly state: ArrivalState;
-  readonly ladder: readonly Rung[];
+  readonly state: LearnState;
+  readonly ladder: readonly RuleResult[];
   /** What was learned: its row in the zone's northbound database. */
-  readonly learned: Subject | null;
+  readonly learned: RowRef | null;
 }
 
 /** Which zone, and which router of it, somebody asks about. */
-export interface Place {
+export interface RouterSelector {
   readonly zone: string;
   readonly router: string | null;
 }
 
-export function isAt(place: Place | null, zone: string, router: string | null): boolean {
-  if (place === null) return true;
-  return place.zone === zone && (place.router === null || router === null || place.router === router);
+export function matchesSelector(
+  selector: RouterSelector | null,
+  zone: string,
+  router: string | null,
+): boolean {
+  if (selector === null) return true;
+  return (
+    selector.zone === zone && (selector.router === null || router === null || selector.router === router)
+  );
 }
 
 /**
  * @param written whether the route is there, or only would be
  * @param to where it is asked about; null: wherever it could get to
  */
-export function arrivalsIn(
-  world: World,
-  zone: Zone,
+export function evaluateLearning(
+  fleet: FleetState,
+  zone: ZoneState,
   route: Route,
   written: boolean,
-  to: Place | null,
-): Arrival[] {
+  to: RouterSelector | null,
+): LearnResult[] {
   const { view, name } = zone;
-  if (!isAt(to, name, null)) return [];
+  if (!matchesSelector(to, name, null)) return [];
   if (view === null) {
-    const ports = world.global.icSbIndexes.portBySwitch.find(route.transit_switch);
+    const ports = fleet.ic.icSbIndexes.portBySwitch.find(route.transit_switch);
     const isThere = ports.some((port) => port.availability_zone === zone.row?._uuid);
     const isOwn = route.availability_zone === zone.row?._uuid;
     if (isOwn || (!isThere && to === null)) return [];
     return [{ zone: name, router: null, port: null, state: "undetermined", ladder: [], learned: null }];
   }
   // Nobody wonders that a router doesn't learn from itself, unless it is asked for by name.
-  const isAsked = (router: LogicalRouter) =>
-    isAt(to, name, router.name) &&
+  const isSelected = (router: LogicalRouter) =>
+    matchesSelector(to, name, router.name) &&
     ((to?.router ?? null) !== null || route.external_ids.get("lr-id") !== router._uuid);
-  const found = routersOnSwitch(view, route.transit_switch)
+  const found = listAttachedRouters(view, route.transit_switch)
     .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
-    .filter(isAsked)
-    .flatMap((router) => arrivalsAtRouter(view, name, router, route, written));
+    .filter(isSelected)
+    .flatMap((router) => evaluateLearningAtRouter(view, name, router, route, written));
   if (found.length > 0 || to === null) return found;
   return [...view.nb.Logical_Router]
-    .filter(isAsked)
-    .map((router) => keptAway(view, name, router, route, written));
+    .filter(isSelected)
+    .map((router) => createUnattachedResult(view, name, router, route, written));
 }
 
-function arrivalsAtRouter(
-  view: View,
+function evaluateLearningAtRouter(
+  view: ZoneView,
   zone: string,
   router: LogicalRouter,
   route: Route,
   written: boolean,
-): Arrival[] {
-  const row = STATIC_ROUTES_BY_NETWORK.of(view, router, networkKey(route.ip_prefix)).find(
-    (one) => learnedFrom(one) === route._uuid,
+): LearnResult[] {
+  const row = STATIC_ROUTES_BY_NETWORK.find(view, router, networkKey(route.ip_prefix)).find(
+    (one) => getLearnedRouteSource(one) === route._uuid,
   );
-  const learned: Subject | null =
+  const learned: RowRef | null =
     row === undefined
       ? null
       : { database: "nb", table: "Logical_Router_Static_Route", uuid: row._uuid, name: row.ip_prefix };
-  return judgeOffers(view, router, route).map(({ port, rulings }) => {
-    const all = [registered(view), { rule: "transit-port", drop: null }, ...rulings];
-    const last = controllerRuling(all, !written || learned !== null, "not-learned-yet", view);
-    const ladder = ladderOf(view, [...all, last], stopped(view, route), written);
-    const state = !written ? "not-reached" : stopsOf(ladder).length === 0 ? "learned" : "stopped";
+  return evaluateOffers(view, router, route).map(({ port, evaluations }) => {
+    const all = [evaluateRegistration(view), { rule: "transit-port", drop: null }, ...evaluations];
+    const last = evaluateControllerRule(all, !written || learned !== null, "not-learned-yet", view);
+    const ladder = buildRuleResults(view, [...all, last], toRejectedRoute(view, route), written);
+    const state = !written ? "not-reached" : listFailedRules(ladder).length === 0 ? "learned" : "stopped";
     return { zone, router: router.name, port: port.routerPort.name, state, ladder, learned };
   });
 }
 
 /** A router that somebody asks about, and that has no port there. */
-function keptAway(view: View, zone: string, router: LogicalRouter, route: Route, written: boolean): Arrival {
-  const approach = approachesOf(view, router).find(
+function createUnattachedResult(
+  view: ZoneView,
+  zone: string,
+  router: LogicalRouter,
+  route: Route,
+  written: boolean,
+): LearnResult {
+  const link = listTransitLinks(view, router).find(
     ({ transitSwitch }) => transitSwitch === route.transit_switch,
   );
-  const drop = approach?.drop ?? { reason: "no-transit-port", decidedBy: routerSubject(router) };
-  const ladder = ladderOf(
+  const rejection = link?.drop ?? { reason: "no-transit-port", decidedBy: routerRef(router) };
+  const ladder = buildRuleResults(
     view,
-    [registered(view), { rule: "transit-port", drop }],
-    stopped(view, route),
+    [evaluateRegistration(view), { rule: "transit-port", rejection }],
+    toRejectedRoute(view, route),
     written,
   );
   return {
@@ -124,6 +136,9 @@ function keptAway(view: View, zone: string, router: LogicalRouter, route: Route,
   };
 }
 
-function stopped(view: View, { ip_prefix: prefix, availability_zone: zone }: Route): Stopped {
+function toRejectedRoute(
+  view: ZoneView,
+  { ip_prefix: prefix, availability_zone: zone }: Route,
+): RejectedRoute {
   return { prefix, routes: view.icSbIndexes.routeByZone.count(zone) };
 }

@@ -1,23 +1,23 @@
 /** How far a prefix gets on its way out of a zone: to the global database, on each transit switch. */
-import type { Subject, View } from "../../model/index.ts";
+import type { RowRef, ZoneView } from "../../model/index.ts";
 import {
-  globalSubject,
-  icRouteSubject,
+  icRouteRef,
   isTransitPort,
+  nbGlobalRef,
   networkKey,
   prefixKey,
-  routerPortSubject,
+  routerPortRef,
 } from "../../model/index.ts";
-import type { Drop, JudgedCandidate, Ruling } from "../../planners/index.ts";
-import { judgeCandidates, prefixesOf } from "../../planners/index.ts";
+import type { EvaluatedCandidate, Rejection, RuleEvaluation } from "../../planners/index.ts";
+import { evaluateCandidates, listAdvertisablePrefixes } from "../../planners/index.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
-import type { World, Zone } from "../world.ts";
-import { approachesOf } from "./approaches.ts";
-import type { Rung } from "./ladder.ts";
-import { controllerRuling, ladderOf } from "./ladder.ts";
+import type { FleetState, ZoneState } from "../world.ts";
+import { listTransitLinks } from "./approaches.ts";
+import type { RuleResult } from "./ladder.ts";
+import { buildRuleResults, evaluateControllerRule } from "./ladder.ts";
 
-export interface Departure {
+export interface AdvertiseResult {
   readonly zone: string;
   /** null if it isn't known: the zone's own databases were not read, or it is gone. */
   readonly router: string | null;
@@ -26,17 +26,17 @@ export interface Departure {
   /** `static`, `connected`, `loadbalancer` or `connected-dynamic`; null if no rule was asked. */
   readonly origin: string | null;
   /** The row that it comes from. */
-  readonly source: Subject;
+  readonly source: RowRef;
   readonly transitSwitch: string | null;
   /** Empty if the zone's own databases were not read. */
-  readonly ladder: readonly Rung[];
+  readonly ladder: readonly RuleResult[];
   /** Its row in the global southbound database; null if there is none. */
-  readonly advertised: Subject | null;
+  readonly advertised: RowRef | null;
 }
 
 /** With what other zones are, or would be, offered; null if there can be nothing. */
-export interface Offered {
-  readonly departure: Departure;
+export interface AdvertisedCandidate {
+  readonly advertisement: AdvertiseResult;
   readonly route: Route | null;
 }
 
@@ -45,8 +45,12 @@ export interface Offered {
  *
  * @param network null: of every network
  */
-export function departuresOf(world: World, zone: Zone, network: string | null): Offered[] {
-  const { routeByNetwork, routeByZone } = world.global.icSbIndexes;
+export function evaluateAdvertising(
+  fleet: FleetState,
+  zone: ZoneState,
+  network: string | null,
+): AdvertisedCandidate[] {
+  const { routeByNetwork, routeByZone } = fleet.ic.icSbIndexes;
   const { view, row } = zone;
   // A zone whose name was changed, or is another one's too, has its routes under another row.
   const owners = [...new Set([view?.zone, row?._uuid])].flatMap((owner) => owner ?? []);
@@ -54,38 +58,46 @@ export function departuresOf(world: World, zone: Zone, network: string | null): 
     network === null
       ? owners.flatMap((owner) => routeByZone.find(owner))
       : routeByNetwork.find(network).filter((route) => owners.includes(route.availability_zone));
-  if (view === null) return rows.map((route) => unexplained(zone, route, []));
+  if (view === null) return rows.map((route) => createSourcelessResult(zone, route, []));
   const found = [...view.nb.Logical_Router].flatMap((router) => {
-    const all = [...new Set(prefixesOf(view, router))];
+    const all = [...new Set(listAdvertisablePrefixes(view, router))];
     const texts = network === null ? all : all.filter((text) => networkKey(text) === network);
     return texts.length === 0 && network !== null
-      ? ofTransitNetwork(zone, view, router, network)
-      : departuresOfRouter(zone, view, router, texts);
+      ? evaluateTransitNetwork(zone, view, router, network)
+      : evaluateRouterAdvertising(zone, view, router, texts);
   });
-  return [...found, ...unexplainedRoutes(zone, view, rows, found)];
+  return [...found, ...listSourcelessRoutes(zone, view, rows, found)];
 }
 
 /** Those rows in the global database that nothing in the zone stands behind, or that are not its own. */
-function unexplainedRoutes(
-  zone: Zone,
-  view: View,
+function listSourcelessRoutes(
+  zone: ZoneState,
+  view: ZoneView,
   rows: readonly Route[],
-  found: readonly Offered[],
-): Offered[] {
-  const known = new Set(found.flatMap(({ departure }) => departure.advertised?.uuid ?? []));
+  found: readonly AdvertisedCandidate[],
+): AdvertisedCandidate[] {
+  const known = new Set(found.flatMap(({ advertisement }) => advertisement.advertised?.uuid ?? []));
   const left = rows.filter(({ _uuid }) => !known.has(_uuid));
-  const nothing: Ruling[] = [{ rule: "source", drop: { reason: "no-source" } }];
+  const nothing: RuleEvaluation[] = [{ rule: "source", rejection: { reason: "no-source" } }];
   return left.map((route) => {
-    const rulings = route.availability_zone === view.zone ? nothing : [];
-    return unexplained(zone, route, ladderOf(view, rulings, { prefix: route.ip_prefix }));
+    const evaluations = route.availability_zone === view.zone ? nothing : [];
+    return createSourcelessResult(
+      zone,
+      route,
+      buildRuleResults(view, evaluations, { prefix: route.ip_prefix }),
+    );
   });
 }
 
 /** A row of the global database of which it is not known, or can't be told, what it comes from. */
-function unexplained({ name }: Zone, route: Route, ladder: readonly Rung[]): Offered {
-  const subject = icRouteSubject(route);
+function createSourcelessResult(
+  { name }: ZoneState,
+  route: Route,
+  ladder: readonly RuleResult[],
+): AdvertisedCandidate {
+  const subject = icRouteRef(route);
   const { ip_prefix: prefix, origin, transit_switch: transitSwitch } = route;
-  const departure: Departure = {
+  const advertisement: AdvertiseResult = {
     zone: name,
     router: null,
     prefix,
@@ -95,40 +107,41 @@ function unexplained({ name }: Zone, route: Route, ladder: readonly Rung[]): Off
     ladder,
     advertised: subject,
   };
-  return { departure, route };
+  return { advertisement, route };
 }
 
 /** What a router has of some prefixes (canonical texts), on each transit switch that it should be on. */
-function departuresOfRouter(
-  zone: Zone,
-  view: View,
+function evaluateRouterAdvertising(
+  zone: ZoneState,
+  view: ZoneView,
   router: LogicalRouter,
   texts: readonly string[],
-): Offered[] {
+): AdvertisedCandidate[] {
   if (texts.length === 0) return [];
-  return approachesOf(view, router).flatMap(({ transitSwitch, drop }) => {
-    if (drop !== null) return texts.map((text) => keptBack(zone, view, router, text, transitSwitch, drop));
+  return listTransitLinks(view, router).flatMap(({ transitSwitch, drop: rejection }) => {
+    if (rejection !== null)
+      return texts.map((text) => createRejectedResult(zone, view, router, text, transitSwitch, rejection));
     if (transitSwitch === null) return [];
     return texts.flatMap((text) =>
-      judgeCandidates(view, transitSwitch, text)
+      evaluateCandidates(view, transitSwitch, text)
         .filter(({ candidate }) => candidate.port.router === router)
-        .map((judged) => ofCandidate(zone, view, router, text, judged)),
+        .map((evaluated) => createCandidateResult(zone, view, router, text, evaluated)),
     );
   });
 }
 
-function ofCandidate(
-  { name }: Zone,
-  view: View,
+function createCandidateResult(
+  { name }: ZoneState,
+  view: ZoneView,
   router: LogicalRouter,
   prefix: string,
-  { candidate, rulings, route, written }: JudgedCandidate,
-): Offered {
+  { candidate, evaluations, route, written }: EvaluatedCandidate,
+): AdvertisedCandidate {
   const { source, origin, port } = candidate;
-  const all = [registered(view), { rule: "transit-port", drop: null }, ...rulings];
-  const last = controllerRuling(all, written, "not-advertised-yet", view);
-  const ladder = ladderOf(view, [...all, last], { prefix });
-  const departure: Departure = {
+  const all = [evaluateRegistration(view), { rule: "transit-port", drop: null }, ...evaluations];
+  const last = evaluateControllerRule(all, written, "not-advertised-yet", view);
+  const ladder = buildRuleResults(view, [...all, last], { prefix });
+  const advertisement: AdvertiseResult = {
     zone: name,
     router: router.name,
     prefix,
@@ -136,22 +149,24 @@ function ofCandidate(
     source,
     transitSwitch: port.transitSwitch,
     ladder,
-    advertised: written && route !== null ? icRouteSubject(route) : null,
+    advertised: written && route !== null ? icRouteRef(route) : null,
   };
-  return { departure, route };
+  return { advertisement, route };
 }
 
-function keptBack(
-  { name }: Zone,
-  view: View,
+function createRejectedResult(
+  { name }: ZoneState,
+  view: ZoneView,
   router: LogicalRouter,
   prefix: string,
   transitSwitch: string | null,
-  drop: Drop,
-): Offered {
-  const ladder = ladderOf(view, [registered(view), { rule: "transit-port", drop }], { prefix });
-  const source: Subject = { database: "nb", table: "Logical_Router", uuid: router._uuid, name: router.name };
-  const departure: Departure = {
+  rejection: Rejection,
+): AdvertisedCandidate {
+  const ladder = buildRuleResults(view, [evaluateRegistration(view), { rule: "transit-port", rejection }], {
+    prefix,
+  });
+  const source: RowRef = { database: "nb", table: "Logical_Router", uuid: router._uuid, name: router.name };
+  const advertisement: AdvertiseResult = {
     zone: name,
     router: router.name,
     prefix,
@@ -161,24 +176,29 @@ function keptBack(
     ladder,
     advertised: null,
   };
-  return { departure, route: null };
+  return { advertisement, route: null };
 }
 
 /** The networks of transit switches are everybody's there: nobody advertises them. */
-function ofTransitNetwork(zone: Zone, view: View, router: LogicalRouter, network: string): Offered[] {
+function evaluateTransitNetwork(
+  zone: ZoneState,
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+): AdvertisedCandidate[] {
   const port = router.ports
     .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
     .find((one) => one.networks.some((text) => networkKey(text) === network));
   if (port === undefined || !isTransitPort(view, router, port)) return [];
   const text = port.networks.find((one) => networkKey(one) === network) ?? network;
-  const drop: Drop = { reason: "transit-network", decidedBy: routerPortSubject(port) };
-  const { departure } = keptBack(zone, view, router, prefixKey(text), null, drop);
-  return [{ departure: { ...departure, source: routerPortSubject(port) }, route: null }];
+  const rejection: Rejection = { reason: "transit-network", decidedBy: routerPortRef(port) };
+  const { advertisement } = createRejectedResult(zone, view, router, prefixKey(text), null, rejection);
+  return [{ advertisement: { ...advertisement, source: routerPortRef(port) }, route: null }];
 }
 
 /** Whether a zone takes part at all. */
-export function registered(view: View): Ruling {
-  const drop: Drop | null =
-    view.zone === null ? { reason: "zone-not-registered", decidedBy: globalSubject(view) } : null;
-  return { rule: "registered", drop };
+export function evaluateRegistration(view: ZoneView): RuleEvaluation {
+  const rejection: Rejection | null =
+    view.zone === null ? { reason: "zone-not-registered", decidedBy: nbGlobalRef(view) } : null;
+  return { rule: "registered", rejection };
 }

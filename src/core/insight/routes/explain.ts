@@ -2,166 +2,182 @@
  * Why a route is, or is not, where somebody expects it: from the row that it comes from, through every rule
  * that could keep it back, to each router that could learn it.
  */
-import { grouped, joinKey, networkKey } from "../../model/index.ts";
+import { groupByKeys, joinKey, networkKey } from "../../model/index.ts";
 import { parseAddress } from "../../net/prefix.ts";
-import type { World } from "../world.ts";
-import type { Arrival, ArrivalState, Place } from "./arrivals.ts";
-import { arrivalsIn, isAt } from "./arrivals.ts";
-import type { Choice } from "./choice.ts";
-import { choiceOf } from "./choice.ts";
-import type { Departure, Offered } from "./departures.ts";
-import { departuresOf } from "./departures.ts";
-import type { Detour } from "./detours.ts";
-import { detoursOf, partsOf } from "./detours.ts";
-import type { Near } from "./prefixes.ts";
-import { nearPrefixes, networkAskedFor, networksOf, prefixTextsOf } from "./prefixes.ts";
+import type { FleetState } from "../world.ts";
+import type { LearnResult, LearnState, RouterSelector } from "./arrivals.ts";
+import { evaluateLearning, matchesSelector } from "./arrivals.ts";
+import type { BestRouteSelection } from "./choice.ts";
+import { selectBestRoute } from "./choice.ts";
+import type { AdvertisedCandidate, AdvertiseResult } from "./departures.ts";
+import { evaluateAdvertising } from "./departures.ts";
+import type { RouteOverride } from "./detours.ts";
+import { findRouteOverrides, findSubnets } from "./detours.ts";
+import type { NearbyPrefix } from "./prefixes.ts";
+import {
+  createLazyNetworks,
+  findNearbyPrefixes,
+  listRoutePrefixes,
+  resolveQueryNetwork,
+} from "./prefixes.ts";
 import type { Redistribution } from "./redistribution.ts";
-import { redistributionOf } from "./redistribution.ts";
-import { settled } from "./settled.ts";
-import type { Unread } from "./unread.ts";
-import { unreadOf } from "./unread.ts";
+import { findRedistribution } from "./redistribution.ts";
+import { withMemoization } from "./settled.ts";
+import type { UnreadDatabase } from "./unread.ts";
+import { listUnreadDatabases } from "./unread.ts";
 
 /**
  * `learned`: by all routers that could, as far as they are known. `advertised`: there is no other router that
  * could learn it. `not-seen`: no zone has it. `undetermined`: what it takes to tell could not be read.
  */
-export type Verdict = "learned" | "advertised" | "stopped" | "not-seen" | "undetermined";
+export type RouteVerdict = "learned" | "advertised" | "stopped" | "not-seen" | "undetermined";
 
-export interface Question {
+export interface RouteQuery {
   /** A prefix or an address. */
   readonly text: string;
-  readonly from: Place | null;
-  readonly to: Place | null;
+  readonly from: RouterSelector | null;
+  readonly to: RouterSelector | null;
   /** Only as it goes over this transit switch; absent: over any. */
   readonly over?: string;
 }
 
 /** One way from a row of one zone over one transit switch. */
-export interface Path extends Departure {
-  readonly arrivals: readonly Arrival[];
+export interface RoutePath extends AdvertiseResult {
+  readonly arrivals: readonly LearnResult[];
 }
 
-export interface Explanation {
+export interface RouteExplanation {
   readonly asked: string;
   /** The network that is explained; null if there is none that covers the address. */
   readonly prefix: string | null;
-  readonly verdict: Verdict;
-  readonly paths: readonly Path[];
+  readonly verdict: RouteVerdict;
+  readonly paths: readonly RoutePath[];
   /** How each router fares, by its best way. */
-  readonly routers: readonly RouterState[];
+  readonly routers: readonly RouterOutcome[];
   /** If nobody has it: what there is instead. */
-  readonly near: readonly Near[];
+  readonly near: readonly NearbyPrefix[];
   /** What was not read, and could have to do with it. */
-  readonly unread: readonly Unread[];
+  readonly unread: readonly UnreadDatabase[];
 }
 
-export interface RouterState {
+export interface RouterOutcome {
   readonly zone: string;
   readonly router: string | null;
-  readonly state: ArrivalState;
+  readonly state: LearnState;
   /** Which of its routes to the network takes the packets; null if the zone's databases were not read. */
-  readonly choice: Choice | null;
+  readonly choice: BestRouteSelection | null;
   /** What takes packets for the network another way, where it is learned. */
-  readonly detours: readonly Detour[];
+  readonly detours: readonly RouteOverride[];
   /** Whether the route leaves it by a routing protocol; null if the router speaks none. */
   readonly redistribution: Redistribution | null;
 }
 
 /**
- * @param written how all networks are written, if `world` has only what explains this one (`needsOfNetwork`)
+ * @param written how all networks are written, if `fleet` has only what explains this one (`selectTablesForNetwork`)
  * @example explainRoute(world, { text: "10.0.1.0/24", from: null, to: { zone: "az2", router: null } }).verdict
  */
-export function explainRoute(world: World, question: Question, written?: ReadonlySet<string>): Explanation {
-  const { text, from } = question;
-  return settled(world, () => {
-    const networks = networksOf(world, written);
-    const network = networkAskedFor(networks, text);
+export function explainRoute(
+  fleet: FleetState,
+  query: RouteQuery,
+  written?: ReadonlySet<string>,
+): RouteExplanation {
+  const { text, from } = query;
+  return withMemoization(fleet, () => {
+    const networks = createLazyNetworks(fleet, written);
+    const network = resolveQueryNetwork(networks, text);
     const offers =
-      network === null ? [] : [...world.zones.values()].flatMap((zone) => departuresOf(world, zone, network));
-    const paths = pathsOf(world, offers, question);
+      network === null
+        ? []
+        : [...fleet.zones.values()].flatMap((zone) => evaluateAdvertising(fleet, zone, network));
+    const paths = buildRoutePaths(fleet, offers, query);
     // The longest prefix that covers an address has no part that does.
     const parts =
       network === null || parseAddress(text) !== null
         ? new Set<string>()
-        : partsOf(written ?? prefixTextsOf(world), network);
-    const routers = network === null ? [] : routersOf(world, network, paths, parts);
-    const unread = unreadOf(world);
+        : findSubnets(written ?? listRoutePrefixes(fleet), network);
+    const routers = network === null ? [] : buildRouterOutcomes(fleet, network, paths, parts);
+    const unread = listUnreadDatabases(fleet);
     return {
       asked: text,
       prefix: network,
-      verdict: verdictOf(
+      verdict: computeVerdict(
         paths,
-        unread.some(({ zone }) => zone === null || isAt(from, zone, null)),
+        unread.some(({ zone }) => zone === null || matchesSelector(from, zone, null)),
       ),
       paths,
       routers,
-      near: paths.length > 0 || network === null ? [] : nearPrefixes(networks, network),
+      near: paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network),
       unread,
     };
   });
 }
 
 /** How far a network gets, without what routers do with it. */
-export type Outline = Pick<Explanation, "asked" | "verdict" | "paths">;
+export type RouteSummary = Pick<RouteExplanation, "asked" | "verdict" | "paths">;
 
 /**
  * The outlines of all networks that a router has for a transit switch. To explain each would take a look at
  * all the others.
  */
-export function outlineRoutes(world: World, from: Place, over: string): Outline[] {
-  const zone = world.zones.get(from.zone);
+export function summarizeRoutes(fleet: FleetState, from: RouterSelector, over: string): RouteSummary[] {
+  const zone = fleet.zones.get(from.zone);
   if (zone === undefined) return [];
-  return settled(world, () => {
-    const own = departuresOf(world, zone, null).filter(({ departure }) => departure.router === from.router);
-    const networks = grouped(pathsOf(world, own, { from, to: null, over }), ({ prefix }) => [
+  return withMemoization(fleet, () => {
+    const own = evaluateAdvertising(fleet, zone, null).filter(
+      ({ advertisement }) => advertisement.router === from.router,
+    );
+    const networks = groupByKeys(buildRoutePaths(fleet, own, { from, to: null, over }), ({ prefix }) => [
       networkKey(prefix),
     ]);
-    return [...networks].map(([asked, paths]) => ({ asked, paths, verdict: verdictOf(paths, false) }));
+    return [...networks].map(([asked, paths]) => ({ asked, paths, verdict: computeVerdict(paths, false) }));
   });
 }
 
-function pathsOf(
-  world: World,
-  offers: readonly Offered[],
-  { from, to, over }: Omit<Question, "text">,
-): Path[] {
+function buildRoutePaths(
+  fleet: FleetState,
+  offers: readonly AdvertisedCandidate[],
+  { from, to, over }: Omit<RouteQuery, "text">,
+): RoutePath[] {
   return offers
     .filter(
-      ({ departure: { zone, router, transitSwitch } }) =>
-        isAt(from, zone, router) && (over === undefined || transitSwitch === over),
+      ({ advertisement: { zone, router, transitSwitch } }) =>
+        matchesSelector(from, zone, router) && (over === undefined || transitSwitch === over),
     )
-    .map(({ departure, route }) => ({
-      ...departure,
+    .map(({ advertisement, route }) => ({
+      ...advertisement,
       arrivals:
         route === null
           ? []
-          : [...world.zones.values()].flatMap((zone) =>
-              arrivalsIn(world, zone, route, departure.advertised !== null, to),
+          : [...fleet.zones.values()].flatMap((zone) =>
+              evaluateLearning(fleet, zone, route, advertisement.advertised !== null, to),
             ),
     }));
 }
 
-const BEST: readonly ArrivalState[] = ["learned", "undetermined", "stopped", "not-reached"];
+const LEARN_STATE_ORDER: readonly LearnState[] = ["learned", "undetermined", "stopped", "not-reached"];
 
 /** One for each router. */
-function bestArrivals(paths: readonly Path[]): Arrival[] {
-  const best = new Map<string, Arrival>();
-  for (const arrival of paths.flatMap(({ arrivals }) => arrivals)) {
-    const key = joinKey(arrival.zone, arrival.router ?? "");
+function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
+  const best = new Map<string, LearnResult>();
+  for (const learnResult of paths.flatMap(({ arrivals }) => arrivals)) {
+    const key = joinKey(learnResult.zone, learnResult.router ?? "");
     const known = best.get(key);
-    if (known === undefined || BEST.indexOf(arrival.state) < BEST.indexOf(known.state))
-      best.set(key, arrival);
+    if (
+      known === undefined ||
+      LEARN_STATE_ORDER.indexOf(learnResult.state) < LEARN_STATE_ORDER.indexOf(known.state)
+    )
+      best.set(key, learnResult);
   }
   return [...best.values()];
 }
 
-function routersOf(
-  { zones }: World,
+function buildRouterOutcomes(
+  { zones }: FleetState,
   network: string,
-  paths: readonly Path[],
+  paths: readonly RoutePath[],
   parts: ReadonlySet<string>,
-): RouterState[] {
-  return bestArrivals(paths).map(({ zone, router: name, state }): RouterState => {
+): RouterOutcome[] {
+  return selectBestLearnResults(paths).map(({ zone, router: name, state }): RouterOutcome => {
     const view = zones.get(zone)?.view ?? null;
     const router = [...(view?.nb.Logical_Router ?? [])].find((one) => one.name === name);
     const isKnown = view !== null && router !== undefined;
@@ -169,16 +185,16 @@ function routersOf(
       zone,
       router: name,
       state,
-      choice: isKnown ? choiceOf(view, router, network) : null,
-      detours: isKnown && state === "learned" ? detoursOf(view, router, network, parts) : [],
-      redistribution: isKnown ? redistributionOf(view, router, network) : null,
+      choice: isKnown ? selectBestRoute(view, router, network) : null,
+      detours: isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts) : [],
+      redistribution: isKnown ? findRedistribution(view, router, network) : null,
     };
   });
 }
 
-function verdictOf(paths: readonly Path[], isPartlyUnread: boolean): Verdict {
+function computeVerdict(paths: readonly RoutePath[], isPartlyUnread: boolean): RouteVerdict {
   if (paths.length === 0) return isPartlyUnread ? "undetermined" : "not-seen";
-  const states = new Set(bestArrivals(paths).map(({ state }) => state));
+  const states = new Set(selectBestLearnResults(paths).map(({ state }) => state));
   if (states.has("stopped") || states.has("not-reached")) return "stopped";
   if (states.has("learned")) return "learned";
   if (states.has("undetermined")) return "undetermined";

@@ -1,25 +1,25 @@
 /** Whether a route can come at all, as things are set. */
-import type { Explanation } from "./explain.ts";
-import type { Stop } from "./ladder.ts";
-import { stopsOf } from "./ladder.ts";
+import type { RouteExplanation } from "./explain.ts";
+import type { FailedRule } from "./ladder.ts";
+import { listFailedRules } from "./ladder.ts";
 
 /** The option that keeps a route back, if on every way it is one: then it is of no use to wait for it. */
-export function forbiddenBy({ verdict, paths }: Explanation): Stop | null {
+export function findBlockingOption({ verdict, paths }: RouteExplanation): FailedRule | null {
   if (verdict !== "stopped") return null;
-  const ladders = paths.flatMap(({ advertised, ladder, arrivals }) =>
-    advertised === null ? [ladder] : arrivals.map((arrival) => arrival.ladder),
+  const checkLists = paths.flatMap(({ advertised, ladder, arrivals }) =>
+    advertised === null ? [ladder] : arrivals.map((learnResult) => learnResult.ladder),
   );
-  const first = ladders.map((ladder) => stopsOf(ladder)[0]);
+  const first = checkLists.map((checks) => listFailedRules(checks)[0]);
   return first.every((stop) => stop?.decidedBy?.option !== undefined) ? (first[0] ?? null) : null;
 }
 
 /** The rules by which it is the zone, or its controller, that something is wrong with. */
-export const TAKING_PART: readonly string[] = ["registered", "transit-port", "controller"];
+export const PARTICIPATION_RULES: readonly string[] = ["registered", "transit-port", "controller"];
 
 /** Whether it is only for controllers to do their part: then it is of use to wait. */
-export function isUnderWay({ paths }: Pick<Explanation, "paths">): boolean {
+export function isPropagationPending({ paths }: Pick<RouteExplanation, "paths">): boolean {
   return paths.some(({ advertised, ladder, arrivals }) => {
-    const ladders = advertised === null ? [ladder] : arrivals.map((arrival) => arrival.ladder);
-    return ladders.some((one) => TAKING_PART.includes(stopsOf(one)[0]?.rule ?? ""));
+    const checkLists = advertised === null ? [ladder] : arrivals.map((learnResult) => learnResult.ladder);
+    return checkLists.some((one) => PARTICIPATION_RULES.includes(listFailedRules(one)[0]?.rule ?? ""));
   });
 }

@@ -1,22 +1,28 @@
 /** Where routes come from, where they get to, and what stops them. What others may use of it. */
-export type { Arrival, Place } from "./arrivals.ts";
-export { arrivalsIn } from "./arrivals.ts";
-export { choiceOf, isInAllTables } from "./choice.ts";
-export type { Departure } from "./departures.ts";
-export { departuresOf } from "./departures.ts";
-export type { Explanation, Outline, Path, RouterState } from "./explain.ts";
-export { explainRoute, outlineRoutes } from "./explain.ts";
-export { forbiddenBy, isUnderWay, TAKING_PART } from "./forbidden.ts";
-export type { Rung, Stop } from "./ladder.ts";
-export { nextStopOf, stopsOf } from "./ladder.ts";
+export type { LearnResult, RouterSelector } from "./arrivals.ts";
+export { evaluateLearning } from "./arrivals.ts";
+export { isInAllRouteTables, selectBestRoute } from "./choice.ts";
+export type { AdvertiseResult } from "./departures.ts";
+export { evaluateAdvertising } from "./departures.ts";
+export type { RouteExplanation, RoutePath, RouterOutcome, RouteSummary } from "./explain.ts";
+export { explainRoute, summarizeRoutes } from "./explain.ts";
+export { findBlockingOption, isPropagationPending, PARTICIPATION_RULES } from "./forbidden.ts";
+export type { FailedRule, RuleResult } from "./ladder.ts";
+export { findNextFailedRule, listFailedRules } from "./ladder.ts";
 export type { ListedRoute, RouteState } from "./list.ts";
-export { listRoutes, ROUTE_STATES, stateOf } from "./list.ts";
-export { mendOf } from "./mends.ts";
-export { hasRouteLimit, needsOfNetwork, PREFIX_NEEDS, ROUTE_NEEDS, writtenPrefixes } from "./needs.ts";
-export { northdOf } from "./northd.ts";
-export { portTowards } from "./outputs.ts";
-export type { Ruled } from "./policies.ts";
-export { describeAction, policyBefore, rulesOf } from "./policies.ts";
-export { settled } from "./settled.ts";
-export { unreadOf } from "./unread.ts";
-export { waysIn } from "./ways.ts";
+export { getRouteState, listRoutes, ROUTE_STATES } from "./list.ts";
+export { suggestRouteFix } from "./mends.ts";
+export {
+  collectStoredPrefixes,
+  hasRouteLimit,
+  PREFIX_TABLES,
+  ROUTE_TABLES,
+  selectTablesForNetwork,
+} from "./needs.ts";
+export { detectNorthdRelease } from "./northd.ts";
+export { findOutputPort } from "./outputs.ts";
+export type { ParsedPolicy } from "./policies.ts";
+export { describePolicyAction, findOverridingPolicy, parseRouterPolicies } from "./policies.ts";
+export { withMemoization } from "./settled.ts";
+export { listUnreadDatabases } from "./unread.ts";
+export { listRoutePropagations } from "./ways.ts";

@@ -1,49 +1,57 @@
 /** What stands between a route and a router, rule by rule, in the order in which it counts. */
-import type { Decision, Reason, View } from "../../model/index.ts";
-import { globalSubject } from "../../model/index.ts";
+import type { DecidingRow, ReasonCode, ZoneView } from "../../model/index.ts";
+import { nbGlobalRef } from "../../model/index.ts";
 import { parsePrefixList } from "../../net/filters.ts";
 import { formatPrefix, parsePrefix, prefixContains } from "../../net/prefix.ts";
-import type { Ruling } from "../../planners/index.ts";
-import type { Mend, Stopped } from "./mends.ts";
-import { mendOf } from "./mends.ts";
+import type { RuleEvaluation } from "../../planners/index.ts";
+import type { RejectedRoute, RouteFix } from "./mends.ts";
+import { suggestRouteFix } from "./mends.ts";
 
-export interface Rung {
+export interface RuleResult {
   /** The rule: unique in its ladder. */
   readonly rule: string;
   readonly state: "passed" | "stopped" | "not-reached";
   /**
    * Why it stops here, for programs; of a rule that is not reached, why it would if nothing before it did.
    */
-  readonly reason?: Reason;
+  readonly reason?: ReasonCode;
   /** The row that decides, and its option if that does. */
-  readonly decidedBy?: Decision;
+  readonly decidedBy?: DecidingRow;
   /** Entries of a list that allows only a part of the prefix: they are longer than somebody meant. */
   readonly near?: readonly string[];
   /** What would let it pass, if one value does. */
-  readonly mend?: Mend;
+  readonly mend?: RouteFix;
 }
 
-const plain = { passed: new Map<string, Rung>(), "not-reached": new Map<string, Rung>() };
+const internedResults = {
+  passed: new Map<string, RuleResult>(),
+  "not-reached": new Map<string, RuleResult>(),
+};
 
 /** Of a rule that stops nothing. All such rungs are one: there are millions where there are many routes. */
-function plainRung(rule: string, state: keyof typeof plain): Rung {
-  const known = plain[state].get(rule);
+function internRuleResult(rule: string, state: keyof typeof internedResults): RuleResult {
+  const known = internedResults[state].get(rule);
   if (known !== undefined) return known;
-  const rung: Rung = { rule, state };
-  plain[state].set(rule, rung);
-  return rung;
+  const result: RuleResult = { rule, state };
+  internedResults[state].set(rule, result);
+  return result;
 }
 
 /** @param reached whether the first rule is reached at all */
-export function ladderOf(view: View, rulings: readonly Ruling[], route: Stopped, reached = true): Rung[] {
+export function buildRuleResults(
+  view: ZoneView,
+  evaluations: readonly RuleEvaluation[],
+  route: RejectedRoute,
+  reached = true,
+): RuleResult[] {
   let isReached = reached;
-  return rulings.map(({ rule, drop }): Rung => {
-    if (drop === null) return plainRung(rule, isReached ? "passed" : "not-reached");
+  return evaluations.map(({ rule, rejection }): RuleResult => {
+    if (rejection === null) return internRuleResult(rule, isReached ? "passed" : "not-reached");
     const state = isReached ? "stopped" : "not-reached";
     isReached = false;
-    const { reason, decidedBy } = drop;
-    const mend = mendOf(view, drop, route);
-    const near = reason === "allow-list" ? entriesWithin(route.prefix, decidedBy?.value) : [];
+    const { reason, decidedBy } = rejection;
+    const mend = suggestRouteFix(view, rejection, route);
+    const near = reason === "allow-list" ? findMoreSpecificEntries(route.prefix, decidedBy?.value) : [];
     return {
       rule,
       state,
@@ -56,40 +64,40 @@ export function ladderOf(view: View, rulings: readonly Ruling[], route: Stopped,
 }
 
 /** The last rung: that the zone's controller does what nothing else keeps it from. */
-export function controllerRuling(
-  rulings: readonly Ruling[],
+export function evaluateControllerRule(
+  evaluations: readonly RuleEvaluation[],
   done: boolean,
-  reason: Reason,
-  view: View,
-): Ruling {
-  const isUpToIt = !done && rulings.every(({ drop }) => drop === null);
-  return { rule: "controller", drop: isUpToIt ? { reason, decidedBy: globalSubject(view) } : null };
+  reason: ReasonCode,
+  view: ZoneView,
+): RuleEvaluation {
+  const isPending = !done && evaluations.every(({ rejection }) => rejection === null);
+  return { rule: "controller", rejection: isPending ? { reason, decidedBy: nbGlobalRef(view) } : null };
 }
 
-export type Stop = Rung & { readonly reason: Reason };
+export type FailedRule = RuleResult & { readonly reason: ReasonCode };
 
-function isStop(rung: Rung): rung is Stop {
-  return rung.reason !== undefined;
+function isFailedRule(result: RuleResult): result is FailedRule {
+  return result.reason !== undefined;
 }
 
 /** The rungs that stop a route, or would: the first one does. */
-export function stopsOf(ladder: readonly Rung[]): Stop[] {
-  return ladder.filter(isStop);
+export function listFailedRules(checks: readonly RuleResult[]): FailedRule[] {
+  return checks.filter(isFailedRule);
 }
 
 /** What stops a route once its first stop is mended: one value may mend several. */
-export function nextStopOf(ladder: readonly Rung[], first: Stop): Stop | undefined {
+export function findNextFailedRule(checks: readonly RuleResult[], first: FailedRule): FailedRule | undefined {
   const { mend } = first;
-  const isMended = (stop: Stop) =>
+  const isFixed = (stop: FailedRule) =>
     stop === first ||
     (mend !== undefined &&
       stop.reason === first.reason &&
       stop.mend?.uuid === mend.uuid &&
       stop.mend.key === mend.key);
-  return stopsOf(ladder).find((stop) => !isMended(stop));
+  return listFailedRules(checks).find((stop) => !isFixed(stop));
 }
 
-function entriesWithin(text: string, list: string | undefined): string[] {
+function findMoreSpecificEntries(text: string, list: string | undefined): string[] {
   const prefix = parsePrefix(text);
   if (prefix === null) return [];
   const { prefixes } = parsePrefixList(list);

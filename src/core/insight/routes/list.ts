@@ -1,11 +1,11 @@
 /** All routes of all zones, on their way out and on their way in: those that are kept back, too. */
-import type { Decision } from "../../model/index.ts";
-import type { World } from "../world.ts";
-import type { Arrival } from "./arrivals.ts";
-import type { Departure } from "./departures.ts";
-import { stopsOf } from "./ladder.ts";
-import { settled } from "./settled.ts";
-import { waysIn } from "./ways.ts";
+import type { DecidingRow } from "../../model/index.ts";
+import type { FleetState } from "../world.ts";
+import type { LearnResult } from "./arrivals.ts";
+import type { AdvertiseResult } from "./departures.ts";
+import { listFailedRules } from "./ladder.ts";
+import { withMemoization } from "./settled.ts";
+import { listRoutePropagations } from "./ways.ts";
 
 /** `pending`: nothing keeps it back, and the zone's controller has not done it yet. */
 export const ROUTE_STATES = ["advertised", "learned", "filtered", "pending"] as const;
@@ -24,38 +24,39 @@ export interface ListedRoute {
   readonly from: string;
   /** Why it is not where it could be, or why it is about to go. */
   readonly reason?: string;
-  readonly decidedBy?: Decision;
+  readonly decidedBy?: DecidingRow;
 }
 
-export function listRoutes(world: World): ListedRoute[] {
-  return settled(world, () => {
+export function listRoutes(fleet: FleetState): ListedRoute[] {
+  return withMemoization(fleet, () => {
     const routes: ListedRoute[] = [];
-    for (const { departure, transitSwitch, arrivals } of waysIn(world))
-      for (const step of [departure, ...arrivals]) routes.push(entry(departure, transitSwitch, step));
+    for (const { advertisement, transitSwitch, learnResults: arrivals } of listRoutePropagations(fleet))
+      for (const step of [advertisement, ...arrivals])
+        routes.push(toListedRoute(advertisement, transitSwitch, step));
     return routes;
   });
 }
 
 /** How far a route is on its way out of its zone, or into a router. */
-export function stateOf(step: Departure | Arrival): RouteState {
+export function getRouteState(step: AdvertiseResult | LearnResult): RouteState {
   if ("learned" in step) {
     if (step.learned !== null) return "learned";
   } else if (step.advertised !== null) return "advertised";
-  const [stop] = stopsOf(step.ladder);
+  const [stop] = listFailedRules(step.ladder);
   return stop === undefined || stop.rule === "controller" ? "pending" : "filtered";
 }
 
-function entry(
-  { zone: from, prefix, origin }: Departure,
+function toListedRoute(
+  { zone: from, prefix, origin }: AdvertiseResult,
   transitSwitch: string,
-  step: Departure | Arrival,
+  step: AdvertiseResult | LearnResult,
 ): ListedRoute {
   const { zone, router, ladder } = step;
-  const { reason, decidedBy } = stopsOf(ladder)[0] ?? {};
+  const { reason, decidedBy } = listFailedRules(ladder)[0] ?? {};
   return {
     zone,
     router,
-    state: stateOf(step),
+    state: getRouteState(step),
     prefix,
     origin,
     transitSwitch,

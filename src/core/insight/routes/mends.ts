@@ -1,14 +1,14 @@
 /** What would let a route pass a rule, where one value in one row does. */
-import type { Decision, View } from "../../model/index.ts";
+import type { DecidingRow, ZoneView } from "../../model/index.ts";
 import { isDrained } from "../../model/index.ts";
 import { parsePrefixList, prefixListMatches } from "../../net/filters.ts";
 import type { Prefix } from "../../net/prefix.ts";
-import { formatPrefix, networkOf, parsePrefix } from "../../net/prefix.ts";
-import type { Drop } from "../../planners/index.ts";
-import { nameOrUuid, quoted, undrain } from "../doctor/remedies.ts";
+import { clearHostBits, formatPrefix, parsePrefix } from "../../net/prefix.ts";
+import type { Rejection } from "../../planners/index.ts";
+import { quoteCtlValue, undrainFix, uniqueNameOrUuid } from "../doctor/remedies.ts";
 
 /** A value of a row of the zone's northbound database. */
-export interface Mend {
+export interface RouteFix {
   readonly table: string;
   readonly uuid: string;
   readonly column: string;
@@ -20,55 +20,59 @@ export interface Mend {
   readonly command: readonly string[];
 }
 
-type Change = Pick<Mend, "column" | "key" | "value">;
+type ColumnChange = Pick<RouteFix, "column" | "key" | "value">;
 
-const option = (key: string, value: string | null): Change => ({ column: "options", key, value });
+const optionChange = (key: string, value: string | null): ColumnChange => ({ column: "options", key, value });
 
-type OptionDecision = Decision & { readonly option: string };
+type OptionDecision = DecidingRow & { readonly option: string };
 
 /** What is stopped. */
-export interface Stopped {
+export interface RejectedRoute {
   readonly prefix: string;
   /** How many routes its zone has in the global database. */
   readonly routes?: number;
 }
 
 /** By reason: what is to be done about the option that decides. */
-const OPTIONS: Readonly<
-  Record<string, (decision: OptionDecision, prefix: Prefix, routes: number) => Change>
+const FIXES_BY_REASON: Readonly<
+  Record<string, (decision: OptionDecision, prefix: Prefix, routes: number) => ColumnChange>
 > = {
-  "advertising-off": on,
-  "learning-off": on,
-  "default-route-not-allowed": on,
-  "load-balancer-not-allowed": on,
-  "overlaps-connected-network": off,
-  "nexthop-not-of-zone": off,
-  tag: off,
+  "advertising-off": enableOption,
+  "learning-off": enableOption,
+  "default-route-not-allowed": enableOption,
+  "load-balancer-not-allowed": enableOption,
+  "overlaps-connected-network": disableOption,
+  "nexthop-not-of-zone": disableOption,
+  tag: disableOption,
   "deny-list": ({ option: name, value }, prefix) => {
-    const entries = entriesOf(value).filter((entry) => !prefixListMatches(parsePrefixList(entry), prefix));
-    return option(name, entries.length === 0 ? null : entries.join());
+    const entries = splitEntries(value).filter((entry) => !prefixListMatches(parsePrefixList(entry), prefix));
+    return optionChange(name, entries.length === 0 ? null : entries.join());
   },
   "allow-list": ({ option: name, value }, prefix) =>
-    option(name, [...entriesOf(value), formatPrefix(networkOf(prefix))].join()),
-  "prefix-too-short": ({ option: name }, prefix) => option(name, String(prefix.length)),
+    optionChange(name, [...splitEntries(value), formatPrefix(clearHostBits(prefix))].join()),
+  "prefix-too-short": ({ option: name }, prefix) => optionChange(name, String(prefix.length)),
   // With one more, for a route that isn't there yet.
-  "too-many-routes": ({ option: name }, _, routes) => option(name, String(routes + 1)),
+  "too-many-routes": ({ option: name }, _, routes) => optionChange(name, String(routes + 1)),
 };
 
-function on({ option: name }: OptionDecision): Change {
-  return option(name, "true");
+function enableOption({ option: name }: OptionDecision): ColumnChange {
+  return optionChange(name, "true");
 }
 
 /** Taken away, an option of a port lets that of its router or zone count: only a value of its own decides. */
-function off({ option: name }: OptionDecision): Change {
-  return option(name, name === "ic-route-filter-tag" ? null : "false");
+function disableOption({ option: name }: OptionDecision): ColumnChange {
+  return optionChange(name, name === "ic-route-filter-tag" ? null : "false");
 }
 
-function entriesOf(value: string | undefined): string[] {
+function splitEntries(value: string | undefined): string[] {
   return (value ?? "").split(",").filter((entry) => entry !== "");
 }
 
-export function mendOf(view: View, { reason, decidedBy }: Drop, stopped: Stopped): Mend | null {
+export function suggestRouteFix(
+  view: ZoneView,
+  { reason, decidedBy }: Rejection,
+  stopped: RejectedRoute,
+): RouteFix | null {
   const prefix = parsePrefix(stopped.prefix);
   if (decidedBy === undefined || decidedBy.database !== "nb" || prefix === null) return null;
   const { table, uuid, option: name } = decidedBy;
@@ -77,23 +81,30 @@ export function mendOf(view: View, { reason, decidedBy }: Drop, stopped: Stopped
       ? { column: "enabled", key: null, value: "true" }
       : name === undefined
         ? null
-        : (OPTIONS[reason]?.({ ...decidedBy, option: name }, prefix, stopped.routes ?? 0) ?? null);
+        : (FIXES_BY_REASON[reason]?.({ ...decidedBy, option: name }, prefix, stopped.routes ?? 0) ?? null);
   if (change === null) return null;
   const isWithdrawn = reason === "advertising-off" && isDrained(view.options);
-  const command = isWithdrawn ? undrain(decidedBy.name).argv : commandOf(view, decidedBy, change);
+  const command = isWithdrawn ? undrainFix(decidedBy.name).argv : buildFixCommand(view, decidedBy, change);
   return { table, uuid, ...change, command };
 }
 
-function commandOf(view: View, decision: Decision, { column, key, value }: Change): readonly string[] {
+function buildFixCommand(
+  view: ZoneView,
+  decision: DecidingRow,
+  { column, key, value }: ColumnChange,
+): readonly string[] {
   const { table } = decision;
-  const row = recordOf(view, decision);
+  const row = formatRecordArg(view, decision);
   if (key !== null && value === null) return ["ovn-nbctl", "remove", table, row, column, key];
   const name = key === null ? column : `${column}:${key}`;
-  return ["ovn-nbctl", "set", table, row, `${name}=${quoted(value ?? "")}`];
+  return ["ovn-nbctl", "set", table, row, `${name}=${quoteCtlValue(value ?? "")}`];
 }
 
 /** What ovn-nbctl finds a row by, and people too, if that is possible. */
-function recordOf({ nb }: View, { table, uuid: _uuid, name }: Decision): string {
+function formatRecordArg({ nb }: ZoneView, { table, uuid: _uuid, name }: DecidingRow): string {
   if (table === "NB_Global") return ".";
-  return nameOrUuid({ _uuid, name }, table === "Logical_Router" ? nb.Logical_Router : nb.Logical_Router_Port);
+  return uniqueNameOrUuid(
+    { _uuid, name },
+    table === "Logical_Router" ? nb.Logical_Router : nb.Logical_Router_Port,
+  );
 }

@@ -5,14 +5,14 @@
 import { networkKey } from "../../model/index.ts";
 import { parseAddress, parsePrefix, prefixContains } from "../../net/prefix.ts";
 import { ROUTE_QUOTA } from "../../planners/index.ts";
-import type { Needs, Selection } from "../capture.ts";
-import { textsIn } from "../capture.ts";
-import type { Readings, World } from "../world.ts";
-import { capturesOf } from "../world.ts";
-import { partsOf } from "./detours.ts";
+import type { RowSelection, TableSelection } from "../capture.ts";
+import { listColumnStrings } from "../capture.ts";
+import type { FleetDumps, FleetState } from "../world.ts";
+import { iterateDumps } from "../world.ts";
+import { findSubnets } from "./detours.ts";
 
 /** All that planners of routes look at, and who a zone is. */
-export const ROUTE_NEEDS: Needs = {
+export const ROUTE_TABLES: TableSelection = {
   icNb: { Transit_Switch: ["name"] },
   icSb: { Availability_Zone: true, Gateway: true, Encap: true, Port_Binding: true, Route: true },
   nb: {
@@ -37,36 +37,36 @@ export const ROUTE_NEEDS: Needs = {
 };
 
 /** The tables that grow with the routes of all zones. */
-const LONG = { icSb: "Route", nb: "Logical_Router_Static_Route" } as const;
+const LARGE_TABLES = { icSb: "Route", nb: "Logical_Router_Static_Route" } as const;
 
-const PREFIXES: Selection = { columns: ["ip_prefix"], distinct: true };
+const DISTINCT_PREFIXES: RowSelection = { columns: ["ip_prefix"], distinct: true };
 
-/** The first look: for `writtenPrefixes`. */
-export const PREFIX_NEEDS: Needs = {
+/** The first look: for `collectStoredPrefixes`. */
+export const PREFIX_TABLES: TableSelection = {
   icNb: {},
-  icSb: { [LONG.icSb]: PREFIXES },
-  nb: { [LONG.nb]: PREFIXES },
+  icSb: { [LARGE_TABLES.icSb]: DISTINCT_PREFIXES },
+  nb: { [LARGE_TABLES.nb]: DISTINCT_PREFIXES },
   sb: {},
 };
 
 /** The networks of all routes, as they are written: by their address, or by that of a host in it. */
-export function writtenPrefixes(readings: Readings): ReadonlySet<string> {
+export function collectStoredPrefixes(dumps: FleetDumps): ReadonlySet<string> {
   const texts = new Set<string>();
-  for (const [, capture] of capturesOf(readings))
-    for (const table of Object.values(LONG))
-      for (const text of textsIn(capture, table, "ip_prefix")) texts.add(text);
+  for (const [, dump] of iterateDumps(dumps))
+    for (const table of Object.values(LARGE_TABLES))
+      for (const text of listColumnStrings(dump, table, "ip_prefix")) texts.add(text);
   return texts;
 }
 
 /** Asking a server for so many texts, one by one, is no longer better than reading all. */
-const MANY = 50;
+const MAX_PREFIX_SELECTS = 50;
 
 /**
  * What explains one network, or one address.
  *
- * @param written the networks that there are, as after `PREFIX_NEEDS`
+ * @param written the networks that there are, as after `PREFIX_TABLES`
  */
-export function needsOfNetwork(written: ReadonlySet<string>, asked: string): Needs {
+export function selectTablesForNetwork(written: ReadonlySet<string>, asked: string): TableSelection {
   const address = parseAddress(asked);
   const network = networkKey(asked);
   const isMeant = (text: string): boolean => {
@@ -74,18 +74,18 @@ export function needsOfNetwork(written: ReadonlySet<string>, asked: string): Nee
     const prefix = parsePrefix(text);
     return prefix !== null && prefixContains(prefix, address);
   };
-  const parts = address === null ? partsOf(written, network) : new Set<string>();
+  const parts = address === null ? findSubnets(written, network) : new Set<string>();
   const texts = [...written].filter((text) => isMeant(text) || parts.has(networkKey(text)));
-  if (texts.length > MANY) return ROUTE_NEEDS;
-  const selection: Selection = { columns: true, where: { column: "ip_prefix", values: texts } };
+  if (texts.length > MAX_PREFIX_SELECTS) return ROUTE_TABLES;
+  const selection: RowSelection = { columns: true, where: { column: "ip_prefix", values: texts } };
   return {
-    ...ROUTE_NEEDS,
-    icSb: { ...ROUTE_NEEDS.icSb, [LONG.icSb]: selection },
-    nb: { ...ROUTE_NEEDS.nb, [LONG.nb]: selection },
+    ...ROUTE_TABLES,
+    icSb: { ...ROUTE_TABLES.icSb, [LARGE_TABLES.icSb]: selection },
+    nb: { ...ROUTE_TABLES.nb, [LARGE_TABLES.nb]: selection },
   };
 }
 
 /** Whether some zone learns only so many routes: then all have to be read, since each counts. */
-export function hasRouteLimit({ zones }: World): boolean {
+export function hasRouteLimit({ zones }: FleetState): boolean {
   return [...zones.values()].some(({ view }) => view !== null && ROUTE_QUOTA.isSet(view));
 }

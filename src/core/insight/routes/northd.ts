@@ -1,8 +1,8 @@
 /** Which release of northd a zone has: it decides which of several routes takes the packets. */
-import type { View } from "../../model/index.ts";
-import { inNaturalOrder } from "../../natural-order.ts";
+import type { ZoneView } from "../../model/index.ts";
+import { compareNatural } from "../../natural-order.ts";
 
-export interface Northd {
+export interface NorthdRelease {
   /** As `26.03`. */
   readonly release: string;
   /** false: northd has not said it, and the schema of its database is all that there is to go by. */
@@ -10,16 +10,16 @@ export interface Northd {
 }
 
 /** Versions of the northbound schema from which on northd treats routes in another way. */
-const BY_SCHEMA: readonly (readonly [schema: string, release: string])[] = [
+const RELEASE_BY_SCHEMA: readonly (readonly [schema: string, release: string])[] = [
   ["7.19", "26.09"],
   ["7.11", "25.03"],
 ];
 
-export function northdOf(view: View): Northd {
-  const said = view.options.get("northd_internal_version");
-  const release = /^[0-9]{2}\.[0-9]{2}/.exec(said ?? "")?.[0];
+export function detectNorthdRelease(view: ZoneView): NorthdRelease {
+  const reported = view.options.get("northd_internal_version");
+  const release = /^[0-9]{2}\.[0-9]{2}/.exec(reported ?? "")?.[0];
   if (release !== undefined) return { release, certain: true };
   const schema = view.schemas.version("nb") ?? "";
-  const known = BY_SCHEMA.find(([since]) => inNaturalOrder(schema, since) >= 0);
+  const known = RELEASE_BY_SCHEMA.find(([since]) => compareNatural(schema, since) >= 0);
   return { release: known?.[1] ?? "24.09", certain: false };
 }

@@ -1,8 +1,8 @@
 /** Whether what a router has learned from another zone leaves it again by a routing protocol, as BGP. */
-import type { View } from "../../model/index.ts";
-import { isLearned, isTrue, STATIC_ROUTES_BY_NETWORK } from "../../model/index.ts";
+import type { ZoneView } from "../../model/index.ts";
+import { isLearnedRoute, isTrue, STATIC_ROUTES_BY_NETWORK } from "../../model/index.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
-import { northdOf } from "./northd.ts";
+import { detectNorthdRelease } from "./northd.ts";
 
 export interface Redistribution {
   /** The word of `dynamic-routing-redistribute` that such a route leaves by. */
@@ -12,12 +12,16 @@ export interface Redistribution {
 }
 
 /** null if the router speaks no such protocol, or has learned nothing. */
-export function redistributionOf(view: View, router: LogicalRouter, network: string): Redistribution | null {
+export function findRedistribution(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+): Redistribution | null {
   const option = "dynamic-routing-redistribute";
   if (!isTrue(router.options.get("dynamic-routing"))) return null;
-  const learned = STATIC_ROUTES_BY_NETWORK.of(view, router, network).find(isLearned);
+  const learned = STATIC_ROUTES_BY_NETWORK.find(view, router, network).find(isLearnedRoute);
   if (learned === undefined) return null;
-  const token = tokenOf(learned.options.get("origin"), northdOf(view).release);
+  const token = getRedistributeToken(learned.options.get("origin"), detectNorthdRelease(view).release);
   const ports = router.ports
     .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
     .filter(({ options }) =>
@@ -29,7 +33,7 @@ export function redistributionOf(view: View, router: LogicalRouter, network: str
 }
 
 /** An origin that northd doesn't know counts as static. */
-function tokenOf(origin: string | undefined, release: string): Redistribution["token"] {
+function getRedistributeToken(origin: string | undefined, release: string): Redistribution["token"] {
   if (origin === "connected") return "connected";
   return origin === "connected-dynamic" && release >= "26.09" ? "hub-spoke" : "static";
 }

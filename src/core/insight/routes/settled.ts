@@ -1,9 +1,9 @@
-import type { World } from "../world.ts";
+import type { FleetState } from "../world.ts";
 
 /** Nothing changes in a world: while `work` runs, what follows from its rows is computed once. */
-export function settled<R>({ zones }: World, work: () => R): R {
+export function withMemoization<R>({ zones }: FleetState, work: () => R): R {
   return [...zones.values()].reduce(
-    (inner, { view }) => (view === null ? inner : () => view.facts.during(inner)),
+    (inner, { view }) => (view === null ? inner : () => view.passCache.run(inner)),
     work,
   )();
 }

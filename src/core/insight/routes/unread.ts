@@ -1,20 +1,20 @@
 /** What could not be read, and so is no part of an answer. */
-import type { Reading } from "../capture.ts";
-import { isCapture } from "../capture.ts";
-import type { World } from "../world.ts";
+import type { DumpResult } from "../capture.ts";
+import { isDatabaseDump } from "../capture.ts";
+import type { FleetState } from "../world.ts";
 
-export interface Unread {
+export interface UnreadDatabase {
   /** null: a global database, which all zones have to do with. */
   readonly zone: string | null;
   readonly reason: string;
 }
 
-export function unreadOf({ readings, zones }: World): Unread[] {
-  const reasonsOf = (zone: string | null, all: readonly Reading[]): Unread[] =>
-    all.flatMap((reading) => (isCapture(reading) ? [] : [{ zone, reason: reading.reason }]));
+export function listUnreadDatabases({ dumps, zones }: FleetState): UnreadDatabase[] {
+  const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnreadDatabase[] =>
+    all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
   return [
-    ...reasonsOf(null, [readings.icNb, readings.icSb]),
-    ...[...zones.values()].flatMap(({ name, readings: own }) =>
+    ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
+    ...[...zones.values()].flatMap(({ name, dumps: own }) =>
       own === null
         ? [{ zone: name, reason: "nobody said where its databases are" }]
         : reasonsOf(name, [own.nb, own.sb]),

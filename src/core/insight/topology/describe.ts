@@ -1,39 +1,43 @@
 /** The topology of a world, live or from a file. */
-import { inNaturalOrder } from "../../natural-order.ts";
-import type { Diagnosis } from "../doctor/index.ts";
-import { unreadOf } from "../routes/index.ts";
+import { compareNatural } from "../../natural-order.ts";
+import type { DoctorReport } from "../doctor/index.ts";
+import { listUnreadDatabases } from "../routes/index.ts";
 import type { ZoneStatus } from "../status.ts";
-import { statusOf } from "../status.ts";
-import type { World } from "../world.ts";
-import { capturesOf } from "../world.ts";
-import { Findings } from "./findings.ts";
-import type { Gateway, Topology, TopologyZone, Transit, TransitRoute } from "./model.ts";
-import { arrange } from "./order.ts";
-import { routesOf } from "./routes.ts";
-import { transitsOf } from "./transits.ts";
+import { computeStatus } from "../status.ts";
+import type { FleetState } from "../world.ts";
+import { iterateDumps } from "../world.ts";
+import { ProblemIndex } from "./findings.ts";
+import type { Topology, TopologyGateway, TopologyZone, TransitDatapath, TransitRoute } from "./model.ts";
+import { orderMatrix } from "./order.ts";
+import { buildTransitRoutes } from "./routes.ts";
+import { buildTransits } from "./transits.ts";
 
 /** @param diagnosis what `examine` says of the same world */
-export function topologyOf(world: World, { problems }: Pick<Diagnosis, "problems">): Topology {
-  const findings = new Findings(problems);
-  const zones = statusOf(world).zones.map((status) => zoneOf(world, status, findings));
-  const transits = transitsOf(world, findings);
-  const { routes, ladders } = routesOf(world, transits);
-  const taken = [...capturesOf(world.readings)].map(([, capture]) => capture.taken).sort();
+export function buildTopology(fleet: FleetState, { problems }: Pick<DoctorReport, "problems">): Topology {
+  const problemIndex = new ProblemIndex(problems);
+  const zones = computeStatus(fleet).zones.map((status) => buildZone(fleet, status, problemIndex));
+  const transits = buildTransits(fleet, problemIndex);
+  const { routes, ladders } = buildTransitRoutes(fleet, transits);
+  const taken = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.taken).sort();
   return {
     taken: taken.at(-1) ?? null,
-    ...arranged(zones, transits),
+    ...arrangeTopology(zones, transits),
     ladders,
     routes: routes.toSorted(byPrefix),
     problems,
-    unread: unreadOf(world),
+    unread: listUnreadDatabases(fleet),
   };
 }
 
-function zoneOf(world: World, { zone: name, state, steps }: ZoneStatus, findings: Findings): TopologyZone {
-  const { icSb, icSbIndexes } = world.global;
-  const { row, view } = world.zones.get(name) ?? {};
+function buildZone(
+  fleet: FleetState,
+  { zone: name, state, steps }: ZoneStatus,
+  problemIndex: ProblemIndex,
+): TopologyZone {
+  const { icSb, icSbIndexes } = fleet.ic;
+  const { row, view } = fleet.zones.get(name) ?? {};
   const rows = row === undefined ? [] : [...icSbIndexes.gatewayByZone.find(row._uuid)];
-  const gateways = rows.map(({ name, hostname, encaps }): Gateway => {
+  const gateways = rows.map(({ name, hostname, encaps }): TopologyGateway => {
     const tunnels = encaps.flatMap((uuid) => icSb.Encap.get(uuid) ?? []);
     return { name, hostname, tunnels: tunnels.map(({ type, ip }) => `${type} ${ip}`).sort() };
   });
@@ -43,53 +47,55 @@ function zoneOf(world: World, { zone: name, state, steps }: ZoneStatus, findings
     state,
     steps,
     gateways: gateways.sort((a, b) => byName(a, b)),
-    problems: findings.in(name, row?._uuid, ...rows.map(({ _uuid }) => _uuid)),
+    problems: problemIndex.forZone(name, row?._uuid, ...rows.map(({ _uuid }) => _uuid)),
   };
 }
 
 function byName(a: { readonly name: string }, b: { readonly name: string }): number {
-  return inNaturalOrder(a.name, b.name);
+  return compareNatural(a.name, b.name);
 }
 
 /** Rows come in the order of their uuids, which says nothing, and is another one in each database. */
 function byPrefix(a: TransitRoute, b: TransitRoute): number {
   return (
-    inNaturalOrder(a.prefix, b.prefix) ||
-    inNaturalOrder(a.zone, b.zone) ||
-    inNaturalOrder(a.transitSwitch, b.transitSwitch)
+    compareNatural(a.prefix, b.prefix) ||
+    compareNatural(a.zone, b.zone) ||
+    compareNatural(a.transitSwitch, b.transitSwitch)
   );
 }
 
 /** By name, and then so that what is joined lies together. */
-function arranged(
+function arrangeTopology(
   zones: readonly TopologyZone[],
-  transits: readonly Transit[],
+  transits: readonly TransitDatapath[],
 ): Pick<Topology, "zones" | "transits"> {
   const columns = zones.toSorted(byName);
   const rows = transits.toSorted(byName);
-  const places = new Map(columns.map(({ name }, place) => [name, place]));
+  const positions = new Map(columns.map(({ name }, position) => [name, position]));
   const marks = rows.flatMap(({ ports }, row) =>
-    [...new Set(ports.map(({ zone }) => places.get(zone)))].flatMap((column) =>
+    [...new Set(ports.map(({ zone }) => positions.get(zone)))].flatMap((column) =>
       column === undefined ? [] : [[row, column] as const],
     ),
   );
-  const order = arrange(rows.length, columns.length, marks);
+  const order = orderMatrix(rows.length, columns.length, marks);
   return {
-    zones: order.columns.flatMap((place) => columns[place] ?? []),
-    transits: order.rows.flatMap((place) => {
-      const transit = rows[place];
-      return transit === undefined ? [] : [{ ...transit, ports: inOrderOf(transit, order.columns, places) }];
+    zones: order.columns.flatMap((position) => columns[position] ?? []),
+    transits: order.rows.flatMap((position) => {
+      const transit = rows[position];
+      return transit === undefined
+        ? []
+        : [{ ...transit, ports: sortPortsByZone(transit, order.columns, positions) }];
     }),
   };
 }
 
 /** Ports in the order of their zones. */
-function inOrderOf(
-  { ports }: Transit,
+function sortPortsByZone(
+  { ports }: TransitDatapath,
   order: readonly number[],
-  places: ReadonlyMap<string, number>,
-): Transit["ports"] {
+  positions: ReadonlyMap<string, number>,
+): TransitDatapath["ports"] {
   const ranks = new Map(order.map((column, rank) => [column, rank]));
-  const rankOf = (zone: string) => ranks.get(places.get(zone) ?? -1) ?? order.length;
+  const rankOf = (zone: string) => ranks.get(positions.get(zone) ?? -1) ?? order.length;
   return ports.toSorted((a, b) => rankOf(a.zone) - rankOf(b.zone) || byName(a, b));
 }

@@ -1,37 +1,37 @@
 /** Doctor's findings, by the rows that they are about. */
-import type { Problem } from "../doctor/index.ts";
+import type { DoctorProblem } from "../doctor/index.ts";
 
-export class Findings {
-  readonly problems: readonly Problem[];
+export class ProblemIndex {
+  readonly problems: readonly DoctorProblem[];
   readonly #byRow = new Map<string, number[]>();
   readonly #byZone = new Map<string, number[]>();
 
-  constructor(problems: readonly Problem[]) {
+  constructor(problems: readonly DoctorProblem[]) {
     this.problems = problems;
-    for (const [place, { zone, rows }] of problems.entries()) {
-      if (zone !== null) append(this.#byZone, zone, place);
-      for (const { uuid } of rows) append(this.#byRow, uuid, place);
+    for (const [index, { zone, rows }] of problems.entries()) {
+      if (zone !== null) append(this.#byZone, zone, index);
+      for (const { uuid } of rows) append(this.#byRow, uuid, index);
     }
   }
 
   /** Places in `problems` of those about any of some rows, of which some may not be there. */
-  about(...uuids: readonly (string | undefined)[]): number[] {
-    return inOrder(uuids.flatMap((uuid) => this.#byRow.get(uuid ?? "") ?? []));
+  forRows(...uuids: readonly (string | undefined)[]): number[] {
+    return sortUnique(uuids.flatMap((uuid) => this.#byRow.get(uuid ?? "") ?? []));
   }
 
   /** The same of those that were found in a zone, or are about its rows in the global database. */
-  in(zone: string, ...uuids: readonly (string | undefined)[]): number[] {
-    return inOrder([...(this.#byZone.get(zone) ?? []), ...this.about(...uuids)]);
+  forZone(zone: string, ...uuids: readonly (string | undefined)[]): number[] {
+    return sortUnique([...(this.#byZone.get(zone) ?? []), ...this.forRows(...uuids)]);
   }
 }
 
-function append(lists: Map<string, number[]>, key: string, place: number): void {
+function append(lists: Map<string, number[]>, key: string, index: number): void {
   const known = lists.get(key);
-  if (known === undefined) lists.set(key, [place]);
-  else known.push(place);
+  if (known === undefined) lists.set(key, [index]);
+  else known.push(index);
 }
 
 /** The worst are first among problems. */
-function inOrder(places: readonly number[]): number[] {
-  return places.length < 2 ? [...places] : [...new Set(places)].sort((a, b) => a - b);
+function sortUnique(indexes: readonly number[]): number[] {
+  return indexes.length < 2 ? [...indexes] : [...new Set(indexes)].sort((a, b) => a - b);
 }

@@ -2,11 +2,11 @@
  * What zones have built between them, as one model from which all pictures are made. What others may use of
  * it.
  */
-export { topologyOf } from "./describe.ts";
+export { buildTopology } from "./describe.ts";
 export type {
-  Port,
   Topology,
-  Transit,
+  TopologyPort,
+  TransitDatapath,
 } from "./model.ts";
-export { overlay } from "./overlay.ts";
-export { partOf } from "./part.ts";
+export { overlayTopologies } from "./overlay.ts";
+export { filterTopology } from "./part.ts";

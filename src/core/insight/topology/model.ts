@@ -2,38 +2,38 @@
  * What zones have built between them, as plain data: one JSON text, that can be printed, sent, compared, and
  * drawn wherever it gets to. Whoever draws it needs nothing else, and no database.
  */
-import type { Difference } from "../changes/index.ts";
-import type { Problem } from "../doctor/index.ts";
-import type { RouteState, Rung } from "../routes/index.ts";
-import type { Step, StepState } from "../status.ts";
+import type { ResourceDiff } from "../changes/index.ts";
+import type { DoctorProblem } from "../doctor/index.ts";
+import type { RouteState, RuleResult } from "../routes/index.ts";
+import type { StageResult, StageState } from "../status.ts";
 
 /** What has become of a thing since an earlier look, if there was one. */
-export type Change = "added" | "removed" | "changed";
+export type TopologyChangeKind = "added" | "removed" | "changed";
 
-export interface Thing {
+export interface TopologyElement {
   /** Findings about it, as places in `problems`. */
   readonly problems: readonly number[];
-  readonly change?: Change;
+  readonly change?: TopologyChangeKind;
 }
 
-export interface Gateway {
+export interface TopologyGateway {
   readonly name: string;
   readonly hostname: string;
   /** @example "geneve 10.255.0.1" */
   readonly tunnels: readonly string[];
 }
 
-export interface TopologyZone extends Thing {
+export interface TopologyZone extends TopologyElement {
   readonly name: string;
   /** Whether its own databases were read: what it learns, and why not, is known only then. */
   readonly read: boolean;
-  readonly state: StepState;
-  /** How far it has come; see `statusOf`. */
-  readonly steps: readonly Step[];
-  readonly gateways: readonly Gateway[];
+  readonly state: StageState;
+  /** How far it has come; see `computeStatus`. */
+  readonly steps: readonly StageResult[];
+  readonly gateways: readonly TopologyGateway[];
 }
 
-export interface Port extends Thing {
+export interface TopologyPort extends TopologyElement {
   /** Its name in the global database, which no other port there has. */
   readonly name: string;
   readonly zone: string;
@@ -50,15 +50,15 @@ export interface Port extends Thing {
 }
 
 /** A transit switch or a transit router. */
-export interface Transit extends Thing {
+export interface TransitDatapath extends TopologyElement {
   readonly kind: "switch" | "router";
   readonly name: string;
   readonly key: number | null;
-  readonly ports: readonly Port[];
+  readonly ports: readonly TopologyPort[];
 }
 
 /** What routers that could learn a route have made of it: those of which the same can be said. */
-export interface Outcome {
+export interface LearnOutcome {
   readonly state: RouteState;
   readonly ladder: number;
   /** The names of their ports. */
@@ -78,22 +78,22 @@ export interface TransitRoute {
   /** Its place in `ladders`; null if its zone's databases were not read. */
   readonly ladder: number | null;
   /** Of zones whose own databases were read. */
-  readonly outcomes: readonly Outcome[];
-  readonly change?: Change;
+  readonly outcomes: readonly LearnOutcome[];
+  readonly change?: TopologyChangeKind;
 }
 
 /** The rules that a route has to pass, in order, and how it fared. Many fare alike. */
-export interface Ladder {
-  readonly rungs: readonly Rung[];
+export interface RuleChain {
+  readonly rungs: readonly RuleResult[];
   /** The rule that would stop it once the first stop is mended. */
   readonly next?: string;
 }
 
 /** What is other than at an earlier time. */
-export interface Changes {
+export interface TopologyChanges {
   /** When that was. */
   readonly since: string | null;
-  readonly differences: readonly Difference[];
+  readonly differences: readonly ResourceDiff[];
   readonly unknown: readonly string[];
 }
 
@@ -102,13 +102,13 @@ export interface Topology {
   readonly taken: string | null;
   /** Zones and transits are in an order that puts beside each other what has much in common. */
   readonly zones: readonly TopologyZone[];
-  readonly transits: readonly Transit[];
+  readonly transits: readonly TransitDatapath[];
   readonly routes: readonly TransitRoute[];
-  readonly ladders: readonly Ladder[];
-  readonly problems: readonly Problem[];
+  readonly ladders: readonly RuleChain[];
+  readonly problems: readonly DoctorProblem[];
   /** What could not be read, and so is no part of this. */
   readonly unread: readonly { readonly zone: string | null; readonly reason: string }[];
-  readonly changes?: Changes;
+  readonly changes?: TopologyChanges;
 }
 
-export type { Difference, Problem, RouteState, Rung, Step, StepState };
+export type { DoctorProblem, ResourceDiff, RouteState, RuleResult, StageResult, StageState };

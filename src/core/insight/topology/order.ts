@@ -5,9 +5,9 @@
  */
 
 /** Rounds are few in practice; this ends those that would go on for ever. */
-const MOST_ROUNDS = 12;
+const MAX_ROUNDS = 12;
 
-export interface Arrangement {
+export interface MatrixOrder {
   /** Row numbers in their new order; without any mark they come last. */
   readonly rows: readonly number[];
   readonly columns: readonly number[];
@@ -17,44 +17,44 @@ export interface Arrangement {
  * @param marks pairs of a row and a column, each once
  * @example arrange(2, 2, [[0, 1], [1, 0]]); // { rows: [0, 1], columns: [1, 0] }
  */
-export function arrange(
+export function orderMatrix(
   rowCount: number,
   columnCount: number,
   marks: readonly (readonly [row: number, column: number])[],
-): Arrangement {
-  const columnsOf = neighbours(rowCount, marks);
-  const rowsOf = neighbours(
+): MatrixOrder {
+  const columnsOf = buildAdjacency(rowCount, marks);
+  const rowsOf = buildAdjacency(
     columnCount,
     marks.map(([row, column]) => [column, row] as const),
   );
   let rows = [...columnsOf.keys()];
   let columns = [...rowsOf.keys()];
-  for (let round = 0; round < MOST_ROUNDS; round++) {
+  for (let round = 0; round < MAX_ROUNDS; round++) {
     const before = columns;
-    columns = byMeanPlace(columns, rowsOf, rows);
-    rows = byMeanPlace(rows, columnsOf, columns);
+    columns = sortByBarycenter(columns, rowsOf, rows);
+    rows = sortByBarycenter(rows, columnsOf, columns);
     if (columns.every((column, i) => column === before[i])) break;
   }
   return { rows, columns };
 }
 
-function neighbours(count: number, pairs: readonly (readonly [number, number])[]): number[][] {
+function buildAdjacency(count: number, pairs: readonly (readonly [number, number])[]): number[][] {
   const found = Array.from({ length: count }, (): number[] => []);
   for (const [one, other] of pairs) found[one]?.push(other);
   return found;
 }
 
 /** Those at the same place stay in their order. */
-function byMeanPlace(
+function sortByBarycenter(
   order: readonly number[],
   neighboursOf: readonly (readonly number[])[],
   others: readonly number[],
 ): number[] {
-  const places = new Map(others.map((other, place) => [other, place]));
+  const positions = new Map(others.map((other, position) => [other, position]));
   const means = neighboursOf.map((all) =>
     all.length === 0
       ? Number.POSITIVE_INFINITY
-      : all.reduce((sum, one) => sum + (places.get(one) ?? 0), 0) / all.length,
+      : all.reduce((sum, one) => sum + (positions.get(one) ?? 0), 0) / all.length,
   );
   const meanOf = (one: number) => means[one] ?? 0;
   return order.toSorted((a, b) => (meanOf(a) === meanOf(b) ? 0 : meanOf(a) - meanOf(b)));

@@ -1,74 +1,89 @@
 /** Two topologies laid over each other: what has come, and what has gone and is shown all the same. */
-import type { Comparison } from "../changes/index.ts";
-import type { Change, Ladder, Port, Topology, Transit, TransitRoute } from "./model.ts";
+import type { FleetComparison } from "../changes/index.ts";
+import type {
+  RuleChain,
+  Topology,
+  TopologyChangeKind,
+  TopologyPort,
+  TransitDatapath,
+  TransitRoute,
+} from "./model.ts";
 
 /** @param comparison what `compare` says of the same two worlds */
-export function overlay(before: Topology, now: Topology, comparison: Comparison): Topology {
+export function overlayTopologies(before: Topology, now: Topology, comparison: FleetComparison): Topology {
   const shift = now.ladders.length;
   return {
     ...now,
-    zones: merged(before.zones, now.zones, ({ name }) => name, gatewaysOf),
-    transits: mergedTransits(before.transits, now.transits),
-    routes: merged(
-      before.routes.map((route) => shifted(route, shift)),
+    zones: mergeElements(before.zones, now.zones, ({ name }) => name, zoneSignature),
+    transits: mergeTransits(before.transits, now.transits),
+    routes: mergeElements(
+      before.routes.map((route) => shiftRuleChainIndexes(route, shift)),
       now.routes,
       ({ zone, router, transitSwitch, prefix, origin, port }) =>
         JSON.stringify([zone, router, transitSwitch, prefix, origin, port]),
-      fateOf,
+      routeSignature,
     ),
-    ladders: [...now.ladders, ...before.ladders] satisfies Ladder[],
+    ladders: [...now.ladders, ...before.ladders] satisfies RuleChain[],
     changes: { since: before.taken, ...comparison },
   };
 }
 
-interface Changing {
-  readonly change?: Change;
+interface HasChange {
+  readonly change?: TopologyChangeKind;
 }
 
 /** Those of now, then those that are gone. */
-function merged<T extends Changing>(
+function mergeElements<T extends HasChange>(
   before: readonly T[],
   now: readonly T[],
-  keyOf: (thing: T) => string,
-  aspectOf: (thing: T) => unknown,
+  keyOf: (element: T) => string,
+  getSignature: (element: T) => unknown,
 ): T[] {
-  const old = new Map(before.map((thing) => [keyOf(thing), thing]));
-  const current = now.map((thing): T => {
-    const key = keyOf(thing);
+  const old = new Map(before.map((element) => [keyOf(element), element]));
+  const current = now.map((element): T => {
+    const key = keyOf(element);
     const former = old.get(key);
     old.delete(key);
-    if (former === undefined) return { ...thing, change: "added" };
-    const isSame = JSON.stringify(aspectOf(former)) === JSON.stringify(aspectOf(thing));
-    return isSame ? thing : { ...thing, change: "changed" };
+    if (former === undefined) return { ...element, change: "added" };
+    const isSame = JSON.stringify(getSignature(former)) === JSON.stringify(getSignature(element));
+    return isSame ? element : { ...element, change: "changed" };
   });
   // Problems are those of now.
-  return [...current, ...[...old.values()].map((thing): T => gone(thing))];
+  return [...current, ...[...old.values()].map((element): T => markRemoved(element))];
 }
 
-function gone<T extends Changing>(thing: T): T {
-  const without = "problems" in thing ? { ...thing, problems: [] } : thing;
+function markRemoved<T extends HasChange>(element: T): T {
+  const without = "problems" in element ? { ...element, problems: [] } : element;
   return { ...without, change: "removed" };
 }
 
-function mergedTransits(before: readonly Transit[], now: readonly Transit[]): Transit[] {
-  const keyOf = ({ kind, name }: Transit) => `${kind} ${name}`;
+function mergeTransits(
+  before: readonly TransitDatapath[],
+  now: readonly TransitDatapath[],
+): TransitDatapath[] {
+  const keyOf = ({ kind, name }: TransitDatapath) => `${kind} ${name}`;
   const old = new Map(before.map((transit) => [keyOf(transit), transit]));
-  return merged(before, now, keyOf, ({ key }) => key).map((transit) => {
+  return mergeElements(before, now, keyOf, ({ key }) => key).map((transit) => {
     const { ports } = old.get(keyOf(transit)) ?? { ports: [] };
     const current = transit.change === "removed" ? [] : transit.ports;
-    return { ...transit, ports: merged(ports, current, ({ name }) => name, whereOf) };
+    return { ...transit, ports: mergeElements(ports, current, ({ name }) => name, portSignature) };
   });
 }
 
-const gatewaysOf = ({ gateways }: Topology["zones"][number]) => gateways;
-const whereOf = ({ zone, router, addresses, gateway }: Port) => [zone, router, addresses, gateway];
-const fateOf = ({ state, outcomes }: TransitRoute) => [
+const zoneSignature = ({ gateways }: Topology["zones"][number]) => gateways;
+const portSignature = ({ zone, router, addresses, gateway }: TopologyPort) => [
+  zone,
+  router,
+  addresses,
+  gateway,
+];
+const routeSignature = ({ state, outcomes }: TransitRoute) => [
   state,
   outcomes.map((outcome) => [outcome.state, outcome.ports]),
 ];
 
 /** The ladders of before come after those of now. */
-function shifted(route: TransitRoute, shift: number): TransitRoute {
+function shiftRuleChainIndexes(route: TransitRoute, shift: number): TransitRoute {
   return {
     ...route,
     ladder: route.ladder === null ? null : route.ladder + shift,

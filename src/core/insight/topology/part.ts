@@ -1,14 +1,14 @@
 /** A part of a topology: the whole of a large one says little. */
 import type { Topology } from "./model.ts";
 
-export interface Wanted {
+export interface TopologyFilter {
   /** Only transits that one of these zones is on; default: any. */
   readonly zones?: readonly string[];
   /** Only transit switches and routers of these names; default: any. */
   readonly transits?: readonly string[];
 }
 
-export function partOf(topology: Topology, { zones, transits }: Wanted): Topology {
+export function filterTopology(topology: Topology, { zones, transits }: TopologyFilter): Topology {
   // All of it: zones, too, that have no port anywhere.
   if (zones === undefined && transits === undefined) return topology;
   const kept = topology.transits.filter(

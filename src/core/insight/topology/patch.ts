@@ -9,40 +9,40 @@ export type PatchOperation =
   | { readonly op: "add" | "replace"; readonly path: string; readonly value: unknown }
   | { readonly op: "remove"; readonly path: string };
 
-type Members = Readonly<Record<string, unknown>>;
+type JsonRecord = Readonly<Record<string, unknown>>;
 
-/** @example patchOf({ a: [1, 2] }, { a: [1, 3, 2] }); // [{ op: "add", path: "/a/1", value: 3 }] */
-export function patchOf(before: unknown, now: unknown): PatchOperation[] {
+/** @example createPatch({ a: [1, 2] }, { a: [1, 3, 2] }); // [{ op: "add", path: "/a/1", value: 3 }] */
+export function createPatch(before: unknown, now: unknown): PatchOperation[] {
   const operations: PatchOperation[] = [];
-  compareValues(before, now, "", operations);
+  diffValues(before, now, "", operations);
   return operations;
 }
 
-function compareValues(before: unknown, now: unknown, path: string, found: PatchOperation[]): void {
+function diffValues(before: unknown, now: unknown, path: string, found: PatchOperation[]): void {
   if (before === now) return;
-  if (Array.isArray(before) && Array.isArray(now)) compareLists(before, now, path, found);
-  else if (isMembers(before) && isMembers(now)) compareMembers(before, now, path, found);
+  if (Array.isArray(before) && Array.isArray(now)) diffArrays(before, now, path, found);
+  else if (isRecord(before) && isRecord(now)) diffObjects(before, now, path, found);
   else found.push({ op: "replace", path, value: now });
 }
 
-function compareMembers(before: Members, now: Members, path: string, found: PatchOperation[]): void {
-  const isThere = (all: Members, name: string) => Object.hasOwn(all, name) && all[name] !== undefined;
+function diffObjects(before: JsonRecord, now: JsonRecord, path: string, found: PatchOperation[]): void {
+  const isThere = (all: JsonRecord, name: string) => Object.hasOwn(all, name) && all[name] !== undefined;
   for (const name of new Set([...Object.keys(before), ...Object.keys(now)])) {
     const at = `${path}/${name.replaceAll("~", "~0").replaceAll("/", "~1")}`;
     const [was, is] = [isThere(before, name), isThere(now, name)];
-    if (was && is) compareValues(before[name], now[name], at, found);
+    if (was && is) diffValues(before[name], now[name], at, found);
     else if (is) found.push({ op: "add", path: at, value: now[name] });
     else if (was) found.push({ op: "remove", path: at });
   }
 }
 
-function compareLists(
+function diffArrays(
   before: readonly unknown[],
   now: readonly unknown[],
   path: string,
   found: PatchOperation[],
 ): void {
-  const [old, current] = [byIdentity(before), byIdentity(now)];
+  const [old, current] = [indexByIdentity(before), indexByIdentity(now)];
   const left = [...old.keys()].filter((identity) => current.has(identity));
   const stayed = [...current.keys()].filter((identity) => old.has(identity));
   // It is rare that anything changes places.
@@ -54,17 +54,17 @@ function compareLists(
   const gone = [...old.keys()].flatMap((identity, i) => (current.has(identity) ? [] : [i]));
   for (const i of gone.reverse()) found.push({ op: "remove", path: `${path}/${i}` });
   for (const [i, [identity, value]] of [...current].entries())
-    if (old.has(identity)) compareValues(old.get(identity), value, `${path}/${i}`, found);
+    if (old.has(identity)) diffValues(old.get(identity), value, `${path}/${i}`, found);
     else found.push({ op: "add", path: `${path}/${i}`, value });
 }
 
 /** What things are called, and where they are; all else of them can change. */
-const IDENTITY = ["id", "name", "rung", "prefix", "zone", "router", "transitSwitch"] as const;
+const IDENTITY_KEYS = ["id", "name", "rung", "prefix", "zone", "router", "transitSwitch"] as const;
 
-function byIdentity(list: readonly unknown[]): Map<string, unknown> {
+function indexByIdentity(list: readonly unknown[]): Map<string, unknown> {
   const known = new Map<string, unknown>();
   for (const value of list) {
-    const names = isMembers(value) ? IDENTITY.map((member) => value[member]) : [];
+    const names = isRecord(value) ? IDENTITY_KEYS.map((member) => value[member]) : [];
     const identity = JSON.stringify(names.some((name) => typeof name === "string") ? names : value);
     let free = identity;
     for (let n = 2; known.has(free); n++) free = `${identity} ${n}`;
@@ -73,12 +73,12 @@ function byIdentity(list: readonly unknown[]): Map<string, unknown> {
   return known;
 }
 
-function isMembers(value: unknown): value is Members {
+function isRecord(value: unknown): value is JsonRecord {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Of whatever name: to set `__proto__` would do something else. */
-const MEMBER = { configurable: true, enumerable: true, writable: true };
+const PROPERTY_DESCRIPTOR = { configurable: true, enumerable: true, writable: true };
 
 /**
  * Makes the newer value, from a value of `JSON.parse` that nobody needs any more.
@@ -90,25 +90,29 @@ export function applyPatch(value: unknown, operations: readonly PatchOperation[]
   for (const operation of operations) {
     const names = ["value", ...operation.path.split("/").slice(1)];
     const last = names.pop() ?? "";
-    const holder = names.reduce<unknown>((within, name) => memberOf(within, name), root);
-    if (Array.isArray(holder)) change(holder, Number(last), operation);
-    else if (!isMembers(holder)) throw new RangeError(`there is no ${operation.path}`);
-    else if (operation.op === "remove") Reflect.deleteProperty(holder, unescaped(last));
-    else Object.defineProperty(holder, unescaped(last), { ...MEMBER, value: operation.value });
+    const holder = names.reduce<unknown>((within, name) => getChild(within, name), root);
+    if (Array.isArray(holder)) applyToArray(holder, Number(last), operation);
+    else if (!isRecord(holder)) throw new RangeError(`there is no ${operation.path}`);
+    else if (operation.op === "remove") Reflect.deleteProperty(holder, unescapePointer(last));
+    else
+      Object.defineProperty(holder, unescapePointer(last), {
+        ...PROPERTY_DESCRIPTOR,
+        value: operation.value,
+      });
   }
   return root.value;
 }
 
-function change(list: unknown[], at: number, operation: PatchOperation): void {
+function applyToArray(list: unknown[], at: number, operation: PatchOperation): void {
   if (operation.op === "remove") list.splice(at, 1);
   else list.splice(at, operation.op === "add" ? 0 : 1, operation.value);
 }
 
-function memberOf(holder: unknown, name: string): unknown {
+function getChild(holder: unknown, name: string): unknown {
   if (Array.isArray(holder)) return holder[Number(name)];
-  return isMembers(holder) ? holder[unescaped(name)] : undefined;
+  return isRecord(holder) ? holder[unescapePointer(name)] : undefined;
 }
 
-function unescaped(name: string): string {
+function unescapePointer(name: string): string {
   return name.replaceAll("~1", "/").replaceAll("~0", "~");
 }

@@ -1,32 +1,42 @@
 /** Routes on transit switches, with the ports that they come and go by. */
 import { addressKey, joinKey } from "../../model/index.ts";
-import type { Arrival, Rung } from "../routes/index.ts";
-import { nextStopOf, settled, stateOf, stopsOf, waysIn } from "../routes/index.ts";
-import type { World } from "../world.ts";
-import type { Ladder, Outcome, Port, Transit, TransitRoute } from "./model.ts";
+import type { LearnResult, RuleResult } from "../routes/index.ts";
+import {
+  findNextFailedRule,
+  getRouteState,
+  listFailedRules,
+  listRoutePropagations,
+  withMemoization,
+} from "../routes/index.ts";
+import type { FleetState } from "../world.ts";
+import type { LearnOutcome, RuleChain, TopologyPort, TransitDatapath, TransitRoute } from "./model.ts";
 
-export interface Routes {
+export interface TopologyRoutes {
   readonly routes: readonly TransitRoute[];
-  readonly ladders: readonly Ladder[];
+  readonly ladders: readonly RuleChain[];
 }
 
-export function routesOf(world: World, transits: readonly Transit[]): Routes {
-  const ladders = new Ladders();
+export function buildTransitRoutes(fleet: FleetState, transits: readonly TransitDatapath[]): TopologyRoutes {
+  const ladders = new RuleChainTable();
   const ports = new PortFinder(transits);
-  const routes = settled(world, () => {
+  const routes = withMemoization(fleet, () => {
     const found: TransitRoute[] = [];
-    for (const { departure, transitSwitch, route, arrivals } of waysIn(world)) {
-      const { prefix, origin, zone, router, ladder } = departure;
+    for (const { advertisement, transitSwitch, route, learnResults: arrivals } of listRoutePropagations(
+      fleet,
+    )) {
+      const { prefix, origin, zone, router, ladder } = advertisement;
       found.push({
         prefix,
         origin,
         zone,
         router: router ?? route?.external_ids.get("lr-id") ?? null,
         transitSwitch,
-        port: ports.leadingTo(transitSwitch, zone, router, route?.nexthop),
-        state: stateOf(departure),
-        ladder: world.zones.get(zone)?.view == null ? null : ladders.placeOf(ladder),
-        outcomes: outcomesOf(arrivals, ladders, (arrival) => ports.behind(transitSwitch, arrival)),
+        port: ports.findNexthopPort(transitSwitch, zone, router, route?.nexthop),
+        state: getRouteState(advertisement),
+        ladder: fleet.zones.get(zone)?.view == null ? null : ladders.intern(ladder),
+        outcomes: groupLearnOutcomes(arrivals, ladders, (learnResult) =>
+          ports.findLearningPort(transitSwitch, learnResult),
+        ),
       });
     }
     return found;
@@ -35,16 +45,16 @@ export function routesOf(world: World, transits: readonly Transit[]): Routes {
 }
 
 /** What can be said of several routers is said once. */
-function outcomesOf(
-  arrivals: readonly Arrival[],
-  ladders: Ladders,
-  portOf: (arrival: Arrival) => string | undefined,
-): Outcome[] {
-  const outcomes = new Map<string, Outcome & { readonly ports: string[] }>();
-  for (const arrival of arrivals) {
-    const port = portOf(arrival);
+function groupLearnOutcomes(
+  arrivals: readonly LearnResult[],
+  ladders: RuleChainTable,
+  portOf: (learnResult: LearnResult) => string | undefined,
+): LearnOutcome[] {
+  const outcomes = new Map<string, LearnOutcome & { readonly ports: string[] }>();
+  for (const learnResult of arrivals) {
+    const port = portOf(learnResult);
     if (port === undefined) continue;
-    const [state, ladder] = [stateOf(arrival), ladders.placeOf(arrival.ladder)];
+    const [state, ladder] = [getRouteState(learnResult), ladders.intern(learnResult.ladder)];
     const key = `${state} ${ladder}`;
     const known = outcomes.get(key);
     if (known === undefined) outcomes.set(key, { state, ladder, ports: [port] });
@@ -54,20 +64,20 @@ function outcomesOf(
 }
 
 /** Ladders, each once. */
-class Ladders {
-  readonly all: Ladder[] = [];
-  readonly #places = new Map<string, number>();
+class RuleChainTable {
+  readonly all: RuleChain[] = [];
+  readonly #indexes = new Map<string, number>();
 
-  placeOf(rungs: readonly Rung[]): number {
+  intern(rungs: readonly RuleResult[]): number {
     const key = JSON.stringify(rungs);
-    const known = this.#places.get(key);
+    const known = this.#indexes.get(key);
     if (known !== undefined) return known;
-    const place = this.all.length;
-    const [first] = stopsOf(rungs);
-    const next = first === undefined ? undefined : nextStopOf(rungs, first)?.rule;
+    const index = this.all.length;
+    const [first] = listFailedRules(rungs);
+    const next = first === undefined ? undefined : findNextFailedRule(rungs, first)?.rule;
     this.all.push({ rungs, ...(next === undefined ? {} : { next }) });
-    this.#places.set(key, place);
-    return place;
+    this.#indexes.set(key, index);
+    return index;
   }
 }
 
@@ -77,12 +87,12 @@ class PortFinder {
   readonly #byRouter = new Map<string, string>();
   readonly #byRouterPort = new Map<string, string>();
 
-  constructor(transits: readonly Transit[]) {
+  constructor(transits: readonly TransitDatapath[]) {
     for (const { kind, name, ports } of transits)
       if (kind === "switch") for (const port of ports) this.#add(name, port);
   }
 
-  #add(transitSwitch: string, { name, zone, router, routerPort, addresses }: Port): void {
+  #add(transitSwitch: string, { name, zone, router, routerPort, addresses }: TopologyPort): void {
     for (const address of addresses) {
       const [host = ""] = address.split("/");
       this.#byAddress.set(joinKey(transitSwitch, addressKey(host)), name);
@@ -93,7 +103,7 @@ class PortFinder {
   }
 
   /** The port that has the nexthop, or else any of the router's. */
-  leadingTo(
+  findNexthopPort(
     transitSwitch: string,
     zone: string,
     router: string | null,
@@ -103,7 +113,7 @@ class PortFinder {
     return byAddress ?? this.#byRouter.get(joinKey(transitSwitch, zone, router ?? "")) ?? null;
   }
 
-  behind(transitSwitch: string, { zone, port }: Arrival): string | undefined {
+  findLearningPort(transitSwitch: string, { zone, port }: LearnResult): string | undefined {
     return this.#byRouterPort.get(joinKey(transitSwitch, zone, port ?? ""));
   }
 }

@@ -1,59 +1,62 @@
 /** The packet that is followed, and what the rules of switches and routers can say of it. */
-import type { View } from "../../model/index.ts";
+import type { ZoneView } from "../../model/index.ts";
 import type { Address } from "../../net/prefix.ts";
-import type { Facts, Value } from "./rules/match.ts";
+import type { FieldValue, MatchContext } from "./rules/match.ts";
 
-export interface Service {
+export interface TraceService {
   readonly protocol: "tcp" | "udp";
   readonly port: number;
 }
 
-export interface Packet {
+export interface TracePacket {
   readonly source: Address;
   readonly destination: Address;
   /** What it is for; null: an echo, as ping(8) sends it. */
-  readonly service: Service | null;
+  readonly service: TraceService | null;
   /** Whether it asks, by ARP, who has the destination, rather than going there. */
-  readonly isQuestion?: boolean;
+  readonly isArp?: boolean;
   /** Whether it answers one that went the other way. */
   readonly isReply: boolean;
 }
 
 /** Where it comes in and goes out, by names of ports; what is left out isn't known. */
-export interface Ports {
+export interface LogicalPorts {
   readonly inport?: string;
   readonly outport?: string;
 }
 
 /** Types of ICMP messages: a question, and its answer. */
-export const ECHO = { 4: [8, 0], 6: [128, 129] } as const;
+export const ICMP_ECHO_TYPES = { 4: [8, 0], 6: [128, 129] } as const;
 
 /** Protocol numbers of IP. */
-const NUMBERS = { tcp: 6, udp: 17 } as const;
+const IP_PROTOCOL_NUMBERS = { tcp: 6, udp: 17 } as const;
 
 /** The packet that goes the other way: an answer, or what was answered. */
-export function opposite(packet: Packet): Packet {
+export function reversePacket(packet: TracePacket): TracePacket {
   const { source, destination, isReply } = packet;
   return { ...packet, source: destination, destination: source, isReply: !isReply };
 }
 
-export function factsOf(view: View, packet: Packet, ports: Ports): Facts {
-  const fields = packet.isQuestion === true ? ARP : fieldsOf(packet);
-  return { fields: new Map([...fields, ...Object.entries(ports)]), setOf: (name) => elementsOf(view, name) };
+export function buildMatchContext(view: ZoneView, packet: TracePacket, ports: LogicalPorts): MatchContext {
+  const fields = packet.isArp === true ? ARP_FIELDS : buildIpFields(packet);
+  return {
+    fields: new Map([...fields, ...Object.entries(ports)]),
+    resolveSet: (name) => resolveNamedSet(view, name),
+  };
 }
 
-const ARP: readonly (readonly [string, Value])[] = [
+const ARP_FIELDS: readonly (readonly [string, FieldValue])[] = [
   ["arp", true],
   ...["ip", "ip4", "ip6", "nd", "icmp", "icmp4", "icmp6", "tcp", "udp", "sctp"].map(
     (name) => [name, false] as const,
   ),
 ];
 
-function fieldsOf(packet: Packet): readonly (readonly [string, Value])[] {
+function buildIpFields(packet: TracePacket): readonly (readonly [string, FieldValue])[] {
   const { source, destination, service, isReply } = packet;
   const { family } = source;
   const protocol = service?.protocol;
-  const echo = ECHO[family][isReply ? 1 : 0];
+  const echo = ICMP_ECHO_TYPES[family][isReply ? 1 : 0];
   return [
     ["ip", true],
     ["ip4", family === 4],
@@ -62,7 +65,7 @@ function fieldsOf(packet: Packet): readonly (readonly [string, Value])[] {
     ["nd", false],
     [`ip${family}.src`, source],
     [`ip${family}.dst`, destination],
-    ["ip.proto", protocol === undefined ? (family === 4 ? 1 : 58) : NUMBERS[protocol]],
+    ["ip.proto", protocol === undefined ? (family === 4 ? 1 : 58) : IP_PROTOCOL_NUMBERS[protocol]],
     ["icmp", protocol === undefined],
     ["icmp4", protocol === undefined && family === 4],
     ["icmp6", protocol === undefined && family === 6],
@@ -80,7 +83,10 @@ function fieldsOf(packet: Packet): readonly (readonly [string, Value])[] {
 }
 
 /** What a set stands for: `$NAME` for addresses, `@NAME` for ports; undefined if there is none. */
-function elementsOf({ nb, nbIndexes, sbIndexes }: View, name: string): readonly string[] | undefined {
+function resolveNamedSet(
+  { nb, nbIndexes, sbIndexes }: ZoneView,
+  name: string,
+): readonly string[] | undefined {
   const own = name.slice(1);
   // northd makes sets of port groups too, and those are in the southbound database only.
   if (name.startsWith("$")) return sbIndexes.addressSetByName.get(own)?.addresses;

@@ -1,8 +1,8 @@
 /** What a packet passes, and what is in its way. */
-import type { Decision, Subject } from "../../model/index.ts";
-import type { Remedy } from "../doctor/check.ts";
-import type { Explanation } from "../routes/index.ts";
-import type { Leg } from "./hops/legs.ts";
+import type { DecidingRow, RowRef } from "../../model/index.ts";
+import type { Fix } from "../doctor/check.ts";
+import type { RouteExplanation } from "../routes/index.ts";
+import type { ForwardingChoice } from "./hops/legs.ts";
 
 /** One end of a tunnel. */
 export interface TunnelEnd {
@@ -10,14 +10,14 @@ export interface TunnelEnd {
   readonly address: string;
 }
 
-type Kinds = {
+type StepDetails = {
   /** It comes from a port of a switch. */
   readonly port: { readonly switch: string; readonly chassis: string | null };
   /** A router sends it on. */
   readonly router: {
     /** The router's port by which it came; null: it is the router's own. */
     readonly from: string | null;
-    readonly route: Leg["route"];
+    readonly route: ForwardingChoice["route"];
     readonly nexthop: string;
     readonly port: string;
     /** The greatest packet that the port lets through, if somebody has set that. */
@@ -46,22 +46,22 @@ type Kinds = {
   readonly arrival: { readonly chassis: string | null };
 };
 
-export type StepKind = keyof Kinds;
+export type TraceStepKind = keyof StepDetails;
 
 /** A step, with the row that it is about. */
-export type Step = {
-  readonly [K in StepKind]: {
+export type TraceStep = {
+  readonly [K in TraceStepKind]: {
     readonly kind: K;
     readonly zone: string;
-    readonly row: Subject;
-  } & Kinds[K];
-}[StepKind];
+    readonly row: RowRef;
+  } & StepDetails[K];
+}[TraceStepKind];
 
 /**
  * What can be in the way. Those about gateways are the words by which the zone's controller says the same of
  * the port.
  */
-export const CAUSES = [
+export const OBSTACLE_CAUSES = [
   "port-disabled",
   "port-not-bound",
   "router-disabled",
@@ -96,10 +96,10 @@ export const CAUSES = [
   "other-host",
   "address-unknown",
 ] as const;
-export type Cause = (typeof CAUSES)[number];
+export type ObstacleCause = (typeof OBSTACLE_CAUSES)[number];
 
-export interface Obstacle {
-  readonly cause: Cause;
+export interface TraceObstacle {
+  readonly cause: ObstacleCause;
   /** false: the rows don't tell whether it is one for this packet. */
   readonly certain: boolean;
   /** null: anywhere. */
@@ -109,8 +109,8 @@ export interface Obstacle {
   /** For people: what is in the way, as a sentence without its beginning and end. */
   readonly text: string;
   /** The row that decides. */
-  readonly row?: Decision;
-  readonly remedy?: Remedy;
+  readonly row?: DecidingRow;
+  readonly remedy?: Fix;
   /** Of a route that is missing: where it stops. */
-  readonly explanation?: Explanation;
+  readonly explanation?: RouteExplanation;
 }

@@ -1,16 +1,16 @@
 /** An interconnection as a file: `json-schema/interconnection.json` says the same to editors. */
 
 /** A key of what was made from a file, in its external_ids if it has them. */
-export const MARK = ["ovn-ic-apply", "true"] as const;
+export const MANAGED_MARKER = ["ovn-ic-apply", "true"] as const;
 
-export function isMarked(ids: unknown): boolean {
-  return ids instanceof Map && ids.get(MARK[0]) === MARK[1];
+export function isManaged(ids: unknown): boolean {
+  return ids instanceof Map && ids.get(MANAGED_MARKER[0]) === MANAGED_MARKER[1];
 }
 
 type Named<T> = Readonly<Record<string, T | null>>;
 type StringMap = Readonly<Record<string, string>>;
 
-export interface SwitchDocument {
+export interface TransitSwitchManifest {
   readonly other_config?: StringMap;
   readonly external_ids?: StringMap;
   readonly ports?: Named<{
@@ -23,7 +23,7 @@ export interface SwitchDocument {
   }>;
 }
 
-export interface TransitRouterDocument {
+export interface TransitRouterManifest {
   readonly other_config?: StringMap;
   readonly external_ids?: StringMap;
   readonly ports?: Named<{
@@ -35,33 +35,33 @@ export interface TransitRouterDocument {
 }
 
 /** Chassis with their priorities: the highest one is used. */
-type Priorities = Readonly<Record<string, number>>;
+type ChassisPriorities = Readonly<Record<string, number>>;
 
-export interface AttachmentDocument {
+export interface AttachmentManifest {
   readonly router_port?: string;
   readonly switch_port?: string;
   readonly networks?: readonly string[];
   readonly mac?: string;
-  readonly gateway_chassis?: Priorities;
+  readonly gateway_chassis?: ChassisPriorities;
   /** A name of `ha_chassis_groups`. */
   readonly ha_chassis_group?: string;
   readonly options?: StringMap;
 }
 
-export interface ZoneDocument {
+export interface ZoneManifest {
   readonly options?: StringMap;
-  readonly ha_chassis_groups?: Named<Priorities>;
+  readonly ha_chassis_groups?: Named<ChassisPriorities>;
   readonly routers?: Named<{
     readonly options?: StringMap;
     /** Several where a router has several ports on one switch. */
-    readonly transit_switches?: Named<AttachmentDocument | readonly AttachmentDocument[]>;
+    readonly transit_switches?: Named<AttachmentManifest | readonly AttachmentManifest[]>;
   }>;
 }
 
-export interface Interconnection {
+export interface Manifest {
   readonly version: 1;
   readonly options?: StringMap;
-  readonly transit_switches?: Named<SwitchDocument>;
-  readonly transit_routers?: Named<TransitRouterDocument>;
-  readonly zones?: Named<ZoneDocument>;
+  readonly transit_switches?: Named<TransitSwitchManifest>;
+  readonly transit_routers?: Named<TransitRouterManifest>;
+  readonly zones?: Named<ZoneManifest>;
 }

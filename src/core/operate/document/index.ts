@@ -1,5 +1,5 @@
 /** An interconnection as a file. What others may use of it. */
-export type { Interconnection, ZoneDocument } from "./document.ts";
-export { documentOf } from "./export.ts";
-export { globalEdit, globalPruning } from "./global.ts";
-export { attachmentsOf, groupPruning, routerLeftOn, zoneEdit } from "./zone.ts";
+export type { Manifest, ZoneManifest } from "./document.ts";
+export { exportManifest } from "./export.ts";
+export { planIcApply, planIcPrune } from "./global.ts";
+export { findRemainingRouter, listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./zone.ts";

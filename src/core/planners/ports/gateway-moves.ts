@@ -3,35 +3,36 @@
  *
  *     SB `cr-` binding → IC-SB Port_Binding.gateway → SB Port_Binding.chassis in every other zone
  *
- * They write a subset of the columns that the `port-bindings` and `gateways` reconcilers own, with the same
+ * They write a subset of the columns that the `port-bindings` and `gatewayReconciler` reconcilers own, with the same
  * values, so they change how soon a move is passed on but never the final state.
  */
 import type { Uuid } from "ovsdb-client-ts";
-import type { View } from "../../model/index.ts";
-import { bothRows, isGloballyManaged, touched } from "../../model/index.ts";
-import type { FailoverPlanner } from "../../planning/index.ts";
+import type { ZoneView } from "../../model/index.ts";
+import { isColumnChanged, isIcNbManagedPort, oldAndNewRows } from "../../model/index.ts";
+import type { FailoverReconciler } from "../../planning/index.ts";
 import { updateRow } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
 import type { Chassis, PortBinding } from "../../schema/sb.ts";
-import { isRemote } from "../gateway-guards.ts";
-import { gateways } from "../gateways.ts";
+import { isRemoteChassis } from "../gateway-guards.ts";
+import { gatewayReconciler } from "../gateways.ts";
 
 /** Publishes the gateway of each local transit port, and applies that of each remote port. Keys: port names. */
-export const gatewayMoves: FailoverPlanner = {
+export const gatewayMoveReconciler: FailoverReconciler = {
   name: "gateway-moves",
   writes: ["icSb", "sb"],
-  leads: false,
-  feeds: {
+  dependsOnLeader: false,
+  watches: {
     sb: {
-      Port_Binding: (change, view) => bothRows(change).flatMap((port) => switchPortsOfBinding(view, port)),
-      Chassis: (change, view) => bothRows(change).flatMap(({ name }) => portsOnGateway(view, name)),
+      Port_Binding: (change, view) =>
+        oldAndNewRows(change).flatMap((port) => listPortsAffectedByBinding(view, port)),
+      Chassis: (change, view) => oldAndNewRows(change).flatMap(({ name }) => listPortsOnGateway(view, name)),
     },
     icSb: {
-      Port_Binding: (change) => bothRows(change).map((port) => port.logical_port),
-      Gateway: (change, view) => bothRows(change).flatMap(({ name }) => portsOnGateway(view, name)),
+      Port_Binding: (change) => oldAndNewRows(change).map((port) => port.logical_port),
+      Gateway: (change, view) => oldAndNewRows(change).flatMap(({ name }) => listPortsOnGateway(view, name)),
     },
   },
-  units: (view) => Array.from(view.icSb.Port_Binding, (port) => port.logical_port),
+  keys: (view) => Array.from(view.icSb.Port_Binding, (port) => port.logical_port),
   target(name, view) {
     const location = locatePort(view, name);
     if (location === null) return null;
@@ -42,7 +43,7 @@ export const gatewayMoves: FailoverPlanner = {
   plan(name, view, plan) {
     const location = locatePort(view, name);
     if (location?.kind === "local") {
-      const columns = gatewayColumns(view, location.redirect);
+      const columns = getGatewayColumns(view, location.redirect);
       // OVN's controller never writes `encap`, so a difference in that column alone is not a move.
       if (columns.gateway === location.row.gateway) return;
       const why = `gateway-moves: port ${name} moved to gateway "${columns.gateway}"`;
@@ -59,21 +60,21 @@ export const gatewayMoves: FailoverPlanner = {
  * Creates missing IC-SB gateways and remote SB chassis; updates and deletes nothing. A gateway that restarts
  * deletes its chassis, and can claim a port again while a northbound database is down. Keys: chassis names.
  */
-export const newGateways: FailoverPlanner = {
-  ...gateways,
+export const newGatewayReconciler: FailoverReconciler = {
+  ...gatewayReconciler,
   name: "new-gateways",
-  feeds: {
+  watches: {
     sb: {
       Chassis: (change) =>
-        touched(change, "name") || touched(change, "other_config")
-          ? bothRows(change).map(({ name }) => name)
+        isColumnChanged(change, "name") || isColumnChanged(change, "other_config")
+          ? oldAndNewRows(change).map(({ name }) => name)
           : [],
     },
-    icSb: { Gateway: (change) => bothRows(change).map(({ name }) => name) },
+    icSb: { Gateway: (change) => oldAndNewRows(change).map(({ name }) => name) },
   },
   target(name, view) {
     const chassis = view.sbIndexes.chassisByName.get(name);
-    if (chassis !== undefined && !isRemote(chassis)) return { source: "sb", value: chassis._uuid };
+    if (chassis !== undefined && !isRemoteChassis(chassis)) return { source: "sb", value: chassis._uuid };
     const gateway = view.icSbIndexes.gatewayByName.get(name);
     if (gateway === undefined || gateway.availability_zone === view.zone) return null;
     return { source: "icSb", value: gateway._uuid };
@@ -82,9 +83,9 @@ export const newGateways: FailoverPlanner = {
     const chassis = view.sbIndexes.chassisByName.get(name);
     const isPublished = view.icSbIndexes.gatewayByName.has(name);
     const isMissing = isPublished
-      ? chassis === undefined && newGateways.target(name, view) !== null
-      : chassis !== undefined && !isRemote(chassis);
-    if (isMissing) gateways.plan(name, view, plan);
+      ? chassis === undefined && newGatewayReconciler.target(name, view) !== null
+      : chassis !== undefined && !isRemoteChassis(chassis);
+    if (isMissing) gatewayReconciler.plan(name, view, plan);
   },
 };
 
@@ -94,10 +95,10 @@ type PortLocation =
   | { readonly kind: "remote"; readonly row: PortBinding; readonly chassis: Chassis | null };
 
 /** Returns null if SB and IC-SB do not determine the port's gateway. */
-function locatePort(view: View, name: string): PortLocation | null {
+function locatePort(view: ZoneView, name: string): PortLocation | null {
   const binding = view.icSbIndexes.portByName.get(name);
   const southbound = view.sbIndexes.portByName.get(name);
-  if (binding === undefined || southbound === undefined || isGloballyManaged(view, name, binding))
+  if (binding === undefined || southbound === undefined || isIcNbManagedPort(view, name, binding))
     return null;
   // The zone's name is in NB, which may have been unreachable since the controller started.
   const isZoneUnknown = view.nb.NB_Global.first() === undefined;
@@ -109,12 +110,12 @@ function locatePort(view: View, name: string): PortLocation | null {
     const isPinned = rows.some(
       (row) => row?.options.has("requested-chassis") || row?.options.has("interconn-tsp"),
     );
-    const chassis = isOwnZone || isPinned ? undefined : remoteChassisOf(view, binding);
+    const chassis = isOwnZone || isPinned ? undefined : findRemoteChassis(view, binding);
     return chassis === undefined ? null : { kind: "remote", row: southbound, chassis };
   }
 
   // The router's UUID identifies the row as this zone's even if the zone's name is unknown.
-  const routerId = routerIdOf(view, southbound);
+  const routerId = findPeerRouterId(view, southbound);
   const isOwnRouter = routerId !== undefined && routerId === binding.external_ids.get("router-id");
   const redirect = view.sbIndexes.portByName.get(`cr-${southbound.options.get("peer")}`);
   if (redirect === undefined || !isOwnRouter || !(isOwnZone || isZoneUnknown)) return null;
@@ -127,22 +128,22 @@ function locatePort(view: View, name: string): PortLocation | null {
  * @returns null if the port has no gateway or names one of a different zone; undefined if SB has no such
  *   chassis yet.
  */
-export function remoteChassisOf(view: View, binding: IcPortBinding): Chassis | null | undefined {
+export function findRemoteChassis(view: ZoneView, binding: IcPortBinding): Chassis | null | undefined {
   if (binding.gateway === "") return null;
   const gateway = view.icSbIndexes.gatewayByName.get(binding.gateway);
   if (gateway === undefined) return undefined;
   if (gateway.availability_zone !== binding.availability_zone) return null;
   const chassis = view.sbIndexes.chassisByName.get(binding.gateway);
-  return chassis === undefined || isRemote(chassis) ? chassis : null;
+  return chassis === undefined || isRemoteChassis(chassis) ? chassis : null;
 }
 
 /** Returns the IC-SB Port_Binding columns that publish the chassis to which an SB binding is bound. */
-export function gatewayColumns(
-  view: View,
+export function getGatewayColumns(
+  view: ZoneView,
   bound: PortBinding | undefined,
 ): { readonly gateway: string; readonly encap?: Uuid<"Encap"> | null } {
   const gateway = (bound?.chassis == null ? undefined : view.sb.Chassis.get(bound.chassis))?.name ?? "";
-  if (!view.can("encapsulations of ports")) return { gateway };
+  if (!view.supports("encapsulations of ports")) return { gateway };
   const chosen = bound?.encap == null ? undefined : view.sb.Encap.get(bound.encap);
   if (chosen === undefined || gateway === "") return { gateway, encap: null };
   const encap = view.icSbIndexes.gatewayByName
@@ -153,7 +154,7 @@ export function gatewayColumns(
 }
 
 /** Returns the NB UUID of the router behind a switch port's SB binding, or undefined if SB has no peer. */
-export function routerIdOf(view: View, southbound: PortBinding): string | undefined {
+export function findPeerRouterId(view: ZoneView, southbound: PortBinding): string | undefined {
   const peerName = southbound.options.get("peer");
   const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
   const datapath = peer === undefined ? undefined : view.sb.Datapath_Binding.get(peer.datapath);
@@ -161,17 +162,17 @@ export function routerIdOf(view: View, southbound: PortBinding): string | undefi
 }
 
 /** Returns the name of the router port for a `cr-` binding, and the binding's own name otherwise. */
-export function withoutRedirectPrefix({ logical_port: name }: PortBinding): string {
+export function stripRedirectPrefix({ logical_port: name }: PortBinding): string {
   return name.startsWith("cr-") ? name.slice(3) : name;
 }
 
 /** Returns the names of the ports that an SB binding affects: its own, and those of its peers. */
-export function switchPortsOfBinding(view: View, port: PortBinding): string[] {
-  const peers = view.sbIndexes.portByPeer.find(withoutRedirectPrefix(port));
+export function listPortsAffectedByBinding(view: ZoneView, port: PortBinding): string[] {
+  const peers = view.sbIndexes.portByPeer.find(stripRedirectPrefix(port));
   return [port.logical_port, ...peers.map((peer) => peer.logical_port)];
 }
 
 /** Returns the names of the IC-SB ports that are bound to a gateway. */
-export function portsOnGateway(view: View, gateway: string): string[] {
+export function listPortsOnGateway(view: ZoneView, gateway: string): string[] {
   return view.icSbIndexes.portByGateway.find(gateway).map((port) => port.logical_port);
 }

@@ -1,15 +1,15 @@
 /** Ports that are asked for in INB, on transit switches and transit routers alike: their rows in ISB. */
 import type { Uuid } from "ovsdb-client-ts";
-import type { Subject, View } from "../../model/index.ts";
-import { bothRows, changedElements, icPortSubject, isTrue, touched } from "../../model/index.ts";
-import type { Feed, Plan } from "../../planning/index.ts";
-import { reconcile } from "../../planning/index.ts";
+import type { RowRef, ZoneView } from "../../model/index.ts";
+import { icPortRef, isColumnChanged, isTrue, oldAndNewRows, symmetricDifference } from "../../model/index.ts";
+import type { Plan, Watch } from "../../planning/index.ts";
+import { reconcileRows } from "../../planning/index.ts";
 import type { PortBinding } from "../../schema/ic-sb.ts";
 
 /** A port as its row in ISB should be. */
-export interface GlobalPort {
+export interface IcPortSpec {
   readonly type: "transit-switch-port" | "transit-router-port";
-  readonly subject: Subject;
+  readonly subject: RowRef;
   /** Name and uuid of the transit switch or router that it is on. */
   readonly on: string;
   readonly onUuid: Uuid;
@@ -18,18 +18,18 @@ export interface GlobalPort {
   readonly gateway?: string;
 }
 
-interface Owner {
+interface BindingOwnership {
   /** The row belongs to no zone: the leader writes it, whichever zone's it is. */
   readonly leader: boolean;
 }
 
 /** Asks for a port's row in ISB: a new one, or what it has of another value. */
-export function planBinding(
-  view: View,
+export function planIcPortBinding(
+  view: ZoneView,
   plan: Plan,
-  port: GlobalPort,
+  port: IcPortSpec,
   binding: PortBinding | undefined,
-  owner: Owner,
+  owner: BindingOwnership,
 ): void {
   const { name } = port.subject;
   if (binding !== undefined && isRouterPort(binding) !== isRouterPort(port)) {
@@ -37,13 +37,13 @@ export function planBinding(
       reason: "port-name-taken",
       text: `${port.subject.table} ${name}: ISB has a port of that name on ${binding.transit_switch}: rename one of them`,
       subject: port.subject,
-      decidedBy: icPortSubject(binding),
+      decidedBy: icPortRef(binding),
     });
     return;
   }
-  const stays = binding?.transit_switch === port.on;
-  const key = stays ? null : plan.tunnelKeys.port(port.on, optionsHere(view, port));
-  if (!stays && key === null) {
+  const isSameParent = binding?.transit_switch === port.on;
+  const key = isSameParent ? null : plan.tunnelKeys.allocatePortKey(port.on, getLocalPortOptions(view, port));
+  if (!isSameParent && key === null) {
     plan.warn({
       reason: "no-free-tunnel-key",
       text: `${port.subject.table} ${name}: no free tunnel key on ${port.on}`,
@@ -52,11 +52,11 @@ export function planBinding(
     return;
   }
   const zone = view.zone ?? "";
-  reconcile(view, plan, {
+  reconcileRows(view, plan, {
     database: "icSb",
     table: "Port_Binding",
     existing: binding === undefined ? [] : [binding],
-    keysOf: (row) => [row.transit_switch],
+    matchKeys: (row) => [row.transit_switch],
     desired: [
       {
         keys: [port.on],
@@ -74,25 +74,26 @@ export function planBinding(
         why: `${port.type}s: INB ${port.subject.table} ${name} on ${port.on}`,
       },
     ],
-    whyNot: (row) => `${port.type}s: ${name} is not on ${row.transit_switch} any more`,
+    deletionReason: (row) => `${port.type}s: ${name} is not on ${row.transit_switch} any more`,
     leader: owner.leader,
   });
 }
 
 /** What the port has as its options in this zone, if it is there. */
-function optionsHere({ nbIndexes }: View, { type, subject: { name } }: GlobalPort) {
+function getLocalPortOptions({ nbIndexes }: ZoneView, { type, subject: { name } }: IcPortSpec) {
   const { switchPortByTransitSwitchPort, routerPortByTransitRouterPort } = nbIndexes;
-  const made = type === "transit-switch-port" ? switchPortByTransitSwitchPort : routerPortByTransitRouterPort;
-  return made.get(name)?.options;
+  const index =
+    type === "transit-switch-port" ? switchPortByTransitSwitchPort : routerPortByTransitRouterPort;
+  return index.get(name)?.options;
 }
 
 /**
  * The row of a port as others may rely on it: undefined if there is none, or the row of that name is
  * something else.
  */
-export function usableBinding(
+export function getUsableBinding(
   binding: PortBinding | undefined,
-  port: Pick<GlobalPort, "type" | "on">,
+  port: Pick<IcPortSpec, "type" | "on">,
 ): PortBinding | undefined {
   if (binding === undefined || binding.transit_switch !== port.on) return undefined;
   return isRouterPort(binding) === isRouterPort(port) ? binding : undefined;
@@ -103,15 +104,15 @@ function isRouterPort(port: { readonly type: string | null }): boolean {
 }
 
 /** A feed for chassis: the ports on one that became, or ceased to be, this zone's own. */
-export function portsOnChangedChassis(
-  portsOn: (view: View, chassis: string) => Iterable<string>,
-): Feed<{ readonly name: string; readonly other_config: ReadonlyMap<string, string> }> {
+export function createChassisWatch(
+  portsOn: (view: ZoneView, chassis: string) => Iterable<string>,
+): Watch<{ readonly name: string; readonly other_config: ReadonlyMap<string, string> }> {
   const state = (
     row: { readonly name: string; readonly other_config: ReadonlyMap<string, string> } | null,
   ) => (row === null ? "" : `${row.name} ${isTrue(row.other_config.get("is-remote"))}`);
   return (change, view) => {
     if (state(change.old) === state(change.new)) return [];
-    return bothRows(change).flatMap(({ name }) => [...portsOn(view, name)]);
+    return oldAndNewRows(change).flatMap(({ name }) => [...portsOn(view, name)]);
   };
 }
 
@@ -119,15 +120,15 @@ export function portsOnChangedChassis(
  * A feed for transit switches and routers: names of the ports that came or went, of all if it is another one
  * now.
  */
-export function portsOfChangedHolder(
+export function createPortParentWatch(
   table: "Transit_Switch_Port" | "Transit_Router_Port",
-): Feed<{ readonly name: string; readonly ports: readonly Uuid[] }> {
+): Watch<{ readonly name: string; readonly ports: readonly Uuid[] }> {
   return (change, view, batch) => {
-    const uuids = touched(change, "name")
-      ? bothRows(change).flatMap((row) => [...row.ports])
-      : changedElements(change.old?.ports, change.new?.ports);
+    const uuids = isColumnChanged(change, "name")
+      ? oldAndNewRows(change).flatMap((row) => [...row.ports])
+      : symmetricDifference(change.old?.ports, change.new?.ports);
     return uuids.flatMap(
-      (uuid) => (view.icNb[table].get(uuid) ?? batch.before("icNb", table, uuid))?.name ?? [],
+      (uuid) => (view.icNb[table].get(uuid) ?? batch.getOldRow("icNb", table, uuid))?.name ?? [],
     );
   };
 }

@@ -2,21 +2,21 @@
  * The commonest mistakes with a router's port on a transit switch. None of them keeps the port from being
  * made known, and each of them keeps packets from getting through.
  */
-import type { Note, Reason, View } from "../../model/index.ts";
-import { isTrue, routerPortSubject, switchPortSubject } from "../../model/index.ts";
+import type { Diagnostic, ReasonCode, ZoneView } from "../../model/index.ts";
+import { isTrue, routerPortRef, switchPortRef } from "../../model/index.ts";
 import type { Plan } from "../../planning/index.ts";
 import type { LogicalRouterPort, LogicalSwitchPort } from "../../schema/nb.ts";
 import type { PortBinding } from "../../schema/sb.ts";
 
-interface Mistake {
-  readonly reason: Reason;
+interface Misconfiguration {
+  readonly reason: ReasonCode;
   readonly text: string;
   /** What to do about it. */
   readonly advice?: string;
 }
 
 /** What keeps other zones from reaching a router's port, and its packets from getting there. */
-interface GatewayMistake extends Mistake {
+interface GatewayMisconfiguration extends Misconfiguration {
   readonly reason:
     | "no-southbound-port-binding"
     | "gateway-router"
@@ -26,8 +26,8 @@ interface GatewayMistake extends Mistake {
 }
 
 /** Finds what is wrong with a local port; the first of several, for the others may follow from it. */
-export function findPortMistake(
-  view: View,
+export function reportPortMisconfiguration(
+  view: ZoneView,
   plan: Plan,
   port: LogicalSwitchPort,
   transitSwitch: string,
@@ -36,38 +36,38 @@ export function findPortMistake(
   if (plan.finding === null || port.type !== "router") return;
   const name = port.options.get("router-port");
   const routerPort = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
-  const mistake =
+  const misconfiguration =
     routerPort === undefined
-      ? noRouterPort(name)
-      : gatewayMistake(view, routerPort, southbound !== undefined);
-  if (mistake === null) return;
+      ? describeMissingRouterPort(name)
+      : findGatewayMisconfiguration(view, routerPort, southbound !== undefined);
+  if (misconfiguration === null) return;
   const where =
     routerPort === undefined ? `port ${port.name}` : describeRouterPort(view, routerPort, port.name);
-  const { reason, text, advice } = mistake;
-  const fact = `${where} on ${transitSwitch}: ${text}`;
+  const { reason, text, advice } = misconfiguration;
+  const summary = `${where} on ${transitSwitch}: ${text}`;
   plan.finding(
-    inZone(view, {
+    prefixWithZone(view, {
       reason,
-      text: advice === undefined ? fact : `${fact}: ${advice}`,
-      fact,
-      subject: switchPortSubject(port),
-      ...(routerPort === undefined ? {} : { decidedBy: routerPortSubject(routerPort) }),
+      text: advice === undefined ? summary : `${summary}: ${advice}`,
+      summary,
+      subject: switchPortRef(port),
+      ...(routerPort === undefined ? {} : { decidedBy: routerPortRef(routerPort) }),
     }),
   );
 }
 
 /** A note that says which zone it is about. */
-export function inZone(view: View, note: Note): Note {
-  const { text, fact = text } = note;
-  return { ...note, text: `zone ${view.zoneName || view.identity.name}: ${text}`, fact };
+export function prefixWithZone(view: ZoneView, diagnostic: Diagnostic): Diagnostic {
+  const { text, summary = text } = diagnostic;
+  return { ...diagnostic, text: `zone ${view.zoneName || view.identity.name}: ${text}`, summary };
 }
 
-function describeRouterPort(view: View, routerPort: LogicalRouterPort, switchPort: string): string {
+function describeRouterPort(view: ZoneView, routerPort: LogicalRouterPort, switchPort: string): string {
   const router = view.nbIndexes.routerByPort.get(routerPort._uuid)?.name ?? "?";
   return `router ${router}, port ${routerPort.name} (${routerPort.networks.join(" ")}) behind ${switchPort}`;
 }
 
-function noRouterPort(name: string | undefined): Mistake {
+function describeMissingRouterPort(name: string | undefined): Misconfiguration {
   return name === undefined
     ? { reason: "no-router-port", text: "options:router-port is not set: no router is behind it" }
     : {
@@ -77,11 +77,11 @@ function noRouterPort(name: string | undefined): Mistake {
 }
 
 /** @param bound whether northd knows the switch's port */
-export function gatewayMistake(
-  view: View,
+export function findGatewayMisconfiguration(
+  view: ZoneView,
   routerPort: LogicalRouterPort,
   bound: boolean,
-): GatewayMistake | null {
+): GatewayMisconfiguration | null {
   const { name } = routerPort;
   if (!bound)
     return {

@@ -1,50 +1,58 @@
 /** Ports of other zones on transit switches, as switch ports of type `remote` here. */
-import type { Subject, View } from "../../model/index.ts";
-import { icPortSubject, switchOf, switchPortSubject } from "../../model/index.ts";
-import type { Desired, Plan } from "../../planning/index.ts";
-import { reconcile, updateRow } from "../../planning/index.ts";
+import type { RowRef, ZoneView } from "../../model/index.ts";
+import { findSwitchForTransitSwitch, icPortRef, switchPortRef } from "../../model/index.ts";
+import type { DesiredRow, Plan } from "../../planning/index.ts";
+import { reconcileRows, updateRow } from "../../planning/index.ts";
 import type { PortBinding as IcPortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
-import type { Drop } from "../drops.ts";
-import { describeDrop } from "../drops.ts";
-import { remoteChassisOf } from "./gateway-moves.ts";
-import { dropByPortAddress, remoteAddresses } from "./port-addresses.ts";
-import { dropByPortName, PORT_QUOTA } from "./port-guards.ts";
+import type { Rejection } from "../drops.ts";
+import { describeRejection } from "../drops.ts";
+import { findRemoteChassis } from "./gateway-moves.ts";
+import { checkPortAddress, sanitizeRemoteAddresses } from "./port-addresses.ts";
+import { checkPortName, PORT_QUOTA } from "./port-guards.ts";
 
 /** Where a switch port is. */
-export interface Place {
+export interface SwitchPortLocation {
   readonly port: LogicalSwitchPort | undefined;
   /** The transit switch that the port is on. */
   readonly transitSwitch: string | undefined;
 }
 
 /** Asks for what makes a port of another zone known here; without `binding` there is none. */
-export function planRemote(view: View, plan: Plan, place: Place, binding: IcPortBinding | undefined): void {
-  const { port, transitSwitch } = place;
+export function planRemotePort(
+  view: ZoneView,
+  plan: Plan,
+  location: SwitchPortLocation,
+  binding: IcPortBinding | undefined,
+): void {
+  const { port, transitSwitch } = location;
   // One on a switch that claims to be a transit switch, but isn't used as one, moves to the one that is.
   const claimed = port !== undefined && view.nbIndexes.switchByPort.has(port._uuid);
   const remote = claimed && port.type === "remote" ? port : undefined;
-  const home =
+  const logicalSwitch =
     binding === undefined || !view.icNbIndexes.transitSwitchByName.has(binding.transit_switch)
       ? undefined
-      : switchOf(view, binding.transit_switch);
-  const asked = home === undefined ? undefined : binding;
-  if (asked !== undefined && port !== undefined && remote === undefined) {
-    warnTaken(
+      : findSwitchForTransitSwitch(view, binding.transit_switch);
+  const requested = logicalSwitch === undefined ? undefined : binding;
+  if (requested !== undefined && port !== undefined && remote === undefined) {
+    warnPortNameTaken(
       plan,
-      switchPortSubject(port),
-      `port ${port.name} of another zone can't be made on ${asked.transit_switch}: a port of this name exists`,
+      switchPortRef(port),
+      `port ${port.name} of another zone can't be made on ${requested.transit_switch}: a port of this name exists`,
     );
     return;
   }
-  const drop = asked === undefined ? null : dropByGuards(view, plan, asked, home, remote !== undefined);
-  const wanted = drop === null ? asked : undefined;
-  const encap = encapKeys(view, remote, binding);
-  const desired: Desired<"nb", "Logical_Switch_Port">[] = [];
+  const rejection =
+    requested === undefined
+      ? null
+      : checkRemotePort(view, plan, requested, logicalSwitch, remote !== undefined);
+  const wanted = rejection === null ? requested : undefined;
+  const encap = getEncapMapKeys(view, remote, binding);
+  const desired: DesiredRow<"nb", "Logical_Switch_Port">[] = [];
   if (wanted !== undefined && (remote === undefined || wanted.transit_switch === transitSwitch)) {
     desired.push({
       keys: [""],
-      columns: { addresses: remoteAddresses(view, plan, wanted) },
+      columns: { addresses: sanitizeRemoteAddresses(view, plan, wanted) },
       mapKeys: {
         options: { "requested-tnl-key": String(wanted.tunnel_key), ...encap.options },
         external_ids: encap.external_ids,
@@ -53,16 +61,18 @@ export function planRemote(view: View, plan: Plan, place: Place, binding: IcPort
       why: `port-bindings: ISB Port_Binding ${wanted.logical_port} on ${wanted.transit_switch} of another zone`,
     });
   }
-  const holding = remote === undefined ? home : view.nbIndexes.switchByPort.get(remote._uuid);
-  reconcile(view, plan, {
+  const parentSwitch = remote === undefined ? logicalSwitch : view.nbIndexes.switchByPort.get(remote._uuid);
+  reconcileRows(view, plan, {
     database: "nb",
     table: "Logical_Switch_Port",
     existing: remote === undefined ? [] : [remote],
-    keysOf: () => [""],
+    matchKeys: () => [""],
     desired,
-    whyNot: (row) => `port-bindings: ${describeRemoval(view, row, binding, drop)}`,
-    holder: () =>
-      holding === undefined ? null : { table: "Logical_Switch", uuid: holding._uuid, column: "ports" },
+    deletionReason: (row) => `port-bindings: ${describeRemoval(view, row, binding, rejection)}`,
+    parent: () =>
+      parentSwitch === undefined
+        ? null
+        : { table: "Logical_Switch", uuid: parentSwitch._uuid, column: "ports" },
   });
   if (remote !== undefined && desired.length > 0 && wanted !== undefined)
     planChassis(view, plan, remote, wanted);
@@ -70,64 +80,65 @@ export function planRemote(view: View, plan: Plan, place: Place, binding: IcPort
 
 /** Explains why a remote port is removed from its switch. */
 function describeRemoval(
-  view: View,
+  view: ZoneView,
   port: LogicalSwitchPort,
   binding: IcPortBinding | undefined,
-  drop: Drop | null,
+  rejection: Rejection | null,
 ): string {
   if (binding === undefined) return `no other zone has a port ${port.name}`;
   const { transit_switch: transitSwitch } = binding;
   if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
     return `no INB Transit_Switch ${transitSwitch}`;
-  const verdict = drop === null ? "on a different logical switch" : describeDrop(drop);
+  const verdict = rejection === null ? "on a different logical switch" : describeRejection(rejection);
   return `ISB Port_Binding ${port.name} on ${transitSwitch} is ${verdict}`;
 }
 
 /** Applies the guards and the quota to another zone's port. Returns null if the port is allowed. */
-function dropByGuards(
-  view: View,
+function checkRemotePort(
+  view: ZoneView,
   plan: Plan,
   binding: IcPortBinding,
-  home: LogicalSwitch | undefined,
+  logicalSwitch: LogicalSwitch | undefined,
   exists: boolean,
-): Drop | null {
+): Rejection | null {
   const { logical_port: name, transit_switch: transitSwitch } = binding;
-  const asked = `port ${name} of another zone on ${transitSwitch}`;
+  const description = `port ${name} of another zone on ${transitSwitch}`;
   const conflict =
-    dropByPortName(view, plan, { name, table: "Logical_Switch_Port", exists, asked }) ??
-    (home === undefined ? null : dropByPortAddress(view, plan, binding, home));
+    checkPortName(view, plan, { name, table: "Logical_Switch_Port", exists, description }) ??
+    (logicalSwitch === undefined ? null : checkPortAddress(view, plan, binding, logicalSwitch));
   if (conflict !== null) return conflict;
-  const drop = PORT_QUOTA.drop(view, plan, binding);
-  if (drop !== null)
-    plan.explain?.({ ...drop, text: `${asked} is left out`, subject: icPortSubject(binding) });
-  return drop;
+  const rejection = PORT_QUOTA.check(view, plan, binding);
+  if (rejection !== null)
+    plan.explain?.({ ...rejection, text: `${description} is left out`, subject: icPortRef(binding) });
+  return rejection;
 }
 
-const REQUESTED_ENCAP = "requested-encap-ip";
+const REQUESTED_ENCAP_OPTION = "requested-encap-ip";
 /** Tells our request from one that the CMS made. */
-const ENCAP_MARK = "ic-encap-ip";
+const ENCAP_MARKER_KEY = "ic-encap-ip";
 
 /** By which of the gateway's tunnel addresses a port is to be reached, unless the CMS said that itself. */
-function encapKeys(
-  view: View,
+function getEncapMapKeys(
+  view: ZoneView,
   port: LogicalSwitchPort | undefined,
   binding: IcPortBinding | undefined,
 ): { readonly options: Record<string, string | null>; readonly external_ids: Record<string, string | null> } {
-  const mark = port?.external_ids.get(ENCAP_MARK) ?? null;
+  const mark = port?.external_ids.get(ENCAP_MARKER_KEY) ?? null;
   const ip = binding?.encap == null ? null : (view.icSb.Encap.get(binding.encap)?.ip ?? null);
-  const requested = port?.options.get(REQUESTED_ENCAP) ?? null;
-  if (!view.can("encapsulations of ports") || (mark === null && ip === null))
+  const requested = port?.options.get(REQUESTED_ENCAP_OPTION) ?? null;
+  if (!view.supports("encapsulations of ports") || (mark === null && ip === null))
     return { options: {}, external_ids: {} };
-  if (requested !== null && requested !== mark) return { options: {}, external_ids: { [ENCAP_MARK]: null } };
-  return { options: { [REQUESTED_ENCAP]: ip }, external_ids: { [ENCAP_MARK]: ip } };
+  if (requested !== null && requested !== mark)
+    return { options: {}, external_ids: { [ENCAP_MARKER_KEY]: null } };
+  return { options: { [REQUESTED_ENCAP_OPTION]: ip }, external_ids: { [ENCAP_MARKER_KEY]: ip } };
 }
 
 /** Where the packets for a remote port are sent to, unless the CMS said that itself. */
-function planChassis(view: View, plan: Plan, port: LogicalSwitchPort, binding: IcPortBinding): void {
+function planChassis(view: ZoneView, plan: Plan, port: LogicalSwitchPort, binding: IcPortBinding): void {
   const southbound = view.sbIndexes.portByName.get(port.name);
   // Before northd has made it one of this type it is none of ours.
   if (southbound?.type !== "remote" || port.options.has("requested-chassis")) return;
-  const chassis = remoteChassisOf(view, binding);
+  const chassis = findRemoteChassis(view, binding);
   if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);
   if (chassis === undefined) return;
   const why = `port-bindings: ISB Port_Binding ${port.name} has gateway ${binding.gateway}`;
@@ -139,18 +150,18 @@ function planChassis(view: View, plan: Plan, port: LogicalSwitchPort, binding: I
 
 function reportMissingGateway(plan: Plan, binding: IcPortBinding, isForeign: boolean): void {
   const { gateway: name, logical_port: port } = binding;
-  const subject = icPortSubject(binding);
+  const subject = icPortRef(binding);
   if (!isForeign) {
     plan.explain?.({ reason: "gateway-unknown", text: `no chassis ${name} for port ${port}`, subject });
     return;
   }
-  plan.refuse({
+  plan.reject({
     reason: "gateway-not-of-zone",
     text: `port ${port} of another zone has gateway ${name}, which is not that zone's here: it gets none`,
     subject,
   });
 }
 
-export function warnTaken(plan: Plan, subject: Subject, text: string): void {
-  plan.refuse({ reason: "port-name-taken", text, subject });
+export function warnPortNameTaken(plan: Plan, subject: RowRef, text: string): void {
+  plan.reject({ reason: "port-name-taken", text, subject });
 }

@@ -2,100 +2,106 @@
  * Ports of transit routers, as INB asks for them: the zone that has the port's chassis makes it known in ISB,
  * and then it becomes a router port in every zone. A unit is a port's name.
  */
-import type { RowChange, View } from "../../model/index.ts";
+import type { RowChange, ZoneView } from "../../model/index.ts";
 import {
-  bothRows,
-  changedElements,
-  contendedRouter,
+  findContendedTransitRouter,
+  findRouterForTransitRouter,
+  isColumnChanged,
   isLocalChassis,
   joinKey,
-  routerOfTransitRouter,
-  routerPortSubject,
-  touched,
+  oldAndNewRows,
+  routerPortRef,
+  symmetricDifference,
 } from "../../model/index.ts";
-import type { Desired, Plan, Planner } from "../../planning/index.ts";
-import { reconcile } from "../../planning/index.ts";
+import type { DesiredRow, Plan, Reconciler } from "../../planning/index.ts";
+import { reconcileRows } from "../../planning/index.ts";
 import type { TransitRouter, TransitRouterPort } from "../../schema/ic-nb.ts";
 import type { PortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
-import { describeDrop } from "../drops.ts";
-import type { GlobalPort } from "./global-ports.ts";
-import { planBinding, portsOfChangedHolder, portsOnChangedChassis, usableBinding } from "./global-ports.ts";
-import { dropByPortName, namesReservedBy } from "./port-guards.ts";
+import { describeRejection } from "../drops.ts";
+import type { IcPortSpec } from "./global-ports.ts";
+import {
+  createChassisWatch,
+  createPortParentWatch,
+  getUsableBinding,
+  planIcPortBinding,
+} from "./global-ports.ts";
+import { checkPortName, namesReservedBy } from "./port-guards.ts";
 
-export const transitRouterPorts: Planner = {
+export const transitRouterPortReconciler: Reconciler = {
   name: "transit-router-ports",
   writes: ["icSb", "nb"],
-  leads: false,
-  feeds: {
+  dependsOnLeader: false,
+  watches: {
     icNb: {
-      Transit_Router_Port: (change) => bothRows(change).map((port) => port.name),
-      Transit_Router: portsOfChangedHolder("Transit_Router_Port"),
+      Transit_Router_Port: (change) => oldAndNewRows(change).map((port) => port.name),
+      Transit_Router: createPortParentWatch("Transit_Router_Port"),
     },
     icSb: {
       Port_Binding: (change, view) =>
-        bothRows(change).flatMap(({ logical_port: name, type }) =>
+        oldAndNewRows(change).flatMap(({ logical_port: name, type }) =>
           type === "transit-router-port" || view.icNbIndexes.transitRouterPortByName.has(name) ? [name] : [],
         ),
     },
     sb: {
-      Chassis: portsOnChangedChassis(portsOnChassis),
+      Chassis: createChassisWatch(listPortsOnChassis),
       Port_Binding: (change, view) =>
-        askedNames(
+        filterRequestedNames(
           view,
-          bothRows(change).map((row) => row.logical_port),
+          oldAndNewRows(change).map((row) => row.logical_port),
         ),
     },
     nb: {
       Logical_Switch_Port: (change, view) =>
-        askedNames(
+        filterRequestedNames(
           view,
-          bothRows(change).map((row) => row.name),
+          oldAndNewRows(change).map((row) => row.name),
         ),
       Logical_Router_Port: (change, view) => [
-        ...bothRows(change).flatMap(({ name, options }) => [
+        ...oldAndNewRows(change).flatMap(({ name, options }) => [
           ...(options.has("interconn-tr") ? [options.get("interconn-tr") ?? ""] : []),
-          ...askedNames(view, namesReservedBy(name)),
+          ...filterRequestedNames(view, namesReservedBy(name)),
         ]),
-        ...contendedRouter(view, change).flatMap((name) => askedPorts(view, name)),
+        ...findContendedTransitRouter(view, change).flatMap((name) => listRequestedPorts(view, name)),
       ],
-      Logical_Router: portsOfChangedRouter,
+      Logical_Router: keysForChangedRouter,
     },
   },
-  *units(view) {
+  *keys(view) {
     for (const port of view.icNb.Transit_Router_Port) yield port.name;
     for (const name of view.nbIndexes.routerPortByTransitRouterPort.keys()) yield String(name);
     for (const binding of view.icSb.Port_Binding)
       if (binding.type === "transit-router-port") yield binding.logical_port;
   },
   plan(name, view, plan) {
-    if (view.zone === null || !view.can("transit routers")) return;
-    if (view.awaited.has(name)) return plan.wait();
-    const asked = view.icNbIndexes.transitRouterPortByName.get(name);
-    const router = asked && view.icNbIndexes.transitRouterByPort.get(asked._uuid);
+    if (view.zone === null || !view.supports("transit routers")) return;
+    if (view.pendingPorts.has(name)) return plan.waitForRows();
+    const icNbPort = view.icNbIndexes.transitRouterPortByName.get(name);
+    const router = icNbPort && view.icNbIndexes.transitRouterByPort.get(icNbPort._uuid);
     const binding = view.icSbIndexes.portByName.get(name);
-    if (asked === undefined || router === undefined) {
-      const ours = binding?.type === "transit-router-port" && binding.availability_zone === view.zone;
+    if (icNbPort === undefined || router === undefined) {
+      const isOwn = binding?.type === "transit-router-port" && binding.availability_zone === view.zone;
       const why = `transit-router-ports: no INB Transit_Router_Port ${name}`;
-      if (ours) plan.delete("icSb", "Port_Binding", binding, { why });
+      if (isOwn) plan.delete("icSb", "Port_Binding", binding, { why });
       planRouterPort(view, plan, name, undefined);
       return;
     }
-    const port = globalPort(asked, router);
-    if (isLocalChassis(view, asked.chassis)) planBinding(view, plan, port, binding, { leader: false });
+    const port = toIcPortSpec(icNbPort, router);
+    if (isLocalChassis(view, icNbPort.chassis))
+      planIcPortBinding(view, plan, port, binding, { leader: false });
     // As in OVN, the zone that owns the binding has the router port only while the chassis exists.
     const hasLostChassis =
-      binding?.availability_zone === view.zone && !view.sbIndexes.chassisByName.has(asked.chassis);
-    const usable = hasLostChassis ? undefined : usableBinding(binding, port);
-    planRouterPort(view, plan, name, usable && { asked, router, binding: usable });
+      binding?.availability_zone === view.zone && !view.sbIndexes.chassisByName.has(icNbPort.chassis);
+    const usable = hasLostChassis ? undefined : getUsableBinding(binding, port);
+    planRouterPort(view, plan, name, usable && { icNbPort, router, binding: usable });
   },
 };
 
-function askedNames(view: View, names: readonly string[]): string[] {
+function filterRequestedNames(view: ZoneView, names: readonly string[]): string[] {
   return names.filter((name) => view.icNbIndexes.transitRouterPortByName.has(name));
 }
 
-function* portsOnChassis(view: View, chassis: string): Generator<string, void, void> {
+function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string, void, void> {
   for (const port of view.icNbIndexes.transitRouterPortByChassis.find(chassis)) yield port.name;
 }
 
@@ -103,91 +109,91 @@ function* portsOnChassis(view: View, chassis: string): Generator<string, void, v
  * All ports of a transit router whose logical router came, went, or is another one's now; and those that were
  * moved.
  */
-function portsOfChangedRouter(change: RowChange<LogicalRouter>, view: View): string[] {
-  const names = bothRows(change).flatMap((row) => row.options.get("interconn-tr") ?? []);
-  const moved = changedElements(change.old?.ports, change.new?.ports).flatMap(
+function keysForChangedRouter(change: RowChange<LogicalRouter>, view: ZoneView): string[] {
+  const names = oldAndNewRows(change).flatMap((row) => row.options.get("interconn-tr") ?? []);
+  const moved = symmetricDifference(change.old?.ports, change.new?.ports).flatMap(
     (uuid) => view.nb.Logical_Router_Port.get(uuid)?.options.get("interconn-tr") ?? [],
   );
-  const decides = (name: string) =>
-    touched(change, "options") || view.nbIndexes.routerByTransitRouter.find(name).length > 1;
-  return [...moved, ...names.filter(decides).flatMap((name) => askedPorts(view, name))];
+  const affectsAllPorts = (name: string) =>
+    isColumnChanged(change, "options") || view.nbIndexes.routerByTransitRouter.find(name).length > 1;
+  return [...moved, ...names.filter(affectsAllPorts).flatMap((name) => listRequestedPorts(view, name))];
 }
 
-function askedPorts(view: View, transitRouter: string): string[] {
+function listRequestedPorts(view: ZoneView, transitRouter: string): string[] {
   const uuids = view.icNbIndexes.transitRouterByName.get(transitRouter)?.ports ?? [];
   return uuids.flatMap((uuid) => view.icNb.Transit_Router_Port.get(uuid)?.name ?? []);
 }
 
-function globalPort(asked: TransitRouterPort, router: TransitRouter): GlobalPort {
+function toIcPortSpec(icNbPort: TransitRouterPort, router: TransitRouter): IcPortSpec {
   return {
     type: "transit-router-port",
-    subject: { database: "icNb", table: "Transit_Router_Port", uuid: asked._uuid, name: asked.name },
+    subject: { database: "icNb", table: "Transit_Router_Port", uuid: icNbPort._uuid, name: icNbPort.name },
     on: router.name,
     onUuid: router._uuid,
-    address: asked.mac,
+    address: icNbPort.mac,
   };
 }
 
-interface Wanted {
-  readonly asked: TransitRouterPort;
+interface ResolvedPort {
+  readonly icNbPort: TransitRouterPort;
   readonly router: TransitRouter;
   readonly binding: PortBinding;
 }
 
 /** The port of the logical router here; without `requested` there is to be none. */
-function planRouterPort(view: View, plan: Plan, name: string, requested: Wanted | undefined): void {
+function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: ResolvedPort | undefined): void {
   const existing = [...view.nbIndexes.routerPortByTransitRouterPort.find(name)];
-  const newcomer = {
+  const portRequest = {
     name,
     table: "Logical_Router_Port",
     exists: existing.length > 0,
-    asked: `Transit_Router_Port ${name}`,
+    description: `Transit_Router_Port ${name}`,
   } as const;
-  const drop = requested === undefined ? null : dropByPortName(view, plan, newcomer);
-  const wanted = drop === null ? requested : undefined;
-  const home = wanted && routerOfTransitRouter(view, wanted.router.name);
-  const namesake = view.nbIndexes.routerPortByName.get(name);
-  if (wanted !== undefined && namesake !== undefined && !existing.includes(namesake)) {
-    plan.refuse({
+  const rejection = requested === undefined ? null : checkPortName(view, plan, portRequest);
+  const wanted = rejection === null ? requested : undefined;
+  const logicalRouter = wanted && findRouterForTransitRouter(view, wanted.router.name);
+  const sameNamePort = view.nbIndexes.routerPortByName.get(name);
+  if (wanted !== undefined && sameNamePort !== undefined && !existing.includes(sameNamePort)) {
+    plan.reject({
       reason: "port-name-taken",
       text: `Transit_Router_Port ${name} can't be made on ${wanted.router.name}: a port of this name exists`,
-      subject: routerPortSubject(namesake),
+      subject: routerPortRef(sameNamePort),
     });
     return;
   }
-  const holding = (uuid: string) => view.nbIndexes.routerByPort.get(uuid)?._uuid;
-  const desired: Desired<"nb", "Logical_Router_Port">[] = [];
-  if (wanted !== undefined && home !== undefined) {
-    const { asked, binding, router } = wanted;
+  const findParentUuid = (uuid: string) => view.nbIndexes.routerByPort.get(uuid)?._uuid;
+  const desired: DesiredRow<"nb", "Logical_Router_Port">[] = [];
+  if (wanted !== undefined && logicalRouter !== undefined) {
+    const { icNbPort, binding, router } = wanted;
     desired.push({
-      keys: [joinKey(home._uuid, name)],
-      columns: { mac: asked.mac, networks: asked.networks },
+      keys: [joinKey(logicalRouter._uuid, name)],
+      columns: { mac: icNbPort.mac, networks: icNbPort.networks },
       initial: () => ({ name }),
       mapKeys: {
         options: {
           "interconn-tr": name,
-          "requested-chassis": asked.chassis === "" ? null : asked.chassis,
+          "requested-chassis": icNbPort.chassis === "" ? null : icNbPort.chassis,
           "requested-tnl-key": String(binding.tunnel_key),
         },
       },
       why: `transit-router-ports: INB Transit_Router_Port ${name} on ${router.name}`,
     });
   }
-  reconcile(view, plan, {
+  reconcileRows(view, plan, {
     database: "nb",
     table: "Logical_Router_Port",
     existing,
-    keysOf: (row) => [joinKey(holding(row._uuid) ?? "", row.name)],
+    matchKeys: (row) => [joinKey(findParentUuid(row._uuid) ?? "", row.name)],
     desired,
-    whyNot: () => {
-      if (drop !== null)
-        return `transit-router-ports: INB Transit_Router_Port ${name} is ${describeDrop(drop)}`;
+    deletionReason: () => {
+      if (rejection !== null)
+        return `transit-router-ports: INB Transit_Router_Port ${name} is ${describeRejection(rejection)}`;
       return wanted === undefined
         ? `transit-router-ports: port ${name} is missing from INB or ISB`
         : `transit-router-ports: ${name} is not on that router any more`;
     },
-    holder: (row) => {
-      const uuid = row === null ? home?._uuid : holding(row._uuid);
+    parent: (row) => {
+      const uuid = row === null ? logicalRouter?._uuid : findParentUuid(row._uuid);
       return uuid === undefined ? null : { table: "Logical_Router", uuid, column: "ports" };
     },
   });

@@ -3,99 +3,104 @@
  * chassis, or the leader if there is none, makes the port known in ISB, and then it becomes a switch port in
  * every zone. A unit is a port's name.
  */
-import type { RowChange, View } from "../../model/index.ts";
+import type { RowChange, ZoneView } from "../../model/index.ts";
 import {
-  bothRows,
-  changedElements,
-  contendedSwitch,
+  findContendedTransitSwitch,
+  findSwitchForTransitSwitch,
+  isColumnChanged,
   isLocalChassis,
   joinKey,
-  switchOf,
-  switchPortSubject,
-  touched,
+  oldAndNewRows,
+  switchPortRef,
+  symmetricDifference,
 } from "../../model/index.ts";
-import type { Desired, Plan, Planner } from "../../planning/index.ts";
-import { reconcile } from "../../planning/index.ts";
+import type { DesiredRow, Plan, Reconciler } from "../../planning/index.ts";
+import { reconcileRows } from "../../planning/index.ts";
 import type { TransitSwitch, TransitSwitchPort } from "../../schema/ic-nb.ts";
 import type { PortBinding } from "../../schema/ic-sb.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
-import { describeDrop } from "../drops.ts";
-import type { GlobalPort } from "./global-ports.ts";
-import { planBinding, portsOfChangedHolder, portsOnChangedChassis, usableBinding } from "./global-ports.ts";
-import { dropByPortName, namesReservedBy } from "./port-guards.ts";
+import { describeRejection } from "../drops.ts";
+import type { IcPortSpec } from "./global-ports.ts";
+import {
+  createChassisWatch,
+  createPortParentWatch,
+  getUsableBinding,
+  planIcPortBinding,
+} from "./global-ports.ts";
+import { checkPortName, namesReservedBy } from "./port-guards.ts";
 
-export const transitSwitchPorts: Planner = {
+export const transitSwitchPortReconciler: Reconciler = {
   name: "transit-switch-ports",
   writes: ["icSb", "nb"],
-  leads: true,
-  feeds: {
+  dependsOnLeader: true,
+  watches: {
     icNb: {
-      Transit_Switch_Port: (change) => bothRows(change).map((port) => port.name),
-      Transit_Switch: portsOfChangedHolder("Transit_Switch_Port"),
+      Transit_Switch_Port: (change) => oldAndNewRows(change).map((port) => port.name),
+      Transit_Switch: createPortParentWatch("Transit_Switch_Port"),
     },
     icSb: {
       Port_Binding: (change, view) =>
-        askedNames(
+        filterRequestedNames(
           view,
-          bothRows(change).map((row) => row.logical_port),
+          oldAndNewRows(change).map((row) => row.logical_port),
         ),
     },
     sb: {
-      Chassis: portsOnChangedChassis(portsOnChassis),
+      Chassis: createChassisWatch(listPortsOnChassis),
       Port_Binding: (change, view) =>
-        askedNames(
+        filterRequestedNames(
           view,
-          bothRows(change).map((row) => row.logical_port),
+          oldAndNewRows(change).map((row) => row.logical_port),
         ),
     },
     nb: {
       Logical_Router_Port: (change, view) =>
-        askedNames(
+        filterRequestedNames(
           view,
-          bothRows(change).flatMap((row) => namesReservedBy(row.name)),
+          oldAndNewRows(change).flatMap((row) => namesReservedBy(row.name)),
         ),
       Logical_Switch_Port: (change, view) => [
-        ...bothRows(change).flatMap(({ name, options }) => [
+        ...oldAndNewRows(change).flatMap(({ name, options }) => [
           ...(options.has("interconn-tsp") ? [options.get("interconn-tsp") ?? ""] : []),
-          ...(isAsked(view, name) ? [name] : []),
+          ...(isRequested(view, name) ? [name] : []),
         ]),
-        ...contendedSwitch(view, change).flatMap((name) => askedPorts(view, name)),
+        ...findContendedTransitSwitch(view, change).flatMap((name) => listRequestedPorts(view, name)),
       ],
-      Logical_Switch: portsOfChangedSwitch,
+      Logical_Switch: keysForChangedSwitch,
     },
   },
-  *units(view) {
+  *keys(view) {
     for (const port of view.icNb.Transit_Switch_Port) yield port.name;
     for (const name of view.nbIndexes.switchPortByTransitSwitchPort.keys()) yield String(name);
   },
   plan(name, view, plan) {
-    if (view.zone === null || !view.can("transit switch ports")) return;
-    if (view.awaited.has(name)) return plan.wait();
-    const asked = view.icNbIndexes.transitSwitchPortByName.get(name);
-    const transitSwitch = asked && view.icNbIndexes.transitSwitchByPort.get(asked._uuid);
-    if (asked === undefined || transitSwitch === undefined) {
+    if (view.zone === null || !view.supports("transit switch ports")) return;
+    if (view.pendingPorts.has(name)) return plan.waitForRows();
+    const requested = view.icNbIndexes.transitSwitchPortByName.get(name);
+    const transitSwitch = requested && view.icNbIndexes.transitSwitchByPort.get(requested._uuid);
+    if (requested === undefined || transitSwitch === undefined) {
       planSwitchPort(view, plan, name, undefined);
       return;
     }
-    const port = globalPort(asked, transitSwitch);
+    const port = toIcPortSpec(requested, transitSwitch);
     const binding = view.icSbIndexes.portByName.get(name);
-    if (asked.chassis === "" ? view.leader : isLocalChassis(view, asked.chassis)) {
-      planBinding(view, plan, port, binding, { leader: asked.chassis === "" });
+    if (requested.chassis === "" ? view.leader : isLocalChassis(view, requested.chassis)) {
+      planIcPortBinding(view, plan, port, binding, { leader: requested.chassis === "" });
     }
-    const usable = usableBinding(binding, port);
-    planSwitchPort(view, plan, name, usable && { asked, transitSwitch, binding: usable });
+    const usable = getUsableBinding(binding, port);
+    planSwitchPort(view, plan, name, usable && { requested, transitSwitch, binding: usable });
   },
 };
 
-function askedNames(view: View, names: readonly string[]): string[] {
-  return names.filter((name) => isAsked(view, name));
+function filterRequestedNames(view: ZoneView, names: readonly string[]): string[] {
+  return names.filter((name) => isRequested(view, name));
 }
 
-function isAsked(view: View, name: string): boolean {
+function isRequested(view: ZoneView, name: string): boolean {
   return view.icNbIndexes.transitSwitchPortByName.has(name);
 }
 
-function* portsOnChassis(view: View, chassis: string): Generator<string, void, void> {
+function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string, void, void> {
   for (const port of view.icNbIndexes.transitSwitchPortByChassis.find(chassis)) yield port.name;
 }
 
@@ -103,106 +108,110 @@ function* portsOnChassis(view: View, chassis: string): Generator<string, void, v
  * All ports of a transit switch whose logical switch came, went, or is another one's now; and those that were
  * moved.
  */
-function portsOfChangedSwitch(change: RowChange<LogicalSwitch>, view: View): string[] {
-  const names = bothRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []);
+function keysForChangedSwitch(change: RowChange<LogicalSwitch>, view: ZoneView): string[] {
+  const names = oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []);
   if (names.length === 0) return [];
-  const decides = (name: string) =>
-    touched(change, "other_config") || view.nbIndexes.switchByTransitSwitch.find(name).length > 1;
-  const moved = changedElements(change.old?.ports, change.new?.ports)
+  const affectsAllPorts = (name: string) =>
+    isColumnChanged(change, "other_config") || view.nbIndexes.switchByTransitSwitch.find(name).length > 1;
+  const moved = symmetricDifference(change.old?.ports, change.new?.ports)
     .flatMap((uuid) => view.nb.Logical_Switch_Port.get(uuid) ?? [])
-    .flatMap(({ name, options }) => options.get("interconn-tsp") ?? askedNames(view, [name]));
-  return [...moved, ...names.filter(decides).flatMap((name) => askedPorts(view, name))];
+    .flatMap(({ name, options }) => options.get("interconn-tsp") ?? filterRequestedNames(view, [name]));
+  return [...moved, ...names.filter(affectsAllPorts).flatMap((name) => listRequestedPorts(view, name))];
 }
 
-function askedPorts(view: View, transitSwitch: string): string[] {
+function listRequestedPorts(view: ZoneView, transitSwitch: string): string[] {
   const uuids = view.icNbIndexes.transitSwitchByName.get(transitSwitch)?.ports ?? [];
   return uuids.flatMap((uuid) => view.icNb.Transit_Switch_Port.get(uuid)?.name ?? []);
 }
 
-function globalPort(asked: TransitSwitchPort, transitSwitch: TransitSwitch): GlobalPort {
+function toIcPortSpec(requested: TransitSwitchPort, transitSwitch: TransitSwitch): IcPortSpec {
   return {
     type: "transit-switch-port",
-    subject: { database: "icNb", table: "Transit_Switch_Port", uuid: asked._uuid, name: asked.name },
+    subject: { database: "icNb", table: "Transit_Switch_Port", uuid: requested._uuid, name: requested.name },
     on: transitSwitch.name,
     onUuid: transitSwitch._uuid,
-    address: asked.addresses[0] ?? "",
-    gateway: asked.chassis,
+    address: requested.addresses[0] ?? "",
+    gateway: requested.chassis,
   };
 }
 
-interface Wanted {
-  readonly asked: TransitSwitchPort;
+interface ResolvedPort {
+  readonly requested: TransitSwitchPort;
   readonly transitSwitch: TransitSwitch;
   readonly binding: PortBinding;
 }
 
-/** The port of the logical switch here; without `asked` there is to be none. */
-function planSwitchPort(view: View, plan: Plan, name: string, asked: Wanted | undefined): void {
+/** The port of the logical switch here; without `requested` there is to be none. */
+function planSwitchPort(view: ZoneView, plan: Plan, name: string, requested: ResolvedPort | undefined): void {
   const existing = [...view.nbIndexes.switchPortByTransitSwitchPort.find(name)];
-  const newcomer = {
+  const portRequest = {
     name,
     table: "Logical_Switch_Port",
     exists: existing.length > 0,
-    asked: `Transit_Switch_Port ${name}`,
+    description: `Transit_Switch_Port ${name}`,
   } as const;
-  const drop = asked === undefined ? null : dropByPortName(view, plan, newcomer);
-  const wanted = drop === null ? asked : undefined;
-  const home = wanted && switchOf(view, wanted.transitSwitch.name);
-  const namesake = view.nbIndexes.switchPortByName.get(name);
-  if (wanted !== undefined && namesake !== undefined && !existing.includes(namesake)) {
+  const rejection = requested === undefined ? null : checkPortName(view, plan, portRequest);
+  const wanted = rejection === null ? requested : undefined;
+  const logicalSwitch = wanted && findSwitchForTransitSwitch(view, wanted.transitSwitch.name);
+  const sameNamePort = view.nbIndexes.switchPortByName.get(name);
+  if (wanted !== undefined && sameNamePort !== undefined && !existing.includes(sameNamePort)) {
     // A controller that did not know of the port in INB took it for another zone's.
-    if (namesake.type === "remote" && home?.ports.includes(namesake._uuid)) existing.push(namesake);
+    if (sameNamePort.type === "remote" && logicalSwitch?.ports.includes(sameNamePort._uuid))
+      existing.push(sameNamePort);
     else {
-      plan.refuse({
+      plan.reject({
         reason: "port-name-taken",
         text: `Transit_Switch_Port ${name} can't be made on ${wanted.transitSwitch.name}: a port of this name exists`,
-        subject: switchPortSubject(namesake),
+        subject: switchPortRef(sameNamePort),
       });
       return;
     }
   }
-  const holding = (port: LogicalSwitchPort) => view.nbIndexes.switchByPort.get(port._uuid)?._uuid;
-  reconcile(view, plan, {
+  const findParentUuid = (port: LogicalSwitchPort) => view.nbIndexes.switchByPort.get(port._uuid)?._uuid;
+  reconcileRows(view, plan, {
     database: "nb",
     table: "Logical_Switch_Port",
     existing,
-    keysOf: (row) => [joinKey(holding(row) ?? "", row.name)],
-    desired: wanted !== undefined && home !== undefined ? [desiredPort(view, name, home, wanted)] : [],
-    whyNot: () => {
-      if (drop !== null)
-        return `transit-switch-ports: INB Transit_Switch_Port ${name} is ${describeDrop(drop)}`;
+    matchKeys: (row) => [joinKey(findParentUuid(row) ?? "", row.name)],
+    desired:
+      wanted !== undefined && logicalSwitch !== undefined
+        ? [buildDesiredPort(view, name, logicalSwitch, wanted)]
+        : [],
+    deletionReason: () => {
+      if (rejection !== null)
+        return `transit-switch-ports: INB Transit_Switch_Port ${name} is ${describeRejection(rejection)}`;
       return wanted === undefined
         ? `transit-switch-ports: port ${name} is missing from INB or ISB`
         : `transit-switch-ports: ${name} is not on that switch any more`;
     },
-    holder: (row) => {
-      const uuid = row === null ? home?._uuid : holding(row);
+    parent: (row) => {
+      const uuid = row === null ? logicalSwitch?._uuid : findParentUuid(row);
       return uuid === undefined ? null : { table: "Logical_Switch", uuid, column: "ports" };
     },
   });
 }
 
-function desiredPort(
-  view: View,
+function buildDesiredPort(
+  view: ZoneView,
   name: string,
-  home: LogicalSwitch,
-  { asked, transitSwitch, binding }: Wanted,
-): Desired<"nb", "Logical_Switch_Port"> {
-  const local = asked.chassis === "" || isLocalChassis(view, asked.chassis);
-  const peer = asked.peer === "" ? null : asked.peer;
-  const isRouterPort = asked.type === "router";
+  logicalSwitch: LogicalSwitch,
+  { requested, transitSwitch, binding }: ResolvedPort,
+): DesiredRow<"nb", "Logical_Switch_Port"> {
+  const local = requested.chassis === "" || isLocalChassis(view, requested.chassis);
+  const peer = requested.peer === "" ? null : requested.peer;
+  const isRouterPort = requested.type === "router";
   return {
-    keys: [joinKey(home._uuid, name)],
+    keys: [joinKey(logicalSwitch._uuid, name)],
     columns: {
-      type: local ? asked.type : "remote",
-      addresses: asked.addresses,
+      type: local ? requested.type : "remote",
+      addresses: requested.addresses,
       peer: isRouterPort ? null : peer,
     },
     initial: () => ({ name }),
     mapKeys: {
       options: {
         "interconn-tsp": name,
-        "requested-chassis": asked.chassis === "" ? null : asked.chassis,
+        "requested-chassis": requested.chassis === "" ? null : requested.chassis,
         "requested-tnl-key": String(binding.tunnel_key),
         "router-port": isRouterPort ? peer : null,
       },

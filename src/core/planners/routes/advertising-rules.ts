@@ -1,25 +1,25 @@
 /** The rules that keep something of a router from being advertised on a transit switch. */
-import type { Subject, TransitPort, View } from "../../model/index.ts";
-import { isTrue, routerPortSubject, routerSubject, trait, zoneOption } from "../../model/index.ts";
+import type { RowRef, TransitPort, ZoneView } from "../../model/index.ts";
+import { isTrue, memoizeByRow, routerPortRef, routerRef, zoneOptionRef } from "../../model/index.ts";
 import { parsePortAddresses } from "../../net/addresses.ts";
 import type { Prefix } from "../../net/prefix.ts";
 import { formatAddress, isLinkLocalNexthop, parseNexthop, parsePrefix } from "../../net/prefix.ts";
 import type { Plan } from "../../planning/index.ts";
 import type { LogicalRouterStaticRoute } from "../../schema/nb.ts";
-import type { Drop, Warns } from "../drops.ts";
-import type { Rule } from "../rules.ts";
-import { firstDrop } from "../rules.ts";
-import type { Passage } from "./route-filters.ts";
-import { prefixRules } from "./route-filters.ts";
+import type { Rejection, WarningSink } from "../drops.ts";
+import type { RejectionRule } from "../rules.ts";
+import { findFirstRejection } from "../rules.ts";
+import type { PrefixRuleContext } from "./route-filters.ts";
+import { createPrefixRules } from "./route-filters.ts";
 
-export type Source = "static" | "connected" | "loadbalancer" | "dynamic";
+export type RouteSourceKind = "static" | "connected" | "loadbalancer" | "dynamic";
 
 /** Something that could be advertised. Of several for one row, the first kind of source wins. */
-export interface Candidate {
-  readonly kind: Source;
+export interface RouteCandidate {
+  readonly kind: RouteSourceKind;
   readonly origin: "static" | "connected" | "loadbalancer" | "connected-dynamic";
   readonly port: TransitPort;
-  readonly source: Subject;
+  readonly source: RowRef;
   readonly routeTable: string;
   readonly override: boolean;
   /** The row of a static route, which has rules of its own. */
@@ -27,61 +27,63 @@ export interface Candidate {
 }
 
 /** A candidate under its prefix, on its way out by its port. */
-export interface Proposal extends Passage {
-  readonly candidate: Candidate;
+export interface AdvertiseContext extends PrefixRuleContext {
+  readonly candidate: RouteCandidate;
   /** The prefix as it is written. */
   readonly text: string;
 }
 
 /** The rules of all kinds of sources, in their order. */
-const COMMON_RULES: readonly Rule<Proposal>[] = [
-  { name: "advertising-on", drop: ({ view }) => dropByAdvertisingOption(view) },
-  { name: "prefix", drop: dropUnreadable },
-  ...prefixRules("adv"),
-  { name: "port-address", drop: dropByAddress },
+const COMMON_RULES: readonly RejectionRule<AdvertiseContext>[] = [
+  { name: "advertising-on", check: ({ view }) => checkAdvertisingEnabled(view) },
+  { name: "prefix", check: checkPrefixValid },
+  ...createPrefixRules("adv"),
+  { name: "port-address", check: checkPortHasAddress },
 ];
 
-const STATIC_RULES: readonly Rule<Proposal>[] = [
+const STATIC_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   {
     name: "policy",
-    drop: ({ candidate: { route } }) => (route?.policy === "src-ip" ? { reason: "source-policy" } : null),
+    check: ({ candidate: { route } }) => (route?.policy === "src-ip" ? { reason: "source-policy" } : null),
   },
-  { name: "route-table", drop: dropByTable },
-  { name: "nexthop", drop: dropByNexthop },
+  { name: "route-table", check: checkRouteTable },
+  { name: "nexthop", check: checkNexthopValid },
 ];
 
-const BALANCER_RULES: readonly Rule<Proposal>[] = [
+const LOAD_BALANCER_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   {
     name: "schema",
-    drop: ({ view }) =>
-      view.allows("icSb", "Route", "origin", "loadbalancer") ? null : { reason: "schema-too-old" },
+    check: ({ view }) =>
+      view.allowsEnumValue("icSb", "Route", "origin", "loadbalancer") ? null : { reason: "schema-too-old" },
   },
   {
     name: "load-balancer",
-    drop: ({ view }) =>
+    check: ({ view }) =>
       isTrue(view.options.get("ic-route-adv-lb"))
         ? null
-        : { reason: "load-balancer-not-allowed", decidedBy: zoneOption(view, "ic-route-adv-lb") },
+        : { reason: "load-balancer-not-allowed", decidedBy: zoneOptionRef(view, "ic-route-adv-lb") },
   },
 ];
 
 /** The rules of each kind of source, in their order: its own come before those of all. */
-export const ADVERTISING_RULES: Readonly<Record<Source, readonly Rule<Proposal>[]>> = {
+export const ADVERTISING_RULES: Readonly<
+  Record<RouteSourceKind, readonly RejectionRule<AdvertiseContext>[]>
+> = {
   static: [...STATIC_RULES, ...COMMON_RULES],
   connected: COMMON_RULES,
-  loadbalancer: [...BALANCER_RULES, ...COMMON_RULES],
+  loadbalancer: [...LOAD_BALANCER_RULES, ...COMMON_RULES],
   dynamic: COMMON_RULES,
 };
 
 /** Whether a candidate may be advertised; if not, it is explained. */
-export function passes(plan: Plan, proposal: Proposal): boolean {
-  const { candidate, text } = proposal;
-  const drop = firstDrop(ADVERTISING_RULES[candidate.kind], proposal);
-  if (drop === null) return true;
+export function isAdvertisable(plan: Plan, context: AdvertiseContext): boolean {
+  const { candidate, text } = context;
+  const rejection = findFirstRejection(ADVERTISING_RULES[candidate.kind], context);
+  if (rejection === null) return true;
   // What nothing else decided, the row itself did.
   plan.explain?.({
     decidedBy: candidate.source,
-    ...drop,
+    ...rejection,
     text: `${text} of router ${candidate.port.router.name} is not advertised on ${candidate.port.transitSwitch}`,
     subject: candidate.source,
   });
@@ -89,18 +91,18 @@ export function passes(plan: Plan, proposal: Proposal): boolean {
 }
 
 /** Rejects every route unless the zone has enabled advertising. */
-export function dropByAdvertisingOption(view: View): Drop | null {
+export function checkAdvertisingEnabled(view: ZoneView): Rejection | null {
   if (isTrue(view.options.get("ic-route-adv"))) return null;
-  return { reason: "advertising-off", decidedBy: zoneOption(view, "ic-route-adv") };
+  return { reason: "advertising-off", decidedBy: zoneOptionRef(view, "ic-route-adv") };
 }
 
-const addressesOf = trait(
+const getPortAddresses = memoizeByRow(
   ({ binding }: TransitPort) => parsePortAddresses(binding.address) ?? { ipv4: [], ipv6: [] },
 );
 
 /** The port's own address of the prefix's family; null if it has none. */
-export function nexthopOf(port: TransitPort, prefix: Prefix): string | null {
-  const addresses = addressesOf(port);
+export function selectNexthop(port: TransitPort, prefix: Prefix): string | null {
+  const addresses = getPortAddresses(port);
   const ipv6 = addresses.ipv6.find((address) => !isLinkLocalNexthop(address));
   if (prefix.family === 6) return ipv6 === undefined ? null : formatAddress(ipv6);
   const option = "ic-route-ipv4-next-hop-ipv6";
@@ -109,15 +111,14 @@ export function nexthopOf(port: TransitPort, prefix: Prefix): string | null {
   return address === undefined ? null : formatAddress(address);
 }
 
-function dropByAddress({ prefix, candidate: { port } }: Proposal): Drop | null {
-  if (prefix === null || nexthopOf(port, prefix) !== null) return null;
+function checkPortHasAddress({ prefix, candidate: { port } }: AdvertiseContext): Rejection | null {
+  if (prefix === null || selectNexthop(port, prefix) !== null) return null;
   // northd leaves out all ports of such a router, and with them their addresses.
-  if (port.router.enabled === false)
-    return { reason: "router-disabled", decidedBy: routerSubject(port.router) };
-  return { reason: `no-ipv${prefix.family}-address-on-port`, decidedBy: routerPortSubject(port.routerPort) };
+  if (port.router.enabled === false) return { reason: "router-disabled", decidedBy: routerRef(port.router) };
+  return { reason: `no-ipv${prefix.family}-address-on-port`, decidedBy: routerPortRef(port.routerPort) };
 }
 
-function dropUnreadable({ plan, candidate, text, prefix }: Proposal): Drop | null {
+function checkPrefixValid({ plan, candidate, text, prefix }: AdvertiseContext): Rejection | null {
   if (prefix !== null) {
     warnIfMalformed(plan, candidate, text);
     return null;
@@ -127,7 +128,11 @@ function dropUnreadable({ plan, candidate, text, prefix }: Proposal): Drop | nul
 }
 
 /** Reports a static route whose prefix is probably a typo, such as 10.0.300.0/24, which OVN accepts. */
-function warnIfMalformed(plan: Warns, { route, source, port }: Candidate, canonical: string): void {
+function warnIfMalformed(
+  plan: WarningSink,
+  { route, source, port }: RouteCandidate,
+  canonical: string,
+): void {
   if (route === undefined || route.ip_prefix === canonical || parsePrefix(route.ip_prefix) !== null) return;
   plan.warn({
     reason: "invalid-prefix",
@@ -136,17 +141,17 @@ function warnIfMalformed(plan: Warns, { route, source, port }: Candidate, canoni
   });
 }
 
-function dropByTable({ candidate: { port, route } }: Proposal): Drop | null {
+function checkRouteTable({ candidate: { port, route } }: AdvertiseContext): Rejection | null {
   const option = "route_table";
   const value = port.routerPort.options.get(option) ?? "";
   if (route === undefined || route.route_table === value) return null;
   return {
     reason: "other-route-table",
-    decidedBy: { ...routerPortSubject(port.routerPort), option, value },
+    decidedBy: { ...routerPortRef(port.routerPort), option, value },
   };
 }
 
-function dropByNexthop({ plan, candidate }: Proposal): Drop | null {
+function checkNexthopValid({ plan, candidate }: AdvertiseContext): Rejection | null {
   const { route } = candidate;
   if (route === undefined || route.nexthop === "discard") return null;
   const nexthop = parseNexthop(route.nexthop);
@@ -156,7 +161,12 @@ function dropByNexthop({ plan, candidate }: Proposal): Drop | null {
 }
 
 /** Says that a row can't be advertised because of what somebody wrote there. */
-function warnInvalid(plan: Warns, candidate: Candidate, what: "prefix" | "nexthop", value: string): void {
+function warnInvalid(
+  plan: WarningSink,
+  candidate: RouteCandidate,
+  what: "prefix" | "nexthop",
+  value: string,
+): void {
   const { source, port } = candidate;
   plan.warn({
     reason: `invalid-${what}`,

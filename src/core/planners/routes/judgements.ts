@@ -3,25 +3,25 @@
  * asked, so that it can be told what comes next once that is mended.
  */
 
-import type { TransitPort, View } from "../../model/index.ts";
-import { joinKey, networkKey, prefixKey, routesOnSwitch } from "../../model/index.ts";
+import type { TransitPort, ZoneView } from "../../model/index.ts";
+import { findIcRoutesOnSwitch, joinKey, networkKey, prefixKey } from "../../model/index.ts";
 import { parsePrefix } from "../../net/prefix.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
-import type { Drop } from "../drops.ts";
-import { SILENT } from "../drops.ts";
-import type { Ruling } from "../rules.ts";
-import { judge } from "../rules.ts";
-import type { Candidate } from "./advertising-rules.ts";
-import { ADVERTISING_RULES, nexthopOf } from "./advertising-rules.ts";
-import { learningPorts, routesTo } from "./learned-routes.ts";
-import { judgeOffer } from "./learning-rules.ts";
-import { advertisement, candidates, placeOf } from "./route-candidates.ts";
+import type { Rejection } from "../drops.ts";
+import { DISCARD_WARNINGS } from "../drops.ts";
+import type { RuleEvaluation } from "../rules.ts";
+import { evaluateRules } from "../rules.ts";
+import type { RouteCandidate } from "./advertising-rules.ts";
+import { ADVERTISING_RULES, selectNexthop } from "./advertising-rules.ts";
+import { findStaticRoutesTo, listLearningPorts } from "./learned-routes.ts";
+import { evaluateOffer } from "./learning-rules.ts";
+import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
 
 /** Something that could be advertised on a transit switch. */
-export interface JudgedCandidate {
-  readonly candidate: Candidate;
-  readonly rulings: readonly Ruling[];
+export interface EvaluatedCandidate {
+  readonly candidate: RouteCandidate;
+  readonly evaluations: readonly RuleEvaluation[];
   /** What stands for it in the global database, or would if no rule held; null if nothing can. */
   readonly route: Route | null;
   /** Whether that row is there. */
@@ -29,48 +29,65 @@ export interface JudgedCandidate {
 }
 
 /** A router's port by which a route could be learned. */
-export interface JudgedOffer {
+export interface EvaluatedOffer {
   readonly port: TransitPort;
-  readonly rulings: readonly Ruling[];
+  readonly evaluations: readonly RuleEvaluation[];
 }
 
 /** Judges all that a zone could advertise under a prefix (canonical text) on a transit switch. */
-export function judgeCandidates(view: View, transitSwitch: string, text: string): JudgedCandidate[] {
+export function evaluateCandidates(
+  view: ZoneView,
+  transitSwitch: string,
+  text: string,
+): EvaluatedCandidate[] {
   const prefix = parsePrefix(text);
-  const earlier: Contender[] = [];
-  return distinct(candidates(view, transitSwitch, text)).map((candidate) => {
+  const earlier: CompetingCandidate[] = [];
+  return deduplicateCandidates(listRouteCandidates(view, transitSwitch, text)).map((candidate) => {
     const { port, kind } = candidate;
-    const rulings = judge(ADVERTISING_RULES[kind], { view, plan: SILENT, port, candidate, text, prefix });
-    const nexthop = prefix === null ? null : nexthopOf(port, prefix);
-    if (nexthop === null) return { candidate, rulings, route: null, written: false };
-    const contender = { candidate, place: placeOf(candidate, nexthop), obstacles: obstaclesOf(rulings) };
-    const holder = earlier.find((one) => goesBefore(one, contender));
-    earlier.push(contender);
-    const drop: Drop | null =
-      holder === undefined ? null : { reason: "duplicate-route", decidedBy: holder.candidate.source };
-    const route = routeOf(view, candidate, text, nexthop);
-    return { candidate, rulings: [...rulings, { rule: "place", drop }], ...route };
+    const evaluations = evaluateRules(ADVERTISING_RULES[kind], {
+      view,
+      plan: DISCARD_WARNINGS,
+      port,
+      candidate,
+      text,
+      prefix,
+    });
+    const nexthop = prefix === null ? null : selectNexthop(port, prefix);
+    if (nexthop === null) return { candidate, rulings: evaluations, route: null, written: false };
+    const competitor = {
+      candidate,
+      place: getIcRouteKey(candidate, nexthop),
+      obstacles: collectRejectionKeys(evaluations),
+    };
+    const winner = earlier.find((one) => takesPrecedence(one, competitor));
+    earlier.push(competitor);
+    const rejection: Rejection | null =
+      winner === undefined ? null : { reason: "duplicate-route", decidedBy: winner.candidate.source };
+    const route = findOrBuildIcRoute(view, candidate, text, nexthop);
+    return { candidate, rulings: [...evaluations, { rule: "place", rejection }], ...route };
   });
 }
 
 /** What northd has learned from several neighbours is one thing that its router could advertise. */
-function distinct(all: readonly Candidate[]): Candidate[] {
-  const keyOf = ({ source, kind, port, routeTable }: Candidate) =>
+function deduplicateCandidates(all: readonly RouteCandidate[]): RouteCandidate[] {
+  const getKey = ({ source, kind, port, routeTable }: RouteCandidate) =>
     joinKey(source.uuid, kind, port.binding._uuid, routeTable);
-  return [...new Map(all.map((candidate) => [keyOf(candidate), candidate])).values()];
+  return [...new Map(all.map((candidate) => [getKey(candidate), candidate])).values()];
 }
 
-interface Contender {
-  readonly candidate: Candidate;
-  readonly place: string;
-  readonly obstacles: ReadonlySet<string>;
+interface CompetingCandidate {
+  readonly candidate: RouteCandidate;
+  readonly icRouteKey: string;
+  readonly rejectionKeys: ReadonlySet<string>;
 }
 
 /** What has to be mended for a candidate to pass. */
-function obstaclesOf(rulings: readonly Ruling[]): ReadonlySet<string> {
-  const drops = rulings.flatMap(({ drop }) => drop ?? []);
+function collectRejectionKeys(evaluations: readonly RuleEvaluation[]): ReadonlySet<string> {
+  const rejections = evaluations.flatMap(({ rejection }) => rejection ?? []);
   return new Set(
-    drops.map(({ reason, decidedBy }) => joinKey(reason, decidedBy?.uuid ?? "", decidedBy?.option ?? "")),
+    rejections.map(({ reason, decidedBy }) =>
+      joinKey(reason, decidedBy?.uuid ?? "", decidedBy?.option ?? ""),
+    ),
   );
 }
 
@@ -78,14 +95,14 @@ function obstaclesOf(rulings: readonly Ruling[]): ReadonlySet<string> {
  * Whether an earlier candidate has the place of a later one, or will have it once all is mended that keeps
  * the later one back.
  */
-function goesBefore(earlier: Contender, later: Contender): boolean {
-  const isFree = [...earlier.obstacles].every((obstacle) => later.obstacles.has(obstacle));
-  return earlier.place === later.place && isFree;
+function takesPrecedence(earlier: CompetingCandidate, later: CompetingCandidate): boolean {
+  const isFree = [...earlier.rejectionKeys].every((rejectionKey) => later.rejectionKeys.has(rejectionKey));
+  return earlier.icRouteKey === later.icRouteKey && isFree;
 }
 
-function routeOf(view: View, candidate: Candidate, text: string, nexthop: string) {
-  const { columns, mapKeys } = advertisement(view, candidate, text, nexthop);
-  const known = routesOnSwitch(view, columns.transit_switch, networkKey(text)).find(
+function findOrBuildIcRoute(view: ZoneView, candidate: RouteCandidate, text: string, nexthop: string) {
+  const { columns, mapKeys } = buildAdvertisement(view, candidate, text, nexthop);
+  const known = findIcRoutesOnSwitch(view, columns.transit_switch, networkKey(text)).find(
     (route) =>
       prefixKey(route.ip_prefix) === text &&
       route.availability_zone === columns.availability_zone &&
@@ -100,21 +117,21 @@ function routeOf(view: View, candidate: Candidate, text: string, nexthop: string
   const route: Route = {
     _uuid: "",
     ...columns,
-    options: present(options),
-    external_ids: present(external_ids),
+    options: toMapWithoutNulls(options),
+    external_ids: toMapWithoutNulls(external_ids),
   };
   return { route, written: false };
 }
 
-function present(keys: Readonly<Record<string, string | null>>): ReadonlyMap<string, string> {
+function toMapWithoutNulls(keys: Readonly<Record<string, string | null>>): ReadonlyMap<string, string> {
   return new Map(Object.entries(keys).flatMap(([key, value]) => (value === null ? [] : [[key, value]])));
 }
 
 /** Judges a route for each port by which a router could learn it. */
-export function judgeOffers(view: View, router: LogicalRouter, route: Route): JudgedOffer[] {
-  const { own } = routesTo(view, router, networkKey(route.ip_prefix));
-  return learningPorts(view, router, route).map((port) => ({
+export function evaluateOffers(view: ZoneView, router: LogicalRouter, route: Route): EvaluatedOffer[] {
+  const { own } = findStaticRoutesTo(view, router, networkKey(route.ip_prefix));
+  return listLearningPorts(view, router, route).map((port) => ({
     port,
-    rulings: judgeOffer({ view, plan: SILENT, port, route, own }),
+    rulings: evaluateOffer({ view, plan: DISCARD_WARNINGS, port, route, own }),
   }));
 }

@@ -3,51 +3,51 @@
  * routers that have a port there. A unit is a network of a router: all routes to it decide about each other,
  * whatever host bits their texts have.
  */
-import type { Reason, TransitPort, View } from "../../model/index.ts";
+import type { ReasonCode, TransitPort, ZoneView } from "../../model/index.ts";
 import {
-  icRouteSubject,
-  isLearned,
+  findIcRoutesForRouter,
+  findRoutersByStaticRoute,
+  getLearnedRouteSource,
+  icRouteRef,
+  isLearnedRoute,
   isTrue,
   joinKey,
-  learnedFrom,
+  listTransitPorts,
   networkKey,
-  routerPortSubject,
-  routersOfRoute,
-  routesAround,
+  routerPortRef,
   STATIC_ROUTES_BY_NETWORK,
   splitKey,
-  transitPortsOn,
 } from "../../model/index.ts";
-import { parseNexthop, unmapped } from "../../net/prefix.ts";
-import type { Desired, Plan, Planner } from "../../planning/index.ts";
-import { reconcile } from "../../planning/index.ts";
+import { parseNexthop, unmapIpv4 } from "../../net/prefix.ts";
+import type { DesiredRow, Plan, Reconciler } from "../../planning/index.ts";
+import { reconcileRows } from "../../planning/index.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "../../schema/nb.ts";
-import type { Drop } from "../drops.ts";
-import { describeDrop, SILENT } from "../drops.ts";
-import { formerPortsOn } from "../former-zone.ts";
-import { inZone } from "../ports/port-mistakes.ts";
-import { whyNotLearned } from "./learning-rules.ts";
-import { LEARNING_FEEDS, leftoversOf, offeredTo } from "./learning-units.ts";
-import { dropByOwnAddress, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
+import type { Rejection } from "../drops.ts";
+import { DISCARD_WARNINGS, describeRejection } from "../drops.ts";
+import { listFormerZonePorts } from "../former-zone.ts";
+import { prefixWithZone } from "../ports/port-mistakes.ts";
+import { findLearnRejection } from "./learning-rules.ts";
+import { keysForOfferedRoutes, keysForOrphanRoutes, LEARNED_ROUTE_WATCHES } from "./learning-units.ts";
+import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
 
-export const learnedRoutes: Planner = {
+export const learnedRouteReconciler: Reconciler = {
   name: "learned-routes",
   writes: ["nb"],
-  leads: false,
+  dependsOnLeader: false,
   independent: true,
   // 100,000 routes take seconds to come: what has come is learned meanwhile.
-  partial: ["icSb.Route"],
-  feeds: LEARNING_FEEDS,
-  nameOf(key, view) {
+  partialTables: ["icSb.Route"],
+  watches: LEARNED_ROUTE_WATCHES,
+  formatKey(key, view) {
     const [uuid = "", text = ""] = splitKey(key);
     return `${text} of router ${view.nb.Logical_Router.get(uuid)?.name ?? uuid}`;
   },
-  *units(view) {
-    for (const router of view.nb.Logical_Router) yield* offeredTo(view, router._uuid);
+  *keys(view) {
+    for (const router of view.nb.Logical_Router) yield* keysForOfferedRoutes(view, router._uuid);
   },
-  *leftovers(view) {
-    for (const router of view.nb.Logical_Router) yield* leftoversOf(view, router._uuid);
+  *orphanKeys(view) {
+    for (const router of view.nb.Logical_Router) yield* keysForOrphanRoutes(view, router._uuid);
   },
   plan(key, view, plan) {
     if (view.zone === null) return;
@@ -55,61 +55,61 @@ export const learnedRoutes: Planner = {
     const router = view.nb.Logical_Router.get(uuid);
     if (router === undefined) return;
     // Which of a zone's routes came first can't be told while they come.
-    if (ROUTE_QUOTA.isSet(view) && view.incomplete.has("icSb.Route")) {
-      plan.wait();
+    if (ROUTE_QUOTA.isSet(view) && view.incompleteTables.has("icSb.Route")) {
+      plan.waitForRows();
       return;
     }
-    const { learned, own } = routesTo(view, router, network);
-    const accepted = acceptedRoutes(view, plan, router, network, own);
-    if (isInOrder(view, learned, accepted)) return;
+    const { learned, own } = findStaticRoutesTo(view, router, network);
+    const accepted = selectAcceptedRoutes(view, plan, router, network, own);
+    if (isUpToDate(view, learned, accepted)) return;
     // What is not to be learned from what has come may be from what comes.
-    if (learned.length > 0 && view.incomplete.has("icSb.Route")) {
-      plan.wait();
+    if (learned.length > 0 && view.incompleteTables.has("icSb.Route")) {
+      plan.waitForRows();
       return;
     }
-    reconcile(view, plan, {
+    reconcileRows(view, plan, {
       database: "nb",
       table: "Logical_Router_Static_Route",
       existing: learned,
       // The same route under another uuid is taken over, not replaced: that costs the data path nothing.
-      keysOf: (route) => keysOfLearned(view, route, accepted),
-      desired: accepted.map(({ port, route }) => desiredRoute(view, port, route)),
-      whyNot: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
-      holder: () => ({ table: "Logical_Router", uuid: router._uuid, column: "static_routes" }),
+      matchKeys: (route) => getLearnedRouteMatchKeys(view, route, accepted),
+      desired: accepted.map(({ port, route }) => buildDesiredRoute(view, port, route)),
+      deletionReason: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
+      parent: () => ({ table: "Logical_Router", uuid: router._uuid, column: "static_routes" }),
     });
   },
 };
 
 /** Explains why a learned route is removed from a router. */
 function describeRemoval(
-  view: View,
+  view: ZoneView,
   router: LogicalRouter,
   row: LogicalRouterStaticRoute,
   own: readonly LogicalRouterStaticRoute[],
 ): string {
   const name = `ISB Route ${row.ip_prefix} via ${row.nexthop}`;
-  const offers = routesAround(view, router, networkKey(row.ip_prefix))
+  const offers = findIcRoutesForRouter(view, router, networkKey(row.ip_prefix))
     .filter(
       ({ ip_prefix, nexthop, route_table }) =>
         ip_prefix === row.ip_prefix && nexthop === row.nexthop && route_table === row.route_table,
     )
-    .flatMap((route) => learningPorts(view, router, route).map((port) => ({ port, route })));
-  const offer = offers.find(({ route }) => route._uuid === learnedFrom(row)) ?? offers[0];
+    .flatMap((route) => listLearningPorts(view, router, route).map((port) => ({ port, route })));
+  const offer = offers.find(({ route }) => route._uuid === getLearnedRouteSource(row)) ?? offers[0];
   if (offer === undefined) {
     const table = row.route_table === "" ? "" : ` in route table ${row.route_table}`;
     return `no ${name}${table} on a transit switch that router ${router.name} is attached to`;
   }
-  const drop = whyNotLearned({ view, plan: SILENT, ...offer, own });
-  const verdict = drop === null ? "represented by another static route" : describeDrop(drop);
+  const rejection = findLearnRejection({ view, plan: DISCARD_WARNINGS, ...offer, own });
+  const verdict = rejection === null ? "represented by another static route" : describeRejection(rejection);
   return `${name} on ${offer.route.transit_switch} for router ${router.name} is ${verdict}`;
 }
 
 /** What a router has to a network: what it has learned, and what wins over that. */
-export function routesTo(view: View, router: LogicalRouter, network: string) {
+export function findStaticRoutesTo(view: ZoneView, router: LogicalRouter, network: string) {
   const learned: LogicalRouterStaticRoute[] = [];
   const own: LogicalRouterStaticRoute[] = [];
-  for (const route of STATIC_ROUTES_BY_NETWORK.of(view, router, network)) {
-    if (isLearned(route)) learned.push(route);
+  for (const route of STATIC_ROUTES_BY_NETWORK.find(view, router, network)) {
+    if (isLearnedRoute(route)) learned.push(route);
     // One that names something else than a row is advertised, but wins over none.
     else if (!route.external_ids.has("ic-learned-route")) own.push(route);
   }
@@ -117,7 +117,7 @@ export function routesTo(view: View, router: LogicalRouter, network: string) {
 }
 
 /** Returns the keys that match a row with an advertised route. As in OVN, a new origin replaces the row. */
-function routeKeys(
+function buildMatchKeys(
   route: { readonly ip_prefix: string; readonly nexthop: string; readonly route_table: string },
   origin: string,
   icRoute: string,
@@ -127,46 +127,52 @@ function routeKeys(
 }
 
 /** A route that is to be learned, and the port that leads to it. */
-interface Accepted {
+interface AcceptedRoute {
   readonly port: TransitPort;
   readonly route: Route;
 }
 
-function acceptedRoutes(
-  view: View,
+function selectAcceptedRoutes(
+  view: ZoneView,
   plan: Plan,
   router: LogicalRouter,
   network: string,
   own: readonly LogicalRouterStaticRoute[],
-): Accepted[] {
-  const accepted: Accepted[] = [];
+): AcceptedRoute[] {
+  const accepted: AcceptedRoute[] = [];
   if (!isTrue(view.options.get("ic-route-learn")) && plan.explain === null) return accepted;
-  for (const route of routesAround(view, router, network)) {
-    let wrong: { readonly port: TransitPort; readonly reason: Reason } | null = null;
-    for (const port of learningPorts(view, router, route)) {
-      const drop = whyNotLearned({ view, plan, port, route, own });
-      if (drop !== null) {
-        explainDrop(plan, port, route, drop);
-        if (MISTAKES.has(drop.reason)) wrong ??= { port, reason: drop.reason };
+  for (const route of findIcRoutesForRouter(view, router, network)) {
+    let misconfiguration: { readonly port: TransitPort; readonly reason: ReasonCode } | null = null;
+    for (const port of listLearningPorts(view, router, route)) {
+      const rejection = findLearnRejection({ view, plan, port, route, own });
+      if (rejection !== null) {
+        explainRejection(plan, port, route, rejection);
+        if (MISCONFIGURATION_MESSAGES.has(rejection.reason))
+          misconfiguration ??= { port, reason: rejection.reason };
         continue;
       }
       accepted.push({ port, route });
-      wrong = null;
+      misconfiguration = null;
       warnOfOwnNexthop(view, plan, port, route);
       break;
     }
-    if (wrong !== null) findMistake(view, plan, wrong.port, wrong.reason, route);
+    if (misconfiguration !== null)
+      reportMisconfiguration(view, plan, misconfiguration.port, misconfiguration.reason, route);
   }
   if (accepted.length > 1) accepted.sort((a, b) => (a.route._uuid < b.route._uuid ? -1 : 1));
   return accepted;
 }
 
 /** The ports by which a router could learn a route. */
-export function learningPorts(view: View, router: LogicalRouter, route: Route): readonly TransitPort[] {
-  const ports = transitPortsOn(view, router, route.transit_switch);
+export function listLearningPorts(
+  view: ZoneView,
+  router: LogicalRouter,
+  route: Route,
+): readonly TransitPort[] {
+  const ports = listTransitPorts(view, router, route.transit_switch);
   if (ports.length > 0) return ports;
   const zone = route.availability_zone;
-  return formerPortsOn(view, router, route.transit_switch).filter(
+  return listFormerZonePorts(view, router, route.transit_switch).filter(
     ({ binding }) => binding.availability_zone !== zone,
   );
 }
@@ -175,25 +181,33 @@ export function learningPorts(view: View, router: LogicalRouter, route: Route): 
  * Whether there is one row, and it is what is wanted: so are nearly all, and to see that here takes half the
  * time.
  */
-function isInOrder(
-  view: View,
+function isUpToDate(
+  view: ZoneView,
   learned: readonly LogicalRouterStaticRoute[],
-  accepted: readonly Accepted[],
+  accepted: readonly AcceptedRoute[],
 ): boolean {
   const [row, first] = [learned[0], accepted[0]];
   if (learned.length > 1 || accepted.length > 1 || row === undefined || first === undefined)
     return learned.length + accepted.length === 0;
-  return isAsWanted(view, row, first);
+  return matchesAcceptedRoute(view, row, first);
 }
 
 /** A row that somebody has given to several routers is not changed for one of them: that gets its own. */
-function keysOfLearned(view: View, row: LogicalRouterStaticRoute, accepted: readonly Accepted[]): string[] {
-  const keys = routeKeys(row, row.options.get("origin") ?? "", learnedFrom(row) ?? "");
-  if (routersOfRoute(view, row).length === 1) return keys;
-  return accepted.some((one) => isAsWanted(view, row, one)) ? keys.slice(0, 1) : [];
+function getLearnedRouteMatchKeys(
+  view: ZoneView,
+  row: LogicalRouterStaticRoute,
+  accepted: readonly AcceptedRoute[],
+): string[] {
+  const keys = buildMatchKeys(row, row.options.get("origin") ?? "", getLearnedRouteSource(row) ?? "");
+  if (findRoutersByStaticRoute(view, row).length === 1) return keys;
+  return accepted.some((one) => matchesAcceptedRoute(view, row, one)) ? keys.slice(0, 1) : [];
 }
 
-function isAsWanted(view: View, row: LogicalRouterStaticRoute, { port, route: wanted }: Accepted): boolean {
+function matchesAcceptedRoute(
+  view: ZoneView,
+  row: LogicalRouterStaticRoute,
+  { port, route: wanted }: AcceptedRoute,
+): boolean {
   const override = overridesConnected(view, port, wanted) ? "true" : undefined;
   return (
     row.external_ids.get("ic-learned-route") === wanted._uuid &&
@@ -205,14 +219,14 @@ function isAsWanted(view: View, row: LogicalRouterStaticRoute, { port, route: wa
   );
 }
 
-function desiredRoute(
-  view: View,
+function buildDesiredRoute(
+  view: ZoneView,
   port: TransitPort,
   route: Route,
-): Desired<"nb", "Logical_Router_Static_Route"> {
+): DesiredRow<"nb", "Logical_Router_Static_Route"> {
   const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
   return {
-    keys: routeKeys(route, route.origin, route._uuid),
+    keys: buildMatchKeys(route, route.origin, route._uuid),
     columns: { ip_prefix: route.ip_prefix, nexthop: route.nexthop, route_table: route.route_table },
     mapKeys: {
       external_ids: { "ic-learned-route": route._uuid },
@@ -226,51 +240,52 @@ function desiredRoute(
 }
 
 /** What nobody would configure on purpose, and what is wrong then. */
-const MISTAKES: ReadonlyMap<string, (port: TransitPort, nexthop: string) => string> = new Map([
-  [
-    "nexthop-not-on-network",
-    ({ routerPort }, nexthop) =>
-      `the next hop ${nexthop} is in no network of port ${routerPort.name} (${routerPort.networks.join(" ")})`,
-  ],
-  [
-    "nexthop-is-own-address",
-    ({ routerPort }, nexthop) =>
-      `the next hop ${nexthop} is this router's own address (port ${routerPort.name}): on a transit switch each port needs an address of its own`,
-  ],
-]);
+const MISCONFIGURATION_MESSAGES: ReadonlyMap<string, (port: TransitPort, nexthop: string) => string> =
+  new Map([
+    [
+      "nexthop-not-on-network",
+      ({ routerPort }, nexthop) =>
+        `the next hop ${nexthop} is in no network of port ${routerPort.name} (${routerPort.networks.join(" ")})`,
+    ],
+    [
+      "nexthop-is-own-address",
+      ({ routerPort }, nexthop) =>
+        `the next hop ${nexthop} is this router's own address (port ${routerPort.name}): on a transit switch each port needs an address of its own`,
+    ],
+  ]);
 
-function findMistake(
-  view: View,
+function reportMisconfiguration(
+  view: ZoneView,
   plan: Plan,
   port: TransitPort,
-  reason: Reason,
+  reason: ReasonCode,
   route: Route,
   outcome: "learns" | "does not learn" = "does not learn",
 ): void {
   const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
   const where = `router ${port.router.name} ${outcome} ${route.ip_prefix} of zone ${zone} on ${port.transitSwitch}`;
   plan.finding?.(
-    inZone(view, {
+    prefixWithZone(view, {
       reason,
-      text: `${where}: ${MISTAKES.get(reason)?.(port, route.nexthop)}`,
-      subject: icRouteSubject(route),
-      decidedBy: routerPortSubject(port.routerPort),
+      text: `${where}: ${MISCONFIGURATION_MESSAGES.get(reason)?.(port, route.nexthop)}`,
+      subject: icRouteRef(route),
+      decidedBy: routerPortRef(port.routerPort),
     }),
   );
 }
 
 /** Reports a route that is learned, as in OVN, although its next hop is the learning router itself. */
-function warnOfOwnNexthop(view: View, plan: Plan, port: TransitPort, route: Route): void {
+function warnOfOwnNexthop(view: ZoneView, plan: Plan, port: TransitPort, route: Route): void {
   const nexthop = plan.finding === null ? null : parseNexthop(route.nexthop);
-  const drop = nexthop && dropByOwnAddress(view, port, unmapped(nexthop));
-  if (drop !== null) findMistake(view, plan, port, drop.reason, route, "learns");
+  const rejection = nexthop && checkNexthopNotOwn(view, port, unmapIpv4(nexthop));
+  if (rejection !== null) reportMisconfiguration(view, plan, port, rejection.reason, route, "learns");
 }
 
-function explainDrop(plan: Plan, port: TransitPort, route: Route, drop: Drop): void {
-  const subject = icRouteSubject(route);
+function explainRejection(plan: Plan, port: TransitPort, route: Route, rejection: Rejection): void {
+  const subject = icRouteRef(route);
   plan.explain?.({
     decidedBy: subject,
-    ...drop,
+    ...rejection,
     text: `${route.ip_prefix} via ${route.nexthop} on ${route.transit_switch} is not learned by router ${port.router.name}`,
     subject,
   });

@@ -1,44 +1,44 @@
 /** The rules that keep a route of the global database from being learned by a router. */
 import { isUuid } from "ovsdb-client-ts";
-import type { TransitPort, View } from "../../model/index.ts";
+import type { TransitPort, ZoneView } from "../../model/index.ts";
 import {
-  balancerCovered,
   DYNAMIC_ROUTES_BY_NETWORK,
-  icRouteSubject,
+  findCoveredLoadBalancer,
+  getTransitPortNetworks,
+  icRouteRef,
   isStrict,
   isTrue,
   networkKey,
-  networksOfPort,
-  routerPortSubject,
-  routerSubject,
-  zoneOption,
+  routerPortRef,
+  routerRef,
+  zoneOptionRef,
 } from "../../model/index.ts";
 import type { Address, Prefix } from "../../net/prefix.ts";
 import {
   isLinkLocalNexthop,
+  isSameNetwork,
   parseNexthop,
   parseRoutePrefix,
-  sameNetwork,
-  unmapped,
+  unmapIpv4,
 } from "../../net/prefix.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouterStaticRoute } from "../../schema/nb.ts";
-import type { Drop, Warns } from "../drops.ts";
-import type { Rule, Ruling } from "../rules.ts";
-import { firstDrop, judge } from "../rules.ts";
-import { prefixRules } from "./route-filters.ts";
+import type { Rejection, WarningSink } from "../drops.ts";
+import type { RejectionRule, RuleEvaluation } from "../rules.ts";
+import { evaluateRules, findFirstRejection } from "../rules.ts";
+import { createPrefixRules } from "./route-filters.ts";
 import {
-  dropByConnected,
-  dropByLength,
-  dropByNexthop,
-  dropByOwnAddress,
+  checkConnectedOverlap,
+  checkNexthopNotOwn,
+  checkNexthopZone,
+  checkPrefixLength,
   ROUTE_QUOTA,
 } from "./route-guards.ts";
 
 /** A route of the global database that a router could learn by one of its ports. */
-export interface Offer {
-  readonly view: View;
-  readonly plan: Warns;
+export interface RouteOffer {
+  readonly view: ZoneView;
+  readonly plan: WarningSink;
   readonly port: TransitPort;
   readonly route: Route;
   /** Static routes of the router that are not learned, to the same network. */
@@ -46,76 +46,82 @@ export interface Offer {
 }
 
 /** One whose prefix and next hop can be read. */
-interface ReadableOffer extends Offer {
+interface ParsedOffer extends RouteOffer {
   readonly prefix: Prefix;
   readonly nexthop: Address;
 }
 
 /** The rules of one that can be read, in their order. */
-const LEARNING_RULES: readonly Rule<ReadableOffer>[] = [
-  { name: "port-address", drop: dropByAddress },
-  { name: "own-route", drop: dropByOrigin },
-  { name: "tag", drop: dropByTag },
-  { name: "route-table", drop: dropByTable },
-  { name: "load-balancer", drop: dropByKind },
+const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
+  { name: "port-address", check: checkPortHasAddress },
+  { name: "own-route", check: checkNotOwnRoute },
+  { name: "tag", check: checkTag },
+  { name: "route-table", check: checkRouteTable },
+  { name: "load-balancer", check: checkLoadBalancerLearning },
   {
     name: "router-enabled",
-    drop: ({ port: { router } }) =>
-      router.enabled === false ? { reason: "router-disabled", decidedBy: routerSubject(router) } : null,
+    check: ({ port: { router } }) =>
+      router.enabled === false ? { reason: "router-disabled", decidedBy: routerRef(router) } : null,
   },
-  ...prefixRules("learn"),
-  { name: "own-static-route", drop: dropByOwn },
-  { name: "nexthop-network", drop: dropByNetwork },
+  ...createPrefixRules("learn"),
+  { name: "own-static-route", check: checkStaticRouteConflict },
+  { name: "nexthop-network", check: checkNexthopOnLink },
   {
     name: "nexthop-own-address",
-    drop: ({ view, port, nexthop }) => (isStrict(view) ? dropByOwnAddress(view, port, nexthop) : null),
+    check: ({ view, port, nexthop }) => (isStrict(view) ? checkNexthopNotOwn(view, port, nexthop) : null),
   },
-  { name: "prefix-length", drop: ({ view, plan, port, prefix }) => dropByLength(view, plan, port, prefix) },
-  { name: "connected-networks", drop: ({ view, port, prefix }) => dropByConnected(view, port, prefix) },
+  {
+    name: "prefix-length",
+    check: ({ view, plan, port, prefix }) => checkPrefixLength(view, plan, port, prefix),
+  },
+  {
+    name: "connected-networks",
+    check: ({ view, port, prefix }) => checkConnectedOverlap(view, port, prefix),
+  },
   {
     name: "nexthop-of-zone",
-    drop: ({ view, port, route, nexthop }) => dropByNexthop(view, port, route, nexthop),
+    check: ({ view, port, route, nexthop }) => checkNexthopZone(view, port, route, nexthop),
   },
-  { name: "own-load-balancer", drop: dropByBalancer },
-  { name: "dynamic-route", drop: dropByDynamic },
-  { name: "most-routes", drop: ({ view, plan, route }) => ROUTE_QUOTA.drop(view, plan, route) },
+  { name: "own-load-balancer", check: checkLoadBalancerConflict },
+  { name: "dynamic-route", check: checkDynamicRouteConflict },
+  { name: "most-routes", check: ({ view, plan, route }) => ROUTE_QUOTA.check(view, plan, route) },
 ];
 
 /** The first rule that keeps a route from being learned; null if none does. */
-export function whyNotLearned(offer: Offer): Drop | null {
-  const off = dropByOption(offer);
+export function findLearnRejection(offer: RouteOffer): Rejection | null {
+  const off = checkLearningEnabled(offer);
   if (off !== null) return off;
-  const read = readOffer(offer);
-  return "reason" in read ? read : firstDrop(LEARNING_RULES, read);
+  const parsed = parseOffer(offer);
+  return "reason" in parsed ? parsed : findFirstRejection(LEARNING_RULES, parsed);
 }
 
 /** What every rule says of an offer. */
-export function judgeOffer(offer: Offer): Ruling[] {
-  const read = readOffer(offer);
-  const isReadable = !("reason" in read);
+export function evaluateOffer(offer: RouteOffer): RuleEvaluation[] {
+  const parsed = parseOffer(offer);
+  const isParsed = !("reason" in parsed);
   return [
-    { rule: "learning-on", drop: dropByOption(offer) },
-    { rule: "prefix-and-nexthop", drop: isReadable ? null : read },
+    { rule: "learning-on", rejection: checkLearningEnabled(offer) },
+    { rule: "prefix-and-nexthop", rejection: isParsed ? null : parsed },
     // Nothing can be said of what can't be read.
-    ...(isReadable
-      ? judge(LEARNING_RULES, read)
+    ...(isParsed
+      ? evaluateRules(LEARNING_RULES, parsed)
       : LEARNING_RULES.map(({ name }) => ({ rule: name, drop: null }))),
   ];
 }
 
-function dropByOption({ view }: Offer): Drop | null {
+function checkLearningEnabled({ view }: RouteOffer): Rejection | null {
   if (isTrue(view.options.get("ic-route-learn"))) return null;
-  return { reason: "learning-off", decidedBy: zoneOption(view, "ic-route-learn") };
+  return { reason: "learning-off", decidedBy: zoneOptionRef(view, "ic-route-learn") };
 }
 
-function readOffer({ view, plan, port, route, own }: Offer): ReadableOffer | Drop {
+function parseOffer({ view, plan, port, route, own }: RouteOffer): ParsedOffer | Rejection {
   const prefix = parseRoutePrefix(route.ip_prefix);
   const nexthop = parseNexthop(route.nexthop);
   if (prefix !== null && nexthop !== null && !isLinkLocalNexthop(nexthop))
-    return { view, plan, port, route, own, prefix, nexthop: unmapped(nexthop) };
+    return { view, plan, port, route, own, prefix, nexthop: unmapIpv4(nexthop) };
   const reason =
     prefix === null ? "invalid-prefix" : nexthop === null ? "invalid-nexthop" : "link-local-nexthop";
-  const subject = icRouteSubject(route);
+  const subject = icRouteRef(route);
   plan.warn({
     reason,
     text: `ISB Route ${subject.name} on ${route.transit_switch} is not learned: ${reason}`,
@@ -124,52 +130,52 @@ function readOffer({ view, plan, port, route, own }: Offer): ReadableOffer | Dro
   return { reason };
 }
 
-function dropByAddress({ port: { binding, router, routerPort } }: Offer): Drop | null {
+function checkPortHasAddress({ port: { binding, router, routerPort } }: RouteOffer): Rejection | null {
   if (binding.address !== "") return null;
   // northd leaves out all ports of such a router, and with them their addresses.
-  if (router.enabled === false) return { reason: "router-disabled", decidedBy: routerSubject(router) };
-  return { reason: "no-address-on-port", decidedBy: routerPortSubject(routerPort) };
+  if (router.enabled === false) return { reason: "router-disabled", decidedBy: routerRef(router) };
+  return { reason: "no-address-on-port", decidedBy: routerPortRef(routerPort) };
 }
 
-function dropByOrigin({ view, port: { router }, route }: Offer): Drop | null {
+function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): Rejection | null {
   const routerId = route.external_ids.get("lr-id");
   if (routerId === undefined ? route.availability_zone === view.zone : routerId === router._uuid)
-    return { reason: "own-route", decidedBy: routerSubject(router) };
+    return { reason: "own-route", decidedBy: routerRef(router) };
   if (routerId !== undefined && !isUuid(routerId.toLowerCase())) return { reason: "invalid-router-id" };
   return null;
 }
 
-function dropByTag({ port: { routerPort }, route }: Offer): Drop | null {
+function checkTag({ port: { routerPort }, route }: RouteOffer): Rejection | null {
   const option = "ic-route-filter-tag";
   // A port without a filter rejects the empty tag, as in C.
   const value = routerPort.options.get(option) ?? "";
   if (value !== route.external_ids.get("ic-route-tag")) return null;
-  return { reason: "tag", decidedBy: { ...routerPortSubject(routerPort), option, value } };
+  return { reason: "tag", decidedBy: { ...routerPortRef(routerPort), option, value } };
 }
 
-function dropByTable({ port: { routerPort }, route }: Offer): Drop | null {
+function checkRouteTable({ port: { routerPort }, route }: RouteOffer): Rejection | null {
   const value = routerPort.options.get("route_table") ?? "";
   if (route.route_table === "" || route.route_table === value) return null;
   return {
     reason: "other-route-table",
-    decidedBy: { ...routerPortSubject(routerPort), option: "route_table", value },
+    decidedBy: { ...routerPortRef(routerPort), option: "route_table", value },
   };
 }
 
-function dropByKind({ view, route }: Offer): Drop | null {
+function checkLoadBalancerLearning({ view, route }: RouteOffer): Rejection | null {
   if (route.origin !== "loadbalancer" || isTrue(view.options.get("ic-route-learn-lb"))) return null;
-  return { reason: "load-balancer-not-allowed", decidedBy: zoneOption(view, "ic-route-learn-lb") };
+  return { reason: "load-balancer-not-allowed", decidedBy: zoneOptionRef(view, "ic-route-learn-lb") };
 }
 
 /**
  * Returns whether a local route suppresses an advertised route to the same network. OVN compares the prefixes
  * as strings, so 10.0.1.0/24 suppresses 10.0.1.1/24 in strict mode only.
  */
-function suppresses(view: View, local: { readonly ip_prefix: string }, advertised: Route): boolean {
+function suppresses(view: ZoneView, local: { readonly ip_prefix: string }, advertised: Route): boolean {
   return local.ip_prefix === advertised.ip_prefix || isStrict(view);
 }
 
-function dropByOwn({ view, port, route, own }: Offer): Drop | null {
+function checkStaticRouteConflict({ view, port, route, own }: RouteOffer): Rejection | null {
   const winner = own.find(
     (local) => local.route_table === route.route_table && suppresses(view, local, route),
   );
@@ -181,24 +187,25 @@ function dropByOwn({ view, port, route, own }: Offer): Drop | null {
   };
 }
 
-function dropByNetwork({ port, nexthop }: ReadableOffer): Drop | null {
-  if (networksOfPort(port).some((network) => sameNetwork(network, nexthop, network.length))) return null;
-  return { reason: "nexthop-not-on-network", decidedBy: routerPortSubject(port.routerPort) };
+function checkNexthopOnLink({ port, nexthop }: ParsedOffer): Rejection | null {
+  if (getTransitPortNetworks(port).some((network) => isSameNetwork(network, nexthop, network.length)))
+    return null;
+  return { reason: "nexthop-not-on-network", decidedBy: routerPortRef(port.routerPort) };
 }
 
-function dropByBalancer({ view, port, route, prefix }: ReadableOffer): Drop | null {
-  const balancer = balancerCovered(view, port.router, prefix, route.ip_prefix);
-  if (balancer === undefined) return null;
+function checkLoadBalancerConflict({ view, port, route, prefix }: ParsedOffer): Rejection | null {
+  const loadBalancer = findCoveredLoadBalancer(view, port.router, prefix, route.ip_prefix);
+  if (loadBalancer === undefined) return null;
   return {
     reason: "own-load-balancer-wins",
-    decidedBy: { database: "nb", table: "Load_Balancer", uuid: balancer._uuid, name: balancer.name },
+    decidedBy: { database: "nb", table: "Load_Balancer", uuid: loadBalancer._uuid, name: loadBalancer.name },
   };
 }
 
-function dropByDynamic({ view, port, route }: Offer): Drop | null {
+function checkDynamicRouteConflict({ view, port, route }: RouteOffer): Rejection | null {
   if (!view.sb.Learned_Route.exists) return null;
-  const dynamic = DYNAMIC_ROUTES_BY_NETWORK.of(view, port.router, networkKey(route.ip_prefix)).find((local) =>
-    suppresses(view, local, route),
+  const dynamic = DYNAMIC_ROUTES_BY_NETWORK.find(view, port.router, networkKey(route.ip_prefix)).find(
+    (local) => suppresses(view, local, route),
   );
   if (dynamic === undefined) return null;
   return {

@@ -1,22 +1,22 @@
 /** What routers could advertise: the rows behind routes. */
 import { compareAtoms } from "ovsdb-client-ts";
-import type { Subject, TransitPort, View } from "../../model/index.ts";
+import type { RowRef, TransitPort, ZoneView } from "../../model/index.ts";
 import {
-  BALANCERS_BY_VIP,
   DYNAMIC_ROUTES_BY_NETWORK,
-  fact,
+  findIcRoutesOnSwitch,
   isTransitPort,
   isTrue,
   joinKey,
+  LOAD_BALANCERS_BY_VIP,
+  listAttachedRouters,
+  listTransitPorts,
+  memoizePerPass,
   networkKey,
   OWN_ROUTES_BY_PREFIX,
   PORTS_BY_PREFIX,
   prefixKey,
-  routerPortSubject,
-  routerSubject,
-  routersOnSwitch,
-  routesOnSwitch,
-  transitPortsOn,
+  routerPortRef,
+  routerRef,
 } from "../../model/index.ts";
 import type {
   LoadBalancer,
@@ -25,53 +25,60 @@ import type {
   LogicalRouterStaticRoute,
 } from "../../schema/nb.ts";
 import type { LearnedRoute } from "../../schema/sb.ts";
-import type { Candidate, Source } from "./advertising-rules.ts";
+import type { RouteCandidate, RouteSourceKind } from "./advertising-rules.ts";
 
-const RANKS: Readonly<Record<Source, number>> = { static: 0, connected: 1, loadbalancer: 2, dynamic: 3 };
+const SOURCE_PRIORITY: Readonly<Record<RouteSourceKind, number>> = {
+  static: 0,
+  connected: 1,
+  loadbalancer: 2,
+  dynamic: 3,
+};
 
-const routersThere = fact(
-  (view: View, transitSwitch: string) => new Set(routersOnSwitch(view, transitSwitch)),
+const getAttachedRouterSet = memoizePerPass(
+  (view: ZoneView, transitSwitch: string) => new Set(listAttachedRouters(view, transitSwitch)),
 );
 
 /** What has this prefix, the most wanted first. */
-export function candidates(view: View, transitSwitch: string, text: string): Candidate[] {
-  const found: Candidate[][] = [];
-  const here = routersThere(view, transitSwitch);
-  const portsOf = (router: LogicalRouter) => transitPortsOn(view, router, transitSwitch);
-  for (const { router, row } of OWN_ROUTES_BY_PREFIX.among(view, here, text))
-    for (const port of portsOf(router)) found.push([staticCandidate(view, row, port)]);
-  for (const { router, row } of PORTS_BY_PREFIX.among(view, here, text)) {
+export function listRouteCandidates(view: ZoneView, transitSwitch: string, text: string): RouteCandidate[] {
+  const found: RouteCandidate[][] = [];
+  const routers = getAttachedRouterSet(view, transitSwitch);
+  const getPorts = (router: LogicalRouter) => listTransitPorts(view, router, transitSwitch);
+  for (const { router, row } of OWN_ROUTES_BY_PREFIX.findForRouters(view, routers, text))
+    for (const port of getPorts(router)) found.push([createStaticCandidate(view, row, port)]);
+  for (const { router, row } of PORTS_BY_PREFIX.findForRouters(view, routers, text)) {
     if (isTransitPort(view, router, row)) continue;
-    for (const port of portsOf(router)) found.push(connectedCandidates(view, row, port));
+    for (const port of getPorts(router)) found.push(createConnectedCandidates(view, row, port));
   }
-  for (const { router, row } of BALANCERS_BY_VIP.among(view, here, text))
-    for (const port of portsOf(router)) found.push(balancerCandidate(row, port));
-  for (const { router, row } of DYNAMIC_ROUTES_BY_NETWORK.among(view, here, networkKey(text))) {
+  for (const { router, row } of LOAD_BALANCERS_BY_VIP.findForRouters(view, routers, text))
+    for (const port of getPorts(router)) found.push(createLoadBalancerCandidates(row, port));
+  for (const { router, row } of DYNAMIC_ROUTES_BY_NETWORK.findForRouters(view, routers, networkKey(text))) {
     if (prefixKey(row.ip_prefix) !== text) continue;
-    for (const port of portsOf(router)) found.push(dynamicCandidates(view, row, port));
+    for (const port of getPorts(router)) found.push(createDynamicCandidates(view, row, port));
   }
   // Load balancers with the same VIP yield the same route. Keeping the one that the row names avoids a write
   // after taking over from OVN, which may have chosen either.
-  const isCurrent = ({ kind, source }: Candidate) =>
+  const isCurrent = ({ kind, source }: RouteCandidate) =>
     kind === "loadbalancer" &&
-    routesOnSwitch(view, transitSwitch, networkKey(text)).some(
+    findIcRoutesOnSwitch(view, transitSwitch, networkKey(text)).some(
       (route) => route.availability_zone === view.zone && route.external_ids.get("nb-id") === source.uuid,
     );
   return found
     .flat()
     .sort(
       (a, b) =>
-        RANKS[a.kind] - RANKS[b.kind] || Number(isCurrent(b)) - Number(isCurrent(a)) || compareSources(a, b),
+        SOURCE_PRIORITY[a.kind] - SOURCE_PRIORITY[b.kind] ||
+        Number(isCurrent(b)) - Number(isCurrent(a)) ||
+        compareSources(a, b),
     );
 }
 
 /** Of several candidates with one place in the global database the first one gets it. */
-export function placeOf({ routeTable }: Candidate, nexthop: string): string {
+export function getIcRouteKey({ routeTable }: RouteCandidate, nexthop: string): string {
   return joinKey(routeTable, nexthop);
 }
 
 /** What a candidate becomes in the global database. */
-export function advertisement(view: View, candidate: Candidate, text: string, nexthop: string) {
+export function buildAdvertisement(view: ZoneView, candidate: RouteCandidate, text: string, nexthop: string) {
   const { port, source, routeTable, origin, override } = candidate;
   return {
     columns: {
@@ -93,25 +100,29 @@ export function advertisement(view: View, candidate: Candidate, text: string, ne
   };
 }
 
-function compareSources(a: Candidate, b: Candidate): number {
+function compareSources(a: RouteCandidate, b: RouteCandidate): number {
   if (a.source.uuid !== b.source.uuid) return a.source.uuid < b.source.uuid ? -1 : 1;
   // Of routers that share it, the same one in each run.
   return Number(a.override) - Number(b.override) || compareAtoms(a.port.router._uuid, b.port.router._uuid);
 }
 
-function staticCandidate(view: View, route: LogicalRouterStaticRoute, port: TransitPort): Candidate {
+function createStaticCandidate(
+  view: ZoneView,
+  route: LogicalRouterStaticRoute,
+  port: TransitPort,
+): RouteCandidate {
   return {
     kind: "static",
     origin: "static",
     port,
-    source: routeSubject(route),
+    source: staticRouteRef(route),
     routeTable: route.route_table,
     override: view.has("icSb", "Route", "options") && isTrue(route.options.get("override-connected")),
     route,
   };
 }
 
-function routeSubject(route: LogicalRouterStaticRoute): Subject {
+function staticRouteRef(route: LogicalRouterStaticRoute): RowRef {
   return {
     database: "nb",
     table: "Logical_Router_Static_Route",
@@ -124,33 +135,37 @@ function routeSubject(route: LogicalRouterStaticRoute): Subject {
  * A network is advertised into the main table, and where the transit port has a table of its own, into that
  * too.
  */
-function connectedCandidates(view: View, routerPort: LogicalRouterPort, port: TransitPort): Candidate[] {
-  const main: Candidate = {
+function createConnectedCandidates(
+  view: ZoneView,
+  routerPort: LogicalRouterPort,
+  port: TransitPort,
+): RouteCandidate[] {
+  const main: RouteCandidate = {
     kind: "connected",
     origin: "connected",
     port,
-    source: routerPortSubject(routerPort),
+    source: routerPortRef(routerPort),
     routeTable: "",
     override: false,
   };
-  return [main, ...inOwnTable(view, main)];
+  return [main, ...copyToPortRouteTable(view, main)];
 }
 
 /** Networks go into the table of the transit port once more, if it has one. */
-function inOwnTable(view: View, main: Candidate): Candidate[] {
+function copyToPortRouteTable(view: ZoneView, main: RouteCandidate): RouteCandidate[] {
   const table = main.port.routerPort.options.get("route_table") ?? "";
   if (table === "" || !view.has("icSb", "Route", "options")) return [];
   return [{ ...main, origin: "connected", routeTable: table, override: true }];
 }
 
-function balancerCandidate(balancer: LoadBalancer, port: TransitPort): Candidate[] {
-  const source: Subject = {
+function createLoadBalancerCandidates(loadBalancer: LoadBalancer, port: TransitPort): RouteCandidate[] {
+  const source: RowRef = {
     database: "nb",
     table: "Load_Balancer",
-    uuid: balancer._uuid,
-    name: balancer.name,
+    uuid: loadBalancer._uuid,
+    name: loadBalancer.name,
   };
-  const candidate: Candidate = {
+  const candidate: RouteCandidate = {
     kind: "loadbalancer",
     origin: "loadbalancer",
     port,
@@ -162,15 +177,15 @@ function balancerCandidate(balancer: LoadBalancer, port: TransitPort): Candidate
 }
 
 /** What northd learned from outside, by dynamic routing. */
-function dynamicCandidates(view: View, route: LearnedRoute, port: TransitPort): Candidate[] {
-  const known = view.allows("icSb", "Route", "origin", "connected-dynamic");
-  const main: Candidate = {
+function createDynamicCandidates(view: ZoneView, route: LearnedRoute, port: TransitPort): RouteCandidate[] {
+  const known = view.allowsEnumValue("icSb", "Route", "origin", "connected-dynamic");
+  const main: RouteCandidate = {
     kind: "dynamic",
     origin: known ? "connected-dynamic" : "connected",
     port,
-    source: { ...routerSubject(port.router), name: `${port.router.name} (${route.ip_prefix})` },
+    source: { ...routerRef(port.router), name: `${port.router.name} (${route.ip_prefix})` },
     routeTable: "",
     override: false,
   };
-  return [main, ...inOwnTable(view, main)];
+  return [main, ...copyToPortRouteTable(view, main)];
 }

@@ -2,127 +2,141 @@
  * The rules by which a route is dropped, on its way out and on its way in, and their machine-readable
  * reasons.
  */
-import type { FilterList, Reason, TransitPort, View } from "../../model/index.ts";
+import type { PrefixFilter, ReasonCode, TransitPort, ZoneView } from "../../model/index.ts";
 import {
-  fact,
-  filterList,
+  createPrefixFilter,
+  getZoneFilter,
   isStrict,
   isTrue,
-  routerPortSubject,
-  routerSubject,
-  zoneFilter,
-  zoneOption,
+  memoizePerPass,
+  routerPortRef,
+  routerRef,
+  zoneOptionRef,
 } from "../../model/index.ts";
 import { prefixListMatches } from "../../net/filters.ts";
 import type { Prefix } from "../../net/prefix.ts";
 import { isDefaultRoute, isLinkLocal, isLoopback, isMulticast } from "../../net/prefix.ts";
-import type { Drop, Warns } from "../drops.ts";
-import { warnOfInvalid } from "../drops.ts";
-import type { Rule } from "../rules.ts";
+import type { Rejection, WarningSink } from "../drops.ts";
+import { warnInvalidFilterEntries } from "../drops.ts";
+import type { RejectionRule } from "../rules.ts";
 
-type Direction = "adv" | "learn";
+type RouteDirection = "adv" | "learn";
 
 /** The zone's list for what it learns alone. */
-export const DENY_LEARN = "ic-route-deny-learn";
+export const DENY_LEARN_OPTION = "ic-route-deny-learn";
 
 /** A prefix that is on its way out or in by a port. */
-export interface Passage {
-  readonly view: View;
-  readonly plan: Warns;
+export interface PrefixRuleContext {
+  readonly view: ZoneView;
+  readonly plan: WarningSink;
   readonly port: TransitPort;
   /** null if it can't be read: another rule says so. */
   readonly prefix: Prefix | null;
 }
 
 /** The rules about a prefix alone, in their order: nearly the same in both directions. */
-export function prefixRules(direction: Direction): readonly Rule<Passage>[] {
+export function createPrefixRules(direction: RouteDirection): readonly RejectionRule<PrefixRuleContext>[] {
   const option = `ic-route-${direction}-default`;
-  const denials = (passage: Passage) => denialsOf(passage, direction);
+  const checkDenied = (context: PrefixRuleContext) => checkDenyLists(context, direction);
   return [
     {
       name: "default-route",
-      drop: ({ view, prefix }) =>
+      check: ({ view, prefix }) =>
         prefix !== null && isDefaultRoute(prefix) && !isTrue(view.options.get(option))
-          ? { reason: "default-route-not-allowed", decidedBy: zoneOption(view, option) }
+          ? { reason: "default-route-not-allowed", decidedBy: zoneOptionRef(view, option) }
           : null,
     },
-    dropWhen("link-local-prefix", isLinkLocal),
+    createPrefixRule("link-local-prefix", isLinkLocal),
     // Strict mode validates input from other zones only.
     ...(direction === "learn"
       ? [dropWhenStrict("loopback-prefix", isLoopback), dropWhenStrict("multicast-prefix", isMulticast)]
       : []),
-    { name: "deny-list", drop: (passage) => denials(passage)[0] ?? null, drops: denials },
-    { name: "allow-list", drop: (passage) => dropByAllowList(passage, direction) },
+    { name: "deny-list", check: (context) => checkDenied(context)[0] ?? null, checkAll: checkDenied },
+    { name: "allow-list", check: (context) => checkAllowLists(context, direction) },
   ];
 }
 
-function dropWhen(reason: Reason, holds: (prefix: Prefix) => boolean): Rule<Passage> {
-  return { name: reason, drop: ({ prefix }) => (prefix !== null && holds(prefix) ? { reason } : null) };
+function createPrefixRule(
+  reason: ReasonCode,
+  matches: (prefix: Prefix) => boolean,
+): RejectionRule<PrefixRuleContext> {
+  return { name: reason, check: ({ prefix }) => (prefix !== null && matches(prefix) ? { reason } : null) };
 }
 
-function dropWhenStrict(reason: Reason, holds: (prefix: Prefix) => boolean): Rule<Passage> {
-  const { name, drop } = dropWhen(reason, holds);
-  return { name, drop: (passage) => (isStrict(passage.view) ? drop(passage) : null) };
+function dropWhenStrict(
+  reason: ReasonCode,
+  matches: (prefix: Prefix) => boolean,
+): RejectionRule<PrefixRuleContext> {
+  const { name, check: drop } = createPrefixRule(reason, matches);
+  return { name, check: (context) => (isStrict(context.view) ? drop(context) : null) };
 }
 
-const NONE: readonly Drop[] = [];
+const NO_REJECTIONS: readonly Rejection[] = [];
 
 /** What each list says that denies a prefix. */
-function denialsOf({ view, plan, port, prefix }: Passage, direction: Direction): readonly Drop[] {
-  const { deny, allow } = filtersOf(view, port, direction);
-  if (prefix === null || deny.length + allow.length === 0) return NONE;
-  for (const list of [...deny, ...allow]) warnOfInvalid(plan, list);
+function checkDenyLists(
+  { view, plan, port, prefix }: PrefixRuleContext,
+  direction: RouteDirection,
+): readonly Rejection[] {
+  const { deny, allow } = getPortFilters(view, port, direction);
+  if (prefix === null || deny.length + allow.length === 0) return NO_REJECTIONS;
+  for (const list of [...deny, ...allow]) warnInvalidFilterEntries(plan, list);
   return deny
     .filter(({ list }) => prefixListMatches(list, prefix))
-    .map((denying) => ({ reason: "deny-list", decidedBy: decision(denying) }));
+    .map((denying) => ({ reason: "deny-list", decidedBy: toOptionRef(denying) }));
 }
 
-function dropByAllowList({ view, port, prefix }: Passage, direction: Direction): Drop | null {
-  const { allow } = filtersOf(view, port, direction);
+function checkAllowLists(
+  { view, port, prefix }: PrefixRuleContext,
+  direction: RouteDirection,
+): Rejection | null {
+  const { allow } = getPortFilters(view, port, direction);
   const [first] = allow;
   if (prefix === null || first === undefined) return null;
   if (allow.some(({ list }) => prefixListMatches(list, prefix))) return null;
-  return { reason: "allow-list", decidedBy: decision(first) };
+  return { reason: "allow-list", decidedBy: toOptionRef(first) };
 }
 
 /** The lists that decide about all routes of a port in one direction; only those that there are. */
 interface PortFilters {
-  readonly deny: readonly FilterList[];
-  readonly allow: readonly FilterList[];
+  readonly deny: readonly PrefixFilter[];
+  readonly allow: readonly PrefixFilter[];
 }
 
-const filtersOf = fact((view: View, port: TransitPort, direction: Direction): PortFilters => {
-  const own = (key: string): FilterList[] => [
-    filterList(view, routerPortSubject(port.routerPort), key, port.routerPort.options.get(key)),
-    filterList(view, routerSubject(port.router), key, port.router.options.get(key)),
-  ];
-  return {
-    deny: [...own(`ic-route-deny-${direction}`), ...zoneDenyLists(view, direction)].filter(
-      ({ list }) => list.exists,
-    ),
-    allow: own(`ic-route-filter-${direction}`).filter(({ list }) => list.exists),
-  };
-});
+const getPortFilters = memoizePerPass(
+  (view: ZoneView, port: TransitPort, direction: RouteDirection): PortFilters => {
+    const own = (key: string): PrefixFilter[] => [
+      createPrefixFilter(view, routerPortRef(port.routerPort), key, port.routerPort.options.get(key)),
+      createPrefixFilter(view, routerRef(port.router), key, port.router.options.get(key)),
+    ];
+    return {
+      deny: [...own(`ic-route-deny-${direction}`), ...getZoneDenyLists(view, direction)].filter(
+        ({ list }) => list.exists,
+      ),
+      allow: own(`ic-route-filter-${direction}`).filter(({ list }) => list.exists),
+    };
+  },
+);
 
 /**
  * The list for one direction only is ours. Of it there is one for what is learned: what is advertised is the
  * zone's own.
  */
-function zoneDenyLists(view: View, direction: Direction): FilterList[] {
-  if (direction === "adv") return [globalDenyList(view)];
-  return [globalDenyList(view), zoneFilter(view, DENY_LEARN)];
+function getZoneDenyLists(view: ZoneView, direction: RouteDirection): PrefixFilter[] {
+  if (direction === "adv") return [getSharedDenyList(view)];
+  return [getSharedDenyList(view), getZoneFilter(view, DENY_LEARN_OPTION)];
 }
 
-function globalDenyList(view: View): FilterList {
-  return zoneFilter(view, denylistIn(view.options));
+function getSharedDenyList(view: ZoneView): PrefixFilter {
+  return getZoneFilter(view, getDenyListOptionName(view.options));
 }
 
 /** The option of the zone that holds its list for both directions: that before 24.09 had another name. */
-export function denylistIn(options: ReadonlyMap<string, string>): string {
+export function getDenyListOptionName(options: ReadonlyMap<string, string>): string {
   const current = options.get("ic-route-denylist");
   return current === undefined || current === "" ? "ic-route-blacklist" : "ic-route-denylist";
 }
 
-function decision({ subject, option, value }: FilterList) {
+function toOptionRef({ subject, option, value }: PrefixFilter) {
   return { ...subject, option, value };
 }

@@ -2,53 +2,53 @@
  * What a zone may forbid other zones to have it learn. Each guard is an option of the router's port, of the
  * router or of NB_Global, of which the first that is there counts. All are ours, and off unless set.
  */
-import type { Setting, Subject, TransitPort, View } from "../../model/index.ts";
+import type { OptionRef, RowRef, TransitPort, ZoneView } from "../../model/index.ts";
 import {
-  fact,
-  globalSubject,
+  getTransitPortNetworks,
   isTrue,
   joinKey,
+  listTransitPorts,
+  memoizePerPass,
+  nbGlobalRef,
   networkKey,
-  networksOfPort,
-  parseNumber,
-  routerPortSubject,
-  routerSubject,
-  transitPortsOn,
+  parseOptionNumber,
+  routerPortRef,
+  routerRef,
 } from "../../model/index.ts";
 import { parsePortAddresses } from "../../net/addresses.ts";
 import type { Address, Prefix } from "../../net/prefix.ts";
 import {
   formatAddress,
   isDefaultRoute,
+  isSameAddress,
   parsePrefix,
   prefixesOverlap,
-  sameAddress,
 } from "../../net/prefix.ts";
 import type { Route } from "../../schema/ic-sb.ts";
 import type { LogicalRouter } from "../../schema/nb.ts";
-import type { Drop, Warns } from "../drops.ts";
+import type { Rejection, WarningSink } from "../drops.ts";
 import { Quota } from "../quotas.ts";
 
 /** Nothing inside or over a network that the router is connected to. */
-const PROTECT_CONNECTED = "ic-route-learn-protect-connected";
+const PROTECT_CONNECTED_OPTION = "ic-route-learn-protect-connected";
 /** Next hops are addresses of ports that the advertising zone has on that switch. */
-const CHECK_NEXTHOP = "ic-route-learn-check-nexthop";
+const CHECK_NEXTHOP_OPTION = "ic-route-learn-check-nexthop";
 /** What a route asks for over connected networks is not granted. */
-const IGNORE_OVERRIDE = "ic-route-learn-ignore-override";
+const IGNORE_OVERRIDE_OPTION = "ic-route-learn-ignore-override";
 /** No prefix shorter than this, but for default routes, which have an option of their own. */
-const MIN_LENGTH = { 4: "ic-route-learn-min-plen", 6: "ic-route-learn-min-plen-ipv6" } as const;
+const MIN_LENGTH_OPTIONS = { 4: "ic-route-learn-min-plen", 6: "ic-route-learn-min-plen-ipv6" } as const;
 
 /**
  * How many routes of a zone are learned at most, counted as it advertises them on the transit switches that
  * we have routers on.
  */
 export const ROUTE_QUOTA = new Quota<Route>({
-  what: "routes",
+  resource: "routes",
   option: "ic-max-routes",
-  countOf: (view, zone) => view.icSbIndexes.routeByZone.count(zone),
-  rowsOf: (view, zone) => view.icSbIndexes.routeByZone.find(zone),
-  knownBy: ["ip_prefix"],
-  isHere: (view, route) =>
+  countRows: (view, zone) => view.icSbIndexes.routeByZone.count(zone),
+  listRows: (view, zone) => view.icSbIndexes.routeByZone.find(zone),
+  identityColumns: ["ip_prefix"],
+  isImported: (view, route) =>
     view.nbIndexes.routeBySource
       .find(route._uuid)
       .some((own) => networkKey(own.ip_prefix) === networkKey(route.ip_prefix)),
@@ -56,80 +56,95 @@ export const ROUTE_QUOTA = new Quota<Route>({
 
 /** What other zones must not have a port's router learn: those guards that are on. */
 interface RouteGuards {
-  readonly protectConnected: Setting | null;
-  readonly checkNexthop: Setting | null;
-  readonly ignoreOverride: Setting | null;
-  readonly minLength: { readonly 4: Setting | null; readonly 6: Setting | null };
+  readonly protectConnected: OptionRef | null;
+  readonly checkNexthop: OptionRef | null;
+  readonly ignoreOverride: OptionRef | null;
+  readonly minLength: { readonly 4: OptionRef | null; readonly 6: OptionRef | null };
 }
 
-const guardsOf = fact((view: View, port: TransitPort): RouteGuards => {
+const getRouteGuards = memoizePerPass((view: ZoneView, port: TransitPort): RouteGuards => {
   const setting = (option: string) =>
-    settingOf(view, port.router, option, {
-      subject: routerPortSubject(port.routerPort),
+    resolveOption(view, port.router, option, {
+      subject: routerPortRef(port.routerPort),
       value: port.routerPort.options.get(option),
     });
-  const onlyTrue = (found: Setting | null) => (isTrue(found?.value) ? found : null);
+  const onlyTrue = (found: OptionRef | null) => (isTrue(found?.value) ? found : null);
   return {
-    protectConnected: onlyTrue(setting(PROTECT_CONNECTED)),
-    checkNexthop: onlyTrue(setting(CHECK_NEXTHOP)),
-    ignoreOverride: onlyTrue(setting(IGNORE_OVERRIDE)),
-    minLength: { 4: setting(MIN_LENGTH[4]), 6: setting(MIN_LENGTH[6]) },
+    protectConnected: onlyTrue(setting(PROTECT_CONNECTED_OPTION)),
+    checkNexthop: onlyTrue(setting(CHECK_NEXTHOP_OPTION)),
+    ignoreOverride: onlyTrue(setting(IGNORE_OVERRIDE_OPTION)),
+    minLength: { 4: setting(MIN_LENGTH_OPTIONS[4]), 6: setting(MIN_LENGTH_OPTIONS[6]) },
   };
 });
 
 interface PortOption {
-  readonly subject: Subject;
+  readonly subject: RowRef;
   readonly value: string | undefined;
 }
 
-function settingOf(view: View, router: LogicalRouter, option: string, port?: PortOption): Setting | null {
-  const places: PortOption[] = [
+function resolveOption(
+  view: ZoneView,
+  router: LogicalRouter,
+  option: string,
+  port?: PortOption,
+): OptionRef | null {
+  const scopes: PortOption[] = [
     ...(port === undefined ? [] : [port]),
-    { subject: routerSubject(router), value: router.options.get(option) },
-    { subject: globalSubject(view), value: view.options.get(option) },
+    { subject: routerRef(router), value: router.options.get(option) },
+    { subject: nbGlobalRef(view), value: view.options.get(option) },
   ];
-  for (const { subject, value } of places) if (value !== undefined) return { ...subject, option, value };
+  for (const { subject, value } of scopes) if (value !== undefined) return { ...subject, option, value };
   return null;
 }
 
-export function dropByLength(view: View, plan: Warns, port: TransitPort, prefix: Prefix): Drop | null {
-  const setting = guardsOf(view, port).minLength[prefix.family];
+export function checkPrefixLength(
+  view: ZoneView,
+  plan: WarningSink,
+  port: TransitPort,
+  prefix: Prefix,
+): Rejection | null {
+  const setting = getRouteGuards(view, port).minLength[prefix.family];
   if (setting === null || isDefaultRoute(prefix)) return null;
-  const least = parseNumber(setting.value);
-  if (least === null) {
+  const minLength = parseOptionNumber(setting.value);
+  if (minLength === null) {
     const { table, name, option, value } = setting;
     const text = `${table} ${name}: option ${option}: "${value}" is no length and is ignored`;
     plan.warn({ reason: "invalid-option", text, subject: setting, decidedBy: setting });
     return null;
   }
-  return prefix.length < least ? { reason: "prefix-too-short", decidedBy: setting } : null;
+  return prefix.length < minLength ? { reason: "prefix-too-short", decidedBy: setting } : null;
 }
 
-export function dropByConnected(view: View, port: TransitPort, prefix: Prefix): Drop | null {
-  const { protectConnected } = guardsOf(view, port);
+export function checkConnectedOverlap(view: ZoneView, port: TransitPort, prefix: Prefix): Rejection | null {
+  const { protectConnected } = getRouteGuards(view, port);
   const { router } = port;
   if (protectConnected === null || isDefaultRoute(prefix)) return null;
-  const overlaps = networksOf(view, router).some((network) => prefixesOverlap(network, prefix));
+  const overlaps = listConnectedNetworks(view, router).some((network) => prefixesOverlap(network, prefix));
   return overlaps ? { reason: "overlaps-connected-network", decidedBy: protectConnected } : null;
 }
 
-const networksOf = fact((view: View, router: LogicalRouter): readonly Prefix[] =>
+const listConnectedNetworks = memoizePerPass((view: ZoneView, router: LogicalRouter): readonly Prefix[] =>
   router.ports.flatMap((uuid) => {
     const networks = view.nb.Logical_Router_Port.get(uuid)?.networks ?? [];
     return networks.flatMap((network) => parsePrefix(network) ?? []);
   }),
 );
 
-export function dropByNexthop(view: View, port: TransitPort, route: Route, nexthop: Address): Drop | null {
-  const { checkNexthop } = guardsOf(view, port);
+export function checkNexthopZone(
+  view: ZoneView,
+  port: TransitPort,
+  route: Route,
+  nexthop: Address,
+): Rejection | null {
+  const { checkNexthop } = getRouteGuards(view, port);
   if (checkNexthop === null) return null;
-  const addresses = addressesOn(view, route.transit_switch);
+  const addresses = indexSwitchAddresses(view, route.transit_switch);
   const known = addresses.has(joinKey(route.availability_zone, formatAddress(nexthop)));
   return known ? null : { reason: "nexthop-not-of-zone", decidedBy: checkNexthop };
 }
 
 /** The addresses of ports on a transit switch, with the zones that have them. */
-const addressesOn = fact((view: View, transitSwitch: string): ReadonlySet<string> => {
+const indexSwitchAddresses = memoizePerPass((view: ZoneView, transitSwitch: string): ReadonlySet<string> => {
   const keys = new Set<string>();
   for (const port of view.icSbIndexes.portBySwitch.find(transitSwitch)) {
     const addresses = parsePortAddresses(port.address);
@@ -143,28 +158,36 @@ const addressesOn = fact((view: View, transitSwitch: string): ReadonlySet<string
  * A next hop that is the router's own address would have it send to itself: two zones use one address on the
  * transit switch.
  */
-export function dropByOwnAddress(view: View, port: TransitPort, nexthop: Address): Drop | null {
-  const ports = transitPortsOn(view, port.router, port.transitSwitch);
-  const owner = ports.find((own) => networksOfPort(own).some((address) => sameAddress(address, nexthop)));
+export function checkNexthopNotOwn(view: ZoneView, port: TransitPort, nexthop: Address): Rejection | null {
+  const ports = listTransitPorts(view, port.router, port.transitSwitch);
+  const owner = ports.find((own) =>
+    getTransitPortNetworks(own).some((address) => isSameAddress(address, nexthop)),
+  );
   if (owner === undefined) return null;
-  return { reason: "nexthop-is-own-address", decidedBy: routerPortSubject(owner.routerPort) };
+  return { reason: "nexthop-is-own-address", decidedBy: routerPortRef(owner.routerPort) };
 }
 
 /** Whether a route that is learned wins over connected networks, as it asks for. */
-export function overridesConnected(view: View, port: TransitPort, route: Route): boolean {
-  return isTrue(route.options.get("override-connected")) && guardsOf(view, port).ignoreOverride === null;
+export function overridesConnected(view: ZoneView, port: TransitPort, route: Route): boolean {
+  return (
+    isTrue(route.options.get("override-connected")) && getRouteGuards(view, port).ignoreOverride === null
+  );
 }
 
 /**
  * Whether some port of a router asks for a guard, so that what it looks at decides about the router's routes.
  */
-export function isGuarded(view: View, router: LogicalRouter, guard: "connected" | "nexthop"): boolean {
-  const option = guard === "connected" ? PROTECT_CONNECTED : CHECK_NEXTHOP;
-  if (isTrue(settingOf(view, router, option)?.value)) return true;
-  return routersGuardedByPort(view, option).has(router);
+export function hasRouteGuard(
+  view: ZoneView,
+  router: LogicalRouter,
+  guard: "connected" | "nexthop",
+): boolean {
+  const option = guard === "connected" ? PROTECT_CONNECTED_OPTION : CHECK_NEXTHOP_OPTION;
+  if (isTrue(resolveOption(view, router, option)?.value)) return true;
+  return findRoutersWithPortGuard(view, option).has(router);
 }
 
-const routersGuardedByPort = fact((view: View, option: string) => {
+const findRoutersWithPortGuard = memoizePerPass((view: ZoneView, option: string) => {
   const ports = view.nbIndexes.routerPortByGuard
     .find(option)
     .filter((port) => isTrue(port.options.get(option)));

@@ -5,32 +5,32 @@
  * States: idle; asking (they are on their way). All answered → idle, and the value is confirmed; one lost →
  * idle, to be asked again once the replicas are complete.
  */
-import type { Connections } from "./connections.ts";
+import type { DatabaseConnections } from "./connections.ts";
 
 /** The value itself comes from INB, in order with what else was written there. */
-const ASKED = ["nb", "sb", "icSb"] as const;
+const SYNCED_DATABASES = ["nb", "sb", "icSb"] as const;
 
-export class CatchUp {
-  readonly #connections: Connections;
-  readonly #confirmed: (value: number | bigint) => void;
-  #asking: number | bigint | null = null;
+export class SequenceBarrier {
+  readonly #connections: DatabaseConnections;
+  readonly #onConfirmed: (value: number | bigint) => void;
+  #pendingValue: number | bigint | null = null;
 
-  constructor(connections: Connections, confirmed: (value: number | bigint) => void) {
+  constructor(connections: DatabaseConnections, onConfirmed: (value: number | bigint) => void) {
     this.#connections = connections;
-    this.#confirmed = confirmed;
+    this.#onConfirmed = onConfirmed;
   }
 
   /** Asks for a value to be confirmed. Does nothing while that is under way. */
-  async ask(value: number | bigint): Promise<void> {
-    if (this.#asking === value) return;
-    this.#asking = value;
+  async confirm(value: number | bigint): Promise<void> {
+    if (this.#pendingValue === value) return;
+    this.#pendingValue = value;
     try {
-      await Promise.all(ASKED.map((name) => this.#connections[name].client.sync()));
-      if (this.#asking === value) this.#confirmed(value);
+      await Promise.all(SYNCED_DATABASES.map((name) => this.#connections[name].client.sync()));
+      if (this.#pendingValue === value) this.#onConfirmed(value);
     } catch {
       // The connection is lost: when it is back, its replica's becoming complete leads here again.
     } finally {
-      if (this.#asking === value) this.#asking = null;
+      if (this.#pendingValue === value) this.#pendingValue = null;
     }
   }
 }

@@ -1,43 +1,44 @@
 /** Has a server do what was planned. */
 import { ConnectionError } from "ovsdb-client-ts";
-import type { Outcome, PlannedTransaction } from "../../planning/index.ts";
+import type { CommitOutcome, PlannedTransaction } from "../../planning/index.ts";
 import { applyOperations } from "../../planning/index.ts";
-import type { Connections } from "./connections.ts";
-import type { Lease } from "./lease.ts";
+import type { DatabaseConnections } from "./connections.ts";
+import type { ZoneLockLease } from "./lease.ts";
 
 /** The lock that the one active instance of an availability zone has on its southbound database. */
 export const ZONE_LOCK = "ovn_ic";
 
 /** Errors that say nothing of a transaction: the server's disk is full, or its cluster can't agree. */
-const UNAVAILABLE: ReadonlySet<string> = new Set(["I/O error", "cluster error"]);
+const UNAVAILABLE_ERRORS: ReadonlySet<string> = new Set(["I/O error", "cluster error"]);
 /** Nor does this one: the server is a backup, or the remote is read-only. */
-const READ_ONLY = "not allowed";
+const READ_ONLY_ERROR = "not allowed";
 
 /**
  * Commits a transaction while this instance holds the zone lock. Never throws.
  *
  * @param lease null for a standby's failover write, which does not require the lock
- * @param careful whether rows that are written to must be as they are known here; so it is with relays,
+ * @param verifyRows whether rows that are written to must be as they are known here; so it is with relays,
  *   whatever this says
  */
 export async function commitPlanned(
-  connections: Connections,
-  lease: Lease | null,
+  connections: DatabaseConnections,
+  lease: ZoneLockLease | null,
   planned: PlannedTransaction,
-  careful: boolean,
-): Promise<Outcome> {
+  verifyRows: boolean,
+): Promise<CommitOutcome> {
   try {
     const connection = connections[planned.database];
     const transaction = connection.transaction();
     if (lease !== null && planned.database === "sb") transaction.assertLock(ZONE_LOCK);
     transaction.comment("ovn-ic");
-    applyOperations(transaction, planned.parts, careful || connection.relayed);
-    if (lease !== null && planned.database !== "sb" && !(await lease.holds())) return { status: "notLocked" };
+    applyOperations(transaction, planned.parts, verifyRows || connection.relayed);
+    if (lease !== null && planned.database !== "sb" && !(await lease.isHeld()))
+      return { status: "notLocked" };
     const result = await transaction.commit();
     if (result.status === "error") {
       const { error, message: text } = result.error;
-      if (error === READ_ONLY) return { status: "unavailable", text, lasting: true };
-      if (UNAVAILABLE.has(error)) return { status: "unavailable", text };
+      if (error === READ_ONLY_ERROR) return { status: "unavailable", text, persistent: true };
+      if (UNAVAILABLE_ERRORS.has(error)) return { status: "unavailable", text };
     }
     if (result.status === "notLocked") return { status: "notLocked", text: "not owner" };
     if (result.status !== "error" && result.status !== "tryAgain") return { status: result.status };

@@ -5,25 +5,25 @@ import type {
   Log,
   OvsdbError,
   OvsSchema,
-  Reload,
+  ReloadRequest,
   Replica,
   TableName,
   TableRequests,
   TlsOptions,
   Transaction,
 } from "ovsdb-client-ts";
-import { OvsdbClient, ProtocolError, parseRemotes, UnfitServerError } from "ovsdb-client-ts";
+import { OvsdbClient, ProtocolError, parseRemotes, UnsuitableServerError } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "../../model/index.ts";
-import { SET_UP_TABLES, TRAFFIC } from "../../model/index.ts";
-import type { Need } from "../../planning/index.ts";
-import { conditionedTables } from "../../planning/index.ts";
+import { DATA_PLANE_COLUMNS, SERVER_CONFIG_TABLES } from "../../model/index.ts";
+import type { MonitorCondition } from "../../planning/index.ts";
+import { listConditionalTables } from "../../planning/index.ts";
 import { icNb } from "../../schema/ic-nb.ts";
 import { icSb } from "../../schema/ic-sb.ts";
 import { nb } from "../../schema/nb.ts";
 import { sb } from "../../schema/sb.ts";
-import { Turns } from "./turns.ts";
+import { InitialSyncLock } from "./turns.ts";
 
-export interface ConnectOptions {
+export interface ControllerConnectOptions {
   readonly remotes: { readonly [D in DatabaseName]: string };
   /**
    * Relays that databases are read from: there are many zones, and one server for all. Locks and transactions
@@ -44,66 +44,77 @@ export interface ConnectOptions {
  * Parsed it can take several times as much, and there are four servers: what is broken must not take all
  * memory.
  */
-export const MAX_MESSAGE_SIZE = 128 * 1024 * 1024;
+export const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /**
  * Milliseconds between connection attempts. A pending gateway move waits for the next attempt, so the limit
  * is lower than OVN's 8 seconds. Jitter keeps the controllers of all zones from reconnecting together.
  */
-const BACKOFF = { min: 250, max: 1000, jitter: 0.25 };
+const RECONNECT_BACKOFF = { min: 250, max: 1000, jitter: 0.25 };
 
 /** Fewer rows take a server less time than it takes to pass a turn on. */
-const WORTH_A_TURN = 2000;
+const MIN_ROWS_FOR_SYNC_LOCK = 2000;
 
 /**
  * Whether what a peer said shows that it never will do: it speaks no OVSDB, or is a relay, which has no locks
  * that count.
  */
-function isStranger(error: OvsdbError | null): boolean {
+function isUnusableServerError(error: OvsdbError | null): boolean {
   if (error?.cause instanceof ProtocolError) return true;
-  return error instanceof UnfitServerError && error.reason.startsWith("relay ");
+  return error instanceof UnsuitableServerError && error.reason.startsWith("relay ");
 }
 
 /** One database: the connection, and the replica that planners read. */
-export class Connection<S extends OvsSchema> {
+export class DatabaseConnection<S extends OvsSchema> {
   readonly client: OvsdbClient<S>;
   readonly replica: Replica<S>;
   /** Whether the replica may be some time behind the server that transactions go to. */
   readonly relayed: boolean;
   /** null: everything is asked for at once. */
-  readonly turns: Turns | null;
+  readonly syncLock: InitialSyncLock | null;
   /** Remotes where something listens that is no server to work with. */
-  readonly #strangers = new Set<string>();
-  readonly #remotes: number;
+  readonly #unusableRemotes = new Set<string>();
+  readonly #remoteCount: number;
   #schema: DatabaseSchema | null = null;
   /** The tables and columns that there were when `schemaChanged` was asked last. */
   #columns = "";
 
-  /** @param inTurn tables of which all zones read much */
+  /** @param syncLockTables tables of which all zones read much */
   constructor(
     schema: S,
     remotes: string,
-    options: Omit<ConnectOptions, "remotes" | "readFrom"> & { readonly readFrom?: string },
+    options: Omit<ControllerConnectOptions, "remotes" | "readFrom"> & { readonly readFrom?: string },
     tables: TableRequests<S>,
-    inTurn: readonly string[],
+    syncLockTables: readonly string[],
   ) {
-    const { maxMessageSize = MAX_MESSAGE_SIZE } = options;
-    this.client = new OvsdbClient<S>({ remotes, schema, backoff: BACKOFF, ...options, maxMessageSize });
+    const { maxMessageSize = MAX_MESSAGE_BYTES } = options;
+    this.client = new OvsdbClient<S>({
+      remotes,
+      schema,
+      backoff: RECONNECT_BACKOFF,
+      ...options,
+      maxMessageSize,
+    });
     this.relayed = options.readFrom !== undefined;
-    this.turns = inTurn.length === 0 || options.readOnly === true ? null : new Turns(this.client.feedSession);
-    this.replica = this.client.replica(tables, { onReload: (reload) => void this.#reload(reload, inTurn) });
-    this.#remotes = parseRemotes(remotes).length;
+    this.syncLock =
+      syncLockTables.length === 0 || options.readOnly === true
+        ? null
+        : new InitialSyncLock(this.client.replicationSession);
+    this.replica = this.client.replica(tables, {
+      onReload: (reload) => void this.#reload(reload, syncLockTables),
+    });
+    this.#remoteCount = parseRemotes(remotes).length;
     this.client.session.onStateChange((state) => {
       const { remote, lastError } = this.client.session;
       if (remote === null || (state !== "backoff" && state !== "closed")) return;
-      if (this.#schema === null && isStranger(lastError)) this.#strangers.add(remote);
-      else this.#strangers.delete(remote);
+      if (this.#schema === null && isUnusableServerError(lastError)) this.#unusableRemotes.add(remote);
+      else this.#unusableRemotes.delete(remote);
     });
   }
 
   /** Whether none of the remotes leads to a server: to wait for one is of no use. */
-  get hopeless(): boolean {
-    return this.#strangers.size >= this.#remotes;
+  get allRemotesUnusable(): boolean {
+    return this.#unusableRemotes.size >= this.#remoteCount;
   }
 
   /**
@@ -154,12 +165,15 @@ export class Connection<S extends OvsSchema> {
     return changed;
   }
 
-  async #reload({ ask, needsDump }: Reload, inTurn: readonly string[]): Promise<void> {
-    const { turns, replica } = this;
+  async #reload({ send: ask, needsDump }: ReloadRequest, syncLockTables: readonly string[]): Promise<void> {
+    const { syncLock, replica } = this;
     // A need names a table of its database.
-    const isLarge = inTurn.some((table) => replica.table(table as TableName<S>).size >= WORTH_A_TURN);
+    const isLarge = syncLockTables.some(
+      (table) => replica.table(table as TableName<S>).size >= MIN_ROWS_FOR_SYNC_LOCK,
+    );
     // Still busy: the connection was lost before the rows had come for the first time.
-    if (turns !== null && (isLarge || turns.busy) && (await needsDump())) await turns.take(ask);
+    if (syncLock !== null && (isLarge || syncLock.busy) && (await needsDump()))
+      await syncLock.runExclusive(ask);
     else ask();
   }
 
@@ -169,16 +183,27 @@ export class Connection<S extends OvsSchema> {
   }
 }
 
-export type Connections = { readonly [D in DatabaseName]: Connection<Schemas[D]> };
+export type DatabaseConnections = { readonly [D in DatabaseName]: DatabaseConnection<Schemas[D]> };
 
 /** Makes the four connections, not started. */
-export function makeConnections(options: ConnectOptions, needs: readonly Need[]): Connections {
+export function createConnections(
+  options: ControllerConnectOptions,
+  conditions: readonly MonitorCondition[],
+): DatabaseConnections {
   const { remotes, readFrom = {}, ...rest } = options;
   const make = <S extends OvsSchema>(name: DatabaseName, schema: S) => {
     const relays = readFrom[name];
     const more = relays === undefined ? rest : { ...rest, readFrom: relays };
-    const inTurn = needs.filter((need) => need.database === name && need.inTurn).map(({ table }) => table);
-    return new Connection(schema, remotes[name], more, tablesOf(needs, name, schema), inTurn);
+    const syncLockTables = conditions
+      .filter((condition) => condition.database === name && condition.needsSyncLock)
+      .map(({ table }) => table);
+    return new DatabaseConnection(
+      schema,
+      remotes[name],
+      more,
+      buildTableRequests(conditions, name, schema),
+      syncLockTables,
+    );
   };
   return { nb: make("nb", nb), sb: make("sb", sb), icNb: make("icNb", icNb), icSb: make("icSb", icSb) };
 }
@@ -187,7 +212,7 @@ export function makeConnections(options: ConnectOptions, needs: readonly Need[])
  * Resolves once all that was written before is known here, as far as it comes by way of relays; null: none
  * does. What a relay that is lost would have told, comes with the next connection.
  */
-export function relaysCaughtUp(connections: Connections): Promise<unknown> | null {
+export function syncRelays(connections: DatabaseConnections): Promise<unknown> | null {
   const relayed = Object.values(connections).filter((connection) => connection.relayed);
   return relayed.length === 0 ? null : Promise.allSettled(relayed.map(({ client }) => client.sync()));
 }
@@ -196,20 +221,20 @@ export function relaysCaughtUp(connections: Connections): Promise<unknown> | nul
  * Every row and column that is described and not only about traffic, except for rows of which only some are
  * needed, or later: those are asked for when it is known which.
  */
-function tablesOf<S extends OvsSchema>(
-  needs: readonly Need[],
+function buildTableRequests<S extends OvsSchema>(
+  conditions: readonly MonitorCondition[],
   database: DatabaseName,
   schema: S,
 ): TableRequests<S> {
   const names = Object.keys(schema.tables) as TableName<S>[];
-  const later = conditionedTables(needs, database);
+  const conditional = listConditionalTables(conditions, database);
   const request = (name: string) => {
-    const unused = TRAFFIC[`${database}.${name}`] ?? [];
+    const unused = DATA_PLANE_COLUMNS[`${database}.${name}`] ?? [];
     if (unused === "all") return { where: false };
     const described = Object.keys(schema.tables[name]?.columns ?? {});
     const columns = unused.length === 0 ? {} : { columns: described.filter((one) => !unused.includes(one)) };
-    if (!SET_UP_TABLES.has(name) && !later.has(name)) return columns;
-    const byUuid = later.get(name) === true ? { conditionColumns: ["_uuid"] } : {};
+    if (!SERVER_CONFIG_TABLES.has(name) && !conditional.has(name)) return columns;
+    const byUuid = conditional.get(name) === true ? { conditionColumns: ["_uuid"] } : {};
     return { ...columns, where: false, ...byUuid };
   };
   return Object.fromEntries(names.map((name) => [name, request(name)])) as TableRequests<S>;

@@ -20,27 +20,33 @@
 
 import type { Lock } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
-import type { DatabaseName, Note, Sources, TableKey, View } from "../../model/index.ts";
-import { DATABASE_NAMES, describeOrphans, missingFeatures } from "../../model/index.ts";
-import type { FailoverPlanner, Outcome, PlannedTransaction, Problem, Rules } from "../../planning/index.ts";
-import { GLOBAL_LOCK } from "../../planning/index.ts";
-import type { EngineOptions } from "../schedule/index.ts";
-import { Engine } from "../schedule/index.ts";
-import { CatchUp } from "./catch-up.ts";
+import type { DatabaseName, Diagnostic, TableKey, ZoneSources, ZoneView } from "../../model/index.ts";
+import { DATABASE_NAMES, describeOrphans, findMissingFeatures } from "../../model/index.ts";
+import type {
+  CommitOutcome,
+  ControllerRules,
+  FailoverReconciler,
+  PlannedTransaction,
+  WorkItemProblem,
+} from "../../planning/index.ts";
+import { IC_SB_LOCK } from "../../planning/index.ts";
+import type { SchedulerOptions } from "../schedule/index.ts";
+import { Scheduler } from "../schedule/index.ts";
+import { SequenceBarrier } from "./catch-up.ts";
 import { commitPlanned, ZONE_LOCK } from "./commit.ts";
-import type { Connections, ConnectOptions } from "./connections.ts";
-import { makeConnections, relaysCaughtUp } from "./connections.ts";
+import type { ControllerConnectOptions, DatabaseConnections } from "./connections.ts";
+import { createConnections, syncRelays } from "./connections.ts";
 import type { FailoverRole } from "./failover-queue.ts";
 import { FailoverQueue } from "./failover-queue.ts";
-import { Lease } from "./lease.ts";
-import { Probes } from "./probes.ts";
-import { RowConditions } from "./row-conditions.ts";
+import { ZoneLockLease } from "./lease.ts";
+import { ProbeIntervalUpdater } from "./probes.ts";
+import { ConditionManager } from "./row-conditions.ts";
 
 /**
  * Milliseconds for which an instance that can't write may keep the global lock: a server that is restarted is
  * back by then.
  */
-const GRACE = 3000;
+const IC_LOCK_GRACE_MS = 3000;
 
 /**
  * Time after the start until the controller requests the rows for failover without NB or IC-NB. Requesting
@@ -51,25 +57,29 @@ const NORTHBOUND_WAIT_MS = 1000;
 export type ControllerState = "connecting" | "standby" | "active" | "paused";
 
 export interface ControllerOptions
-  extends ConnectOptions,
-    Pick<EngineOptions, "warn" | "explain" | "finding" | "problem" | "observers"> {
-  readonly rules: Rules;
+  extends ControllerConnectOptions,
+    Pick<SchedulerOptions, "warn" | "explain" | "finding" | "problem" | "observers"> {
+  readonly rules: ControllerRules;
   /** Called for each transaction that was committed. */
-  readonly committed?: (transaction: PlannedTransaction) => void;
+  readonly onCommitted?: (transaction: PlannedTransaction) => void;
   /** Called for each transaction that was not. */
-  readonly refused?: (transaction: PlannedTransaction, outcome: Outcome) => void;
+  readonly onRejected?: (transaction: PlannedTransaction, outcome: CommitOutcome) => void;
   /** Called for each transaction, with the milliseconds from sending it to its answer. */
-  readonly answered?: (transaction: PlannedTransaction, outcome: Outcome, milliseconds: number) => void;
+  readonly onOutcome?: (
+    transaction: PlannedTransaction,
+    outcome: CommitOutcome,
+    milliseconds: number,
+  ) => void;
   /** Called after each turn in which units were planned, with the milliseconds that it took. */
-  readonly planned?: (milliseconds: number) => void;
-  readonly stateChanged?: (state: ControllerState) => void;
+  readonly onPlanned?: (milliseconds: number) => void;
+  readonly onStateChange?: (state: ControllerState) => void;
   /** Called when one of the two locks was got or lost. */
-  readonly lockChanged?: (lock: typeof ZONE_LOCK | typeof GLOBAL_LOCK, held: boolean) => void;
+  readonly onLockChange?: (lock: typeof ZONE_LOCK | typeof IC_SB_LOCK, held: boolean) => void;
   /**
    * Called when it is known what the servers lack: once, and again when that is something else. For people,
    * one feature a line.
    */
-  readonly featuresOff?: (features: readonly string[]) => void;
+  readonly onFeaturesDisabled?: (features: readonly string[]) => void;
   /**
    * Asked before each transaction: a text is why it must not be. Then rows that are written to must also be
    * as they were when they were looked at.
@@ -87,52 +97,56 @@ export interface ControllerStatus {
   /** How many units are not in order. */
   readonly left: number;
   /** Those that can't be brought into order. */
-  readonly problems: readonly Problem[];
+  readonly problems: readonly WorkItemProblem[];
 }
 
 export class Controller {
-  readonly connections: Connections;
+  readonly connections: DatabaseConnections;
   /** The rows that it knows. */
-  readonly sources: Sources;
-  readonly view: View;
-  readonly engine: Engine;
+  readonly sources: ZoneSources;
+  readonly view: ZoneView;
+  readonly scheduler: Scheduler;
   readonly #options: ControllerOptions;
-  readonly #catchUp: CatchUp;
-  readonly #probes: Probes;
-  readonly #conditions: RowConditions;
-  readonly #lease: Lease;
+  readonly #sequenceBarrier: SequenceBarrier;
+  readonly #probes: ProbeIntervalUpdater;
+  readonly #conditions: ConditionManager;
+  readonly #lease: ZoneLockLease;
   readonly #failoverQueues: readonly FailoverQueue[];
   readonly #listeners = new Set<() => void>();
   #state: ControllerState = "connecting";
-  #passed = false;
+  #initialPassDone = false;
   /** Whether all is known that the zone's lock was used for by others, before it was ours. */
-  #succeeded = false;
+  #takeoverComplete = false;
   /** Features that are off, as said last. */
-  #off = "";
-  #pumping = false;
+  #disabledFeatures = "";
+  #tickScheduled = false;
   #timer: NodeJS.Timeout | null = null;
   /** Runs from when the global lock is of no use to us. */
-  #grace: NodeJS.Timeout | null = null;
+  #graceTimer: NodeJS.Timeout | null = null;
   #northboundWaitOver = false;
   #paused = false;
   #closed = false;
 
   constructor(options: ControllerOptions) {
     this.#options = options;
-    this.connections = makeConnections(options, options.rules.needs);
+    this.connections = createConnections(options, options.rules.conditions);
     const { nb, sb, icNb, icSb } = this.connections;
     this.sources = { nb: nb.source, sb: sb.source, icNb: icNb.source, icSb: icSb.source };
-    this.engine = new Engine({ ...options, sources: this.sources, planners: options.rules.planners });
-    this.view = this.engine.view;
-    this.#catchUp = new CatchUp(this.connections, (value) => {
-      this.engine.setConfirmed(value);
-      this.#pump();
+    this.scheduler = new Scheduler({
+      ...options,
+      sources: this.sources,
+      reconcilers: options.rules.reconcilers,
     });
-    this.#probes = new Probes(this.connections);
-    this.#conditions = new RowConditions(this.connections, options.rules.needs, this.view, () =>
+    this.view = this.scheduler.view;
+    this.#sequenceBarrier = new SequenceBarrier(this.connections, (value) => {
+      this.scheduler.setConfirmed(value);
+      this.#scheduleTick();
+    });
+    this.#probes = new ProbeIntervalUpdater(this.connections);
+    this.#conditions = new ConditionManager(this.connections, options.rules.conditions, this.view, () =>
       this.#updateState(),
     );
-    this.#lease = new Lease(sb.client.session, this.#zoneLock);
+    this.#lease = new ZoneLockLease(sb.client.session, this.#zoneLock);
     const failover = options.readOnly === true ? undefined : options.rules.failover;
     this.#failoverQueues =
       failover === undefined
@@ -145,36 +159,36 @@ export class Controller {
             ),
             this.#createFailoverQueue(failover.moves, () => this.#failoverRole()),
           ];
-    this.#follow("nb");
-    this.#follow("sb");
-    this.#follow("icNb");
-    this.#follow("icSb");
+    this.#watchDatabase("nb");
+    this.#watchDatabase("sb");
+    this.#watchDatabase("icNb");
+    this.#watchDatabase("icSb");
     this.#zoneLock.onChange((held) => {
-      options.lockChanged?.(ZONE_LOCK, held);
-      void this.#succeed(this.#zoneLock, (succeeded) => {
-        this.#succeeded = succeeded;
+      options.onLockChange?.(ZONE_LOCK, held);
+      void this.#completeTakeover(this.#zoneLock, (acquired) => {
+        this.#takeoverComplete = acquired;
         this.#locksChanged();
       });
     });
-    this.#globalLock.onChange((held) => {
-      options.lockChanged?.(GLOBAL_LOCK, held);
-      void this.#succeed(this.#globalLock, (succeeded) => {
-        this.engine.setLeader(succeeded);
-        this.#pump();
+    this.#icLock.onChange((held) => {
+      options.onLockChange?.(IC_SB_LOCK, held);
+      void this.#completeTakeover(this.#icLock, (acquired) => {
+        this.scheduler.setLeader(acquired);
+        this.#scheduleTick();
       });
     });
   }
 
   get status(): ControllerStatus {
-    const { engine } = this;
+    const { scheduler } = this;
     return {
       state: this.#state,
       zone: this.view.identity.name,
       locked: this.#zoneLock.held,
-      left: engine.left,
+      left: scheduler.queueLength,
       // To find these takes a look at every unit, and most who ask for the status want something else.
       get problems() {
-        return engine.problems;
+        return scheduler.problems;
       },
     };
   }
@@ -184,27 +198,27 @@ export class Controller {
   }
 
   /** Why it writes nothing though it is active; null if that isn't so. */
-  get hold(): Note | null {
+  get blockedReason(): Diagnostic | null {
     return this.#state === "active" ? describeOrphans(this.view) : null;
   }
 
   /** Whether it is active and nothing is left to be done. */
   get settled(): boolean {
-    return this.#state === "active" && !this.#pumping && this.caughtUp && this.engine.settled;
+    return this.#state === "active" && !this.#tickScheduled && this.caughtUp && this.scheduler.settled;
   }
 
   /** Whether it is active and nothing is left but what the servers refuse again and again. */
   get stuck(): boolean {
-    return this.#state === "active" && !this.#pumping && this.engine.stuck;
+    return this.#state === "active" && !this.#tickScheduled && this.scheduler.stuck;
   }
 
   /** Whether all is known that was written before the latest sequence number was. */
   get caughtUp(): boolean {
-    return this.#sequenceNumber === this.view.confirmed;
+    return this.#sequenceNumber === this.view.confirmedNbIcCfg;
   }
 
   get #sequenceNumber(): number | bigint | null {
-    if (!this.view.can("sequence numbers")) return null;
+    if (!this.view.supports("sequence numbers")) return null;
     return this.view.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? null;
   }
 
@@ -214,7 +228,7 @@ export class Controller {
     for (const name of DATABASE_NAMES) this.connections[name].client.start();
     setTimeout(() => {
       this.#northboundWaitOver = true;
-      this.#pump();
+      this.#scheduleTick();
     }, NORTHBOUND_WAIT_MS).unref();
   }
 
@@ -226,8 +240,8 @@ export class Controller {
     this.#refreshState();
     this.#stopGrace();
     void this.#zoneLock.release();
-    void this.#globalLock.release();
-    this.#pump();
+    void this.#icLock.release();
+    this.#scheduleTick();
   }
 
   /** Asks for the locks again. */
@@ -244,18 +258,18 @@ export class Controller {
 
   /** Plans everything anew. */
   recompute(): void {
-    if (this.#passed) this.engine.markAll();
-    this.#pump();
+    if (this.#initialPassDone) this.scheduler.enqueueAll();
+    this.#scheduleTick();
   }
 
   /**
    * Resolves when a condition holds, looked at now and after everything that happens. @throws `signal.reason`
    */
-  async until(condition: () => boolean, signal?: AbortSignal): Promise<void> {
+  async waitUntil(condition: () => boolean, signal?: AbortSignal): Promise<void> {
     signal?.throwIfAborted();
     if (condition()) return;
     await new Promise<void>((resolve, reject) => {
-      const look = () => {
+      const check = () => {
         if (!condition()) return;
         end();
         resolve();
@@ -265,10 +279,10 @@ export class Controller {
         reject(signal?.reason);
       };
       const end = () => {
-        this.#listeners.delete(look);
+        this.#listeners.delete(check);
         leave();
       };
-      this.#listeners.add(look);
+      this.#listeners.add(check);
       const leave = onAbort(signal, abort);
     });
   }
@@ -276,7 +290,7 @@ export class Controller {
   /** Ends the connections, and with them the locks. What is in flight is committed whole or not at all. */
   async close(): Promise<void> {
     this.#closed = true;
-    this.engine.setOpen(false);
+    this.scheduler.setEnabled(false);
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#stopGrace();
     await Promise.all(DATABASE_NAMES.map((name) => this.connections[name].client.close()));
@@ -285,30 +299,30 @@ export class Controller {
   #requestLocks(): void {
     if (this.#options.readOnly === true || this.#paused) return;
     this.#zoneLock.request();
-    this.#globalLock.request();
+    this.#icLock.request();
   }
 
   get #zoneLock() {
     return this.connections.sb.client.lock(ZONE_LOCK);
   }
 
-  get #globalLock() {
-    return this.connections.icSb.client.lock(GLOBAL_LOCK);
+  get #icLock() {
+    return this.connections.icSb.client.lock(IC_SB_LOCK);
   }
 
-  #follow<D extends DatabaseName>(name: D): void {
+  #watchDatabase<D extends DatabaseName>(name: D): void {
     const { replica, client } = this.connections[name];
     this.connections[name].onChanges((changes) => {
-      if (this.#passed) this.engine.changed(name, changes, performance.now());
-      for (const queue of this.#failoverQueues) queue.changed(name, changes);
-      this.#conditions.changed(name, changes);
+      if (this.#initialPassDone) this.scheduler.handleChanges(name, changes, performance.now());
+      for (const queue of this.#failoverQueues) queue.handleChanges(name, changes);
+      this.#conditions.handleChanges(name, changes);
       if (changes.some(({ table }) => table === "NB_Global" || table === "IC_NB_Global"))
         this.#probes.update(this.view);
-      this.#pump();
+      this.#scheduleTick();
     });
     replica.onStateChange((complete) => {
-      this.#conditions.doubtAll();
-      if (complete && this.connections[name].schemaChanged()) this.#passed = false;
+      this.#conditions.invalidateAll();
+      if (complete && this.connections[name].schemaChanged()) this.#initialPassDone = false;
       this.#updateState();
     });
     void client.session.closed.then(() => this.#notify());
@@ -318,20 +332,20 @@ export class Controller {
    * Says whether a lock is ours, once all is known here that others have written while it was theirs: relays
    * may be behind.
    */
-  async #succeed(lock: Lock, say: (succeeded: boolean) => void): Promise<void> {
-    const known = lock.held ? relaysCaughtUp(this.connections) : null;
-    if (known === null) return say(lock.held);
+  async #completeTakeover(lock: Lock, report: (acquired: boolean) => void): Promise<void> {
+    const known = lock.held ? syncRelays(this.connections) : null;
+    if (known === null) return report(lock.held);
     let changed = false;
     const stop = lock.onChange(() => {
       changed = true;
     });
     await known;
     stop();
-    if (!changed) say(true);
+    if (!changed) report(true);
   }
 
   #locksChanged(): void {
-    this.#shareGlobalLock();
+    this.#updateIcLockRequest();
     this.#updateState();
   }
 
@@ -340,63 +354,63 @@ export class Controller {
    * holder. Who can't give the answer yet, or has lost a database a moment ago, has some seconds. A zone that
    * takes no part does nothing for others either.
    */
-  #shareGlobalLock(): void {
+  #updateIcLockRequest(): void {
     if (this.#options.readOnly === true || this.#closed || this.#paused) return;
-    const takesPart = this.view.zone !== null && !this.engine.isHeld;
-    const canWrite = takesPart && this.#areRowsComplete();
+    const isRegistered = this.view.zone !== null && !this.scheduler.isBlocked;
+    const canWrite = isRegistered && this.#areRowsComplete();
     if (this.#zoneLock.held && canWrite) {
       this.#stopGrace();
-      this.#globalLock.request();
+      this.#icLock.request();
       return;
     }
     const contended = this.connections.sb.replica.complete && !this.#zoneLock.held;
     if (contended || (!this.#zoneLock.held && this.#state === "active")) {
       this.#stopGrace();
-      void this.#globalLock.release();
-    } else this.#grace ??= setTimeout(() => void this.#globalLock.release(), GRACE).unref();
+      void this.#icLock.release();
+    } else this.#graceTimer ??= setTimeout(() => void this.#icLock.release(), IC_LOCK_GRACE_MS).unref();
   }
 
   #stopGrace(): void {
-    if (this.#grace !== null) clearTimeout(this.#grace);
-    this.#grace = null;
+    if (this.#graceTimer !== null) clearTimeout(this.#graceTimer);
+    this.#graceTimer = null;
   }
 
   #updateState(): void {
     if (this.#closed) return;
     this.#refreshState();
-    this.#pump();
+    this.#scheduleTick();
   }
 
   #refreshState(): void {
-    const complete = this.#areRowsComplete() && this.#askForRows();
-    this.#shareGlobalLock();
-    const state = this.#stateNow(complete);
+    const complete = this.#areRowsComplete() && this.#requestRows();
+    this.#updateIcLockRequest();
+    const state = this.#computeState(complete);
     const before = this.#state;
     this.#state = state;
     // Until the first full pass changes need no notice. What another instance did while it was active needs a
     // full pass too, as does another schema.
-    if (this.#paused || !this.#zoneLock.held) this.#passed = false;
-    if (state === "active" && !this.#passed) {
-      this.#passed = true;
-      this.engine.markAll();
+    if (this.#paused || !this.#zoneLock.held) this.#initialPassDone = false;
+    if (state === "active" && !this.#initialPassDone) {
+      this.#initialPassDone = true;
+      this.scheduler.enqueueAll();
     }
-    this.engine.setOpen(state === "active");
+    this.scheduler.setEnabled(state === "active");
     if (state === before) return;
-    this.#options.stateChanged?.(state);
-    if (before === "connecting") this.#sayWhatIsOff();
+    this.#options.onStateChange?.(state);
+    if (before === "connecting") this.#reportDisabledFeatures();
   }
 
-  #stateNow(complete: boolean): ControllerState {
+  #computeState(complete: boolean): ControllerState {
     if (this.#paused) return "paused";
     if (!complete) return "connecting";
-    return this.#zoneLock.held && this.#succeeded ? "active" : "standby";
+    return this.#zoneLock.held && this.#takeoverComplete ? "active" : "standby";
   }
 
-  #sayWhatIsOff(): void {
-    const off = missingFeatures(this.view.schemas).map(({ text }) => text);
-    if (off.join() === this.#off) return;
-    this.#off = off.join();
-    if (off.length > 0) this.#options.featuresOff?.(off);
+  #reportDisabledFeatures(): void {
+    const disabled = findMissingFeatures(this.view.schemas).map(({ text }) => text);
+    if (disabled.join() === this.#disabledFeatures) return;
+    this.#disabledFeatures = disabled.join();
+    if (disabled.length > 0) this.#options.onFeaturesDisabled?.(disabled);
   }
 
   /** Whether all is there that was asked for at first. */
@@ -408,57 +422,57 @@ export class Controller {
    * Asks for further rows that are needed. Once work has begun they keep only those waiting who read them.
    * Returns whether it can begin.
    */
-  #askForRows(): boolean {
-    if (!this.#passed) this.view.refreshIdentity();
+  #requestRows(): boolean {
+    if (!this.#initialPassDone) this.view.refreshIdentity();
     this.#conditions.update();
-    const { incomplete, awaited } = this.#conditions;
-    this.#setIncomplete(incomplete, awaited);
+    const { incompleteTables, pendingPorts } = this.#conditions;
+    this.#setIncomplete(incompleteTables, pendingPorts);
     const began = this.#state !== "connecting" && this.#state !== "paused";
     // Who may write begins with a part. Who only looks gets to see everything.
-    if (!this.#zoneLock.held) return began || incomplete.size + awaited.size === 0;
-    return began || [...incomplete].every((table) => this.engine.canDoWithPart(table));
+    if (!this.#zoneLock.held) return began || incompleteTables.size + pendingPorts.size === 0;
+    return began || [...incompleteTables].every((table) => this.scheduler.acceptsPartialTable(table));
   }
 
   /** The scheduler also waits for the ports that a failover queue is working on. */
   #setIncomplete(tables: ReadonlySet<TableKey>, ports: ReadonlySet<string>): void {
     const busy = this.#failoverQueues.flatMap((queue) => [...queue.busy]);
-    this.engine.setIncomplete(tables, busy.length === 0 ? ports : new Set([...ports, ...busy]));
+    this.scheduler.setIncomplete(tables, busy.length === 0 ? ports : new Set([...ports, ...busy]));
   }
 
-  #createFailoverQueue(planner: FailoverPlanner, role: () => FailoverRole): FailoverQueue {
-    return new FailoverQueue(planner, {
+  #createFailoverQueue(reconciler: FailoverReconciler, role: () => FailoverRole): FailoverQueue {
+    return new FailoverQueue(reconciler, {
       view: this.view,
       role,
       sync: (database) => this.connections[database].client.sync(),
       commit: (planned, role) => this.#commit(planned, role === "active" ? this.#lease : null, true),
-      wake: () => this.#pump(),
+      wake: () => this.#scheduleTick(),
     });
   }
 
   #failoverRole(): FailoverRole {
     const { sb, icSb } = this.connections;
     if (this.#closed || this.#paused || !sb.replica.complete || !icSb.replica.complete) return "off";
-    return this.#zoneLock.held && this.#succeeded ? "active" : "standby";
+    return this.#zoneLock.held && this.#takeoverComplete ? "active" : "standby";
   }
 
   #runFailover(): void {
     if (this.#failoverQueues.length === 0) return;
     if (this.#northboundWaitOver && this.#failoverRole() !== "off" && !this.#areRowsComplete())
-      this.#askForRows();
+      this.#requestRows();
     for (const queue of this.#failoverQueues) queue.run();
-    this.#setIncomplete(this.view.incomplete, this.view.awaited);
+    this.#setIncomplete(this.view.incompleteTables, this.view.pendingPorts);
   }
 
   /** Everything that came in one turn of the event loop is planned together. */
-  #pump(): void {
-    if (this.#pumping || this.#closed) return;
-    this.#pumping = true;
+  #scheduleTick(): void {
+    if (this.#tickScheduled || this.#closed) return;
+    this.#tickScheduled = true;
     setImmediate(() => {
-      this.#pumping = false;
+      this.#tickScheduled = false;
       if (this.#closed) return;
       this.#refreshState();
       this.#runFailover();
-      this.#askForConfirmation();
+      this.#confirmSequenceNumber();
       this.#plan();
       this.#setTimer();
       this.#notify();
@@ -467,25 +481,27 @@ export class Controller {
 
   #plan(): void {
     const began = performance.now();
-    const { planned } = this.engine.counters;
-    const transactions = this.engine.next(began);
-    if (this.engine.counters.planned > planned) this.#options.planned?.(performance.now() - began);
+    const { planned } = this.scheduler.counters;
+    const transactions = this.scheduler.planNext(began);
+    if (this.scheduler.counters.planned > planned) this.#options.onPlanned?.(performance.now() - began);
     for (const transaction of transactions) void this.#commitScheduled(transaction);
     // There may be more that needn't wait for these to be answered. What has arrived meanwhile comes first.
-    if (transactions.length > 0 || this.engine.interrupted) this.#pump();
+    if (transactions.length > 0 || this.scheduler.interrupted) this.#scheduleTick();
   }
 
-  #askForConfirmation(): void {
+  #confirmSequenceNumber(): void {
     const wanted = this.#sequenceNumber;
-    if (this.#state !== "connecting" && wanted !== null && wanted !== this.view.confirmed)
-      void this.#catchUp.ask(wanted);
+    if (this.#state !== "connecting" && wanted !== null && wanted !== this.view.confirmedNbIcCfg)
+      void this.#sequenceBarrier.confirm(wanted);
   }
 
   #setTimer(): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
-    const { deadline } = this.engine;
+    const { deadline } = this.scheduler;
     this.#timer =
-      deadline === null ? null : setTimeout(() => this.#pump(), Math.max(1, deadline - performance.now()));
+      deadline === null
+        ? null
+        : setTimeout(() => this.#scheduleTick(), Math.max(1, deadline - performance.now()));
   }
 
   #notify(): void {
@@ -494,21 +510,25 @@ export class Controller {
 
   async #commitScheduled(planned: PlannedTransaction): Promise<void> {
     const outcome = await this.#commit(planned, this.#lease, this.#options.forbid !== undefined);
-    this.engine.finished(planned, outcome, performance.now());
-    this.#pump();
+    this.scheduler.handleOutcome(planned, outcome, performance.now());
+    this.#scheduleTick();
   }
 
   /** Commits a transaction and reports its outcome. The parameters are those of `commitPlanned`. */
-  async #commit(planned: PlannedTransaction, lease: Lease | null, careful: boolean): Promise<Outcome> {
+  async #commit(
+    planned: PlannedTransaction,
+    lease: ZoneLockLease | null,
+    verifyRows: boolean,
+  ): Promise<CommitOutcome> {
     const began = performance.now();
     const text = this.#options.forbid?.(planned) ?? null;
-    const outcome: Outcome =
+    const outcome: CommitOutcome =
       text === null
-        ? await commitPlanned(this.connections, lease, planned, careful)
+        ? await commitPlanned(this.connections, lease, planned, verifyRows)
         : { status: "error", text };
-    this.#options.answered?.(planned, outcome, performance.now() - began);
-    if (outcome.status === "committed") this.#options.committed?.(planned);
-    else if (outcome.status !== "unchanged") this.#options.refused?.(planned, outcome);
+    this.#options.onOutcome?.(planned, outcome, performance.now() - began);
+    if (outcome.status === "committed") this.#options.onCommitted?.(planned);
+    else if (outcome.status !== "unchanged") this.#options.onRejected?.(planned, outcome);
     return outcome;
   }
 }

@@ -21,10 +21,16 @@
  * dampening.
  */
 import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
-import type { DatabaseName, View } from "../../model/index.ts";
-import type { FailoverPlanner, Outcome, PlannedTransaction } from "../../planning/index.ts";
-import { ALL, ChangeBatch, fedUnits, Plan, TunnelKeys } from "../../planning/index.ts";
-import { delayAfter } from "../schedule/index.ts";
+import type { DatabaseName, ZoneView } from "../../model/index.ts";
+import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../../planning/index.ts";
+import {
+  ALL_KEYS,
+  ChangeBatch,
+  collectAffectedKeys,
+  Plan,
+  TunnelKeyAllocator,
+} from "../../planning/index.ts";
+import { computeBackoffMs } from "../schedule/index.ts";
 
 /** Time that a standby gives the active instance to pass on a move. */
 const STANDBY_DELAY_MS = 500;
@@ -40,12 +46,12 @@ export type FailoverRole = "active" | "standby" | "off";
 
 /** The services that a {@link FailoverQueue} needs from its controller. */
 export interface FailoverHost {
-  readonly view: View;
+  readonly view: ZoneView;
   role(): FailoverRole;
   /** Resolves when the replica contains every earlier commit. Rejects if the connection is lost. */
   sync(database: DatabaseName): Promise<void>;
   /** Commits a transaction if the columns that it writes are unchanged. Never rejects. */
-  commit(transaction: PlannedTransaction, role: FailoverRole): Promise<Outcome>;
+  commit(transaction: PlannedTransaction, role: FailoverRole): Promise<CommitOutcome>;
   /** Schedules a call of {@link FailoverQueue.run}. */
   wake(): void;
 }
@@ -65,23 +71,23 @@ interface TrackedKey {
 export class FailoverQueue {
   /** Keys with a round trip or a transaction in flight. The scheduler must not plan these. */
   readonly busy = new Set<string>();
-  readonly #planner: FailoverPlanner;
+  readonly #reconciler: FailoverReconciler;
   readonly #host: FailoverHost;
   readonly #tracked = new Map<string, TrackedKey>();
   readonly #dirty = new Set<string>();
   #role: FailoverRole = "off";
   #zone: string | null = null;
 
-  constructor(planner: FailoverPlanner, host: FailoverHost) {
-    this.#planner = planner;
+  constructor(reconciler: FailoverReconciler, host: FailoverHost) {
+    this.#reconciler = reconciler;
     this.#host = host;
   }
 
   /** Queues the keys that a batch of changes affects. */
-  changed<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): void {
+  handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): void {
     if (this.#role === "off") return;
-    const keys = fedUnits(this.#planner, this.#host.view, new ChangeBatch(database, changes));
-    for (const key of keys === ALL ? this.#planner.units(this.#host.view) : keys) this.#dirty.add(key);
+    const keys = collectAffectedKeys(this.#reconciler, this.#host.view, new ChangeBatch(database, changes));
+    for (const key of keys === ALL_KEYS ? this.#reconciler.keys(this.#host.view) : keys) this.#dirty.add(key);
   }
 
   /** Checks the queued keys and starts the writes that are due. */
@@ -121,12 +127,12 @@ export class FailoverQueue {
       item.written = false;
     }
     if (role === "off") return;
-    for (const key of [...this.#tracked.keys(), ...this.#planner.units(view)]) this.#dirty.add(key);
+    for (const key of [...this.#tracked.keys(), ...this.#reconciler.keys(view)]) this.#dirty.add(key);
   }
 
   /** Records the current target of a key. Returns undefined if it has none. */
   #track(key: string): TrackedKey | undefined {
-    const target = this.#planner.target(key, this.#host.view);
+    const target = this.#reconciler.target(key, this.#host.view);
     const item = this.#tracked.get(key);
     if (target === null) {
       if (item !== undefined) cancelDelay(item);
@@ -167,10 +173,10 @@ export class FailoverQueue {
       warn: () => {},
       explain: null,
       finding: null,
-      tunnelKeys: new TunnelKeys(view),
+      tunnelKeys: new TunnelKeyAllocator(view),
       columnOf: view.schemas.columnOf,
     });
-    this.#planner.plan(key, view, plan);
+    this.#reconciler.plan(key, view, plan);
     return plan;
   }
 
@@ -196,13 +202,13 @@ export class FailoverQueue {
   async #write(items: readonly TrackedKey[]): Promise<void> {
     const role = this.#host.role();
     if (role === "off") return;
-    const planner = this.#planner;
+    const reconciler = this.#reconciler;
     const plans = items.map((item) => ({ item, operations: this.#plan(item).operations }));
-    const commits = planner.writes.map(async (database) => {
+    const commits = reconciler.writes.map(async (database) => {
       const batch = plans.filter(({ operations }) => operations[database].length > 0);
       if (batch.length === 0) return;
       const parts = batch.map(({ item, operations }) => ({
-        unit: { planner, key: item.key },
+        unit: { planner: reconciler, key: item.key },
         operations: operations[database],
       }));
       const { status } = await this.#host.commit({ database, parts }, role);
@@ -217,7 +223,7 @@ export class FailoverQueue {
 
   #retry(items: readonly TrackedKey[]): void {
     for (const item of items)
-      this.#startDelay(item, Math.min(delayAfter(++item.failures), MAX_RETRY_DELAY_MS));
+      this.#startDelay(item, Math.min(computeBackoffMs(++item.failures), MAX_RETRY_DELAY_MS));
   }
 }
 

@@ -10,44 +10,44 @@
  */
 import type { Lock, Session } from "ovsdb-client-ts";
 
-const MILLISECONDS = 1000;
+const LEASE_DURATION_MS = 1000;
 
-export class Lease {
+export class ZoneLockLease {
   readonly #session: Session;
   readonly #lock: Lock;
   /** Until when it is certain. */
-  #until = Number.NEGATIVE_INFINITY;
-  #asking: Promise<boolean> | null = null;
+  #expiresAt = Number.NEGATIVE_INFINITY;
+  #renewal: Promise<boolean> | null = null;
 
   constructor(session: Session, lock: Lock) {
     this.#session = session;
     this.#lock = lock;
     lock.onChange(() => {
-      this.#until = Number.NEGATIVE_INFINITY;
+      this.#expiresAt = Number.NEGATIVE_INFINITY;
     });
   }
 
   /** Whether the lock is held now; asks the server if it hasn't answered lately. */
-  async holds(): Promise<boolean> {
+  async isHeld(): Promise<boolean> {
     while (this.#lock.held) {
-      if (performance.now() < this.#until) return true;
-      this.#asking ??= this.#ask();
-      if (!(await this.#asking)) return false;
+      if (performance.now() < this.#expiresAt) return true;
+      this.#renewal ??= this.#renew();
+      if (!(await this.#renewal)) return false;
     }
     return false;
   }
 
   /** What the server said before its answer is known by then, the loss of the lock included. */
-  async #ask(): Promise<boolean> {
-    const asked = performance.now();
+  async #renew(): Promise<boolean> {
+    const sentAt = performance.now();
     try {
       await this.#session.request("echo", []);
-      if (this.#lock.held) this.#until = asked + MILLISECONDS;
+      if (this.#lock.held) this.#expiresAt = sentAt + LEASE_DURATION_MS;
       return this.#lock.held;
     } catch {
       return false;
     } finally {
-      this.#asking = null;
+      this.#renewal = null;
     }
   }
 }

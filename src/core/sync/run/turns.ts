@@ -8,31 +8,31 @@
 import type { Connection, JsonValue, Session } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
 
-export const TURN_LOCK = "ovn_ic_dump";
+export const INITIAL_SYNC_LOCK = "ovn_ic_dump";
 
 /**
  * Patience is counted in rounds. One lasts so many milliseconds, or until the server has answered an echo:
  * while it is busy with those ahead, to give up would only make that worse.
  */
-const ROUND = 100;
+const POLL_INTERVAL_MS = 100;
 
 /** How many, is chosen by chance between these: who gives up is not to do so with all others. */
-const LEAST = 10;
-const MOST = 50;
+const MIN_WAIT_POLLS = 10;
+const MAX_WAIT_POLLS = 50;
 
 /** Milliseconds that a turn lasts at most: rows that a relay is to send may wait for its source. */
-const LONGEST = MOST * ROUND;
+const MAX_HOLD_MS = MAX_WAIT_POLLS * POLL_INTERVAL_MS;
 
-interface Turn {
+interface LockHold {
   readonly connection: Connection;
-  readonly come: Promise<void>;
-  takers: number;
+  readonly acquired: Promise<void>;
+  users: number;
 }
 
-export class Turns {
+export class InitialSyncLock {
   readonly #session: Session;
-  #turn: Turn | null = null;
-  #takers = 0;
+  #hold: LockHold | null = null;
+  #users = 0;
 
   constructor(session: Session) {
     this.#session = session;
@@ -40,36 +40,37 @@ export class Turns {
 
   /** Whether something waits for its turn, or is not done yet. */
   get busy(): boolean {
-    return this.#takers > 0;
+    return this.#users > 0;
   }
 
   /** Does something when it is our turn; at once without a connection. Calls that overlap share one. */
-  async take(work: () => Promise<void> | void): Promise<void> {
-    const turn = this.#join();
-    this.#takers++;
-    await turn?.come;
-    const done = (async () => work())().finally(() => this.#takers--);
-    await within(done, LONGEST);
-    if (turn !== null && --turn.takers === 0) turn.connection.request("unlock", [TURN_LOCK]).catch(() => {});
+  async runExclusive(work: () => Promise<void> | void): Promise<void> {
+    const hold = this.#join();
+    this.#users++;
+    await hold?.acquired;
+    const done = (async () => work())().finally(() => this.#users--);
+    await waitAtMost(done, MAX_HOLD_MS);
+    if (hold !== null && --hold.users === 0)
+      hold.connection.request("unlock", [INITIAL_SYNC_LOCK]).catch(() => {});
     await done;
   }
 
-  #join(): Turn | null {
+  #join(): LockHold | null {
     const { connection } = this.#session;
     if (connection === null) return null;
-    if (this.#turn?.connection !== connection || this.#turn.takers === 0)
-      this.#turn = { connection, come: this.#standInLine(connection), takers: 0 };
-    this.#turn.takers++;
-    return this.#turn;
+    if (this.#hold?.connection !== connection || this.#hold.users === 0)
+      this.#hold = { connection, acquired: this.#acquire(connection), users: 0 };
+    this.#hold.users++;
+    return this.#hold;
   }
 
   /** Not by a `Lock`, which ends the connection when it is refused: backups and read-only remotes do that. */
-  #standInLine(connection: Connection): Promise<void> {
+  #acquire(connection: Connection): Promise<void> {
     return new Promise((resolve) => {
-      let rounds = LEAST + Math.random() * (MOST - LEAST);
+      let pollsLeft = MIN_WAIT_POLLS + Math.random() * (MAX_WAIT_POLLS - MIN_WAIT_POLLS);
       let timer: NodeJS.Timeout;
       const end = () => {
-        rounds = 0;
+        pollsLeft = 0;
         clearTimeout(timer);
         detach();
         resolve();
@@ -77,23 +78,23 @@ export class Turns {
       const detach = this.#session.attach({
         up: () => {},
         down: end,
-        notification: (method, [name]) => method === "locked" && name === TURN_LOCK && end(),
+        notification: (method, [name]) => method === "locked" && name === INITIAL_SYNC_LOCK && end(),
       });
-      const round = (answer: Promise<unknown>) => {
-        const answered = answer.catch(end);
+      const poll = (response: Promise<unknown>) => {
+        const answered = response.catch(end);
         timer = setTimeout(async () => {
           await answered;
-          if (--rounds > 0) round(connection.request("echo", []));
+          if (--pollsLeft > 0) poll(connection.request("echo", []));
           else end();
-        }, ROUND);
+        }, POLL_INTERVAL_MS);
       };
-      round(connection.request("lock", [TURN_LOCK]).then((reply) => isInLine(reply) || end()));
+      poll(connection.request("lock", [INITIAL_SYNC_LOCK]).then((reply) => isQueued(reply) || end()));
     });
   }
 }
 
 /** Resolves when something has ended, however it did, or after so many milliseconds. */
-function within(done: Promise<void>, milliseconds: number): Promise<void> {
+function waitAtMost(done: Promise<void>, milliseconds: number): Promise<void> {
   return new Promise((resolve) => {
     const end = () => {
       clearTimeout(timer);
@@ -104,6 +105,6 @@ function within(done: Promise<void>, milliseconds: number): Promise<void> {
   });
 }
 
-function isInLine(reply: JsonValue): boolean {
+function isQueued(reply: JsonValue): boolean {
   return isJsonObject(reply) && reply["locked"] === false;
 }

@@ -2,29 +2,35 @@
  * What servers' answers mean for the units of a transaction: which are done, which are tried again, when, and
  * with whom.
  */
-import type { DatabaseName, View } from "../../model/index.ts";
-import type { Operation, Outcome, PlannedTransaction } from "../../planning/index.ts";
-import { hasLostKey } from "../../planning/index.ts";
-import type { Problems } from "./problems.ts";
-import type { Reversals } from "./reversals.ts";
-import type { Part } from "./round.ts";
-import type { UnitState } from "./unit.ts";
-import { accepted, expectedToLast, MAX_COMMITS, refused, turnedAway } from "./unit.ts";
-import type { Units } from "./units.ts";
-import type { Waiting } from "./waiting.ts";
-import { delayAfter } from "./waiting.ts";
+import type { DatabaseName, ZoneView } from "../../model/index.ts";
+import type { CommitOutcome, PlannedOperation, PlannedTransaction } from "../../planning/index.ts";
+import { hasTunnelKeyConflict } from "../../planning/index.ts";
+import type { ProblemReporter } from "./problems.ts";
+import type { WriteConflictDamper } from "./reversals.ts";
+import type { TransactionPart } from "./round.ts";
+import type { WorkItemState } from "./unit.ts";
+import {
+  MAX_CONSECUTIVE_COMMITS,
+  recordAccepted,
+  recordRejected,
+  recordUnavailable,
+  setPersistent,
+} from "./unit.ts";
+import type { WorkQueue } from "./units.ts";
+import type { BackoffQueue } from "./waiting.ts";
+import { computeBackoffMs } from "./waiting.ts";
 
 /** Milliseconds after which a server that could write nothing is asked again. */
-const UNAVAILABLE_DELAY = 1000;
+const UNAVAILABLE_RETRY_MS = 1000;
 /** Refusals for a lock that we hold as far as we know, after which that is no passing thing. */
-const STEADY = 3;
+const PERSISTENT_LOCK_FAILURES = 3;
 
 /** What was done since the start. */
-export interface Counters {
+export interface SchedulerCounters {
   /** Units named by feeds and full passes. */
-  fed: number;
+  enqueued: number;
   /** Full passes asked for. */
-  full: number;
+  fullPasses: number;
   /** Units planned, and rows read for it. */
   planned: number;
   rowsRead: number;
@@ -33,65 +39,70 @@ export interface Counters {
   refused: number;
 }
 
-export interface AnswersOptions {
-  readonly view: View;
-  readonly units: Units;
-  readonly waiting: Waiting;
-  readonly reversals: Reversals;
-  readonly counters: Counters;
-  readonly problems: Problems;
+export interface CommitOutcomeHandlerOptions {
+  readonly view: ZoneView;
+  readonly queue: WorkQueue;
+  readonly backoff: BackoffQueue;
+  readonly damper: WriteConflictDamper;
+  readonly counters: SchedulerCounters;
+  readonly problems: ProblemReporter;
 }
 
 /** Whether operations depend on a lock that their own server has granted. */
-function needsLock(database: DatabaseName, operations: readonly Operation[]): boolean {
+function needsLock(database: DatabaseName, operations: readonly PlannedOperation[]): boolean {
   return database === "sb" || operations.some(({ leader }) => leader);
 }
 
-export class Answers {
-  readonly #options: AnswersOptions;
-  readonly #waiting: Waiting;
-  readonly #counters: Counters;
+export class CommitOutcomeHandler {
+  readonly #options: CommitOutcomeHandlerOptions;
+  readonly #backoff: BackoffQueue;
+  readonly #counters: SchedulerCounters;
   /** How often a server said in a row that we don't hold its lock. */
-  readonly #notLocked = new Map<DatabaseName, number>();
+  readonly #lockFailures = new Map<DatabaseName, number>();
   /** The unit that is named for all while a server can write nothing. */
-  readonly #named = new Map<DatabaseName, UnitState>();
+  readonly #outageReporters = new Map<DatabaseName, WorkItemState>();
 
-  constructor(options: AnswersOptions) {
+  constructor(options: CommitOutcomeHandlerOptions) {
     this.#options = options;
-    this.#waiting = options.waiting;
+    this.#backoff = options.backoff;
     this.#counters = options.counters;
   }
 
   /** Takes in how a transaction ended, for the units that are in it. */
-  take(transaction: PlannedTransaction, parts: readonly Part[], outcome: Outcome, now: number): void {
+  handle(
+    transaction: PlannedTransaction,
+    parts: readonly TransactionPart[],
+    outcome: CommitOutcome,
+    now: number,
+  ): void {
     const { database } = transaction;
     const { status } = outcome;
-    const units = parts.map(({ unit }) => unit);
-    if (status === "committed" || status === "unchanged") this.#committed(database, parts, now);
-    else if (status === "notLocked") this.#withoutLock(database, parts, outcome, now);
-    else if (status === "unavailable") this.#unavailable(database, units, outcome, now);
-    else if (status !== "unknown") this.#refused(database, parts, outcome, now);
-    for (const unit of units) this.#waiting.land(unit, transaction);
+    const items = parts.map(({ item }) => item);
+    if (status === "committed" || status === "unchanged") this.#handleCommitted(database, parts, now);
+    else if (status === "notLocked") this.#handleNotLocked(database, parts, outcome, now);
+    else if (status === "unavailable") this.#handleUnavailable(database, items, outcome, now);
+    else if (status !== "unknown") this.#handleRejected(database, parts, outcome, now);
+    for (const item of items) this.#backoff.completeTransaction(item, transaction);
   }
 
-  #committed(database: DatabaseName, parts: readonly Part[], now: number): void {
+  #handleCommitted(database: DatabaseName, parts: readonly TransactionPart[], now: number): void {
     this.#counters.committed++;
-    this.#named.delete(database);
-    if (parts.some(({ operations }) => needsLock(database, operations))) this.#notLocked.delete(database);
-    const { reversals } = this.#options;
-    const contested: UnitState[] = [];
-    for (const { unit, operations } of parts) {
-      accepted(unit, database);
-      if (reversals.committed(unit, database, operations, now)) contested.push(unit);
-      else if (unit.commits > MAX_COMMITS && !reversals.takesTurns(unit, database, now)) {
-        this.#waiting.add(unit, now + delayAfter(unit.commits - MAX_COMMITS));
+    this.#outageReporters.delete(database);
+    if (parts.some(({ operations }) => needsLock(database, operations))) this.#lockFailures.delete(database);
+    const { damper } = this.#options;
+    const conflicting: WorkItemState[] = [];
+    for (const { item, operations } of parts) {
+      recordAccepted(item, database);
+      if (damper.recordCommit(item, database, operations, now)) conflicting.push(item);
+      else if (item.commits > MAX_CONSECUTIVE_COMMITS && !damper.isAlternating(item, database, now)) {
+        this.#backoff.add(item, now + computeBackoffMs(item.commits - MAX_CONSECUTIVE_COMMITS));
         this.#options.problems.report(
-          [unit],
+          [item],
           "what it writes is accepted, but does not lead to what it wants",
         );
       }
     }
-    if (contested.length > 0) this.#options.problems.reportContested(contested, database, now);
+    if (conflicting.length > 0) this.#options.problems.reportWriteConflict(conflicting, database, now);
   }
 
   /**
@@ -99,37 +110,47 @@ export class Answers {
    * stays so, the lock was granted by somebody who can't: what needs it waits longer and longer, and what
    * doesn't goes on without it.
    */
-  #withoutLock(database: DatabaseName, parts: readonly Part[], outcome: Outcome, now: number): void {
-    const times = outcome.text === undefined ? 1 : (this.#notLocked.get(database) ?? 0) + 1;
-    if (outcome.text !== undefined) this.#notLocked.set(database, times);
-    const needing = parts.filter(({ operations }) => needsLock(database, operations)).map(({ unit }) => unit);
-    const waiting = needing.length === 0 ? parts.map(({ unit }) => unit) : needing;
-    for (const unit of waiting) {
-      this.#waiting.add(unit, now + delayAfter(times));
-      expectedToLast(unit, times >= STEADY);
+  #handleNotLocked(
+    database: DatabaseName,
+    parts: readonly TransactionPart[],
+    outcome: CommitOutcome,
+    now: number,
+  ): void {
+    const times = outcome.text === undefined ? 1 : (this.#lockFailures.get(database) ?? 0) + 1;
+    if (outcome.text !== undefined) this.#lockFailures.set(database, times);
+    const needing = parts.filter(({ operations }) => needsLock(database, operations)).map(({ item }) => item);
+    const delayed = needing.length === 0 ? parts.map(({ item }) => item) : needing;
+    for (const item of delayed) {
+      this.#backoff.add(item, now + computeBackoffMs(times));
+      setPersistent(item, times >= PERSISTENT_LOCK_FAILURES);
     }
-    if (times >= STEADY)
+    if (times >= PERSISTENT_LOCK_FAILURES)
       this.#options.problems.report(
-        waiting,
+        delayed,
         `${database}: ${outcome.text}, though this server granted the lock: is it a relay, or a second server? What needs the lock waits`,
       );
   }
 
   /** No unit is to blame, and all can go on as soon as the server can. */
-  #unavailable(database: DatabaseName, units: readonly UnitState[], outcome: Outcome, now: number): void {
+  #handleUnavailable(
+    database: DatabaseName,
+    items: readonly WorkItemState[],
+    outcome: CommitOutcome,
+    now: number,
+  ): void {
     this.#counters.refused++;
-    const until = now + UNAVAILABLE_DELAY;
-    const { lasting = false } = outcome;
-    this.#waiting.addOutage(database, { until, lasting });
-    for (const unit of units) {
-      this.#waiting.add(unit, until);
-      turnedAway(unit, database, lasting);
+    const until = now + UNAVAILABLE_RETRY_MS;
+    const { persistent = false } = outcome;
+    this.#backoff.addOutage(database, { until, persistent });
+    for (const item of items) {
+      this.#backoff.add(item, until);
+      recordUnavailable(item, database, persistent);
     }
-    const before = this.#named.get(database);
-    const named = before !== undefined && this.#options.units.has(before) ? before : units[0];
-    if (named === undefined) return;
-    this.#named.set(database, named);
-    this.#options.problems.report([named], `${database}: ${outcome.text ?? outcome.status}`);
+    const before = this.#outageReporters.get(database);
+    const reporter = before !== undefined && this.#options.queue.has(before) ? before : items[0];
+    if (reporter === undefined) return;
+    this.#outageReporters.set(database, reporter);
+    this.#options.problems.report([reporter], `${database}: ${outcome.text ?? outcome.status}`);
   }
 
   /**
@@ -139,25 +160,30 @@ export class Answers {
    * A lost race for a key is nobody's fault, however often: all zones that join a switch together want the
    * same one, and each time one of them gets it.
    */
-  #refused(database: DatabaseName, parts: readonly Part[], outcome: Outcome, now: number): void {
+  #handleRejected(
+    database: DatabaseName,
+    parts: readonly TransactionPart[],
+    outcome: CommitOutcome,
+    now: number,
+  ): void {
     this.#counters.refused++;
-    const units = parts.map(({ unit }) => unit);
-    const isAgain = units.some(({ refusers }) => refusers.includes(database));
-    for (const unit of units) refused(unit, database);
-    const [first] = units;
-    if (first === undefined || !isAgain) return;
+    const items = parts.map(({ item }) => item);
+    const isRepeated = items.some(({ rejectedBy }) => rejectedBy.includes(database));
+    for (const item of items) recordRejected(item, database);
+    const [first] = items;
+    if (first === undefined || !isRepeated) return;
     const losers = parts
-      .filter(({ operations }) => operations.some((one) => hasLostKey(this.#options.view, one)))
-      .map(({ unit }) => unit);
+      .filter(({ operations }) => operations.some((one) => hasTunnelKeyConflict(this.#options.view, one)))
+      .map(({ item }) => item);
     if (losers.length > 0) {
-      this.#waiting.overtaken(database, losers, now);
+      this.#backoff.retryAfterKeyConflict(database, losers, now);
       return;
     }
-    if (units.length === 1) {
-      this.#waiting.refusedAlone(first, now);
+    if (items.length === 1) {
+      this.#backoff.backOffAfterSoloFailure(first, now);
       this.#options.problems.report([first], `${database}: ${outcome.text ?? outcome.status}`);
       return;
     }
-    this.#waiting.split(database, units);
+    this.#backoff.bisect(database, items);
   }
 }

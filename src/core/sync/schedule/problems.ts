@@ -1,38 +1,43 @@
 /** What is wrong with units, and who is told of it, once. */
-import type { DatabaseName, View } from "../../model/index.ts";
-import type { Problem } from "../../planning/index.ts";
-import { unitName } from "../../planning/index.ts";
-import type { Reversals } from "./reversals.ts";
-import type { Rivals } from "./rivals.ts";
-import type { UnitState } from "./unit.ts";
-import { blamed } from "./unit.ts";
+import type { DatabaseName, ZoneView } from "../../model/index.ts";
+import type { WorkItemProblem } from "../../planning/index.ts";
+import { formatWorkItemName } from "../../planning/index.ts";
+import type { WriteConflictDamper } from "./reversals.ts";
+import type { DuplicateZoneDetector } from "./rivals.ts";
+import type { WorkItemState } from "./unit.ts";
+import { setProblem } from "./unit.ts";
 
-const CONTESTED =
+const WRITE_CONFLICT_MESSAGE =
   "somebody else keeps changing back what it writes (a second controller, a script, a CMS?): written again at growing intervals, up to a minute";
 
 /** Milliseconds after which it is said again that two deployments have one name, while that lasts. */
-const RIVALS_REPEAT = 600_000;
+const DUPLICATE_ZONE_LOG_INTERVAL_MS = 600_000;
 
-export class Problems {
-  readonly #view: View;
-  readonly #rivals: Rivals;
-  readonly #reversals: Reversals;
-  readonly #say: (problem: Problem) => void;
-  #rivalsDue = Number.NEGATIVE_INFINITY;
+export class ProblemReporter {
+  readonly #view: ZoneView;
+  readonly #duplicateZoneDetector: DuplicateZoneDetector;
+  readonly #damper: WriteConflictDamper;
+  readonly #onProblem: (problem: WorkItemProblem) => void;
+  #nextDuplicateZoneLogAt = Number.NEGATIVE_INFINITY;
 
-  /** @param say called when a unit begins to have a problem */
-  constructor(view: View, rivals: Rivals, reversals: Reversals, say: (problem: Problem) => void = () => {}) {
+  /** @param onProblem called when a unit begins to have a problem */
+  constructor(
+    view: ZoneView,
+    duplicateZone: DuplicateZoneDetector,
+    damper: WriteConflictDamper,
+    onProblem: (problem: WorkItemProblem) => void = () => {},
+  ) {
     this.#view = view;
-    this.#rivals = rivals;
-    this.#reversals = reversals;
-    this.#say = say;
+    this.#duplicateZoneDetector = duplicateZone;
+    this.#damper = damper;
+    this.#onProblem = onProblem;
   }
 
   /** Units have a problem, the same for all of them: it is said of the first that didn't have it before. */
-  report(units: readonly UnitState[], text: string): void {
-    const news = units.find((unit) => !isSameProblem(unit.problem, text));
-    for (const unit of units) this.#blame(unit, text);
-    if (news?.problem) this.#say(news.problem);
+  report(items: readonly WorkItemState[], text: string): void {
+    const firstNew = items.find((item) => !isSameProblem(item.problem, text));
+    for (const item of items) this.#assignProblem(item, text);
+    if (firstNew?.problem) this.#onProblem(firstNew.problem);
   }
 
   /**
@@ -40,41 +45,43 @@ export class Problems {
    * been clean, so that what was said of it is known from its reversals; of two deployments with one name it
    * is said once for all units.
    */
-  reportContested(units: readonly UnitState[], database: DatabaseName, now: number): void {
-    const rivals = database === "icSb" ? this.#rivals.describe(now) : null;
-    for (const unit of units) this.#blame(unit, rivals ?? CONTESTED);
-    const told = rivals === null ? units.find((unit) => this.#reversals.isNew(unit, database)) : units[0];
-    if (!told?.problem || (rivals !== null && now < this.#rivalsDue)) return;
-    if (rivals !== null) this.#rivalsDue = now + RIVALS_REPEAT;
-    this.#say(told.problem);
+  reportWriteConflict(items: readonly WorkItemState[], database: DatabaseName, now: number): void {
+    const duplicateZone = database === "icSb" ? this.#duplicateZoneDetector.describe(now) : null;
+    for (const item of items) this.#assignProblem(item, duplicateZone ?? WRITE_CONFLICT_MESSAGE);
+    const reported =
+      duplicateZone === null ? items.find((item) => this.#damper.isFirstDelay(item, database)) : items[0];
+    if (!reported?.problem || (duplicateZone !== null && now < this.#nextDuplicateZoneLogAt)) return;
+    if (duplicateZone !== null) this.#nextDuplicateZoneLogAt = now + DUPLICATE_ZONE_LOG_INTERVAL_MS;
+    this.#onProblem(reported.problem);
   }
 
   /** A unit that is contested waits, and has its problem meanwhile. It was said when it was written. */
-  blameContested(unit: UnitState, now: number): void {
-    if (unit.problem === null) this.#blame(unit, this.#rivals.describe(now) ?? CONTESTED);
+  markWriteConflict(item: WorkItemState, now: number): void {
+    if (item.problem === null)
+      this.#assignProblem(item, this.#duplicateZoneDetector.describe(now) ?? WRITE_CONFLICT_MESSAGE);
   }
 
   /** A next conflict of names is another one. */
-  forgetRivals(): void {
-    this.#rivalsDue = Number.NEGATIVE_INFINITY;
+  resetDuplicateZoneRateLimit(): void {
+    this.#nextDuplicateZoneLogAt = Number.NEGATIVE_INFINITY;
   }
 
-  #blame(unit: UnitState, text: string): void {
-    blamed(unit, { unit, name: unitName(unit, this.#view), text });
+  #assignProblem(item: WorkItemState, text: string): void {
+    setProblem(item, { item, name: formatWorkItemName(item, this.#view), text });
   }
 }
 
-const UUIDS = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
+const UUID_PATTERN = /[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 
 /**
  * Whether a problem is one that was known before. A server names the rows of which it refuses one by their
  * uuids, which are other ones with every attempt, and so is which of them it calls the first: what counts is
  * that the words are the same.
  */
-function isSameProblem(before: Problem | null, text: string): boolean {
-  return before !== null && words(before.text) === words(text);
+function isSameProblem(before: WorkItemProblem | null, text: string): boolean {
+  return before !== null && normalizeMessage(before.text) === normalizeMessage(text);
 }
 
-function words(text: string): string {
-  return text.replace(UUIDS, "").split(/\W+/).sort().join(" ");
+function normalizeMessage(text: string): string {
+  return text.replace(UUID_PATTERN, "").split(/\W+/).sort().join(" ");
 }

@@ -18,57 +18,57 @@
  */
 import type { DatumInput } from "ovsdb-client-ts";
 import type { DatabaseName } from "../../model/index.ts";
-import type { Operation, Planner, Unit } from "../../planning/index.ts";
+import type { PlannedOperation, Reconciler, WorkItem } from "../../planning/index.ts";
 import { isPlaceholder } from "../../planning/index.ts";
 
 /** Milliseconds within which reversals belong together. */
-const WINDOW = 60_000;
+const CONFLICT_WINDOW_MS = 60_000;
 /** Reversals within that time that are suffered without a pause. */
-const PATIENCE = 3;
+const MAX_UNDAMPED_REPEATS = 3;
 /** The same for what is written by turns, of so many things. */
-const GREAT_PATIENCE = 20;
-const THINGS = 8;
-const TICK = 1000;
-const MAX_PAUSE = 60_000;
+const MAX_UNDAMPED_ALTERNATIONS = 20;
+const MAX_TRACKED_FINGERPRINTS = 8;
+const TICK_MS = 1000;
+const MAX_DELAY_MS = 60_000;
 
 /** What a unit has written last, and when. After a start there is one for each route, so it is small. */
-interface Written {
-  readonly what: number;
+interface WriteRecord {
+  readonly hash: number;
   readonly at: number;
-  readonly history: History;
+  readonly history: WriteHistory;
 }
 
 /** What went before, lately. */
-interface History {
+interface WriteHistory {
   /** When the same was written before, the last few times. */
   readonly times: readonly number[];
   /** Pauses so far. */
-  readonly pauses: number;
+  readonly delayCount: number;
   /** Until when it must not be written again, nor what was written before it. */
   readonly until: number;
   /** What else was written before it, the last first. */
-  readonly before: readonly number[];
+  readonly previousHashes: readonly number[];
   /** The operations, if they have been written more than once. */
-  readonly repeated: readonly Operation[] | null;
+  readonly repeated: readonly PlannedOperation[] | null;
   /** When something was written that is not what was written last, and had been written before. */
-  readonly turns: readonly number[];
+  readonly alternations: readonly number[];
 }
 
 /** Why something has to wait. */
-export interface Pause {
+export interface WriteDelay {
   readonly until: number;
   /** Whether it is contested. */
-  readonly isContested: boolean;
+  readonly isConflict: boolean;
 }
 
-export class Reversals {
+export class WriteConflictDamper {
   /** Until when nothing contested is written, since something just was. */
-  #gate = 0;
+  #nextWriteAt = 0;
   /** Who was told a time keeps it: more may wait for one than go into a transaction. */
-  readonly #promised = new WeakMap<Written, number>();
-  #forgotten = Number.NEGATIVE_INFINITY;
+  readonly #assignedDeadlines = new WeakMap<WriteRecord, number>();
+  #lastPrunedAt = Number.NEGATIVE_INFINITY;
   /** What was written last, by planner, database and unit, in the order of time. */
-  readonly #written = new Map<Planner, Record<DatabaseName, Map<string, Written>>>();
+  readonly #lastWrites = new Map<Reconciler, Record<DatabaseName, Map<string, WriteRecord>>>();
 
   /**
    * Takes in what a unit has written.
@@ -76,138 +76,168 @@ export class Reversals {
    * @param now milliseconds of any clock that never goes back
    * @returns whether it is contested
    */
-  committed(unit: Unit, database: DatabaseName, operations: readonly Operation[], now: number): boolean {
-    const units = this.#writtenBy(unit, database);
-    this.#forget(now);
-    const { key } = unit;
-    const known = units.get(key);
-    const what = fingerprint(operations);
-    const last = known === undefined || isOver(known, now) ? null : known;
-    const history = last?.what === what ? again(last, operations, now) : other(last, what, now);
-    if (known !== undefined) units.delete(key);
-    units.set(key, { what, at: now, history });
-    if (history.pauses > 0) this.#gate = tickAfter(now);
-    return history.pauses > 0;
+  recordCommit(
+    item: WorkItem,
+    database: DatabaseName,
+    operations: readonly PlannedOperation[],
+    now: number,
+  ): boolean {
+    const records = this.#getRecords(item, database);
+    this.#prune(now);
+    const { key } = item;
+    const known = records.get(key);
+    const hash = fingerprint(operations);
+    const last = known === undefined || isExpired(known, now) ? null : known;
+    const history =
+      last?.hash === hash
+        ? historyAfterRepeatedWrite(last, operations, now)
+        : historyAfterDifferentWrite(last, hash, now);
+    if (known !== undefined) records.delete(key);
+    records.set(key, { hash, at: now, history });
+    if (history.delayCount > 0) this.#nextWriteAt = nextTick(now);
+    return history.delayCount > 0;
   }
 
   /**
    * Takes in that a unit wants nothing of a database. If what it wrote there isn't so any more, its wish has
    * changed.
    */
-  contented(unit: Unit, database: DatabaseName, isInPlace: (operation: Operation) => boolean): void {
-    const units = this.#writtenBy(unit, database);
-    const repeated = units.get(unit.key)?.history.repeated;
-    if (repeated && !repeated.every(isInPlace)) units.delete(unit.key);
+  recordNoChange(
+    item: WorkItem,
+    database: DatabaseName,
+    isApplied: (operation: PlannedOperation) => boolean,
+  ): void {
+    const records = this.#getRecords(item, database);
+    const repeated = records.get(item.key)?.history.repeated;
+    if (repeated && !repeated.every(isApplied)) records.delete(item.key);
   }
 
   /** Until when something has to wait that a unit wants to write; null if it doesn't. */
-  pauseOf(unit: Unit, database: DatabaseName, operations: readonly Operation[]): Pause | null {
-    const known = this.#writtenBy(unit, database).get(unit.key);
+  getDelay(
+    item: WorkItem,
+    database: DatabaseName,
+    operations: readonly PlannedOperation[],
+  ): WriteDelay | null {
+    const known = this.#getRecords(item, database).get(item.key);
     if (known === undefined || known.history.until === 0) return null;
-    const { pauses, before, until } = known.history;
-    const what = fingerprint(operations);
-    if (pauses === 0) return before.includes(what) ? { until, isContested: false } : null;
-    if (known.what !== what) return null;
-    const turn = this.#promised.get(known) ?? Math.max(until, this.#gate);
-    this.#promised.set(known, turn);
-    return { until: turn, isContested: true };
+    const { delayCount, previousHashes, until } = known.history;
+    const hash = fingerprint(operations);
+    if (delayCount === 0) return previousHashes.includes(hash) ? { until, isConflict: false } : null;
+    if (known.hash !== hash) return null;
+    const deadline = this.#assignedDeadlines.get(known) ?? Math.max(until, this.#nextWriteAt);
+    this.#assignedDeadlines.set(known, deadline);
+    return { until: deadline, isConflict: true };
   }
 
   /** Whether something is contested now. */
-  isAtWar(now: number): boolean {
-    for (const units of this.#all())
-      for (const written of units.values())
-        if (written.history.pauses > 0 && !isOver(written, now)) return true;
+  isDamping(now: number): boolean {
+    for (const records of this.#allRecords())
+      for (const written of records.values())
+        if (written.history.delayCount > 0 && !isExpired(written, now)) return true;
     return false;
   }
 
   /** Whether a unit's first pause has just begun. */
-  isNew(unit: Unit, database: DatabaseName): boolean {
-    return this.#writtenBy(unit, database).get(unit.key)?.history.pauses === 1;
+  isFirstDelay(item: WorkItem, database: DatabaseName): boolean {
+    return this.#getRecords(item, database).get(item.key)?.history.delayCount === 1;
   }
 
   /** Whether a unit writes a few things by turns: that has its own, shorter, waits. */
-  takesTurns(unit: Unit, database: DatabaseName, now: number): boolean {
-    const last = this.#writtenBy(unit, database).get(unit.key)?.history.turns.at(-1);
-    return last !== undefined && now - last <= WINDOW;
+  isAlternating(item: WorkItem, database: DatabaseName, now: number): boolean {
+    const last = this.#getRecords(item, database).get(item.key)?.history.alternations.at(-1);
+    return last !== undefined && now - last <= CONFLICT_WINDOW_MS;
   }
 
   /** Ends all pauses: what they were about may have changed. Returns whether there were any. */
-  end(): boolean {
+  reset(): boolean {
     let paused = false;
-    for (const units of this.#all())
-      for (const [key, { history }] of units) {
-        if (history.pauses === 0) continue;
-        units.delete(key);
+    for (const records of this.#allRecords())
+      for (const [key, { history }] of records) {
+        if (history.delayCount === 0) continue;
+        records.delete(key);
         paused = true;
       }
     return paused;
   }
 
   /** What all units of a unit's planner have written to a database. */
-  #writtenBy({ planner }: Unit, database: DatabaseName): Map<string, Written> {
-    let known = this.#written.get(planner);
+  #getRecords({ reconciler }: WorkItem, database: DatabaseName): Map<string, WriteRecord> {
+    let known = this.#lastWrites.get(reconciler);
     if (known === undefined) {
       known = { nb: new Map(), sb: new Map(), icNb: new Map(), icSb: new Map() };
-      this.#written.set(planner, known);
+      this.#lastWrites.set(reconciler, known);
     }
     return known[database];
   }
 
   /** Not for each unit: to find the first entry of a Map takes a look at all that were deleted before it. */
-  #forget(now: number): void {
-    if (now - this.#forgotten < TICK) return;
-    this.#forgotten = now;
-    for (const units of this.#all()) forget(units, now);
+  #prune(now: number): void {
+    if (now - this.#lastPrunedAt < TICK_MS) return;
+    this.#lastPrunedAt = now;
+    for (const records of this.#allRecords()) pruneExpired(records, now);
   }
 
-  #all(): Map<string, Written>[] {
-    return [...this.#written.values()].flatMap((databases) => Object.values(databases));
+  #allRecords(): Map<string, WriteRecord>[] {
+    return [...this.#lastWrites.values()].flatMap((databases) => Object.values(databases));
   }
 }
 
-const NONE: History = { times: [], pauses: 0, repeated: null, until: 0, before: [], turns: [] };
+const EMPTY_HISTORY: WriteHistory = {
+  times: [],
+  delayCount: 0,
+  repeated: null,
+  until: 0,
+  previousHashes: [],
+  alternations: [],
+};
 
 /** @param last what the unit wrote before, if that was lately */
-function other(last: Written | null, what: number, now: number): History {
-  if (last === null) return NONE;
+function historyAfterDifferentWrite(last: WriteRecord | null, hash: number, now: number): WriteHistory {
+  if (last === null) return EMPTY_HISTORY;
   const { history } = last;
-  const before = [last.what, ...history.before.filter((one) => one !== what)].slice(0, THINGS);
-  const turns = history.before.includes(what)
-    ? [...recent(history.turns, now, GREAT_PATIENCE), now]
-    : history.turns;
-  const until = turns.length > GREAT_PATIENCE ? tickAfter(now) : 0;
-  return { ...NONE, until, before, turns };
+  const previousHashes = [last.hash, ...history.previousHashes.filter((one) => one !== hash)].slice(
+    0,
+    MAX_TRACKED_FINGERPRINTS,
+  );
+  const alternations = history.previousHashes.includes(hash)
+    ? [...filterRecent(history.alternations, now, MAX_UNDAMPED_ALTERNATIONS), now]
+    : history.alternations;
+  const until = alternations.length > MAX_UNDAMPED_ALTERNATIONS ? nextTick(now) : 0;
+  return { ...EMPTY_HISTORY, until, previousHashes, alternations };
 }
 
 /** Times within the window, the last ones. */
-function recent(times: readonly number[], now: number, most: number): number[] {
-  return times.filter((time) => now - time <= WINDOW).slice(-most);
+function filterRecent(times: readonly number[], now: number, limit: number): number[] {
+  return times.filter((time) => now - time <= CONFLICT_WINDOW_MS).slice(-limit);
 }
 
-function tickAfter(now: number): number {
-  return Math.ceil((now + 1) / TICK) * TICK;
+function nextTick(now: number): number {
+  return Math.ceil((now + 1) / TICK_MS) * TICK_MS;
 }
 
-function again({ at, history }: Written, repeated: readonly Operation[], now: number): History {
-  const times = recent([...history.times, at], now, PATIENCE);
-  const isWar = history.pauses > 0 || times.length >= PATIENCE;
-  const pauses = isWar ? history.pauses + 1 : 0;
-  const pause = Math.min(TICK * 2 ** (pauses - 1), MAX_PAUSE);
-  const until = isWar ? Math.ceil((now + pause) / TICK) * TICK : 0;
-  return { ...history, times, pauses, until, repeated };
+function historyAfterRepeatedWrite(
+  { at, history }: WriteRecord,
+  repeated: readonly PlannedOperation[],
+  now: number,
+): WriteHistory {
+  const times = filterRecent([...history.times, at], now, MAX_UNDAMPED_REPEATS);
+  const shouldDamp = history.delayCount > 0 || times.length >= MAX_UNDAMPED_REPEATS;
+  const delayCount = shouldDamp ? history.delayCount + 1 : 0;
+  const pause = Math.min(TICK_MS * 2 ** (delayCount - 1), MAX_DELAY_MS);
+  const until = shouldDamp ? Math.ceil((now + pause) / TICK_MS) * TICK_MS : 0;
+  return { ...history, times, delayCount, until, repeated };
 }
 
 /** Whether what was written has lasted. */
-function isOver({ at, history }: Written, now: number): boolean {
-  return now - Math.max(at, history.until) > WINDOW;
+function isExpired({ at, history }: WriteRecord, now: number): boolean {
+  return now - Math.max(at, history.until) > CONFLICT_WINDOW_MS;
 }
 
 /** Forgets what was written long ago. Pauses may keep one longer than those after it, which then go later. */
-function forget(units: Map<string, Written>, now: number): void {
-  for (const [key, written] of units) {
-    if (!isOver(written, now)) return;
-    units.delete(key);
+function pruneExpired(records: Map<string, WriteRecord>, now: number): void {
+  for (const [key, written] of records) {
+    if (!isExpired(written, now)) return;
+    records.delete(key);
   }
 }
 
@@ -215,13 +245,13 @@ function forget(units: Map<string, Written>, now: number): void {
  * A number that tells one wish from another. What the server or an allocator makes of the wish is left out:
  * uuids of new rows and of rows that new ones refer to, and tunnel keys.
  */
-function fingerprint(operations: readonly Operation[]): number {
+function fingerprint(operations: readonly PlannedOperation[]): number {
   let hash = 0x811c9dc5 | 0;
   for (const operation of operations) {
     if (operation.kind === "absent") continue;
     hash = mix(mix(hash, operation.kind), operation.table);
     if (operation.kind === "delete") continue;
-    hash = mix(hash, operation.kind === "update" ? operation.old._uuid : (operation.holder?.uuid ?? ""));
+    hash = mix(hash, operation.kind === "update" ? operation.old._uuid : (operation.parent?.uuid ?? ""));
     for (const column in operation.columns) {
       if (operation.kind === "insert" && column === "tunnel_key") continue;
       hash = mixValue(mix(hash, column), operation.columns[column] ?? null);

@@ -10,47 +10,54 @@
  * replicas are complete and the lock is held opens it. It is settled when it is open, no table lacks rows,
  * and every unit is clean.
  *
- * Invariants: nothing is planned while the engine is closed, held (`isHeld`), or a table that the planner
+ * Invariants: nothing is planned while the engine is closed, held (`isBlocked`), or a table that the planner
  * reads lacks rows, hence nothing deleted from what is not known whole; a planner that can do with a part of
  * a table says which units have to wait (`Plan.wait`). The last planner's units are planned only when all
  * others' are clean, or given up for the time being. At most one transaction per database is in flight, and
  * no unit that writes to that database is planned meanwhile: every plan rests on all that was committed
- * before. For planners that are independent see `InFlight`.
+ * before. For planners that are independent see `InFlightTransactions`.
  */
 import type { ChangeSet, OvsSchema, Uuid } from "ovsdb-client-ts";
-import type { Circumstances, DatabaseName, Note, Sources, TableKey } from "../../model/index.ts";
-import { DATABASE_NAMES, orphans, sameIdentity, View } from "../../model/index.ts";
+import type { DatabaseName, Diagnostic, ReconcileContext, TableKey, ZoneSources } from "../../model/index.ts";
+import { DATABASE_NAMES, findOrphans, isSameIdentity, ZoneView } from "../../model/index.ts";
 import type {
-  Operation,
-  Outcome,
+  CommitOutcome,
+  PlannedOperation,
   PlannedTransaction,
-  Planner,
   PlanObserver,
-  Problem,
+  Reconciler,
+  WorkItemProblem,
 } from "../../planning/index.ts";
-import { ALL, ChangeBatch, fedUnits, isAsAsked, observed, tablesOf } from "../../planning/index.ts";
-import type { Counters } from "./answers.ts";
-import { Answers } from "./answers.ts";
-import { MadeAnew } from "./made-anew.ts";
-import { Problems } from "./problems.ts";
-import { Reversals } from "./reversals.ts";
-import { Rivals } from "./rivals.ts";
-import { InFlight, Round } from "./round.ts";
-import type { UnitState } from "./unit.ts";
-import { expectedToLast, isDue, planning } from "./unit.ts";
-import { Passes, Units } from "./units.ts";
-import { freesTunnelKeys, PutAside, Waiting } from "./waiting.ts";
+import {
+  ALL_KEYS,
+  ChangeBatch,
+  collectAffectedKeys,
+  getWatchedTables,
+  isUpdateApplied,
+  runWithObservers,
+} from "../../planning/index.ts";
+import type { SchedulerCounters } from "./answers.ts";
+import { CommitOutcomeHandler } from "./answers.ts";
+import { DatabaseResetGuard } from "./made-anew.ts";
+import { ProblemReporter } from "./problems.ts";
+import { WriteConflictDamper } from "./reversals.ts";
+import { DuplicateZoneDetector } from "./rivals.ts";
+import { InFlightTransactions, PlanningRound } from "./round.ts";
+import type { WorkItemState } from "./unit.ts";
+import { isDue, markPlanning, setPersistent } from "./unit.ts";
+import { KeyEnumerator, WorkQueue } from "./units.ts";
+import { BackoffQueue, freesTunnelKeys, ParkedItems } from "./waiting.ts";
 
-export interface EngineOptions {
-  readonly sources: Sources;
+export interface SchedulerOptions {
+  readonly sources: ZoneSources;
   /** In the order in which they are planned. */
-  readonly planners: readonly Planner[];
-  readonly warn?: (note: Note) => void;
-  readonly explain?: (note: Note) => void;
-  readonly finding?: (note: Note) => void;
+  readonly reconcilers: readonly Reconciler[];
+  readonly warn?: (diagnostic: Diagnostic) => void;
+  readonly explain?: (diagnostic: Diagnostic) => void;
+  readonly finding?: (diagnostic: Diagnostic) => void;
   readonly observers?: readonly PlanObserver[];
   /** Called when a unit begins to have a problem. */
-  readonly problem?: (problem: Problem) => void;
+  readonly problem?: (problem: WorkItemProblem) => void;
 }
 
 /**
@@ -67,10 +74,10 @@ const MAX_OPERATIONS = 1000;
 const MAX_INDEPENDENT_OPERATIONS = 500;
 
 /** The same while the server has nothing to do: it begins with these, while the next ones are planned. */
-const FIRST_OPERATIONS = 100;
+const MAX_INITIAL_OPERATIONS = 100;
 
 /** Units that are named, or planned, in one turn. */
-const MAX_UNITS = 3000;
+const MAX_ITEMS_PER_TICK = 3000;
 
 type TableNames = { readonly [D in DatabaseName]?: readonly string[] };
 
@@ -78,92 +85,106 @@ type TableNames = { readonly [D in DatabaseName]?: readonly string[] };
  * The tables that say who we are. While we have no row of our name, what our gateways and ports are in says
  * it, too.
  */
-const IDENTITY: TableNames = { nb: ["NB_Global"], icSb: ["Availability_Zone"] };
-const DOUBTFUL_IDENTITY: TableNames = {
+const IDENTITY_TABLES: TableNames = { nb: ["NB_Global"], icSb: ["Availability_Zone"] };
+const AMBIGUOUS_IDENTITY_TABLES: TableNames = {
   nb: ["NB_Global"],
   sb: ["Chassis"],
   icSb: ["Availability_Zone", "Gateway", "Port_Binding"],
 };
 
-export class Engine {
-  readonly counters: Counters = { fed: 0, full: 0, planned: 0, rowsRead: 0, committed: 0, refused: 0 };
-  readonly #options: EngineOptions;
+export class Scheduler {
+  readonly counters: SchedulerCounters = {
+    enqueued: 0,
+    fullPasses: 0,
+    planned: 0,
+    rowsRead: 0,
+    committed: 0,
+    refused: 0,
+  };
+  readonly #options: SchedulerOptions;
   readonly #observers: readonly PlanObserver[];
   /** What counts besides rows: the view shows it to planners. */
-  readonly #circumstances: { -readonly [C in keyof Circumstances]: Circumstances[C] } = {
+  readonly #context: { -readonly [C in keyof ReconcileContext]: ReconcileContext[C] } = {
     leader: false,
-    confirmed: null,
-    incomplete: new Set(),
+    confirmedNbIcCfg: null,
+    incompleteTables: new Set(),
   };
-  readonly #view: View;
-  readonly #units: Units;
-  readonly #inFlight = new InFlight();
-  readonly #passes: Passes;
-  readonly #waiting = new Waiting();
+  readonly #view: ZoneView;
+  readonly #queue: WorkQueue;
+  readonly #inFlight = new InFlightTransactions();
+  readonly #enumerator: KeyEnumerator;
+  readonly #backoff = new BackoffQueue();
   /** Units that found no free tunnel key. */
-  readonly #withoutKey = new PutAside();
+  readonly #parkedForTunnelKey = new ParkedItems();
   /**
    * Units that asked to wait until all tables are known whole of which their planner can do with a part
-   * (`Planner.partial`), or for the rows of a port.
+   * (`Reconciler.partialTables`), or for the rows of a port.
    */
-  readonly #withoutRows = new PutAside();
-  readonly #reversals = new Reversals();
-  readonly #rivals: Rivals;
-  readonly #madeAnew: MadeAnew;
-  readonly #problems: Problems;
-  readonly #answers: Answers;
-  #open = false;
+  readonly #parkedForRows = new ParkedItems();
+  readonly #damper = new WriteConflictDamper();
+  readonly #duplicateZoneDetector: DuplicateZoneDetector;
+  readonly #resetGuard: DatabaseResetGuard;
+  readonly #problems: ProblemReporter;
+  readonly #outcomeHandler: CommitOutcomeHandler;
+  #enabled = false;
   #interrupted = false;
   /** Whether our name changed while our row, under the former one, was on its way to the server. */
-  #identityDue = false;
+  #identityRefreshPending = false;
 
-  constructor(options: EngineOptions) {
+  constructor(options: SchedulerOptions) {
     this.#options = options;
     this.#observers = options.observers ?? [];
-    this.#view = new View(options.sources, this.#circumstances);
-    this.#units = new Units(options.planners);
-    this.#passes = new Passes(this.#view, (planner, key, isUrgent) => this.#markUnit(planner, key, isUrgent));
-    this.#rivals = new Rivals(this.#view);
-    this.#madeAnew = new MadeAnew(this.#view, options.warn);
-    this.#problems = new Problems(this.#view, this.#rivals, this.#reversals, options.problem);
-    this.#answers = new Answers({
+    this.#view = new ZoneView(options.sources, this.#context);
+    this.#queue = new WorkQueue(options.reconcilers);
+    this.#enumerator = new KeyEnumerator(this.#view, (reconciler, key, isUrgent) =>
+      this.#enqueue(reconciler, key, isUrgent),
+    );
+    this.#duplicateZoneDetector = new DuplicateZoneDetector(this.#view);
+    this.#resetGuard = new DatabaseResetGuard(this.#view, options.warn);
+    this.#problems = new ProblemReporter(
+      this.#view,
+      this.#duplicateZoneDetector,
+      this.#damper,
+      options.problem,
+    );
+    this.#outcomeHandler = new CommitOutcomeHandler({
       view: this.#view,
-      units: this.#units,
-      waiting: this.#waiting,
-      reversals: this.#reversals,
+      queue: this.#queue,
+      backoff: this.#backoff,
+      damper: this.#damper,
       counters: this.counters,
       problems: this.#problems,
     });
   }
 
   /** What planners know. */
-  get view(): View {
+  get view(): ZoneView {
     return this.#view;
   }
 
   /** Lets it work, or holds it. What is in flight stays so. */
-  setOpen(open: boolean): void {
-    this.#open = open;
+  setEnabled(enabled: boolean): void {
+    this.#enabled = enabled;
   }
 
   /**
    * Says which tables may lack rows that planners need. Who reads one of them is not planned meanwhile,
-   * unless a part of it will do. For the rows of ports that are `awaited` only their own units wait.
+   * unless a part of it will do. For the rows of ports that are `pendingPorts` only their own units wait.
    */
-  setIncomplete(tables: ReadonlySet<TableKey>, awaited: ReadonlySet<string> = new Set()): void {
-    const hasCome =
-      [...this.#view.incomplete].some((table) => !tables.has(table)) ||
-      [...this.#view.awaited].some((port) => !awaited.has(port));
-    this.#circumstances.incomplete = tables;
-    this.#circumstances.awaited = awaited;
-    if (!hasCome) return;
-    const waited = this.#withoutRows.take((planner) => !this.#lacks(planner));
-    for (const [planner, keys] of waited) this.#mark(planner, keys);
+  setIncomplete(tables: ReadonlySet<TableKey>, pendingPorts: ReadonlySet<string> = new Set()): void {
+    const hasNewRows =
+      [...this.#view.incompleteTables].some((table) => !tables.has(table)) ||
+      [...this.#view.pendingPorts].some((port) => !pendingPorts.has(port));
+    this.#context.incompleteTables = tables;
+    this.#context.pendingPorts = pendingPorts;
+    if (!hasNewRows) return;
+    const waited = this.#parkedForRows.take((reconciler) => !this.#hasIncompleteTables(reconciler));
+    for (const [reconciler, keys] of waited) this.#enqueueKeys(reconciler, keys);
   }
 
   /** Whether work can begin before a table is known whole. */
-  canDoWithPart(table: TableKey): boolean {
-    return [...this.#units.planners].some(({ partial }) => partial?.includes(table) === true);
+  acceptsPartialTable(table: TableKey): boolean {
+    return [...this.#queue.reconcilers].some(({ partialTables }) => partialTables?.includes(table) === true);
   }
 
   /**
@@ -171,78 +192,81 @@ export class Engine {
    * answered, everything is tried once more.
    */
   setConfirmed(nbIcCfg: number | bigint | null): void {
-    this.#circumstances.confirmed = nbIcCfg;
-    for (const unit of this.#units) if (unit.problem !== null) this.#waiting.end(unit);
-    for (const planner of this.#units.planners) if (planner.last === true) this.#mark(planner, ALL);
+    this.#context.confirmedNbIcCfg = nbIcCfg;
+    for (const item of this.#queue) if (item.problem !== null) this.#backoff.cancelDelay(item);
+    for (const reconciler of this.#queue.reconcilers)
+      if (reconciler.runsLast === true) this.#enqueueKeys(reconciler, ALL_KEYS);
   }
 
   /** Says whether we hold the global lock. */
   setLeader(leader: boolean): void {
-    if (this.#circumstances.leader === leader) return;
-    this.#circumstances.leader = leader;
-    for (const planner of this.#units.planners) if (planner.leads) this.#mark(planner, ALL);
+    if (this.#context.leader === leader) return;
+    this.#context.leader = leader;
+    for (const reconciler of this.#queue.reconcilers)
+      if (reconciler.dependsOnLeader) this.#enqueueKeys(reconciler, ALL_KEYS);
   }
 
   /** Asks for a full pass: every unit is planned. */
-  markAll(): void {
-    this.counters.full++;
-    this.#identityDue = false;
+  enqueueAll(): void {
+    this.counters.fullPasses++;
+    this.#identityRefreshPending = false;
     this.#view.refreshIdentity();
-    for (const planner of this.#units.planners) this.#mark(planner, ALL);
+    for (const reconciler of this.#queue.reconcilers) this.#enqueueKeys(reconciler, ALL_KEYS);
   }
 
-  /** Takes in what a replica announced. `now` is as for `next`. */
-  changed<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): void {
-    this.#rivals.changed(database, changes, now);
-    this.#view.stolen.changed(database, changes, this.#view.zone);
+  /** Takes in what a replica announced. `now` is as for `planNext`. */
+  handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): void {
+    this.#duplicateZoneDetector.handleChanges(database, changes, now);
+    this.#view.reassignedRows.handleChanges(database, changes, this.#view.zone);
     if (this.#identityChanged(database, changes, now)) {
-      this.markAll();
+      this.enqueueAll();
       return;
     }
-    if (database === "icSb" && this.#zonesChanged(changes)) this.#endPauses();
+    if (database === "icSb" && this.#zonesChanged(changes)) this.#resetDamping();
     const batch = new ChangeBatch(database, changes);
-    this.#view.facts.during(() => {
-      const fed: [Planner, Iterable<string>][] = [];
-      for (const planner of this.#units.planners) {
-        const keys = fedUnits(planner, this.#view, batch);
-        if (keys === ALL) this.#passes.begin(planner);
-        else fed.push([planner, keys]);
+    this.#view.passCache.run(() => {
+      const affected: [Reconciler, Iterable<string>][] = [];
+      for (const reconciler of this.#queue.reconcilers) {
+        const keys = collectAffectedKeys(reconciler, this.#view, batch);
+        if (keys === ALL_KEYS) this.#enumerator.startFullPass(reconciler);
+        else affected.push([reconciler, keys]);
       }
-      this.#passes.add(fed, MAX_UNITS);
+      this.#enumerator.add(affected, MAX_ITEMS_PER_TICK);
     });
-    if (!this.#withoutKey.isEmpty && freesTunnelKeys(database, changes))
-      for (const [planner, keys] of this.#withoutKey.take(() => true)) this.#mark(planner, keys);
+    if (!this.#parkedForTunnelKey.isEmpty && freesTunnelKeys(database, changes))
+      for (const [reconciler, keys] of this.#parkedForTunnelKey.take(() => true))
+        this.#enqueueKeys(reconciler, keys);
   }
 
   /** The transactions to be sent now. `now` is in milliseconds of any clock that never goes back. */
-  next(now: number): PlannedTransaction[] {
+  planNext(now: number): PlannedTransaction[] {
     this.#interrupted = false;
-    if (!this.#open) return [];
-    return this.#view.facts.during(() => (this.#madeAnew.mayWrite(now) ? this.#plannedRounds(now) : []));
+    if (!this.#enabled) return [];
+    return this.#view.passCache.run(() => (this.#resetGuard.mayWrite(now) ? this.#planRounds(now) : []));
   }
 
   /**
    * Whether nothing may be written, whoever leads: the northbound interconnection database is another one
    * than before, and lacks what the zone has.
    */
-  get isHeld(): boolean {
-    return orphans(this.#view) !== null;
+  get isBlocked(): boolean {
+    return findOrphans(this.#view) !== null;
   }
 
   /**
-   * Whether `next` has ended before it was through, so that others have their turn: it is to be called again.
+   * Whether `planNext` has ended before it was through, so that others have their turn: it is to be called again.
    */
   get interrupted(): boolean {
     return this.#interrupted;
   }
 
-  #plannedRounds(now: number): PlannedTransaction[] {
-    this.#passes.take(MAX_UNITS);
-    this.#interrupted = this.#passes.pending;
+  #planRounds(now: number): PlannedTransaction[] {
+    this.#enumerator.take(MAX_ITEMS_PER_TICK);
+    this.#interrupted = this.#enumerator.pending;
     if (this.#interrupted) return [];
-    this.#waiting.expire(now);
+    this.#backoff.expire(now);
     for (;;) {
-      const round = new Round(this.#view, this.#options);
+      const round = new PlanningRound(this.#view, this.#options);
       this.#planGroups(round, now);
       this.#planDue(round, now);
       const transactions = this.#send(round);
@@ -251,55 +275,60 @@ export class Engine {
   }
 
   /** Takes in how a transaction ended. */
-  finished(transaction: PlannedTransaction, outcome: Outcome, now: number): void {
+  handleOutcome(transaction: PlannedTransaction, outcome: CommitOutcome, now: number): void {
     const parts = this.#inFlight.take(transaction);
-    if (transaction.database === "icSb" && this.#identityDue) this.#learnIdentity(outcome);
-    this.#answers.take(transaction, parts, outcome, now);
+    if (transaction.database === "icSb" && this.#identityRefreshPending) this.#resolveIdentity(outcome);
+    this.#outcomeHandler.handle(transaction, parts, outcome, now);
   }
 
   /** When something that waits is due; null if nothing waits, or may not be done anyhow. */
   get deadline(): number | null {
-    return this.#open && !this.#madeAnew.isHeld ? this.#waiting.deadline : null;
+    return this.#enabled && !this.#resetGuard.isBlocked ? this.#backoff.deadline : null;
   }
 
   /** Whether nothing is left to be done: no row is missing and every unit is clean. */
   get settled(): boolean {
-    return this.#allRows && !this.#passes.pending && this.#units.size === 0;
+    return this.#hasAllRows && !this.#enumerator.pending && this.#queue.size === 0;
   }
 
   /** Whether nothing is left but what the servers refuse again and again, or what can't be planned. */
   get stuck(): boolean {
-    const isInVain = (planner: Planner) => this.#waiting.outageOf(planner)?.lasting === true;
-    return this.#allRows && (this.isHeld || (!this.#passes.pending && this.#units.areStuck(isInVain)));
+    const isUnwritable = (reconciler: Reconciler) => this.#backoff.getOutage(reconciler)?.persistent === true;
+    return (
+      this.#hasAllRows && (this.isBlocked || (!this.#enumerator.pending && this.#queue.isStuck(isUnwritable)))
+    );
   }
 
-  get #allRows(): boolean {
-    return this.#open && this.#view.incomplete.size + this.#view.awaited.size === 0;
+  get #hasAllRows(): boolean {
+    return this.#enabled && this.#view.incompleteTables.size + this.#view.pendingPorts.size === 0;
   }
 
   /** How many units are not clean. */
-  get left(): number {
-    return this.#units.size;
+  get queueLength(): number {
+    return this.#queue.size;
   }
 
   /** The units that can't be brought into order. */
-  get problems(): Problem[] {
-    return [...this.#units].flatMap((unit) => unit.problem ?? []);
+  get problems(): WorkItemProblem[] {
+    return [...this.#queue].flatMap((item) => item.problem ?? []);
   }
 
   #identityChanged<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): boolean {
-    const tables = (this.#view.identityInDoubt ? DOUBTFUL_IDENTITY : IDENTITY)[database] ?? [];
+    const tables =
+      (this.#view.isIdentityAmbiguous ? AMBIGUOUS_IDENTITY_TABLES : IDENTITY_TABLES)[database] ?? [];
     if (!changes.some(({ table }) => tables.includes(table))) return false;
     // Before there is our row, nothing else is written there.
-    if (database === "nb") this.#identityDue = this.#view.zone === null && this.#inFlight.has("icSb");
-    if (this.#identityDue) return false;
+    if (database === "nb")
+      this.#identityRefreshPending = this.#view.zone === null && this.#inFlight.has("icSb");
+    if (this.#identityRefreshPending) return false;
     // With a new name, a row that others keep is left to them: they would rename it back.
     if (this.#view.nb.NB_Global.first()?.name !== this.#view.identity.name) {
-      if (this.#reversals.isAtWar(now) && this.#rivals.describe(now) !== null) this.#view.disownName();
-      this.#endPauses();
-      this.#problems.forgetRivals();
+      if (this.#damper.isDamping(now) && this.#duplicateZoneDetector.describe(now) !== null)
+        this.#view.resetIdentity();
+      this.#resetDamping();
+      this.#problems.resetDuplicateZoneRateLimit();
     }
-    return !sameIdentity(this.#view.identity, this.#view.refreshIdentity());
+    return !isSameIdentity(this.#view.identity, this.#view.refreshIdentity());
   }
 
   /**
@@ -314,174 +343,183 @@ export class Engine {
   }
 
   /** Lets everything go on at once that waits because somebody has changed it back. */
-  #endPauses(): void {
-    if (this.#reversals.end()) for (const unit of this.#units) if (unit.lasting) this.#waiting.end(unit);
+  #resetDamping(): void {
+    if (this.#damper.reset())
+      for (const item of this.#queue) if (item.persistent) this.#backoff.cancelDelay(item);
   }
 
   /**
    * Our row under the former name is, or isn't, in the database now. If that is not known, the next change of
    * these tables tells.
    */
-  #learnIdentity({ status }: Outcome): void {
-    this.#identityDue = false;
+  #resolveIdentity({ status }: CommitOutcome): void {
+    this.#identityRefreshPending = false;
     if (status === "unknown") return;
-    if (status !== "committed" && status !== "unchanged") this.#view.disownName();
-    this.markAll();
+    if (status !== "committed" && status !== "unchanged") this.#view.resetIdentity();
+    this.enqueueAll();
   }
 
   /** Makes units due. What they waited for may just have come, so their delay is over. */
-  #mark(planner: Planner, keys: Iterable<string> | typeof ALL): void {
-    if (keys === ALL) this.#passes.begin(planner);
-    else for (const key of keys) this.#markUnit(planner, key);
+  #enqueueKeys(reconciler: Reconciler, keys: Iterable<string> | typeof ALL_KEYS): void {
+    if (keys === ALL_KEYS) this.#enumerator.startFullPass(reconciler);
+    else for (const key of keys) this.#enqueue(reconciler, key);
   }
 
-  #markUnit(planner: Planner, key: string, isUrgent = false): void {
-    const unit = this.#units.find(planner, key);
-    if (isUrgent) this.#units.expedite(unit);
-    this.#waiting.end(unit);
-    this.#withoutRows.remove(unit);
-    this.counters.fed++;
+  #enqueue(reconciler: Reconciler, key: string, isUrgent = false): void {
+    const item = this.#queue.getOrAdd(reconciler, key);
+    if (isUrgent) this.#queue.expedite(item);
+    this.#backoff.cancelDelay(item);
+    this.#parkedForRows.remove(item);
+    this.counters.enqueued++;
   }
 
-  #planGroups(round: Round, now: number): void {
+  #planGroups(round: PlanningRound, now: number): void {
     const isFree = (database: DatabaseName) => !this.#inFlight.has(database);
-    const isHeld = (planner: Planner) => this.#held(planner);
-    for (const unit of this.#waiting.takeGroups(isFree, round.reserved, isHeld)) this.#plan(round, unit, now);
+    const isBlocked = (reconciler: Reconciler) => this.#isReconcilerBlocked(reconciler);
+    for (const item of this.#backoff.takeGroups(isFree, round.reserved, isBlocked))
+      this.#plan(round, item, now);
   }
 
-  #planDue(round: Round, now: number): void {
+  #planDue(round: PlanningRound, now: number): void {
     this.#reserve(round, now);
-    for (const planner of this.#units.planners) {
-      if (!this.#mayPlan(round, planner)) continue;
-      const most = this.#mostOperations(planner);
+    for (const reconciler of this.#queue.reconcilers) {
+      if (!this.#mayPlan(round, reconciler)) continue;
+      const limit = this.#getOperationLimit(reconciler);
       // Routes are learned while others are advertised.
-      const counted = planner.independent === true ? planner.writes : DATABASE_NAMES;
-      for (const unit of this.#units.of(planner)) {
+      const counted = reconciler.independent === true ? reconciler.writes : DATABASE_NAMES;
+      for (const item of this.#queue.itemsFor(reconciler)) {
         // Who comes after an independent planner may have more, and must not wait until that one is done.
-        if (round.operationsFor(counted) >= most) break;
-        this.#interrupted = round.planned >= MAX_UNITS;
+        if (round.countOperations(counted) >= limit) break;
+        this.#interrupted = round.planned >= MAX_ITEMS_PER_TICK;
         if (this.#interrupted) return;
-        if (isDue(unit, now)) this.#plan(round, unit, now);
+        if (isDue(item, now)) this.#plan(round, item, now);
       }
     }
   }
 
-  #mostOperations({ independent, writes }: Planner): number {
+  #getOperationLimit({ independent, writes }: Reconciler): number {
     if (independent !== true) return MAX_OPERATIONS;
     const isBusy = writes.some((database) => this.#inFlight.has(database));
-    return isBusy ? MAX_INDEPENDENT_OPERATIONS : FIRST_OPERATIONS;
+    return isBusy ? MAX_INDEPENDENT_OPERATIONS : MAX_INITIAL_OPERATIONS;
   }
 
   /**
    * Keeps independent planners, which could have one transaction after the other under way for long, from
    * overtaking everybody else.
    */
-  #reserve(round: Round, now: number): void {
-    for (const planner of this.#units.planners) {
-      if (planner.independent === true || this.#mayPlan(round, planner) || this.#held(planner)) continue;
-      if (!this.#units.some(planner, (unit) => isDue(unit, now))) continue;
-      for (const database of planner.writes) round.reserved.add(database);
+  #reserve(round: PlanningRound, now: number): void {
+    for (const reconciler of this.#queue.reconcilers) {
+      if (
+        reconciler.independent === true ||
+        this.#mayPlan(round, reconciler) ||
+        this.#isReconcilerBlocked(reconciler)
+      )
+        continue;
+      if (!this.#queue.some(reconciler, (item) => isDue(item, now))) continue;
+      for (const database of reconciler.writes) round.reserved.add(database);
     }
   }
 
-  #mayPlan(round: Round, planner: Planner): boolean {
+  #mayPlan(round: PlanningRound, reconciler: Reconciler): boolean {
     const isBusy = (database: DatabaseName) =>
-      round.reserved.has(database) || !this.#inFlight.admits(planner, database);
-    return !planner.writes.some(isBusy) && !this.#held(planner);
+      round.reserved.has(database) || !this.#inFlight.canPlan(reconciler, database);
+    return !reconciler.writes.some(isBusy) && !this.#isReconcilerBlocked(reconciler);
   }
 
   /** Whether a planner has to wait: for its server, for rows, or, being the last one, for all others. */
-  #held(planner: Planner): boolean {
-    if (this.#waiting.outageOf(planner) !== undefined) return true;
-    if (planner.last !== true) return this.#lacks(planner, planner.partial);
-    return !this.#allRows || !this.#units.areDone;
+  #isReconcilerBlocked(reconciler: Reconciler): boolean {
+    if (this.#backoff.getOutage(reconciler) !== undefined) return true;
+    if (reconciler.runsLast !== true) return this.#hasIncompleteTables(reconciler, reconciler.partialTables);
+    return !this.#hasAllRows || !this.#queue.isDrained;
   }
 
   /** Whether tables that a planner reads may lack rows, besides some that don't matter. */
-  #lacks(planner: Planner, besides: readonly TableKey[] = []): boolean {
-    const { incomplete } = this.#view;
-    if (incomplete.size === 0) return false;
-    return tablesOf(planner).some((table) => incomplete.has(table) && !besides.includes(table));
+  #hasIncompleteTables(reconciler: Reconciler, ignored: readonly TableKey[] = []): boolean {
+    const { incompleteTables } = this.#view;
+    if (incompleteTables.size === 0) return false;
+    return getWatchedTables(reconciler).some(
+      (table) => incompleteTables.has(table) && !ignored.includes(table),
+    );
   }
 
-  #plan(round: Round, unit: UnitState, now: number): void {
-    const plan = round.takePlan();
+  #plan(round: PlanningRound, item: WorkItemState, now: number): void {
+    const plan = round.acquirePlan();
     const rowsBefore = this.#view.reads.rows;
-    const { shortages } = round.tunnelKeys;
-    planning(unit);
+    const { failedAllocations } = round.tunnelKeys;
+    markPlanning(item);
     round.planned++;
     this.counters.planned++;
     try {
-      observed(this.#observers, unit, () => unit.planner.plan(unit.key, this.#view, plan));
+      runWithObservers(this.#observers, item, () => item.reconciler.plan(item.key, this.#view, plan));
     } catch (error) {
-      this.#unplannable(unit, error);
+      this.#handlePlanError(item, error);
       return;
     }
     this.counters.rowsRead += this.#view.reads.rows - rowsBefore;
-    if (round.tunnelKeys.shortages > shortages) this.#withoutKey.add(unit);
-    if (plan.waits) this.#withoutRows.add(unit);
+    if (round.tunnelKeys.failedAllocations > failedAllocations) this.#parkedForTunnelKey.add(item);
+    if (plan.waitsForRows) this.#parkedForRows.add(item);
     else
-      for (const database of unit.planner.writes)
+      for (const database of item.reconciler.writes)
         if (plan.operations[database].length === 0)
-          this.#reversals.contented(unit, database, (operation) => this.#isInPlace(database, operation));
+          this.#damper.recordNoChange(item, database, (operation) => this.#isApplied(database, operation));
     if (plan.isEmpty) {
-      if (!plan.waits) round.givePlan(plan);
-      this.#units.remove(unit);
+      if (!plan.waitsForRows) round.releasePlan(plan);
+      this.#queue.remove(item);
       return;
     }
     let wait = 0;
-    let isContested = false;
+    let isConflict = false;
     for (const database of DATABASE_NAMES) {
       const operations = plan.operations[database];
       if (operations.length === 0) continue;
       const pause =
-        this.#madeAnew.pauseOf(database, operations, now) ??
-        this.#reversals.pauseOf(unit, database, operations);
-      if (pause === null || pause.until <= now) round.send(unit, database, operations);
+        this.#resetGuard.getDelay(database, operations, now) ??
+        this.#damper.getDelay(item, database, operations);
+      if (pause === null || pause.until <= now) round.addOperations(item, database, operations);
       else {
         wait = Math.max(wait, pause.until);
-        isContested ||= pause.isContested;
+        isConflict ||= pause.isConflict;
       }
     }
-    if (isContested) this.#pauseContested(unit, wait, now);
-    else if (wait > 0) this.#waiting.add(unit, wait);
+    if (isConflict) this.#delayConflictingItem(item, wait, now);
+    else if (wait > 0) this.#backoff.add(item, wait);
   }
 
   /** Whether what was written to a row is still so. Of rows that were made, or deleted, nothing is said. */
-  #isInPlace(database: DatabaseName, operation: Operation): boolean {
+  #isApplied(database: DatabaseName, operation: PlannedOperation): boolean {
     if (operation.kind !== "update") return true;
     const tables: { readonly [table: string]: { get(uuid: Uuid): object | undefined } } =
       this.#view[database];
     const row = tables[operation.table]?.get(operation.old._uuid);
-    return row !== undefined && isAsAsked(row, operation);
+    return row !== undefined && isUpdateApplied(row, operation);
   }
 
   /** Somebody has changed back what a unit wrote: it waits, and counts as given up meanwhile. */
-  #pauseContested(unit: UnitState, until: number, now: number): void {
-    expectedToLast(unit, true);
-    this.#waiting.add(unit, until);
-    this.#problems.blameContested(unit, now);
+  #delayConflictingItem(item: WorkItemState, until: number, now: number): void {
+    setPersistent(item, true);
+    this.#backoff.add(item, until);
+    this.#problems.markWriteConflict(item, now);
     // Another deployment has given our row its own name, again: the row is left to it, and we get one of our
     // own.
-    if (unit.planner.isIdentity !== true || this.#rivals.describe(now) === null) return;
-    this.#view.disownName();
-    this.#reversals.end();
-    this.markAll();
+    if (item.reconciler.ownsZoneRow !== true || this.#duplicateZoneDetector.describe(now) === null) return;
+    this.#view.resetIdentity();
+    this.#damper.reset();
+    this.enqueueAll();
   }
 
   /**
    * A mistake in a planner must not stop all others. The unit is planned again when something that feeds it
    * changes.
    */
-  #unplannable(unit: UnitState, error: unknown): void {
-    this.#waiting.add(unit, Number.POSITIVE_INFINITY);
+  #handlePlanError(item: WorkItemState, error: unknown): void {
+    this.#backoff.add(item, Number.POSITIVE_INFINITY);
     this.#problems.report(
-      [unit],
+      [item],
       `can't be planned: ${error instanceof Error ? error.message : String(error)}`,
     );
   }
 
-  #send({ transactions }: Round): PlannedTransaction[] {
+  #send({ transactions }: PlanningRound): PlannedTransaction[] {
     for (const transaction of transactions) this.#inFlight.add(transaction);
     return transactions;
   }

@@ -1,32 +1,32 @@
 /** The units of all planners that are not clean. */
-import type { View } from "../../model/index.ts";
-import type { Planner } from "../../planning/index.ts";
-import type { UnitState } from "./unit.ts";
-import { isGivenUp, newUnit } from "./unit.ts";
+import type { ZoneView } from "../../model/index.ts";
+import type { Reconciler } from "../../planning/index.ts";
+import type { WorkItemState } from "./unit.ts";
+import { createItemState, isStalled } from "./unit.ts";
 
-export class Units {
-  readonly #units: ReadonlyMap<Planner, Map<string, UnitState>>;
+export class WorkQueue {
+  readonly #items: ReadonlyMap<Reconciler, Map<string, WorkItemState>>;
   /** Those of them that are urgent. */
-  readonly #urgent: ReadonlyMap<Planner, Set<UnitState>>;
+  readonly #urgent: ReadonlyMap<Reconciler, Set<WorkItemState>>;
 
-  /** @param planners in the order in which they are planned */
-  constructor(planners: readonly Planner[]) {
-    this.#units = new Map(planners.map((planner) => [planner, new Map<string, UnitState>()]));
-    this.#urgent = new Map(planners.map((planner) => [planner, new Set<UnitState>()]));
+  /** @param reconcilers in the order in which they are planned */
+  constructor(reconcilers: readonly Reconciler[]) {
+    this.#items = new Map(reconcilers.map((reconciler) => [reconciler, new Map<string, WorkItemState>()]));
+    this.#urgent = new Map(reconcilers.map((reconciler) => [reconciler, new Set<WorkItemState>()]));
   }
 
-  get planners(): Iterable<Planner> {
-    return this.#units.keys();
+  get reconcilers(): Iterable<Reconciler> {
+    return this.#items.keys();
   }
 
   /**
    * The urgent ones and the oldest ones by turns, so that neither kind waits for the end of the other. The
    * former may come twice.
    */
-  *of(planner: Planner): Generator<UnitState, void, void> {
-    const oldest = this.#units.get(planner)?.values();
-    for (const unit of this.#urgent.get(planner) ?? []) {
-      yield unit;
+  *itemsFor(reconciler: Reconciler): Generator<WorkItemState, void, void> {
+    const oldest = this.#items.get(reconciler)?.values();
+    for (const item of this.#urgent.get(reconciler) ?? []) {
+      yield item;
       const next = oldest?.next().value;
       if (next !== undefined) yield next;
     }
@@ -34,37 +34,37 @@ export class Units {
   }
 
   /** Makes a unit urgent, until it is clean. */
-  expedite(unit: UnitState): void {
-    this.#urgent.get(unit.planner)?.add(unit);
+  expedite(item: WorkItemState): void {
+    this.#urgent.get(item.reconciler)?.add(item);
   }
 
-  some(planner: Planner, condition: (unit: UnitState) => boolean): boolean {
-    for (const unit of this.of(planner)) if (condition(unit)) return true;
+  some(reconciler: Reconciler, condition: (item: WorkItemState) => boolean): boolean {
+    for (const item of this.itemsFor(reconciler)) if (condition(item)) return true;
     return false;
   }
 
   /** A unit, which is due if it was clean. */
-  find(planner: Planner, key: string): UnitState {
-    const units = this.#units.get(planner);
-    const known = units?.get(key);
+  getOrAdd(reconciler: Reconciler, key: string): WorkItemState {
+    const items = this.#items.get(reconciler);
+    const known = items?.get(key);
     if (known !== undefined) return known;
-    const unit = newUnit({ planner, key });
-    units?.set(key, unit);
-    return unit;
+    const item = createItemState({ reconciler, key });
+    items?.set(key, item);
+    return item;
   }
 
-  has(unit: UnitState): boolean {
-    return this.#units.get(unit.planner)?.get(unit.key) === unit;
+  has(item: WorkItemState): boolean {
+    return this.#items.get(item.reconciler)?.get(item.key) === item;
   }
 
   /** A unit is clean. */
-  remove(unit: UnitState): void {
-    this.#units.get(unit.planner)?.delete(unit.key);
-    this.#urgent.get(unit.planner)?.delete(unit);
+  remove(item: WorkItemState): void {
+    this.#items.get(item.reconciler)?.delete(item.key);
+    this.#urgent.get(item.reconciler)?.delete(item);
   }
 
   get size(): number {
-    return [...this.#units.values()].reduce((sum, units) => sum + units.size, 0);
+    return [...this.#items.values()].reduce((sum, items) => sum + items.size, 0);
   }
 
   /**
@@ -76,10 +76,10 @@ export class Units {
    * zones of a fleet about anything. That is no different from what is skipped with a warning. Whoever asks
    * makes it be tried once more, and so does a change that feeds it: then that comes first.
    */
-  get areDone(): boolean {
-    for (const [planner, units] of this.#units) {
-      if (planner.last === true) continue;
-      for (const unit of units.values()) if (!isGivenUp(unit)) return false;
+  get isDrained(): boolean {
+    for (const [reconciler, items] of this.#items) {
+      if (reconciler.runsLast === true) continue;
+      for (const item of items.values()) if (!isStalled(item)) return false;
     }
     return true;
   }
@@ -87,43 +87,44 @@ export class Units {
   /**
    * Whether something is left, and all of that is given up.
    *
-   * @param isInVain whether all units of a planner count so, tried or not
+   * @param isUnwritable whether all units of a planner count so, tried or not
    */
-  areStuck(isInVain: (planner: Planner) => boolean): boolean {
-    for (const unit of this) if (!isGivenUp(unit) && !isInVain(unit.planner)) return false;
+  isStuck(isUnwritable: (reconciler: Reconciler) => boolean): boolean {
+    for (const item of this) if (!isStalled(item) && !isUnwritable(item.reconciler)) return false;
     return this.size > 0;
   }
 
-  *[Symbol.iterator](): Generator<UnitState, void, void> {
-    for (const units of this.#units.values()) yield* units.values();
+  *[Symbol.iterator](): Generator<WorkItemState, void, void> {
+    for (const items of this.#items.values()) yield* items.values();
   }
 }
 
 /** Units of one planner that a change may concern, and be a small one. */
-const FEW = 50;
+const MAX_URGENT_KEYS = 50;
 
-type Visit = (planner: Planner, key: string, isUrgent: boolean) => void;
+type EnqueueKey = (reconciler: Reconciler, key: string, isUrgent: boolean) => void;
 
 /**
  * Units that are to be planned, but have not been named yet: all of a planner (a full pass), or those that
  * changes concern. A few are named at a time, for there may be 100,000 of them.
  */
-export class Passes {
-  readonly #view: View;
-  readonly #visit: Visit;
-  readonly #full = new Map<Planner, Iterator<string>>();
-  readonly #leftovers = new Map<Planner, Iterator<string | null>>();
-  readonly #fed = new Map<Planner, Iterator<string>>();
+export class KeyEnumerator {
+  readonly #view: ZoneView;
+  readonly #enqueue: EnqueueKey;
+  readonly #fullPasses = new Map<Reconciler, Iterator<string>>();
+  readonly #orphanScans = new Map<Reconciler, Iterator<string | null>>();
+  readonly #affectedKeys = new Map<Reconciler, Iterator<string>>();
 
-  constructor(view: View, visit: Visit) {
+  constructor(view: ZoneView, enqueue: EnqueueKey) {
     this.#view = view;
-    this.#visit = visit;
+    this.#enqueue = enqueue;
   }
 
   /** Begins a full pass, anew if one is under way. What changes meanwhile is named by its feeds. */
-  begin(planner: Planner): void {
-    this.#full.set(planner, planner.units(this.#view)[Symbol.iterator]());
-    if (planner.leftovers !== undefined) this.#leftovers.set(planner, planner.leftovers(this.#view));
+  startFullPass(reconciler: Reconciler): void {
+    this.#fullPasses.set(reconciler, reconciler.keys(this.#view)[Symbol.iterator]());
+    if (reconciler.orphanKeys !== undefined)
+      this.#orphanScans.set(reconciler, reconciler.orphanKeys(this.#view));
   }
 
   /**
@@ -132,56 +133,56 @@ export class Passes {
    *
    * What a small change concerns is urgent: a withdrawal must not wait for 60,000 new routes of another zone.
    */
-  add(fed: readonly (readonly [Planner, Iterable<string>])[], most: number): void {
-    const now = this.#fed.size > 0 ? Number.POSITIVE_INFINITY : most;
-    this.#take(this.#fed, now);
-    for (const [planner, keys] of fed) {
+  add(affected: readonly (readonly [Reconciler, Iterable<string>])[], limit: number): void {
+    const budget = this.#affectedKeys.size > 0 ? Number.POSITIVE_INFINITY : limit;
+    this.#take(this.#affectedKeys, budget);
+    for (const [reconciler, keys] of affected) {
       const rest = keys[Symbol.iterator]();
-      const first = firstOf(rest, FEW + 1);
-      const isSmall = first.length <= FEW;
-      for (const key of first) this.#visit(planner, key, isSmall);
-      if (!isSmall) this.#fed.set(planner, rest);
+      const first = takeFirst(rest, MAX_URGENT_KEYS + 1);
+      const isSmall = first.length <= MAX_URGENT_KEYS;
+      for (const key of first) this.#enqueue(reconciler, key, isSmall);
+      if (!isSmall) this.#affectedKeys.set(reconciler, rest);
     }
-    this.#take(this.#fed, now);
+    this.#take(this.#affectedKeys, budget);
   }
 
   /** Whether some have not been named that can be. */
   get pending(): boolean {
-    return this.#full.size + this.#fed.size > 0 || this.#areLeftoversDue;
+    return this.#fullPasses.size + this.#affectedKeys.size > 0 || this.#canScanOrphans;
   }
 
-  get #areLeftoversDue(): boolean {
-    const tables = [...this.#leftovers.keys()].flatMap(({ partial = [] }) => partial);
-    return this.#leftovers.size > 0 && !tables.some((table) => this.#view.incomplete.has(table));
+  get #canScanOrphans(): boolean {
+    const tables = [...this.#orphanScans.keys()].flatMap(({ partialTables: partial = [] }) => partial);
+    return this.#orphanScans.size > 0 && !tables.some((table) => this.#view.incompleteTables.has(table));
   }
 
   /** Names so many at most. */
-  take(most: number): void {
-    const left = this.#take(this.#full, this.#take(this.#fed, most));
-    if (this.#areLeftoversDue) this.#take(this.#leftovers, left);
+  take(limit: number): void {
+    const remaining = this.#take(this.#fullPasses, this.#take(this.#affectedKeys, limit));
+    if (this.#canScanOrphans) this.#take(this.#orphanScans, remaining);
   }
 
   /** Gives how many more might have been. */
-  #take(passes: Map<Planner, Iterator<string | null>>, most: number): number {
-    let left = most;
-    for (const [planner, keys] of passes) {
-      for (; left > 0; left--) {
+  #take(passes: Map<Reconciler, Iterator<string | null>>, limit: number): number {
+    let remaining = limit;
+    for (const [reconciler, keys] of passes) {
+      for (; remaining > 0; remaining--) {
         const next = keys.next();
         if (next.done === true) {
-          passes.delete(planner);
+          passes.delete(reconciler);
           break;
         }
-        if (next.value !== null) this.#visit(planner, next.value, false);
+        if (next.value !== null) this.#enqueue(reconciler, next.value, false);
       }
     }
-    return left;
+    return remaining;
   }
 }
 
 /** Takes so many at most, and leaves the iterator open. */
-function firstOf(keys: Iterator<string>, most: number): string[] {
+function takeFirst(keys: Iterator<string>, limit: number): string[] {
   const first: string[] = [];
-  while (first.length < most) {
+  while (first.length < limit) {
     const next = keys.next();
     if (next.done === true) break;
     first.push(next.value);

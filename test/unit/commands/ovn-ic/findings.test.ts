@@ -1,80 +1,80 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { Findings } from "../../../../src/commands/ovn-ic/findings.ts";
-import type { Planner } from "../../../../src/core/planning/planner.ts";
+import { FindingTracker } from "../../../../src/commands/ovn-ic/findings.ts";
+import type { Reconciler } from "../../../../src/core/planning/planner.ts";
 
-let said: string[];
+let reported: string[];
 let found: string[];
-let findings: Findings;
-const script: Planner = {
+let findings: FindingTracker;
+const stubReconciler: Reconciler = {
   name: "script",
   writes: [],
-  leads: false,
-  feeds: {},
-  units: () => [],
+  dependsOnLeader: false,
+  watches: {},
+  keys: () => [],
   plan: () => {},
 };
 
 /** Plans a unit, of which all that is in `found` is found. */
-function plan(): void {
-  const unit = { planner: script, key: "unit" };
-  findings.planning(unit);
+function runPass(): void {
+  const unit = { planner: stubReconciler, key: "unit" };
+  findings.beforePlan(unit);
   for (const text of found)
     findings.finding({
       reason: "no-encap",
       text,
       subject: { database: "nb", table: "T", uuid: "" as never, name: "" },
     });
-  findings.planned(unit);
+  findings.afterPlan(unit);
 }
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
-  said = [];
+  reported = [];
   found = [];
-  findings = new Findings(({ text }) => said.push(text));
+  findings = new FindingTracker(({ text }) => reported.push(text));
 });
 
 afterEach(() => vi.useRealTimers());
 
 test("what is there for some seconds is said once", () => {
   found = ["a"];
-  plan();
+  runPass();
   vi.advanceTimersByTime(4000);
-  expect(said).toEqual([]);
-  plan();
+  expect(reported).toEqual([]);
+  runPass();
   vi.advanceTimersByTime(200_000);
-  plan();
-  expect(said).toEqual(["a"]);
+  runPass();
+  expect(reported).toEqual(["a"]);
 });
 
 test("what comes back within a minute, and stays, is said again after it", () => {
   found = ["a"];
-  plan();
+  runPass();
   vi.advanceTimersByTime(6000);
   found = [];
-  plan();
+  runPass();
   found = ["a"];
-  plan();
+  runPass();
   vi.advanceTimersByTime(30_000);
-  expect(said).toEqual(["a"]);
+  expect(reported).toEqual(["a"]);
   vi.advanceTimersByTime(40_000);
-  expect(said).toEqual(["a", "a"]);
+  expect(reported).toEqual(["a", "a"]);
 });
 
 test("of many, each is said in the end, twenty a minute", () => {
   found = Array.from({ length: 50 }, (_, i) => `f${i}`);
-  plan();
+  runPass();
   vi.advanceTimersByTime(6000);
-  expect(said).toHaveLength(20);
+  expect(reported).toHaveLength(20);
   vi.advanceTimersByTime(60_000);
-  expect(said).toHaveLength(40);
+  expect(reported).toHaveLength(40);
   vi.advanceTimersByTime(60_000);
-  expect([...said].sort()).toEqual([...found].sort());
+  expect([...reported].sort()).toEqual([...found].sort());
 });
 
 test("there may be as much as another zone has routes", () => {
   found = Array.from({ length: 600_000 }, (_, n) => String(n));
-  plan();
+  runPass();
   vi.advanceTimersByTime(66_000);
-  expect(said).toHaveLength(40);
+  expect(reported).toHaveLength(40);
 });

@@ -1,7 +1,7 @@
 // Commands that are proposed are pasted into a shell, and names in them are whatever somebody wrote.
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { pasted } from "../../../../src/commands/ovn-ic/insight/output.ts";
+import { shellQuote } from "../../../../src/commands/ovn-ic/insight/output.ts";
 
 const NAMES = [
   "plain-1",
@@ -14,7 +14,7 @@ const NAMES = [
 ];
 
 test("a shell reads the very words, and a terminal obeys none", () => {
-  const line = pasted(["printf", "%s\\0", ...NAMES]);
+  const line = shellQuote(["printf", "%s\\0", ...NAMES]);
   expect(line).not.toMatch(/[\p{Cc}\u202e]/u);
   const env = { ...process.env, LC_ALL: "C.UTF-8" };
   expect(execFileSync("bash", ["-c", line], { encoding: "utf8", env }).split("\0")).toEqual([...NAMES, ""]);

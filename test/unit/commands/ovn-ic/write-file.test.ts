@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { writeWhole } from "../../../../src/commands/ovn-ic/write-file.ts";
+import { writeFileAtomically } from "../../../../src/commands/ovn-ic/write-file.ts";
 
 test("a link leads on, a pipe stays one, and nothing is left of what fails", () => {
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-write-"));
@@ -21,17 +21,17 @@ test("a link leads on, a pipe stays one, and nothing is left of what fails", () 
   const at = (name: string) => join(directory, name);
   writeFileSync(at("file"), "old");
   symlinkSync("file", at("link"));
-  writeWhole(at("link"), "new");
+  writeFileAtomically(at("link"), "new");
   expect(readFileSync(at("file"), "utf8")).toBe("new");
   expect(lstatSync(at("link")).isSymbolicLink()).toBe(true);
   // As /dev/null, which root could replace.
   execFileSync("mkfifo", [at("pipe")]);
   const reader = spawn("cat", [at("pipe")], { stdio: "ignore" });
   onTestFinished(() => void reader.kill());
-  writeWhole(at("pipe"), "through");
+  writeFileAtomically(at("pipe"), "through");
   expect(lstatSync(at("pipe")).isFIFO()).toBe(true);
   mkdirSync(at("directory"));
-  expect(() => writeWhole(at("directory"), "no")).toThrow("could not be written");
-  expect(() => writeWhole("", "no")).toThrow("could not be written");
+  expect(() => writeFileAtomically(at("directory"), "no")).toThrow("could not be written");
+  expect(() => writeFileAtomically("", "no")).toThrow("could not be written");
   expect(readdirSync(directory).sort()).toEqual(["directory", "file", "link", "pipe"]);
 });

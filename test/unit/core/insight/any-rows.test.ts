@@ -7,26 +7,26 @@
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, ProtocolError } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
-import type { Capture } from "../../../../src/core/insight/capture.ts";
-import { CHECKS, examine } from "../../../../src/core/insight/doctor/index.ts";
-import type { Readings } from "../../../../src/core/insight/index.ts";
+import type { DatabaseDump } from "../../../../src/core/insight/capture.ts";
+import { DOCTOR_CHECKS, runChecks } from "../../../../src/core/insight/doctor/index.ts";
+import type { FleetDumps } from "../../../../src/core/insight/index.ts";
 import {
-  compare,
+  compareFleets,
+  computeStatus,
   explainRoute,
-  World as Insight,
+  FleetState as Insight,
   listRoutes,
-  statusOf,
 } from "../../../../src/core/insight/index.ts";
-import { topologyOf } from "../../../../src/core/insight/topology/index.ts";
-import { findEnds, traceBetween } from "../../../../src/core/insight/trace/index.ts";
+import { buildTopology } from "../../../../src/core/insight/topology/index.ts";
+import { findTraceEndpoints, tracePacket } from "../../../../src/core/insight/trace/index.ts";
 import { DATABASE_NAMES } from "../../../../src/core/model/index.ts";
-import { captureOf } from "../../../harness/memory/readings.ts";
-import { World } from "../../../harness/memory/rows.ts";
+import { toDatabaseDump } from "../../../harness/memory/readings.ts";
+import { MemoryZone } from "../../../harness/memory/rows.ts";
 import { SEED } from "../../../harness/random.ts";
-import { beginning } from "../planners/random/beginning.ts";
-import { Chance } from "../planners/random/chance.ts";
+import { generateInitialRows } from "../planners/random/beginning.ts";
+import { RandomSource } from "../planners/random/chance.ts";
 
-const COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 /** Values that are changed in each world. */
 const CHANGES = 25;
 
@@ -49,81 +49,99 @@ const TEXTS = [
   "x".repeat(5000),
 ];
 const NUMBERS: readonly JsonValue[] = [0, -1, 65_536, 16_777_216, 9_223_372_036_854_775_807n];
-const NOWHERE = ["uuid", "00000000-0000-4000-8000-00000000dead"];
+const DANGLING_UUID = ["uuid", "00000000-0000-4000-8000-00000000dead"];
 /** What no column can have, or few. */
-const STRAY: readonly JsonValue[] = [null, {}, [], ["set"], ["map", [["a"]]], ["uuid", "x"], true, 1.5];
+const MALFORMED_VALUES: readonly JsonValue[] = [
+  null,
+  {},
+  [],
+  ["set"],
+  ["map", [["a"]]],
+  ["uuid", "x"],
+  true,
+  1.5,
+];
 
 /** Another value of the same kind, as a server would send it. */
-function another(chance: Chance, value: JsonValue | undefined): JsonValue {
-  if (typeof value === "string") return chance.of(TEXTS);
-  if (typeof value === "number" || typeof value === "bigint") return chance.of(NUMBERS);
+function mutateValue(chance: RandomSource, value: JsonValue | undefined): JsonValue {
+  if (typeof value === "string") return chance.pickOne(TEXTS);
+  if (typeof value === "number" || typeof value === "bigint") return chance.pickOne(NUMBERS);
   if (typeof value === "boolean") return !value;
   if (!Array.isArray(value)) return value ?? null;
   const [kind, members] = value;
-  if (kind === "uuid") return NOWHERE;
+  if (kind === "uuid") return DANGLING_UUID;
   if (!Array.isArray(members)) return value;
   if (kind === "set") return ["set", members.length === 0 ? [] : members.slice(1)];
   const pairs = members.flatMap((pair) => (Array.isArray(pair) ? [pair] : []));
-  return ["map", [...pairs.map(([key]) => [key ?? "", chance.of(TEXTS)]), ["__proto__", "x"]]];
+  return ["map", [...pairs.map(([key]) => [key ?? "", chance.pickOne(TEXTS)]), ["__proto__", "x"]]];
 }
 
-function changed(chance: Chance, capture: Capture, stray: boolean): Capture {
-  const [table, rows] = chance.of(Object.entries(capture.tables));
+function mutateDump(chance: RandomSource, dump: DatabaseDump, malformed: boolean): DatabaseDump {
+  const [table, rows] = chance.pickOne(Object.entries(dump.tables));
   const at = rows.length === 0 ? -1 : chance.below(rows.length);
   const row = rows[at];
-  if (!isJsonObject(row)) return capture;
-  const column = chance.of(Object.keys(row).filter((name) => name !== "_uuid"));
-  const value = stray ? chance.of(STRAY) : another(chance, row[column]);
+  if (!isJsonObject(row)) return dump;
+  const column = chance.pickOne(Object.keys(row).filter((name) => name !== "_uuid"));
+  const value = malformed ? chance.pickOne(MALFORMED_VALUES) : mutateValue(chance, row[column]);
   const now: JsonObject = { ...row, [column]: value };
-  return { ...capture, tables: { ...capture.tables, [table]: rows.with(at, now) } };
+  return { ...dump, tables: { ...dump.tables, [table]: rows.with(at, now) } };
 }
 
-function randomReadings(chance: Chance, stray: boolean): Readings {
-  const { nb, sb, icNb, icSb } = new World(beginning(chance)).databases;
-  const captures = { nb: captureOf(nb), sb: captureOf(sb), icNb: captureOf(icNb), icSb: captureOf(icSb) };
+function randomDumps(chance: RandomSource, malformed: boolean): FleetDumps {
+  const { nb, sb, icNb, icSb } = new MemoryZone(generateInitialRows(chance)).databases;
+  const captures = {
+    nb: toDatabaseDump(nb),
+    sb: toDatabaseDump(sb),
+    icNb: toDatabaseDump(icNb),
+    icSb: toDatabaseDump(icSb),
+  };
   for (let i = 0; i < CHANGES; i++) {
-    const database = chance.of(DATABASE_NAMES);
-    captures[database] = changed(chance, captures[database], stray && i === 0);
+    const database = chance.pickOne(DATABASE_NAMES);
+    captures[database] = mutateDump(chance, captures[database], malformed && i === 0);
   }
-  const { nb: ownNb, sb: ownSb, ...global } = captures;
-  return { ...global, zones: [{ name: "az1", nb: ownNb, sb: ownSb }] };
+  const { nb: ownNb, sb: ownSb, ...ic } = captures;
+  return { ...ic, zones: [{ name: "az1", nb: ownNb, sb: ownSb }] };
 }
 
 /** Asks all that can be asked. */
-function askAll(world: Insight): void {
-  expect(statusOf(world).zones.length).toBeGreaterThan(0);
+function runAllDiagnostics(world: Insight): void {
+  expect(computeStatus(world).zones.length).toBeGreaterThan(0);
   for (const text of ["10.2.0.0/24", "10.2.0.9", "::/0", "nonsense"])
     expect(explainRoute(world, { text, from: null, to: null }).asked).toBe(text);
   expect(listRoutes(world)).toBeInstanceOf(Array);
-  expect(examine(world, CHECKS).checks.length).toBe(CHECKS.length);
-  expect(compare(world, world).differences).toEqual([]);
-  expect(topologyOf(world, examine(world, CHECKS)).zones.length).toBe(statusOf(world).zones.length);
-  const ends = [...routersOf(world), "10.2.0.9", "nonsense"].flatMap((text) => findEnds(world, text));
+  expect(runChecks(world, DOCTOR_CHECKS).checks.length).toBe(DOCTOR_CHECKS.length);
+  expect(compareFleets(world, world).differences).toEqual([]);
+  expect(buildTopology(world, runChecks(world, DOCTOR_CHECKS)).zones.length).toBe(
+    computeStatus(world).zones.length,
+  );
+  const ends = [...listRouters(world), "10.2.0.9", "nonsense"].flatMap((text) =>
+    findTraceEndpoints(world, text),
+  );
   for (const from of ends)
     for (const to of ends) {
-      const found = traceBetween(world, from, to, null);
+      const found = tracePacket(world, from, to, null);
       if (found !== null) expect(found.forward.ways.length + found.return.ways.length).toBeGreaterThan(0);
     }
 }
 
-function* routersOf({ zones }: Insight): Generator<string> {
+function* listRouters({ zones }: Insight): Generator<string> {
   for (const { view } of zones.values()) for (const { name } of view?.nb.Logical_Router ?? []) yield name;
 }
 
-const seeds = Array.from({ length: COUNT }, (_, i) => SEED * 1000 + i);
+const seeds = Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i);
 
 test.each(seeds)("any text, number and reference has an answer: world %i", (seed) => {
-  askAll(new Insight(randomReadings(new Chance(seed), false)));
+  runAllDiagnostics(new Insight(randomDumps(new RandomSource(seed), false)));
 });
 
 test.each(seeds)("a value that no server can have is refused, or does no harm: world %i", (seed) => {
-  const readings = randomReadings(new Chance(seed), true);
+  const dumps = randomDumps(new RandomSource(seed), true);
   let world: Insight;
   try {
-    world = new Insight(readings);
+    world = new Insight(dumps);
   } catch (error) {
     expect(error).toBeInstanceOf(ProtocolError);
     return;
   }
-  askAll(world);
+  runAllDiagnostics(world);
 });

@@ -4,48 +4,53 @@
  * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
  */
 import { expect, test } from "vitest";
-import type { Needs, Readings } from "../../../../src/core/insight/index.ts";
+import type { FleetDumps, TableSelection } from "../../../../src/core/insight/index.ts";
 import {
+  collectStoredPrefixes,
+  computeStatus,
   explainRoute,
+  filterFleetDumps,
   hasRouteLimit,
-  World as Insight,
+  FleetState as Insight,
   listRoutes,
-  narrowed,
-  needsMore,
-  needsOfNetwork,
-  PREFIX_NEEDS,
-  ROUTE_NEEDS,
-  STATUS_NEEDS,
-  statusOf,
-  withMore,
-  writtenPrefixes,
+  PREFIX_TABLES,
+  ROUTE_TABLES,
+  requiresPortDetails,
+  STATUS_TABLES,
+  selectTablesForNetwork,
+  withPortDetailTables,
 } from "../../../../src/core/insight/index.ts";
-import { captureOf } from "../../../harness/memory/readings.ts";
-import { World } from "../../../harness/memory/rows.ts";
+import { toDatabaseDump } from "../../../harness/memory/readings.ts";
+import { MemoryZone } from "../../../harness/memory/rows.ts";
 import { SEED } from "../../../harness/random.ts";
-import { beginning } from "../planners/random/beginning.ts";
-import { Chance } from "../planners/random/chance.ts";
+import { generateInitialRows } from "../planners/random/beginning.ts";
+import { RandomSource } from "../planners/random/chance.ts";
 
-const COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 
-test.each(Array.from({ length: COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
-  const { nb, sb, icNb, icSb } = new World(beginning(new Chance(seed))).databases;
-  const captures = { nb: captureOf(nb), sb: captureOf(sb), icNb: captureOf(icNb), icSb: captureOf(icSb) };
-  const readings: Readings = {
+test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
+  const { nb, sb, icNb, icSb } = new MemoryZone(generateInitialRows(new RandomSource(seed))).databases;
+  const captures = {
+    nb: toDatabaseDump(nb),
+    sb: toDatabaseDump(sb),
+    icNb: toDatabaseDump(icNb),
+    icSb: toDatabaseDump(icSb),
+  };
+  const dumps: FleetDumps = {
     icNb: captures.icNb,
     icSb: captures.icSb,
     zones: [{ name: null, nb: captures.nb, sb: captures.sb }],
   };
-  const read = (needs: Needs) => narrowed(readings, needs);
-  const whole = new Insight(readings);
-  const first = new Insight(read(STATUS_NEEDS));
-  const enough = needsMore(first) ? new Insight(read(withMore(STATUS_NEEDS))) : first;
-  expect(statusOf(enough, { counted: false })).toEqual(statusOf(whole, { counted: false }));
+  const read = (selection: TableSelection) => filterFleetDumps(dumps, selection);
+  const whole = new Insight(dumps);
+  const first = new Insight(read(STATUS_TABLES));
+  const enough = requiresPortDetails(first) ? new Insight(read(withPortDetailTables(STATUS_TABLES))) : first;
+  expect(computeStatus(enough, { counted: false })).toEqual(computeStatus(whole, { counted: false }));
   const prefixes = new Set(listRoutes(whole).map(({ prefix }) => prefix));
-  const written = writtenPrefixes(read(PREFIX_NEEDS));
+  const written = collectStoredPrefixes(read(PREFIX_TABLES));
   for (const text of [...prefixes, "10.2.0.77", "10.9.9.0/24", "fd02::5"]) {
-    const some = new Insight(read(needsOfNetwork(written, text)));
-    const world = hasRouteLimit(some) ? new Insight(read(ROUTE_NEEDS)) : some;
+    const some = new Insight(read(selectTablesForNetwork(written, text)));
+    const world = hasRouteLimit(some) ? new Insight(read(ROUTE_TABLES)) : some;
     const question = { text, from: null, to: null };
     expect(explainRoute(world, question, written)).toEqual(explainRoute(whole, question));
   }

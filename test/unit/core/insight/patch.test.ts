@@ -1,9 +1,9 @@
 // The differences of two values make the newer one of the older, and are as small as what has changed.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { applyPatch, patchOf } from "../../../../src/core/insight/topology/patch.ts";
+import { applyPatch, createPatch } from "../../../../src/core/insight/topology/patch.ts";
 
-const copyOf = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
+const cloneJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 test("whatever the two are, the patch leads from one to the other", () => {
   const named = fc.array(
@@ -12,20 +12,20 @@ test("whatever the two are, the patch leads from one to the other", () => {
   const value = fc.oneof(named, fc.jsonValue());
   fc.assert(
     fc.property(value, value, (before, now) => {
-      const patched = applyPatch(copyOf(before), patchOf(copyOf(before), copyOf(now)));
-      expect(JSON.stringify(sorted(patched))).toBe(JSON.stringify(sorted(copyOf(now))));
+      const patched = applyPatch(cloneJson(before), createPatch(cloneJson(before), cloneJson(now)));
+      expect(JSON.stringify(sortKeys(patched))).toBe(JSON.stringify(sortKeys(cloneJson(now))));
     }),
     { numRuns: 2000 },
   );
 });
 
 /** Members of objects are in no order. */
-function sorted(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(sorted);
+function sortKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(sortKeys);
   if (typeof value !== "object" || value === null) return value;
   return Object.entries(value)
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, member]) => [name, sorted(member)]);
+    .map(([name, member]) => [name, sortKeys(member)]);
 }
 
 const route = (prefix: string, state = "learned") => ({ prefix, zone: "az1", state });
@@ -33,7 +33,7 @@ const route = (prefix: string, state = "learned") => ({ prefix, zone: "az1", sta
 test("one more in a long list is one addition, and what has changed of one is one value", () => {
   const before = { routes: [route("10.0.0.0/8"), route("10.2.0.0/16"), route("10.3.0.0/16")] };
   const now = { routes: [route("10.0.0.0/8"), route("10.1.0.0/16"), route("10.3.0.0/16", "filtered")] };
-  expect(patchOf(before, now)).toEqual([
+  expect(createPatch(before, now)).toEqual([
     { op: "remove", path: "/routes/1" },
     { op: "add", path: "/routes/1", value: route("10.1.0.0/16") },
     { op: "replace", path: "/routes/2/state", value: "filtered" },

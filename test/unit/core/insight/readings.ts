@@ -1,27 +1,27 @@
 /** Readings as servers give them, of rows that are written down here: no server is needed to read them. */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { parseJson } from "ovsdb-client-ts";
-import type { Capture, Unreachable } from "../../../../src/core/insight/capture.ts";
-import type { Readings, ZoneReadings } from "../../../../src/core/insight/index.ts";
+import type { DatabaseDump, UnreachableDatabase } from "../../../../src/core/insight/capture.ts";
+import type { FleetDumps, ZoneDumps } from "../../../../src/core/insight/index.ts";
 import type { DatabaseName } from "../../../../src/core/model/index.ts";
 import { SCHEMAS } from "../../../../src/core/model/index.ts";
 
-let last = 0;
+let uuidCounter = 0;
 
 /** A uuid that no other row has. */
-export function uuid(): string {
-  last++;
-  return `00000000-0000-4000-8000-${String(last).padStart(12, "0")}`;
+export function nextUuid(): string {
+  uuidCounter++;
+  return `00000000-0000-4000-8000-${String(uuidCounter).padStart(12, "0")}`;
 }
 
 export type Rows = Readonly<Record<string, readonly Readonly<Record<string, JsonValue>>[]>>;
 
 /** What a server with the newest schema would have answered. */
-export function captured(database: DatabaseName, rows: Rows): Capture {
+export function buildDump(database: DatabaseName, rows: Rows): DatabaseDump {
   const schema = parseJson(JSON.stringify(SCHEMAS[database])) as JsonObject;
   const tables = Object.entries(rows).map(([table, list]) => [
     table,
-    list.map((row) => ({ _uuid: ["uuid", uuid()], ...row })),
+    list.map((row) => ({ _uuid: ["uuid", nextUuid()], ...row })),
   ]);
   const taken = "2026-11-29T00:00:00.000Z";
   return {
@@ -34,15 +34,15 @@ export function captured(database: DatabaseName, rows: Rows): Capture {
   };
 }
 
-export function unreachable(database: DatabaseName, reason = "no server"): Unreachable {
+export function buildUnreachable(database: DatabaseName, reason = "no server"): UnreachableDatabase {
   return { database, remote: `unix:${database}.sock`, reason };
 }
 
 /** A zone that is registered, and has a gateway, a port and a route, and has learned one. */
-export function world(
+export function buildFleetDumps(
   change: { readonly icSb?: Rows; readonly icNb?: Rows; readonly nb?: Rows } = {},
-): Readings {
-  const [az1, az2, encap] = [uuid(), uuid(), uuid()];
+): FleetDumps {
+  const [az1, az2, encap] = [nextUuid(), nextUuid(), nextUuid()];
   const icSb: Rows = {
     IC_SB_Global: [{ nb_ic_cfg: 4 }],
     Availability_Zone: [
@@ -60,7 +60,7 @@ export function world(
         tunnel_key: 1,
       },
     ],
-    Route: [route(az1, "10.0.1.0/24"), route(az2, "10.0.2.0/24")],
+    Route: [buildIcRoute(az1, "10.0.1.0/24"), buildIcRoute(az2, "10.0.2.0/24")],
     ...change.icSb,
   };
   const nb: Rows = {
@@ -80,28 +80,28 @@ export function world(
       {
         ip_prefix: "10.0.2.0/24",
         nexthop: "169.254.100.2",
-        external_ids: ["map", [["ic-learned-route", uuid()]]],
+        external_ids: ["map", [["ic-learned-route", nextUuid()]]],
       },
     ],
     ...change.nb,
   };
-  const zone: ZoneReadings = {
+  const zone: ZoneDumps = {
     name: "az1",
-    nb: captured("nb", nb),
-    sb: captured("sb", { SB_Global: [{}] }),
+    nb: buildDump("nb", nb),
+    sb: buildDump("sb", { SB_Global: [{}] }),
   };
   return {
-    icNb: captured("icNb", {
+    icNb: buildDump("icNb", {
       IC_NB_Global: [{ nb_ic_cfg: 4 }],
       Transit_Switch: [{ name: "ts1" }],
       ...change.icNb,
     }),
-    icSb: captured("icSb", icSb),
+    icSb: buildDump("icSb", icSb),
     zones: [zone],
   };
 }
 
-function route(zone: string, prefix: string): Readonly<Record<string, JsonValue>> {
+function buildIcRoute(zone: string, prefix: string): Readonly<Record<string, JsonValue>> {
   return {
     availability_zone: ["uuid", zone],
     transit_switch: "ts1",

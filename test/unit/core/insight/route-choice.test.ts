@@ -1,29 +1,29 @@
 // Which of a router's routes takes the packets, by northd's release, and what leaves it by another protocol.
 import { describe, expect, it } from "vitest";
 import { explainRoute } from "../../../../src/core/insight/index.ts";
-import { insightOf } from "../../../harness/memory/readings.ts";
-import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
-import { uuidOf, World } from "../../../harness/memory/rows.ts";
-import { rows, zones } from "../planners/cases.ts";
+import { toFleetState } from "../../../harness/memory/readings.ts";
+import type { FixtureRow, FixtureRows } from "../../../harness/memory/rows.ts";
+import { fixtureUuid, MemoryZone } from "../../../harness/memory/rows.ts";
+import { mergeRows, twoZones } from "../planners/cases.ts";
 
-type StaticRoute = GivenRow<"nb", "Logical_Router_Static_Route">;
+type StaticRoute = FixtureRow<"nb", "Logical_Router_Static_Route">;
 
 /** What the addresses of next hops begin with; the rest is their number. */
 const NETWORK = "169.254.1.10";
 
 /** Router lr1 with these routes, on transit switch ts1, where zone az2 advertises 10.2.0.0/24. */
-function routerWith(
+function buildRouterRows(
   routes: readonly StaticRoute[],
   version: string,
-  router: GivenRow<"nb", "Logical_Router"> = {},
-): Rows {
+  router: FixtureRow<"nb", "Logical_Router"> = {},
+): FixtureRows {
   const all = routes.map((route, i) => ({
     _uuid: `s${i}`,
     ip_prefix: "10.2.0.0/24",
     nexthop: `${NETWORK}${i}`,
     ...route,
   }));
-  return rows(zones({ "ic-route-learn": "true", northd_internal_version: version }), {
+  return mergeRows(twoZones({ "ic-route-learn": "true", northd_internal_version: version }), {
     nb: {
       Logical_Router: [
         { name: "lr1", ports: ["lrp1", "lrp2"], static_routes: all.map(({ _uuid }) => _uuid), ...router },
@@ -45,7 +45,7 @@ function routerWith(
           availability_zone: "az1",
           tunnel_key: 1,
           address: "02:00:00:00:00:01 169.254.1.1/24",
-          external_ids: { "router-id": uuidOf("nb", "Logical_Router", "lr1") },
+          external_ids: { "router-id": fixtureUuid("nb", "Logical_Router", "lr1") },
         },
       ],
       Route: [
@@ -62,34 +62,37 @@ function routerWith(
   });
 }
 
-const learned = (origin: string, more: Readonly<Record<string, string>> = {}): StaticRoute => ({
-  external_ids: { "ic-learned-route": uuidOf("icSb", "Route", "r1") },
+const learnedRoute = (origin: string, more: Readonly<Record<string, string>> = {}): StaticRoute => ({
+  external_ids: { "ic-learned-route": fixtureUuid("icSb", "Route", "r1") },
   options: { origin, ...more },
 });
 
-function routerOf(given: Rows) {
+function loadRouter(given: FixtureRows) {
   const to = { zone: "az1", router: "lr1" };
   const question = { text: "10.2.0.0/24", from: { zone: "az2", router: null }, to };
-  return explainRoute(insightOf(new World(given)), question).routers[0];
+  return explainRoute(toFleetState(new MemoryZone(given)), question).routers[0];
 }
 
 describe("packets take", () => {
   it.each<[release: string, routes: readonly StaticRoute[], wins: readonly string[]]>([
-    ["23.03.1", [learned("static")], ["connected"]],
-    ["23.03.1", [learned("connected")], ["connected", "learned n0"]],
-    ["23.03.1", [learned("connected"), {}], ["connected"]],
-    ["26.03.1", [learned("connected"), {}], ["connected", "learned n0"]],
-    ["26.03.1", [learned("static", { "override-connected": "true" })], ["connected"]],
-    ["26.03.1", [learned("connected-dynamic")], ["connected"]],
-    ["26.09.0", [learned("connected-dynamic")], ["connected", "learned n0"]],
-    ["26.09.0", [learned("connected", { "override-connected": "true" }), {}], ["learned n0"]],
+    ["23.03.1", [learnedRoute("static")], ["connected"]],
+    ["23.03.1", [learnedRoute("connected")], ["connected", "learned n0"]],
+    ["23.03.1", [learnedRoute("connected"), {}], ["connected"]],
+    ["26.03.1", [learnedRoute("connected"), {}], ["connected", "learned n0"]],
+    ["26.03.1", [learnedRoute("static", { "override-connected": "true" })], ["connected"]],
+    ["26.03.1", [learnedRoute("connected-dynamic")], ["connected"]],
+    ["26.09.0", [learnedRoute("connected-dynamic")], ["connected", "learned n0"]],
+    ["26.09.0", [learnedRoute("connected", { "override-connected": "true" }), {}], ["learned n0"]],
     [
       "26.09.0",
-      [learned("connected", { "override-connected": "true" }), { options: { "override-connected": "true" } }],
+      [
+        learnedRoute("connected", { "override-connected": "true" }),
+        { options: { "override-connected": "true" } },
+      ],
       ["static n1"],
     ],
   ])("with northd %s, of routes %j: %j", (release, routes, wins) => {
-    const choice = routerOf(routerWith(routes, `${release}-1`))?.choice;
+    const choice = loadRouter(buildRouterRows(routes, `${release}-1`))?.choice;
     expect(choice?.northd).toEqual({ release: release.slice(0, 5), certain: true });
     const taken = choice?.contenders.filter((one) => one.wins) ?? [];
     expect(
@@ -100,12 +103,12 @@ describe("packets take", () => {
   });
 
   it("as the newest northd has it, where only the schema tells its release", () => {
-    expect(routerOf(routerWith([], "?"))?.choice?.northd.certain).toBe(false);
+    expect(loadRouter(buildRouterRows([], "?"))?.choice?.northd.certain).toBe(false);
   });
 });
 
 describe("some packets don't take the learned route", () => {
-  type Policy = GivenRow<"nb", "Logical_Router_Policy">;
+  type Policy = FixtureRow<"nb", "Logical_Router_Policy">;
   const none: Policy = { match: "ip4.dst == 10.3.0.0/16", action: "drop" };
   const elsewhere = { ip_prefix: "10.2.0.0/25", nexthop: "169.254.1.109" };
 
@@ -125,7 +128,7 @@ describe("some packets don't take the learned route", () => {
       ["all: policy 100 (ip4.dst == 10.2.0.0/16) drops"],
     ],
   ])("%j %j", (route, policy, detours) => {
-    const given = routerWith([learned("connected"), route], "24.09.1", { policies: ["p1"] });
+    const given = buildRouterRows([learnedRoute("connected"), route], "24.09.1", { policies: ["p1"] });
     const nb = {
       ...given.nb,
       Logical_Router_Policy: [{ _uuid: "p1", priority: 100, ...policy }],
@@ -134,7 +137,7 @@ describe("some packets don't take the learned route", () => {
         { name: "lrp2", networks: ["10.1.0.1/24"] },
       ],
     };
-    expect(routerOf({ ...given, nb })?.detours.map(({ text }) => text)).toEqual(detours);
+    expect(loadRouter({ ...given, nb })?.detours.map(({ text }) => text)).toEqual(detours);
   });
 });
 
@@ -148,11 +151,11 @@ describe("a learned route leaves by a routing protocol", () => {
     ["26.03.1", "connected-dynamic", "static", "static", ["lrp1", "lrp2"]],
     ["26.09.0", "connected-dynamic", "static", "hub-spoke", []],
   ])("with northd %s, origin %s, redistributed %s: as %s", (release, origin, words, token, ports) => {
-    const router = routerOf(routerWith([learned(origin)], release, speaks(words)));
+    const router = loadRouter(buildRouterRows([learnedRoute(origin)], release, speaks(words)));
     expect(router?.redistribution).toEqual({ token, ports });
   });
 
   it("never, where its router speaks none", () => {
-    expect(routerOf(routerWith([learned("connected")], "26.03.1"))?.redistribution).toBeNull();
+    expect(loadRouter(buildRouterRows([learnedRoute("connected")], "26.03.1"))?.redistribution).toBeNull();
   });
 });

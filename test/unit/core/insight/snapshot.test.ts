@@ -4,58 +4,58 @@ import { gunzipSync, gzip } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
+  computeStatus,
+  FleetState,
   readSnapshot,
   SnapshotError,
-  statusOf,
-  World,
   writeSnapshot,
 } from "../../../../src/core/insight/index.ts";
-import { unreachable, world } from "./readings.ts";
+import { buildFleetDumps, buildUnreachable } from "./readings.ts";
 
-const TAKEN = "2026-11-29T00:00:00.000Z";
-const pack = promisify(gzip);
+const DUMP_TIME = "2026-11-29T00:00:00.000Z";
+const compress = promisify(gzip);
 
 test("what is read from a file is what was read from servers", async () => {
-  const readings = { ...world(), icNb: unreachable("icNb", "Connection refused") };
-  const { readings: again, taken } = await readSnapshot(await writeSnapshot(readings, TAKEN));
-  expect(taken).toBe(TAKEN);
-  expect(again).toEqual(readings);
-  expect(statusOf(new World(again))).toEqual(statusOf(new World(readings)));
+  const dumps = { ...buildFleetDumps(), icNb: buildUnreachable("icNb", "Connection refused") };
+  const { dumps: again, taken } = await readSnapshot(await writeSnapshot(dumps, DUMP_TIME));
+  expect(taken).toBe(DUMP_TIME);
+  expect(again).toEqual(dumps);
+  expect(computeStatus(new FleetState(again))).toEqual(computeStatus(new FleetState(dumps)));
 });
 
 test("integers of 64 bits stay exact", async () => {
   const big = 9_007_199_254_740_993n;
-  const readings = world({ icNb: { IC_NB_Global: [{ nb_ic_cfg: big }] } });
-  const { readings: again } = await readSnapshot(await writeSnapshot(readings, TAKEN));
-  expect(new World(again).global.icNb.IC_NB_Global.first()?.nb_ic_cfg).toBe(big);
+  const dumps = buildFleetDumps({ icNb: { IC_NB_Global: [{ nb_ic_cfg: big }] } });
+  const { dumps: again } = await readSnapshot(await writeSnapshot(dumps, DUMP_TIME));
+  expect(new FleetState(again).ic.icNb.IC_NB_Global.first()?.nb_ic_cfg).toBe(big);
 });
 
 describe("a file that is none", () => {
   const lines = async () =>
-    gunzipSync(await writeSnapshot(world(), TAKEN))
+    gunzipSync(await writeSnapshot(buildFleetDumps(), DUMP_TIME))
       .toString("utf8")
       .split("\n");
   test.each<[what: string, said: RegExp, bytes: () => Promise<Buffer>]>([
     ["an empty file", /no snapshot, or cut off/, async () => Buffer.alloc(0)],
     ["text", /no snapshot, or cut off/, async () => Buffer.from("OVSDB JSON 12 abc\n{}")],
-    ["packed text", /no snapshot/, () => pack("hello\n")],
+    ["packed text", /no snapshot/, () => compress("hello\n")],
     [
       "one that is cut off",
       /cut off/,
       async () => {
-        const whole = await writeSnapshot(world(), TAKEN);
+        const whole = await writeSnapshot(buildFleetDumps(), DUMP_TIME);
         return whole.subarray(0, whole.length / 2);
       },
     ],
     [
       "one without its last line",
       /cut off: its last line is no checksum/,
-      async () => pack((await lines()).slice(0, -2).join("\n")),
+      async () => compress((await lines()).slice(0, -2).join("\n")),
     ],
     [
       "one in which somebody changed something",
       /changed, or is damaged/,
-      async () => pack((await lines()).join("\n").replace("10.0.1.0/24", "10.0.9.0/24")),
+      async () => compress((await lines()).join("\n").replace("10.0.1.0/24", "10.0.9.0/24")),
     ],
   ])("%s", async (_, said, bytes) => {
     await expect(bytes().then(readSnapshot)).rejects.toThrow(SnapshotError);
@@ -64,14 +64,14 @@ describe("a file that is none", () => {
 
   test("one of a newer program says so", async () => {
     const { createHash } = await import("node:crypto");
-    const body = `${JSON.stringify({ format: "ovn-ic snapshot", version: 2, taken: TAKEN })}\n`;
+    const body = `${JSON.stringify({ format: "ovn-ic snapshot", version: 2, taken: DUMP_TIME })}\n`;
     const sum = createHash("sha256").update(body).digest("hex");
-    const bytes = await pack(`${body}${JSON.stringify({ sha256: sum })}\n`);
+    const bytes = await compress(`${body}${JSON.stringify({ sha256: sum })}\n`);
     await expect(readSnapshot(bytes)).rejects.toThrow(/version 2, and this program knows 1: use a newer one/);
   });
 
   test("whatever bytes are changed: a clear error, or the same", async () => {
-    const whole = await writeSnapshot(world(), TAKEN, new Map([["doctor", "{}\n"]]));
+    const whole = await writeSnapshot(buildFleetDumps(), DUMP_TIME, new Map([["doctor", "{}\n"]]));
     const expected = await readSnapshot(whole);
     await fc.assert(
       fc.asyncProperty(fc.nat(whole.length - 1), fc.integer({ min: 1, max: 255 }), async (at, bits) => {

@@ -1,30 +1,33 @@
 // How far a zone has come, from rows alone.
 import { describe, expect, test } from "vitest";
-import type { Readings, Step } from "../../../../src/core/insight/index.ts";
+import type { FleetDumps, StageResult } from "../../../../src/core/insight/index.ts";
 import {
-  decisiveStep,
-  narrowed,
-  needsMore,
-  STATUS_NEEDS,
-  statusOf,
-  World,
-  withMore,
+  computeStatus,
+  FleetState,
+  filterFleetDumps,
+  findDecisiveStage,
+  requiresPortDetails,
+  STATUS_TABLES,
+  withPortDetailTables,
 } from "../../../../src/core/insight/index.ts";
 import { SCHEMAS } from "../../../../src/core/model/index.ts";
-import { Rooms } from "./doctor/worlds.ts";
+import { FleetFixture } from "./doctor/worlds.ts";
 import type { Rows } from "./readings.ts";
-import { captured, unreachable, uuid, world } from "./readings.ts";
+import { buildDump, buildFleetDumps, buildUnreachable, nextUuid } from "./readings.ts";
 
-function steps(readings: Readings, zone = "az1"): Readonly<Record<string, Pick<Step, "state" | "text">>> {
-  const found = statusOf(new World(readings)).zones.find((one) => one.zone === zone);
+function getStages(
+  dumps: FleetDumps,
+  zone = "az1",
+): Readonly<Record<string, Pick<StageResult, "state" | "text">>> {
+  const found = computeStatus(new FleetState(dumps)).zones.find((one) => one.zone === zone);
   return Object.fromEntries((found?.steps ?? []).map(({ rung, state, text }) => [rung, { state, text }]));
 }
 
-const states = (readings: Readings, zone = "az1") =>
-  Object.values(steps(readings, zone)).map(({ state }) => state);
+const getStageStates = (dumps: FleetDumps, zone = "az1") =>
+  Object.values(getStages(dumps, zone)).map(({ state }) => state);
 
 test("a zone in order: each step says what there is", () => {
-  expect(steps(world())).toEqual({
+  expect(getStages(buildFleetDumps())).toEqual({
     registered: { state: "ok", text: "registered" },
     databases: { state: "ok", text: "NB and SB read" },
     controller: { state: "ok", text: "acknowledged 4" },
@@ -33,11 +36,11 @@ test("a zone in order: each step says what there is", () => {
     "routes-out": { state: "ok", text: "1 route advertised" },
     "routes-in": { state: "ok", text: "1 route learned" },
   });
-  expect(statusOf(new World(world())).zones[0]?.state).toBe("ok");
+  expect(computeStatus(new FleetState(buildFleetDumps())).zones[0]?.state).toBe("ok");
 });
 
 test("of a zone whose databases nobody named, what the global ones have is told, and the rest is undetermined", () => {
-  expect(states(world(), "az2")).toEqual([
+  expect(getStageStates(buildFleetDumps(), "az2")).toEqual([
     "ok",
     "undetermined",
     "ok",
@@ -46,7 +49,7 @@ test("of a zone whose databases nobody named, what the global ones have is told,
     "ok",
     "undetermined",
   ]);
-  expect(steps(world(), "az2")["databases"]?.text).toBe("nobody said where its databases are");
+  expect(getStages(buildFleetDumps(), "az2")["databases"]?.text).toBe("nobody said where its databases are");
 });
 
 const option = (...pairs: readonly (readonly [string, string])[]): Rows => ({
@@ -55,7 +58,7 @@ const option = (...pairs: readonly (readonly [string, string])[]): Rows => ({
 
 /** A port of some type on the logical switch that stands for ts1. */
 function portOnSwitch(type: string): Rows {
-  const port = ["uuid", uuid()];
+  const port = ["uuid", nextUuid()];
   return {
     Logical_Switch: [{ name: "ts1", other_config: ["map", [["interconn-ts", "ts1"]]], ports: port }],
     Logical_Switch_Port: [{ _uuid: port, name: "ts1-lr1", type }],
@@ -63,7 +66,7 @@ function portOnSwitch(type: string): Rows {
 }
 
 describe("what is missing is named", () => {
-  test.each<[rung: string, state: string, text: string, change: Parameters<typeof world>[0]]>([
+  test.each<[rung: string, state: string, text: string, change: Parameters<typeof buildFleetDumps>[0]]>([
     [
       "gateways",
       "failed",
@@ -140,19 +143,19 @@ describe("what is missing is named", () => {
       { icNb: { IC_NB_Global: [{ nb_ic_cfg: 7 }] }, icSb: { IC_SB_Global: [{ nb_ic_cfg: 7 }] } },
     ],
   ])("%s is %s: %s", (rung, state, text, change) => {
-    expect(steps(world(change))[rung]).toEqual({ state, text });
+    expect(getStages(buildFleetDumps(change))[rung]).toEqual({ state, text });
   });
 
   test("a port that no gateway has, and how many more there are", () => {
-    const [zone] = new World(world()).global.icSb.Availability_Zone;
+    const [zone] = new FleetState(buildFleetDumps()).ic.icSb.Availability_Zone;
     const port = (name: string, key: number) => ({
       logical_port: name,
       transit_switch: "ts1",
       availability_zone: ["uuid", zone?._uuid ?? ""],
       tunnel_key: key,
     });
-    const readings = world();
-    const icSb = { ...readings.icSb };
+    const dumps = buildFleetDumps();
+    const icSb = { ...dumps.icSb };
     if (!("tables" in icSb)) throw new Error("not captured");
     const row = icSb.tables["Availability_Zone"]?.[0];
     const own = typeof row === "object" && row !== null && "_uuid" in row ? row["_uuid"] : null;
@@ -161,8 +164,8 @@ describe("what is missing is named", () => {
       _uuid: ["uuid", `00000000-0000-4000-9000-00000000000${i}`],
       availability_zone: own ?? null,
     }));
-    const changed = { ...readings, icSb: { ...icSb, tables: { ...icSb.tables, Port_Binding: bindings } } };
-    expect(steps(changed)["ports"]).toEqual({
+    const changed = { ...dumps, icSb: { ...icSb, tables: { ...icSb.tables, Port_Binding: bindings } } };
+    expect(getStages(changed)["ports"]).toEqual({
       state: "failed",
       text: "port a on ts1 is bound to no gateway, and 1 more",
     });
@@ -170,33 +173,36 @@ describe("what is missing is named", () => {
 
   test("a zone that has not registered, with a name or without", () => {
     const alone = { icSb: { Availability_Zone: [], Gateway: [], Port_Binding: [], Route: [] } };
-    expect(steps(world(alone))["registered"]).toEqual({
+    expect(getStages(buildFleetDumps(alone))["registered"]).toEqual({
       state: "failed",
       text: "no Availability_Zone of that name: no controller has run there",
     });
-    const nameless = world({ ...alone, nb: { NB_Global: [{ name: "" }] } });
-    expect(steps(nameless)["registered"]).toEqual({ state: "failed", text: "NB_Global has no name" });
-    const fresh = world({ ...alone, nb: { NB_Global: [] } });
-    expect(steps(fresh)["registered"]).toEqual({ state: "failed", text: "NB_Global has no name" });
+    const nameless = buildFleetDumps({ ...alone, nb: { NB_Global: [{ name: "" }] } });
+    expect(getStages(nameless)["registered"]).toEqual({ state: "failed", text: "NB_Global has no name" });
+    const fresh = buildFleetDumps({ ...alone, nb: { NB_Global: [] } });
+    expect(getStages(fresh)["registered"]).toEqual({ state: "failed", text: "NB_Global has no name" });
   });
 });
 
 test("a zone that has another one's name is not in order, though its former row is", () => {
-  const rooms = new Rooms();
-  expect(steps(narrowed(rooms.readings, STATUS_NEEDS), "az2")["registered"]?.state).toBe("ok");
-  rooms.set("az2.nb", "NB_Global", "az2", { name: "az1" });
-  expect(steps(narrowed(rooms.readings, STATUS_NEEDS), "az2")["registered"]).toEqual({
+  const fixture = new FleetFixture();
+  expect(getStages(filterFleetDumps(fixture.dumps, STATUS_TABLES), "az2")["registered"]?.state).toBe("ok");
+  fixture.set("az2.nb", "NB_Global", "az2", { name: "az1" });
+  expect(getStages(filterFleetDumps(fixture.dumps, STATUS_TABLES), "az2")["registered"]).toEqual({
     state: "failed",
     text: "its name is az1 now, and what is its own is still registered as az2's",
   });
 });
 
 test("a zone whose interconnection database was made anew is not in order, whatever the schemas", () => {
-  const rooms = new Rooms().set("az1.nb", "NB_Global", "az1", { external_ids: { "interconn-nb": uuid() } });
-  expect(needsMore(new World(narrowed(rooms.readings, STATUS_NEEDS)))).toBe(true);
-  const found = () => steps(narrowed(rooms.readings, withMore(STATUS_NEEDS)))["databases"];
+  const fixture = new FleetFixture().set("az1.nb", "NB_Global", "az1", {
+    external_ids: { "interconn-nb": nextUuid() },
+  });
+  expect(requiresPortDetails(new FleetState(filterFleetDumps(fixture.dumps, STATUS_TABLES)))).toBe(true);
+  const found = () =>
+    getStages(filterFleetDumps(fixture.dumps, withPortDetailTables(STATUS_TABLES)))["databases"];
   expect(found()).toEqual({ state: "ok", text: "NB and SB read" });
-  rooms.drop("ic.nb", "Transit_Switch");
+  fixture.drop("ic.nb", "Transit_Switch");
   expect(found()).toEqual({
     state: "failed",
     text: "nothing is written: the northbound interconnection database is another one than before",
@@ -204,78 +210,78 @@ test("a zone whose interconnection database was made anew is not in order, whate
 });
 
 describe("a port through which nothing gets, though all steps are done", () => {
-  test.each<[text: string, state: string, change: (rooms: Rooms) => unknown]>([
+  test.each<[text: string, state: string, change: (fixture: FleetFixture) => unknown]>([
     [
       "port ts1-az1 on ts1 is switched off",
       "off",
-      (rooms) => rooms.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: false }),
+      (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: false }),
     ],
     [
       "router port lr1-ts1 behind ts1-az1 on ts1 is switched off",
       "off",
-      (rooms) => rooms.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
+      (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
     ],
     [
       "router lr1 behind ts1-az1 on ts1 is switched off",
       "off",
-      (rooms) =>
-        rooms
+      (fixture) =>
+        fixture
           .set("az1.nb", "Logical_Router", "lr1", { enabled: false })
           .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" }),
     ],
     [
       "port ts1-az1 on ts1 has aa:aa:aa:aa:aa:02, as port ts1-az2 of zone az2 has",
       "failed",
-      (rooms) =>
-        rooms.set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:02 169.254.100.1/24" }),
+      (fixture) =>
+        fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:02 169.254.100.1/24" }),
     ],
     [
       "1 port bound",
       "ok",
-      (rooms) => rooms.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { enabled: false }),
+      (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { enabled: false }),
     ],
   ])("%s", (text, state, change) => {
-    const rooms = new Rooms();
-    change(rooms);
-    expect(steps(narrowed(rooms.readings, STATUS_NEEDS))["ports"]).toEqual({ state, text });
+    const fixture = new FleetFixture();
+    change(fixture);
+    expect(getStages(filterFleetDumps(fixture.dumps, STATUS_TABLES))["ports"]).toEqual({ state, text });
   });
 });
 
 test("a tunnel address that can be no host's, a switch that is misspelt, and zones that keep their routes", () => {
-  const rooms = new Rooms()
+  const fixture = new FleetFixture()
     .set("ic.sb", "Encap", "gw1", { ip: "127.0.0.1" })
     .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-learn": "true", "ic-strict": "true" } })
     .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-adv": "ture" } })
     .drop("ic.sb", "Route")
     .drop("az2.nb", "Logical_Router_Static_Route")
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
-  const read = narrowed(rooms.readings, STATUS_NEEDS);
-  expect(steps(read)["gateways"]).toEqual({
+  const read = filterFleetDumps(fixture.dumps, STATUS_TABLES);
+  expect(getStages(read)["gateways"]).toEqual({
     state: "failed",
     text: "gateway gw1 has tunnel address 127.0.0.1, which can be no host's",
   });
-  expect(steps(read)["routes-out"]).toEqual({ state: "off", text: 'ic-route-adv is "ture", not true' });
-  expect(steps(read, "az2")["routes-in"]).toEqual({
+  expect(getStages(read)["routes-out"]).toEqual({ state: "off", text: 'ic-route-adv is "ture", not true' });
+  expect(getStages(read, "az2")["routes-in"]).toEqual({
     state: "failed",
     text: "no other zone advertises a route",
   });
 });
 
 test("a loopback encap IP is healthy if no other zone sets ic-strict", () => {
-  const { readings } = new Rooms().set("ic.sb", "Encap", "gw1", { ip: "127.0.0.1" });
-  expect(steps(narrowed(readings, STATUS_NEEDS))["gateways"]).toMatchObject({ text: "1 gateway" });
+  const { dumps } = new FleetFixture().set("ic.sb", "Encap", "gw1", { ip: "127.0.0.1" });
+  expect(getStages(filterFleetDumps(dumps, STATUS_TABLES))["gateways"]).toMatchObject({ text: "1 gateway" });
 });
 
 test("a gateway that nobody has registered is not said to be none", () => {
-  const readings = world({ icSb: { Gateway: [] } });
-  const zones = readings.zones.map((zone) => ({
+  const dumps = buildFleetDumps({ icSb: { Gateway: [] } });
+  const zones = dumps.zones.map((zone) => ({
     ...zone,
-    sb: captured("sb", {
+    sb: buildDump("sb", {
       SB_Global: [{}],
       Chassis: [{ name: "gw1", other_config: ["map", [["is-interconn", "true"]]] }],
     }),
   }));
-  expect(steps({ ...readings, zones })["gateways"]).toEqual({
+  expect(getStages({ ...dumps, zones })["gateways"]).toEqual({
     state: "failed",
     text: "chassis gw1 is a gateway, and no controller has told other zones of it",
   });
@@ -283,66 +289,72 @@ test("a gateway that nobody has registered is not said to be none", () => {
 
 test("a port of a transit router is bound to no gateway, and nothing is wrong with that", () => {
   const port = (transit: string) => {
-    const readings = world({ icNb: { Transit_Router: [{ name: "tr1" }] } });
-    if (!("tables" in readings.icSb)) throw new Error("not captured");
-    const { tables } = readings.icSb;
+    const dumps = buildFleetDumps({ icNb: { Transit_Router: [{ name: "tr1" }] } });
+    if (!("tables" in dumps.icSb)) throw new Error("not captured");
+    const { tables } = dumps.icSb;
     const ports = (tables["Port_Binding"] ?? []).map((row) => ({
       ...Object(row),
       transit_switch: transit,
       gateway: "",
     }));
-    return { ...readings, icSb: { ...readings.icSb, tables: { ...tables, Port_Binding: ports } } };
+    return { ...dumps, icSb: { ...dumps.icSb, tables: { ...tables, Port_Binding: ports } } };
   };
-  expect(steps(port("tr1"))["ports"]).toEqual({ state: "ok", text: "1 port bound" });
-  expect(steps(port("ts1"))["ports"]?.state).toBe("failed");
+  expect(getStages(port("tr1"))["ports"]).toEqual({ state: "ok", text: "1 port bound" });
+  expect(getStages(port("ts1"))["ports"]?.state).toBe("failed");
 });
 
 test("without sequence numbers nobody can tell whether a controller runs, and no step speaks of it", () => {
-  const { icNb, ...others } = world();
+  const { icNb, ...others } = buildFleetDumps();
   if (!("tables" in icNb)) throw new Error("not captured");
   const { IC_NB_Global: _, ...tables } = SCHEMAS.icNb.tables;
   const schema = JSON.parse(JSON.stringify({ ...SCHEMAS.icNb, tables }));
   const old = { ...others, icNb: { ...icNb, schema } };
-  const { zones, global } = statusOf(new World(old));
+  const { zones, global: ic } = computeStatus(new FleetState(old));
   expect(zones[0]?.steps.map(({ rung }) => rung)).not.toContain("controller");
-  expect([zones[0]?.state, global.asked]).toEqual(["ok", null]);
+  expect([zones[0]?.state, ic.asked]).toEqual(["ok", null]);
 });
 
 describe("what could not be read is never a verdict", () => {
   test("the global southbound database", () => {
-    const readings = { ...world(), icSb: unreachable("icSb", "Connection refused") };
-    expect(new Set(states(readings))).toEqual(new Set(["undetermined", "ok"]));
-    expect(statusOf(new World(readings)).unreachable).toEqual([unreachable("icSb", "Connection refused")]);
+    const dumps = { ...buildFleetDumps(), icSb: buildUnreachable("icSb", "Connection refused") };
+    expect(new Set(getStageStates(dumps))).toEqual(new Set(["undetermined", "ok"]));
+    expect(computeStatus(new FleetState(dumps)).unreachable).toEqual([
+      buildUnreachable("icSb", "Connection refused"),
+    ]);
   });
 
   test("the global northbound database", () => {
-    const readings = { ...world(), icNb: unreachable("icNb") };
-    expect(steps(readings)["controller"]?.state).toBe("undetermined");
-    expect(steps(readings)["gateways"]?.state).toBe("ok");
+    const dumps = { ...buildFleetDumps(), icNb: buildUnreachable("icNb") };
+    expect(getStages(dumps)["controller"]?.state).toBe("undetermined");
+    expect(getStages(dumps)["gateways"]?.state).toBe("ok");
   });
 
   test("a zone's own", () => {
-    const { zones, ...global } = world();
-    const readings = {
-      ...global,
-      zones: zones.map((zone) => ({ ...zone, sb: unreachable("sb", "no answer") })),
+    const { zones, ...ic } = buildFleetDumps();
+    const dumps = {
+      ...ic,
+      zones: zones.map((zone) => ({ ...zone, sb: buildUnreachable("sb", "no answer") })),
     };
-    expect(steps(readings)["databases"]).toEqual({
+    expect(getStages(dumps)["databases"]).toEqual({
       state: "failed",
       text: "SB: unix:sb.sock: no answer",
     });
-    expect(steps(readings)["routes-in"]?.state).toBe("undetermined");
+    expect(getStages(dumps)["routes-in"]?.state).toBe("undetermined");
   });
 });
 
 test("a zone is judged by what failed; then by what nobody can tell, and then by what is off", () => {
-  const step = (rung: Step["rung"], state: Step["state"]): Step => ({ rung, state, text: "" });
+  const step = (rung: StageResult["rung"], state: StageResult["state"]): StageResult => ({
+    rung,
+    state,
+    text: "",
+  });
   const [off, unclear, failed] = [
     step("routes-in", "off"),
     step("controller", "undetermined"),
     step("ports", "failed"),
   ];
-  expect(decisiveStep([step("registered", "ok"), off, unclear, failed])).toBe(failed);
-  expect(decisiveStep([off, unclear])).toBe(unclear);
-  expect(decisiveStep([off])).toBe(off);
+  expect(findDecisiveStage([step("registered", "ok"), off, unclear, failed])).toBe(failed);
+  expect(findDecisiveStage([off, unclear])).toBe(unclear);
+  expect(findDecisiveStage([off])).toBe(off);
 });

@@ -1,18 +1,22 @@
 // The topology of two zones: who is on what, what becomes of routes, and what is other than before.
 import { describe, expect, it, test } from "vitest";
-import { CHECKS, examine } from "../../../../src/core/insight/doctor/index.ts";
-import { compare, listRoutes, World } from "../../../../src/core/insight/index.ts";
+import { DOCTOR_CHECKS, runChecks } from "../../../../src/core/insight/doctor/index.ts";
+import { compareFleets, FleetState, listRoutes } from "../../../../src/core/insight/index.ts";
 import type { Topology } from "../../../../src/core/insight/topology/index.ts";
-import { overlay, partOf, topologyOf } from "../../../../src/core/insight/topology/index.ts";
-import { arrange } from "../../../../src/core/insight/topology/order.ts";
-import { Rooms } from "./doctor/worlds.ts";
+import {
+  buildTopology,
+  filterTopology,
+  overlayTopologies,
+} from "../../../../src/core/insight/topology/index.ts";
+import { orderMatrix } from "../../../../src/core/insight/topology/order.ts";
+import { FleetFixture } from "./doctor/worlds.ts";
 
-const describeWorld = (world: World) => topologyOf(world, examine(world, CHECKS));
-const describeRooms = (rooms: Rooms) => describeWorld(new World(rooms.readings));
+const buildFleetTopology = (fleet: FleetState) => buildTopology(fleet, runChecks(fleet, DOCTOR_CHECKS));
+const buildFixtureTopology = (fixture: FleetFixture) => buildFleetTopology(new FleetState(fixture.dumps));
 
 describe("two zones that are in order", () => {
-  const world = new World(new Rooms().readings);
-  const topology = describeWorld(world);
+  const fleet = new FleetState(new FleetFixture().dumps);
+  const topology = buildFleetTopology(fleet);
 
   it("have a port each on the transit switch, with the router behind it", () => {
     expect(topology.problems).toEqual([]);
@@ -50,7 +54,7 @@ describe("two zones that are in order", () => {
       ...outcomes.flatMap((outcome) => outcome.ports.map(() => `${prefix} ${outcome.state}`)),
     ]);
     expect(told.sort()).toEqual(
-      listRoutes(world)
+      listRoutes(fleet)
         .map(({ prefix, state }) => `${prefix} ${state}`)
         .sort(),
     );
@@ -58,11 +62,11 @@ describe("two zones that are in order", () => {
 });
 
 test("a route that is kept back leads to the ladder that says why", () => {
-  const rooms = new Rooms()
+  const fixture = new FleetFixture()
     .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-denylist": "10.0.1.0/24" } })
     .drop("az2.nb", "Logical_Router_Static_Route");
-  rooms.set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
-  const { routes, ladders } = describeRooms(rooms);
+  fixture.set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
+  const { routes, ladders } = buildFixtureTopology(fixture);
   const [outcome] = routes.find(({ prefix }) => prefix === "10.0.1.1/24")?.outcomes ?? [];
   expect(outcome).toMatchObject({ state: "filtered", ports: ["ts1-az2"] });
   expect(ladders[outcome?.ladder ?? -1]?.rungs.find(({ state }) => state === "stopped")).toMatchObject({
@@ -73,8 +77,8 @@ test("a route that is kept back leads to the ladder that says why", () => {
 
 test("findings are at what they are about, the worst first", () => {
   const options = { "router-port": "lr1-ts9" };
-  const rooms = new Rooms().set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options });
-  const { transits, problems } = describeRooms(rooms);
+  const fixture = new FleetFixture().set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options });
+  const { transits, problems } = buildFixtureTopology(fixture);
   const [port] = transits[0]?.ports ?? [];
   expect(port?.problems.length).toBeGreaterThan(0);
   for (const place of port?.problems ?? [])
@@ -82,12 +86,12 @@ test("findings are at what they are about, the worst first", () => {
 });
 
 test("databases that could not be read are named, and nothing is said of what they hold", () => {
-  const { readings } = new Rooms();
-  const [az1, az2] = readings.zones;
+  const { dumps } = new FleetFixture();
+  const [az1, az2] = dumps.zones;
   if (az1 === undefined || az2 === undefined) throw new Error("two zones");
   const away = { database: "nb", remote: null, reason: "no server" } as const;
-  const { zones, routes, unread } = describeWorld(
-    new World({ ...readings, zones: [az1, { ...az2, nb: away }] }),
+  const { zones, routes, unread } = buildFleetTopology(
+    new FleetState({ ...dumps, zones: [az1, { ...az2, nb: away }] }),
   );
   expect(zones.map(({ name, read }) => [name, read])).toEqual([
     ["az1", true],
@@ -101,10 +105,10 @@ test("databases that could not be read are named, and nothing is said of what th
 });
 
 describe("laid over an earlier look", () => {
-  const before = new World(new Rooms().readings);
-  const compared = (rooms: Rooms): Topology => {
-    const now = new World(rooms.readings);
-    return overlay(describeWorld(before), describeWorld(now), compare(before, now));
+  const before = new FleetState(new FleetFixture().dumps);
+  const compared = (fixture: FleetFixture): Topology => {
+    const now = new FleetState(fixture.dumps);
+    return overlayTopologies(buildFleetTopology(before), buildFleetTopology(now), compareFleets(before, now));
   };
   const marksOf = ({ zones, transits, routes }: Topology) =>
     [
@@ -117,18 +121,18 @@ describe("laid over an earlier look", () => {
     ].filter(([, change]) => change !== undefined);
 
   it("what is as it was bears no mark", () => {
-    const same = compared(new Rooms());
+    const same = compared(new FleetFixture());
     expect(marksOf(same)).toEqual([]);
     expect(same.changes).toMatchObject({ differences: [] });
   });
 
   it("what has come, gone or changed does; what is gone is still there to be seen", () => {
-    const rooms = new Rooms()
+    const fixture = new FleetFixture()
       .add("ic.nb", "Transit_Switch", { name: "ts2" })
       .drop("ic.sb", "Port_Binding", "ts1-az2")
       .drop("ic.sb", "Route", "az2")
       .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
-    const now = compared(rooms);
+    const now = compared(fixture);
     expect(marksOf(now)).toEqual(
       expect.arrayContaining([
         ["ts2", "added"],
@@ -143,14 +147,14 @@ describe("laid over an earlier look", () => {
 });
 
 test("a part has the transits of a zone, and all who are on them", () => {
-  const rooms = new Rooms().add("ic.nb", "Transit_Switch", { name: "ts2" });
-  const all = describeRooms(rooms);
-  expect(partOf(all, { zones: ["az1"] }).transits.map(({ name }) => name)).toEqual(["ts1"]);
-  expect(partOf(all, { zones: ["az1"] }).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
+  const fixture = new FleetFixture().add("ic.nb", "Transit_Switch", { name: "ts2" });
+  const all = buildFixtureTopology(fixture);
+  expect(filterTopology(all, { zones: ["az1"] }).transits.map(({ name }) => name)).toEqual(["ts1"]);
+  expect(filterTopology(all, { zones: ["az1"] }).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
   // A zone without a port is a part of the whole only.
   const lonely = { ...all, transits: [] };
-  expect(partOf(lonely, {}).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
-  expect(partOf(all, { transits: ["ts2"] })).toMatchObject({ zones: [], routes: [] });
+  expect(filterTopology(lonely, {}).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
+  expect(filterTopology(all, { transits: ["ts2"] })).toMatchObject({ zones: [], routes: [] });
 });
 
 test("what is marked alike lies together; what is not marked comes last, in its order", () => {
@@ -158,9 +162,9 @@ test("what is marked alike lies together; what is not marked comes last, in its 
   const marks = [0, 1, 2, 3].flatMap((row) =>
     [0, 1, 2, 3].filter((column) => column % 2 === row % 2).map((column) => [row, column] as const),
   );
-  const { rows, columns } = arrange(6, 4, marks);
+  const { rows, columns } = orderMatrix(6, 4, marks);
   expect(rows.slice(0, 4).map((row) => row % 2)).toEqual([0, 0, 1, 1]);
   expect(columns.map((column) => column % 2)).toEqual([0, 0, 1, 1]);
   expect(rows.slice(4)).toEqual([4, 5]);
-  expect(arrange(2, 2, [])).toEqual({ rows: [0, 1], columns: [0, 1] });
+  expect(orderMatrix(2, 2, [])).toEqual({ rows: [0, 1], columns: [0, 1] });
 });

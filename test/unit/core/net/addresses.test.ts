@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import {
   hostKey,
   hostKeys,
+  isAddressSetElement,
   isMacKey,
-  isSetElement,
-  parseWholePortAddresses,
+  parsePortAddressesStrict,
 } from "../../../../src/core/net/addresses.ts";
 
 describe("addresses of ports", () => {
@@ -18,7 +18,7 @@ describe("addresses of ports", () => {
     ["unknown", false],
     ["", false],
   ])("%j are whole: %s", (text, whole) => {
-    expect(parseWholePortAddresses(text) !== null).toBe(whole);
+    expect(parsePortAddressesStrict(text) !== null).toBe(whole);
   });
 
   it.each([
@@ -55,6 +55,6 @@ describe("addresses of ports", () => {
     ["$other", false],
     ["", false],
   ])("%j is an element of a set: %s", (text, is) => {
-    expect(isSetElement(text)).toBe(is);
+    expect(isAddressSetElement(text)).toBe(is);
   });
 });

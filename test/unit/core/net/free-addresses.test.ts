@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { lowestFree } from "../../../../src/core/net/free-addresses.ts";
-import { formatPrefix, networkOf, parsePrefix } from "../../../../src/core/net/prefix.ts";
+import { findLowestFreeAddress } from "../../../../src/core/net/free-addresses.ts";
+import { clearHostBits, formatPrefix, parsePrefix } from "../../../../src/core/net/prefix.ts";
 
 test.each([
   ["10.0.0.1/24", "10.0.0.2/24"],
@@ -14,6 +14,9 @@ test.each([
 ])("beside %s the lowest free address is %s", (text, expected) => {
   const taken = parsePrefix(text);
   if (taken === null) throw new Error(text);
-  const free = lowestFree(networkOf(taken), (one) => formatPrefix(one) === formatPrefix(taken));
+  const free = findLowestFreeAddress(
+    clearHostBits(taken),
+    (one) => formatPrefix(one) === formatPrefix(taken),
+  );
   expect(free && formatPrefix(free)).toBe(expected);
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { parsePortAddresses } from "../../../../src/core/net/addresses.ts";
 import { parsePrefixList, prefixListMatches } from "../../../../src/core/net/filters.ts";
 import { formatPrefix, parsePrefix, prefixContains } from "../../../../src/core/net/prefix.ts";
-import { vipPrefixes } from "../../../../src/core/net/vips.ts";
+import { listVipPrefixes } from "../../../../src/core/net/vips.ts";
 
 describe("parsePortAddresses", () => {
   it("reads addresses in order, by family", () => {
@@ -100,7 +100,7 @@ describe("vipPrefixes", () => {
       "",
     ];
     const vips = new Map(keys.map((key) => [key, ""]));
-    expect(vipPrefixes({ vips })).toEqual([
+    expect(listVipPrefixes({ vips })).toEqual([
       "10.0.0.1/32",
       "fd00::1/128",
       "fd00::2/128",

@@ -1,7 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  canonicalPrefix,
+  canonicalizePrefix,
+  clearHostBits,
   compareAddresses,
   formatAddress,
   formatPrefix,
@@ -12,7 +13,6 @@ import {
   isMulticast,
   isPlainIpv4Network,
   isUnicast,
-  networkOf,
   parseAddress,
   parsePrefix,
   parseRoutePrefix,
@@ -63,7 +63,7 @@ describe("canonicalPrefix", () => {
     ["::1.2.3.4", "::1.2.3.4/128"],
     ["1:0:2:3:4:5:6:7", "1:0:2:3:4:5:6:7/128"],
     ["fe80::1/ffff:ffff:ffff:ffff::", "fe80::1/64"],
-  ])("writes %s as %s", (text, canonical) => expect(canonicalPrefix(text)).toBe(canonical));
+  ])("writes %s as %s", (text, canonical) => expect(canonicalizePrefix(text)).toBe(canonical));
 
   it.each([
     "",
@@ -170,8 +170,8 @@ describe("properties", () => {
   it("contains its network, and no shorter prefix of it", () => {
     fc.assert(
       fc.property(anyPrefix, (value) => {
-        expect(prefixContains(networkOf(value), value)).toBe(true);
-        expect(prefixContains(value, networkOf(value))).toBe(true);
+        expect(prefixContains(clearHostBits(value), value)).toBe(true);
+        expect(prefixContains(value, clearHostBits(value))).toBe(true);
         if (value.length > 0)
           expect(prefixContains(value, { ...value, length: value.length - 1 })).toBe(false);
       }),

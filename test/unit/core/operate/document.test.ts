@@ -5,15 +5,15 @@ import { isUuid, parseSchema } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { toYaml } from "../../../../src/commands/ovn-ic/operate/document/write.ts";
-import { World as Insight } from "../../../../src/core/insight/index.ts";
+import { FleetState as Insight } from "../../../../src/core/insight/index.ts";
 import type { DatabaseName } from "../../../../src/core/model/index.ts";
 import { SCHEMAS } from "../../../../src/core/model/index.ts";
-import type { Interconnection } from "../../../../src/core/operate/document/index.ts";
-import { documentOf, globalEdit, zoneEdit } from "../../../../src/core/operate/document/index.ts";
-import { rehearse } from "../../../../src/core/operate/index.ts";
-import { insightOf } from "../../../harness/memory/readings.ts";
-import { World } from "../../../harness/memory/rows.ts";
-import { world } from "../insight/readings.ts";
+import type { Manifest } from "../../../../src/core/operate/document/index.ts";
+import { exportManifest, planIcApply, planZoneApply } from "../../../../src/core/operate/document/index.ts";
+import { simulateEdit } from "../../../../src/core/operate/index.ts";
+import { toFleetState } from "../../../harness/memory/readings.ts";
+import { MemoryZone } from "../../../harness/memory/rows.ts";
+import { buildFleetDumps } from "../insight/readings.ts";
 
 /** Names that a file could take for something else. */
 const name = fc.oneof(
@@ -63,7 +63,7 @@ const attachment = fc.record({
 
 const some = <T>(one: fc.Arbitrary<T>) => fc.array(one, { minLength: 5, maxLength: 5 });
 
-const interconnection = fc.record({
+const manifestArbitrary = fc.record({
   options: map,
   zoneOptions: fc.dictionary(fc.constantFrom("ic-route-adv", "ic-route-blacklist", "ic-x"), text),
   switches: names,
@@ -78,12 +78,12 @@ const interconnection = fc.record({
   isAttached: some(fc.boolean()),
 });
 
-type Given = typeof interconnection extends fc.Arbitrary<infer T> ? T : never;
+type GeneratedManifest = typeof manifestArbitrary extends fc.Arbitrary<infer T> ? T : never;
 
 const at = <T>(values: readonly T[], i: number): T => values[i % values.length] as T;
 
 /** @param isThere whether the interconnection is there, or only what it joins */
-function worldOf(given: Given, isThere: boolean): World {
+function buildFleet(given: GeneratedManifest, isThere: boolean): MemoryZone {
   const { switches, routers, own } = given;
   const joints = own.flatMap((router, i) =>
     switches.flatMap((ts, j) => {
@@ -109,7 +109,7 @@ function worldOf(given: Given, isThere: boolean): World {
   const groups = given.groups.flatMap((chassis, i) =>
     joints.some(({ group }) => group === i) ? [{ name: `group ${i}`, chassis: Object.entries(chassis) }] : [],
   );
-  return new World({
+  return new MemoryZone({
     icNb: {
       IC_NB_Global: [{ options: isThere ? given.options : {} }],
       Transit_Switch_Port: (isThere ? switches : []).map((ts, i) => ({
@@ -176,17 +176,17 @@ function worldOf(given: Given, isThere: boolean): World {
   });
 }
 
-const MARK = "ovn-ic-apply";
+const MANAGED_KEY = "ovn-ic-apply";
 
 /** All rows, with what they refer to by name instead of by uuid. */
-function plain(database: DatabaseName, rowsOf: (table: string) => Iterable<AnyRow>): string[] {
+function normalizeRows(database: DatabaseName, rowsOf: (table: string) => Iterable<AnyRow>): string[] {
   const tables = [...parseSchema(SCHEMAS[database]).tables.keys()];
   const all = tables.flatMap((table) => [...rowsOf(table)].map((row): [string, AnyRow] => [table, row]));
   const called = new Map<string, string>(
     all.map(([, row]) => [row._uuid, `<${String(row["name"] ?? row["chassis_name"])}>`]),
   );
   const cell = (value: Datum): unknown => {
-    if (value instanceof Map) return [...value].filter(([key]) => key !== MARK).sort();
+    if (value instanceof Map) return [...value].filter(([key]) => key !== MANAGED_KEY).sort();
     if (Array.isArray(value)) return value.map((one) => cell(one)).sort();
     return typeof value === "string" && isUuid(value) ? (called.get(value) ?? "a uuid") : value;
   };
@@ -200,27 +200,27 @@ function plain(database: DatabaseName, rowsOf: (table: string) => Iterable<AnyRo
 
 test("what is exported, removed and applied is there again", async () => {
   await fc.assert(
-    fc.asyncProperty(interconnection, async (given) => {
-      const [whole, empty] = [worldOf(given, true).databases, worldOf(given, false).databases];
-      const file: Interconnection = parse(toYaml(documentOf(insightOf({ databases: whole }))));
-      const global = await rehearse(globalEdit(file), empty.icNb);
-      expect(plain("icNb", (table) => global.rows.table(table))).toEqual(
-        plain("icNb", (table) => whole.icNb.store(table)),
+    fc.asyncProperty(manifestArbitrary, async (given) => {
+      const [whole, empty] = [buildFleet(given, true).databases, buildFleet(given, false).databases];
+      const file: Manifest = parse(toYaml(exportManifest(toFleetState({ databases: whole }))));
+      const global = await simulateEdit(planIcApply(file), empty.icNb);
+      expect(normalizeRows("icNb", (table) => global.rows.table(table))).toEqual(
+        normalizeRows("icNb", (table) => whole.icNb.store(table)),
       );
-      const edit = zoneEdit("az1", file.zones?.["az1"] ?? null, new Set(given.switches), false);
-      const zone = await rehearse(edit, empty.nb);
-      expect(plain("nb", (table) => zone.rows.table(table))).toEqual(
-        plain("nb", (table) => whole.nb.store(table)),
+      const edit = planZoneApply("az1", file.zones?.["az1"] ?? null, new Set(given.switches), false);
+      const zone = await simulateEdit(edit, empty.nb);
+      expect(normalizeRows("nb", (table) => zone.rows.table(table))).toEqual(
+        normalizeRows("nb", (table) => whole.nb.store(table)),
       );
       // And what is there is not made again.
-      expect((await rehearse(globalEdit(file), whole.icNb)).changes).toEqual([]);
-      expect((await rehearse(edit, whole.nb)).changes).toEqual([]);
+      expect((await simulateEdit(planIcApply(file), whole.icNb)).changes).toEqual([]);
+      expect((await simulateEdit(edit, whole.nb)).changes).toEqual([]);
     }),
   );
 });
 
 test("a zone without a name is not in the file, which could not be applied with it", () => {
-  const readings = world({ nb: { NB_Global: [{ name: "" }] } });
-  const zones = readings.zones.map((zone) => ({ ...zone, name: null }));
-  expect(documentOf(new Insight({ ...readings, zones }))).not.toHaveProperty("zones");
+  const dumps = buildFleetDumps({ nb: { NB_Global: [{ name: "" }] } });
+  const zones = dumps.zones.map((zone) => ({ ...zone, name: null }));
+  expect(exportManifest(new Insight({ ...dumps, zones }))).not.toHaveProperty("zones");
 });

@@ -1,23 +1,23 @@
 import { describe } from "vitest";
-import { addressSets } from "../../../../src/core/planners/address-sets.ts";
-import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
-import { itPlans, rows, STRICT, zones } from "./cases.ts";
+import { addressSetReconciler } from "../../../../src/core/planners/address-sets.ts";
+import type { FixtureRow, FixtureRows } from "../../../harness/memory/rows.ts";
+import { itPlans, mergeRows, STRICT, twoZones } from "./cases.ts";
 
-const both = { "ic-as-adv": "true", "ic-as-learn": "true" };
+const advertiseAndLearn = { "ic-as-adv": "true", "ic-as-learn": "true" };
 
-function southern(more: GivenRow<"sb", "Address_Set"> = {}): Rows {
+function sbAddressSet(more: FixtureRow<"sb", "Address_Set"> = {}): FixtureRows {
   return {
     sb: { Address_Set: [{ name: "as1", addresses: ["10.1.0.1"], options: { "ic-adv": "true" }, ...more }] },
   };
 }
 
-function advertised(zone: string, addresses: readonly string[], name = "as1"): Rows {
+function icAddressSet(zone: string, addresses: readonly string[], name = "as1"): FixtureRows {
   return {
     icSb: { Address_Set: [{ _uuid: `${name} of ${zone}`, name, addresses, availability_zone: zone }] },
   };
 }
 
-function northern(more: GivenRow<"nb", "Address_Set"> = {}): Rows {
+function nbAddressSet(more: FixtureRow<"nb", "Address_Set"> = {}): FixtureRows {
   return {
     nb: {
       Address_Set: [{ name: "as1", addresses: ["10.2.0.1"], external_ids: { "ic-learnt": "true" }, ...more }],
@@ -25,102 +25,136 @@ function northern(more: GivenRow<"nb", "Address_Set"> = {}): Rows {
   };
 }
 
-const made = "nb + Address_Set name=as1, addresses=[10.2.0.1], external_ids={ic-learnt=true}";
+const expectedInsert = "nb + Address_Set name=as1, addresses=[10.2.0.1], external_ids={ic-learnt=true}";
 
 describe("an address set of this zone", () => {
-  itPlans(addressSets, [
+  itPlans(addressSetReconciler, [
     {
       name: "is made known",
-      given: rows(zones(both), southern()),
-      does: ["icSb + Address_Set name=as1, availability_zone=az1, addresses=[10.1.0.1]"],
+      given: mergeRows(twoZones(advertiseAndLearn), sbAddressSet()),
+      operations: ["icSb + Address_Set name=as1, availability_zone=az1, addresses=[10.1.0.1]"],
     },
-    { name: "is left as it is", given: rows(zones(both), southern(), advertised("az1", ["10.1.0.1"])) },
+    {
+      name: "is left as it is",
+      given: mergeRows(twoZones(advertiseAndLearn), sbAddressSet(), icAddressSet("az1", ["10.1.0.1"])),
+    },
     {
       name: "gets its addresses",
-      given: rows(zones(both), southern(), advertised("az1", ["10.1.0.9"])),
-      does: ["icSb ~ Address_Set as1 of az1: addresses=[10.1.0.1]"],
+      given: mergeRows(twoZones(advertiseAndLearn), sbAddressSet(), icAddressSet("az1", ["10.1.0.9"])),
+      operations: ["icSb ~ Address_Set as1 of az1: addresses=[10.1.0.1]"],
     },
     {
       name: "is not made known, and goes, unless the zone makes any known",
-      given: rows(zones({ ...both, "ic-as-adv": "false" }), southern(), advertised("az1", ["10.1.0.1"])),
-      does: ["icSb - Address_Set as1 of az1"],
-      says: ["explain: address-sets-not-advertised of Address_Set as1"],
+      given: mergeRows(
+        twoZones({ ...advertiseAndLearn, "ic-as-adv": "false" }),
+        sbAddressSet(),
+        icAddressSet("az1", ["10.1.0.1"]),
+      ),
+      operations: ["icSb - Address_Set as1 of az1"],
+      messages: ["explain: address-sets-not-advertised of Address_Set as1"],
     },
     {
       name: "goes when it is not to be known any more",
-      given: rows(zones(both), southern({ options: {} }), advertised("az1", ["10.1.0.1"])),
-      does: ["icSb - Address_Set as1 of az1"],
+      given: mergeRows(
+        twoZones(advertiseAndLearn),
+        sbAddressSet({ options: {} }),
+        icAddressSet("az1", ["10.1.0.1"]),
+      ),
+      operations: ["icSb - Address_Set as1 of az1"],
     },
     {
       name: "is nothing that older servers know",
-      given: rows(zones(both), southern()),
+      given: mergeRows(twoZones(advertiseAndLearn), sbAddressSet()),
       without: ["sb.Address_Set.options"],
     },
   ]);
 });
 
 describe("an address set of other zones", () => {
-  itPlans(addressSets, [
-    { name: "is learnt", given: rows(zones(both), advertised("az2", ["10.2.0.1"])), does: [made] },
+  itPlans(addressSetReconciler, [
+    {
+      name: "is learnt",
+      given: mergeRows(twoZones(advertiseAndLearn), icAddressSet("az2", ["10.2.0.1"])),
+      operations: [expectedInsert],
+    },
     {
       name: "is one of all that have the name",
-      given: rows(zones(both), advertised("az2", ["10.2.0.1"]), advertised("az3", ["10.3.0.1"]), {
-        icSb: { Availability_Zone: [{ name: "az3" }] },
-      }),
-      does: [made.replace("[10.2.0.1]", "[10.2.0.1 10.3.0.1]")],
+      given: mergeRows(
+        twoZones(advertiseAndLearn),
+        icAddressSet("az2", ["10.2.0.1"]),
+        icAddressSet("az3", ["10.3.0.1"]),
+        {
+          icSb: { Availability_Zone: [{ name: "az3" }] },
+        },
+      ),
+      operations: [expectedInsert.replace("[10.2.0.1]", "[10.2.0.1 10.3.0.1]")],
     },
-    { name: "is left as it is", given: rows(zones(both), advertised("az2", ["10.2.0.1"]), northern()) },
+    {
+      name: "is left as it is",
+      given: mergeRows(twoZones(advertiseAndLearn), icAddressSet("az2", ["10.2.0.1"]), nbAddressSet()),
+    },
     {
       name: "goes when no other zone has it",
-      given: rows(zones(both), northern()),
-      does: ["nb - Address_Set as1"],
+      given: mergeRows(twoZones(advertiseAndLearn), nbAddressSet()),
+      operations: ["nb - Address_Set as1"],
     },
     {
       name: "goes when none is to be learnt",
-      given: rows(zones(), advertised("az2", ["10.2.0.1"]), northern()),
-      does: ["nb - Address_Set as1"],
+      given: mergeRows(twoZones(), icAddressSet("az2", ["10.2.0.1"]), nbAddressSet()),
+      operations: ["nb - Address_Set as1"],
     },
     {
       name: "is not learnt where there is one of the name",
-      given: rows(zones(both), advertised("az2", ["10.2.0.1"]), northern({ external_ids: {} })),
-      says: ["explain: own-address-set-wins of Address_Set as1 of az2, by Address_Set as1"],
+      given: mergeRows(
+        twoZones(advertiseAndLearn),
+        icAddressSet("az2", ["10.2.0.1"]),
+        nbAddressSet({ external_ids: {} }),
+      ),
+      messages: ["explain: own-address-set-wins of Address_Set as1 of az2, by Address_Set as1"],
     },
     {
       name: "is not learnt under a name that northd keeps for itself",
-      given: rows(zones(both), advertised("az2", ["10.2.0.1"], "svc_monitor_mac")),
-      says: [
+      given: mergeRows(twoZones(advertiseAndLearn), icAddressSet("az2", ["10.2.0.1"], "svc_monitor_mac")),
+      messages: [
         "warn: address-set-name-taken of Address_Set svc_monitor_mac of az2",
         "explain: address-set-name-taken of Address_Set svc_monitor_mac of az2",
       ],
     },
     {
       name: "is not learnt under the name of what northd makes of a port group",
-      given: rows(zones(both), advertised("az2", ["10.2.0.1"], "pg1_ip4"), {
+      given: mergeRows(twoZones(advertiseAndLearn), icAddressSet("az2", ["10.2.0.1"], "pg1_ip4"), {
         nb: { Port_Group: [{ name: "pg1" }] },
       }),
-      says: [
+      messages: [
         "warn: address-set-name-taken of Address_Set pg1_ip4 of az2",
         "explain: address-set-name-taken of Address_Set pg1_ip4 of az2",
       ],
     },
     {
       name: "is not learnt under the name of what northd has made of something else",
-      given: rows(zones(both), advertised("az2", ["10.2.0.1"]), southern({ options: {} })),
-      says: [
+      given: mergeRows(
+        twoZones(advertiseAndLearn),
+        icAddressSet("az2", ["10.2.0.1"]),
+        sbAddressSet({ options: {} }),
+      ),
+      messages: [
         "explain: address-set-name-taken of Address_Set as1 of az2, by Address_Set as1",
         "finding: address-set-name-taken of Address_Set as1 of az2, by Address_Set as1",
       ],
     },
     {
       name: "is learned with invalid elements",
-      given: rows(zones(both), advertised("az2", ["nonsense"])),
-      does: [made.replace("10.2.0.1", "nonsense")],
+      given: mergeRows(twoZones(advertiseAndLearn), icAddressSet("az2", ["nonsense"])),
+      operations: [expectedInsert.replace("10.2.0.1", "nonsense")],
     },
     {
       name: "is learned without invalid elements in strict mode",
-      given: rows(zones({ ...both, ...STRICT }), advertised("az2", ["10.2.0.1", "nonsense"])),
-      does: [made],
-      says: [
+      given: mergeRows(
+        twoZones({ ...advertiseAndLearn, ...STRICT }),
+        icAddressSet("az2", ["10.2.0.1", "nonsense"]),
+      ),
+      operations: [expectedInsert],
+      messages: [
         "warn: address-set-element of Address_Set as1 of az2",
         "explain: address-set-element of Address_Set as1 of az2",
       ],

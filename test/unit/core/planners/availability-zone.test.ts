@@ -1,11 +1,11 @@
 import { describe } from "vitest";
-import { availabilityZone } from "../../../../src/core/planners/availability-zone.ts";
-import type { Rows } from "../../../harness/memory/rows.ts";
-import { itPlans, rows, zones } from "./cases.ts";
+import { availabilityZoneReconciler } from "../../../../src/core/planners/availability-zone.ts";
+import type { FixtureRows } from "../../../harness/memory/rows.ts";
+import { itPlans, mergeRows, twoZones } from "./cases.ts";
 
-const named: Rows = { nb: { NB_Global: [{ name: "az1" }] } };
+const namedZone: FixtureRows = { nb: { NB_Global: [{ name: "az1" }] } };
 /** All that may hang on a zone's row. */
-const holdings: Rows = {
+const ownedRows: FixtureRows = {
   icSb: {
     Encap: [{ _uuid: "e1", type: "geneve", ip: "10.0.0.1" }],
     Gateway: [{ name: "gw1", availability_zone: "az1", encaps: ["e1"] }],
@@ -22,7 +22,7 @@ const holdings: Rows = {
   },
 };
 /** The gateways of this zone, held by another row than the one with its name. */
-const former: Rows = {
+const formerZoneRows: FixtureRows = {
   sb: {
     Encap: [{ _uuid: "e1", type: "geneve", ip: "10.0.0.1" }],
     Chassis: [{ name: "gw1", encaps: ["e1"], other_config: { "is-interconn": "true" } }],
@@ -35,54 +35,63 @@ const former: Rows = {
 };
 
 describe("the row of this zone", () => {
-  itPlans(availabilityZone, [
-    { name: "is made where there is none", given: named, does: ["icSb + Availability_Zone name=az1"] },
-    { name: "is left as it is", given: zones() },
+  itPlans(availabilityZoneReconciler, [
+    {
+      name: "is made where there is none",
+      given: namedZone,
+      operations: ["icSb + Availability_Zone name=az1"],
+    },
+    { name: "is left as it is", given: twoZones() },
     {
       name: "is not made while the zone has no name",
       given: { nb: { NB_Global: [{}] } },
-      says: ["finding: no-zone-name of NB_Global NB_Global"],
+      messages: ["finding: no-zone-name of NB_Global NB_Global"],
     },
     {
       name: "is renamed with NB_Global, and the monitors that name it with it",
-      given: rows(zones(), holdings),
-      after: (world) =>
-        world.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "paris" } }),
-      does: [
+      given: mergeRows(twoZones(), ownedRows),
+      after: (memoryZone) =>
+        memoryZone.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "paris" } }),
+      operations: [
         "icSb ~ Availability_Zone az1: name=paris",
         "icSb ~ Service_Monitor m1: source_availability_zone=paris",
       ],
     },
     {
       name: "stays what it is while another zone has the new name",
-      given: zones(),
-      after: (world) => world.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "az2" } }),
-      says: ["warn: zone-name-taken of Availability_Zone az1, by Availability_Zone az2"],
+      given: twoZones(),
+      after: (memoryZone) =>
+        memoryZone.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "az2" } }),
+      messages: ["warn: zone-name-taken of Availability_Zone az1, by Availability_Zone az2"],
     },
     {
       name: "gets its name back that somebody else has changed",
-      given: rows(zones(), holdings),
-      after: (world) =>
-        world.change("icSb", { update: "Availability_Zone", uuid: "az1", row: { name: "rome" } }),
-      does: ["icSb ~ Availability_Zone az1: name=az1"],
-      says: ["warn: zone-renamed of Availability_Zone az1", "explain: zone-renamed of Availability_Zone az1"],
+      given: mergeRows(twoZones(), ownedRows),
+      after: (memoryZone) =>
+        memoryZone.change("icSb", { update: "Availability_Zone", uuid: "az1", row: { name: "rome" } }),
+      operations: ["icSb ~ Availability_Zone az1: name=az1"],
+      messages: [
+        "warn: zone-renamed of Availability_Zone az1",
+        "explain: zone-renamed of Availability_Zone az1",
+      ],
     },
     {
       name: "doesn't get its name back while another zone has it",
-      given: zones(),
-      after: (world) =>
-        world.change(
+      given: twoZones(),
+      after: (memoryZone) =>
+        memoryZone.change(
           "icSb",
           { update: "Availability_Zone", uuid: "az1", row: { name: "rome" } },
           { update: "Availability_Zone", uuid: "az2", row: { name: "az1" } },
         ),
-      says: ["warn: zone-name-taken of Availability_Zone az1, by Availability_Zone az2"],
+      messages: ["warn: zone-name-taken of Availability_Zone az1, by Availability_Zone az2"],
     },
     {
       name: "goes with all that hangs on it when the name is taken away",
-      given: rows(zones(), holdings),
-      after: (world) => world.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "" } }),
-      does: [
+      given: mergeRows(twoZones(), ownedRows),
+      after: (memoryZone) =>
+        memoryZone.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "" } }),
+      operations: [
         "icSb - Route r1",
         "icSb - Port_Binding p1",
         "icSb - Gateway gw1",
@@ -93,13 +102,13 @@ describe("the row of this zone", () => {
     },
     {
       name: "is made beside that of a former name, which holds the gateways",
-      given: rows(named, former),
-      does: ["icSb + Availability_Zone name=az1"],
-      says: ["warn: former-zone-holds-rows of Availability_Zone north"],
+      given: mergeRows(namedZone, formerZoneRows),
+      operations: ["icSb + Availability_Zone name=az1"],
+      messages: ["warn: former-zone-holds-rows of Availability_Zone north"],
     },
     {
       name: "is not that of another zone with the same name, while a former one holds the gateways",
-      given: rows(named, former, {
+      given: mergeRows(namedZone, formerZoneRows, {
         icSb: {
           Availability_Zone: [{ name: "az1" }],
           Port_Binding: [
@@ -107,7 +116,7 @@ describe("the row of this zone", () => {
           ],
         },
       }),
-      says: ["warn: former-zone-holds-rows of Availability_Zone north"],
+      messages: ["warn: former-zone-holds-rows of Availability_Zone north"],
     },
   ]);
 });

@@ -1,64 +1,75 @@
 /** Tables of tests: rows in, operations and notes out. */
 import { expect, it } from "vitest";
-import type { Planner } from "../../../../src/core/planning/index.ts";
-import { ALL, ChangeBatch, fedUnits, unitName } from "../../../../src/core/planning/index.ts";
-import type { Announced, Circumstances, Rows } from "../../../harness/memory/rows.ts";
-import { World } from "../../../harness/memory/rows.ts";
-import { outcomeOf } from "./planned.ts";
+import type { Reconciler } from "../../../../src/core/planning/index.ts";
+import {
+  ALL_KEYS,
+  ChangeBatch,
+  collectAffectedKeys,
+  formatWorkItemName,
+} from "../../../../src/core/planning/index.ts";
+import type { AppliedChanges, FixtureRows, MemoryZoneOptions } from "../../../harness/memory/rows.ts";
+import { MemoryZone } from "../../../harness/memory/rows.ts";
+import { summarizePlans } from "./planned.ts";
 
-export interface Case extends Circumstances {
+export interface PlanCase extends MemoryZoneOptions {
   /** What is planned, for people: it completes "plans …". */
   readonly name: string;
-  readonly given: Rows;
+  readonly given: FixtureRows;
   /** What happens then, before anything is planned: for what planners know of the past. */
-  readonly after?: (world: World) => void;
-  readonly does?: readonly string[];
+  readonly after?: (memoryZone: MemoryZone) => void;
+  readonly operations?: readonly string[];
   /** What is said, with what is said only to who asks why. */
-  readonly says?: readonly string[];
+  readonly messages?: readonly string[];
   readonly waits?: readonly string[];
 }
 
 /** @param check what else is to hold in the world of each case, given what was said there */
 export function itPlans(
-  planner: Planner,
-  cases: readonly Case[],
-  check: (world: World, says: readonly string[]) => void = () => {},
+  reconciler: Reconciler,
+  cases: readonly PlanCase[],
+  check: (memoryZone: MemoryZone, messages: readonly string[]) => void = () => {},
 ): void {
   it.each(cases.map((one) => [one.name, one] as const))(
     "%s",
-    (_name, { given, after, does = [], says = [], waits = [], ...circumstances }) => {
-      const world = new World(given, circumstances);
-      after?.(world);
-      expect(outcomeOf(planner, world.view)).toEqual({ does, says, waits });
-      check(world, says);
+    (_name, { given, after, operations = [], messages = [], waits = [], ...context }) => {
+      const memoryZone = new MemoryZone(given, context);
+      after?.(memoryZone);
+      expect(summarizePlans(reconciler, memoryZone.view)).toEqual({
+        does: operations,
+        says: messages,
+        waits,
+      });
+      check(memoryZone, messages);
     },
   );
 }
 
-export interface FeedCase {
+export interface WatchCase {
   /** What has changed, for people: it completes "is planned again when …". */
   readonly name: string;
-  readonly given: Rows;
-  readonly change: (world: World) => Announced;
+  readonly given: FixtureRows;
+  readonly change: (memoryZone: MemoryZone) => AppliedChanges;
   /** Names of the units that are to be planned again, in order. */
-  readonly feeds: readonly string[];
+  readonly enqueues: readonly string[];
 }
 
-export function itFeeds(planner: Planner, cases: readonly FeedCase[]): void {
-  it.each(cases.map((one) => [one.name, one] as const))("%s", (_name, { given, change, feeds }) => {
-    const world = new World(given);
-    const { database, changes } = change(world);
-    const fed = fedUnits(planner, world.view, new ChangeBatch(database, changes));
+export function itEnqueues(reconciler: Reconciler, cases: readonly WatchCase[]): void {
+  it.each(cases.map((one) => [one.name, one] as const))("%s", (_name, { given, change, enqueues }) => {
+    const memoryZone = new MemoryZone(given);
+    const { database, changes } = change(memoryZone);
+    const affected = collectAffectedKeys(reconciler, memoryZone.view, new ChangeBatch(database, changes));
     const names =
-      fed === ALL ? ["(all)"] : [...new Set(fed)].map((key) => unitName({ planner, key }, world.view));
-    expect(names.sort()).toEqual(feeds);
+      affected === ALL_KEYS
+        ? ["(all)"]
+        : [...new Set(affected)].map((key) => formatWorkItemName({ reconciler, key }, memoryZone.view));
+    expect(names.sort()).toEqual(enqueues);
   });
 }
 
 type AnyTables = Record<string, Record<string, unknown[]>>;
 
 /** The rows of several fixtures together. */
-export function rows(...fixtures: readonly Rows[]): Rows {
+export function mergeRows(...fixtures: readonly FixtureRows[]): FixtureRows {
   const all: AnyTables = {};
   for (const fixture of fixtures) {
     for (const [database, tables] of Object.entries(fixture)) {
@@ -68,14 +79,14 @@ export function rows(...fixtures: readonly Rows[]): Rows {
     }
   }
   // Each list has rows of the table under whose name it was found.
-  return all as unknown as Rows;
+  return all as unknown as FixtureRows;
 }
 
 /** The NB_Global options of a zone in strict mode. */
 export const STRICT = { "ic-strict": "true" };
 
 /** This zone, az1, another one, az2, and the options of this one. */
-export function zones(options: Readonly<Record<string, string>> = {}): Rows {
+export function twoZones(options: Readonly<Record<string, string>> = {}): FixtureRows {
   return {
     nb: { NB_Global: [{ name: "az1", options }] },
     icSb: { Availability_Zone: [{ name: "az1" }, { name: "az2" }] },

@@ -1,27 +1,27 @@
 /** The reason that each reconciler reports for a deletion. */
 import { describe, expect, it } from "vitest";
 import { DATABASE_NAMES } from "../../../../src/core/model/index.ts";
-import { addressSets } from "../../../../src/core/planners/address-sets.ts";
-import { gateways } from "../../../../src/core/planners/gateways.ts";
-import { portBindings } from "../../../../src/core/planners/ports/port-bindings.ts";
-import { advertisedRoutes } from "../../../../src/core/planners/routes/advertised-routes.ts";
-import { learnedRoutes } from "../../../../src/core/planners/routes/learned-routes.ts";
-import { serviceMonitors } from "../../../../src/core/planners/service-monitors.ts";
-import type { Planner } from "../../../../src/core/planning/index.ts";
-import { allUnits } from "../../../../src/core/planning/planner.ts";
-import type { Rows } from "../../../harness/memory/rows.ts";
-import { uuidOf, World } from "../../../harness/memory/rows.ts";
-import { rows, zones } from "./cases.ts";
-import { planUnit } from "./planned.ts";
+import { addressSetReconciler } from "../../../../src/core/planners/address-sets.ts";
+import { gatewayReconciler } from "../../../../src/core/planners/gateways.ts";
+import { portBindingReconciler } from "../../../../src/core/planners/ports/port-bindings.ts";
+import { advertisedRouteReconciler } from "../../../../src/core/planners/routes/advertised-routes.ts";
+import { learnedRouteReconciler } from "../../../../src/core/planners/routes/learned-routes.ts";
+import { serviceMonitorReconciler } from "../../../../src/core/planners/service-monitors.ts";
+import type { Reconciler } from "../../../../src/core/planning/index.ts";
+import { listAllKeys } from "../../../../src/core/planning/planner.ts";
+import type { FixtureRows } from "../../../harness/memory/rows.ts";
+import { fixtureUuid, MemoryZone } from "../../../harness/memory/rows.ts";
+import { mergeRows, twoZones } from "./cases.ts";
+import { planItem } from "./planned.ts";
 
 type Options = Readonly<Record<string, string>>;
 
 /** Returns the reasons for all deletions from `table`, which must not depend on `plan.explain`. */
-function deletionReasons(planner: Planner, table: string, ...fixtures: Rows[]): string[] {
-  const { view } = new World(rows(...fixtures));
+function deletionReasons(reconciler: Reconciler, table: string, ...fixtures: FixtureRows[]): string[] {
+  const { view } = new MemoryZone(mergeRows(...fixtures));
   const collect = (explain: boolean) =>
-    [...allUnits(planner, view)]
-      .map((key) => planUnit(planner, key, view, explain).plan)
+    [...listAllKeys(reconciler, view)]
+      .map((key) => planItem(reconciler, key, view, explain).plan)
       .flatMap(({ operations }) => DATABASE_NAMES.flatMap((name) => operations[name]))
       .filter((operation) => operation.kind === "delete" && operation.table === table)
       .map(({ why }) => why);
@@ -30,10 +30,10 @@ function deletionReasons(planner: Planner, table: string, ...fixtures: Rows[]): 
   return reasons;
 }
 
-const transitSwitch: Rows = { icNb: { Transit_Switch: [{ name: "ts1" }] } };
+const transitSwitch: FixtureRows = { icNb: { Transit_Switch: [{ name: "ts1" }] } };
 
 /** Router lr1, attached to ts1 through port lrp1, with static route s1. */
-function router(portOptions: Options = {}): Rows {
+function router(portOptions: Options = {}): FixtureRows {
   return {
     nb: {
       Logical_Router: [{ name: "lr1", ports: ["lrp1"], static_routes: ["s1"] }],
@@ -49,30 +49,30 @@ function router(portOptions: Options = {}): Rows {
           availability_zone: "az1",
           tunnel_key: 1,
           address: "02:00:00:00:00:01 169.254.1.1/24",
-          external_ids: { "router-id": uuidOf("nb", "Logical_Router", "lr1") },
+          external_ids: { "router-id": fixtureUuid("nb", "Logical_Router", "lr1") },
         },
       ],
     },
   };
 }
 
-function icRoute(zone: string, nexthop: string, prefix = "10.2.0.0/24"): Rows {
+function icRoute(zone: string, nexthop: string, prefix = "10.2.0.0/24"): FixtureRows {
   const columns = { transit_switch: "ts1", availability_zone: zone, ip_prefix: prefix, nexthop };
   return { icSb: { Route: [{ _uuid: "r1", origin: "static", ...columns }] } };
 }
 
-function staticRoute(nexthop: string, external_ids: Options = {}): Rows {
+function staticRoute(nexthop: string, external_ids: Options = {}): FixtureRows {
   const route = { _uuid: "s1", ip_prefix: "10.2.0.0/24", nexthop, external_ids };
   return { nb: { Logical_Router_Static_Route: [route] } };
 }
 
 describe("a learned route", () => {
-  const learned = staticRoute("169.254.1.2", { "ic-learned-route": uuidOf("icSb", "Route", "r1") });
-  const reasons = (options: Options, ...fixtures: Rows[]) =>
+  const learned = staticRoute("169.254.1.2", { "ic-learned-route": fixtureUuid("icSb", "Route", "r1") });
+  const reasons = (options: Options, ...fixtures: FixtureRows[]) =>
     deletionReasons(
-      learnedRoutes,
+      learnedRouteReconciler,
       "Logical_Router_Static_Route",
-      zones({ "ic-route-learn": "true", ...options }),
+      twoZones({ "ic-route-learn": "true", ...options }),
       learned,
       ...fixtures,
     );
@@ -109,14 +109,14 @@ describe("a learned route", () => {
 });
 
 describe("an advertised route", () => {
-  const on = zones({ "ic-route-adv": "true" });
+  const on = twoZones({ "ic-route-adv": "true" });
   const advertised = icRoute("az1", "169.254.1.1");
   const source = "Logical_Router_Static_Route 10.2.0.0/24 of router lr1 on ts1";
 
-  it.each<[string, Rows[], string]>([
+  it.each<[string, FixtureRows[], string]>([
     [
       "advertising is off",
-      [zones(), transitSwitch, router(), advertised],
+      [twoZones(), transitSwitch, router(), advertised],
       "10.2.0.0/24 via 169.254.1.1 on ts1 is rejected: advertising-off (NB_Global options:ic-route-adv is not set)",
     ],
     [
@@ -136,15 +136,15 @@ describe("an advertised route", () => {
       "the source of 10.3.0.0/24 via 169.254.1.1 on ts1 is gone, has become a transit port, or its router is detached",
     ],
   ])("reports that %s", (_name, fixtures, reason) => {
-    expect(deletionReasons(advertisedRoutes, "Route", staticRoute("10.1.0.9"), ...fixtures)).toEqual([
-      `advertised-routes: ${reason}`,
-    ]);
+    expect(deletionReasons(advertisedRouteReconciler, "Route", staticRoute("10.1.0.9"), ...fixtures)).toEqual(
+      [`advertised-routes: ${reason}`],
+    );
   });
 });
 
 describe("a remote chassis", () => {
   const encap = { _uuid: "e1", type: "geneve", ip: "10.0.0.2" } as const;
-  const gateway: Rows = {
+  const gateway: FixtureRows = {
     sb: {
       Encap: [{ ...encap, chassis_name: "gw2" }],
       Chassis: [{ name: "gw2", encaps: ["e1"], other_config: { "is-remote": "true" } }],
@@ -159,7 +159,7 @@ describe("a remote chassis", () => {
     ["ic-max-gateways", "0", "too-many-gateways"],
     ["ic-encap-filter", "10.9.0.0/16", "encap-filter"],
   ])("names %s=%s", (option, value, rule) => {
-    expect(deletionReasons(gateways, "Chassis", zones({ [option]: value }), gateway)).toEqual([
+    expect(deletionReasons(gatewayReconciler, "Chassis", twoZones({ [option]: value }), gateway)).toEqual([
       `gateways: ISB Gateway gw2 of another zone is rejected: ${rule} (NB_Global options:${option}=${value})`,
     ]);
   });
@@ -167,7 +167,7 @@ describe("a remote chassis", () => {
 
 describe("a remote port", () => {
   const address = "02:00:00:00:00:02 169.254.1.2";
-  const ports: Rows = {
+  const ports: FixtureRows = {
     nb: {
       Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["vm1", "lsp2"] }],
       Logical_Switch_Port: [
@@ -176,38 +176,38 @@ describe("a remote port", () => {
       ],
     },
   };
-  const binding: Rows = {
+  const binding: FixtureRows = {
     icSb: {
       Port_Binding: [
         { logical_port: "lsp2", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 2, address },
       ],
     },
   };
-  const namesake: Rows = {
+  const namesake: FixtureRows = {
     nb: { Logical_Router: [{ name: "lr1", ports: ["lsp2"] }], Logical_Router_Port: [{ name: "lsp2" }] },
   };
   const rejected = "ISB Port_Binding lsp2 on ts1 is rejected:";
 
-  it.each<[string, Rows[], string]>([
-    ["a missing binding", [zones(), transitSwitch], "no other zone has a port lsp2"],
-    ["a missing transit switch", [zones(), binding], "no INB Transit_Switch ts1"],
+  it.each<[string, FixtureRows[], string]>([
+    ["a missing binding", [twoZones(), transitSwitch], "no other zone has a port lsp2"],
+    ["a missing transit switch", [twoZones(), binding], "no INB Transit_Switch ts1"],
     [
       "the quota",
-      [zones({ "ic-max-ports": "0" }), transitSwitch, binding],
+      [twoZones({ "ic-max-ports": "0" }), transitSwitch, binding],
       `${rejected} too-many-ports (NB_Global options:ic-max-ports=0)`,
     ],
     [
       "an address conflict",
-      [zones({ "ic-port-address-check": "true" }), transitSwitch, binding],
+      [twoZones({ "ic-port-address-check": "true" }), transitSwitch, binding],
       `${rejected} port-address-taken (NB_Global options:ic-port-address-check=true)`,
     ],
     [
       "a name conflict",
-      [zones(), transitSwitch, binding, namesake],
+      [twoZones(), transitSwitch, binding, namesake],
       `${rejected} port-name-taken (Logical_Router_Port lsp2)`,
     ],
   ])("reports %s", (_name, fixtures, reason) => {
-    expect(deletionReasons(portBindings, "Logical_Switch_Port", ports, ...fixtures)).toEqual([
+    expect(deletionReasons(portBindingReconciler, "Logical_Switch_Port", ports, ...fixtures)).toEqual([
       `port-bindings: ${reason}`,
     ]);
   });
@@ -221,63 +221,67 @@ describe("a service monitor that runs for another zone", () => {
     logical_port: "vm1",
     src_ip: "10.9.0.1",
   } as const;
-  const running: Rows = {
+  const running: FixtureRows = {
     sb: {
       SB_Global: [{ options: { svc_monitor_mac: "02:00:00:00:00:99" } }],
       Service_Monitor: [{ _uuid: "m1", ...monitor, ic_learned: true }],
     },
   };
-  const request: Rows = {
+  const request: FixtureRows = {
     icSb: {
       Service_Monitor: [
         { _uuid: "g1", ...monitor, source_availability_zone: "az2", target_availability_zone: "az1" },
       ],
     },
   };
-  const backend: Rows = {
+  const backend: FixtureRows = {
     sb: {
       Datapath_Binding: [{ _uuid: "d1", tunnel_key: 1 }],
       Port_Binding: [{ logical_port: "vm1", datapath: "d1", tunnel_key: 1, up: true }],
     },
   };
-  const reasons = (...fixtures: Rows[]) =>
-    deletionReasons(serviceMonitors, "Service_Monitor", running, ...fixtures);
+  const reasons = (...fixtures: FixtureRows[]) =>
+    deletionReasons(serviceMonitorReconciler, "Service_Monitor", running, ...fixtures);
 
   it.each([
     ["ic-svc-monitor-learn", "false", "monitors-not-learned"],
     ["ic-svc-monitor-deny", "az2", "monitor-zone-denied"],
     ["ic-max-svc-monitors", "0", "too-many-monitors"],
   ])("names %s=%s", (option, value, rule) => {
-    expect(reasons(zones({ [option]: value }), request, backend)).toEqual([
+    expect(reasons(twoZones({ [option]: value }), request, backend)).toEqual([
       `service-monitors: ISB Service_Monitor of vm1 from zone az2 is rejected: ${rule} (NB_Global options:${option}=${value})`,
     ]);
   });
 
   it("distinguishes a missing request from a missing backend", () => {
-    expect(reasons(zones(), backend)).toEqual([
+    expect(reasons(twoZones(), backend)).toEqual([
       "service-monitors: no other zone requests this monitor of vm1",
     ]);
-    expect(reasons(zones(), request)).toEqual(["service-monitors: port vm1 is missing from SB or is not up"]);
+    expect(reasons(twoZones(), request)).toEqual([
+      "service-monitors: port vm1 is missing from SB or is not up",
+    ]);
   });
 });
 
 describe("an address set", () => {
-  const inIcSb = (zone: string): Rows => ({
+  const inIcSb = (zone: string): FixtureRows => ({
     icSb: { Address_Set: [{ name: "pg_ip4", availability_zone: zone }] },
   });
-  const source: Rows = { sb: { Address_Set: [{ name: "pg_ip4", options: { "ic-adv": "true" } }] } };
-  const learned: Rows = { nb: { Address_Set: [{ name: "pg_ip4", external_ids: { "ic-learnt": "true" } }] } };
-  const learning = zones({ "ic-as-learn": "true" });
+  const source: FixtureRows = { sb: { Address_Set: [{ name: "pg_ip4", options: { "ic-adv": "true" } }] } };
+  const learned: FixtureRows = {
+    nb: { Address_Set: [{ name: "pg_ip4", external_ids: { "ic-learnt": "true" } }] },
+  };
+  const learning = twoZones({ "ic-as-learn": "true" });
 
-  it.each<[string, Rows[], string]>([
+  it.each<[string, FixtureRows[], string]>([
     [
       "advertising is off",
-      [zones(), source, inIcSb("az1")],
+      [twoZones(), source, inIcSb("az1")],
       "SB Address_Set pg_ip4 is rejected: address-sets-not-advertised (NB_Global options:ic-as-adv is not set)",
     ],
     [
       "learning is off",
-      [zones(), learned, inIcSb("az2")],
+      [twoZones(), learned, inIcSb("az2")],
       "Address_Set pg_ip4 is rejected: address-sets-not-learned (NB_Global options:ic-as-learn is not set)",
     ],
     ["it is no longer advertised", [learning, learned], "no other zone advertises Address_Set pg_ip4"],
@@ -287,6 +291,8 @@ describe("an address set", () => {
       "ISB Address_Set pg_ip4 is rejected: address-set-name-taken (northd makes the one of that name, of port group pg)",
     ],
   ])("reports that %s", (_name, fixtures, reason) => {
-    expect(deletionReasons(addressSets, "Address_Set", ...fixtures)).toEqual([`address-sets: ${reason}`]);
+    expect(deletionReasons(addressSetReconciler, "Address_Set", ...fixtures)).toEqual([
+      `address-sets: ${reason}`,
+    ]);
   });
 });

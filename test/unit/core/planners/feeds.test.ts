@@ -6,25 +6,26 @@
  * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
  */
 import { describe, expect, it } from "vitest";
-import { PLANNERS } from "../../../../src/core/planners/index.ts";
-import { tablesOf } from "../../../../src/core/planning/index.ts";
+import { RECONCILERS } from "../../../../src/core/planners/index.ts";
+import { getWatchedTables } from "../../../../src/core/planning/index.ts";
 import { SEED } from "../../../harness/random.ts";
-import type { Gap } from "./random/walk.ts";
-import { walk } from "./random/walk.ts";
+import type { MissedUpdate } from "./random/walk.ts";
+import { runRandomWalk } from "./random/walk.ts";
 
 /** Worlds in which each feed is needed; where planners have changed, a test names those to be added. */
-const CHOSEN = [
-  5, 755, 530, 635, 388, 176, 790, 404, 321, 464, 219, 697, 8, 191, 10, 13, 11, 12, 19, 31, 46, 569, 978, 931, 1002, 4,
+const COVERING_SEEDS = [
+  5, 755, 530, 635, 388, 176, 790, 404, 321, 464, 219, 697, 8, 191, 10, 13, 11, 12, 19, 31, 46, 569, 978, 931,
+  1002, 4,
 ];
 /** How many others are tried for that. */
-const MOST = 1000;
-const COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 5);
+const MAX_SEARCH_SEEDS = 1000;
+const RANDOM_SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 5);
 const first = SEED * 1000;
-const RANDOM = Array.from({ length: COUNT }, (_, i) => first + i);
+const RANDOM_SEEDS = Array.from({ length: RANDOM_SEED_COUNT }, (_, i) => first + i);
 const STEPS = 150;
 
 /** Feeds that never have to name a unit, and why. */
-const IDLE = new Map([
+const PASSIVE_WATCHES = new Map([
   ["availability-zone nb.NB_Global", "another name is another identity, whereupon everything is planned"],
   [
     "availability-zone icSb.Gateway",
@@ -42,13 +43,13 @@ const IDLE = new Map([
 ]);
 
 /** What need not be said at once, while nothing else is asked for. */
-const UNHURRIED = [
+const DEFERRABLE_WARNINGS = [
   // What another row holds is warned of when that row changes, or ours, and by each full pass.
   /^warn: former-zone-holds-rows /,
 ];
 
 /** Tables that are read and feed nothing, and why. */
-const TOLD = new Map([
+const UNWATCHED_TABLES = new Map([
   ["address-sets icSb.Availability_Zone", "the zone's name is in a text"],
   ["gateways icSb.Availability_Zone", "the zone's name is in a text"],
   ["learned-routes icSb.Availability_Zone", "the zone's name is in a text"],
@@ -63,38 +64,40 @@ const TOLD = new Map([
 ]);
 
 describe("what a unit reads", () => {
-  const gaps: Gap[] = [];
-  const lacking: number[] = [];
+  const missedUpdates: MissedUpdate[] = [];
+  const missingSeeds: number[] = [];
   const needed = new Set<string>();
   const tables = new Set<string>();
   const impure = new Set<string>();
-  const followers = new Set<string>();
-  const all = PLANNERS.flatMap((planner) => tablesOf(planner).map((table) => `${planner.name} ${table}`));
-  const idle = () => all.filter((feed) => !needed.has(feed) && !IDLE.has(feed));
+  const leaderDependent = new Set<string>();
+  const all = RECONCILERS.flatMap((reconciler) =>
+    getWatchedTables(reconciler).map((table) => `${reconciler.name} ${table}`),
+  );
+  const idle = () => all.filter((watch) => !needed.has(watch) && !PASSIVE_WATCHES.has(watch));
 
-  function take(seed: number): void {
-    const walked = walk(seed, STEPS, PLANNERS);
-    const { tracker, view } = walked;
-    gaps.push(...walked.gaps);
-    for (const feed of tracker.decisive.keys()) needed.add(feed);
+  function runSeed(seed: number): void {
+    const result = runRandomWalk(seed, STEPS, RECONCILERS);
+    const { tracker, view } = result;
+    missedUpdates.push(...result.missedUpdates);
+    for (const watch of tracker.soleTriggerCounts.keys()) needed.add(watch);
     for (const table of tracker.tables) tables.add(table);
-    for (const planner of tracker.planAll()) impure.add(planner);
-    view.supposing({ leader: !view.leader }, () => {
-      for (const planner of tracker.planAll()) followers.add(planner);
+    for (const reconciler of tracker.planAll()) impure.add(reconciler);
+    view.withContext({ leader: !view.leader }, () => {
+      for (const reconciler of tracker.planAll()) leaderDependent.add(reconciler);
     });
   }
 
   it("feeds it", { timeout: 300_000 }, () => {
-    for (const seed of CHOSEN) take(seed);
-    for (let seed = 0; idle().length > 0 && seed < MOST; seed++) {
+    for (const seed of COVERING_SEEDS) runSeed(seed);
+    for (let seed = 0; idle().length > 0 && seed < MAX_SEARCH_SEEDS; seed++) {
       const before = idle().length;
-      take(seed);
-      if (idle().length < before) lacking.push(seed);
+      runSeed(seed);
+      if (idle().length < before) missingSeeds.push(seed);
     }
-    for (const seed of RANDOM) take(seed);
-    const isUrgent = ({ before, after }: Gap) =>
-      after.some((line) => !before.includes(line) && !UNHURRIED.some((one) => one.test(line)));
-    expect(gaps.filter(isUrgent).slice(0, 5)).toEqual([]);
+    for (const seed of RANDOM_SEEDS) runSeed(seed);
+    const isUrgent = ({ before, after }: MissedUpdate) =>
+      after.some((line) => !before.includes(line) && !DEFERRABLE_WARNINGS.some((one) => one.test(line)));
+    expect(missedUpdates.filter(isUrgent).slice(0, 5)).toEqual([]);
   });
 
   it("is all that its plan follows from", () => {
@@ -106,15 +109,15 @@ describe("what a unit reads", () => {
   });
 
   it("is shown so by the chosen worlds; to look for others takes a minute", () => {
-    expect(lacking, "add these to CHOSEN").toEqual([]);
+    expect(missingSeeds, "add these to CHOSEN").toEqual([]);
   });
 
   it("is of tables that feed its planner, which so are known whole before anything is planned", () => {
-    expect([...tables].filter((table) => !all.includes(table) && !TOLD.has(table))).toEqual([]);
+    expect([...tables].filter((table) => !all.includes(table) && !UNWATCHED_TABLES.has(table))).toEqual([]);
   });
 
   it("is all but the lock, and that only where the planner says so", () => {
-    const leading = PLANNERS.filter(({ leads }) => leads).map(({ name }) => name);
-    expect([...followers].filter((name) => !leading.includes(name))).toEqual([]);
+    const leading = RECONCILERS.filter(({ dependsOnLeader: leads }) => leads).map(({ name }) => name);
+    expect([...leaderDependent].filter((name) => !leading.includes(name))).toEqual([]);
   });
 });

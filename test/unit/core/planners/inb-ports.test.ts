@@ -1,20 +1,23 @@
 // Ports that INB asks for, on transit switches and on transit routers.
 import { describe } from "vitest";
-import { transitRouterPorts } from "../../../../src/core/planners/ports/transit-router-ports.ts";
-import { transitSwitchPorts } from "../../../../src/core/planners/ports/transit-switch-ports.ts";
-import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
-import { uuidOf } from "../../../harness/memory/rows.ts";
-import { itPlans, rows, zones } from "./cases.ts";
+import { transitRouterPortReconciler } from "../../../../src/core/planners/ports/transit-router-ports.ts";
+import { transitSwitchPortReconciler } from "../../../../src/core/planners/ports/transit-switch-ports.ts";
+import type { FixtureRow, FixtureRows } from "../../../harness/memory/rows.ts";
+import { fixtureUuid } from "../../../harness/memory/rows.ts";
+import { itPlans, mergeRows, twoZones } from "./cases.ts";
 
-const chassis: Rows = {
+const chassis: FixtureRows = {
   sb: {
     Encap: [{ _uuid: "e1", type: "geneve", ip: "172.16.0.1" }],
     Chassis: [{ name: "gw1", encaps: ["e1"] }],
   },
 };
-const refused = (reason: string, of: string) => [`warn: ${reason} of ${of}`, `explain: ${reason} of ${of}`];
+const rejectionLines = (reason: string, of: string) => [
+  `warn: ${reason} of ${of}`,
+  `explain: ${reason} of ${of}`,
+];
 
-function onSwitch(more: GivenRow<"icNb", "Transit_Switch_Port"> = {}): Rows {
+function transitSwitchPort(more: FixtureRow<"icNb", "Transit_Switch_Port"> = {}): FixtureRows {
   return {
     nb: { Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" } }] },
     icNb: {
@@ -24,7 +27,7 @@ function onSwitch(more: GivenRow<"icNb", "Transit_Switch_Port"> = {}): Rows {
   };
 }
 
-function switchBinding(more: GivenRow<"icSb", "Port_Binding"> = {}): Rows {
+function switchBinding(more: FixtureRow<"icSb", "Port_Binding"> = {}): FixtureRows {
   return {
     icSb: {
       Port_Binding: [
@@ -35,7 +38,7 @@ function switchBinding(more: GivenRow<"icSb", "Port_Binding"> = {}): Rows {
           tunnel_key: 5,
           address: "02:00:00:00:00:01",
           type: "transit-switch-port",
-          nb_ic_uuid: uuidOf("icNb", "Transit_Switch", "ts1"),
+          nb_ic_uuid: fixtureUuid("icNb", "Transit_Switch", "ts1"),
           ...more,
         },
       ],
@@ -43,44 +46,48 @@ function switchBinding(more: GivenRow<"icSb", "Port_Binding"> = {}): Rows {
   };
 }
 
-const madeSwitchBinding = (gateway: string) =>
+const expectedSwitchBinding = (gateway: string) =>
   `icSb + Port_Binding logical_port=tsp1, transit_switch=ts1, address=02:00:00:00:00:01, gateway=${gateway}, type=transit-switch-port, nb_ic_uuid=ts1`;
-const madeSwitchPort = (type: string, options: string) =>
+const expectedSwitchPort = (type: string, options: string) =>
   `nb + Logical_Switch_Port type=${type}, addresses=[02:00:00:00:00:01], peer=-, options={interconn-tsp=tsp1, ${options}requested-tnl-key=5}, name=tsp1 in Logical_Switch ts1`;
 
 describe("a port that INB asks for on a transit switch", () => {
-  itPlans(transitSwitchPorts, [
+  itPlans(transitSwitchPortReconciler, [
     {
       name: "is made known by the leader, if it has no chassis",
-      given: rows(zones(), onSwitch()),
-      does: [`${madeSwitchBinding('""')}, availability_zone=az1, tunnel_key=1 (leader)`],
+      given: mergeRows(twoZones(), transitSwitchPort()),
+      operations: [`${expectedSwitchBinding('""')}, availability_zone=az1, tunnel_key=1 (leader)`],
     },
-    { name: "is made known by nobody else then", given: rows(zones(), onSwitch()), leader: false },
+    {
+      name: "is made known by nobody else then",
+      given: mergeRows(twoZones(), transitSwitchPort()),
+      leader: false,
+    },
     {
       name: "is made known by the zone that has its chassis",
-      given: rows(zones(), onSwitch({ chassis: "gw1" }), chassis),
+      given: mergeRows(twoZones(), transitSwitchPort({ chassis: "gw1" }), chassis),
       leader: false,
-      does: [`${madeSwitchBinding("gw1")}, availability_zone=az1, tunnel_key=1`],
+      operations: [`${expectedSwitchBinding("gw1")}, availability_zone=az1, tunnel_key=1`],
     },
     {
       name: "becomes a switch port once it is known",
-      given: rows(zones(), onSwitch(), switchBinding()),
-      does: [madeSwitchPort('""', "")],
+      given: mergeRows(twoZones(), transitSwitchPort(), switchBinding()),
+      operations: [expectedSwitchPort('""', "")],
     },
     {
       name: "becomes a remote port where another zone has its chassis",
-      given: rows(
-        zones(),
-        onSwitch({ chassis: "gw2" }),
+      given: mergeRows(
+        twoZones(),
+        transitSwitchPort({ chassis: "gw2" }),
         switchBinding({ availability_zone: "az2", gateway: "gw2" }),
       ),
-      does: [madeSwitchPort("remote", "requested-chassis=gw2, ")],
+      operations: [expectedSwitchPort("remote", "requested-chassis=gw2, ")],
     },
     {
       name: "takes the place of what it was taken for by who did not know INB's ports",
-      given: rows(zones(), onSwitch(), switchBinding()),
-      after: (world) =>
-        world.change(
+      given: mergeRows(twoZones(), transitSwitchPort(), switchBinding()),
+      after: (memoryZone) =>
+        memoryZone.change(
           "nb",
           {
             insert: "Logical_Switch_Port",
@@ -88,41 +95,45 @@ describe("a port that INB asks for on a transit switch", () => {
           },
           { update: "Logical_Switch", uuid: "ts1", row: { ports: ["tsp1"] } },
         ),
-      does: [
+      operations: [
         'nb ~ Logical_Switch_Port tsp1: type="", options:interconn-tsp=tsp1, options:requested-tnl-key=5',
       ],
     },
     {
       name: "is not made where there is a port of the name",
-      given: rows(zones(), onSwitch(), switchBinding(), {
+      given: mergeRows(twoZones(), transitSwitchPort(), switchBinding(), {
         nb: { Logical_Switch: [{ name: "other", ports: ["tsp1"] }], Logical_Switch_Port: [{ name: "tsp1" }] },
       }),
-      says: refused("port-name-taken", "Logical_Switch_Port tsp1"),
+      messages: rejectionLines("port-name-taken", "Logical_Switch_Port tsp1"),
     },
     {
       name: "is not made known where a transit router's port has the name",
-      given: rows(zones(), onSwitch(), switchBinding({ transit_switch: "tr1", type: "transit-router-port" })),
-      says: ["warn: port-name-taken of Transit_Switch_Port tsp1, by Port_Binding tsp1"],
+      given: mergeRows(
+        twoZones(),
+        transitSwitchPort(),
+        switchBinding({ transit_switch: "tr1", type: "transit-router-port" }),
+      ),
+      messages: ["warn: port-name-taken of Transit_Switch_Port tsp1, by Port_Binding tsp1"],
     },
     {
       name: "goes when INB asks for it no more",
-      given: rows(zones(), {
+      given: mergeRows(twoZones(), {
         nb: {
           Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["tsp1"] }],
           Logical_Switch_Port: [{ name: "tsp1", options: { "interconn-tsp": "tsp1" } }],
         },
       }),
-      does: ["nb - Logical_Switch_Port tsp1 in Logical_Switch ts1"],
+      operations: ["nb - Logical_Switch_Port tsp1 in Logical_Switch ts1"],
     },
     {
       name: "is nothing that older servers know",
-      given: rows(zones(), onSwitch()),
+      given: mergeRows(twoZones(), transitSwitchPort()),
       without: ["icNb.Transit_Switch_Port"],
     },
   ]);
 });
 
-function onRouter(more: GivenRow<"icNb", "Transit_Router_Port"> = {}): Rows {
+function transitRouterPort(more: FixtureRow<"icNb", "Transit_Router_Port"> = {}): FixtureRows {
   return {
     nb: { Logical_Router: [{ name: "tr1", options: { "interconn-tr": "tr1" } }] },
     icNb: {
@@ -134,7 +145,7 @@ function onRouter(more: GivenRow<"icNb", "Transit_Router_Port"> = {}): Rows {
   };
 }
 
-function routerBinding(more: GivenRow<"icSb", "Port_Binding"> = {}): Rows {
+function routerBinding(more: FixtureRow<"icSb", "Port_Binding"> = {}): FixtureRows {
   return {
     icSb: {
       Port_Binding: [
@@ -145,7 +156,7 @@ function routerBinding(more: GivenRow<"icSb", "Port_Binding"> = {}): Rows {
           tunnel_key: 5,
           address: "02:00:00:00:00:01",
           type: "transit-router-port",
-          nb_ic_uuid: uuidOf("icNb", "Transit_Router", "tr1"),
+          nb_ic_uuid: fixtureUuid("icNb", "Transit_Router", "tr1"),
           ...more,
         },
       ],
@@ -153,56 +164,59 @@ function routerBinding(more: GivenRow<"icSb", "Port_Binding"> = {}): Rows {
   };
 }
 
-const madeRouterPort =
+const expectedRouterPort =
   "nb + Logical_Router_Port mac=02:00:00:00:00:01, networks=[10.5.0.1/24], options={interconn-tr=trp1, requested-chassis=gw1, requested-tnl-key=5}, name=trp1 in Logical_Router tr1";
 
 describe("a port that INB asks for on a transit router", () => {
-  itPlans(transitRouterPorts, [
+  itPlans(transitRouterPortReconciler, [
     {
       name: "is made known by the zone that has its chassis",
-      given: rows(zones(), onRouter(), chassis),
-      does: [
+      given: mergeRows(twoZones(), transitRouterPort(), chassis),
+      operations: [
         "icSb + Port_Binding logical_port=trp1, transit_switch=tr1, address=02:00:00:00:00:01, type=transit-router-port, nb_ic_uuid=tr1, availability_zone=az1, tunnel_key=1",
       ],
     },
-    { name: "is made known by nobody else", given: rows(zones(), onRouter({ chassis: "gw2" }), chassis) },
+    {
+      name: "is made known by nobody else",
+      given: mergeRows(twoZones(), transitRouterPort({ chassis: "gw2" }), chassis),
+    },
     {
       name: "becomes a router port once it is known",
-      given: rows(zones(), onRouter(), chassis, routerBinding()),
-      does: [madeRouterPort],
+      given: mergeRows(twoZones(), transitRouterPort(), chassis, routerBinding()),
+      operations: [expectedRouterPort],
     },
     {
       name: "becomes one in every zone",
-      given: rows(zones(), onRouter(), routerBinding({ availability_zone: "az2" })),
-      does: [madeRouterPort],
+      given: mergeRows(twoZones(), transitRouterPort(), routerBinding({ availability_zone: "az2" })),
+      operations: [expectedRouterPort],
     },
     {
       name: "is not made where a switch port has the name",
-      given: rows(zones(), onRouter(), routerBinding({ availability_zone: "az2" }), {
+      given: mergeRows(twoZones(), transitRouterPort(), routerBinding({ availability_zone: "az2" }), {
         nb: { Logical_Switch: [{ name: "ls1", ports: ["trp1"] }], Logical_Switch_Port: [{ name: "trp1" }] },
       }),
-      says: refused("port-name-taken", "Logical_Switch_Port trp1"),
+      messages: rejectionLines("port-name-taken", "Logical_Switch_Port trp1"),
     },
     {
       name: "is not made where a router port has the name",
-      given: rows(zones(), onRouter(), routerBinding({ availability_zone: "az2" }), {
+      given: mergeRows(twoZones(), transitRouterPort(), routerBinding({ availability_zone: "az2" }), {
         nb: { Logical_Router: [{ name: "lr1", ports: ["trp1"] }], Logical_Router_Port: [{ name: "trp1" }] },
       }),
-      says: refused("port-name-taken", "Logical_Router_Port trp1"),
+      messages: rejectionLines("port-name-taken", "Logical_Router_Port trp1"),
     },
     {
       name: "goes when INB asks for it no more",
-      given: rows(zones(), routerBinding(), {
+      given: mergeRows(twoZones(), routerBinding(), {
         nb: {
           Logical_Router: [{ name: "tr1", options: { "interconn-tr": "tr1" }, ports: ["trp1"] }],
           Logical_Router_Port: [{ name: "trp1", options: { "interconn-tr": "trp1" } }],
         },
       }),
-      does: ["nb - Logical_Router_Port trp1 in Logical_Router tr1", "icSb - Port_Binding trp1"],
+      operations: ["nb - Logical_Router_Port trp1 in Logical_Router tr1", "icSb - Port_Binding trp1"],
     },
     {
       name: "is nothing that older servers know",
-      given: rows(zones(), onRouter(), chassis),
+      given: mergeRows(twoZones(), transitRouterPort(), chassis),
       without: ["icSb.Datapath_Binding.nb_ic_uuid"],
     },
   ]);

@@ -1,79 +1,87 @@
 /** What planners ask for and say, in a form that is short enough to be written down in tests. */
 import type { DatumInput } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
-import type { DatabaseName, Note, Subject, View } from "../../../../src/core/model/index.ts";
+import type { DatabaseName, Diagnostic, RowRef, ZoneView } from "../../../../src/core/model/index.ts";
 import { DATABASE_NAMES } from "../../../../src/core/model/index.ts";
-import type { Holder, Operation, Planner } from "../../../../src/core/planning/index.ts";
-import { isPlaceholder, Plan, TunnelKeys, unitName } from "../../../../src/core/planning/index.ts";
-import { allUnits } from "../../../../src/core/planning/planner.ts";
-import { tokenOf } from "../../../harness/memory/database.ts";
+import type { ParentRef, PlannedOperation, Reconciler } from "../../../../src/core/planning/index.ts";
+import {
+  formatWorkItemName,
+  isPlaceholder,
+  Plan,
+  TunnelKeyAllocator,
+} from "../../../../src/core/planning/index.ts";
+import { listAllKeys } from "../../../../src/core/planning/planner.ts";
+import { uuidToLabel } from "../../../harness/memory/database.ts";
 
 type Level = "warn" | "explain" | "finding";
 
-export interface Said {
+export interface LoggedDiagnostic {
   readonly level: Level;
-  readonly note: Note;
+  readonly diagnostic: Diagnostic;
 }
 
 /** A unit's plan. */
-export interface Planned {
+export interface ItemPlanResult {
   readonly plan: Plan;
-  readonly said: readonly Said[];
+  readonly diagnostics: readonly LoggedDiagnostic[];
 }
 
 /** Plans one unit. Without `explain` as the engine does it, where nobody asks why something is left out. */
-export function planUnit(
-  planner: Planner,
+export function planItem(
+  reconciler: Reconciler,
   key: string,
-  view: View,
+  view: ZoneView,
   explain: boolean,
-  keys = new TunnelKeys(view),
-): Planned {
-  const said: Said[] = [];
-  const say = (level: Level) => (note: Note) => void said.push({ level, note });
+  keys = new TunnelKeyAllocator(view),
+): ItemPlanResult {
+  const diagnostics: LoggedDiagnostic[] = [];
+  const createLogger = (level: Level) => (diagnostic: Diagnostic) =>
+    void diagnostics.push({ level, diagnostic });
   const plan = new Plan({
-    warn: say("warn"),
-    finding: say("finding"),
-    explain: explain ? say("explain") : null,
+    warn: createLogger("warn"),
+    finding: createLogger("finding"),
+    explain: explain ? createLogger("explain") : null,
     tunnelKeys: keys,
     columnOf: view.schemas.columnOf,
   });
-  planner.plan(key, view, plan);
-  return { plan, said };
+  reconciler.plan(key, view, plan);
+  return { plan, diagnostics };
 }
 
 /** What all units of a planner ask for, and what they say, line by line. */
-export interface Outcome {
-  readonly does: readonly string[];
-  readonly says: readonly string[];
+export interface PlanSummary {
+  readonly operations: readonly string[];
+  readonly messages: readonly string[];
   /** Names of the units that want to wait for more rows. */
   readonly waits: readonly string[];
 }
 
 /** Plans all units of a planner once, as one round does. */
-export function outcomeOf(planner: Planner, view: View): Outcome {
-  const does: string[] = [];
-  const says = new Set<string>();
+export function summarizePlans(reconciler: Reconciler, view: ZoneView): PlanSummary {
+  const operations: string[] = [];
+  const messages = new Set<string>();
   const waits: string[] = [];
-  const keys = new TunnelKeys(view);
-  const quietKeys = new TunnelKeys(view);
-  view.facts.during(() => {
-    for (const key of allUnits(planner, view)) {
-      const { plan, said } = planUnit(planner, key, view, true, keys);
-      const lines = linesOf(plan);
-      const quiet = linesOf(planUnit(planner, key, view, false, quietKeys).plan);
+  const keys = new TunnelKeyAllocator(view);
+  const quietKeys = new TunnelKeyAllocator(view);
+  view.passCache.run(() => {
+    for (const key of listAllKeys(reconciler, view)) {
+      const { plan, diagnostics } = planItem(reconciler, key, view, true, keys);
+      const lines = formatPlan(plan);
+      const quiet = formatPlan(planItem(reconciler, key, view, false, quietKeys).plan);
       if (quiet.join("\n") !== lines.join("\n"))
         throw new Error(`to explain ${key} makes a difference: ${quiet}`);
-      does.push(...lines);
-      for (const one of said) says.add(lineOfNote(one));
-      if (plan.waits) waits.push(unitName({ planner, key }, view));
+      operations.push(...lines);
+      for (const one of diagnostics) messages.add(formatDiagnostic(one));
+      if (plan.waitsForRows) waits.push(formatWorkItemName({ reconciler, key }, view));
     }
   });
-  return { does, says: [...says], waits };
+  return { operations, messages: [...messages], waits };
 }
 
-export function linesOf(plan: Plan): string[] {
-  return DATABASE_NAMES.flatMap((database) => plan.operations[database].map((one) => lineOf(database, one)));
+export function formatPlan(plan: Plan): string[] {
+  return DATABASE_NAMES.flatMap((database) =>
+    plan.operations[database].map((one) => formatOperation(database, one)),
+  );
 }
 
 /**
@@ -81,72 +89,76 @@ export function linesOf(plan: Plan): string[] {
  *
  * @example "icSb ~ Gateway gw1: hostname=h1, options:x=-"
  */
-function lineOf(database: DatabaseName, operation: Operation): string {
+function formatOperation(database: DatabaseName, operation: PlannedOperation): string {
   const { table } = operation;
   const leader = operation.leader ? " (leader)" : "";
   switch (operation.kind) {
     case "insert":
-      return `${database} + ${table} ${shownColumns(operation.columns)}${shownHolder(operation.holder)}${leader}`;
+      return `${database} + ${table} ${formatColumns(operation.columns)}${formatParent(operation.parent)}${leader}`;
     case "absent":
-      return `${database} ? ${table} ${shownColumns(operation.values)}${leader}`;
+      return `${database} ? ${table} ${formatColumns(operation.values)}${leader}`;
     case "delete": {
       const verify = operation.verify.length === 0 ? "" : ` if ${operation.verify.join(", ")}`;
-      return `${database} - ${table} ${tokenOf(operation.old._uuid)}${shownHolder(operation.holder)}${verify}${leader}`;
+      return `${database} - ${table} ${uuidToLabel(operation.old._uuid)}${formatParent(operation.parent)}${verify}${leader}`;
     }
     case "update": {
       const keys = Object.entries(operation.keys).flatMap(([column, changes]) =>
         Object.entries(changes).map(
-          ([key, value]) => `${column}:${key}=${value === null ? "-" : shown(value)}`,
+          ([key, value]) => `${column}:${key}=${value === null ? "-" : formatValue(value)}`,
         ),
       );
-      const columns = shownColumns(operation.columns);
+      const columns = formatColumns(operation.columns);
       const changes = [...(columns === "" ? [] : [columns]), ...keys].join(", ");
-      return `${database} ~ ${table} ${tokenOf(operation.old._uuid)}: ${changes}${leader}`;
+      return `${database} ~ ${table} ${uuidToLabel(operation.old._uuid)}: ${changes}${leader}`;
     }
   }
 }
 
-function shownHolder(holder: Holder | null): string {
-  return holder === null ? "" : ` in ${holder.table} ${shown(holder.uuid)}`;
+function formatParent(parent: ParentRef | null): string {
+  return parent === null ? "" : ` in ${parent.table} ${formatValue(parent.uuid)}`;
 }
 
-function shownColumns(columns: { readonly [column: string]: DatumInput }): string {
+function formatColumns(columns: { readonly [column: string]: DatumInput }): string {
   return Object.entries(columns)
-    .map(([column, value]) => `${column}=${shown(value)}`)
+    .map(([column, value]) => `${column}=${formatValue(value)}`)
     .join(", ");
 }
 
-function shown(value: DatumInput): string {
+function formatValue(value: DatumInput): string {
   if (value === null) return "-";
-  if (typeof value !== "object") return isPlaceholder(value) ? "(new)" : shownAtom(String(value));
+  if (typeof value !== "object") return isPlaceholder(value) ? "(new)" : formatAtom(String(value));
   if (value instanceof Map || !(Array.isArray(value) || value instanceof Set)) {
     const pairs = value instanceof Map ? [...value] : Object.entries(value);
-    return `{${pairs.map(([key, one]) => `${key}=${shown(one)}`).join(", ")}}`;
+    return `{${pairs.map(([key, one]) => `${key}=${formatValue(one)}`).join(", ")}}`;
   }
-  return `[${[...value].map(shown).join(" ")}]`;
+  return `[${[...value].map(formatValue).join(" ")}]`;
 }
 
-function shownAtom(text: string): string {
-  return isUuid(text) ? tokenOf(text) : text === "" ? '""' : text;
+function formatAtom(text: string): string {
+  return isUuid(text) ? uuidToLabel(text) : text === "" ? '""' : text;
 }
 
 /**
  * @example "warn: deny-list of Route 10.0.2.0/24 via 10.0.0.2, by NB_Global az1 ic-route-denylist=10.0.0.0/8"
  */
-export function lineOfNote({ level, note: { reason, subject, decidedBy } }: Said): string {
-  const by = decidedBy === undefined || isSame(decidedBy, subject) ? "" : `, by ${shownSubject(decidedBy)}`;
+export function formatDiagnostic({
+  level,
+  diagnostic: { reason, subject, decidedBy },
+}: LoggedDiagnostic): string {
+  const by =
+    decidedBy === undefined || isSameRow(decidedBy, subject) ? "" : `, by ${formatRowRef(decidedBy)}`;
   const { option, value } = decidedBy ?? {};
   const set =
     option === undefined
       ? ""
       : `${by === "" ? ", by" : ""} ${option}${value === undefined ? "" : `=${value}`}`;
-  return `${level}: ${reason} of ${shownSubject(subject)}${by}${set}`;
+  return `${level}: ${reason} of ${formatRowRef(subject)}${by}${set}`;
 }
 
-function isSame(a: Subject, b: Subject): boolean {
+function isSameRow(a: RowRef, b: RowRef): boolean {
   return a.table === b.table && a.uuid === b.uuid;
 }
 
-function shownSubject({ table, uuid, name }: Subject): string {
-  return `${table} ${uuid === "" ? name : tokenOf(uuid)}`;
+function formatRowRef({ table, uuid, name }: RowRef): string {
+  return `${table} ${uuid === "" ? name : uuidToLabel(uuid)}`;
 }

@@ -18,26 +18,29 @@ import type {
 } from "ovsdb-client-ts";
 import { datumEquals } from "ovsdb-client-ts";
 import type { AnyRow } from "../../../../packages/ovsdb-client-ts/src/replica/layout.ts";
-import type { RowKeys } from "../../../../packages/ovsdb-client-ts/src/replica/row-index.ts";
-import { columnKeys, computedKeys } from "../../../../packages/ovsdb-client-ts/src/replica/row-index.ts";
+import type { KeyExtractor } from "../../../../packages/ovsdb-client-ts/src/replica/row-index.ts";
+import {
+  createColumnKeyExtractor,
+  createComputedKeyExtractor,
+} from "../../../../packages/ovsdb-client-ts/src/replica/row-index.ts";
 import type { RowSource } from "../../../../src/core/model/index.ts";
-import type { NamedDatabase } from "../../../harness/memory/database.ts";
-import type { Announced, Databases } from "../../../harness/memory/rows.ts";
+import type { FixtureDatabase } from "../../../harness/memory/database.ts";
+import type { AppliedChanges, FixtureDatabases } from "../../../harness/memory/rows.ts";
 
 type KeyFunction = (row: AnyRow) => IndexKey | readonly IndexKey[] | undefined;
 
 /**
- * Notes what is read while `during` runs. What was read is told by texts:
+ * Notes what is read while `record` runs. What was read is told by texts:
  * `nb.Logical_Router:UUID:options:ic-route-adv`.
  */
-export class Recorder {
+export class ReadRecorder {
   readonly #tables = new Map<string, RecordingTable>();
   #reads: Set<string> | null = null;
   /** Rows as they were handed out, each the same object as long as this recording lasts. */
   #rows = new Map<AnyRow, AnyRow>();
 
   /** To be handed to a `World`. */
-  readonly watch = ({ nb, sb, icNb, icSb }: Databases) => ({
+  readonly wrapSources = ({ nb, sb, icNb, icSb }: FixtureDatabases) => ({
     nb: this.#source(nb),
     sb: this.#source(sb),
     icNb: this.#source(icNb),
@@ -45,7 +48,7 @@ export class Recorder {
   });
 
   /** What `work` reads. */
-  during(work: () => void): ReadonlySet<string> {
+  record(work: () => void): ReadonlySet<string> {
     const reads = new Set<string>();
     this.#reads = reads;
     this.#rows = new Map();
@@ -58,7 +61,7 @@ export class Recorder {
   }
 
   /** What has another value after some changes than before. */
-  changed({ database, changes }: Announced): Set<string> {
+  listChangedPaths({ database, changes }: AppliedChanges): Set<string> {
     const found = new Set<string>();
     // Rows of a table that is known by its name only.
     for (const { table, old, new: now } of changes)
@@ -66,43 +69,43 @@ export class Recorder {
     return found;
   }
 
-  read(what: string): void {
-    this.#reads?.add(what);
+  read(path: string): void {
+    this.#reads?.add(path);
   }
 
   wrap(row: AnyRow | undefined, table: string): AnyRow | undefined {
     if (row === undefined || this.#reads === null) return row;
     const known = this.#rows.get(row);
     if (known !== undefined) return known;
-    const wrapped = this.#watched(row, `${table}:${row._uuid}`);
+    const wrapped = this.#createProxy(row, `${table}:${row._uuid}`);
     this.#rows.set(row, wrapped);
     return wrapped;
   }
 
-  #watched(row: AnyRow, place: string): AnyRow {
+  #createProxy(row: AnyRow, location: string): AnyRow {
     const maps = new Map<string, RecordingMap>();
     return new Proxy(row, {
       get: (target, column) => {
         if (typeof column !== "string" || column === "_uuid") return Reflect.get(target, column);
         const value = target[column];
         if (!(value instanceof Map)) {
-          this.read(`${place}:${column}`);
+          this.read(`${location}:${column}`);
           return value;
         }
         const map =
-          maps.get(column) ?? new RecordingMap(value, (key) => this.read(`${place}:${column}:${key}`));
+          maps.get(column) ?? new RecordingMap(value, (key) => this.read(`${location}:${column}:${key}`));
         maps.set(column, map);
         return map;
       },
     });
   }
 
-  #source<S extends OvsSchema>(database: NamedDatabase<S>): RowSource<S> {
+  #source<S extends OvsSchema>(database: FixtureDatabase<S>): RowSource<S> {
     const tables = new Map<string, RecordingTable>();
     for (const store of database.stores) {
       const table = new RecordingTable(this, `${database.name}.${store.name}`, store);
       tables.set(store.name, table);
-      this.#tables.set(table.place, table);
+      this.#tables.set(table.location, table);
     }
     return {
       serverSchema: database.serverSchema,
@@ -114,13 +117,13 @@ export class Recorder {
 }
 
 class RecordingTable implements ReplicaTable<AnyRow> {
-  readonly place: string;
-  readonly #recorder: Recorder;
+  readonly location: string;
+  readonly #recorder: ReadRecorder;
   readonly #table: ReplicaTable<AnyRow>;
-  readonly #indexes = new Map<string, RowKeys<AnyRow>>();
+  readonly #indexes = new Map<string, KeyExtractor<AnyRow>>();
 
-  constructor(recorder: Recorder, place: string, table: ReplicaTable<AnyRow>) {
-    this.place = place;
+  constructor(recorder: ReadRecorder, location: string, table: ReplicaTable<AnyRow>) {
+    this.location = location;
     this.#recorder = recorder;
     this.#table = table;
   }
@@ -134,13 +137,13 @@ class RecordingTable implements ReplicaTable<AnyRow> {
   }
 
   get size(): number {
-    this.#recorder.read(`${this.place}:*`);
+    this.#recorder.read(`${this.location}:*`);
     return this.#table.size;
   }
 
   get(uuid: Uuid): AnyRow | undefined {
-    this.#recorder.read(`${this.place}:${uuid}`);
-    return this.#recorder.wrap(this.#table.get(uuid), this.place);
+    this.#recorder.read(`${this.location}:${uuid}`);
+    return this.#recorder.wrap(this.#table.get(uuid), this.location);
   }
 
   has(column: string): boolean {
@@ -148,17 +151,17 @@ class RecordingTable implements ReplicaTable<AnyRow> {
   }
 
   *[Symbol.iterator](): Iterator<AnyRow> {
-    this.#recorder.read(`${this.place}:*`);
-    for (const row of this.#table) yield this.#recorder.wrap(row, this.place) ?? row;
+    this.#recorder.read(`${this.location}:*`);
+    for (const row of this.#table) yield this.#recorder.wrap(row, this.location) ?? row;
   }
 
   index(columns: readonly string[]): Index<AnyRow> {
-    this.#indexes.set(columns.join(), columnKeys(columns));
+    this.#indexes.set(columns.join(), createColumnKeyExtractor(columns));
     return this.#recording(columns.join(), this.#table.index(columns));
   }
 
   indexBy(name: string, key: KeyFunction): Index<AnyRow> {
-    this.#indexes.set(name, computedKeys(key));
+    this.#indexes.set(name, createComputedKeyExtractor(key));
     return this.#recording(name, this.#table.indexBy(name, key));
   }
 
@@ -167,23 +170,23 @@ class RecordingTable implements ReplicaTable<AnyRow> {
   }
 
   #recording(name: string, index: Index<AnyRow>): Index<AnyRow> {
-    const place = `${this.place}[${name}]`;
-    const read = (values: readonly IndexKey[]) => this.#recorder.read(`${place}:${pathOf(values)}`);
+    const location = `${this.location}[${name}]`;
+    const read = (values: readonly IndexKey[]) => this.#recorder.read(`${location}:${joinIndexPath(values)}`);
     return {
       get: (...values) => {
         read(values);
-        return this.#recorder.wrap(index.get(...values), this.place);
+        return this.#recorder.wrap(index.get(...values), this.location);
       },
       find: (...values) => {
         read(values);
-        return index.find(...values).flatMap((row) => this.#recorder.wrap(row, this.place) ?? []);
+        return index.find(...values).flatMap((row) => this.#recorder.wrap(row, this.location) ?? []);
       },
       count: (...values) => {
         read(values);
         return index.count(...values);
       },
       keys: () => {
-        this.#recorder.read(`${place}:*`);
+        this.#recorder.read(`${location}:*`);
         return index.keys();
       },
     };
@@ -193,38 +196,38 @@ class RecordingTable implements ReplicaTable<AnyRow> {
   compare(old: AnyRow | null, now: AnyRow | null, found: Set<string>): void {
     const uuid = (old ?? now)?._uuid;
     if (old === null || now === null) {
-      found.add(`${this.place}:${uuid}`);
-      found.add(`${this.place}:*`);
+      found.add(`${this.location}:${uuid}`);
+      found.add(`${this.location}:*`);
     }
     for (const column of Object.keys(old ?? now ?? {})) {
       const [before, after] = [old?.[column] ?? null, now?.[column] ?? null];
       if (datumEquals(before, after)) continue;
-      found.add(`${this.place}:${uuid}:${column}`);
-      for (const key of changedKeys(before, after)) found.add(`${this.place}:${uuid}:${column}:${key}`);
+      found.add(`${this.location}:${uuid}:${column}`);
+      for (const key of diffMapKeys(before, after)) found.add(`${this.location}:${uuid}:${column}:${key}`);
     }
     for (const [name, keys] of this.#indexes) {
-      const place = `${this.place}[${name}]`;
-      const [before, after] = [pathsOf(keys, old), pathsOf(keys, now)];
+      const location = `${this.location}[${name}]`;
+      const [before, after] = [listIndexPaths(keys, old), listIndexPaths(keys, now)];
       for (const path of [...before, ...after])
-        if (before.has(path) !== after.has(path)) found.add(`${place}:${path}`).add(`${place}:*`);
+        if (before.has(path) !== after.has(path)) found.add(`${location}:${path}`).add(`${location}:*`);
     }
   }
 }
 
 /** What an index finds a row by. */
-function pathsOf(keys: RowKeys<AnyRow>, row: AnyRow | null): Set<string> {
+function listIndexPaths(keys: KeyExtractor<AnyRow>, row: AnyRow | null): Set<string> {
   const found = row === null ? undefined : keys.of(row);
   if (found === undefined) return new Set();
   if (!Array.isArray(found)) return new Set([String(found)]);
-  return new Set(keys.isPath ? [pathOf(found)] : found.map(String));
+  return new Set(keys.isPath ? [joinIndexPath(found)] : found.map(String));
 }
 
-function pathOf(values: readonly IndexKey[]): string {
+function joinIndexPath(values: readonly IndexKey[]): string {
   return values.map(String).join("\u0001");
 }
 
 /** The keys of a map that have other values, and what stands for all of them. */
-function changedKeys(before: Datum, after: Datum): string[] {
+function diffMapKeys(before: Datum, after: Datum): string[] {
   const [old, now] = [before instanceof Map ? before : new Map(), after instanceof Map ? after : new Map()];
   const keys = [...new Set([...old.keys(), ...now.keys()])].filter((key) => old.get(key) !== now.get(key));
   return ["*", ...keys.map(String)];

@@ -1,13 +1,13 @@
 // The fixtures themselves: rows as they are in production, and nothing that a server would not have.
 import { describe, expect, it } from "vitest";
-import { Refused } from "../../../harness/memory/database.ts";
-import { uuidOf, view, World } from "../../../harness/memory/rows.ts";
+import { FixtureError } from "../../../harness/memory/database.ts";
+import { createZoneView, fixtureUuid, MemoryZone } from "../../../harness/memory/rows.ts";
 
 describe("rows as fixtures", () => {
   it("have the defaults of their types where nothing is said", () => {
-    const { nb } = view({ nb: { Logical_Router: [{ name: "lr1", options: { b: "2", a: "1" } }] } });
+    const { nb } = createZoneView({ nb: { Logical_Router: [{ name: "lr1", options: { b: "2", a: "1" } }] } });
     expect(nb.Logical_Router.first()).toMatchObject({
-      _uuid: uuidOf("nb", "Logical_Router", "lr1"),
+      _uuid: fixtureUuid("nb", "Logical_Router", "lr1"),
       name: "lr1",
       policies: [],
       ports: [],
@@ -24,7 +24,7 @@ describe("rows as fixtures", () => {
   });
 
   it("refer to each other by name, and are found by indexes", () => {
-    const { nbIndexes } = view({
+    const { nbIndexes } = createZoneView({
       nb: {
         Logical_Router: [{ name: "lr1", ports: ["lrp1"] }],
         Logical_Router_Port: [{ name: "lrp1", networks: ["10.0.0.1/24"] }],
@@ -36,23 +36,25 @@ describe("rows as fixtures", () => {
 
   it("can't name a table or a column that isn't there", () => {
     // @ts-expect-error
-    expect(() => view({ nb: { Logical_Ruter: [], Logical_Router: [{}] } })).not.toThrow();
+    expect(() => createZoneView({ nb: { Logical_Ruter: [], Logical_Router: [{}] } })).not.toThrow();
     // @ts-expect-error
-    expect(() => view({ nb: { Logical_Router: [{ nam: "lr1" }] } })).toThrow(Refused);
+    expect(() => createZoneView({ nb: { Logical_Router: [{ nam: "lr1" }] } })).toThrow(FixtureError);
     // @ts-expect-error
-    expect(() => view({ nb: { Logical_Router: [{ enabled: "yes" }] } })).toThrow();
+    expect(() => createZoneView({ nb: { Logical_Router: [{ enabled: "yes" }] } })).toThrow();
     // @ts-expect-error
-    expect(view({}, { without: ["nb.Logical_Router.nam"] }).zone).toBeNull();
+    expect(createZoneView({}, { without: ["nb.Logical_Router.nam"] }).zone).toBeNull();
   });
 
   it("can't be what a server would refuse", () => {
     const dangling = { nb: { Logical_Router: [{ name: "lr1", ports: ["lrp1"] }] } };
-    expect(() => view(dangling)).toThrow(
+    expect(() => createZoneView(dangling)).toThrow(
       "row lr1: column ports refers to Logical_Router_Port lrp1, which is not there",
     );
-    expect(() => view({ nb: { Logical_Router_Port: [{ name: "lrp1" }] } })).toThrow("lrp1 is held by no row");
+    expect(() => createZoneView({ nb: { Logical_Router_Port: [{ name: "lrp1" }] } })).toThrow(
+      "lrp1 is held by no row",
+    );
     expect(() =>
-      view({
+      createZoneView({
         icSb: {
           Availability_Zone: [
             { _uuid: "a", name: "az1" },
@@ -64,7 +66,12 @@ describe("rows as fixtures", () => {
   });
 
   it("lack what an older server lacks", () => {
-    const { schemas, icNb, icSb, can } = view(
+    const {
+      schemas,
+      icNb,
+      icSb,
+      supports: can,
+    } = createZoneView(
       { icSb: { Availability_Zone: [{ name: "az1" }] } },
       { without: ["icNb.Transit_Router", "icSb.Route.options"] },
     );
@@ -78,23 +85,23 @@ describe("rows as fixtures", () => {
   });
 
   it("change together with what a server changes for it", () => {
-    const world = new World({
+    const memoryZone = new MemoryZone({
       nb: {
         Logical_Router: [{ name: "lr1", ports: ["lrp1"], load_balancer: ["lb1"] }],
         Logical_Router_Port: [{ name: "lrp1" }],
         Load_Balancer: [{ name: "lb1" }],
       },
     });
-    const weak = world.change("nb", { delete: "Load_Balancer", uuid: "lb1" });
+    const weak = memoryZone.change("nb", { delete: "Load_Balancer", uuid: "lb1" });
     expect(weak.changes.map(({ table, old, new: now }) => [table, old !== null, now !== null])).toEqual([
       ["Load_Balancer", true, false],
       ["Logical_Router", true, true],
     ]);
-    const strong = world.change("nb", { update: "Logical_Router", uuid: "lr1", row: { ports: [] } });
+    const strong = memoryZone.change("nb", { update: "Logical_Router", uuid: "lr1", row: { ports: [] } });
     expect(strong.changes.map(({ table }) => table)).toEqual(["Logical_Router", "Logical_Router_Port"]);
-    expect(world.view.nb.Logical_Router_Port.size).toBe(0);
+    expect(memoryZone.view.nb.Logical_Router_Port.size).toBe(0);
     expect(
-      world.change("nb", { update: "Logical_Router", uuid: "lr1", row: { name: "lr1" } }).changes,
+      memoryZone.change("nb", { update: "Logical_Router", uuid: "lr1", row: { name: "lr1" } }).changes,
     ).toHaveLength(0);
   });
 });

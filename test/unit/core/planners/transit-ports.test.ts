@@ -1,15 +1,18 @@
 import { describe, expect, it } from "vitest";
 import { explainRoute } from "../../../../src/core/insight/index.ts";
-import { advertisedRoutes } from "../../../../src/core/planners/routes/advertised-routes.ts";
-import { insightOf } from "../../../harness/memory/readings.ts";
-import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
-import { uuidOf, World } from "../../../harness/memory/rows.ts";
-import { itFeeds, rows, zones } from "./cases.ts";
-import { outcomeOf } from "./planned.ts";
+import { advertisedRouteReconciler } from "../../../../src/core/planners/routes/advertised-routes.ts";
+import { toFleetState } from "../../../harness/memory/readings.ts";
+import type { FixtureRow, FixtureRows } from "../../../harness/memory/rows.ts";
+import { fixtureUuid, MemoryZone } from "../../../harness/memory/rows.ts";
+import { itEnqueues, mergeRows, twoZones } from "./cases.ts";
+import { summarizePlans } from "./planned.ts";
 
 /** Router lr1 with a registered port on ts1, and port lrp2 on ts2 that IC-SB does not have. */
-function router(switchPort: GivenRow<"nb", "Logical_Switch_Port"> = {}, switches = ["ts1", "ts2"]): Rows {
-  return rows(zones({ "ic-route-adv": "true" }), {
+function router(
+  switchPort: FixtureRow<"nb", "Logical_Switch_Port"> = {},
+  switches = ["ts1", "ts2"],
+): FixtureRows {
+  return mergeRows(twoZones({ "ic-route-adv": "true" }), {
     nb: {
       Logical_Router: [{ name: "lr1", ports: ["lrp1", "lrp2"] }],
       Logical_Router_Port: [
@@ -34,7 +37,7 @@ function router(switchPort: GivenRow<"nb", "Logical_Switch_Port"> = {}, switches
           availability_zone: "az1",
           tunnel_key: 1,
           address: "02:00:00:00:00:01 169.254.1.1/24",
-          external_ids: { "router-id": uuidOf("nb", "Logical_Router", "lr1") },
+          external_ids: { "router-id": fixtureUuid("nb", "Logical_Router", "lr1") },
         },
       ],
     },
@@ -45,31 +48,35 @@ const foreignPort = { logical_port: "lsp2", transit_switch: "ts2", availability_
 
 describe("the network of a router port that IC-SB does not link to its router", () => {
   it("is reported as a transit network and not advertised while registration is pending", () => {
-    const world = new World(router());
-    expect(outcomeOf(advertisedRoutes, world.view).does).toEqual([]);
-    const { paths } = explainRoute(insightOf(world), { text: "192.168.2.0/24", from: null, to: null });
+    const memoryZone = new MemoryZone(router());
+    expect(summarizePlans(advertisedRouteReconciler, memoryZone.view).operations).toEqual([]);
+    const { paths } = explainRoute(toFleetState(memoryZone), {
+      text: "192.168.2.0/24",
+      from: null,
+      to: null,
+    });
     expect(paths.flatMap(({ ladder }) => ladder.flatMap(({ reason }) => reason ?? []))).toEqual([
       "transit-network",
     ]);
   });
 
-  it.each<[string, Rows]>([
-    ["another zone has the port name", rows(router(), { icSb: { Port_Binding: [foreignPort] } })],
+  it.each<[string, FixtureRows]>([
+    ["another zone has the port name", mergeRows(router(), { icSb: { Port_Binding: [foreignPort] } })],
     ["IC-NB lacks the transit switch", router({}, ["ts1"])],
     ["the switch port is not of type router", router({ type: "" })],
     ["the switch port has no router-port option", router({ options: {} })],
   ])("is advertised if %s", (_name, given) => {
-    expect(outcomeOf(advertisedRoutes, new World(given).view).does).toEqual([
+    expect(summarizePlans(advertisedRouteReconciler, new MemoryZone(given).view).operations).toEqual([
       expect.stringMatching(/\+ Route transit_switch=ts1, .*ip_prefix=192\.168\.2\.1\/24/),
     ]);
   });
 
-  itFeeds(advertisedRoutes, [
+  itEnqueues(advertisedRouteReconciler, [
     {
       name: "is requeued when another zone takes the port name",
       given: router(),
-      change: (world) => world.change("icSb", { insert: "Port_Binding", row: foreignPort }),
-      feeds: ["192.168.2.1/24 on ts1"],
+      change: (memoryZone) => memoryZone.change("icSb", { insert: "Port_Binding", row: foreignPort }),
+      enqueues: ["192.168.2.1/24 on ts1"],
     },
   ]);
 });

@@ -1,19 +1,19 @@
 import { describe } from "vitest";
-import { transitRouters } from "../../../../src/core/planners/transit-routers.ts";
-import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
-import { uuidOf } from "../../../harness/memory/rows.ts";
-import { itPlans, rows, zones } from "./cases.ts";
+import { transitRouterReconciler } from "../../../../src/core/planners/transit-routers.ts";
+import type { FixtureRow, FixtureRows } from "../../../harness/memory/rows.ts";
+import { fixtureUuid } from "../../../harness/memory/rows.ts";
+import { itPlans, mergeRows, twoZones } from "./cases.ts";
 
-const asked: Rows = { icNb: { Transit_Router: [{ name: "tr1" }] } };
+const icNbRouter: FixtureRows = { icNb: { Transit_Router: [{ name: "tr1" }] } };
 
-function datapath(more: GivenRow<"icSb", "Datapath_Binding"> = {}): Rows {
+function datapath(more: FixtureRow<"icSb", "Datapath_Binding"> = {}): FixtureRows {
   return {
     icSb: {
       Datapath_Binding: [
         {
           _uuid: "d1",
           type: "transit-router",
-          nb_ic_uuid: uuidOf("icNb", "Transit_Router", "tr1"),
+          nb_ic_uuid: fixtureUuid("icNb", "Transit_Router", "tr1"),
           tunnel_key: 16711682,
           ...more,
         },
@@ -22,7 +22,7 @@ function datapath(more: GivenRow<"icSb", "Datapath_Binding"> = {}): Rows {
   };
 }
 
-function router(name: string, more: GivenRow<"nb", "Logical_Router"> = {}): Rows {
+function router(name: string, more: FixtureRow<"nb", "Logical_Router"> = {}): FixtureRows {
   return {
     nb: {
       Logical_Router: [
@@ -34,11 +34,11 @@ function router(name: string, more: GivenRow<"nb", "Logical_Router"> = {}): Rows
 }
 
 describe("a transit router", () => {
-  itPlans(transitRouters, [
+  itPlans(transitRouterReconciler, [
     {
       name: "gets a datapath, which the leader makes, and a router here",
-      given: rows(zones(), asked),
-      does: [
+      given: mergeRows(twoZones(), icNbRouter),
+      operations: [
         "nb + Logical_Router options={interconn-tr=tr1}, name=tr1",
         "icSb ? Datapath_Binding tunnel_key=16711682 (leader)",
         "icSb ? Datapath_Binding nb_ic_uuid=tr1 (leader)",
@@ -47,43 +47,43 @@ describe("a transit router", () => {
     },
     {
       name: "gets only a router from who is not the leader",
-      given: rows(zones(), asked),
+      given: mergeRows(twoZones(), icNbRouter),
       leader: false,
-      does: ["nb + Logical_Router options={interconn-tr=tr1}, name=tr1"],
+      operations: ["nb + Logical_Router options={interconn-tr=tr1}, name=tr1"],
     },
     {
       name: "is nothing that older servers know",
-      given: rows(zones(), asked),
+      given: mergeRows(twoZones(), icNbRouter),
       without: ["icSb.Datapath_Binding.nb_ic_uuid"],
     },
-    { name: "is left as it is", given: rows(zones(), asked, datapath(), router("tr1")) },
+    { name: "is left as it is", given: mergeRows(twoZones(), icNbRouter, datapath(), router("tr1")) },
     {
       name: "has its router told the key of its datapath",
-      given: rows(zones(), asked, datapath({ tunnel_key: 16711690 }), router("tr1")),
-      does: ["nb ~ Logical_Router tr1: options:requested-tnl-key=16711690"],
+      given: mergeRows(twoZones(), icNbRouter, datapath({ tunnel_key: 16711690 }), router("tr1")),
+      operations: ["nb ~ Logical_Router tr1: options:requested-tnl-key=16711690"],
     },
     {
       name: "goes with its datapath and its router",
-      given: rows(zones(), datapath(), router("tr1")),
-      does: ["nb - Logical_Router tr1", "icSb - Datapath_Binding d1 (leader)"],
+      given: mergeRows(twoZones(), datapath(), router("tr1")),
+      operations: ["nb - Logical_Router tr1", "icSb - Datapath_Binding d1 (leader)"],
     },
     {
       name: "keeps one datapath and one router of several",
-      given: rows(
-        zones(),
-        asked,
+      given: mergeRows(
+        twoZones(),
+        icNbRouter,
         datapath(),
         datapath({ _uuid: "d2", tunnel_key: 16711683 }),
         router("tr1"),
         router("again", { options: { "interconn-tr": "tr1", "requested-tnl-key": "16711683" } }),
       ),
-      does: ["nb - Logical_Router again if ports", "icSb - Datapath_Binding d2 (leader)"],
+      operations: ["nb - Logical_Router again if ports", "icSb - Datapath_Binding d2 (leader)"],
     },
     {
       name: "leaves a router alone that claims to be it and has ports of somebody else",
-      given: rows(
-        zones(),
-        asked,
+      given: mergeRows(
+        twoZones(),
+        icNbRouter,
         datapath(),
         router("tr1", { ports: ["a"] }),
         router("again", {
@@ -91,7 +91,7 @@ describe("a transit router", () => {
           options: { "interconn-tr": "tr1", "requested-tnl-key": "16711683" },
         }),
       ),
-      says: ["warn: doubly-claimed of Logical_Router again, by Logical_Router tr1"],
+      messages: ["warn: doubly-claimed of Logical_Router again, by Logical_Router tr1"],
     },
   ]);
 });

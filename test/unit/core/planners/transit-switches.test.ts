@@ -1,12 +1,12 @@
 import { describe } from "vitest";
-import { transitSwitches } from "../../../../src/core/planners/transit-switches.ts";
-import type { GivenRow, Rows } from "../../../harness/memory/rows.ts";
-import { uuidOf } from "../../../harness/memory/rows.ts";
-import { itPlans, rows, zones } from "./cases.ts";
+import { transitSwitchReconciler } from "../../../../src/core/planners/transit-switches.ts";
+import type { FixtureRow, FixtureRows } from "../../../harness/memory/rows.ts";
+import { fixtureUuid } from "../../../harness/memory/rows.ts";
+import { itPlans, mergeRows, twoZones } from "./cases.ts";
 
-const asked: Rows = { icNb: { Transit_Switch: [{ name: "ts1" }] } };
+const icNbSwitch: FixtureRows = { icNb: { Transit_Switch: [{ name: "ts1" }] } };
 
-function datapath(more: GivenRow<"icSb", "Datapath_Binding"> = {}): Rows {
+function datapath(more: FixtureRow<"icSb", "Datapath_Binding"> = {}): FixtureRows {
   return {
     icSb: {
       Datapath_Binding: [
@@ -14,7 +14,7 @@ function datapath(more: GivenRow<"icSb", "Datapath_Binding"> = {}): Rows {
           _uuid: "d1",
           transit_switch: "ts1",
           type: "transit-switch",
-          nb_ic_uuid: uuidOf("icNb", "Transit_Switch", "ts1"),
+          nb_ic_uuid: fixtureUuid("icNb", "Transit_Switch", "ts1"),
           tunnel_key: 16711682,
           ...more,
         },
@@ -23,7 +23,7 @@ function datapath(more: GivenRow<"icSb", "Datapath_Binding"> = {}): Rows {
   };
 }
 
-const known: Rows = {
+const nbSwitch: FixtureRows = {
   nb: {
     Logical_Switch: [
       {
@@ -34,14 +34,14 @@ const known: Rows = {
   },
 };
 /** Another switch that claims to stand for it. */
-const claims: Rows = {
+const duplicateClaims: FixtureRows = {
   nb: {
     Logical_Switch: [
       { name: "ts1 again", other_config: { "interconn-ts": "ts1", "requested-tnl-key": "16711683" } },
     ],
   },
 };
-const vxlan: Rows = {
+const vxlan: FixtureRows = {
   icNb: { IC_NB_Global: [{ options: { vxlan_mode: "true" } }] },
   icSb: {
     Encap: [{ _uuid: "e1", type: "vxlan", ip: "10.0.0.1" }],
@@ -49,41 +49,41 @@ const vxlan: Rows = {
   },
 };
 
-const made =
+const expectedInsert =
   "icSb + Datapath_Binding transit_switch=ts1, type=transit-switch, nb_ic_uuid=ts1, tunnel_key=16711682 (leader)";
 
 describe("a transit switch", () => {
-  itPlans(transitSwitches, [
+  itPlans(transitSwitchReconciler, [
     {
       name: "gets a datapath, which the leader makes, and a switch here",
-      given: rows(zones(), asked),
-      does: [
+      given: mergeRows(twoZones(), icNbSwitch),
+      operations: [
         "nb + Logical_Switch other_config={interconn-ts=ts1, ic-vxlan_mode=false}, name=ts1",
         "icSb ? Datapath_Binding tunnel_key=16711682 (leader)",
         "icSb ? Datapath_Binding transit_switch=ts1 (leader)",
-        made,
+        expectedInsert,
       ],
     },
     {
       name: "gets only a switch from who is not the leader",
-      given: rows(zones(), asked),
+      given: mergeRows(twoZones(), icNbSwitch),
       leader: false,
-      does: ["nb + Logical_Switch other_config={interconn-ts=ts1, ic-vxlan_mode=false}, name=ts1"],
+      operations: ["nb + Logical_Switch other_config={interconn-ts=ts1, ic-vxlan_mode=false}, name=ts1"],
     },
     {
       name: "gets nothing before the zone has its row",
-      given: rows({ nb: { NB_Global: [{ name: "az1" }] } }, asked),
+      given: mergeRows({ nb: { NB_Global: [{ name: "az1" }] } }, icNbSwitch),
     },
-    { name: "is left as it is", given: rows(zones(), asked, datapath(), known) },
+    { name: "is left as it is", given: mergeRows(twoZones(), icNbSwitch, datapath(), nbSwitch) },
     {
       name: "has its switch told the key of its datapath",
-      given: rows(zones(), asked, datapath({ tunnel_key: 16711690 }), known),
-      does: ["nb ~ Logical_Switch ts1: other_config:requested-tnl-key=16711690"],
+      given: mergeRows(twoZones(), icNbSwitch, datapath({ tunnel_key: 16711690 }), nbSwitch),
+      operations: ["nb ~ Logical_Switch ts1: other_config:requested-tnl-key=16711690"],
     },
     {
       name: "gets a key of the fewer that VXLAN has room for",
-      given: rows(zones(), asked, datapath(), known, vxlan),
-      does: [
+      given: mergeRows(twoZones(), icNbSwitch, datapath(), nbSwitch, vxlan),
+      operations: [
         "nb ~ Logical_Switch ts1: other_config:ic-vxlan_mode=true",
         "icSb ? Datapath_Binding tunnel_key=1025 (leader)",
         "icSb ~ Datapath_Binding d1: tunnel_key=1025 (leader)",
@@ -91,62 +91,81 @@ describe("a transit switch", () => {
     },
     {
       name: "gets another key than one that another datapath has, whose uuid is lower",
-      given: rows(zones(), asked, datapath({ _uuid: "ffffffff-0000-0000-0000-000000000000" }), known, {
-        icNb: { Transit_Switch: [{ name: "ts2" }] },
-        nb: {
-          Logical_Switch: [
-            {
-              name: "ts2",
-              other_config: {
-                "interconn-ts": "ts2",
-                "requested-tnl-key": "16711682",
-                "ic-vxlan_mode": "false",
+      given: mergeRows(
+        twoZones(),
+        icNbSwitch,
+        datapath({ _uuid: "ffffffff-0000-0000-0000-000000000000" }),
+        nbSwitch,
+        {
+          icNb: { Transit_Switch: [{ name: "ts2" }] },
+          nb: {
+            Logical_Switch: [
+              {
+                name: "ts2",
+                other_config: {
+                  "interconn-ts": "ts2",
+                  "requested-tnl-key": "16711682",
+                  "ic-vxlan_mode": "false",
+                },
               },
-            },
-          ],
+            ],
+          },
+          icSb: {
+            Datapath_Binding: [
+              {
+                _uuid: "00000000-0000-0000-0000-000000000001",
+                transit_switch: "ts2",
+                type: "transit-switch",
+                nb_ic_uuid: fixtureUuid("icNb", "Transit_Switch", "ts2"),
+                tunnel_key: 16711682,
+              },
+            ],
+          },
         },
-        icSb: {
-          Datapath_Binding: [
-            {
-              _uuid: "00000000-0000-0000-0000-000000000001",
-              transit_switch: "ts2",
-              type: "transit-switch",
-              nb_ic_uuid: uuidOf("icNb", "Transit_Switch", "ts2"),
-              tunnel_key: 16711682,
-            },
-          ],
-        },
-      }),
-      does: [
+      ),
+      operations: [
         "icSb ? Datapath_Binding tunnel_key=16711683 (leader)",
         "icSb ~ Datapath_Binding ffffffff-0000-0000-0000-000000000000: tunnel_key=16711683 (leader)",
       ],
     },
     {
       name: "keeps its key when a datapath of nothing has it, too",
-      given: rows(zones(), asked, datapath({ _uuid: "d2" }), known, {
+      given: mergeRows(twoZones(), icNbSwitch, datapath({ _uuid: "d2" }), nbSwitch, {
         icSb: { Datapath_Binding: [{ _uuid: "d1", transit_switch: "gone", tunnel_key: 16711682 }] },
       }),
-      does: ["icSb - Datapath_Binding d1 (leader)"],
+      operations: ["icSb - Datapath_Binding d1 (leader)"],
     },
     {
       name: "keeps the datapath whose key is in use, whatever others there are",
-      given: rows(zones(), asked, datapath({ _uuid: "d2" }), known, datapath({ tunnel_key: 16711681 })),
-      does: ["icSb - Datapath_Binding d1 (leader)"],
+      given: mergeRows(
+        twoZones(),
+        icNbSwitch,
+        datapath({ _uuid: "d2" }),
+        nbSwitch,
+        datapath({ tunnel_key: 16711681 }),
+      ),
+      operations: ["icSb - Datapath_Binding d1 (leader)"],
     },
     {
       name: "goes with its datapath and its switch",
-      given: rows(zones(), datapath(), known),
-      does: ["nb - Logical_Switch ts1", "icSb - Datapath_Binding d1 (leader)"],
+      given: mergeRows(twoZones(), datapath(), nbSwitch),
+      operations: ["nb - Logical_Switch ts1", "icSb - Datapath_Binding d1 (leader)"],
     },
     {
       name: "keeps one datapath and one switch of several",
-      given: rows(zones(), asked, datapath(), datapath({ _uuid: "d2", tunnel_key: 16711683 }), known, claims),
-      does: ["nb - Logical_Switch ts1 again if ports", "icSb - Datapath_Binding d2 (leader)"],
+      given: mergeRows(
+        twoZones(),
+        icNbSwitch,
+        datapath(),
+        datapath({ _uuid: "d2", tunnel_key: 16711683 }),
+        nbSwitch,
+        duplicateClaims,
+      ),
+      operations: ["nb - Logical_Switch ts1 again if ports", "icSb - Datapath_Binding d2 (leader)"],
     },
     {
       name: "leaves a switch alone that claims to be it and has ports of somebody else",
-      given: rows(zones(), asked, datapath(), {
+      given: mergeRows(twoZones(), icNbSwitch, datapath(), {
         nb: {
           Logical_Switch: [
             {
@@ -167,22 +186,26 @@ describe("a transit switch", () => {
           Logical_Switch_Port: [{ name: "a" }, { name: "b" }],
         },
       }),
-      says: ["warn: doubly-claimed of Logical_Switch ts1 again, by Logical_Switch ts1"],
+      messages: ["warn: doubly-claimed of Logical_Switch ts1 again, by Logical_Switch ts1"],
     },
   ]);
 });
 
 describe("a datapath of no transit switch", () => {
-  itPlans(transitSwitches, [
+  itPlans(transitSwitchReconciler, [
     {
       name: "goes",
-      given: rows(zones(), datapath({ transit_switch: "", type: null })),
-      does: ["icSb - Datapath_Binding d1 (leader)"],
+      given: mergeRows(twoZones(), datapath({ transit_switch: "", type: null })),
+      operations: ["icSb - Datapath_Binding d1 (leader)"],
     },
-    { name: "is left to the leader", given: rows(zones(), datapath({ transit_switch: "" })), leader: false },
+    {
+      name: "is left to the leader",
+      given: mergeRows(twoZones(), datapath({ transit_switch: "" })),
+      leader: false,
+    },
     {
       name: "is left alone if it is a transit router's",
-      given: rows(zones(), datapath({ transit_switch: "", type: "transit-router" })),
+      given: mergeRows(twoZones(), datapath({ transit_switch: "", type: "transit-router" })),
     },
   ]);
 });

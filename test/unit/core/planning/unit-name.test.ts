@@ -1,34 +1,35 @@
 import { describe, expect, it } from "vitest";
 import { joinKey } from "../../../../src/core/model/keys.ts";
-import type { View } from "../../../../src/core/model/view.ts";
-import { PLANNERS } from "../../../../src/core/planners/all.ts";
-import { unitName } from "../../../../src/core/planning/unit-name.ts";
+import type { ZoneView } from "../../../../src/core/model/view.ts";
+import { RECONCILERS } from "../../../../src/core/planners/all.ts";
+import { formatWorkItemName } from "../../../../src/core/planning/unit-name.ts";
 
 const ROUTER = "11111111-2222-3333-4444-555555555555";
-const none = { get: () => undefined };
+const emptyTable = { get: () => undefined };
 const view = {
   identity: { name: "az1" },
   nb: { Logical_Router: { get: (uuid: string) => (uuid === ROUTER ? { name: "lr1" } : undefined) } },
-  icNb: { Transit_Router: none },
-} as unknown as View;
+  icNb: { Transit_Router: emptyTable },
+} as unknown as ZoneView;
 
-function nameOf(planner: string, ...parts: [string, ...string[]]): string {
-  const found = PLANNERS.find(({ name }) => name === planner);
-  if (found === undefined) throw new Error(`no planner ${planner}`);
-  return unitName({ planner: found, key: joinKey(...parts) }, view);
+function formatName(reconcilerName: string, ...parts: [string, ...string[]]): string {
+  const found = RECONCILERS.find(({ name }) => name === reconcilerName);
+  if (found === undefined) throw new Error(`no planner ${reconcilerName}`);
+  return formatWorkItemName({ reconciler: found, key: joinKey(...parts) }, view);
 }
 
 describe("units in messages", () => {
   it("have names for people", () => {
-    expect(nameOf("advertised-routes", "ts1", "10.66.2.0/24")).toBe("10.66.2.0/24 on ts1");
-    expect(nameOf("learned-routes", ROUTER, "10.66.2.0/24")).toBe("10.66.2.0/24 of router lr1");
-    expect(nameOf("transit-routers", "router", "tr1")).toBe("tr1");
-    expect(nameOf("availability-zone", "")).toBe("az1");
-    expect(nameOf("transit-switches", "")).toBe("datapaths of no transit switch");
-    expect(nameOf("gateways", "gw1")).toBe("gw1");
+    expect(formatName("advertised-routes", "ts1", "10.66.2.0/24")).toBe("10.66.2.0/24 on ts1");
+    expect(formatName("learned-routes", ROUTER, "10.66.2.0/24")).toBe("10.66.2.0/24 of router lr1");
+    expect(formatName("transit-routers", "router", "tr1")).toBe("tr1");
+    expect(formatName("availability-zone", "")).toBe("az1");
+    expect(formatName("transit-switches", "")).toBe("datapaths of no transit switch");
+    expect(formatName("gateways", "gw1")).toBe("gw1");
   });
 
   it("never have what joins the parts of a key", () => {
-    for (const { name } of PLANNERS) expect(nameOf(name, "a", "b", "c", "d", "e")).not.toContain("\u0000");
+    for (const { name } of RECONCILERS)
+      expect(formatName(name, "a", "b", "c", "d", "e")).not.toContain("\u0000");
   });
 });

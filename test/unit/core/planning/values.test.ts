@@ -1,7 +1,7 @@
 import { parseSchema } from "ovsdb-client-ts";
 import { describe, expect, it } from "vitest";
-import { placeholder } from "../../../../src/core/planning/operations.ts";
-import { whyImpossible } from "../../../../src/core/planning/values.ts";
+import { createPlaceholder } from "../../../../src/core/planning/operations.ts";
+import { validateColumnValue } from "../../../../src/core/planning/values.ts";
 
 const UUID = "00000000-0000-4000-8000-000000000001";
 const schema = parseSchema({
@@ -25,10 +25,10 @@ const schema = parseSchema({
   },
 });
 
-function why(column: string, value: Parameters<typeof whyImpossible>[0]): string | null {
+function validate(column: string, value: Parameters<typeof validateColumnValue>[0]): string | null {
   const described = schema.tables.get("T")?.columns.get(column);
   if (described === undefined) throw new Error(`no column ${column}`);
-  return whyImpossible(value, described);
+  return validateColumnValue(value, described);
 }
 
 describe("whyImpossible", () => {
@@ -41,13 +41,13 @@ describe("whyImpossible", () => {
     ["many", new Set<string>()],
     ["maybe", null],
     ["row", UUID],
-    ["row", placeholder(1)],
+    ["row", createPlaceholder(1)],
     ["map", { a: "b" }],
     ["map", new Map([["a", "ä"]])],
     ["real", 0.5],
     ["integer", 2n ** 62n],
   ])("lets %s be %s", (column, value) => {
-    expect(why(column, value)).toBeNull();
+    expect(validate(column, value)).toBeNull();
   });
 
   it.each([
@@ -66,13 +66,13 @@ describe("whyImpossible", () => {
     ["many", { a: "b" }, '{"a":"b"} is no set'],
     ["some", [], "it must not be empty"],
     ["row", "nobody", '"nobody" is no uuid'],
-    ["short", placeholder(1), "a row can't be referred to here"],
+    ["short", createPlaceholder(1), "a row can't be referred to here"],
     ["map", "a", '"a" is no map'],
     ["map", ["a"], '["a"] is no map'],
     ["map", { a: 1 }, "1 is no string"],
     ["real", Number.NaN, "null is no real"],
     ["integer", 2n ** 63n, '"9223372036854775808" is no integer'],
   ])("doesn't let %s be %s", (column, value, text) => {
-    expect(why(column, value)).toBe(text);
+    expect(validate(column, value)).toBe(text);
   });
 });

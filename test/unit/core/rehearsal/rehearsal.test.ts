@@ -1,13 +1,19 @@
 // What would be written, played to its end in memory, and what is kept of it.
 import { describe, expect, it } from "vitest";
-import { PLANNERS } from "../../../../src/core/planners/index.ts";
-import type { Planner } from "../../../../src/core/planning/index.ts";
+import { RECONCILERS } from "../../../../src/core/planners/index.ts";
+import type { Reconciler } from "../../../../src/core/planning/index.ts";
 import { describeRows, updateRow } from "../../../../src/core/planning/index.ts";
-import { comparePlans, Permit, readPlan, rehearse, writePlan } from "../../../../src/core/rehearsal/index.ts";
-import type { Rows } from "../../../harness/memory/rows.ts";
-import { World } from "../../../harness/memory/rows.ts";
+import {
+  comparePlans,
+  PlanAllowlist,
+  parsePlan,
+  serializePlan,
+  simulate,
+} from "../../../../src/core/rehearsal/index.ts";
+import type { FixtureRows } from "../../../harness/memory/rows.ts";
+import { MemoryZone } from "../../../harness/memory/rows.ts";
 
-const newZone: Rows = {
+const newZone: FixtureRows = {
   nb: { NB_Global: [{ name: "az1" }] },
   icNb: { Transit_Switch: [{ name: "ts1" }], IC_NB_Global: [{}] },
   icSb: { IC_SB_Global: [{}] },
@@ -15,8 +21,8 @@ const newZone: Rows = {
 
 describe("a rehearsal", () => {
   it("goes on until nothing is left, and leaves the rows alone that it began with", async () => {
-    const { databases, view } = new World(newZone);
-    const { rows, view: then, unfinished } = await rehearse(databases, PLANNERS);
+    const { databases, view } = new MemoryZone(newZone);
+    const { rows, view: then, unfinished } = await simulate(databases, RECONCILERS);
     expect(unfinished).toBeNull();
     expect(rows.map(({ table, action }) => `${action} ${table}`)).toEqual([
       "insert Availability_Zone",
@@ -28,7 +34,7 @@ describe("a rehearsal", () => {
   });
 
   it("says what a server would refuse, and does the rest", async () => {
-    const { databases } = new World({
+    const { databases } = new MemoryZone({
       ...newZone,
       sb: {
         Encap: [{ _uuid: "e", type: "geneve", ip: "10.0.0.1", chassis_name: "gw1" }],
@@ -41,32 +47,34 @@ describe("a rehearsal", () => {
         Gateway: [{ name: "other", availability_zone: "az2", encaps: ["f"] }],
       },
     });
-    const { rows, problems } = await rehearse(databases, PLANNERS);
+    const { rows, problems } = await simulate(databases, RECONCILERS);
     expect(problems).toMatchObject([{ name: "gw1", text: expect.stringContaining("constraint violation") }]);
     expect(rows).toContainEqual(expect.objectContaining({ table: "Logical_Switch", action: "insert" }));
   });
 
   it("gives up where one thing undoes another", async () => {
-    const restless: Planner = {
+    const restless: Reconciler = {
       name: "restless",
       writes: ["nb"],
-      leads: false,
-      feeds: {},
-      units: () => ["it"],
+      dependsOnLeader: false,
+      watches: {},
+      keys: () => ["it"],
       plan(_key, view, plan) {
         const row = view.nb.NB_Global.first();
         const name = row?.name === "a" ? "b" : "a";
         if (row !== undefined) updateRow(view, plan, "nb", "NB_Global", row, { columns: { name }, why: "" });
       },
     };
-    const { unfinished } = await rehearse(new World(newZone).databases, [restless]);
+    const { unfinished } = await simulate(new MemoryZone(newZone).databases, [restless]);
     expect(unfinished).toContain("restless: it");
   });
 });
 
 describe("a plan that was kept", () => {
-  const plan = async (rows: Rows) => (await rehearse(new World(rows).databases, PLANNERS)).rows;
-  const kept = async () => readPlan(writePlan({ zone: "az1", made: "", rows: await plan(newZone) })).rows;
+  const plan = async (rows: FixtureRows) =>
+    (await simulate(new MemoryZone(rows).databases, RECONCILERS)).rows;
+  const kept = async () =>
+    parsePlan(serializePlan({ zone: "az1", made: "", rows: await plan(newZone) })).rows;
 
   it("is still what is to be done if only keys are others", async () => {
     const icSb = { ...newZone.icSb, Datapath_Binding: [{ transit_switch: "x", tunnel_key: 16711682 }] };
@@ -78,21 +86,21 @@ describe("a plan that was kept", () => {
   });
 
   it("permits what it names, with these values, and nothing else", async () => {
-    const { transactions } = await rehearse(new World(newZone).databases, PLANNERS);
-    const permit = new Permit(await kept());
-    expect(transactions.flatMap((one) => permit.strangers(one))).toEqual([]);
+    const { transactions } = await simulate(new MemoryZone(newZone).databases, RECONCILERS);
+    const permit = new PlanAllowlist(await kept());
+    expect(transactions.flatMap((one) => permit.findUnplannedRows(one))).toEqual([]);
     const icNb = { Transit_Switch: [{ name: "ts2" }], IC_NB_Global: [{}] };
-    const others = await rehearse(new World({ ...newZone, icNb }).databases, PLANNERS);
-    const strangers = others.transactions.flatMap((one) => permit.strangers(one));
+    const others = await simulate(new MemoryZone({ ...newZone, icNb }).databases, RECONCILERS);
+    const strangers = others.transactions.flatMap((one) => permit.findUnplannedRows(one));
     expect(strangers).toEqual(describeRows(others.transactions).filter(({ name }) => name === "ts2"));
   });
 
   it("says why a text is none", () => {
-    expect(() => readPlan("{")).toThrow("it is no JSON");
-    expect(() => readPlan("{}")).toThrow("it is no plan");
-    expect(() => readPlan('{"format":"ovn-ic sync plan","version":9}')).toThrow("use a newer one");
+    expect(() => parsePlan("{")).toThrow("it is no JSON");
+    expect(() => parsePlan("{}")).toThrow("it is no plan");
+    expect(() => parsePlan('{"format":"ovn-ic sync plan","version":9}')).toThrow("use a newer one");
     const rows = [{ database: "OVN_Northbound", table: "T", action: "drop" }];
     const damaged = JSON.stringify({ format: "ovn-ic sync plan", version: 1, zone: "", made: "", rows });
-    expect(() => readPlan(damaged)).toThrow("it is damaged");
+    expect(() => parsePlan(damaged)).toThrow("it is damaged");
   });
 });

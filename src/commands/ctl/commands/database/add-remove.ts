@@ -2,17 +2,25 @@
 import type { ColumnSchema, TableSchema } from "ovsdb-client-ts";
 import { CommandError } from "../../../cli/index.ts";
 import type { AnyRow, Behaviour, CommandContext, NeedsContext } from "../../command/index.ts";
-import type { Element, ParseType } from "../../datum/index.ts";
-import { datumOf, elementsOf, parseElements } from "../../datum/index.ts";
-import { findColumn, findRecordToKeep, findTable, keepColumns, needRecords } from "../../find/index.ts";
+import type { DatumElement, DatumParseType } from "../../datum/index.ts";
+import { datumToElements, elementsToDatum, parseElements } from "../../datum/index.ts";
+import {
+  findColumn,
+  findTable,
+  monitorRecords,
+  requireVerifiedRecord,
+  verifyColumns,
+} from "../../find/index.ts";
 
 export const add: Behaviour = {
-  needs: needColumn,
+  needs: monitorColumn,
   run: (context) => {
-    const { table, column, row, values } = target(context);
+    const { table, column, row, values } = resolveTarget(context);
     if (row === undefined) return;
-    const added = values.flatMap((value) => parseElements(value, someOf(column), context.symbols.resolve));
-    checkLargest(table, column, elementsOf(row[column.name] ?? null), added);
+    const added = values.flatMap((value) =>
+      parseElements(value, getArgumentType(column), context.symbols.resolve),
+    );
+    checkMaxElements(table, column, datumToElements(row[column.name] ?? null), added);
     if (column.kind === "scalar") return;
     for (const [key, value] of added) {
       // A key that the map has keeps its value.
@@ -23,15 +31,15 @@ export const add: Behaviour = {
 };
 
 export const remove: Behaviour = {
-  needs: needColumn,
+  needs: monitorColumn,
   run: (context) => {
-    const { table, column, row, values } = target(context);
+    const { table, column, row, values } = resolveTarget(context);
     if (row === undefined) return;
-    keepColumns(context, table.name, row, [column.name]);
-    const removed = values.flatMap((value) => parseRemoved(context, column, value));
-    const left = new Map(elementsOf(row[column.name] ?? null).map(([key, value]) => [key, value]));
+    verifyColumns(context, table.name, row, [column.name]);
+    const removed = values.flatMap((value) => parseElementsToRemove(context, column, value));
+    const left = new Map(datumToElements(row[column.name] ?? null).map(([key, value]) => [key, value]));
     for (const [key, value] of removed) if (value === undefined || left.get(key) === value) left.delete(key);
-    if (left.size < column.min) throw tooFew(table, column, left.size);
+    if (left.size < column.min) throw tooFewElementsError(table, column, left.size);
     if (column.kind === "scalar") return;
     for (const [key, value] of removed) {
       const gone = value === undefined ? [key] : new Map([[key, value]]);
@@ -44,7 +52,7 @@ export const clear: Behaviour = {
   needs: (context) => {
     const [name = "", record = "", ...columns] = context.args;
     const table = findTable(context.schema, name);
-    needRecords(context, table, [record]);
+    monitorRecords(context, table, [record]);
     context.need(
       table,
       columns.map((column) => findColumn(table, column)),
@@ -54,46 +62,50 @@ export const clear: Behaviour = {
   run: (context) => {
     const [name = "", record = "", ...columns] = context.args;
     const table = findTable(context.schema, name);
-    const row = findRecordToKeep(context.options.has("if-exists"), context, table, record);
+    const row = requireVerifiedRecord(context.options.has("if-exists"), context, table, record);
     if (row === undefined) return;
     for (const columnName of columns) {
       const column = findColumn(table, columnName);
-      if (column.min > 0) throw notEmptiable(table, column);
-      context.txn.update(table.name, row._uuid, { [column.name]: datumOf(column.kind, []) });
+      if (column.min > 0) throw cannotClearError(table, column);
+      context.txn.update(table.name, row._uuid, { [column.name]: elementsToDatum(column.kind, []) });
     }
   },
 };
 
-function needColumn(context: NeedsContext): void {
+function monitorColumn(context: NeedsContext): void {
   const [name = "", record = "", column = ""] = context.args;
   const table = findTable(context.schema, name);
-  needRecords(context, table, [record]);
+  monitorRecords(context, table, [record]);
   context.need(table, [findColumn(table, column)], false);
 }
 
-interface Target {
+interface ColumnTarget {
   readonly table: TableSchema;
   readonly column: ColumnSchema;
   readonly row: AnyRow | undefined;
   readonly values: readonly string[];
 }
 
-function target(context: CommandContext): Target {
+function resolveTarget(context: CommandContext): ColumnTarget {
   const [name = "", record = "", columnName = "", ...values] = context.args;
   const table = findTable(context.schema, name);
-  const row = findRecordToKeep(context.options.has("if-exists"), context, table, record);
+  const row = requireVerifiedRecord(context.options.has("if-exists"), context, table, record);
   return { table, column: findColumn(table, columnName), row, values };
 }
 
 /** An argument holds at least one element, and may hold any number. */
-function someOf(column: ColumnSchema): ParseType {
+function getArgumentType(column: ColumnSchema): DatumParseType {
   const kind = column.value === null ? "set" : "map";
   return { kind, key: column.key, value: column.value, min: 1, max: Number.POSITIVE_INFINITY };
 }
 
 /** Of a map, pairs that are removed if they are exactly so, or else keys. */
-function parseRemoved({ symbols }: CommandContext, column: ColumnSchema, text: string): Element[] {
-  const type = someOf(column);
+function parseElementsToRemove(
+  { symbols }: CommandContext,
+  column: ColumnSchema,
+  text: string,
+): DatumElement[] {
+  const type = getArgumentType(column);
   if (column.value === null) return parseElements(text, type, symbols.resolve);
   try {
     return parseElements(text, type, symbols.resolve);
@@ -103,11 +115,11 @@ function parseRemoved({ symbols }: CommandContext, column: ColumnSchema, text: s
   }
 }
 
-function checkLargest(
+function checkMaxElements(
   table: TableSchema,
   column: ColumnSchema,
-  old: readonly Element[],
-  added: readonly Element[],
+  old: readonly DatumElement[],
+  added: readonly DatumElement[],
 ): void {
   const count = new Set([...old, ...added].map(([key]) => key)).size;
   if (count <= column.max) return;
@@ -118,7 +130,7 @@ function checkLargest(
   );
 }
 
-function tooFew(table: TableSchema, column: ColumnSchema, count: number): CommandError {
+function tooFewElementsError(table: TableSchema, column: ColumnSchema, count: number): CommandError {
   const elements = column.value === null ? "values" : "pairs";
   return new CommandError(
     `"remove" operation would put ${count} ${elements} in column ${column.name} of table ${table.name} ` +
@@ -126,7 +138,7 @@ function tooFew(table: TableSchema, column: ColumnSchema, count: number): Comman
   );
 }
 
-function notEmptiable(table: TableSchema, column: ColumnSchema): CommandError {
+function cannotClearError(table: TableSchema, column: ColumnSchema): CommandError {
   return new CommandError(
     `"clear" operation cannot be applied to column ${column.name} of table ${table.name}, ` +
       "which is not allowed to be empty",

@@ -17,7 +17,7 @@ const UUID_COLUMN: OutputColumn = {
 };
 
 /** The columns that `--columns` names, in its order; null stands for `_uuid`. Without it all, by name. */
-export function shownColumns(options: CommandOptions, table: TableSchema): (ColumnSchema | null)[] {
+export function selectOutputColumns(options: CommandOptions, table: TableSchema): (ColumnSchema | null)[] {
   const list = options.get("columns") ?? null;
   if (list === null) {
     return [null, ...[...table.columns.values()].sort((a, b) => (a.name < b.name ? -1 : 1))];
@@ -28,8 +28,8 @@ export function shownColumns(options: CommandOptions, table: TableSchema): (Colu
 }
 
 /** Declares the columns, of whichever rows. */
-export function needShownColumns(context: NeedsContext, table: TableSchema): void {
-  const columns = shownColumns(context.options, table);
+export function monitorOutputColumns(context: NeedsContext, table: TableSchema): void {
+  const columns = selectOutputColumns(context.options, table);
   context.need(
     table,
     columns.filter((column) => column !== null),
@@ -38,7 +38,10 @@ export function needShownColumns(context: NeedsContext, table: TableSchema): voi
 }
 
 /** Rows of the database as a table to be printed. */
-export function rowsTable(rows: readonly AnyRow[], columns: readonly (ColumnSchema | null)[]): OutputTable {
+export function buildOutputTable(
+  rows: readonly AnyRow[],
+  columns: readonly (ColumnSchema | null)[],
+): OutputTable {
   return {
     columns: columns.map((column) =>
       column === null ? UUID_COLUMN : { heading: column.name, type: column },

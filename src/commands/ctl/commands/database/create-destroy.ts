@@ -3,7 +3,7 @@ import type { TableSchema, Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import { CommandError } from "../../../cli/index.ts";
 import type { Behaviour, CommandContext } from "../../command/index.ts";
-import { findRecordToKeep, findTable, needRecords, rowsOf } from "../../find/index.ts";
+import { findTable, getVisibleRows, monitorRecords, requireVerifiedRecord } from "../../find/index.ts";
 import { applySetting } from "./set.ts";
 
 export const create: Behaviour = {
@@ -48,7 +48,7 @@ export const destroy: Behaviour = {
     const [name = "", ...records] = context.args;
     const table = findTable(context.schema, name);
     if (context.options.has("all")) context.need(table);
-    else needRecords(context, table, records);
+    else monitorRecords(context, table, records);
   },
   run: (context) => {
     const { args, options, schema } = context;
@@ -63,9 +63,9 @@ export const destroy: Behaviour = {
     if (records.length === 0 && !all) {
       context.warn("either --all or records argument should be specified", "db_ctl_base");
     }
-    if (all) for (const row of [...rowsOf(context, table)]) destroyRow(context, table, row._uuid);
+    if (all) for (const row of [...getVisibleRows(context, table)]) destroyRow(context, table, row._uuid);
     for (const record of records) {
-      const row = findRecordToKeep(ifExists, context, table, record);
+      const row = requireVerifiedRecord(ifExists, context, table, record);
       if (row !== undefined) destroyRow(context, table, row._uuid);
     }
   },
@@ -76,6 +76,6 @@ export const destroy: Behaviour = {
  * nothing does. One that the line itself has made is not made then, and the server refuses a reference to it.
  */
 function destroyRow({ txn, destroyed }: CommandContext, table: TableSchema, uuid: Uuid): void {
-  if (table.isRoot || txn.inserts(uuid)) txn.delete(table.name, uuid);
+  if (table.isRoot || txn.isInserted(uuid)) txn.delete(table.name, uuid);
   else destroyed.add(uuid);
 }

@@ -2,24 +2,24 @@
 import type { TableSchema } from "ovsdb-client-ts";
 import { CommandError } from "../../../cli/index.ts";
 import type { AnyRow, Behaviour, CommandContext } from "../../command/index.ts";
-import { elementsOf, formatAtom, formatDatum, parseAtom } from "../../datum/index.ts";
+import { datumToElements, formatAtom, formatDatum, parseAtom } from "../../datum/index.ts";
 import {
-  argumentColumn,
-  findRecordToKeep,
   findTable,
-  keepColumns,
-  needRecords,
+  monitorRecords,
   parseColumnKey,
+  parseColumnName,
+  requireVerifiedRecord,
+  verifyColumns,
 } from "../../find/index.ts";
 
 export const get: Behaviour = {
   needs: (context) => {
     const [name = "", record = "", ...columns] = context.args;
     const table = findTable(context.schema, name);
-    needRecords(context, table, [record]);
+    monitorRecords(context, table, [record]);
     context.need(
       table,
-      columns.filter((column) => !isUuid(column)).map((arg) => argumentColumn(arg, table)),
+      columns.filter((column) => !isUuidColumn(column)).map((arg) => parseColumnName(arg, table)),
       false,
     );
   },
@@ -32,7 +32,7 @@ export const get: Behaviour = {
       throw new CommandError("--if-exists and --id may not be specified together");
     }
     const table = findTable(context.schema, name);
-    const row = findRecordToKeep(ifExists, context, table, record);
+    const row = requireVerifiedRecord(ifExists, context, table, record);
     if (row === undefined) return;
     if (symbol !== null) {
       const used = symbols.has(symbol);
@@ -44,25 +44,27 @@ export const get: Behaviour = {
       symbols.assign(symbol, row._uuid, true);
     }
     for (const column of columns) {
-      context.print(isUuid(column) ? `${row._uuid}\n` : `${value(context, table, row, column)}\n`);
+      context.print(
+        isUuidColumn(column) ? `${row._uuid}\n` : `${formatColumnValue(context, table, row, column)}\n`,
+      );
     }
   },
 };
 
-function isUuid(column: string): boolean {
+function isUuidColumn(column: string): boolean {
   return column.toLowerCase() === "_uuid";
 }
 
-function value(context: CommandContext, table: TableSchema, row: AnyRow, arg: string): string {
+function formatColumnValue(context: CommandContext, table: TableSchema, row: AnyRow, arg: string): string {
   const { column, key } = parseColumnKey(arg, table);
-  keepColumns(context, table.name, row, [column.name]);
+  verifyColumns(context, table.name, row, [column.name]);
   const datum = row[column.name] ?? null;
   if (key === null) return formatDatum(datum, column);
   if (column.value === null) {
     throw new CommandError(`cannot specify key to get for non-map column ${column.name}`);
   }
   const atom = parseAtom(key, column.key, context.symbols.resolve);
-  const found = elementsOf(datum).find(([candidate]) => candidate === atom)?.[1];
+  const found = datumToElements(datum).find(([candidate]) => candidate === atom)?.[1];
   if (found !== undefined) return formatAtom(found, column.value.type === "uuid");
   if (context.options.has("if-exists")) return "";
   const record = context.args[1] ?? "";

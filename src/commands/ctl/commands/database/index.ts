@@ -7,9 +7,9 @@ import { find, list } from "./list.ts";
 import { set } from "./set.ts";
 import { waitUntil } from "./wait-until.ts";
 
-export { applySetting, needSettings } from "./set.ts";
+export { applySetting, monitorSettingColumns } from "./set.ts";
 
-export const behaviours: Behaviours = {
+export const handlers: Behaviours = {
   list,
   find,
   get,

@@ -4,32 +4,36 @@ import { CommandError } from "../../../cli/index.ts";
 import type { Behaviour, CommandContext, NeedsContext } from "../../command/index.ts";
 import { parseAtom, parseDatum } from "../../datum/index.ts";
 import {
-  argumentColumn,
-  findRecordToKeep,
   findTable,
-  needRecords,
+  monitorRecords,
   parseColumnKeyValue,
+  parseColumnName,
+  requireVerifiedRecord,
 } from "../../find/index.ts";
 
 export const set: Behaviour = {
   needs: (context) => {
     const [name = "", record = "", ...settings] = context.args;
     const table = findTable(context.schema, name);
-    needRecords(context, table, [record]);
-    needSettings(context, table, settings);
+    monitorRecords(context, table, [record]);
+    monitorSettingColumns(context, table, settings);
   },
   run: (context) => {
     const [name = "", record = "", ...settings] = context.args;
     const table = findTable(context.schema, name);
-    const row = findRecordToKeep(context.options.has("if-exists"), context, table, record);
+    const row = requireVerifiedRecord(context.options.has("if-exists"), context, table, record);
     if (row === undefined) return;
     for (const setting of settings) applySetting(context, table, row._uuid, setting);
   },
 };
 
 /** Declares what applying some settings needs. */
-export function needSettings(context: NeedsContext, table: TableSchema, settings: readonly string[]): void {
-  const columns = settings.map((setting) => argumentColumn(setting, table));
+export function monitorSettingColumns(
+  context: NeedsContext,
+  table: TableSchema,
+  settings: readonly string[],
+): void {
+  const columns = settings.map((setting) => parseColumnName(setting, table));
   const fixed = columns.find((column) => !column.mutable);
   if (fixed !== undefined) {
     throw new CommandError(`cannot modify read-only column ${fixed.name} in table ${table.name}`);

@@ -6,20 +6,20 @@
  * The next line begins when the one before it is committed, since it sees what that one did.
  */
 import type { OvsdbClient } from "ovsdb-client-ts";
-import { CommandError, show } from "../../../cli/index.ts";
-import { Progress } from "../../../cli/progress.ts";
+import { CommandError, writeEscaped } from "../../../cli/index.ts";
+import { ProgressLine } from "../../../cli/progress.ts";
 import type { Command } from "../../command/index.ts";
-import type { BatchSettings, LineCommand, OptionTable } from "../../line/index.ts";
-import { allOptions, parseBatchOptions, parseLine } from "../../line/index.ts";
-import type { Line, LineHost, ParsedLine, Print } from "../../run/index.ts";
-import { connect, KeptReplica, loadLine, runOn } from "../../run/index.ts";
-import { runLine } from "../one-shot.ts";
+import type { BatchSettings, OptionTable, ParsedCommand } from "../../line/index.ts";
+import { allOptions, parseBatchOptions, parseCommands } from "../../line/index.ts";
+import type { ExecutionHost, LoadedCommandLine, OutputWriter, ParsedCommandLine } from "../../run/index.ts";
+import { connectToDatabase, executeCommandLine, loadHandlers, ReplicaCache } from "../../run/index.ts";
+import { runOneShot } from "../one-shot.ts";
 import type { InputLine } from "./input.ts";
-import { inputName, readLines } from "./input.ts";
-import { parseWords } from "./words.ts";
+import { formatInputName, readLines } from "./input.ts";
+import { splitShellWords } from "./words.ts";
 
 /** What all lines of a batch share. */
-export type BatchContext = Omit<ParsedLine, "commands">;
+export type CtlBatchContext = Omit<ParsedCommandLine, "commands">;
 
 /**
  * Runs a batch. What a line prints appears when it is committed; what is wrong with one is reported as
@@ -32,15 +32,15 @@ export type BatchContext = Omit<ParsedLine, "commands">;
  * @throws CommandError if the input can't be read.
  */
 export async function runBatch(
-  context: BatchContext,
+  context: CtlBatchContext,
   { file, singleTransaction, keepGoing }: Readonly<BatchSettings>,
   commands: ReadonlyMap<string, Command>,
-  print: Print,
+  print: OutputWriter,
 ): Promise<number> {
-  const batch = new Batch(context, commands, print, inputName(file));
+  const batch = new BatchRunner(context, commands, print, formatInputName(file));
   const lines = readLines(file);
   try {
-    if (singleTransaction) return await batch.runAsOne(lines);
+    if (singleTransaction) return await batch.runInSingleTransaction(lines);
     let status = 0;
     for await (const line of lines) {
       if (await batch.run(line)) continue;
@@ -53,27 +53,32 @@ export async function runBatch(
   }
 }
 
-class Batch {
-  readonly #context: BatchContext;
+class BatchRunner {
+  readonly #context: CtlBatchContext;
   readonly #commands: ReadonlyMap<string, Command>;
-  readonly #write: Print;
+  readonly #write: OutputWriter;
   readonly #name: string;
   readonly #options: OptionTable;
-  readonly #progress: Progress;
+  readonly #progress: ProgressLine;
   /** How many lines are done. */
-  #done = 0;
-  #connection: { readonly client: OvsdbClient; readonly replica: KeptReplica } | null = null;
+  #completedLines = 0;
+  #connection: { readonly client: OvsdbClient; readonly replica: ReplicaCache } | null = null;
 
-  constructor(context: BatchContext, commands: ReadonlyMap<string, Command>, print: Print, name: string) {
+  constructor(
+    context: CtlBatchContext,
+    commands: ReadonlyMap<string, Command>,
+    print: OutputWriter,
+    name: string,
+  ) {
     this.#context = context;
     this.#commands = commands;
     this.#write = print;
     this.#name = name;
     this.#options = allOptions(context.program.database, commands.values());
-    this.#progress = new Progress(
+    this.#progress = new ProgressLine(
       process.stderr,
       true,
-      () => `${name}: ${this.#done} lines done`,
+      () => `${name}: ${this.#completedLines} lines done`,
       "at updates",
     );
   }
@@ -81,34 +86,34 @@ class Batch {
   /** Runs a line of the input. False: it failed, which has been reported. */
   async run({ number, text }: InputLine): Promise<boolean> {
     try {
-      const words = wordsOf(text);
+      const words = splitBatchLine(text);
       const commands = this.#parse(words);
-      if (commands.length > 0) await this.#execute(await loadLine({ ...this.#context, commands, words }));
+      if (commands.length > 0) await this.#execute(await loadHandlers({ ...this.#context, commands, words }));
     } catch (error) {
       this.#report(number, error);
       return false;
     }
-    this.#done = number;
+    this.#completedLines = number;
     this.#progress.update();
     return true;
   }
 
   /** Runs all lines in one transaction. @returns the exit status */
-  async runAsOne(lines: AsyncIterable<InputLine>): Promise<number> {
-    const commands: LineCommand[] = [];
+  async runInSingleTransaction(lines: AsyncIterable<InputLine>): Promise<number> {
+    const commands: ParsedCommand[] = [];
     /** The line that each command stands in. */
     const numbers: number[] = [];
     let number = 0;
     try {
       for await (const line of lines) {
         number = line.number;
-        for (const command of this.#parse(wordsOf(line.text))) {
+        for (const command of this.#parse(splitBatchLine(line.text))) {
           commands.push(command);
           numbers.push(number);
         }
       }
       number = 0;
-      if (commands.length > 0) await runLine({ ...this.#context, commands }, this.#print);
+      if (commands.length > 0) await runOneShot({ ...this.#context, commands }, this.#print);
       return 0;
     } catch (error) {
       const command = error instanceof CommandError ? error.command : null;
@@ -128,23 +133,28 @@ class Batch {
     this.#write(text);
   };
 
-  #parse(words: readonly string[]): LineCommand[] {
+  #parse(words: readonly string[]): ParsedCommand[] {
     if (words.length === 0) return [];
     const { first, rest } = parseBatchOptions(words, this.#options);
-    return parseLine(rest, this.#commands, first);
+    return parseCommands(rest, this.#commands, first);
   }
 
-  async #execute(line: Line): Promise<void> {
+  async #execute(line: LoadedCommandLine): Promise<void> {
     const { client, replica } = await this.#connect(line);
-    const host: LineHost = { client, retry: false, use: replica.use, pause: (event) => event() };
-    await runOn(host, line, this.#print);
+    const host: ExecutionHost = {
+      client,
+      retry: false,
+      acquireReplica: replica.acquire,
+      pause: (event) => event(),
+    };
+    await executeCommandLine(host, line, this.#print);
   }
 
   /** The connection; another one when it is lost, as a command of its own would make. */
-  async #connect(line: Line) {
+  async #connect(line: LoadedCommandLine) {
     if (this.#connection === null || this.#connection.client.session.state === "closed") {
-      const client = await connect(line);
-      this.#connection = { client, replica: new KeptReplica(client) };
+      const client = await connectToDatabase(line);
+      this.#connection = { client, replica: new ReplicaCache(client) };
     }
     return this.#connection;
   }
@@ -154,11 +164,11 @@ class Batch {
     if (!(error instanceof CommandError)) throw error;
     this.#progress.clear();
     const where = number === 0 ? this.#name : `${this.#name}:${number}`;
-    if (error.message !== "") show(2, `${this.#context.program.name}: ${where}: ${error.message}\n`);
+    if (error.message !== "") writeEscaped(2, `${this.#context.program.name}: ${where}: ${error.message}\n`);
   }
 }
 
-function wordsOf(text: string): string[] {
+function splitBatchLine(text: string): string[] {
   if (text.includes("\0")) throw new CommandError("the line contains a NUL character");
-  return parseWords(text);
+  return splitShellWords(text);
 }

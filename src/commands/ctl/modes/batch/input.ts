@@ -4,7 +4,7 @@
  */
 import { createReadStream } from "node:fs";
 import type { Readable } from "node:stream";
-import { whyNot } from "../../../../core/system-error.ts";
+import { describeErrno } from "../../../../core/system-error.ts";
 import { CommandError } from "../../../cli/index.ts";
 
 /** A line of the input, its end left out, and its number, from 1. */
@@ -14,7 +14,7 @@ export interface InputLine {
 }
 
 /** The name of a batch's input in messages. */
-export function inputName(file: string): string {
+export function formatInputName(file: string): string {
   return file === "-" ? "<stdin>" : file;
 }
 
@@ -29,7 +29,9 @@ export async function* readLines(file: string): AsyncGenerator<InputLine, void, 
     yield* splitLines(file === "-" ? process.stdin : createReadStream(file));
   } catch (error) {
     if (!(error instanceof Error) || !("syscall" in error)) throw error;
-    throw new CommandError(`${inputName(file)}: could not be read (${whyNot(error)})`, { cause: error });
+    throw new CommandError(`${formatInputName(file)}: could not be read (${describeErrno(error)})`, {
+      cause: error,
+    });
   }
 }
 
@@ -39,11 +41,11 @@ const NEWLINE = 0x0a;
 async function* splitLines(input: Readable): AsyncGenerator<InputLine, void, void> {
   let number = 0;
   /** The beginning of a line whose end has not come yet. */
-  let begun: Buffer[] = [];
+  let partialLine: Buffer[] = [];
   const finish = (end: Buffer): InputLine => {
     number += 1;
-    const text = Buffer.concat([...begun, end]).toString("utf8");
-    begun = [];
+    const text = Buffer.concat([...partialLine, end]).toString("utf8");
+    partialLine = [];
     return { number, text: text.endsWith("\r") ? text.slice(0, -1) : text };
   };
   for await (const chunk of input) {
@@ -53,7 +55,7 @@ async function* splitLines(input: Readable): AsyncGenerator<InputLine, void, voi
       yield finish(chunk.subarray(at, end));
       at = end + 1;
     }
-    if (at < chunk.length) begun.push(chunk.subarray(at));
+    if (at < chunk.length) partialLine.push(chunk.subarray(at));
   }
-  if (begun.length > 0) yield finish(Buffer.alloc(0));
+  if (partialLine.length > 0) yield finish(Buffer.alloc(0));
 }

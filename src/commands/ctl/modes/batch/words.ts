@@ -7,15 +7,15 @@ import { CommandError } from "../../../cli/index.ts";
 
 const BLANK = /[ \t\r\n\v\f]/;
 /** What is neither blank nor means anything. */
-const PLAIN = /[^ \t\r\n\v\f'"\\]+/y;
+const UNQUOTED_TEXT = /[^ \t\r\n\v\f'"\\]+/y;
 
 /**
  * Splits a line into words. None: it is empty, or a comment, which a `#` at the beginning of a word starts.
  *
  * @throws CommandError for a quotation without an end.
- * @example parseWords(`set Transit_Switch ts1 'external_ids:a="b c"' # note`).at(-1); // external_ids:a="b c"
+ * @example splitShellWords(`set Transit_Switch ts1 'external_ids:a="b c"' # note`).at(-1); // external_ids:a="b c"
  */
-export function parseWords(text: string): string[] {
+export function splitShellWords(text: string): string[] {
   const words: string[] = [];
   let word: string | null = null;
   for (let at = 0; at < text.length; ) {
@@ -27,7 +27,7 @@ export function parseWords(text: string): string[] {
       continue;
     }
     if (word === null && character === "#") break;
-    const piece = readPiece(text, at);
+    const piece = readSegment(text, at);
     word = (word ?? "") + piece.value;
     at = piece.end;
   }
@@ -36,16 +36,16 @@ export function parseWords(text: string): string[] {
 }
 
 /** A part of a word, what it stands for, and where it ends. */
-interface Piece {
+interface WordSegment {
   readonly value: string;
   readonly end: number;
 }
 
-function readPiece(text: string, at: number): Piece {
+function readSegment(text: string, at: number): WordSegment {
   switch (text.charAt(at)) {
     case "'": {
       const end = text.indexOf("'", at + 1);
-      if (end === -1) throw unterminated("'", at);
+      if (end === -1) throw unterminatedQuoteError("'", at);
       return { value: text.slice(at + 1, end), end: end + 1 };
     }
     case '"':
@@ -55,8 +55,8 @@ function readPiece(text: string, at: number): Piece {
         throw new CommandError(`nothing follows the backslash at character ${at + 1}`);
       return { value: text.charAt(at + 1), end: at + 2 };
     default: {
-      PLAIN.lastIndex = at;
-      const [value = ""] = PLAIN.exec(text) ?? [];
+      UNQUOTED_TEXT.lastIndex = at;
+      const [value = ""] = UNQUOTED_TEXT.exec(text) ?? [];
       return { value, end: at + value.length };
     }
   }
@@ -66,7 +66,7 @@ function readPiece(text: string, at: number): Piece {
  * Between double quotes a backslash is one, except before the characters that would mean something to a
  * shell.
  */
-function readDoubleQuoted(text: string, at: number): Piece {
+function readDoubleQuoted(text: string, at: number): WordSegment {
   for (let end = at + 1; end < text.length; end++) {
     const character = text.charAt(end);
     if (character === "\\") end += 1;
@@ -74,10 +74,10 @@ function readDoubleQuoted(text: string, at: number): Piece {
       return { value: text.slice(at + 1, end).replace(/\\([$`"\\])/g, "$1"), end: end + 1 };
     }
   }
-  throw unterminated('"', at);
+  throw unterminatedQuoteError('"', at);
 }
 
-function unterminated(quote: string, at: number): CommandError {
+function unterminatedQuoteError(quote: string, at: number): CommandError {
   return new CommandError(
     `unterminated quotation: no second ${quote} follows the one at character ${at + 1}`,
   );

@@ -4,31 +4,31 @@
  */
 import { resolve } from "node:path";
 import type { Environment } from "../../../../core/databases.ts";
-import { runDirectory } from "../../../../core/databases.ts";
-import type { Log } from "../../../../daemon/log.ts";
-import { CommandError, show } from "../../../cli/index.ts";
+import { getRunDirectory } from "../../../../core/databases.ts";
+import type { Logger } from "../../../../daemon/log.ts";
+import { CommandError, writeEscaped } from "../../../cli/index.ts";
 import type { Program } from "../../command/index.ts";
 import type { GlobalLine } from "../../line/index.ts";
 
 /**
  * The control socket of the daemon that is to run a line; null: none is, the line runs in this process.
  *
- * @param asked the socket that -u names.
+ * @param requestedSocket the socket that -u names.
  */
-export function daemonSocket(
+export function findDaemonSocket(
   { name, daemonVariable }: Program,
-  asked: string | null,
-  remoteIsGiven: boolean,
+  requestedSocket: string | null,
+  hasDbOption: boolean,
   environment: Environment,
-  log: Log,
+  log: Logger,
 ): string | null {
-  const socket = asked ?? environment[daemonVariable] ?? "";
+  const socket = requestedSocket ?? environment[daemonVariable] ?? "";
   if (socket === "") return null;
-  if (remoteIsGiven) {
+  if (hasDbOption) {
     log.warn("ovn_dbctl", `not using ${name} daemon because of db option`);
     return null;
   }
-  return resolve(runDirectory(environment), socket);
+  return resolve(getRunDirectory(environment), socket);
 }
 
 /**
@@ -48,7 +48,7 @@ export async function runThroughDaemon(
   try {
     const reply = await callUnixctl(socket, "run", [...forLine, "--", ...rest]);
     if ("result" in reply) print(reply.result);
-    else if (reply.error !== "") show(2, `${name}: ${reply.error}`);
+    else if (reply.error !== "") writeEscaped(2, `${name}: ${reply.error}`);
     return "result" in reply ? 0 : 1;
   } catch (error) {
     if (!(error instanceof UnixctlConnectionError)) throw error;

@@ -1,46 +1,52 @@
 /** The lines that others have a daemon run: the command `run` of its control socket. */
 import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
 import type { Environment } from "../../../../core/databases.ts";
-import type { Log } from "../../../../daemon/log.ts";
+import type { Logger } from "../../../../daemon/log.ts";
 import type { UnixctlCommand } from "../../../../daemon/unixctl-server.ts";
 import { UnixctlError } from "../../../../daemon/unixctl-server.ts";
-import { absoluteTls, CommandError } from "../../../cli/index.ts";
-import { absoluteRemotes } from "../../../cli/remotes.ts";
+import { CommandError, resolveTlsPaths } from "../../../cli/index.ts";
+import { resolveRemotePaths } from "../../../cli/remotes.ts";
 import type { Command, Program } from "../../command/index.ts";
-import type { DaemonSettings, OptionTable, Settings } from "../../line/index.ts";
-import { optionsOfRun, parseLine, parseRunOptions } from "../../line/index.ts";
-import type { Line } from "../../run/index.ts";
-import { connectionFailed, connectionOptions, KeptReplica, loadLine, runOn } from "../../run/index.ts";
-import { Turns } from "./turns.ts";
+import type { CtlDaemonSettings, CtlSettings, OptionTable } from "../../line/index.ts";
+import { optionsOfRun, parseCommands, parseRunOptions } from "../../line/index.ts";
+import type { LoadedCommandLine } from "../../run/index.ts";
+import {
+  buildClientOptions,
+  connectionFailedError,
+  executeCommandLine,
+  loadHandlers,
+  ReplicaCache,
+} from "../../run/index.ts";
+import { FifoMutex } from "./turns.ts";
 
-export interface DaemonContext {
+export interface CtlDaemonContext {
   readonly program: Program;
-  readonly settings: Settings;
-  readonly daemon: Readonly<DaemonSettings>;
+  readonly settings: CtlSettings;
+  readonly daemon: Readonly<CtlDaemonSettings>;
   /** The program's commands by name. */
   readonly commands: ReadonlyMap<string, Command>;
-  readonly log: Log;
+  readonly log: Logger;
   readonly environment: Environment;
 }
 
 /** The command `run`, and what its lines share. */
-export class DaemonLines {
-  readonly #context: DaemonContext;
+export class DaemonRequestHandler {
+  readonly #context: CtlDaemonContext;
   readonly #options: OptionTable;
   readonly #client: OvsdbClient;
-  readonly #replica: KeptReplica;
-  readonly #turns = new Turns();
+  readonly #replica: ReplicaCache;
+  readonly #mutex = new FifoMutex();
   #wasConnected = false;
 
-  constructor(context: DaemonContext) {
+  constructor(context: CtlDaemonContext) {
     this.#context = context;
     this.#options = optionsOfRun(context.program.database, context.commands.values());
     const { settings } = context;
-    const remote = absoluteRemotes(settings.remote, process.cwd());
+    const remote = resolveRemotePaths(settings.remote, process.cwd());
     // The daemon may leave the directory that it was started in.
-    const absolute = { ...settings, remote, tls: absoluteTls(settings.tls) };
-    this.#client = new OvsdbClient(connectionOptions({ ...context, settings: absolute }));
-    this.#replica = new KeptReplica(this.#client);
+    const absolute = { ...settings, remote, tls: resolveTlsPaths(settings.tls) };
+    this.#client = new OvsdbClient(buildClientOptions({ ...context, settings: absolute }));
+    this.#replica = new ReplicaCache(this.#client);
   }
 
   start(): void {
@@ -66,7 +72,7 @@ export class DaemonLines {
     };
   }
 
-  async #run(args: readonly string[], gone: AbortSignal): Promise<string> {
+  async #run(args: readonly string[], disconnected: AbortSignal): Promise<string> {
     const { program, commands, log } = this.#context;
     const { settings, first, rest } = parseRunOptions(
       args,
@@ -75,33 +81,33 @@ export class DaemonLines {
       this.#context.settings,
     );
     const words = ["run", ...args];
-    const parsed = { program, settings, commands: parseLine(rest, commands, first), words, log };
+    const parsed = { program, settings, commands: parseCommands(rest, commands, first), words, log };
     const mayWrite = parsed.commands.some(({ command }) => command.readOnly !== true);
-    log.line(mayWrite ? "INFO" : "DBG", "ovn_dbctl", `Running command ${words.join(" ")}`);
-    const line = await loadLine(parsed);
-    const { signal, stop } = limit(gone, settings.timeout);
+    log.write(mayWrite ? "INFO" : "DBG", "ovn_dbctl", `Running command ${words.join(" ")}`);
+    const line = await loadHandlers(parsed);
+    const { signal, stop } = withTimeout(disconnected, settings.timeout);
     try {
-      return await this.#takeTurn(line, signal);
+      return await this.#runExclusive(line, signal);
     } finally {
       stop();
     }
   }
 
-  async #takeTurn(line: Line, signal: AbortSignal): Promise<string> {
-    await this.#connected(line, signal);
-    let end = await this.#turns.take(signal);
+  async #runExclusive(line: LoadedCommandLine, signal: AbortSignal): Promise<string> {
+    await this.#waitForConnection(line, signal);
+    let end = await this.#mutex.acquire(signal);
     let text = "";
     const pause = async <T>(event: () => Promise<T>): Promise<T> => {
       end();
       end = () => undefined;
       const result = await event();
-      end = await this.#turns.take(signal);
+      end = await this.#mutex.acquire(signal);
       return result;
     };
     try {
-      await this.#caughtUp(signal);
-      const host = { client: this.#client, retry: true, use: this.#replica.use, pause, signal };
-      await runOn(host, line, (printed) => {
+      await this.#syncReplica(signal);
+      const host = { client: this.#client, retry: true, use: this.#replica.acquire, pause, signal };
+      await executeCommandLine(host, line, (printed) => {
         text += printed;
       });
       return text;
@@ -111,7 +117,7 @@ export class DaemonLines {
   }
 
   /** The caller may have heard of a commit sooner than this process does. */
-  async #caughtUp(signal: AbortSignal): Promise<void> {
+  async #syncReplica(signal: AbortSignal): Promise<void> {
     try {
       await this.#client.sync({ signal });
     } catch (error) {
@@ -124,19 +130,19 @@ export class DaemonLines {
    * Waits for the server to come back; if it has never been there, that is an error in what the daemon was
    * told.
    */
-  async #connected(line: Line, signal: AbortSignal): Promise<void> {
+  async #waitForConnection(line: LoadedCommandLine, signal: AbortSignal): Promise<void> {
     const { session } = this.#client;
     while (!this.#client.connected) {
       if (!this.#wasConnected && session.lastError !== null) {
-        throw connectionFailed(line, session.lastError);
+        throw connectionFailedError(line, session.lastError);
       }
-      await this.#change(signal);
+      await this.#waitForStateChange(signal);
     }
     this.#wasConnected = true;
   }
 
   /** Resolves when the session has changed its state, or the client is ready. */
-  #change(signal: AbortSignal): Promise<void> {
+  #waitForStateChange(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       const left = new AbortController();
       const unsubscribe = this.#client.session.onStateChange(() => settle(resolve));
@@ -154,10 +160,10 @@ export class DaemonLines {
 }
 
 /** A signal that is also aborted after some seconds; 0: never. */
-function limit(gone: AbortSignal, seconds: number): { signal: AbortSignal; stop: () => void } {
-  if (seconds === 0) return { signal: gone, stop: () => undefined };
+function withTimeout(disconnected: AbortSignal, seconds: number): { signal: AbortSignal; stop: () => void } {
+  if (seconds === 0) return { signal: disconnected, stop: () => undefined };
   const timeout = new AbortController();
   const expire = () => timeout.abort(new UnixctlError("timeout expired"));
   const timer = setTimeout(expire, Math.min(seconds * 1000, 2 ** 31 - 1));
-  return { signal: AbortSignal.any([gone, timeout.signal]), stop: () => clearTimeout(timer) };
+  return { signal: AbortSignal.any([disconnected, timeout.signal]), stop: () => clearTimeout(timer) };
 }

@@ -7,14 +7,14 @@
  * the server is away, lines wait for it.
  */
 import { resolve } from "node:path";
-import { runDirectory } from "../../../../core/databases.ts";
-import { closeDebugger } from "../../../../daemon/debugger.ts";
-import type { Log } from "../../../../daemon/log.ts";
-import { createPidfile, exitCommand, listenAt } from "../../../../daemon/start.ts";
-import { internalError } from "../../../cli/index.ts";
-import { describe } from "../../line/index.ts";
-import type { DaemonContext } from "./lines.ts";
-import { DaemonLines } from "./lines.ts";
+import { getRunDirectory } from "../../../../core/databases.ts";
+import { closeInspector } from "../../../../daemon/debugger.ts";
+import type { Logger } from "../../../../daemon/log.ts";
+import { createExitCommand, createPidfile, openControlSocket } from "../../../../daemon/start.ts";
+import { formatInternalError } from "../../../cli/index.ts";
+import { formatProgramInfo } from "../../line/index.ts";
+import type { CtlDaemonContext } from "./lines.ts";
+import { DaemonRequestHandler } from "./lines.ts";
 
 /**
  * Runs the daemon until it is told to end, by `exit` or a signal.
@@ -22,38 +22,38 @@ import { DaemonLines } from "./lines.ts";
  * @param ready called with the path of the control socket once it listens.
  * @throws DaemonError if it can't start.
  */
-export async function runDaemon(context: DaemonContext, ready: (path: string) => void): Promise<void> {
-  closeDebugger();
+export async function runCtlDaemon(context: CtlDaemonContext, ready: (path: string) => void): Promise<void> {
+  closeInspector();
   const { program, environment, log } = context;
   const { chdir, socket, pidfile: file, overwritePidfile } = context.daemon;
-  const directory = runDirectory(environment);
+  const directory = getRunDirectory(environment);
   const warn = (text: string) => log.warn("daemon_unix", text);
   const pidfile =
     file === null
       ? null
       : await createPidfile(resolve(directory, file || `${program.name}.pid`), overwritePidfile, warn);
-  const lines = new DaemonLines(context);
+  const requestHandler = new DaemonRequestHandler(context);
   let end: () => void = () => undefined;
   const ended = new Promise<void>((resolve) => {
     end = resolve;
   });
   try {
-    const server = await listenAt({
+    const server = await openControlSocket({
       path: resolve(directory, socket ?? `${program.name}.${process.pid}.ctl`),
-      version: describe(program, "version", environment),
-      commands: [lines.command, exitCommand(end)],
+      version: formatProgramInfo(program, "version", environment),
+      commands: [requestHandler.command, createExitCommand(end)],
     });
     for (const signal of ["SIGTERM", "SIGINT", "SIGHUP"] as const) process.on(signal, end);
-    castDaemonNet(log);
-    lines.start();
+    abortOnUncaughtException(log);
+    requestHandler.start();
     if (chdir) process.chdir("/");
-    pidfile?.settle();
+    pidfile?.commit();
     ready(server.path);
     await ended;
     await server.close();
   } finally {
     pidfile?.remove();
-    await lines.close();
+    await requestHandler.close();
   }
 }
 
@@ -61,10 +61,10 @@ export async function runDaemon(context: DaemonContext, ready: (path: string) =>
  * The last net of a daemon: nobody reads its stderr, and a monitor starts it again when it dies as C programs
  * die of mistakes.
  */
-function castDaemonNet(log: Log): void {
+function abortOnUncaughtException(log: Logger): void {
   process.removeAllListeners("uncaughtException");
   process.on("uncaughtException", (error) => {
-    log.line("EMER", "daemon_unix", internalError(error));
+    log.write("EMER", "daemon_unix", formatInternalError(error));
     process.kill(process.pid, "SIGABRT");
   });
 }

@@ -1,7 +1,7 @@
 // Checks as people name them: by code, name or group.
 
-import type { Check } from "../../../../core/insight/doctor/index.ts";
-import { CHECKS, GROUPS, groupOf } from "../../../../core/insight/doctor/index.ts";
+import type { DoctorCheck } from "../../../../core/insight/doctor/index.ts";
+import { CHECK_GROUPS, DOCTOR_CHECKS, getCheckGroup } from "../../../../core/insight/doctor/index.ts";
 import { CommandError } from "../../../cli/index.ts";
 
 /**
@@ -9,21 +9,22 @@ import { CommandError } from "../../../cli/index.ts";
  *
  * @throws CommandError
  */
-export function parseChecks(text: string, before: readonly Check[] = []): readonly Check[] {
+export function parseChecks(text: string, before: readonly DoctorCheck[] = []): readonly DoctorCheck[] {
   const named = text.split(",").flatMap((word) => {
-    const found = CHECKS.filter(
-      (check) => check.code === word.toUpperCase() || check.name === word || groupOf(check.code) === word,
+    const found = DOCTOR_CHECKS.filter(
+      (check) =>
+        check.code === word.toUpperCase() || check.name === word || getCheckGroup(check.code) === word,
     );
     if (found.length > 0) return found;
     throw new CommandError(
-      `there is no check ${word}: name a code (IC0101), a name (gateway-missing) or a group (${GROUPS.join(", ")})`,
+      `there is no check ${word}: name a code (IC0101), a name (gateway-missing) or a group (${CHECK_GROUPS.join(", ")})`,
     );
   });
-  return CHECKS.filter((check) => before.includes(check) || named.includes(check));
+  return DOCTOR_CHECKS.filter((check) => before.includes(check) || named.includes(check));
 }
 
 /** @throws CommandError */
-export function parseCheck(text: string): Check {
+export function parseCheck(text: string): DoctorCheck {
   const [check, ...others] = parseChecks(text);
   if (check !== undefined && others.length === 0) return check;
   throw new CommandError(`${text} is several checks: name one of them`);

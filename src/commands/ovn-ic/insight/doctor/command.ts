@@ -2,37 +2,42 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
-import type { Check, Diagnosis, MuteState } from "../../../../core/insight/doctor/index.ts";
-import { CHECKS, examine, withoutKnown, withoutMuted } from "../../../../core/insight/doctor/index.ts";
-import type { World } from "../../../../core/insight/index.ts";
-import { CommandError, show } from "../../../cli/index.ts";
-import { paintFor } from "../../colours.ts";
-import { readWhole } from "../../read-file.ts";
-import type { FailOn } from "../output.ts";
-import { EXIT, failOnOption, fails, print, printJson, run } from "../output.ts";
-import { findPlaces } from "../places.ts";
+import type { DoctorCheck, DoctorReport, MuteState } from "../../../../core/insight/doctor/index.ts";
+import {
+  applyMutes,
+  DOCTOR_CHECKS,
+  excludeBaseline,
+  runChecks,
+} from "../../../../core/insight/doctor/index.ts";
+import type { FleetState } from "../../../../core/insight/index.ts";
+import { CommandError, writeEscaped } from "../../../cli/index.ts";
+import { selectPalette } from "../../colours.ts";
+import { readInputFile } from "../../read-file.ts";
+import type { FailOnSeverity } from "../output.ts";
+import { EXIT_STATUS, failOnOption, meetsFailThreshold, print, printJson, runSubcommand } from "../output.ts";
+import { resolveFleetEndpoints } from "../places.ts";
 import type { WorldOptions } from "../world.ts";
 import { addWorldOptions, readWorld } from "../world.ts";
 import { parseCheck, parseChecks } from "./checks.ts";
-import { confirm, isFixable, mend } from "./fix.ts";
-import { join } from "./join.ts";
+import { confirmFixes, isFixable, runFixCommands } from "./fix.ts";
+import { runJoinChecklist } from "./join.ts";
 import { muteCommands } from "./mute.ts";
-import { mutesFile, parseJson, readMutes } from "./mutes.ts";
+import { getMuteFilePath, parseJsonFile, readMutes } from "./mutes.ts";
 import { formatDiagnosis } from "./output.ts";
-import { readPage } from "./pages.ts";
+import { readCheckDocumentation } from "./pages.ts";
 
 interface Options extends WorldOptions {
-  readonly check?: readonly Check[];
-  readonly skip?: readonly Check[];
+  readonly check?: readonly DoctorCheck[];
+  readonly skip?: readonly DoctorCheck[];
   readonly baseline?: string;
   readonly if?: string;
   readonly join?: string;
-  readonly explain?: Check;
+  readonly explain?: DoctorCheck;
   readonly fix?: boolean;
   readonly yes?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
-  readonly failOn: FailOn;
+  readonly failOn: FailOnSeverity;
 }
 
 export function doctorCommand(): Command {
@@ -52,65 +57,65 @@ export function doctorCommand(): Command {
     .option("-v, --verbose", "all problems, however many there are of a kind")
     .option("--json", "print JSON")
     .addOption(failOnOption());
-  addWorldOptions(command).action((options: Options) => run("doctor", () => doctor(options)));
+  addWorldOptions(command).action((options: Options) => runSubcommand("doctor", () => doctor(options)));
   for (const one of muteCommands()) command.addCommand(one);
   return command;
 }
 
 async function doctor(options: Options): Promise<number> {
   if (options.explain !== undefined) {
-    show(1, readPage(options.explain.code));
-    return EXIT.fine;
+    writeEscaped(1, readCheckDocumentation(options.explain.code));
+    return EXIT_STATUS.ok;
   }
-  if (options.join !== undefined) return join(options.join, options, options.json === true);
+  if (options.join !== undefined) return runJoinChecklist(options.join, options, options.json === true);
   const found = await diagnose(options);
   const { diagnosis, mutes } = options.fix === true ? await fix(options, found) : found;
   if (options.json === true) printJson("doctor", { ...diagnosis, mutes });
   else {
-    const paint = await paintFor(process.stdout, process.env);
+    const paint = await selectPalette(process.stdout, process.env);
     print(formatDiagnosis(diagnosis, mutes, paint, options.verbose === true));
   }
   return exitStatus(diagnosis, options.failOn);
 }
 
 interface Found {
-  readonly diagnosis: Diagnosis;
+  readonly diagnosis: DoctorReport;
   readonly mutes: readonly MuteState[];
 }
 
 async function diagnose(options: Options): Promise<Found> {
-  const { check = CHECKS, skip = [], baseline, config } = options;
+  const { check = DOCTOR_CHECKS, skip = [], baseline, config } = options;
   const known = baseline === undefined ? new Set<string>() : readBaseline(baseline);
-  const mutes = readMutes(mutesFile(config, process.env));
+  const mutes = readMutes(getMuteFilePath(config, process.env));
   const chosen = check.filter((one) => !skip.includes(one));
   const world = await readWorld(options, process.env);
-  const now = examine(world, chosen);
+  const now = runChecks(world, chosen);
   const all = options.if === undefined ? now : await examineThen(world, options.if, now, chosen);
-  const told = withoutMuted(
+  const told = applyMutes(
     all,
     mutes.filter(({ code }) => chosen.some((one) => one.code === code)),
     new Date(),
   );
-  return { ...told, diagnosis: withoutKnown(told.diagnosis, known) };
+  return { ...told, diagnosis: excludeBaseline(told.diagnosis, known) };
 }
 
 /** What there would be after a command that there isn't now. */
 async function examineThen(
-  world: World,
+  world: FleetState,
   line: string,
-  now: Diagnosis,
-  checks: readonly Check[],
-): Promise<Diagnosis> {
-  const { supposing } = await import("../suppose.ts");
-  return withoutKnown(
-    examine(await supposing(world, line), checks),
+  now: DoctorReport,
+  checks: readonly DoctorCheck[],
+): Promise<DoctorReport> {
+  const { simulateNbctlCommand } = await import("../suppose.ts");
+  return excludeBaseline(
+    runChecks(await simulateNbctlCommand(world, line), checks),
     new Set(now.problems.map(({ id }) => id)),
   );
 }
 
 /** The problems of an earlier output, by their ids. */
 function readBaseline(path: string): Set<string> {
-  const output = parseJson(path, readWhole(path).toString("utf8"));
+  const output = parseJsonFile(path, readInputFile(path).toString("utf8"));
   const problems =
     typeof output === "object" && output !== null && "problems" in output ? output.problems : undefined;
   if (!Array.isArray(problems))
@@ -130,17 +135,17 @@ const PAUSE = 250;
 async function fix(options: Options, before: Found): Promise<Found> {
   if (options.if !== undefined) throw new CommandError("--fix mends what is, and --if tells what would be");
   if (options.from !== undefined) throw new CommandError("--fix needs live databases, and not --from");
-  const places = findPlaces(options, process.env);
+  const places = resolveFleetEndpoints(options, process.env);
   const wanted = before.diagnosis.problems.filter(isFixable);
-  if (wanted.length === 0 || !(await confirm(wanted, options.yes === true))) return before;
+  if (wanted.length === 0 || !(await confirmFixes(wanted, options.yes === true))) return before;
   // Meanwhile somebody else may have done something: what is not as it was shown is left alone.
   const now = await diagnose(options);
   const same = wanted.filter((problem) =>
     now.diagnosis.problems.some((one) => JSON.stringify(one) === JSON.stringify(problem)),
   );
   if (same.length < wanted.length)
-    show(2, "ovn-ic doctor: not all is as it was: what has changed is left alone\n");
-  const mended = new Set(same.filter((problem) => mend(problem, places)).map(({ id }) => id));
+    writeEscaped(2, "ovn-ic doctor: not all is as it was: what has changed is left alone\n");
+  const mended = new Set(same.filter((problem) => runFixCommands(problem, places)).map(({ id }) => id));
   for (const end = performance.now() + PATIENCE; ; await delay(PAUSE)) {
     const after = await diagnose(options);
     const isLeft = after.diagnosis.problems.some(({ id }) => mended.has(id));
@@ -148,7 +153,7 @@ async function fix(options: Options, before: Found): Promise<Found> {
   }
 }
 
-function exitStatus({ problems, undetermined }: Diagnosis, failOn: FailOn): number {
-  if (problems.some(({ severity }) => fails(severity, failOn))) return EXIT.found;
-  return undetermined.some(({ failed }) => failed) ? EXIT.unknown : EXIT.fine;
+function exitStatus({ problems, undetermined }: DoctorReport, failOn: FailOnSeverity): number {
+  if (problems.some(({ severity }) => meetsFailThreshold(severity, failOn))) return EXIT_STATUS.findings;
+  return undetermined.some(({ failed }) => failed) ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
 }

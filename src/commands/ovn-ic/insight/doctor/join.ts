@@ -1,47 +1,51 @@
 // `ovn-ic doctor --join ZONE`: what the zone needs to take part, in order.
 
-import { joinSteps } from "../../../../core/insight/doctor/index.ts";
-import { count, NO_NAME } from "../../../../core/insight/index.ts";
-import { printable } from "../../../../core/printable.ts";
+import { buildJoinChecklist } from "../../../../core/insight/doctor/index.ts";
+import { formatCountedNoun, UNNAMED_ZONE } from "../../../../core/insight/index.ts";
+import { toPrintable } from "../../../../core/printable.ts";
 import { CommandError } from "../../../cli/index.ts";
-import { paintFor } from "../../colours.ts";
-import { EXIT, pasted, print, printJson } from "../output.ts";
+import { selectPalette } from "../../colours.ts";
+import { EXIT_STATUS, print, printJson, shellQuote } from "../output.ts";
 import type { WorldOptions } from "../world.ts";
 import { readWorld } from "../world.ts";
-import { formatRemedy } from "./output.ts";
+import { formatFix } from "./output.ts";
 
-const WORDS = { done: "done", todo: "TODO", undetermined: "?   " } as const;
+const STEP_LABELS = { done: "done", todo: "TODO", undetermined: "?   " } as const;
 
-export async function join(name: string, options: WorldOptions, asJson: boolean): Promise<number> {
-  const world = await readWorld(options, process.env);
-  const nameless = world.zones.get(NO_NAME);
+export async function runJoinChecklist(
+  name: string,
+  options: WorldOptions,
+  asJson: boolean,
+): Promise<number> {
+  const fleet = await readWorld(options, process.env);
+  const nameless = fleet.zones.get(UNNAMED_ZONE);
   // To be called so is the first thing that a new zone needs.
-  const zone = world.zones.get(name) ?? (nameless === undefined ? undefined : { ...nameless, name });
-  if (zone?.readings == null)
+  const zone = fleet.zones.get(name) ?? (nameless === undefined ? undefined : { ...nameless, name });
+  if (zone?.dumps == null)
     throw new CommandError(
-      `nobody said where the databases of ${printable(name)} are: --az ${printable(name)},nb=REMOTES,sb=REMOTES`,
+      `nobody said where the databases of ${toPrintable(name)} are: --az ${toPrintable(name)},nb=REMOTES,sb=REMOTES`,
     );
-  const steps = joinSteps(world, zone);
+  const steps = buildJoinChecklist(fleet, zone);
   const left = steps.filter(({ state }) => state === "todo").length;
   const unclear = steps.some(({ state }) => state === "undetermined");
   if (asJson) printJson("doctor join", { zone: name, steps });
   else {
-    const paint = await paintFor(process.stdout, process.env);
-    const shown = printable(name);
+    const palette = await selectPalette(process.stdout, process.env);
+    const shown = toPrintable(name);
     const verdict = unclear
       ? `It can't be told what zone ${shown} needs.`
       : left === 0
         ? `Zone ${shown} has all that it takes.`
-        : `Zone ${shown} needs ${count(left, "more step")}, in this order.`;
+        : `Zone ${shown} needs ${formatCountedNoun(left, "more step")}, in this order.`;
     const lines = steps.flatMap(({ state, text, remedy }) => [
-      `${WORDS[state]}  ${printable(text)}`,
-      ...remedy.map((one) => `        ${formatRemedy(one, paint)}`),
+      `${STEP_LABELS[state]}  ${toPrintable(text)}`,
+      ...remedy.map((one) => `        ${formatFix(one, palette)}`),
     ]);
     const next =
       left === 0
-        ? pasted(["ovn-ic", "status", name])
-        : `${pasted(["ovn-ic", "doctor", "--join", name])}, to see what is left`;
-    print(`${[verdict, "", ...lines, "", paint.heading(`Next: ${next}`)].join("\n")}\n`);
+        ? shellQuote(["ovn-ic", "status", name])
+        : `${shellQuote(["ovn-ic", "doctor", "--join", name])}, to see what is left`;
+    print(`${[verdict, "", ...lines, "", palette.heading(`Next: ${next}`)].join("\n")}\n`);
   }
-  return unclear ? EXIT.unknown : left > 0 ? EXIT.found : EXIT.fine;
+  return unclear ? EXIT_STATUS.unknown : left > 0 ? EXIT_STATUS.findings : EXIT_STATUS.ok;
 }

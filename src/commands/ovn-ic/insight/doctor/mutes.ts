@@ -4,14 +4,14 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Environment } from "../../../../core/databases.ts";
 import type { Mute } from "../../../../core/insight/doctor/index.ts";
-import { whyNot } from "../../../../core/system-error.ts";
+import { describeErrno } from "../../../../core/system-error.ts";
 import { CommandError } from "../../../cli/index.ts";
-import { writeWhole } from "../../write-file.ts";
-import { defaultConfig } from "../config.ts";
+import { writeFileAtomically } from "../../write-file.ts";
+import { getDefaultConfigPath } from "../config.ts";
 
 /** Where it is, given what was said of the config. */
-export function mutesFile(config: string | undefined, environment: Environment): string {
-  return join(dirname(config ?? defaultConfig(environment)), "mutes.json");
+export function getMuteFilePath(config: string | undefined, environment: Environment): string {
+  return join(dirname(config ?? getDefaultConfigPath(environment)), "mutes.json");
 }
 
 /** @throws CommandError for a file that is none */
@@ -21,15 +21,15 @@ export function readMutes(path: string): Mute[] {
     text = readFileSync(path, "utf8");
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "ENOENT") return [];
-    throw new CommandError(`${path}: could not be read (${whyNot(error)})`);
+    throw new CommandError(`${path}: could not be read (${describeErrno(error)})`);
   }
-  const list = parseJson(path, text);
+  const list = parseJsonFile(path, text);
   if (!Array.isArray(list) || !list.every(isMute)) throw new CommandError(`${path}: it is no list of mutes`);
   return list;
 }
 
 /** Reads JSON that somebody may have written. */
-export function parseJson(path: string, text: string): unknown {
+export function parseJsonFile(path: string, text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
@@ -50,7 +50,7 @@ export function writeMutes(path: string, mutes: readonly Mute[]): void {
   try {
     mkdirSync(dirname(path), { recursive: true });
   } catch (error) {
-    throw new CommandError(`${path}: could not be written (${whyNot(error)})`);
+    throw new CommandError(`${path}: could not be written (${describeErrno(error)})`);
   }
-  writeWhole(path, `${JSON.stringify(mutes, null, 2)}\n`);
+  writeFileAtomically(path, `${JSON.stringify(mutes, null, 2)}\n`);
 }

@@ -1,15 +1,15 @@
 // `ovn-ic topology`: what zones have built between them, as a tree, a graph or a page.
 
 import { Command, Option } from "commander";
-import { CHECKS, examine } from "../../../../core/insight/doctor/index.ts";
-import type { World } from "../../../../core/insight/index.ts";
-import { compare } from "../../../../core/insight/index.ts";
+import { DOCTOR_CHECKS, runChecks } from "../../../../core/insight/doctor/index.ts";
+import type { FleetState } from "../../../../core/insight/index.ts";
+import { compareFleets } from "../../../../core/insight/index.ts";
 import type { Topology } from "../../../../core/insight/topology/index.ts";
-import { overlay, partOf, topologyOf } from "../../../../core/insight/topology/index.ts";
-import { printable } from "../../../../core/printable.ts";
-import { CommandError, show } from "../../../cli/index.ts";
-import { paintFor } from "../../colours.ts";
-import { EXIT, print, printJson, run } from "../output.ts";
+import { buildTopology, filterTopology, overlayTopologies } from "../../../../core/insight/topology/index.ts";
+import { toPrintable } from "../../../../core/printable.ts";
+import { CommandError, writeEscaped } from "../../../cli/index.ts";
+import { selectPalette } from "../../colours.ts";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "../output.ts";
 import type { WorldOptions } from "../world.ts";
 import { addWorldOptions, readWorld } from "../world.ts";
 
@@ -32,7 +32,9 @@ export function topologyCommand(): Command {
     .option("--zone <ZONE...>", "only the transit switches and routers that one of these zones is on")
     .option("--switch <NAME...>", "only these transit switches and routers")
     .option("--compare <FILE>", "show, too, what is other than in a snapshot: html and json only");
-  return addWorldOptions(command).action((options: Options) => run("topology", () => topology(options)));
+  return addWorldOptions(command).action((options: Options) =>
+    runSubcommand("topology", () => topology(options)),
+  );
 }
 
 async function topology(options: Options): Promise<number> {
@@ -48,23 +50,24 @@ async function topology(options: Options): Promise<number> {
   const all = earlier === undefined ? describe(world) : await laidOver(earlier, options, world);
   checkNames("zone", zone, all.zones);
   checkNames("transit switch or router", transits, all.transits);
-  const wanted = partOf(all, {
+  const wanted = filterTopology(all, {
     ...(zone === undefined ? {} : { zones: zone }),
     ...(transits === undefined ? {} : { transits }),
   });
   await PRINT[format](wanted);
   const away = wanted.unread.filter((one) => one.zone === null);
-  for (const { reason } of away) show(2, `ovn-ic topology: global databases: ${printable(reason)}\n`);
-  return away.length === 0 ? EXIT.fine : EXIT.unknown;
+  for (const { reason } of away)
+    writeEscaped(2, `ovn-ic topology: global databases: ${toPrintable(reason)}\n`);
+  return away.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
 }
 
-function describe(world: World): Topology {
-  return topologyOf(world, examine(world, CHECKS));
+function describe(world: FleetState): Topology {
+  return buildTopology(world, runChecks(world, DOCTOR_CHECKS));
 }
 
-async function laidOver(file: string, options: Options, now: World): Promise<Topology> {
+async function laidOver(file: string, options: Options, now: FleetState): Promise<Topology> {
   const before = await readWorld({ ...options, from: file }, process.env);
-  return overlay(describe(before), describe(now), compare(before, now));
+  return overlayTopologies(describe(before), describe(now), compareFleets(before, now));
 }
 
 /** @throws CommandError for what there isn't. */
@@ -76,19 +79,19 @@ function checkNames(
   const names = there.map(({ name }) => name);
   const unknown = asked?.find((name) => !names.includes(name));
   if (unknown === undefined) return;
-  const known = printable(names.join(", ") || "none");
-  throw new CommandError(`there is no ${what} ${printable(unknown)}: there are ${known}`);
+  const known = toPrintable(names.join(", ") || "none");
+  throw new CommandError(`there is no ${what} ${toPrintable(unknown)}: there are ${known}`);
 }
 
 /** Each loads only what it takes: a layout engine, or a page. */
 const PRINT: Readonly<Record<Format, (topology: Topology) => Promise<unknown>>> = {
   tree: async (all) => {
-    const { treeOf } = await import("./tree.ts");
-    return print(treeOf(all, await paintFor(process.stdout, process.env)));
+    const { renderTree } = await import("./tree.ts");
+    return print(renderTree(all, await selectPalette(process.stdout, process.env)));
   },
-  dot: async (all) => print((await import("./dot.ts")).dotOf(all)),
+  dot: async (all) => print((await import("./dot.ts")).renderDot(all)),
   mermaid: async (all) => print((await import("./mermaid.ts")).mermaidOf(all)),
-  svg: async (all) => print(await (await import("./svg.ts")).svgOf(all)),
+  svg: async (all) => print(await (await import("./svg.ts")).renderSvg(all)),
   json: async (all) => printJson("topology", all),
-  html: async (all) => print(await (await import("./html.ts")).pageOf(all)),
+  html: async (all) => print(await (await import("./html.ts")).renderHtml(all)),
 };

@@ -1,28 +1,28 @@
 // The topology as a graph: what dot and mermaid draw. Names are whatever somebody wrote into a row, so nodes
 // have ids of our own.
 
-import type { Port, Topology, Transit } from "../../../../core/insight/topology/index.ts";
-import { printable } from "../../../../core/printable.ts";
+import type { Topology, TopologyPort, TransitDatapath } from "../../../../core/insight/topology/index.ts";
+import { toPrintable } from "../../../../core/printable.ts";
 
 /** A router, or a port without one, in its zone. */
-export interface RouterNode {
+export interface GraphRouterNode {
   readonly id: string;
   readonly label: string;
 }
 
-export interface ZoneNode {
+export interface GraphZoneNode {
   readonly id: string;
   readonly label: string;
-  readonly routers: readonly RouterNode[];
+  readonly routers: readonly GraphRouterNode[];
 }
 
-export interface TransitNode {
+export interface GraphTransitNode {
   readonly id: string;
   readonly label: string;
-  readonly kind: Transit["kind"];
+  readonly kind: TransitDatapath["kind"];
 }
 
-export interface Edge {
+export interface GraphEdge {
   readonly from: string;
   readonly to: string;
   readonly label: string;
@@ -30,34 +30,34 @@ export interface Edge {
   readonly bound: boolean;
 }
 
-export interface Graph {
-  readonly zones: readonly ZoneNode[];
-  readonly transits: readonly TransitNode[];
-  readonly edges: readonly Edge[];
+export interface RenderGraph {
+  readonly zones: readonly GraphZoneNode[];
+  readonly transits: readonly GraphTransitNode[];
+  readonly edges: readonly GraphEdge[];
 }
 
 /** Characters of a label: longer ones would be wider than all else. */
-const LONG = 60;
+const MAX_LABEL_LENGTH = 60;
 
-export function graphOf({ zones, transits }: Topology): Graph {
-  const routers = new Map<string, RouterNode & { readonly zone: string }>();
-  const edges: Edge[] = [];
-  const nodes = transits.map(({ kind, name, ports }, i): TransitNode => {
+export function buildRenderGraph({ zones, transits }: Topology): RenderGraph {
+  const routers = new Map<string, GraphRouterNode & { readonly zone: string }>();
+  const edges: GraphEdge[] = [];
+  const nodes = transits.map(({ kind, name, ports }, i): GraphTransitNode => {
     const to = `t${i}`;
     for (const port of ports) {
       const key = JSON.stringify([port.zone, port.router ?? port.name]);
-      const label = printable(port.router ?? port.name, LONG);
+      const label = toPrintable(port.router ?? port.name, MAX_LABEL_LENGTH);
       const node = routers.get(key) ?? { id: `r${routers.size}`, label, zone: port.zone };
       routers.set(key, node);
-      edges.push({ from: node.id, to, label: describe(port), bound: port.gateway !== null });
+      edges.push({ from: node.id, to, label: formatPortLabel(port), bound: port.gateway !== null });
     }
-    return { id: to, label: printable(name, LONG), kind };
+    return { id: to, label: toPrintable(name, MAX_LABEL_LENGTH), kind };
   });
   const all = [...routers.values()];
   return {
     zones: zones.map(({ name }, i) => ({
       id: `z${i}`,
-      label: printable(name, LONG),
+      label: toPrintable(name, MAX_LABEL_LENGTH),
       routers: all.filter(({ zone }) => zone === name),
     })),
     transits: nodes,
@@ -65,7 +65,7 @@ export function graphOf({ zones, transits }: Topology): Graph {
   };
 }
 
-function describe({ addresses, key, gateway }: Port): string {
+function formatPortLabel({ addresses, key, gateway }: TopologyPort): string {
   const by = gateway === null ? ", no gateway" : "";
-  return printable(`${addresses.join(" ")} key ${key}${by}`.trim(), LONG);
+  return toPrintable(`${addresses.join(" ")} key ${key}${by}`.trim(), MAX_LABEL_LENGTH);
 }

@@ -6,7 +6,7 @@ import { gzip } from "node:zlib";
 import type { Topology } from "../../../../core/insight/topology/index.ts";
 
 /** What the build has made of src/page. */
-interface PageParts {
+interface WebUiAssets {
   readonly script: string;
   readonly style: string;
 }
@@ -17,19 +17,19 @@ interface PageParts {
  *
  * @param live of a page that asks its server for what changes: from which event on
  */
-export async function pageOf(topology: Topology, live?: string): Promise<string> {
-  const { script, style } = partsOfPage();
+export async function renderHtml(topology: Topology, live?: string): Promise<string> {
+  const { script, style } = loadWebUiAssets();
   const data = await promisify(gzip)(JSON.stringify(topology), { level: 9 });
   return `<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${policyFor(script, style, live !== undefined)}">
+<meta http-equiv="Content-Security-Policy" content="${buildContentSecurityPolicy(script, style, live !== undefined)}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
 <link rel="icon" href="data:,">
 <title>OVN Interconnection</title>
-<style id="${STYLE_ID}">${style}</style>
+<style id="${CYTOSCAPE_STYLE_ID}">${style}</style>
 </head>
 <body>
 <noscript>This page is drawn by its own script, which is turned off here. \`ovn-ic topology\` prints a tree.</noscript>
@@ -41,10 +41,10 @@ export async function pageOf(topology: Topology, live?: string): Promise<string>
 }
 
 /** Cytoscape adds a style of its own, which the policy forbids, unless there is an element with this id. */
-const STYLE_ID = "__________cytoscape_stylesheet";
+const CYTOSCAPE_STYLE_ID = "__________cytoscape_stylesheet";
 
 /** Nothing but our own script and style, known by their hashes; and no text that becomes an element. */
-function policyFor(script: string, style: string, isLive: boolean): string {
+function buildContentSecurityPolicy(script: string, style: string, isLive: boolean): string {
   const hash = (text: string) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
   return [
     "default-src 'none'",
@@ -59,7 +59,7 @@ function policyFor(script: string, style: string, isLive: boolean): string {
   ].join("; ");
 }
 
-function partsOfPage(): PageParts {
+function loadWebUiAssets(): WebUiAssets {
   const parts: unknown = JSON.parse(__OVN_IC_PAGE__);
   if (typeof parts === "object" && parts !== null && "script" in parts && "style" in parts)
     return { script: String(parts.script), style: String(parts.style) };

@@ -1,10 +1,10 @@
 // The topology in Mermaid's language, which many wikis and forges draw.
 
 import type { Topology } from "../../../../core/insight/topology/index.ts";
-import { graphOf } from "./graph.ts";
+import { buildRenderGraph } from "./graph.ts";
 
 export function mermaidOf(topology: Topology): string {
-  const { zones, transits, edges } = graphOf(topology);
+  const { zones, transits, edges } = buildRenderGraph(topology);
   const lines = [
     "flowchart LR",
     ...zones.flatMap(({ id, label, routers }) => [

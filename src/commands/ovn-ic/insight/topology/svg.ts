@@ -3,24 +3,24 @@
 import { Graphviz } from "@hpcc-js/wasm-graphviz";
 import type { Topology } from "../../../../core/insight/topology/index.ts";
 import { formatDot } from "./dot.ts";
-import type { Edge, Graph } from "./graph.ts";
-import { graphOf } from "./graph.ts";
+import type { GraphEdge, RenderGraph } from "./graph.ts";
+import { buildRenderGraph } from "./graph.ts";
 
 /** With more edges, labels and routers would be too small to be read, and take minutes to be laid out. */
-const MOST_EDGES = 300;
+const MAX_DETAILED_EDGES = 300;
 
-export async function svgOf(topology: Topology): Promise<string> {
-  const graph = graphOf(topology);
+export async function renderSvg(topology: Topology): Promise<string> {
+  const graph = buildRenderGraph(topology);
   const graphviz = await Graphviz.load();
-  return graphviz.dot(formatDot(graph.edges.length > MOST_EDGES ? bundled(graph) : graph));
+  return graphviz.dot(formatDot(graph.edges.length > MAX_DETAILED_EDGES ? collapseByZone(graph) : graph));
 }
 
 /** Zones as a whole, with one line to each transit switch that they are on. */
-function bundled({ zones, transits, edges }: Graph): Graph {
+function collapseByZone({ zones, transits, edges }: RenderGraph): RenderGraph {
   const zoneOf = new Map(
     zones.flatMap(({ id, routers }) => routers.map((router) => [router.id, id] as const)),
   );
-  const lines = new Map<string, Edge>();
+  const lines = new Map<string, GraphEdge>();
   for (const { from, to, bound } of edges) {
     const zone = zoneOf.get(from) ?? from;
     const key = `${zone} ${to}`;

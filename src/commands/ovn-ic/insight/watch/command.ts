@@ -1,25 +1,31 @@
 // `ovn-ic watch`: what changes, in words and with its cause, until it is told to end.
 
 import { Command, InvalidArgumentError } from "commander";
-import type { ChangeEvent, Follower, World } from "../../../../core/insight/index.ts";
-import { CHANGE_NEEDS, Chronicle, compare, count, eventsOf } from "../../../../core/insight/index.ts";
-import { show } from "../../../cli/index.ts";
-import { paintFor } from "../../colours.ts";
-import { EndSignals } from "../../end-signals.ts";
+import type { ChangeEvent, FleetMonitor, FleetState } from "../../../../core/insight/index.ts";
+import {
+  buildChangeEvents,
+  CHANGE_TABLES,
+  ChangeTracker,
+  compareFleets,
+  formatCountedNoun,
+} from "../../../../core/insight/index.ts";
+import { writeEscaped } from "../../../cli/index.ts";
+import { selectPalette } from "../../colours.ts";
+import { TerminationSignals } from "../../end-signals.ts";
 import { parseSeconds } from "../../seconds.ts";
-import { Clients } from "../clients.ts";
-import { EXIT, run } from "../output.ts";
-import type { PlaceOptions } from "../places.ts";
-import { addPlaceOptions, findPlaces } from "../places.ts";
+import { ClientPool } from "../clients.ts";
+import { EXIT_STATUS, runSubcommand } from "../output.ts";
+import type { EndpointOptions } from "../places.ts";
+import { addEndpointOptions, resolveFleetEndpoints } from "../places.ts";
 import { readWorld } from "../world.ts";
-import { addFilterOptions } from "./filter.ts";
-import { LiveFeed } from "./live.ts";
-import { Recorder } from "./recorder.ts";
-import type { TellerOptions } from "./teller.ts";
-import { Teller } from "./teller.ts";
-import { Troubles } from "./troubles.ts";
+import { addEventFilterOptions } from "./filter.ts";
+import { FleetWatcher } from "./live.ts";
+import { RecordingWriter } from "./recorder.ts";
+import type { EventPrinterOptions } from "./teller.ts";
+import { EventPrinter } from "./teller.ts";
+import { OutageEventSource } from "./troubles.ts";
 
-interface Options extends PlaceOptions, TellerOptions {
+interface Options extends EndpointOptions, EventPrinterOptions {
   readonly since?: string;
   readonly record?: string;
   /** MiB. */
@@ -34,8 +40,8 @@ export function watchCommand(): Command {
     .option("--record <FILE>", "keep all that changes in a file, for `ovn-ic replay` and every --from")
     .option("--max-size <MIB>", "begin a new file when it has grown so large", wholeNumber, 100)
     .option("--keep <N>", "keep so many files before it: FILE.1, FILE.2, ...", wholeNumber, 5);
-  return addPlaceOptions(addTellerOptions(addFilterOptions(command))).action((options: Options) =>
-    run("watch", () => watch(options)),
+  return addEndpointOptions(addTellerOptions(addEventFilterOptions(command))).action((options: Options) =>
+    runSubcommand("watch", () => watch(options)),
   );
 }
 
@@ -61,56 +67,62 @@ function wholeNumber(text: string): number {
 const QUIET = 60_000;
 
 async function watch(options: Options): Promise<number> {
-  const signals = new EndSignals();
-  const clients = new Clients(options);
+  const signals = new TerminationSignals();
+  const clients = new ClientPool(options);
   try {
-    const places = findPlaces(options, process.env);
-    const teller = new Teller("watch", options, await paintFor(process.stdout, process.env));
+    const places = resolveFleetEndpoints(options, process.env);
+    const teller = new EventPrinter("watch", options, await selectPalette(process.stdout, process.env));
     // A recording is to answer what nobody has asked yet.
-    const feed = new LiveFeed(
+    const feed = new FleetWatcher(
       clients.openAll(places),
-      options.record === undefined ? CHANGE_NEEDS : undefined,
+      options.record === undefined ? CHANGE_TABLES : undefined,
     );
     const { follower } = feed;
     const { databases } = follower;
-    const troubles = new Troubles(databases);
-    await feed.ready(signals.aborted);
-    const world = follower.world();
-    const chronicle = new Chronicle(world);
+    const troubles = new OutageEventSource(databases);
+    await feed.ready(signals.abortSignal);
+    const world = follower.fleet();
+    const chronicle = new ChangeTracker(world);
     const recorder = recorderOf(options, follower);
-    await recorder?.begin();
-    const followed = databases.filter(({ trouble }) => trouble === null);
-    show(2, `ovn-ic watch: following ${count(followed.length, "database")}\n`);
-    if (!teller.tell(await changedSince(options, world))) return EXIT.fine;
-    while (signals.first === undefined) {
+    await recorder?.startFile();
+    const followed = databases.filter(({ unavailableReason: trouble }) => trouble === null);
+    writeEscaped(2, `ovn-ic watch: following ${formatCountedNoun(followed.length, "database")}\n`);
+    if (!teller.printEvents(await changedSince(options, world))) return EXIT_STATUS.ok;
+    while (signals.firstSignal === undefined) {
       const at = new Date().toISOString();
-      if (!teller.tell(troubles.events(at, follower.world())) || !teller.tellRested(at)) return EXIT.fine;
+      if (!teller.printEvents(troubles.poll(at, follower.fleet())) || !teller.printStabilized(at))
+        return EXIT_STATUS.ok;
       const deadline = Math.min(
         Date.now() + QUIET,
-        troubles.next,
-        teller.nextRest ?? Number.POSITIVE_INFINITY,
+        troubles.nextDeadline,
+        teller.nextStableAt ?? Number.POSITIVE_INFINITY,
       );
-      const moment = await feed.next(deadline, signals.aborted);
-      for (const [database, tables] of moment.touched) chronicle.touch(database, tables);
-      const now = follower.world();
-      const isHeard = teller.tell(eventsOf(chronicle.tell(now), now, moment.at));
-      if (moment.loaded.length > 0) chronicle.learn(now);
+      const moment = await feed.next(deadline, signals.abortSignal);
+      for (const [database, tables] of moment.touched) chronicle.markChanged(database, tables);
+      const now = follower.fleet();
+      const isHeard = teller.printEvents(buildChangeEvents(chronicle.takeDifferences(now), now, moment.at));
+      if (moment.loaded.length > 0) chronicle.resetBaseline(now);
       await recorder?.add(moment);
-      if (!isHeard) return EXIT.fine;
+      if (!isHeard) return EXIT_STATUS.ok;
     }
-    return EXIT.fine;
+    return EXIT_STATUS.ok;
   } finally {
     signals.release();
     await clients.close();
   }
 }
 
-function recorderOf({ record: file, maxSize, keep }: Options, follower: Follower): Recorder | null {
-  return file === undefined ? null : new Recorder({ file, keep, maxSize: maxSize * 2 ** 20 }, follower);
+function recorderOf(
+  { record: file, maxSize, keep }: Options,
+  follower: FleetMonitor,
+): RecordingWriter | null {
+  return file === undefined
+    ? null
+    : new RecordingWriter({ file, keep, maxSize: maxSize * 2 ** 20 }, follower);
 }
 
-async function changedSince(options: Options, now: World): Promise<ChangeEvent[]> {
+async function changedSince(options: Options, now: FleetState): Promise<ChangeEvent[]> {
   if (options.since === undefined) return [];
   const before = await readWorld({ ...options, from: options.since, timeout: 0 }, process.env);
-  return eventsOf(compare(before, now).differences, now, new Date().toISOString());
+  return buildChangeEvents(compareFleets(before, now).differences, now, new Date().toISOString());
 }

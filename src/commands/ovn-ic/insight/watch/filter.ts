@@ -2,73 +2,97 @@
 
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
-import type { ChangeEvent, Happened } from "../../../../core/insight/index.ts";
-import { KIND_NAMES } from "../../../../core/insight/index.ts";
+import type { ChangeEvent, ExplainedChange } from "../../../../core/insight/index.ts";
+import { RESOURCE_KIND_NAMES } from "../../../../core/insight/index.ts";
 import type { Prefix } from "../../../../core/net/prefix.ts";
 import { parsePrefix, prefixContains } from "../../../../core/net/prefix.ts";
 
-/** One of `only`, if there are any, and none of `not`. */
-interface Choice<T> {
-  readonly only: readonly T[];
-  readonly not: readonly T[];
+/** One of `include`, if there are any, and none of `exclude`. */
+interface IncludeExclude<T> {
+  readonly include: readonly T[];
+  readonly exclude: readonly T[];
 }
 
-export interface FilterOptions {
-  readonly zone?: Choice<string>;
-  readonly switch?: Choice<string>;
-  readonly prefix?: Choice<Prefix>;
-  readonly kind?: Choice<string>;
+export interface EventFilterOptions {
+  readonly zone?: IncludeExclude<string>;
+  readonly switch?: IncludeExclude<string>;
+  readonly prefix?: IncludeExclude<Prefix>;
+  readonly kind?: IncludeExclude<string>;
 }
 
-export function addFilterOptions(command: Command): Command {
+export function addEventFilterOptions(command: Command): Command {
   return command
-    .option("--zone <ZONES>", "changes of these zones only; of all but one: !ZONE", choiceOf(String))
-    .option("--switch <SWITCHES>", "on these transit switches only, or !SWITCH", choiceOf(String))
-    .option("--prefix <PREFIXES>", "of routes within these prefixes only, or !PREFIX", choiceOf(prefixIn))
-    .option("--kind <KINDS>", `of these kinds only, or !KIND: ${KINDS.join(", ")}`, choiceOf(kindIn));
+    .option(
+      "--zone <ZONES>",
+      "changes of these zones only; of all but one: !ZONE",
+      createFilterParser(String),
+    )
+    .option("--switch <SWITCHES>", "on these transit switches only, or !SWITCH", createFilterParser(String))
+    .option(
+      "--prefix <PREFIXES>",
+      "of routes within these prefixes only, or !PREFIX",
+      createFilterParser(parsePrefixArgument),
+    )
+    .option(
+      "--kind <KINDS>",
+      `of these kinds only, or !KIND: ${KINDS.join(", ")}`,
+      createFilterParser(parseKindArgument),
+    );
 }
 
 /** As they are typed. */
-const KINDS: readonly string[] = KIND_NAMES.map((name) => name.replaceAll(" ", "-"));
+const KINDS: readonly string[] = RESOURCE_KIND_NAMES.map((name) => name.replaceAll(" ", "-"));
 
-function kindIn(text: string): string {
+function parseKindArgument(text: string): string {
   if (!KINDS.includes(text)) throw new InvalidArgumentError(`${text} is none of ${KINDS.join(", ")}.`);
   return text.replaceAll("-", " ");
 }
 
-function prefixIn(text: string): Prefix {
+function parsePrefixArgument(text: string): Prefix {
   const prefix = parsePrefix(text);
   if (prefix === null) throw new InvalidArgumentError(`${text} is no prefix, as 10.0.0.0/8 is.`);
   return prefix;
 }
 
-function choiceOf<T>(parse: (text: string) => T): (text: string, before?: Choice<T>) => Choice<T> {
-  return (text, before = { only: [], not: [] }) => {
+function createFilterParser<T>(
+  parse: (text: string) => T,
+): (text: string, before?: IncludeExclude<T>) => IncludeExclude<T> {
+  return (text, before = { include: [], exclude: [] }) => {
     const words = text.split(",").filter((word) => word !== "");
     const [not, only] = [true, false].map((negated) =>
       words.filter((word) => word.startsWith("!") === negated).map((word) => parse(word.replace("!", ""))),
     );
-    return { only: [...before.only, ...(only ?? [])], not: [...before.not, ...(not ?? [])] };
+    return { include: [...before.include, ...(only ?? [])], exclude: [...before.exclude, ...(not ?? [])] };
   };
 }
 
 /** What is left of events; null if that is nothing. */
-export function filtered(event: ChangeEvent, { zone, kind, ...options }: FilterOptions): ChangeEvent | null {
+export function filterEvent(
+  event: ChangeEvent,
+  { zone, kind, ...options }: EventFilterOptions,
+): ChangeEvent | null {
   const { zone: name } = event;
-  const isWanted = passes(kind, (one) => one === event.kind) && passes(zone, (one) => one === name);
+  const isWanted =
+    matchesFilter(kind, (one) => one === event.kind) && matchesFilter(zone, (one) => one === name);
   if (!isWanted) return null;
-  const things = event.things.filter((thing) => isAbout(thing, options));
+  const things = event.things.filter((resource) => matchesResource(resource, options));
   return things.length === 0 ? null : { ...event, things };
 }
 
-function isAbout(thing: Happened, { switch: switches, prefix }: FilterOptions): boolean {
-  const network = thing.prefix === undefined ? null : parsePrefix(thing.prefix);
+function matchesResource(
+  resource: ExplainedChange,
+  { switch: switches, prefix }: EventFilterOptions,
+): boolean {
+  const network = resource.prefix === undefined ? null : parsePrefix(resource.prefix);
   return (
-    passes(switches, (one) => one === thing.transitSwitch) &&
-    passes(prefix, (one) => network !== null && prefixContains(one, network))
+    matchesFilter(switches, (one) => one === resource.transitSwitch) &&
+    matchesFilter(prefix, (one) => network !== null && prefixContains(one, network))
   );
 }
 
-function passes<T>({ only, not }: Choice<T> = { only: [], not: [] }, matches: (one: T) => boolean): boolean {
+function matchesFilter<T>(
+  { include: only, exclude: not }: IncludeExclude<T> = { include: [], exclude: [] },
+  matches: (one: T) => boolean,
+): boolean {
   return (only.length === 0 || only.some(matches)) && !not.some(matches);
 }

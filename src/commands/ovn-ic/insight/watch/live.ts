@@ -2,59 +2,66 @@
 
 import type { Uuid } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
-import type { FollowedClients, FollowedDatabase, Needs, Touched } from "../../../../core/insight/index.ts";
-import { Follower } from "../../../../core/insight/index.ts";
+import type {
+  ChangedRowIds,
+  FleetClients,
+  MonitoredDatabase,
+  TableSelection,
+} from "../../../../core/insight/index.ts";
+import { FleetMonitor } from "../../../../core/insight/index.ts";
 
 /** Milliseconds in which what follows from a change is likely to have happened, too. */
-const MOMENT = 300;
+const BATCH_WINDOW_MS = 300;
 
 /** Milliseconds that a database has to answer before all goes on without it. */
-const PATIENCE = 3000;
+const INITIAL_LOAD_TIMEOUT_MS = 3000;
 
-export interface Moment {
+export interface FleetChangeBatch {
   /** ISO 8601, UTC. */
   readonly at: string;
-  readonly touched: ReadonlyMap<FollowedDatabase, Touched>;
+  readonly touched: ReadonlyMap<MonitoredDatabase, ChangedRowIds>;
   /** Databases that can be read for the first time. */
-  readonly loaded: readonly FollowedDatabase[];
+  readonly loaded: readonly MonitoredDatabase[];
 }
 
-export class LiveFeed {
-  readonly follower: Follower;
+export class FleetWatcher {
+  readonly follower: FleetMonitor;
   /** Another one after each change: what was made of the rows before is out of date. */
   version = 0;
-  #touched = new Map<FollowedDatabase, Map<string, Set<Uuid>>>();
-  #loaded: FollowedDatabase[] = [];
-  #news = false;
+  #touched = new Map<MonitoredDatabase, Map<string, Set<Uuid>>>();
+  #loaded: MonitoredDatabase[] = [];
+  #hasChanges = false;
   #wake: () => void = () => {};
 
-  constructor(clients: FollowedClients, needs?: Needs) {
-    this.follower = new Follower(
+  constructor(clients: FleetClients, selection?: TableSelection) {
+    this.follower = new FleetMonitor(
       clients,
       {
-        touched: (database, table, uuid) => this.#touch(database, table, uuid),
+        rowChanged: (database, table, uuid) => this.#markChanged(database, table, uuid),
         loaded: (database) => {
           this.#loaded.push(database);
-          this.#tell();
+          this.#notifyChange();
         },
-        stateChanged: () => this.#tell(),
+        stateChanged: () => this.#notifyChange(),
       },
-      needs,
+      selection,
     );
   }
 
   /**
    * Resolves when all databases were read, as far as they answer soon.
    *
-   * @param patience milliseconds
+   * @param timeoutMs milliseconds
    */
-  async ready(signal: AbortSignal, patience = PATIENCE): Promise<void> {
-    const end = Date.now() + patience;
+  async ready(signal: AbortSignal, timeoutMs = INITIAL_LOAD_TIMEOUT_MS): Promise<void> {
+    const end = Date.now() + timeoutMs;
     const { databases } = this.follower;
     while (
       !signal.aborted &&
       Date.now() < end &&
-      databases.some(({ isFollowed, trouble }) => isFollowed && trouble !== null)
+      databases.some(
+        ({ isConfigured: isFollowed, unavailableReason: trouble }) => isFollowed && trouble !== null,
+      )
     )
       await this.next(end, signal);
   }
@@ -64,49 +71,49 @@ export class LiveFeed {
    *
    * @param deadline milliseconds since 1970, when it does so in any case
    */
-  async next(deadline: number, signal: AbortSignal): Promise<Moment> {
-    if (!this.#news) await this.#sleep(deadline - Date.now(), signal);
-    if (this.#news) await pause(MOMENT, signal);
-    const moment = { at: new Date().toISOString(), touched: this.#touched, loaded: this.#loaded };
+  async next(deadline: number, signal: AbortSignal): Promise<FleetChangeBatch> {
+    if (!this.#hasChanges) await this.#sleep(deadline - Date.now(), signal);
+    if (this.#hasChanges) await interruptibleSleep(BATCH_WINDOW_MS, signal);
+    const batch = { at: new Date().toISOString(), touched: this.#touched, loaded: this.#loaded };
     this.#touched = new Map();
     this.#loaded = [];
-    this.#news = false;
-    return moment;
+    this.#hasChanges = false;
+    return batch;
   }
 
   /** Until something happens. */
   #sleep(milliseconds: number, signal: AbortSignal): Promise<void> {
-    return pause(milliseconds, signal, (end) => {
+    return interruptibleSleep(milliseconds, signal, (end) => {
       this.#wake = end;
     });
   }
 
   /** Something else than rows has become known. */
-  renew(): void {
-    this.#tell();
+  invalidate(): void {
+    this.#notifyChange();
   }
 
-  #tell(): void {
+  #notifyChange(): void {
     this.version++;
-    this.#news = true;
+    this.#hasChanges = true;
     this.#wake();
   }
 
-  #touch(database: FollowedDatabase, table: string, uuid: Uuid): void {
+  #markChanged(database: MonitoredDatabase, table: string, uuid: Uuid): void {
     const tables = this.#touched.get(database) ?? new Map<string, Set<Uuid>>();
     this.#touched.set(database, tables);
     const rows = tables.get(table) ?? new Set<Uuid>();
     tables.set(table, rows);
     rows.add(uuid);
-    this.#tell();
+    this.#notifyChange();
   }
 }
 
-/** Resolves when the time is over, the signal aborted, or what `hand` gets is called. */
-function pause(
+/** Resolves when the time is over, the signal aborted, or what `registerWake` gets is called. */
+function interruptibleSleep(
   milliseconds: number,
   signal: AbortSignal,
-  hand: (end: () => void) => void = () => {},
+  registerWake: (end: () => void) => void = () => {},
 ): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) return resolve();
@@ -117,6 +124,6 @@ function pause(
     };
     const timer = setTimeout(end, Math.max(0, milliseconds));
     const leave = onAbort(signal, end);
-    hand(end);
+    registerWake(end);
   });
 }

@@ -2,18 +2,18 @@
 
 import { appendFileSync, existsSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import type { Follower } from "../../../../core/insight/index.ts";
+import type { FleetMonitor } from "../../../../core/insight/index.ts";
 import {
-  recordedReading,
-  recordedRows,
-  recordingEnd,
-  recordingHead,
+  encodeDumpEntry,
+  encodeHeartbeatEntry,
+  encodeRecordingHeader,
+  encodeRowsEntry,
 } from "../../../../core/insight/index.ts";
-import { whyNot } from "../../../../core/system-error.ts";
+import { describeErrno } from "../../../../core/system-error.ts";
 import { CommandError } from "../../../cli/index.ts";
-import type { Moment } from "./live.ts";
+import type { FleetChangeBatch } from "./live.ts";
 
-export interface RecorderOptions {
+export interface RecordingWriterOptions {
   readonly file: string;
   /** Bytes after which a new file is begun. */
   readonly maxSize: number;
@@ -21,42 +21,42 @@ export interface RecorderOptions {
   readonly keep: number;
 }
 
-export class Recorder {
-  readonly #options: RecorderOptions;
-  readonly #follower: Follower;
+export class RecordingWriter {
+  readonly #options: RecordingWriterOptions;
+  readonly #follower: FleetMonitor;
 
-  constructor(options: RecorderOptions, follower: Follower) {
+  constructor(options: RecordingWriterOptions, follower: FleetMonitor) {
     this.#options = options;
     this.#follower = follower;
   }
 
   /** Begins a file with all that there is. @throws CommandError */
-  async begin(): Promise<void> {
+  async startFile(): Promise<void> {
     const { databases, zones } = this.#follower;
     await Promise.all(databases.map((database) => database.readSchema()));
     const at = new Date().toISOString();
     // All at one time: nothing else runs until it is written.
-    const lines = databases.map((database) => recordedReading(at, database, database.capture()));
+    const lines = databases.map((database) => encodeDumpEntry(at, database, database.dump()));
     const { file } = this.#options;
-    this.#guard(() => {
-      const begun = `${file}.${process.pid}.tmp`;
-      const head = recordingHead(at, zones);
-      writeFileSync(begun, gzipSync([head, ...lines].join("")), { mode: 0o600, flag: "wx" });
+    this.#withWriteErrors(() => {
+      const temporaryFile = `${file}.${process.pid}.tmp`;
+      const head = encodeRecordingHeader(at, zones);
+      writeFileSync(temporaryFile, gzipSync([head, ...lines].join("")), { mode: 0o600, flag: "wx" });
       this.#rotate();
-      renameSync(begun, file);
+      renameSync(temporaryFile, file);
     });
   }
 
   /** Adds what has changed. @throws CommandError */
-  async add({ at, touched, loaded }: Moment): Promise<void> {
-    if (loaded.length > 0) return this.begin();
-    const lines = [...touched].map(([database, rows]) => recordedRows(at, database, rows));
-    this.#append(lines.length === 0 ? recordingEnd(at) : lines.join(""));
-    if (statSync(this.#options.file).size > this.#options.maxSize) await this.begin();
+  async add({ at, touched, loaded }: FleetChangeBatch): Promise<void> {
+    if (loaded.length > 0) return this.startFile();
+    const lines = [...touched].map(([database, rows]) => encodeRowsEntry(at, database, rows));
+    this.#append(lines.length === 0 ? encodeHeartbeatEntry(at) : lines.join(""));
+    if (statSync(this.#options.file).size > this.#options.maxSize) await this.startFile();
   }
 
   #append(lines: string): void {
-    this.#guard(() => appendFileSync(this.#options.file, gzipSync(lines)));
+    this.#withWriteErrors(() => appendFileSync(this.#options.file, gzipSync(lines)));
   }
 
   #rotate(): void {
@@ -65,11 +65,11 @@ export class Recorder {
     for (let n = keep - 1; n >= 0; n--) if (existsSync(name(n))) renameSync(name(n), name(n + 1));
   }
 
-  #guard(work: () => void): void {
+  #withWriteErrors(work: () => void): void {
     try {
       work();
     } catch (error) {
-      throw new CommandError(`${this.#options.file}: could not be written (${whyNot(error)})`);
+      throw new CommandError(`${this.#options.file}: could not be written (${describeErrno(error)})`);
     }
   }
 }

@@ -1,17 +1,17 @@
 // `ovn-ic replay`: what `ovn-ic watch` would have said at the time.
 
 import { Command } from "commander";
-import type { Entry, Recording } from "../../../../core/insight/index.ts";
-import { Chronicle, eventsOf, Replay } from "../../../../core/insight/index.ts";
-import { paintFor } from "../../colours.ts";
-import { openRecording, parseTime } from "../files.ts";
-import { EXIT, run } from "../output.ts";
+import type { Recording, RecordingEntry } from "../../../../core/insight/index.ts";
+import { buildChangeEvents, ChangeTracker, RecordingPlayer } from "../../../../core/insight/index.ts";
+import { selectPalette } from "../../colours.ts";
+import { openRecording, parseRecordingTime } from "../files.ts";
+import { EXIT_STATUS, runSubcommand } from "../output.ts";
 import { addTellerOptions } from "./command.ts";
-import { addFilterOptions } from "./filter.ts";
-import type { TellerOptions } from "./teller.ts";
-import { Teller } from "./teller.ts";
+import { addEventFilterOptions } from "./filter.ts";
+import type { EventPrinterOptions } from "./teller.ts";
+import { EventPrinter } from "./teller.ts";
 
-interface Options extends TellerOptions {
+interface ReplayOptions extends EventPrinterOptions {
   readonly since?: string;
   readonly until?: string;
 }
@@ -22,42 +22,42 @@ export function replayCommand(): Command {
     .argument("<FILE>")
     .option("--since <TIME>", "from then on: 14:05, or 2026-12-18T14:05:30Z")
     .option("--until <TIME>", "until then");
-  return addTellerOptions(addFilterOptions(command)).action((file: string, options: Options) =>
-    run("replay", () => replay(file, options)),
+  return addTellerOptions(addEventFilterOptions(command)).action((file: string, options: ReplayOptions) =>
+    runSubcommand("replay", () => runReplay(file, options)),
   );
 }
 
-async function replay(file: string, options: Options): Promise<number> {
+async function runReplay(file: string, options: ReplayOptions): Promise<number> {
   const recording = await openRecording(file);
-  const timeOf = (text: string | undefined, otherwise: number) =>
-    text === undefined ? otherwise : parseTime(text, recording.end).getTime();
-  const since = timeOf(options.since, Number.NEGATIVE_INFINITY);
-  const until = timeOf(options.until, Number.POSITIVE_INFINITY);
-  const teller = new Teller("replay", options, await paintFor(process.stdout, process.env));
-  const state = new Replay(recording);
-  let chronicle: Chronicle | null = null;
-  for (const [at, entries] of moments(recording)) {
+  const parseTimeOption = (text: string | undefined, otherwise: number) =>
+    text === undefined ? otherwise : parseRecordingTime(text, recording.end).getTime();
+  const since = parseTimeOption(options.since, Number.NEGATIVE_INFINITY);
+  const until = parseTimeOption(options.until, Number.POSITIVE_INFINITY);
+  const printer = new EventPrinter("replay", options, await selectPalette(process.stdout, process.env));
+  const state = new RecordingPlayer(recording);
+  let tracker: ChangeTracker | null = null;
+  for (const [at, entries] of groupEntriesByTime(recording)) {
     if (Date.parse(at) > until) break;
-    const isNew = entries.map((entry) => state.play(entry, chronicle)).includes(true);
-    const world = state.world();
-    const events = chronicle === null ? [] : eventsOf(chronicle.tell(world), world, at);
-    if (chronicle === null) chronicle = new Chronicle(world);
-    else if (isNew) chronicle.learn(world);
-    const isTold = Date.parse(at) >= since;
-    if (isTold && !(teller.tellRested(at) && teller.tell(events))) break;
+    const isNew = entries.map((entry) => state.applyEntry(entry, tracker)).includes(true);
+    const fleet = state.fleet();
+    const events = tracker === null ? [] : buildChangeEvents(tracker.takeDifferences(fleet), fleet, at);
+    if (tracker === null) tracker = new ChangeTracker(fleet);
+    else if (isNew) tracker.resetBaseline(fleet);
+    const isInRange = Date.parse(at) >= since;
+    if (isInRange && !(printer.printStabilized(at) && printer.printEvents(events))) break;
   }
-  return EXIT.fine;
+  return EXIT_STATUS.ok;
 }
 
 /** What was written at one time happened together. */
-function* moments({ entries }: Recording): Generator<[at: string, entries: Entry[]]> {
-  let moment: [string, Entry[]] | null = null;
+function* groupEntriesByTime({ entries }: Recording): Generator<[at: string, entries: RecordingEntry[]]> {
+  let batch: [string, RecordingEntry[]] | null = null;
   for (const entry of entries) {
-    if (moment?.[0] === entry.at) moment[1].push(entry);
+    if (batch?.[0] === entry.at) batch[1].push(entry);
     else {
-      if (moment !== null) yield moment;
-      moment = [entry.at, [entry]];
+      if (batch !== null) yield batch;
+      batch = [entry.at, [entry]];
     }
   }
-  if (moment !== null) yield moment;
+  if (batch !== null) yield batch;
 }

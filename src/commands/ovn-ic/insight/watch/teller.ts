@@ -1,75 +1,77 @@
 // What has changed, told line by line: for people a storm is one line, and what flaps is told of once.
 
-import type { ChangeEvent, Happened } from "../../../../core/insight/index.ts";
-import { Flaps } from "../../../../core/insight/index.ts";
-import { printable } from "../../../../core/printable.ts";
-import type { Paint } from "../../colours.ts";
-import { jsonText } from "../../json-text.ts";
-import { describe } from "../difference-words.ts";
+import type { ChangeEvent, ExplainedChange } from "../../../../core/insight/index.ts";
+import { FlapDampener } from "../../../../core/insight/index.ts";
+import { toPrintable } from "../../../../core/printable.ts";
+import type { TerminalPalette } from "../../colours.ts";
+import { formatJsonOutput } from "../../json-text.ts";
+import { formatDifference } from "../difference-words.ts";
 import { print } from "../output.ts";
-import type { FilterOptions } from "./filter.ts";
-import { filtered } from "./filter.ts";
-import { linesOf } from "./lines.ts";
+import type { EventFilterOptions } from "./filter.ts";
+import { filterEvent } from "./filter.ts";
+import { formatEventLines } from "./lines.ts";
 
-export interface TellerOptions extends FilterOptions {
+export interface EventPrinterOptions extends EventFilterOptions {
   readonly verbose?: boolean;
   readonly json?: boolean;
   /** Seconds. */
   readonly halfLife: number;
 }
 
-export class Teller {
+export class EventPrinter {
   readonly #command: string;
-  readonly #options: TellerOptions;
-  readonly #paint: Paint;
-  readonly #flaps: Flaps<ChangeEvent>;
+  readonly #options: EventPrinterOptions;
+  readonly #palette: TerminalPalette;
+  readonly #flapDamper: FlapDampener<ChangeEvent>;
 
-  constructor(command: "watch" | "replay", options: TellerOptions, paint: Paint) {
+  constructor(command: "watch" | "replay", options: EventPrinterOptions, palette: TerminalPalette) {
     this.#command = command;
     this.#options = options;
-    this.#paint = paint;
-    this.#flaps = new Flaps(options.halfLife * 1000);
+    this.#palette = palette;
+    this.#flapDamper = new FlapDampener(options.halfLife * 1000);
   }
 
   /** @returns false if nobody reads any more */
-  tell(events: readonly ChangeEvent[]): boolean {
+  printEvents(events: readonly ChangeEvent[]): boolean {
     return events
-      .flatMap((event) => filtered(event, this.#options) ?? [])
-      .every((event) => (this.#options.json === true ? this.#tellPrograms(event) : this.#tellPeople(event)));
+      .flatMap((event) => filterEvent(event, this.#options) ?? [])
+      .every((event) => (this.#options.json === true ? this.#printJson(event) : this.#printText(event)));
   }
 
   /** When something will have come to rest, in milliseconds since 1970; null if nothing flaps. */
-  get nextRest(): number | null {
-    return this.#options.json === true ? null : this.#flaps.next();
+  get nextStableAt(): number | null {
+    return this.#options.json === true ? null : this.#flapDamper.nextReuseTime();
   }
 
   /** Tells what has come to rest by now, and how it is. */
-  tellRested(at: string): boolean {
-    const rested = this.#flaps.rested(Date.parse(at));
-    return rested.every((event) => this.#line(at, describe(event), "it has come to rest"));
+  printStabilized(at: string): boolean {
+    const stabilized = this.#flapDamper.takeStabilized(Date.parse(at));
+    return stabilized.every((event) => this.#printLine(at, formatDifference(event), "it has come to rest"));
   }
 
-  #tellPrograms({ at, kind, zone, change, things }: ChangeEvent): boolean {
-    return things.every((thing) => print(jsonText(this.#command, { at, kind, zone, change, ...thing })));
-  }
-
-  #tellPeople(event: ChangeEvent): boolean {
-    const calm: Happened[] = [];
-    for (const thing of event.things) {
-      const one = { ...event, things: [thing] };
-      const key = [event.kind, event.zone, thing.name].join("\0");
-      const state = this.#flaps.note(key, one, Date.parse(event.at));
-      if (state === "steady") calm.push(thing);
-      const note = "it comes and goes: no more is told of it until it rests";
-      if (state === "begins to flap" && !this.#line(event.at, describe(one), note)) return false;
-    }
-    return linesOf({ ...event, things: calm }, this.#options.verbose).every(({ text, why }) =>
-      this.#line(event.at, text, why),
+  #printJson({ at, kind, zone, change, things }: ChangeEvent): boolean {
+    return things.every((resource) =>
+      print(formatJsonOutput(this.#command, { at, kind, zone, change, ...resource })),
     );
   }
 
-  #line(at: string, text: string, cause = ""): boolean {
+  #printText(event: ChangeEvent): boolean {
+    const stable: ExplainedChange[] = [];
+    for (const resource of event.things) {
+      const one = { ...event, things: [resource] };
+      const key = [event.kind, event.zone, resource.name].join("\0");
+      const state = this.#flapDamper.recordChange(key, one, Date.parse(event.at));
+      if (state === "steady") stable.push(resource);
+      const note = "it comes and goes: no more is told of it until it rests";
+      if (state === "begins to flap" && !this.#printLine(event.at, formatDifference(one), note)) return false;
+    }
+    return formatEventLines({ ...event, things: stable }, this.#options.verbose).every(({ text, why }) =>
+      this.#printLine(event.at, text, why),
+    );
+  }
+
+  #printLine(at: string, text: string, cause = ""): boolean {
     const time = new Date(at).toLocaleTimeString("en-GB");
-    return print(`${this.#paint.aside(time)} ${text}${cause === "" ? "" : `: ${printable(cause)}`}\n`);
+    return print(`${this.#palette.dim(time)} ${text}${cause === "" ? "" : `: ${toPrintable(cause)}`}\n`);
   }
 }

@@ -1,50 +1,57 @@
 // Which databases can't be read: said when they have been away for a while, and when they are back.
 
-import type { ChangeEvent, FollowedDatabase, World } from "../../../../core/insight/index.ts";
+import type { ChangeEvent, FleetState, MonitoredDatabase } from "../../../../core/insight/index.ts";
 
 /** Milliseconds: a leader that moves is no trouble. */
-const PATIENCE = 3000;
+const OUTAGE_GRACE_MS = 3000;
 
-const NAMES = {
+const SCHEMA_NAMES = {
   nb: "OVN_Northbound",
   sb: "OVN_Southbound",
   icNb: "OVN_IC_Northbound",
   icSb: "OVN_IC_Southbound",
 };
 
-export class Troubles {
-  readonly #databases: readonly FollowedDatabase[];
+export class OutageEventSource {
+  readonly #databases: readonly MonitoredDatabase[];
   /** Since when they are away, in milliseconds since 1970, and whether that was said. */
-  readonly #away = new Map<FollowedDatabase, { readonly since: number; said: boolean }>();
+  readonly #outages = new Map<MonitoredDatabase, { readonly since: number; reported: boolean }>();
 
   /** @param databases those that nobody said where to find are no trouble */
-  constructor(databases: readonly FollowedDatabase[]) {
-    this.#databases = databases.filter(({ isFollowed }) => isFollowed);
+  constructor(databases: readonly MonitoredDatabase[]) {
+    this.#databases = databases.filter(({ isConfigured: isFollowed }) => isFollowed);
   }
 
   /** What is to be said now. */
-  events(at: string, world: World): ChangeEvent[] {
+  poll(at: string, fleet: FleetState): ChangeEvent[] {
     return this.#databases.flatMap((database): ChangeEvent[] => {
-      const { trouble, zone, database: name } = database;
-      const away = this.#away.get(database);
-      const readings = zone === null ? null : world.readings.zones[zone];
-      const owner = [...world.zones.values()].find((one) => one.readings === readings)?.name ?? null;
-      const event = { at, kind: "database", zone: readings === null ? null : owner } as const;
+      const { unavailableReason: trouble, zone, database: name } = database;
+      const outage = this.#outages.get(database);
+      const dumps = zone === null ? null : fleet.dumps.zones[zone];
+      const owner = [...fleet.zones.values()].find((one) => one.dumps === dumps)?.name ?? null;
+      const event = { at, kind: "database", zone: dumps === null ? null : owner } as const;
       if (trouble === null) {
-        this.#away.delete(database);
-        return away?.said === true ? [{ ...event, change: "added", things: [{ name: NAMES[name] }] }] : [];
+        this.#outages.delete(database);
+        return outage?.reported === true
+          ? [{ ...event, change: "added", things: [{ name: SCHEMA_NAMES[name] }] }]
+          : [];
       }
-      const since = away?.since ?? Date.parse(at);
-      const isLong = Date.parse(at) - since >= PATIENCE;
-      this.#away.set(database, { since, said: isLong });
-      if (!isLong || away?.said === true) return [];
-      return [{ ...event, change: "removed", things: [{ name: NAMES[name], cause: { reason: trouble } }] }];
+      const since = outage?.since ?? Date.parse(at);
+      const isLong = Date.parse(at) - since >= OUTAGE_GRACE_MS;
+      this.#outages.set(database, { since, reported: isLong });
+      if (!isLong || outage?.reported === true) return [];
+      return [
+        { ...event, change: "removed", things: [{ name: SCHEMA_NAMES[name], cause: { reason: trouble } }] },
+      ];
     });
   }
 
   /** When there may be more to say, in milliseconds since 1970. */
-  get next(): number {
-    const waiting = [...this.#away.values()].filter(({ said }) => !said);
-    return waiting.reduce((first, { since }) => Math.min(first, since + PATIENCE), Number.POSITIVE_INFINITY);
+  get nextDeadline(): number {
+    const waiting = [...this.#outages.values()].filter(({ reported }) => !reported);
+    return waiting.reduce(
+      (first, { since }) => Math.min(first, since + OUTAGE_GRACE_MS),
+      Number.POSITIVE_INFINITY,
+    );
   }
 }

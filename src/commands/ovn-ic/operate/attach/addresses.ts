@@ -1,21 +1,21 @@
 // Which addresses a router gets on a transit switch: free ones, that nobody else gets meanwhile.
 
-import { reservationKey } from "../../../../core/model/index.ts";
+import { formatReservationKey } from "../../../../core/model/index.ts";
 import { formatPrefix, parsePrefix, prefixesOverlap } from "../../../../core/net/prefix.ts";
-import type { AddressPool, Edit, JointPorts } from "../../../../core/operate/index.ts";
-import { Moved, Refusal } from "../../../../core/operate/index.ts";
-import { findPool } from "../pool.ts";
+import type { AddressPool, AttachmentPorts, DatabaseEdit } from "../../../../core/operate/index.ts";
+import { ConflictError, PreconditionError } from "../../../../core/operate/index.ts";
+import { requireAddressPool } from "../pool.ts";
 import type { Opened, Options } from "./opened.ts";
 
 /** The addresses that a router has reserved, or the next free ones. @throws Refusal */
-export function chooseAddresses(opened: Opened, ts: string, pool: AddressPool): string[] {
-  const reserved = pool.reservedBy(ownerOf(opened));
+export function chooseAddresses(context: Opened, ts: string, pool: AddressPool): string[] {
+  const reserved = pool.reservedBy(getReservationOwner(context));
   if (reserved.length > 0) return reserved;
-  if (pool.networks.length === 0) return [firstAddress(opened)];
-  return pool.next().map((address, i) => {
+  if (pool.networks.length === 0) return [findUnusedNetworkAddress(context)];
+  return pool.nextFreeAddresses().map((address, i) => {
     const network = pool.networks[i];
     if (address === null && network !== undefined)
-      throw new Refusal(`${formatPrefix(network)} on ${ts} is full`);
+      throw new PreconditionError(`${formatPrefix(network)} on ${ts} is full`);
     return address ?? "";
   });
 }
@@ -24,37 +24,37 @@ export function chooseAddresses(opened: Opened, ts: string, pool: AddressPool): 
  * Where nobody has a port yet, any network will do that neither the zone's routers nor transit routers have:
  * from that of OVN's tutorial on.
  */
-export function firstAddress({ nb, icNb }: Opened): string {
+export function findUnusedNetworkAddress({ nb, icNb }: Opened): string {
   const ports = [...nb.table("Logical_Router_Port"), ...icNb.table("Transit_Router_Port")];
   const taken = ports.flatMap(({ networks }) => networks.flatMap((network) => parsePrefix(network) ?? []));
   for (let third = 100; third < 255; third++) {
     const network = parsePrefix(`169.254.${third}.1/24`);
     if (network !== null && !taken.some((one) => prefixesOverlap(one, network))) return formatPrefix(network);
   }
-  throw new Refusal("it takes an address that is free: --address says which");
+  throw new PreconditionError("it takes an address that is free: --address says which");
 }
 
 /** What a router can't have on a transit switch, though the databases would take it. @throws Refusal */
-export function checkWish(
-  opened: Opened,
+export function validateAttachOptions(
+  context: Opened,
   ts: string,
-  ports: JointPorts | null,
+  ports: AttachmentPorts | null,
   pool: AddressPool,
   { address, gateway, routerPort, switchPort }: Options,
 ): void {
-  const { zone, router, nb, sb } = opened;
+  const { zone, router, nb, sb } = context;
   const names = [
     [routerPort, ports?.router.name],
     [switchPort, ports?.switch.name],
   ];
   for (const [wanted, name] of names)
     if (wanted !== undefined && name !== undefined && wanted !== name)
-      throw new Refusal(
+      throw new PreconditionError(
         `its port is called ${name} already: ovn-ic detach ${zone}/${router} ${ts} removes it`,
       );
   for (const { chassis } of gateway ?? [])
     if (sb !== null && sb.table("Chassis").index(["name"]).get(chassis) === undefined)
-      throw new Refusal(`zone ${zone} has no chassis ${chassis}: ovn-sbctl show lists them`);
+      throw new PreconditionError(`zone ${zone} has no chassis ${chassis}: ovn-sbctl show lists them`);
   const others = (nb.table("Logical_Router").index(["name"]).get(router)?.ports ?? [])
     .flatMap((uuid) => nb.table("Logical_Router_Port").get(uuid) ?? [])
     .filter(({ _uuid }) => _uuid !== ports?.router._uuid);
@@ -68,40 +68,40 @@ export function checkWish(
       }),
     );
     if (other !== undefined)
-      throw new Refusal(`${router} has the network of ${text} at ${other.name} already`);
-    const owner = pool.ownerOf(text);
-    if (owner !== null && owner !== ports?.switch.name && owner !== ownerOf(opened))
-      throw new Refusal(`${text} is taken by ${owner}: ovn-ic ipam list ${ts}`);
+      throw new PreconditionError(`${router} has the network of ${text} at ${other.name} already`);
+    const owner = pool.findOwner(text);
+    if (owner !== null && owner !== ports?.switch.name && owner !== getReservationOwner(context))
+      throw new PreconditionError(`${text} is taken by ${owner}: ovn-ic ipam list ${ts}`);
   }
 }
 
-const ownerOf = ({ zone, router }: Opened) => `${zone}/${router}`;
+const getReservationOwner = ({ zone, router }: Opened) => `${zone}/${router}`;
 
 /**
  * Has a router, and nobody else, have some addresses.
  *
  * @param port its port on the switch, which may have some of them already
  */
-export function reservation(
-  opened: Opened,
+export function buildReservationEdit(
+  context: Opened,
   name: string,
   wanted: readonly string[],
   port?: string,
-): Edit<"icNb"> {
-  const fill: Edit<"icNb">["fill"] = (txn) => {
-    const { ts, pool } = findPool(opened, name);
-    const owner = ownerOf(opened);
+): DatabaseEdit<"icNb"> {
+  const fill: DatabaseEdit<"icNb">["fill"] = (txn) => {
+    const { ts, pool } = requireAddressPool(context, name);
+    const owner = getReservationOwner(context);
     txn.verify("Transit_Switch", ts._uuid, ["external_ids"]);
     const taken = pool.taken.find(
       ({ address, by }) => wanted.includes(address) && by !== owner && by !== port,
     );
     if (taken !== undefined)
-      throw new Moved(`${taken.address} was taken by ${taken.by} meanwhile: run it again`);
+      throw new ConflictError(`${taken.address} was taken by ${taken.by} meanwhile: run it again`);
     for (const address of pool.reservedBy(owner))
       if (!wanted.includes(address))
-        txn.removeKey("Transit_Switch", ts._uuid, "external_ids", reservationKey(address));
+        txn.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
     for (const address of wanted)
-      txn.setKey("Transit_Switch", ts._uuid, "external_ids", reservationKey(address), owner);
+      txn.setKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address), owner);
   };
   return { database: "icNb", zone: null, fill };
 }

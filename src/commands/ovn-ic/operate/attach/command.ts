@@ -1,21 +1,21 @@
-// `ovn-ic attach` and `detach`: a router's place on a transit switch, by one command in place of ten.
+// `ovn-ic attach` and `removeAttachment`: a router's place on a transit switch, by one command in place of ten.
 
 import { Command, InvalidArgumentError } from "commander";
 import { parsePrefixList } from "../../../../core/net/filters.ts";
 import { parsePrefix } from "../../../../core/net/prefix.ts";
-import type { Edit, Gateway } from "../../../../core/operate/index.ts";
-import { detach } from "../../../../core/operate/index.ts";
-import { EXIT, run } from "../../insight/output.ts";
-import { addPlaceOptions } from "../../insight/places.ts";
-import { carryOut, stepOf } from "../carry-out.ts";
-import { addWritingOptions } from "../options.ts";
+import type { DatabaseEdit, GatewayPriority } from "../../../../core/operate/index.ts";
+import { removeAttachment } from "../../../../core/operate/index.ts";
+import { EXIT_STATUS, runSubcommand } from "../../insight/output.ts";
+import { addEndpointOptions } from "../../insight/places.ts";
+import { confirmAndApply, createEditStep } from "../carry-out.ts";
+import { addWriteOptions } from "../options.ts";
 import { settled } from "../settled.ts";
-import { reservation } from "./addresses.ts";
+import { buildReservationEdit } from "./addresses.ts";
 import { howRoutesFare } from "./learned.ts";
 import type { Options } from "./opened.ts";
 import { withRouter } from "./opened.ts";
-import { stepsOf } from "./steps.ts";
-import { isTransitRouter, stepsAway, stepsTo } from "./transit-router.ts";
+import { planSwitchAttach } from "./steps.ts";
+import { isTransitRouter, planTransitRouterAttach, planTransitRouterDetach } from "./transit-router.ts";
 
 export function attachCommand(): Command {
   const command = new Command("attach")
@@ -48,8 +48,8 @@ export function attachCommand(): Command {
     .option("--switch-port <NAME>", "default: lsp-TS-ROUTER")
     .option("--no-routes", "leave the zone's ic-route-adv and ic-route-learn alone")
     .option("--wait", "until controllers have done their part; then say what has become of its routes");
-  return addPlaceOptions(addWritingOptions(command)).action((router: string, ts: string, options: Options) =>
-    run("attach", () => attachRouter(router, ts, options)),
+  return addEndpointOptions(addWriteOptions(command)).action((router: string, ts: string, options: Options) =>
+    runSubcommand("attach", () => attachRouter(router, ts, options)),
   );
 }
 
@@ -59,8 +59,8 @@ export function detachCommand(): Command {
     .argument("<[ZONE/]ROUTER>", "or a switch, of a transit router")
     .argument("<TS>", "the transit switch, or a transit router")
     .option("--router-port <NAME>", "of a transit router, if it is not the one that attach chooses");
-  return addPlaceOptions(addWritingOptions(command)).action((router: string, ts: string, options: Options) =>
-    run("detach", () => detachRouter(router, ts, options)),
+  return addEndpointOptions(addWriteOptions(command)).action((router: string, ts: string, options: Options) =>
+    runSubcommand("detach", () => detachRouter(router, ts, options)),
   );
 }
 
@@ -92,7 +92,7 @@ function prefixes(text: string): string {
 
 const HIGHEST_PRIORITY = 32767;
 
-function gateways(text: string, before: readonly Gateway[] = []): Gateway[] {
+function gateways(text: string, before: readonly GatewayPriority[] = []): GatewayPriority[] {
   if (text === "auto") return [...before];
   const [, chassis = "", number] = /^(.+?)(?::(\d+))?$/.exec(text) ?? [];
   // The first one is the best, as far as nothing else is said.
@@ -106,9 +106,9 @@ function attachRouter(place: string, ts: string, options: Options): Promise<numb
   return withRouter(place, options, async (opened) => {
     const { zone, router } = opened;
     const isRouter = isTransitRouter(opened, ts);
-    const steps = () => (isRouter ? stepsTo : stepsOf)(opened, ts, options);
-    const status = await carryOut("attach", steps, options);
-    if (status !== EXIT.fine || options.dryRun === true || options.wait !== true) return status;
+    const steps = () => (isRouter ? planTransitRouterAttach : planSwitchAttach)(opened, ts, options);
+    const status = await confirmAndApply("attach", steps, options);
+    if (status !== EXIT_STATUS.ok || options.dryRun === true || options.wait !== true) return status;
     return settled("attach", options, (world) => howRoutesFare(world, { zone, router }, ts));
   });
 }
@@ -116,9 +116,17 @@ function attachRouter(place: string, ts: string, options: Options): Promise<numb
 function detachRouter(place: string, ts: string, options: Options): Promise<number> {
   return withRouter(place, options, async (opened) => {
     const { zone, router, nb, icNb } = opened;
-    if (isTransitRouter(opened, ts)) return carryOut("detach", () => stepsAway(opened, ts, options), options);
-    const away: Edit<"nb"> = { database: "nb", zone, fill: (txn) => detach(txn, router, ts) };
-    const steps = () => [stepOf(away, nb), stepOf(reservation(opened, ts, []), icNb)];
-    return carryOut("detach", steps, options);
+    if (isTransitRouter(opened, ts))
+      return confirmAndApply("detach", () => planTransitRouterDetach(opened, ts, options), options);
+    const away: DatabaseEdit<"nb"> = {
+      database: "nb",
+      zone,
+      fill: (txn) => removeAttachment(txn, router, ts),
+    };
+    const steps = () => [
+      createEditStep(away, nb),
+      createEditStep(buildReservationEdit(opened, ts, []), icNb),
+    ];
+    return confirmAndApply("detach", steps, options);
   });
 }

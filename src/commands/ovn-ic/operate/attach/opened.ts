@@ -1,20 +1,20 @@
 // The databases that a router's place depends on: its zone's, and the global ones.
 
 import { isTrue } from "../../../../core/model/index.ts";
-import type { Gateway } from "../../../../core/operate/index.ts";
+import type { GatewayPriority } from "../../../../core/operate/index.ts";
 import { withClients } from "../../insight/clients.ts";
-import type { PlaceOptions } from "../../insight/places.ts";
-import type { CarryOutOptions } from "../carry-out.ts";
-import type { Rows } from "../databases.ts";
-import { ATTACHMENT_NEEDS, openRows, USER_NEEDS } from "../databases.ts";
-import { openZone, zoneOf } from "../zone.ts";
+import type { EndpointOptions } from "../../insight/places.ts";
+import type { ConfirmAndApplyOptions } from "../carry-out.ts";
+import type { OpenDatabase } from "../databases.ts";
+import { ATTACHED_ZONE_TABLES, ATTACHMENT_TABLES, openDatabase } from "../databases.ts";
+import { inferZone, openZoneNb } from "../zone.ts";
 
-export interface Options extends PlaceOptions, CarryOutOptions {
+export interface Options extends EndpointOptions, ConfirmAndApplyOptions {
   /** Empty: the next free ones, or those that it has. */
   readonly address?: readonly string[];
   /** Empty: the one that it has, or one that follows from the address. */
   readonly mac?: string;
-  readonly gateway?: readonly Gateway[];
+  readonly gateway?: readonly GatewayPriority[];
   /** Filters; empty: none. */
   readonly advertise?: string;
   readonly learn?: string;
@@ -28,10 +28,10 @@ export interface Options extends PlaceOptions, CarryOutOptions {
 export interface Opened {
   readonly zone: string;
   readonly router: string;
-  readonly nb: Rows<"nb">;
-  readonly sb: Rows<"sb"> | null;
-  readonly icNb: Rows<"icNb">;
-  readonly icSb: Rows<"icSb">;
+  readonly nb: OpenDatabase<"nb">;
+  readonly sb: OpenDatabase<"sb"> | null;
+  readonly icNb: OpenDatabase<"icNb">;
+  readonly icSb: OpenDatabase<"icSb">;
 }
 
 /** @param place [ZONE/]ROUTER */
@@ -43,14 +43,14 @@ export async function withRouter(
   const [, named = null, router = ""] = /^(?:([^/]+)\/)?(.+)$/.exec(place) ?? [];
   return withClients(options, async (clients, places) => {
     const { timeout } = options;
-    const own = named === null ? await zoneOf(router, clients, places, process.env, timeout) : null;
+    const own = named === null ? await inferZone(router, clients, places, process.env, timeout) : null;
     const name = named ?? own?.name ?? null;
     const sbPlace = (own ?? places.zones.find((zone) => zone.name === name))?.sb ?? null;
     const [nb, sb, icNb, icSb] = await Promise.all([
-      openZone(clients, places, name, ATTACHMENT_NEEDS, timeout),
-      sbPlace === null ? null : openRows(clients, "sb", sbPlace, { Chassis: true }, timeout),
-      openRows(clients, "icNb", places.icNb, TRANSITS, timeout),
-      openRows(clients, "icSb", places.icSb, USER_NEEDS, timeout),
+      openZoneNb(clients, places, name, ATTACHMENT_TABLES, timeout),
+      sbPlace === null ? null : openDatabase(clients, "sb", sbPlace, { Chassis: true }, timeout),
+      openDatabase(clients, "icNb", places.icNb, TRANSITS, timeout),
+      openDatabase(clients, "icSb", places.icSb, ATTACHED_ZONE_TABLES, timeout),
     ]);
     const zone = [...nb.table("NB_Global")][0]?.name ?? "";
     return await work({ zone, router, nb, sb, icNb, icSb });
@@ -60,7 +60,7 @@ export async function withRouter(
 const TRANSITS = { Transit_Switch: true, Transit_Router: true, Transit_Router_Port: true } as const;
 
 /** The zone's interconnection gateways: first those that are the first choice of the fewest ports. */
-export function suggested({ nb, sb }: Opened): Gateway[] {
+export function suggested({ nb, sb }: Opened): GatewayPriority[] {
   const load = new Map<string, number>();
   for (const { gateway_chassis } of nb.table("Logical_Router_Port")) {
     const all = gateway_chassis.flatMap((uuid) => nb.table("Gateway_Chassis").get(uuid) ?? []);

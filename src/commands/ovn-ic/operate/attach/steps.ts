@@ -3,62 +3,62 @@
 import type { Transaction } from "ovsdb-client-ts";
 import { datumEquals } from "ovsdb-client-ts";
 import type { Schemas } from "../../../../core/model/index.ts";
-import type { Attachment, Edit } from "../../../../core/operate/index.ts";
-import { attach, findJoint, makeEnd } from "../../../../core/operate/index.ts";
-import type { Step } from "../carry-out.ts";
-import { stepOf } from "../carry-out.ts";
-import { findPool } from "../pool.ts";
-import { checkWish, chooseAddresses, reservation } from "./addresses.ts";
+import type { AttachmentSpec, DatabaseEdit } from "../../../../core/operate/index.ts";
+import { ensureAttachment, ensureLocalSwitch, findAttachment } from "../../../../core/operate/index.ts";
+import type { EditStep } from "../carry-out.ts";
+import { createEditStep } from "../carry-out.ts";
+import { requireAddressPool } from "../pool.ts";
+import { buildReservationEdit, chooseAddresses, validateAttachOptions } from "./addresses.ts";
 import type { Opened, Options } from "./opened.ts";
 import { suggested } from "./opened.ts";
 
 /** @throws Refusal */
-export function stepsOf(opened: Opened, ts: string, options: Options): Step[] {
-  const { zone, router, nb, icNb } = opened;
-  const { pool } = findPool(opened, ts);
+export function planSwitchAttach(context: Opened, ts: string, options: Options): EditStep[] {
+  const { zone, router, nb, icNb } = context;
+  const { pool } = requireAddressPool(context, ts);
   // Its controller makes the zone's end of the switch.
-  const given = (txn: Transaction<Schemas["nb"]>): void => makeEnd(txn, ts);
+  const given = (txn: Transaction<Schemas["nb"]>): void => ensureLocalSwitch(txn, ts);
   const txn = nb.replica.transaction();
   given(txn);
-  const [ports = null] = findJoint(txn, router, ts).ports;
-  checkWish(opened, ts, ports, pool, options);
+  const [ports = null] = findAttachment(txn, router, ts).ports;
+  validateAttachOptions(context, ts, ports, pool, options);
   const { address = [], mac = "" } = options;
-  const isAsked = address.length > 0;
-  const networks = isAsked ? address : ports === null ? chooseAddresses(opened, ts, pool) : null;
-  const wish: Attachment = {
+  const hasExplicitAddress = address.length > 0;
+  const networks = hasExplicitAddress ? address : ports === null ? chooseAddresses(context, ts, pool) : null;
+  const desired: AttachmentSpec = {
     router,
     transitSwitch: ts,
     routerPort: options.routerPort ?? `lrp-${router}-${ts}`,
-    switchPort: options.switchPort ?? switchPortName(opened, ts),
+    switchPort: options.switchPort ?? chooseSwitchPortName(context, ts),
     networks,
     mac: mac === "" ? null : mac,
     gateways: options.gateway?.length ? options.gateway : null,
-    suggested: suggested(opened),
-    options: filters(options),
+    suggested: suggested(context),
+    options: buildRouteFilterOptions(options),
     routes: options.routes,
   };
-  const fill: Edit<"nb">["fill"] = (txn) => {
-    attach(txn, wish);
+  const fill: DatabaseEdit<"nb">["fill"] = (txn) => {
+    ensureAttachment(txn, desired);
   };
-  const place = stepOf({ database: "nb", zone, given, fill }, nb);
+  const attachStep = createEditStep({ database: "nb", zone, prerequisite: given, fill }, nb);
   if (networks === null || (ports !== null && datumEquals([...networks].sort(), ports.router.networks)))
-    return [place];
+    return [attachStep];
   // Nobody else gets the addresses meanwhile.
-  return [stepOf(reservation(opened, ts, networks, ports?.switch.name), icNb), place];
+  return [createEditStep(buildReservationEdit(context, ts, networks, ports?.switch.name), icNb), attachStep];
 }
 
 /** What the options say of the router port's own; null: to be removed. */
-function filters({ advertise, learn, tag }: Options): Map<string, string | null> {
-  const wishes = [
+function buildRouteFilterOptions({ advertise, learn, tag }: Options): Map<string, string | null> {
+  const requested = [
     ["ic-route-filter-adv", advertise === "" ? null : advertise],
     ["ic-route-filter-learn", learn === "" ? null : learn],
     ["ic-route-tag", tag === "none" ? null : tag],
   ] as const;
-  return new Map(wishes.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])));
+  return new Map(requested.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])));
 }
 
 /** Ports of all zones share one space of names. */
-function switchPortName({ zone, router, icSb }: Opened, ts: string): string {
+function chooseSwitchPortName({ zone, router, icSb }: Opened, ts: string): string {
   const name = `lsp-${ts}-${router}`;
   const port = icSb.table("Port_Binding").index(["logical_port"]).get(name);
   const owner = port === undefined ? undefined : icSb.table("Availability_Zone").get(port.availability_zone);

@@ -1,16 +1,16 @@
 // `ovn-ic az`: the life of a zone. Each step can be tried first, and run again if it was cut off.
 
 import { Command } from "commander";
-import { run } from "../../insight/output.ts";
-import { addPlaceOptions } from "../../insight/places.ts";
-import { addAskingOptions, addWritingOptions } from "../options.ts";
+import { runSubcommand } from "../../insight/output.ts";
+import { addEndpointOptions } from "../../insight/places.ts";
+import { addQueryOptions, addWriteOptions } from "../options.ts";
 import type { AzOptions } from "./life.ts";
 import { adoptZone, decommissionZone, drainZone, renameZone } from "./life.ts";
-import { listZones, safeToRemove } from "./questions.ts";
+import { checkSafeToRemove, listZones } from "./questions.ts";
 
 export function azCommand(): Command {
-  const asking = (command: Command) => addPlaceOptions(addAskingOptions(command));
-  const writing = (command: Command) => addPlaceOptions(addWritingOptions(command));
+  const asking = (command: Command) => addEndpointOptions(addQueryOptions(command));
+  const writing = (command: Command) => addEndpointOptions(addWriteOptions(command));
   const list = new Command("list").description(
     "the zones, and what each has in the interconnection databases",
   );
@@ -36,30 +36,32 @@ export function azCommand(): Command {
     .option("--force", "though a controller may run under the former name");
   return new Command("az")
     .description("the life of an availability zone: drain, decommission, rename, adopt")
-    .addCommand(asking(list).action((options: AzOptions) => run("az list", () => listZones(options))))
+    .addCommand(
+      asking(list).action((options: AzOptions) => runSubcommand("az list", () => listZones(options))),
+    )
     .addCommand(
       asking(safe).action((zone: string, options: AzOptions) =>
-        run("az safe-to-remove", () => safeToRemove(zone, options)),
+        runSubcommand("az safe-to-remove", () => checkSafeToRemove(zone, options)),
       ),
     )
     .addCommand(
       writing(drain).action((zone: string, options: AzOptions) =>
-        run("az drain", () => drainZone(zone, options)),
+        runSubcommand("az drain", () => drainZone(zone, options)),
       ),
     )
     .addCommand(
       writing(decommission).action((zone: string, options: AzOptions) =>
-        run("az decommission", () => decommissionZone(zone, options)),
+        runSubcommand("az decommission", () => decommissionZone(zone, options)),
       ),
     )
     .addCommand(
       writing(rename).action((zone: string, name: string, options: AzOptions) =>
-        run("az rename", () => renameZone(zone, name, options)),
+        runSubcommand("az rename", () => renameZone(zone, name, options)),
       ),
     )
     .addCommand(
       writing(adopt).action((former: string, zone: string, options: AzOptions) =>
-        run("az adopt", () => adoptZone(former, zone, options)),
+        runSubcommand("az adopt", () => adoptZone(former, zone, options)),
       ),
     );
 }

@@ -1,23 +1,23 @@
 // What depends on a zone: what would suffer if it went away.
 
-import type { World } from "../../../../core/insight/index.ts";
-import { count, moveBackend } from "../../../../core/insight/index.ts";
-import { learnedFrom } from "../../../../core/model/index.ts";
+import type { FleetState } from "../../../../core/insight/index.ts";
+import { buildBackendZoneArgs, formatCountedNoun } from "../../../../core/insight/index.ts";
+import { getLearnedRouteSource } from "../../../../core/model/index.ts";
 
-export interface Dependents {
+export interface ZoneDependents {
   /** Routes that it advertises. */
   readonly advertised: number;
   /** Routes that others have learned from it, by zone; of zones whose databases are known. */
   readonly learned: ReadonlyMap<string, number>;
   /** Whether somebody still has routes that nobody advertises any more. */
-  readonly leftOver: boolean;
+  readonly hasStaleRoutes: boolean;
   /** Load balancers with backends that are said to be there, by zone. */
   readonly backends: ReadonlyMap<string, readonly string[]>;
   /** Zones whose databases are not known. */
   readonly unknown: readonly string[];
 }
 
-export function dependentsOf({ global, zones }: World, name: string): Dependents {
+export function findZoneDependents({ ic: global, zones }: FleetState, name: string): ZoneDependents {
   const row = global.icSbIndexes.zoneByName.get(name);
   const advertised = new Set<string>([...global.icSb.Route].map(({ _uuid }) => _uuid));
   const routes = row === undefined ? [] : global.icSbIndexes.routeByZone.find(row._uuid);
@@ -25,15 +25,15 @@ export function dependentsOf({ global, zones }: World, name: string): Dependents
   const others = [...zones.values()].filter((zone) => zone.name !== name);
   const learned = new Map<string, number>();
   const backends = new Map<string, readonly string[]>();
-  let leftOver = false;
+  let hasStaleRoutes = false;
   for (const { name: other, view } of others) {
     if (view === null) continue;
     let many = 0;
     for (const route of view.nb.Logical_Router_Static_Route) {
-      const from = learnedFrom(route);
+      const from = getLearnedRouteSource(route);
       if (from === undefined) continue;
       if (own.has(from)) many++;
-      else leftOver ||= !advertised.has(from);
+      else hasStaleRoutes ||= !advertised.has(from);
     }
     if (many > 0) learned.set(other, many);
     const monitored = [...view.sb.Service_Monitor].filter(({ options }) => options.get("az-name") === name);
@@ -46,7 +46,7 @@ export function dependentsOf({ global, zones }: World, name: string): Dependents
   return {
     advertised: own.size,
     learned,
-    leftOver,
+    hasStaleRoutes,
     backends,
     unknown: others.flatMap((zone) => (zone.view === null ? [zone.name] : [])),
   };
@@ -56,23 +56,32 @@ export function dependentsOf({ global, zones }: World, name: string): Dependents
  * The command lines that tell load balancers a zone's new name, each with the zone that it is for. Backends
  * that are watched are known; others nobody looks for.
  */
-export function renamedBackends({ zones }: World, name: string, next: string): [string, string[]][] {
+export function listBackendRenameCommands(
+  { zones }: FleetState,
+  name: string,
+  next: string,
+): [string, string[]][] {
   return [...zones.values()].flatMap(({ name: other, view }) =>
     [...(view?.sb.Service_Monitor ?? [])].flatMap((monitor): [string, string[]][] => {
       if (view === null || monitor.options.get("az-name") !== name) return [];
-      const words = moveBackend(view, monitor, next);
+      const words = buildBackendZoneArgs(view, monitor, next);
       return words === null ? [] : [[other, ["ovn-nbctl", ...words]]];
     }),
   );
 }
 
 /** In words, each with what it is about; none: nothing depends on it, as far as it is known. */
-export function reasonsOf({ advertised, learned, backends }: Dependents, name: string): string[] {
+export function describeDependents(
+  { advertised, learned, backends }: ZoneDependents,
+  name: string,
+): string[] {
   return [
     ...(advertised > 0
-      ? [`it advertises ${count(advertised, "route")}: ovn-ic az drain ${name} withdraws them`]
+      ? [`it advertises ${formatCountedNoun(advertised, "route")}: ovn-ic az drain ${name} withdraws them`]
       : []),
-    ...[...learned].map(([zone, many]) => `${zone} has learned ${count(many, "route")} from there`),
+    ...[...learned].map(
+      ([zone, many]) => `${zone} has learned ${formatCountedNoun(many, "route")} from there`,
+    ),
     ...[...backends].map(
       ([zone, list]) => `load balancers of ${zone} have backends there: ${list.join(", ")}`,
     ),

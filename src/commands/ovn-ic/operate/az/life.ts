@@ -2,98 +2,105 @@
 // global southbound database where there is none any more.
 
 import { OvsdbError, SchemaError } from "ovsdb-client-ts";
-import { askForEchoes, count } from "../../../../core/insight/index.ts";
-import type { Edit } from "../../../../core/operate/index.ts";
-import { adopt, decommission, drain, rename } from "../../../../core/operate/index.ts";
-import { printable } from "../../../../core/printable.ts";
-import { CommandError, show } from "../../../cli/index.ts";
-import type { Clients } from "../../insight/clients.ts";
+import { formatCountedNoun, pingControllers } from "../../../../core/insight/index.ts";
+import type { DatabaseEdit } from "../../../../core/operate/index.ts";
+import { adoptZoneRow, deleteZoneRows, setZoneDrained, setZoneName } from "../../../../core/operate/index.ts";
+import { toPrintable } from "../../../../core/printable.ts";
+import { CommandError, writeEscaped } from "../../../cli/index.ts";
+import type { ClientPool } from "../../insight/clients.ts";
 import { withClients } from "../../insight/clients.ts";
-import { EXIT, pasted } from "../../insight/output.ts";
-import type { PlaceOptions, Places } from "../../insight/places.ts";
+import { EXIT_STATUS, shellQuote } from "../../insight/output.ts";
+import type { EndpointOptions, FleetEndpoints } from "../../insight/places.ts";
 import { readWorld } from "../../insight/world.ts";
-import { timeoutMs } from "../../seconds.ts";
-import type { CarryOutOptions } from "../carry-out.ts";
-import { carryOut, stepOf } from "../carry-out.ts";
-import { everythingIn, openRows } from "../databases.ts";
+import { toTimeoutMs } from "../../seconds.ts";
+import type { ConfirmAndApplyOptions } from "../carry-out.ts";
+import { confirmAndApply, createEditStep } from "../carry-out.ts";
+import { openDatabase, selectAllTables } from "../databases.ts";
 import { settled, well } from "../settled.ts";
-import { openZone } from "../zone.ts";
-import { dependentsOf, reasonsOf, renamedBackends } from "./dependents.ts";
+import { openZoneNb } from "../zone.ts";
+import { describeDependents, findZoneDependents, listBackendRenameCommands } from "./dependents.ts";
 
-export interface AzOptions extends PlaceOptions, CarryOutOptions {
+export interface AzOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly undo?: boolean;
   readonly force?: boolean;
 }
 
 export function drainZone(name: string, options: AzOptions): Promise<number> {
   const { undo = false } = options;
-  return withClients(options, async (clients, places) => {
-    const rows = await openZone(clients, places, name, {}, options.timeout);
-    const edit: Edit<"nb"> = { database: "nb", zone: name, fill: (txn) => drain(txn, undo) };
-    const status = await carryOut("az drain", () => [stepOf(edit, rows)], options);
-    if (status !== EXIT.fine || undo || options.dryRun === true) return status;
-    return settled("az drain", options, (world) => {
-      const { advertised, learned, leftOver } = dependentsOf(world, name);
-      if (advertised > 0) return `${name} still advertises ${count(advertised, "route")}`;
+  return withClients(options, async (clients, endpoints) => {
+    const rows = await openZoneNb(clients, endpoints, name, {}, options.timeout);
+    const edit: DatabaseEdit<"nb"> = { database: "nb", zone: name, fill: (txn) => setZoneDrained(txn, undo) };
+    const status = await confirmAndApply("az drain", () => [createEditStep(edit, rows)], options);
+    if (status !== EXIT_STATUS.ok || undo || options.dryRun === true) return status;
+    return settled("az drain", options, (fleet) => {
+      const { advertised, learned, hasStaleRoutes: leftOver } = findZoneDependents(fleet, name);
+      if (advertised > 0) return `${name} still advertises ${formatCountedNoun(advertised, "route")}`;
       const [zone] = learned.keys();
       return zone !== undefined || leftOver
         ? `${zone ?? "a zone"} still has routes that it has learned`
-        : LET_GO;
+        : ROUTES_WITHDRAWN;
     });
   });
 }
 
 export function decommissionZone(name: string, options: AzOptions): Promise<number> {
-  return withClients(options, async (clients, places) => {
+  return withClients(options, async (clients, endpoints) => {
     const { force = false, dryRun = false, timeout } = options;
-    const rows = await openRows(clients, "icSb", places.icSb, everythingIn("icSb"), timeout);
-    const isThere = rows.table("Availability_Zone").index(["name"]).get(name) !== undefined;
-    const world = await readWorld(options, process.env);
+    const rows = await openDatabase(clients, "icSb", endpoints.icSb, selectAllTables("icSb"), timeout);
+    const isRegistered = rows.table("Availability_Zone").index(["name"]).get(name) !== undefined;
+    const fleet = await readWorld(options, process.env);
     // It may have been removed before, by a command that was killed; or it is somebody's mistake.
-    if (!isThere && !world.zones.has(name))
-      show(
+    if (!isRegistered && !fleet.zones.has(name))
+      writeEscaped(
         2,
-        `ovn-ic az decommission: nobody knows a zone ${printable(name)}: ovn-ic az list has those that there are\n`,
+        `ovn-ic az decommission: nobody knows a zone ${toPrintable(name)}: ovn-ic az list has those that there are\n`,
       );
-    if (isThere) {
-      const reasons = reasonsOf(dependentsOf(world, name), name);
+    if (isRegistered) {
+      const reasons = describeDependents(findZoneDependents(fleet, name), name);
       const what = reasons.length > 0 ? `it is needed: ${reasons.join("; ")}` : null;
-      const refusal = what ?? (force ? null : await whatMayRun(name, clients, places, timeout));
-      const said = `${name}: ${refusal}${force ? "" : `. ${FORCE}`}`;
-      if (refusal !== null && !dryRun && !force) throw new CommandError(said);
+      const blocker =
+        what ?? (force ? null : await checkControllerStopped(name, clients, endpoints, timeout));
+      const message = `${name}: ${blocker}${force ? "" : `. ${FORCE_HINT}`}`;
+      if (blocker !== null && !dryRun && !force) throw new CommandError(message);
       // Part of the plan: nothing else says what others lose.
-      if (refusal !== null) show(2, `ovn-ic az decommission: ${printable(said)}\n`);
+      if (blocker !== null) writeEscaped(2, `ovn-ic az decommission: ${toPrintable(message)}\n`);
     }
-    const edit: Edit<"icSb"> = { database: "icSb", zone: null, fill: (txn) => decommission(txn, name) };
-    const status = await carryOut("az decommission", () => [stepOf(edit, rows)], options);
-    if (status !== EXIT.fine || dryRun) return status;
-    return settled("az decommission", options, (world) => {
-      if (world.global.icSbIndexes.zoneByName.has(name))
+    const edit: DatabaseEdit<"icSb"> = {
+      database: "icSb",
+      zone: null,
+      fill: (txn) => deleteZoneRows(txn, name),
+    };
+    const status = await confirmAndApply("az decommission", () => [createEditStep(edit, rows)], options);
+    if (status !== EXIT_STATUS.ok || dryRun) return status;
+    return settled("az decommission", options, (fleet) => {
+      if (fleet.ic.icSbIndexes.zoneByName.has(name))
         return `${name} has registered again: its controller runs`;
-      return dependentsOf(world, name).leftOver ? "a zone still has routes that it has learned" : LET_GO;
+      return findZoneDependents(fleet, name).hasStaleRoutes
+        ? "a zone still has routes that it has learned"
+        : ROUTES_WITHDRAWN;
     });
   });
 }
 
-const FORCE = "--force does it all the same";
-const LET_GO = well("All others have let go.");
+const FORCE_HINT = "--force does it all the same";
+const ROUTES_WITHDRAWN = well("All others have let go.");
 
 /** Seconds that a controller has to show that it runs: a pass of a large zone takes some. */
-const PATIENCE = 10;
+const CONTROLLER_PING_TIMEOUT_SECONDS = 10;
 
 /** Why a zone's controller may still run, which would write again what is taken away; null: it doesn't. */
-async function whatMayRun(
+async function checkControllerStopped(
   name: string,
-  clients: Clients,
-  places: Places,
+  clients: ClientPool,
+  endpoints: FleetEndpoints,
   timeout: number,
 ): Promise<string | null> {
   try {
-    const echoes = await askForEchoes(
-      clients.openGlobal(places),
-      Math.min(1000 * PATIENCE, timeoutMs(timeout)),
+    const replies = await pingControllers(
+      clients.openIc(endpoints),
+      Math.min(1000 * CONTROLLER_PING_TIMEOUT_SECONDS, toTimeoutMs(timeout)),
     );
-    return typeof echoes.get(name) === "number" ? "its controller runs: stop it first" : null;
+    return typeof replies.get(name) === "number" ? "its controller runs: stop it first" : null;
   } catch (error) {
     if (error instanceof SchemaError)
       return "these databases are too old to tell whether its controller runs: see that it is stopped";
@@ -103,28 +110,32 @@ async function whatMayRun(
 }
 
 export function renameZone(name: string, next: string, options: AzOptions): Promise<number> {
-  return withClients(options, async (clients, places) => {
+  return withClients(options, async (clients, endpoints) => {
     const { timeout } = options;
     if (next === "") throw new CommandError("a zone without a name takes no part: it needs one");
     const [rows, global] = await Promise.all([
-      openZone(clients, places, name, {}, timeout, next),
-      openRows(clients, "icSb", places.icSb, { Availability_Zone: true }, timeout),
+      openZoneNb(clients, endpoints, name, {}, timeout, next),
+      openDatabase(clients, "icSb", endpoints.icSb, { Availability_Zone: true }, timeout),
     ]);
     const [now] = [...rows.table("NB_Global")].map((row) => row.name);
     if (now !== name && now !== next)
       throw new CommandError(`the zone is neither called ${name} nor ${next}, but "${now}"`);
     const zones = global.table("Availability_Zone");
-    const edit: Edit<"nb"> = { database: "nb", zone: name, fill: (txn) => rename(txn, next, zones) };
-    const status = await carryOut("az rename", () => [stepOf(edit, rows)], options);
+    const edit: DatabaseEdit<"nb"> = {
+      database: "nb",
+      zone: name,
+      fill: (txn) => setZoneName(txn, next, zones),
+    };
+    const status = await confirmAndApply("az rename", () => [createEditStep(edit, rows)], options);
     if (name === next) return status;
-    const world = await readWorld(options, process.env);
-    for (const [zone, argv] of renamedBackends(world, name, next))
-      show(
+    const fleet = await readWorld(options, process.env);
+    for (const [zone, argv] of listBackendRenameCommands(fleet, name, next))
+      writeEscaped(
         2,
-        `ovn-ic az rename: a load balancer of ${printable(zone)} calls it ${printable(name)}: ${pasted(argv)}\n`,
+        `ovn-ic az rename: a load balancer of ${toPrintable(zone)} calls it ${toPrintable(name)}: ${shellQuote(argv)}\n`,
       );
-    if (status !== EXIT.fine || options.dryRun === true) return status;
-    return settled("az rename", options, ({ global: { icSbIndexes } }) =>
+    if (status !== EXIT_STATUS.ok || options.dryRun === true) return status;
+    return settled("az rename", options, ({ ic: { icSbIndexes } }) =>
       icSbIndexes.zoneByName.has(next) && !icSbIndexes.zoneByName.has(name)
         ? well(`It is registered as ${next}.`)
         : `its row is still called ${name}: if its controller doesn't run, ovn-ic az adopt ${name} ${next} renames it`,
@@ -133,17 +144,23 @@ export function renameZone(name: string, next: string, options: AzOptions): Prom
 }
 
 export function adoptZone(former: string, name: string, options: AzOptions): Promise<number> {
-  return withClients(options, async (clients, places) => {
+  return withClients(options, async (clients, endpoints) => {
     const { force = false, dryRun = false, timeout } = options;
     if (former === name)
       throw new CommandError("that is one name: ovn-ic az list has those that are registered");
-    const rows = await openRows(clients, "icSb", places.icSb, everythingIn("icSb"), timeout);
-    const isThere = rows.table("Availability_Zone").index(["name"]).get(former) !== undefined;
+    const rows = await openDatabase(clients, "icSb", endpoints.icSb, selectAllTables("icSb"), timeout);
+    const isRegistered = rows.table("Availability_Zone").index(["name"]).get(former) !== undefined;
     // Another zone may live under that name.
-    const refusal = isThere && !force ? await whatMayRun(former, clients, places, timeout) : null;
-    if (refusal !== null && !dryRun) throw new CommandError(`${former}: ${refusal}. ${FORCE}`);
-    if (refusal !== null) show(2, `ovn-ic az adopt: ${printable(former)}: ${refusal}. ${FORCE}\n`);
-    const edit: Edit<"icSb"> = { database: "icSb", zone: null, fill: (txn) => adopt(txn, former, name) };
-    return carryOut("az adopt", () => [stepOf(edit, rows)], options);
+    const blocker =
+      isRegistered && !force ? await checkControllerStopped(former, clients, endpoints, timeout) : null;
+    if (blocker !== null && !dryRun) throw new CommandError(`${former}: ${blocker}. ${FORCE_HINT}`);
+    if (blocker !== null)
+      writeEscaped(2, `ovn-ic az adopt: ${toPrintable(former)}: ${blocker}. ${FORCE_HINT}\n`);
+    const edit: DatabaseEdit<"icSb"> = {
+      database: "icSb",
+      zone: null,
+      fill: (txn) => adoptZoneRow(txn, former, name),
+    };
+    return confirmAndApply("az adopt", () => [createEditStep(edit, rows)], options);
   });
 }

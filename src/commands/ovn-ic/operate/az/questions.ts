@@ -1,23 +1,24 @@
 // What `ovn-ic az` answers without writing anything.
 
-import type { World } from "../../../../core/insight/index.ts";
+import type { FleetState } from "../../../../core/insight/index.ts";
 import { isDrained } from "../../../../core/model/index.ts";
-import { printable } from "../../../../core/printable.ts";
+import { toPrintable } from "../../../../core/printable.ts";
 import { CommandError } from "../../../cli/index.ts";
-import { columns, EXIT, print, printJson } from "../../insight/output.ts";
+import { EXIT_STATUS, formatTextTable, print, printJson } from "../../insight/output.ts";
 import { readWorld } from "../../insight/world.ts";
-import { dependentsOf, reasonsOf } from "./dependents.ts";
+import { describeDependents, findZoneDependents } from "./dependents.ts";
 import type { AzOptions } from "./life.ts";
 
 /** @throws CommandError if it isn't known which zones there are */
-async function readZones(options: AzOptions): Promise<World> {
-  const world = await readWorld(options, process.env);
-  if (!world.isKnown("icSb")) throw new CommandError("OVN_IC_Southbound can't be read: see ovn-ic status");
-  return world;
+async function readZones(options: AzOptions): Promise<FleetState> {
+  const fleet = await readWorld(options, process.env);
+  if (!fleet.isAvailable("icSb"))
+    throw new CommandError("OVN_IC_Southbound can't be read: see ovn-ic status");
+  return fleet;
 }
 
 export async function listZones(options: AzOptions): Promise<number> {
-  const { global, zones } = await readZones(options);
+  const { ic: global, zones } = await readZones(options);
   const listed = [...zones.values()].map(({ name, row, view }) => {
     const count = (index: { readonly count: (uuid: string) => number }) =>
       row === undefined ? 0 : index.count(row._uuid);
@@ -46,17 +47,17 @@ export async function listZones(options: AzOptions): Promise<number> {
       String(routes),
       registered ? (drained === true ? "drained" : "") : "not registered",
     ]);
-    print(columns(["ZONE", "GATEWAYS", "PORTS", "ROUTES", ""], rows, process.stdout));
+    print(formatTextTable(["ZONE", "GATEWAYS", "PORTS", "ROUTES", ""], rows, process.stdout));
   }
-  return EXIT.fine;
+  return EXIT_STATUS.ok;
 }
 
-export async function safeToRemove(name: string, options: AzOptions): Promise<number> {
-  const world = await readZones(options);
-  const dependents = dependentsOf(world, name);
-  const reasons = reasonsOf(dependents, name);
+export async function checkSafeToRemove(name: string, options: AzOptions): Promise<number> {
+  const fleet = await readZones(options);
+  const dependents = findZoneDependents(fleet, name);
+  const reasons = describeDependents(dependents, name);
   const { unknown } = dependents;
-  const isThere = world.global.icSbIndexes.zoneByName.has(name);
+  const isRegistered = fleet.ic.icSbIndexes.zoneByName.has(name);
   if (options.json === true)
     printJson("az safe-to-remove", { zone: name, safe: reasons.length === 0, reasons, unknown });
   else {
@@ -64,15 +65,15 @@ export async function safeToRemove(name: string, options: AzOptions): Promise<nu
       unknown.length === 0
         ? ""
         : `, as far as it is known: the databases of ${unknown.join(", ")} were not read`;
-    const nothing = isThere
+    const nothing = isRegistered
       ? `Nothing depends on ${name}`
       : `No zone ${name} is registered, and nothing depends on it`;
     const verdict = reasons.length === 0 ? `${nothing}${known}.` : `${name} is needed:`;
     print(
-      `${[verdict, ...reasons.map((reason) => `  ${reason}`)].map((line) => printable(line)).join("\n")}\n`,
+      `${[verdict, ...reasons.map((reason) => `  ${reason}`)].map((line) => toPrintable(line)).join("\n")}\n`,
     );
   }
-  if (reasons.length > 0) return EXIT.found;
+  if (reasons.length > 0) return EXIT_STATUS.findings;
   // A script that goes on at 0 must not take "nobody knows" for it.
-  return unknown.length === 0 ? EXIT.fine : EXIT.unknown;
+  return unknown.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
 }

@@ -1,31 +1,37 @@
 // `ovn-ic export` and `ovn-ic apply`: an interconnection as a file, under version control for example.
 
 import { Command } from "commander";
-import type { Interconnection, ZoneDocument } from "../../../../core/operate/document/index.ts";
+import type { Manifest, ZoneManifest } from "../../../../core/operate/document/index.ts";
 import {
-  attachmentsOf,
-  documentOf,
-  globalEdit,
-  globalPruning,
-  groupPruning,
-  routerLeftOn,
-  zoneEdit,
+  exportManifest,
+  findRemainingRouter,
+  listDesiredAttachments,
+  planChassisGroupPrune,
+  planIcApply,
+  planIcPrune,
+  planZoneApply,
 } from "../../../../core/operate/document/index.ts";
-import { CommandError, show } from "../../../cli/index.ts";
+import { CommandError, writeEscaped } from "../../../cli/index.ts";
 import { withClients } from "../../insight/clients.ts";
-import { EXIT, print, run } from "../../insight/output.ts";
-import type { PlaceOptions } from "../../insight/places.ts";
-import { addPlaceOptions } from "../../insight/places.ts";
+import { EXIT_STATUS, print, runSubcommand } from "../../insight/output.ts";
+import type { EndpointOptions } from "../../insight/places.ts";
+import { addEndpointOptions } from "../../insight/places.ts";
 import type { WorldOptions } from "../../insight/world.ts";
 import { addWorldOptions, readWorld } from "../../insight/world.ts";
-import type { CarryOutOptions, Step } from "../carry-out.ts";
-import { carryOut, stepOf } from "../carry-out.ts";
-import type { Rows } from "../databases.ts";
-import { ATTACHMENT_NEEDS, everythingIn, openRows, USER_NEEDS, userOf } from "../databases.ts";
-import { addWritingOptions } from "../options.ts";
-import { openZone } from "../zone.ts";
+import type { ConfirmAndApplyOptions, EditStep } from "../carry-out.ts";
+import { confirmAndApply, createEditStep } from "../carry-out.ts";
+import type { OpenDatabase } from "../databases.ts";
+import {
+  ATTACHED_ZONE_TABLES,
+  ATTACHMENT_TABLES,
+  findAttachedZone,
+  openDatabase,
+  selectAllTables,
+} from "../databases.ts";
+import { addWriteOptions } from "../options.ts";
+import { openZoneNb } from "../zone.ts";
 
-interface ApplyOptions extends PlaceOptions, CarryOutOptions {
+interface ApplyOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly prune?: boolean;
   readonly check?: boolean;
 }
@@ -35,7 +41,7 @@ export function exportCommand(): Command {
     .description("print the interconnection as a file that `ovn-ic apply` takes")
     .option("--json", "JSON instead of YAML");
   return addWorldOptions(command).action((options: WorldOptions & { readonly json?: boolean }) =>
-    run("export", () => printDocument(options)),
+    runSubcommand("export", () => printDocument(options)),
   );
 }
 
@@ -45,8 +51,8 @@ export function applyCommand(): Command {
     .argument("<FILE>", "YAML or JSON; -: standard input")
     .option("--prune", "remove what an earlier file had made, and this one doesn't name")
     .option("--check", "for cron: tell what is not as in the file, with status 2, and nothing if all is");
-  return addPlaceOptions(addWritingOptions(command)).action((file: string, options: ApplyOptions) =>
-    run("apply", async () => {
+  return addEndpointOptions(addWriteOptions(command)).action((file: string, options: ApplyOptions) =>
+    runSubcommand("apply", async () => {
       const { readInterconnection } = await import("./read.ts");
       return apply(readInterconnection(file), options);
     }),
@@ -56,8 +62,9 @@ export function applyCommand(): Command {
 async function printDocument(options: WorldOptions & { readonly json?: boolean }): Promise<number> {
   const world = await readWorld(options, process.env);
   // `apply --prune` would take what is missing for what isn't wanted.
-  if (!world.isKnown("icNb")) throw new CommandError("OVN_IC_Northbound can't be read: see ovn-ic status");
-  const document = documentOf(world);
+  if (!world.isAvailable("icNb"))
+    throw new CommandError("OVN_IC_Northbound can't be read: see ovn-ic status");
+  const document = exportManifest(world);
   if (options.json === true) print(`${JSON.stringify(document, null, 2)}\n`);
   else {
     const { toYaml } = await import("./write.ts");
@@ -65,44 +72,45 @@ async function printDocument(options: WorldOptions & { readonly json?: boolean }
   }
   const unread = [...world.zones.values()].filter(({ view }) => view === null).map(({ name }) => name);
   if (unread.length > 0)
-    show(2, `ovn-ic export: without ${unread.join(", ")}, whose databases were not read\n`);
-  return unread.length === 0 ? EXIT.fine : EXIT.unknown;
+    writeEscaped(2, `ovn-ic export: without ${unread.join(", ")}, whose databases were not read\n`);
+  return unread.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
 }
 
-async function apply(file: Interconnection, options: ApplyOptions): Promise<number> {
+async function apply(file: Manifest, options: ApplyOptions): Promise<number> {
   const { prune = false, check = false, timeout } = options;
   return withClients(options, async (clients, places) => {
-    const icNb = await openRows(clients, "icNb", places.icNb, everythingIn("icNb"), timeout);
+    const icNb = await openDatabase(clients, "icNb", places.icNb, selectAllTables("icNb"), timeout);
     const zones = Object.entries(file.zones ?? {});
     const switches = new Set([
       ...[...icNb.table("Transit_Switch")].map(({ name }) => name),
       ...Object.keys(file.transit_switches ?? {}),
     ]);
-    const steps: Step[] = [stepOf(globalEdit(file), icNb)];
+    const steps: EditStep[] = [createEditStep(planIcApply(file), icNb)];
     const edits = zones.map(async ([name, zone]) => {
-      const rows = await openZone(clients, places, name, ATTACHMENT_NEEDS, timeout);
-      const edit = zoneEdit(name, zone, switches, prune);
+      const rows = await openZoneNb(clients, places, name, ATTACHMENT_TABLES, timeout);
+      const edit = planZoneApply(name, zone, switches, prune);
       return { name, zone, rows, edit, joins: bringsPorts(zone, rows) };
     });
     // What only filters is in force before anything new can bring routes.
     const ordered = (await Promise.all(edits)).sort((a, b) => Number(a.joins) - Number(b.joins));
-    for (const { edit, rows } of ordered) steps.push(stepOf(edit, rows));
+    for (const { edit, rows } of ordered) steps.push(createEditStep(edit, rows));
     if (prune) {
-      for (const { edit, zone, rows } of ordered) steps.push(stepOf(groupPruning(edit, zone), rows));
-      const icSb = await openRows(clients, "icSb", places.icSb, USER_NEEDS, timeout);
+      for (const { edit, zone, rows } of ordered)
+        steps.push(createEditStep(planChassisGroupPrune(edit, zone), rows));
+      const icSb = await openDatabase(clients, "icSb", places.icSb, ATTACHED_ZONE_TABLES, timeout);
       const described = new Set(zones.map(([name]) => name));
       const userOn = (transit: string): string | null => {
-        const other = userOf(icSb, transit, described);
+        const other = findAttachedZone(icSb, transit, described);
         if (other !== null) return `zone ${other} has ports on it, which isn't either`;
         for (const { name, zone, rows } of ordered) {
-          const router = routerLeftOn(rows.replica.transaction(), zone, transit);
+          const router = findRemainingRouter(rows.replica.transaction(), zone, transit);
           if (router !== null) return `router ${router} of ${name} stays on it: see ovn-ic detach`;
         }
         return null;
       };
-      steps.push(stepOf(globalPruning(file, userOn), icNb));
+      steps.push(createEditStep(planIcPrune(file, userOn), icNb));
     }
-    return await carryOut("apply", () => steps, {
+    return await confirmAndApply("apply", () => steps, {
       ...options,
       dryRun: check || options.dryRun === true,
       quiet: check,
@@ -111,10 +119,11 @@ async function apply(file: Interconnection, options: ApplyOptions): Promise<numb
 }
 
 /** Whether a router gets a place on a switch on which it has none. */
-function bringsPorts(zone: ZoneDocument | null, rows: Rows<"nb">): boolean {
+function bringsPorts(zone: ZoneManifest | null, rows: OpenDatabase<"nb">): boolean {
   const ports = rows.table("Logical_Router_Port");
   const names = new Set([...ports].map(({ name }) => name));
-  return attachmentsOf(zone).some(
-    ({ router, transitSwitch, wish }) => !names.has(wish.router_port ?? `lrp-${router}-${transitSwitch}`),
+  return listDesiredAttachments(zone).some(
+    ({ router, transitSwitch, spec: wish }) =>
+      !names.has(wish.router_port ?? `lrp-${router}-${transitSwitch}`),
   );
 }

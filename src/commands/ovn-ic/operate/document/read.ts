@@ -4,14 +4,14 @@ import type { ErrorObject } from "ajv/dist/2020.js";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { isMap, isNode, isScalar, LineCounter, parseDocument } from "yaml";
 import schema from "../../../../../json-schema/interconnection.json" with { type: "json" };
-import type { Interconnection } from "../../../../core/operate/document/index.ts";
+import type { Manifest } from "../../../../core/operate/document/index.ts";
 import { CommandError } from "../../../cli/index.ts";
-import { readWhole } from "../../read-file.ts";
+import { readInputFile } from "../../read-file.ts";
 
 /** @param file - : standard input. @throws CommandError */
-export function readInterconnection(file: string): Interconnection {
+export function readInterconnection(file: string): Manifest {
   const lines = new LineCounter();
-  const document = parseDocument(readWhole(file === "-" ? 0 : file).toString("utf8"), {
+  const document = parseDocument(readInputFile(file === "-" ? 0 : file).toString("utf8"), {
     lineCounter: lines,
     prettyErrors: false,
   });
@@ -26,7 +26,7 @@ export function readInterconnection(file: string): Interconnection {
     allErrors: true,
     allowUnionTypes: true,
     verbose: true,
-  }).compile<Interconnection>(schema);
+  }).compile<Manifest>(schema);
   if (validate(content)) return content;
   // Which of two descriptions something doesn't fit says nothing besides the mistake in it.
   const errors = (validate.errors ?? []).filter(({ keyword }) => keyword !== "if");

@@ -2,6 +2,6 @@
 
 import { stringify } from "yaml";
 
-export function toYaml(document: object): string {
-  return stringify(document, { lineWidth: 0 });
+export function toYaml(manifest: object): string {
+  return stringify(manifest, { lineWidth: 0 });
 }

@@ -1,6 +1,6 @@
 /** From one zone to another, over a transit switch or inside of a transit router. */
-import type { Subject } from "../../../model/index.ts";
-import { icPortSubject, routerSubject, switchPortSubject, switchSubject } from "../../../model/index.ts";
+import type { RowRef } from "../../../model/index.ts";
+import { icPortRef, routerRef, switchPortRef, switchRef } from "../../../model/index.ts";
 import { hostKey, hostKeys, isMacKey } from "../../../net/addresses.ts";
 import type {
   LogicalRouter,
@@ -8,77 +8,92 @@ import type {
   LogicalSwitch,
   LogicalSwitchPort,
 } from "../../../schema/nb.ts";
-import type { ReadZone, Remedy } from "../../doctor/check.ts";
-import { unreadOf } from "../../routes/index.ts";
-import type { World, Zone } from "../../world.ts";
-import type { Trail } from "../trail.ts";
-import { checkGateway, enterZone, gatewayOf, leaveZone, moveTo, obstruct, pass } from "../trail.ts";
-import { macOf } from "./passages.ts";
-import { ownerOf, routerPortOf } from "./ports.ts";
-import { chassisOf, isGateway, keysOf } from "./tunnels.ts";
+import type { Fix, LoadedZone } from "../../doctor/check.ts";
+import { listUnreadDatabases } from "../../routes/index.ts";
+import type { FleetState, ZoneState } from "../../world.ts";
+import type { TraceState } from "../trail.ts";
+import {
+  addObstacle,
+  addSteps,
+  checkPortGateway,
+  enterZone,
+  findGatewayChassis,
+  leaveZone,
+  moveToChassis,
+} from "../trail.ts";
+import { getPortMac } from "./passages.ts";
+import { findPeerRouterPort, findPortOwner } from "./ports.ts";
+import { findBoundChassis, getTunnelKeys, isIcGateway } from "./tunnels.ts";
 
 /** A packet that has come to another zone, and the port of that zone by which it comes; null: it got lost. */
-export interface Crossed {
-  readonly trail: Trail;
+export interface ZoneCrossing {
+  readonly trail: TraceState;
   readonly port: LogicalSwitchPort | null;
 }
 
 /** @param port the other zone's, as this zone sees it */
-export function cross(
-  world: World,
-  before: Trail,
+export function crossTransitSwitch(
+  fleet: FleetState,
+  before: TraceState,
   ls: LogicalSwitch,
   from: LogicalSwitchPort,
   port: LogicalSwitchPort,
-): Crossed {
-  const trail = leaveZone(checkOwnMac(before, from, port), port.name);
+): ZoneCrossing {
+  const trail = leaveZone(checkDuplicateMac(before, from, port), port.name);
   const { name: zone, view } = trail.zone;
   const { name } = port;
-  const owner = ownerOf(world, name);
-  const lost = (now: Trail): Crossed => ({ trail: now, port: null });
+  const owner = findPortOwner(fleet, name);
+  const lost = (now: TraceState): ZoneCrossing => ({ trail: now, port: null });
   if (owner === undefined)
     return lost(
-      obstruct(trail, {
+      addObstacle(trail, {
         cause: "remote-port-missing",
         text: `port ${name} on ${ls.name} belongs to no zone any more`,
-        row: switchPortSubject(port),
-        remedy: seeStatus(zone),
+        row: switchPortRef(port),
+        remedy: showStatusFix(zone),
       }),
     );
-  const row = switchSubject(ls);
-  const entered = pass(trail, { kind: "transit", zone, row, from: from.name, port: name, to: owner.name });
-  const routerPort = routerPortOf(view, from);
+  const row = switchRef(ls);
+  const entered = addSteps(trail, {
+    kind: "transit",
+    zone,
+    row,
+    from: from.name,
+    port: name,
+    to: owner.name,
+  });
+  const routerPort = findPeerRouterPort(view, from);
   const ready =
-    routerPort === undefined || (trail.chassis !== null && isGateway(trail.chassis))
+    routerPort === undefined || (trail.chassis !== null && isIcGateway(trail.chassis))
       ? entered
-      : checkGateway(entered, trail.zone, routerPort);
+      : checkPortGateway(entered, trail.zone, routerPort);
   const binding = view.sbIndexes.portByName.get(name);
-  const gateway = chassisOf(view, binding);
-  const sent = gateway === undefined ? ready : moveTo(ready, gateway, binding);
-  if (!isRead(owner)) {
-    const known = gateway === undefined ? notBound(world, sent, owner, port) : sent;
-    const reason = unreadOf(world).find((one) => one.zone === owner.name)?.reason ?? "";
+  const gateway = findBoundChassis(view, binding);
+  const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding);
+  if (!isLoaded(owner)) {
+    const known = gateway === undefined ? reportUnboundRemotePort(fleet, sent, owner, port) : sent;
+    const reason = listUnreadDatabases(fleet).find((one) => one.zone === owner.name)?.reason ?? "";
     const text = `the databases of zone ${owner.name} were not read: ${reason}`;
-    return lost(obstruct(known, { cause: "zone-unread", text, certain: false }, owner.name));
+    return lost(addObstacle(known, { cause: "zone-unread", text, certain: false }, owner.name));
   }
   const there = owner.view.nbIndexes.switchPortByName.get(name);
   if (there === undefined || there.type === "remote")
     return lost(
-      obstruct(sent, {
+      addObstacle(sent, {
         cause: "remote-port-missing",
         text: `zone ${owner.name} has no port ${name}, and zone ${zone} still sends there`,
-        row: switchPortSubject(port),
-        remedy: seeStatus(zone),
+        row: switchPortRef(port),
+        remedy: showStatusFix(zone),
       }),
     );
   const arrived =
     gateway === undefined
-      ? notBound(world, sent, owner, port, there)
-      : compare(sent, owner, port, there, gateway.name);
+      ? reportUnboundRemotePort(fleet, sent, owner, port, there)
+      : checkRemoteBinding(sent, owner, port, there, gateway.name);
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
   const moved = { ...arrived, zone: owner, chassis: chassis ?? null };
-  const come = enterZone(moved, from.name, macOf(view, from), macOf(view, port));
-  return { trail: compareMacs(come, zone, port, there), port: there };
+  const come = enterZone(moved, from.name, getPortMac(view, from), getPortMac(view, port));
+  return { trail: checkDestinationMac(come, zone, port, there), port: there };
 }
 
 /**
@@ -87,97 +102,97 @@ export function cross(
  *
  * @returns null if the port is no other zone's, as far as that is known.
  */
-export function crossRouter(
-  world: World,
-  trail: Trail,
+export function crossTransitRouter(
+  fleet: FleetState,
+  trail: TraceState,
   router: LogicalRouter,
   { name, options }: LogicalRouterPort,
-): { readonly trail: Trail; readonly port: LogicalRouterPort } | null {
+): { readonly trail: TraceState; readonly port: LogicalRouterPort } | null {
   const { name: zone, view } = trail.zone;
-  const owner = options.has("interconn-tr") ? ownerOf(world, name) : undefined;
-  if (owner === undefined || !isRead(owner) || owner.name === zone) return null;
+  const owner = options.has("interconn-tr") ? findPortOwner(fleet, name) : undefined;
+  if (owner === undefined || !isLoaded(owner) || owner.name === zone) return null;
   const port = owner.view.nbIndexes.routerPortByName.get(name);
   if (port === undefined) return null;
-  const row = routerSubject(router);
-  const entered = pass(trail, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
+  const row = routerRef(router);
+  const entered = addSteps(trail, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
   const binding = view.sbIndexes.portByName.get(name);
-  const gateway = chassisOf(view, binding);
+  const gateway = findBoundChassis(view, binding);
   const text = `zone ${zone} knows no chassis for port ${name} of zone ${owner.name}`;
   const sent =
     gateway === undefined
-      ? obstruct(entered, { cause: "port-not-bound", text, row, certain: false })
-      : moveTo(entered, gateway, binding);
+      ? addObstacle(entered, { cause: "port-not-bound", text, row, certain: false })
+      : moveToChassis(entered, gateway, binding);
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
   // ovn-trace(8) can't begin inside of a router.
   return { trail: { ...sent, zone: owner, chassis: chassis ?? null, passage: null }, port };
 }
 
 /** Rows that are not as another zone has them are up to a zone's controller. */
-function seeStatus(zone: string): Remedy {
+function showStatusFix(zone: string): Fix {
   return { zone: null, argv: ["ovn-ic", "status", zone] };
 }
 
-function isRead(zone: Zone): zone is ReadZone {
+function isLoaded(zone: ZoneState): zone is LoadedZone {
   return zone.view !== null;
 }
 
 /** No chassis is known behind the other zone's port: that zone may know why. */
-function notBound(
-  world: World,
-  trail: Trail,
-  owner: Zone,
+function reportUnboundRemotePort(
+  fleet: FleetState,
+  trail: TraceState,
+  owner: ZoneState,
   port: LogicalSwitchPort,
   there?: LogicalSwitchPort,
-): Trail {
-  const routerPort = there && owner.view ? routerPortOf(owner.view, there) : undefined;
-  const told =
-    routerPort === undefined || !isRead(owner)
+): TraceState {
+  const routerPort = there && owner.view ? findPeerRouterPort(owner.view, there) : undefined;
+  const checked =
+    routerPort === undefined || !isLoaded(owner)
       ? trail
-      : checkGateway(trail, owner, routerPort, owner.view.sbIndexes.portByName.has(port.name));
-  if (told !== trail) return told;
-  const known = world.global.icSbIndexes.portByName.get(port.name);
-  const row: Subject = known === undefined ? switchPortSubject(port) : icPortSubject(known);
+      : checkPortGateway(trail, owner, routerPort, owner.view.sbIndexes.portByName.has(port.name));
+  if (checked !== trail) return checked;
+  const known = fleet.ic.icSbIndexes.portByName.get(port.name);
+  const row: RowRef = known === undefined ? switchPortRef(port) : icPortRef(known);
   const text = `zone ${trail.zone.name} knows no gateway for port ${port.name} of zone ${owner.name}`;
-  return obstruct(trail, { cause: "port-not-bound", text, row });
+  return addObstacle(trail, { cause: "port-not-bound", text, row });
 }
 
 /** Both zones have to mean the same by what is in the tunnel, and the port has to be where it leads. */
-function compare(
-  trail: Trail,
-  owner: ReadZone,
+function checkRemoteBinding(
+  trail: TraceState,
+  owner: LoadedZone,
   port: LogicalSwitchPort,
   there: LogicalSwitchPort,
   gateway: string,
-): Trail {
+): TraceState {
   const { name, view } = trail.zone;
-  const row = switchPortSubject(port);
+  const row = switchPortRef(port);
   let agreed = trail;
-  const [ours, theirs] = [view, owner.view].map((one) =>
-    keysOf(one, one.sbIndexes.portByName.get(port.name)),
+  const [localKeys, remoteKeys] = [view, owner.view].map((one) =>
+    getTunnelKeys(one, one.sbIndexes.portByName.get(port.name)),
   );
-  if (ours?.datapathKey !== theirs?.datapathKey || ours?.portKey !== theirs?.portKey) {
+  if (localKeys?.datapathKey !== remoteKeys?.datapathKey || localKeys?.portKey !== remoteKeys?.portKey) {
     const text =
-      `zone ${name} sends to port ${port.name} with tunnel keys ${ours?.datapathKey} and ${ours?.portKey}, ` +
-      `and zone ${owner.name} knows it by ${theirs?.datapathKey} and ${theirs?.portKey}`;
-    agreed = obstruct(agreed, { cause: "keys-differ", text, row, remedy: seeStatus(name) });
+      `zone ${name} sends to port ${port.name} with tunnel keys ${localKeys?.datapathKey} and ${localKeys?.portKey}, ` +
+      `and zone ${owner.name} knows it by ${remoteKeys?.datapathKey} and ${remoteKeys?.portKey}`;
+    agreed = addObstacle(agreed, { cause: "keys-differ", text, row, remedy: showStatusFix(name) });
   }
-  const routerPort = routerPortOf(owner.view, there);
+  const routerPort = findPeerRouterPort(owner.view, there);
   if (routerPort === undefined) return agreed;
-  const actual = gatewayOf(owner.view, routerPort);
+  const actual = findGatewayChassis(owner.view, routerPort);
   if (actual === undefined || actual.name === gateway) return agreed;
   const text = `zone ${name} sends to gateway ${gateway}, and port ${port.name} of zone ${owner.name} is at ${actual.name}`;
-  return obstruct(agreed, { cause: "gateway-elsewhere", text, row });
+  return addObstacle(agreed, { cause: "gateway-elsewhere", text, row });
 }
 
 /** Of two ports with one MAC, a switch sends to whichever northd's flows name: it may be the sender. */
-function checkOwnMac(trail: Trail, from: LogicalSwitchPort, port: LogicalSwitchPort): Trail {
+function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: LogicalSwitchPort): TraceState {
   const { view } = trail.zone;
-  const mac = macOf(view, from);
-  if (mac === undefined || mac !== macOf(view, port)) return trail;
-  return obstruct(trail, {
+  const mac = getPortMac(view, from);
+  if (mac === undefined || mac !== getPortMac(view, port)) return trail;
+  return addObstacle(trail, {
     cause: "mac-shared",
     text: `ports ${from.name} and ${port.name} both have MAC ${mac}: it may get to either`,
-    row: switchPortSubject(port),
+    row: switchPortRef(port),
     certain: false,
     remedy: { zone: null, argv: ["ovn-ic", "doctor"] },
   });
@@ -189,12 +204,17 @@ function checkOwnMac(trail: Trail, from: LogicalSwitchPort, port: LogicalSwitchP
  * @param from the zone that sends
  * @param port the other zone's, as that one sees it
  */
-function compareMacs(trail: Trail, from: string, port: LogicalSwitchPort, there: LogicalSwitchPort): Trail {
+function checkDestinationMac(
+  trail: TraceState,
+  from: string,
+  port: LogicalSwitchPort,
+  there: LogicalSwitchPort,
+): TraceState {
   const { name, view } = trail.zone;
-  const routerPort = routerPortOf(view, there);
+  const routerPort = findPeerRouterPort(view, there);
   const mac = hostKeys(port.addresses).find(isMacKey);
   if (routerPort === undefined || mac === undefined || mac === hostKey(routerPort.mac)) return trail;
   const text = `zone ${from} sends to MAC ${mac}, and port ${routerPort.name} of zone ${name} has ${routerPort.mac}`;
-  const row = switchPortSubject(port);
-  return obstruct(trail, { cause: "mac-differs", text, row, remedy: seeStatus(from) }, from);
+  const row = switchPortRef(port);
+  return addObstacle(trail, { cause: "mac-differs", text, row, remedy: showStatusFix(from) }, from);
 }

@@ -1,33 +1,33 @@
 /** Where a router sends a packet: by northd's order of routes. */
-import type { View } from "../../../model/index.ts";
+import type { ZoneView } from "../../../model/index.ts";
 import { networkKey, STATIC_ROUTES_BY_NETWORK } from "../../../model/index.ts";
 import type { Address } from "../../../net/prefix.ts";
-import { formatPrefix, networkOf, parseNexthop } from "../../../net/prefix.ts";
+import { clearHostBits, formatPrefix, parseNexthop } from "../../../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../../../schema/nb.ts";
-import type { Contender } from "../../routes/choice.ts";
-import { choiceOf } from "../../routes/choice.ts";
-import { portTowards } from "../../routes/outputs.ts";
-import type { Packet } from "../packet.ts";
+import type { CompetingRoute } from "../../routes/choice.ts";
+import { selectBestRoute } from "../../routes/choice.ts";
+import { findOutputPort } from "../../routes/outputs.ts";
+import type { TracePacket } from "../packet.ts";
 
 /** One of the ways that a packet can take from a router. */
-export interface Leg {
+export interface ForwardingChoice {
   /** null: it is dropped on purpose. */
   readonly port: LogicalRouterPort | null;
   readonly nexthop: Address;
   /** The route; null if a policy sends it there. */
-  readonly route: (Pick<Contender, "kind" | "row"> & { readonly network: string }) | null;
+  readonly route: (Pick<CompetingRoute, "kind" | "row"> & { readonly network: string }) | null;
 }
 
 /** @returns several if it is left to chance, or to what else is in the packet; none without a route. */
-export function legsOf(
-  view: View,
+export function lookupRoutes(
+  view: ZoneView,
   router: LogicalRouter,
-  { source, destination }: Packet,
+  { source, destination }: TracePacket,
   table: string,
-): Leg[] {
+): ForwardingChoice[] {
   for (let length = destination.family === 4 ? 32 : 128; length >= 0; length--) {
-    const network = formatPrefix(networkOf({ ...destination, length }));
-    const { contenders } = choiceOf(view, router, network, table);
+    const network = formatPrefix(clearHostBits({ ...destination, length }));
+    const { contenders } = selectBestRoute(view, router, network, table);
     const chosen = contenders.filter(({ wins }) => wins);
     if (chosen.length > 0)
       return chosen.map(({ kind, row, nexthop, port }) => ({
@@ -36,17 +36,27 @@ export function legsOf(
         route: { kind, row, network },
       }));
     // Of the same length, a route by source comes last.
-    const bySource = sourceRoutes(view, router, formatPrefix(networkOf({ ...source, length })), table);
+    const bySource = lookupSourceRoutes(
+      view,
+      router,
+      formatPrefix(clearHostBits({ ...source, length })),
+      table,
+    );
     if (bySource.length > 0) return bySource;
   }
   return [];
 }
 
-function sourceRoutes(view: View, router: LogicalRouter, network: string, table: string): Leg[] {
-  return STATIC_ROUTES_BY_NETWORK.of(view, router, network)
+function lookupSourceRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+  table: string,
+): ForwardingChoice[] {
+  return STATIC_ROUTES_BY_NETWORK.find(view, router, network)
     .filter((route) => route.policy === "src-ip" && route.route_table === table)
     .flatMap((route) => {
-      const [port, nexthop] = [portTowards(view, router, route), parseNexthop(route.nexthop)];
+      const [port, nexthop] = [findOutputPort(view, router, route), parseNexthop(route.nexthop)];
       if (port === undefined || nexthop === null) return [];
       const { _uuid: uuid, ip_prefix: name } = route;
       const row = { database: "nb", table: "Logical_Router_Static_Route", uuid, name } as const;

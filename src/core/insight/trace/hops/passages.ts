@@ -1,14 +1,14 @@
 /** The parts of a way that are in one zone each: what ovn-trace(8) can be asked about, to compare. */
-import type { View } from "../../../model/index.ts";
+import type { ZoneView } from "../../../model/index.ts";
 import { hostKeys, isMacKey } from "../../../net/addresses.ts";
 import { formatAddress } from "../../../net/prefix.ts";
 import type { LogicalSwitchPort } from "../../../schema/nb.ts";
-import type { Packet } from "../packet.ts";
-import { ECHO } from "../packet.ts";
-import type { Cause, Obstacle } from "../steps.ts";
-import { routerPortOf } from "./ports.ts";
+import type { TracePacket } from "../packet.ts";
+import { ICMP_ECHO_TYPES } from "../packet.ts";
+import type { ObstacleCause, TraceObstacle } from "../steps.ts";
+import { findPeerRouterPort } from "./ports.ts";
 
-export interface Passage {
+export interface ZoneSegment {
   readonly zone: string;
   /** The packet as it comes in, as ovn-trace(8) takes it. */
   readonly microflow: string;
@@ -20,15 +20,15 @@ export interface Passage {
 }
 
 /** One whose end isn't known yet. */
-export interface OpenPassage extends Pick<Passage, "zone" | "microflow" | "isReply"> {
+export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "microflow" | "isReply"> {
   /** Those that it meets here, though it may have met them before. */
-  readonly obstacles: readonly Obstacle[];
+  readonly obstacles: readonly TraceObstacle[];
   readonly rewritten: number;
 }
 
 /** Of those who send and get a packet; null if one of them has no MAC that is known. */
-export function microflowOf(
-  { source, destination, service, isReply }: Packet,
+export function buildMicroflow(
+  { source, destination, service, isReply }: TracePacket,
   port: string,
   from: string | undefined,
   to: string | undefined,
@@ -37,7 +37,7 @@ export function microflowOf(
   const { family } = source;
   const what =
     service === null
-      ? [`icmp${family}.type==${ECHO[family][isReply ? 1 : 0]}`]
+      ? [`icmp${family}.type==${ICMP_ECHO_TYPES[family][isReply ? 1 : 0]}`]
       : [`${service.protocol}.${isReply ? "src" : "dst"}==${service.port}`];
   return [
     `inport==${JSON.stringify(port)}`,
@@ -51,12 +51,12 @@ export function microflowOf(
 }
 
 /** The MAC of who is behind a switch's port. */
-export function macOf(view: View, port: LogicalSwitchPort): string | undefined {
-  return hostKeys([routerPortOf(view, port)?.mac ?? "", ...port.addresses]).find(isMacKey);
+export function getPortMac(view: ZoneView, port: LogicalSwitchPort): string | undefined {
+  return hostKeys([findPeerRouterPort(view, port)?.mac ?? "", ...port.addresses]).find(isMacKey);
 }
 
 /** What logical flows don't know: it is up to chassis, or to other zones. */
-const BEYOND_FLOWS: readonly Cause[] = [
+const NON_LOGICAL_FLOW_CAUSES: readonly ObstacleCause[] = [
   "arp-dropped",
   "port-not-bound",
   "no-southbound-port-binding",
@@ -69,12 +69,12 @@ const BEYOND_FLOWS: readonly Cause[] = [
   "loop",
 ];
 
-export function endPassage(open: OpenPassage, rewritten: number, port: string | null): Passage {
+export function closeSegment(open: OpenZoneSegment, rewritten: number, port: string | null): ZoneSegment {
   const { zone, microflow, isReply } = open;
-  const own = open.obstacles.filter(({ cause }) => !BEYOND_FLOWS.includes(cause));
+  const own = open.obstacles.filter(({ cause }) => !NON_LOGICAL_FLOW_CAUSES.includes(cause));
   const isStopped = own.some(({ certain }) => certain);
   // It doesn't know which address connection tracking would put back into an answer.
-  const isTakenBack = isReply && rewritten > open.rewritten;
-  const certain = !isTakenBack && own.every((one) => one.certain) && (isStopped || port !== null);
+  const isReverseTranslated = isReply && rewritten > open.rewritten;
+  const certain = !isReverseTranslated && own.every((one) => one.certain) && (isStopped || port !== null);
   return { zone, microflow, isReply, port: isStopped ? null : port, certain };
 }

@@ -1,10 +1,10 @@
 /** Load balancers, which send packets for one address to others. */
 
 import type { Address } from "../../../net/prefix.ts";
-import { sameAddress } from "../../../net/prefix.ts";
-import { parseVip, portOfVip } from "../../../net/vips.ts";
+import { isSameAddress } from "../../../net/prefix.ts";
+import { parseVip, parseVipPort } from "../../../net/vips.ts";
 import type { LoadBalancer } from "../../../schema/nb.ts";
-import type { Packet } from "../packet.ts";
+import type { TracePacket } from "../packet.ts";
 
 interface Backend {
   readonly address: Address;
@@ -12,28 +12,31 @@ interface Backend {
   readonly port: number | null;
 }
 
-export interface Balancing {
-  readonly balancer: LoadBalancer;
+export interface VipMatch {
+  readonly loadBalancer: LoadBalancer;
   /** One of them gets the packet. */
   readonly backends: readonly Backend[];
 }
 
-export function balancingOf(balancers: readonly LoadBalancer[], packet: Packet): Balancing | null {
-  for (const balancer of balancers)
-    for (const [vip, backends] of balancer.vips)
-      if (isMeant(balancer, vip, packet))
+export function findMatchingVip(
+  loadBalancers: readonly LoadBalancer[],
+  packet: TracePacket,
+): VipMatch | null {
+  for (const loadBalancer of loadBalancers)
+    for (const [vip, backends] of loadBalancer.vips)
+      if (matchesVip(loadBalancer, vip, packet))
         return {
-          balancer,
+          loadBalancer,
           backends: backends.split(",").flatMap((text) => {
             const address = parseVip(text.trim());
-            return address === null ? [] : [{ address, port: portOfVip(text.trim()) }];
+            return address === null ? [] : [{ address, port: parseVipPort(text.trim()) }];
           }),
         };
   return null;
 }
 
-function isMeant({ protocol }: LoadBalancer, vip: string, { destination, service }: Packet): boolean {
-  const [address, port] = [parseVip(vip), portOfVip(vip)];
-  if (address === null || !sameAddress(address, destination)) return false;
+function matchesVip({ protocol }: LoadBalancer, vip: string, { destination, service }: TracePacket): boolean {
+  const [address, port] = [parseVip(vip), parseVipPort(vip)];
+  if (address === null || !isSameAddress(address, destination)) return false;
   return port === null || (service?.port === port && service.protocol === (protocol ?? "tcp"));
 }

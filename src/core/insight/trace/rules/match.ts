@@ -5,30 +5,30 @@
 import type { Address } from "../../../net/prefix.ts";
 import { parsePrefix, prefixContains } from "../../../net/prefix.ts";
 
-export type Value = boolean | number | string | Address;
+export type FieldValue = boolean | number | string | Address;
 
-export interface Facts {
+export interface MatchContext {
   /** By the names of fields. Of a field that isn't here nothing is known. */
-  readonly fields: ReadonlyMap<string, Value>;
+  readonly fields: ReadonlyMap<string, FieldValue>;
   /** The elements of `$SET` and `@GROUP`. */
-  readonly setOf: (name: string) => readonly string[] | undefined;
+  readonly resolveSet: (name: string) => readonly string[] | undefined;
 }
 
-type Truth = boolean | null;
+type Tristate = boolean | null;
 
 /** @example matches("ip4.dst == 10.0.0.0/8 && tcp", facts) */
-export function matches(text: string, facts: Facts): Truth {
-  const words = text.match(WORDS) ?? [];
+export function evaluateMatch(text: string, context: MatchContext): Tristate {
+  const tokens = text.match(TOKEN_PATTERN) ?? [];
   // What is left out are blanks, or else it is another language.
-  if (text.replace(WORDS, "").trim() !== "") return null;
-  const reader = new Reader(words, facts);
-  const truth = reader.any();
-  if (!reader.isAtEnd) return null;
-  return reader.isRefused ? false : truth;
+  if (text.replace(TOKEN_PATTERN, "").trim() !== "") return null;
+  const evaluator = new MatchEvaluator(tokens, context);
+  const truth = evaluator.parseOr();
+  if (!evaluator.isAtEnd) return null;
+  return evaluator.isInvalid ? false : truth;
 }
 
-const WORDS = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|[!<>(){},]|[$@]?[\w.:/[\]-]+/g;
-const RELATION = /^(?:[=!<>]=|[<>])$/;
+const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|[!<>(){},]|[$@]?[\w.:/[\]-]+/g;
+const RELATION_PATTERN = /^(?:[=!<>]=|[<>])$/;
 
 /**
  * What OVN can only ask to be equal to something, or to hold (ovn-sb(5), "Level of Measurement"): a match
@@ -43,130 +43,134 @@ const NOMINAL_PREDICATES = new Set([
   ...["igmp", "mldv1", "mldv2", "nd", "nd_na", "nd_ns", "nd_ra", "nd_rs"],
 ]);
 
-function not(truth: Truth): Truth {
+function not(truth: Tristate): Tristate {
   return truth === null ? null : !truth;
 }
 
 /** Three-valued: one that holds is enough. */
-function some(truths: readonly Truth[]): Truth {
+function anyTrue(truths: readonly Tristate[]): Tristate {
   return truths.includes(true) ? true : truths.includes(null) ? null : false;
 }
 
-class Reader {
-  readonly #words: readonly string[];
-  readonly #facts: Facts;
-  #at = 0;
+class MatchEvaluator {
+  readonly #tokens: readonly string[];
+  readonly #context: MatchContext;
+  #position = 0;
   /** Whether what is read stands behind an odd number of `!`. */
   #isNegated = false;
-  #isRefused = false;
+  #isInvalid = false;
 
-  constructor(words: readonly string[], facts: Facts) {
-    this.#words = words;
-    this.#facts = facts;
+  constructor(tokens: readonly string[], context: MatchContext) {
+    this.#tokens = tokens;
+    this.#context = context;
   }
 
   get isAtEnd(): boolean {
-    return this.#at === this.#words.length;
+    return this.#position === this.#tokens.length;
   }
 
   /** Whether OVN refuses it. */
-  get isRefused(): boolean {
-    return this.#isRefused;
+  get isInvalid(): boolean {
+    return this.#isInvalid;
   }
 
-  any(): Truth {
-    const truths = [this.#all()];
-    while (this.#take("||")) truths.push(this.#all());
-    return some(truths);
+  parseOr(): Tristate {
+    const truths = [this.#parseAnd()];
+    while (this.#accept("||")) truths.push(this.#parseAnd());
+    return anyTrue(truths);
   }
 
-  #all(): Truth {
-    const truths = [this.#one()];
-    while (this.#take("&&")) truths.push(this.#one());
-    return not(some(truths.map(not)));
+  #parseAnd(): Tristate {
+    const truths = [this.#parseTerm()];
+    while (this.#accept("&&")) truths.push(this.#parseTerm());
+    return not(anyTrue(truths.map(not)));
   }
 
-  #one(): Truth {
-    if (this.#take("!")) {
+  #parseTerm(): Tristate {
+    if (this.#accept("!")) {
       this.#isNegated = !this.#isNegated;
-      const truth = not(this.#one());
+      const truth = not(this.#parseTerm());
       this.#isNegated = !this.#isNegated;
       return truth;
     }
-    if (this.#take("(")) {
-      const truth = this.any();
+    if (this.#accept("(")) {
+      const truth = this.parseOr();
       // Without its end it is another language: nothing that is read from here on gets to the end.
-      if (!this.#take(")")) this.#at = Number.POSITIVE_INFINITY;
+      if (!this.#accept(")")) this.#position = Number.POSITIVE_INFINITY;
       return truth;
     }
-    const [left = "", ...others] = this.#operand();
-    const relation = this.#words[this.#at] ?? "";
-    if (!RELATION.test(relation)) {
-      if (NOMINAL_PREDICATES.has(left) && this.#isNegated) this.#isRefused = true;
-      return others.length > 0 ? null : this.#holds(left);
+    const [left = "", ...others] = this.#parseOperand();
+    const relation = this.#tokens[this.#position] ?? "";
+    if (!RELATION_PATTERN.test(relation)) {
+      if (NOMINAL_PREDICATES.has(left) && this.#isNegated) this.#isInvalid = true;
+      return others.length > 0 ? null : this.#evaluatePredicate(left);
     }
-    this.#at++;
-    const right = this.#operand();
-    if (!this.#canBeAsked(left, relation, right)) this.#isRefused = true;
+    this.#position++;
+    const right = this.#parseOperand();
+    if (!this.#isValidRelation(left, relation, right)) this.#isInvalid = true;
     // `0 < ip.ttl < 9` and `{1, 2} == ip.ttl` are rare.
-    if (!RELATION.test(this.#words[this.#at] ?? "") && others.length === 0)
+    if (!RELATION_PATTERN.test(this.#tokens[this.#position] ?? "") && others.length === 0)
       return this.#compare(left, relation, right);
-    while (RELATION.test(this.#words[this.#at] ?? "")) {
-      this.#at++;
-      this.#operand();
+    while (RELATION_PATTERN.test(this.#tokens[this.#position] ?? "")) {
+      this.#position++;
+      this.#parseOperand();
     }
     return null;
   }
 
-  #canBeAsked(left: string, relation: string, [constant]: readonly string[]): boolean {
+  #isValidRelation(left: string, relation: string, [constant]: readonly string[]): boolean {
     const isPositive = (relation === "==") !== this.#isNegated;
     if (NOMINAL_PREDICATES.has(left)) return isPositive === (constant !== "0");
     return !NOMINAL_FIELDS.has(left) || (isPositive && /^[!=]=$/.test(relation));
   }
 
   /** A word, or the words of a set in braces. */
-  #operand(): string[] {
-    if (!this.#take("{")) return [this.#words[this.#at++] ?? ""];
-    const words: string[] = [];
-    while (!this.isAtEnd && !this.#take("}")) {
-      const word = this.#words[this.#at++] ?? "";
-      if (word !== ",") words.push(word);
+  #parseOperand(): string[] {
+    if (!this.#accept("{")) return [this.#tokens[this.#position++] ?? ""];
+    const tokens: string[] = [];
+    while (!this.isAtEnd && !this.#accept("}")) {
+      const token = this.#tokens[this.#position++] ?? "";
+      if (token !== ",") tokens.push(token);
     }
-    return words;
+    return tokens;
   }
 
-  #take(word: string): boolean {
-    if (this.#words[this.#at] !== word) return false;
-    this.#at++;
+  #accept(token: string): boolean {
+    if (this.#tokens[this.#position] !== token) return false;
+    this.#position++;
     return true;
   }
 
   /** A field by itself, as `ip4`, or a constant. */
-  #holds(word: string): Truth {
-    if (word === "1" || word === "0") return word === "1";
-    const value = this.#facts.fields.get(word);
-    return typeof value === "boolean" ? value : this.#lacks(word) ? false : null;
+  #evaluatePredicate(token: string): Tristate {
+    if (token === "1" || token === "0") return token === "1";
+    const value = this.#context.fields.get(token);
+    return typeof value === "boolean" ? value : this.#lacksField(token) ? false : null;
   }
 
   /** Whether the packet has no such field, since it is of another protocol. */
-  #lacks(field: string): boolean {
-    return this.#facts.fields.get(field.split(".")[0] ?? "") === false;
+  #lacksField(field: string): boolean {
+    return this.#context.fields.get(field.split(".")[0] ?? "") === false;
   }
 
-  #compare(field: string, relation: string, constants: readonly string[]): Truth {
-    if (this.#lacks(field)) return false;
-    const value = this.#facts.fields.get(field);
+  #compare(field: string, relation: string, constants: readonly string[]): Tristate {
+    if (this.#lacksField(field)) return false;
+    const value = this.#context.fields.get(field);
     if (value === undefined) return null;
-    const truths = constants.flatMap((constant): Truth[] => {
-      if (!/^[$@]/.test(constant)) return [this.#relate(value, relation, constant)];
-      return this.#facts.setOf(constant)?.map((one) => this.#relate(value, relation, one)) ?? [null];
+    const truths = constants.flatMap((constant): Tristate[] => {
+      if (!/^[$@]/.test(constant)) return [this.#compareConstant(value, relation, constant)];
+      return (
+        this.#context.resolveSet(constant)?.map((one) => this.#compareConstant(value, relation, one)) ?? [
+          null,
+        ]
+      );
     });
     // It is not equal to a set if it is equal to none of its elements.
-    return relation === "!=" ? not(some(truths.map(not))) : some(truths);
+    return relation === "!=" ? not(anyTrue(truths.map(not))) : anyTrue(truths);
   }
 
-  #relate(value: Value, relation: string, constant: string): Truth {
-    if (relation === "!=") return not(this.#relate(value, "==", constant));
+  #compareConstant(value: FieldValue, relation: string, constant: string): Tristate {
+    if (relation === "!=") return not(this.#compareConstant(value, "==", constant));
     if (typeof value === "number") {
       const number = Number(constant);
       if (Number.isNaN(number)) return null;

@@ -1,11 +1,14 @@
 /** Which addresses a port of a switch may have: packets of others, or for others, don't pass. */
 import { hostKey, parsePortAddresses } from "../../../net/addresses.ts";
 import type { Address, Prefix } from "../../../net/prefix.ts";
-import { formatPrefix, networkOf, prefixContains, sameAddress } from "../../../net/prefix.ts";
+import { clearHostBits, formatPrefix, isSameAddress, prefixContains } from "../../../net/prefix.ts";
 import type { LogicalSwitchPort } from "../../../schema/nb.ts";
 
 /** By ovn-nb(5), Logical_Switch_Port.port_security. */
-export function mayHave({ addresses, port_security }: LogicalSwitchPort, address: Address): boolean {
+export function isAllowedByPortSecurity(
+  { addresses, port_security }: LogicalSwitchPort,
+  address: Address,
+): boolean {
   const [own, allowed] = [addresses, port_security].map((texts) =>
     texts.flatMap((text) => parsePortAddresses(text) ?? []),
   );
@@ -14,12 +17,12 @@ export function mayHave({ addresses, port_security }: LogicalSwitchPort, address
   return allowed.some(({ mac, ipv4, ipv6 }) => {
     const all = [...ipv4, ...ipv6];
     const isOwn = macs.length === 0 || macs.includes(hostKey(mac));
-    return isOwn && (all.length === 0 || all.some((prefix) => stands(prefix, address)));
+    return isOwn && (all.length === 0 || all.some((prefix) => entryCoversAddress(prefix, address)));
   });
 }
 
 /** A network stands for all that is in it, and an address with a length for itself. */
-function stands(prefix: Prefix, address: Address): boolean {
-  const isNetwork = formatPrefix(networkOf(prefix)) === formatPrefix(prefix);
-  return isNetwork ? prefixContains(prefix, address) : sameAddress(prefix, address);
+function entryCoversAddress(prefix: Prefix, address: Address): boolean {
+  const isNetwork = formatPrefix(clearHostBits(prefix)) === formatPrefix(prefix);
+  return isNetwork ? prefixContains(prefix, address) : isSameAddress(prefix, address);
 }

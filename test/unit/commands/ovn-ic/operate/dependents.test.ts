@@ -1,12 +1,12 @@
 // Who names a zone that gets another name, and what tells them.
 import { expect, test } from "vitest";
-import { renamedBackends } from "../../../../../src/commands/ovn-ic/operate/az/dependents.ts";
-import { insightOf } from "../../../../harness/memory/readings.ts";
-import { World } from "../../../../harness/memory/rows.ts";
+import { listBackendRenameCommands } from "../../../../../src/commands/ovn-ic/operate/az/dependents.ts";
+import { toFleetState } from "../../../../harness/memory/readings.ts";
+import { MemoryZone } from "../../../../harness/memory/rows.ts";
 
 test("load balancers that name a zone are listed, each with the command that tells them its new name", () => {
   const monitor = { ip: "10.0.2.5", port: 80, logical_port: "vm2", src_ip: "10.0.2.9", remote: true };
-  const world = new World({
+  const fleet = new MemoryZone({
     nb: {
       NB_Global: [{ name: "az1" }],
       Load_Balancer: [
@@ -27,8 +27,8 @@ test("load balancers that name a zone are listed, each with the command that tel
     icSb: { Availability_Zone: [{ name: "az1" }, { name: "az2" }] },
   });
   const set = ["ovn-nbctl", "set", "Load_Balancer", "00000000-0000-4000-8000-000000000001"];
-  expect(renamedBackends(insightOf(world), "az2", "rome")).toEqual([
+  expect(listBackendRenameCommands(toFleetState(fleet), "az2", "rome")).toEqual([
     ["az1", [...set, 'ip_port_mappings:10.0.2.5="vm2:10.0.2.9:rome"']],
   ]);
-  expect(renamedBackends(insightOf(world), "az4", "rome")).toEqual([]);
+  expect(listBackendRenameCommands(toFleetState(fleet), "az4", "rome")).toEqual([]);
 });

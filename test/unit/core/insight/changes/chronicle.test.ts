@@ -5,26 +5,26 @@
  * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
  */
 import { expect, test } from "vitest";
-import { Chronicle, compare } from "../../../../../src/core/insight/index.ts";
+import { ChangeTracker, compareFleets } from "../../../../../src/core/insight/index.ts";
 import type { DatabaseName } from "../../../../../src/core/model/index.ts";
 import type { AnyEdit } from "../../../../harness/memory/database.ts";
-import { Refused } from "../../../../harness/memory/database.ts";
-import { insightOf } from "../../../../harness/memory/readings.ts";
-import { World } from "../../../../harness/memory/rows.ts";
+import { FixtureError } from "../../../../harness/memory/database.ts";
+import { toFleetState } from "../../../../harness/memory/readings.ts";
+import { MemoryZone } from "../../../../harness/memory/rows.ts";
 import { SEED } from "../../../../harness/random.ts";
-import { beginning } from "../../planners/random/beginning.ts";
-import { Chance } from "../../planners/random/chance.ts";
-import { Changes } from "../../planners/random/change.ts";
+import { generateInitialRows } from "../../planners/random/beginning.ts";
+import { RandomSource } from "../../planners/random/chance.ts";
+import { ChangeGenerator } from "../../planners/random/change.ts";
 
-const COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 const ROUNDS = 20;
 
-test.each(Array.from({ length: COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
-  const chance = new Chance(seed);
-  const world = new World(beginning(chance));
-  const changes = new Changes(chance, world);
-  let before = insightOf(world);
-  const chronicle = new Chronicle(before);
+test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
+  const chance = new RandomSource(seed);
+  const world = new MemoryZone(generateInitialRows(chance));
+  const changes = new ChangeGenerator(chance, world);
+  let before = toFleetState(world);
+  const tracker = new ChangeTracker(before);
   for (let round = 0; round < ROUNDS; round++) {
     for (let i = chance.below(5); i >= 0; i--) {
       const { database, edits } = changes.next();
@@ -32,20 +32,20 @@ test.each(Array.from({ length: COUNT }, (_, i) => SEED * 1000 + i))("random worl
       const holders = edits.filter((edit) => "update" in edit && "static_routes" in edit.row);
       if (holders.length > 1) continue;
       const zone = database === "nb" || database === "sb" ? 0 : null;
-      for (const { table, uuid } of made(world, database, edits))
-        chronicle.touch({ database, zone }, new Map([[table, new Set([uuid])]]));
+      for (const { table, uuid } of applyEdits(world, database, edits))
+        tracker.markChanged({ database, zone }, new Map([[table, new Set([uuid])]]));
     }
-    const now = insightOf(world);
-    expect(chronicle.tell(now)).toEqual(compare(before, now).differences);
+    const now = toFleetState(world);
+    expect(tracker.takeDifferences(now)).toEqual(compareFleets(before, now).differences);
     before = now;
   }
 });
 
-function made({ databases }: World, database: DatabaseName, edits: readonly AnyEdit[]) {
+function applyEdits({ databases }: MemoryZone, database: DatabaseName, edits: readonly AnyEdit[]) {
   try {
     return databases[database].edit(edits);
   } catch (error) {
-    if (error instanceof Refused) return [];
+    if (error instanceof FixtureError) return [];
     throw error;
   }
 }

@@ -1,21 +1,24 @@
 /** What is said to be different between two worlds. */
 import { expect, it } from "vitest";
-import { compare, World } from "../../../../../src/core/insight/index.ts";
-import { captured, unreachable, uuid, world } from "../readings.ts";
+import { compareFleets, FleetState } from "../../../../../src/core/insight/index.ts";
+import { buildDump, buildFleetDumps, buildUnreachable, nextUuid } from "../readings.ts";
 
 it("the same rows under other uuids are no difference", () => {
-  expect(compare(new World(world()), new World(world()))).toEqual({ differences: [], unknown: [] });
+  expect(compareFleets(new FleetState(buildFleetDumps()), new FleetState(buildFleetDumps()))).toEqual({
+    differences: [],
+    unknown: [],
+  });
 });
 
 it("a gateway that moves, routes that are withdrawn, an option that is set", () => {
-  const [zone, encap, other] = [uuid(), uuid(), uuid()];
+  const [zone, encap, other] = [nextUuid(), nextUuid(), nextUuid()];
   const at = (ip: string, routes: readonly string[]) => ({
     icSb: {
       Availability_Zone: [{ _uuid: ["uuid", zone], name: "az2" }],
       Encap: [{ _uuid: ["uuid", encap], type: "geneve", ip, gateway_name: "gw2" }],
       Gateway: [{ name: "gw2", availability_zone: ["uuid", zone], encaps: ["uuid", encap] }],
       Route: routes.map((ip_prefix) => ({
-        _uuid: ["uuid", uuid()],
+        _uuid: ["uuid", nextUuid()],
         ip_prefix,
         nexthop: "169.254.0.2",
         transit_switch: "ts1",
@@ -23,19 +26,19 @@ it("a gateway that moves, routes that are withdrawn, an option that is set", () 
       })),
     },
   });
-  const before = new World({
-    ...world(),
-    icSb: captured("icSb", at("10.0.0.1", ["10.1.0.0/16", "10.2.0.0/16"]).icSb),
+  const before = new FleetState({
+    ...buildFleetDumps(),
+    icSb: buildDump("icSb", at("10.0.0.1", ["10.1.0.0/16", "10.2.0.0/16"]).icSb),
   });
-  const now = new World({
-    ...world({
+  const now = new FleetState({
+    ...buildFleetDumps({
       nb: {
         NB_Global: [{ _uuid: ["uuid", other], name: "az1", options: ["map", [["ic-route-adv", "true"]]] }],
       },
     }),
-    icSb: captured("icSb", at("10.0.0.9", ["10.2.0.0/16"]).icSb),
+    icSb: buildDump("icSb", at("10.0.0.9", ["10.2.0.0/16"]).icSb),
   });
-  const { differences } = compare(before, now);
+  const { differences } = compareFleets(before, now);
   expect(differences).toContainEqual({
     kind: "gateway",
     zone: "az2",
@@ -53,9 +56,9 @@ it("a gateway that moves, routes that are withdrawn, an option that is set", () 
 });
 
 it("what could be read in one of them only is no difference, and is named", () => {
-  const before = new World(world());
-  const now = new World({ ...world(), icSb: unreachable("icSb") });
-  const { differences, unknown } = compare(before, now);
+  const before = new FleetState(buildFleetDumps());
+  const now = new FleetState({ ...buildFleetDumps(), icSb: buildUnreachable("icSb") });
+  const { differences, unknown } = compareFleets(before, now);
   expect(
     differences.filter(({ kind }) => ["zone", "gateway", "port", "advertised route"].includes(kind)),
   ).toEqual([]);
@@ -65,14 +68,15 @@ it("what could be read in one of them only is no difference, and is named", () =
 it("a router doesn't hide what has changed in another one of its name", () => {
   const having = (...values: string[]) => {
     const routers = values.map((value) => ({
-      _uuid: ["uuid", uuid()],
+      _uuid: ["uuid", nextUuid()],
       name: "lr",
       options: ["map", [["ic-route-learn-min-plen", value]]],
     }));
-    return new World(world({ nb: { Logical_Router: routers } }));
+    return new FleetState(buildFleetDumps({ nb: { Logical_Router: routers } }));
   };
-  const changed = (now: World) => compare(having("8", "8"), now).differences.flatMap(({ things }) => things);
-  const thing = { name: "lr ic-route-learn-min-plen", router: "lr", old: "8", new: "24" };
-  expect(changed(having("24", "8"))).toEqual([thing]);
-  expect(changed(having("8", "24"))).toEqual([thing]);
+  const changed = (now: FleetState) =>
+    compareFleets(having("8", "8"), now).differences.flatMap(({ things }) => things);
+  const resource = { name: "lr ic-route-learn-min-plen", router: "lr", old: "8", new: "24" };
+  expect(changed(having("24", "8"))).toEqual([resource]);
+  expect(changed(having("8", "24"))).toEqual([resource]);
 });

@@ -1,62 +1,62 @@
 // What is told of findings: each once, what could not be read, what is known already.
 import { describe, expect, test } from "vitest";
-import type { Diagnosis } from "../../../../../src/core/insight/doctor/index.ts";
+import type { DoctorReport } from "../../../../../src/core/insight/doctor/index.ts";
 import {
-  CHECKS,
-  examine,
-  joinSteps,
-  withoutKnown,
-  withoutMuted,
+  applyMutes,
+  buildJoinChecklist,
+  DOCTOR_CHECKS,
+  excludeBaseline,
+  runChecks,
 } from "../../../../../src/core/insight/doctor/index.ts";
-import type { Readings } from "../../../../../src/core/insight/index.ts";
-import { World } from "../../../../../src/core/insight/index.ts";
-import { uuidFor } from "../../../../harness/memory/database.ts";
-import { unreachable } from "../readings.ts";
-import { Rooms } from "./worlds.ts";
+import type { FleetDumps } from "../../../../../src/core/insight/index.ts";
+import { FleetState } from "../../../../../src/core/insight/index.ts";
+import { labelToUuid } from "../../../../harness/memory/database.ts";
+import { buildUnreachable } from "../readings.ts";
+import { FleetFixture } from "./worlds.ts";
 
-const diagnose = (readings: Readings): Diagnosis => examine(new World(readings), CHECKS);
-const codes = ({ problems }: Diagnosis) => problems.map(({ code }) => code);
+const diagnose = (dumps: FleetDumps): DoctorReport => runChecks(new FleetState(dumps), DOCTOR_CHECKS);
+const codes = ({ problems }: DoctorReport) => problems.map(({ code }) => code);
 
 describe("what could not be read is never a finding", () => {
   test("of a zone that nobody named, the global checks tell; the others are undetermined", () => {
-    const { zones, ...global } = new Rooms().readings;
-    const { problems, undetermined } = diagnose({ ...global, zones: zones.slice(0, 1) });
+    const { zones, ...ic } = new FleetFixture().dumps;
+    const { problems, undetermined } = diagnose({ ...ic, zones: zones.slice(0, 1) });
     expect(problems).toEqual([]);
-    const inZones = CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
+    const inZones = DOCTOR_CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
     expect(undetermined).toEqual([
       { zone: "az2", reason: "nobody said where its databases are", failed: false, checks: inZones },
     ]);
   });
 
   test("of two deployments with one name none is advised to delete what the other has", () => {
-    const rooms = new Rooms()
+    const fixture = new FleetFixture()
       .set("az2.nb", "NB_Global", "az2", { _uuid: "another", name: "az1" })
       .drop("ic.sb", "Route", "az2")
       .drop("ic.sb", "Port_Binding", "ts1-az2")
       .drop("ic.sb", "Gateway", "gw2")
       .drop("ic.sb", "Encap", "gw2")
       .drop("ic.sb", "Availability_Zone", "az2");
-    const world = new World(rooms.readings);
-    const { problems, undetermined } = examine(world, CHECKS);
-    const inZones = CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
+    const fleet = new FleetState(fixture.dumps);
+    const { problems, undetermined } = runChecks(fleet, DOCTOR_CHECKS);
+    const inZones = DOCTOR_CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
     expect(problems.map(({ code }) => code)).toContain("IC0202");
     expect(problems.filter(({ code }) => inZones.includes(code))).toEqual([]);
     expect(undetermined.map(({ zone, failed }) => [zone, failed])).toEqual([
       ["az1", true],
       ["az2", true],
     ]);
-    const second = world.zones.get("az2");
-    const [, named] = second === undefined ? [] : joinSteps(world, second);
+    const second = fleet.zones.get("az2");
+    const [, named] = second === undefined ? [] : buildJoinChecklist(fleet, second);
     expect(named).toMatchObject({ name: "name", state: "todo" });
   });
 
   test("of a zone with another one's southbound database nothing is said but that", () => {
-    const { zones, ...global } = new Rooms().set("az2.sb", "Datapath_Binding", "ts1", {
+    const { zones, ...ic } = new FleetFixture().set("az2.sb", "Datapath_Binding", "ts1", {
       nb_uuid: [],
-    }).readings;
+    }).dumps;
     const [az1, az2] = zones;
     if (az1 === undefined || az2 === undefined) throw new Error("two zones are expected");
-    const { problems, undetermined } = diagnose({ ...global, zones: [{ ...az1, sb: az2.sb }, az2] });
+    const { problems, undetermined } = diagnose({ ...ic, zones: [{ ...az1, sb: az2.sb }, az2] });
     expect(problems.filter(({ zone }) => zone === "az1").map(({ code, text }) => [code, text])).toEqual([
       [
         "IC0210",
@@ -67,22 +67,22 @@ describe("what could not be read is never a finding", () => {
   });
 
   test("where the interconnection databases are others than a zone's, nothing is advised to be deleted", () => {
-    const world = new World(new Rooms().drop("ic.nb", "Transit_Switch").readings);
-    const { problems } = examine(world, CHECKS);
+    const fleet = new FleetState(new FleetFixture().drop("ic.nb", "Transit_Switch").dumps);
+    const { problems } = runChecks(fleet, DOCTOR_CHECKS);
     expect(problems.map(({ code, zone }) => [code, zone])).toEqual([
       ["IC0211", "az1"],
       ["IC0211", "az2"],
     ]);
-    const zone = world.zones.get("az1");
-    const steps = zone === undefined ? [] : joinSteps(world, zone);
+    const zone = fleet.zones.get("az1");
+    const steps = zone === undefined ? [] : buildJoinChecklist(fleet, zone);
     expect(steps.flatMap(({ remedy }) => remedy)).toEqual([]);
   });
 
   test("without a global database nothing is told of zones either", () => {
-    const readings = { ...new Rooms().readings, icSb: unreachable("icSb", "Connection refused") };
-    const { problems, undetermined } = diagnose(readings);
+    const dumps = { ...new FleetFixture().dumps, icSb: buildUnreachable("icSb", "Connection refused") };
+    const { problems, undetermined } = diagnose(dumps);
     expect(problems).toEqual([]);
-    const without = CHECKS.filter((check) => "needs" in check && check.needs.length === 0).map(
+    const without = DOCTOR_CHECKS.filter((check) => "needs" in check && check.requires.length === 0).map(
       ({ code }) => code,
     );
     expect(undetermined).toEqual([
@@ -90,18 +90,18 @@ describe("what could not be read is never a finding", () => {
         zone: null,
         reason: "IC SB: unix:icSb.sock: Connection refused",
         failed: true,
-        checks: CHECKS.map(({ code }) => code).filter((code) => !without.includes(code)),
+        checks: DOCTOR_CHECKS.map(({ code }) => code).filter((code) => !without.includes(code)),
       },
     ]);
   });
 });
 
 test("the worst comes first, and what both zones see is told once", () => {
-  const rooms = new Rooms()
+  const fixture = new FleetFixture()
     .set("ic.sb", "Encap", "gw2", { ip: "10.255.0.1", type: "vxlan" })
     .set("ic.sb", "Encap", "gw1", { ip: "10.255.0.2", type: "vxlan" })
     .add("ic.nb", "Transit_Switch", { name: "ts2" });
-  const { problems } = diagnose(rooms.readings);
+  const { problems } = diagnose(fixture.dumps);
   const order = ["error", "warning", "info"];
   const severities = problems.map(({ severity }) => order.indexOf(severity));
   expect(severities).toEqual([...severities].sort());
@@ -110,7 +110,7 @@ test("the worst comes first, and what both zones see is told once", () => {
 });
 
 test("of errors the cause comes first: mending what follows from it mends nothing", () => {
-  const rooms = new Rooms()
+  const fixture = new FleetFixture()
     .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] })
     .add("az1.nb", "Logical_Router_Static_Route", {
       _uuid: "own",
@@ -130,21 +130,21 @@ test("of errors the cause comes first: mending what follows from it mends nothin
       _uuid: "got",
       ip_prefix: "10.0.2.128/25",
       nexthop: "169.254.100.1",
-      external_ids: { "ic-learned-route": uuidFor("icSb", "Route", "more") },
+      external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", "more") },
       options: { origin: "static" },
     })
     .add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16777216" } });
-  const errors = diagnose(rooms.readings).problems.filter(({ severity }) => severity === "error");
+  const errors = diagnose(fixture.dumps).problems.filter(({ severity }) => severity === "error");
   expect(errors.map(({ code }) => code)).toEqual(["IC0806", "IC0209", "IC0620", "IC0610"]);
 });
 
 describe("what is known already is not told", () => {
-  const rooms = new Rooms().add("ic.nb", "Transit_Switch", { name: "ts2" }, { name: "ts3" });
-  const diagnosis = diagnose(rooms.readings);
+  const fixture = new FleetFixture().add("ic.nb", "Transit_Switch", { name: "ts2" }, { name: "ts3" });
+  const report = diagnose(fixture.dumps);
   const now = new Date("2026-12-18T00:00:00Z");
   const mute = { code: "IC0303", row: null, until: null, problems: 2 };
   const state = (change: object) => {
-    const { diagnosis: told, mutes } = withoutMuted(diagnosis, [{ ...mute, ...change }], now);
+    const { diagnosis: told, mutes } = applyMutes(report, [{ ...mute, ...change }], now);
     return [mutes[0]?.state, codes(told).filter((code) => code === mute.code).length];
   };
 
@@ -160,18 +160,18 @@ describe("what is known already is not told", () => {
   });
 
   test("in an earlier diagnosis", () => {
-    const [first, ...others] = diagnosis.problems;
-    expect(withoutKnown(diagnosis, new Set([first?.id ?? ""])).problems).toEqual(others);
+    const [first, ...others] = report.problems;
+    expect(excludeBaseline(report, new Set([first?.id ?? ""])).problems).toEqual(others);
   });
 });
 
 test("a zone that is to join: what is done, and what is left, in order", () => {
-  const rooms = new Rooms()
+  const fixture = new FleetFixture()
     .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-learn": "false" } })
     .drop("az1.sb", "Port_Binding", "cr-lr1-ts1");
-  const world = new World(rooms.readings);
-  const zone = world.zones.get("az1");
-  const steps = zone === undefined ? [] : joinSteps(world, zone);
+  const fleet = new FleetState(fixture.dumps);
+  const zone = fleet.zones.get("az1");
+  const steps = zone === undefined ? [] : buildJoinChecklist(fleet, zone);
   const left = steps.filter(({ state }) => state !== "done");
   expect(left.map(({ name, remedy }) => [name, remedy.map(({ argv }) => argv.join(" "))])).toEqual([
     ["routes", ["ovn-nbctl set NB_Global . options:ic-route-learn=true"]],
@@ -180,7 +180,7 @@ test("a zone that is to join: what is done, and what is left, in order", () => {
 });
 
 describe("ovn-northd has ended after a router's port was given its gateway", () => {
-  const rooms = new Rooms()
+  const fixture = new FleetFixture()
     .add("az1.nb", "Gateway_Chassis", { name: "lr1-ts1-gw1", chassis_name: "gw1" })
     .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1"] })
     .drop("az1.sb", "Port_Binding", "cr-lr1-ts1")
@@ -188,14 +188,15 @@ describe("ovn-northd has ended after a router's port was given its gateway", () 
   const restart = "/usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd";
 
   test("a zone that is to join is told to start it, and not to attach the router again", () => {
-    const world = new World(rooms.readings);
-    const zone = world.zones.get("az1");
-    const left = zone === undefined ? [] : joinSteps(world, zone).filter(({ state }) => state !== "done");
+    const fleet = new FleetState(fixture.dumps);
+    const zone = fleet.zones.get("az1");
+    const left =
+      zone === undefined ? [] : buildJoinChecklist(fleet, zone).filter(({ state }) => state !== "done");
     expect(left.map(({ name, remedy }) => [name, remedy[0]?.argv.join(" ")])).toEqual([["northd", restart]]);
   });
 
   test("the port is not said to have none", () => {
-    const errors = diagnose(rooms.readings).problems.filter(({ severity }) => severity === "error");
+    const errors = diagnose(fixture.dumps).problems.filter(({ severity }) => severity === "error");
     const found = errors.map(({ code, text }) => [code, text]);
     expect(found).toEqual([
       [
@@ -207,22 +208,23 @@ describe("ovn-northd has ended after a router's port was given its gateway", () 
 });
 
 test("what must be typed on a chassis names a host, also where there is none yet: --fix runs what has none", () => {
-  const rooms = new Rooms()
+  const fixture = new FleetFixture()
     .drop("ic.sb", "Gateway", "gw1")
     .drop("ic.sb", "Encap", "gw1")
     .drop("az1.sb", "Chassis", "gw1")
     .drop("az1.sb", "Encap", "gw1");
-  const remedies = diagnose(rooms.readings).problems.flatMap(({ remedy }) => remedy);
+  const remedies = diagnose(fixture.dumps).problems.flatMap(({ remedy }) => remedy);
   const onChassis = remedies.filter(({ argv }) => argv[0] === "ovs-vsctl");
   expect(onChassis.map(({ zone, host }) => [zone, host])).toContainEqual(["az1", "the gateway"]);
 });
 
 test("a router's port that was left when its transit switch was removed is not made again", () => {
-  const rooms = new Rooms()
+  const fixture = new FleetFixture()
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
     .drop("az1.nb", "Logical_Switch_Port", "ts1-az1");
-  const world = new World(rooms.readings);
-  const zone = world.zones.get("az1");
-  const port = zone === undefined ? undefined : joinSteps(world, zone).find(({ name }) => name === "port");
+  const fleet = new FleetState(fixture.dumps);
+  const zone = fleet.zones.get("az1");
+  const port =
+    zone === undefined ? undefined : buildJoinChecklist(fleet, zone).find(({ name }) => name === "port");
   expect(port?.remedy[0]?.argv.join(" ")).toBe("ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1");
 });

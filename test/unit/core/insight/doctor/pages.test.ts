@@ -1,7 +1,7 @@
 // Every check has its page in docs/doctor, and every page its check.
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { CHECKS } from "../../../../../src/core/insight/doctor/index.ts";
+import { DOCTOR_CHECKS } from "../../../../../src/core/insight/doctor/index.ts";
 
 const DIRECTORY = "docs/doctor";
 
@@ -10,6 +10,8 @@ test("codes and names are unique, and each has a page with its title", () => {
     file,
     readFileSync(`${DIRECTORY}/${file}`, "utf8").split("\n")[0],
   ]);
-  expect(pages.sort()).toEqual(CHECKS.map(({ code, name }) => [`${code}.md`, `# ${code} ${name}`]).sort());
-  expect(new Set(CHECKS.map(({ name }) => name)).size).toBe(CHECKS.length);
+  expect(pages.sort()).toEqual(
+    DOCTOR_CHECKS.map(({ code, name }) => [`${code}.md`, `# ${code} ${name}`]).sort(),
+  );
+  expect(new Set(DOCTOR_CHECKS.map(({ name }) => name)).size).toBe(DOCTOR_CHECKS.length);
 });

@@ -1,18 +1,18 @@
 // What doctor says of servers, certificates and schemas: those of the global southbound database change.
 import { isJsonObject } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
-import type { Problem } from "../../../../../src/core/insight/doctor/index.ts";
-import { CHECKS, examine } from "../../../../../src/core/insight/doctor/index.ts";
-import { isCapture, World } from "../../../../../src/core/insight/index.ts";
-import { uuid } from "../readings.ts";
-import { Rooms, TAKEN } from "./worlds.ts";
+import type { DoctorProblem } from "../../../../../src/core/insight/doctor/index.ts";
+import { DOCTOR_CHECKS, runChecks } from "../../../../../src/core/insight/doctor/index.ts";
+import { FleetState, isDatabaseDump } from "../../../../../src/core/insight/index.ts";
+import { nextUuid } from "../readings.ts";
+import { DUMP_TIME, FleetFixture } from "./worlds.ts";
 
-const { icSb, ...others } = new Rooms().readings;
-if (!isCapture(icSb) || icSb.survey === undefined) throw new Error("not captured");
+const { icSb, ...others } = new FleetFixture().dumps;
+if (!isDatabaseDump(icSb) || icSb.survey === undefined) throw new Error("not captured");
 const { survey } = icSb;
 
-const found = (change: object): readonly Problem[] =>
-  examine(new World({ ...others, icSb: { ...icSb, ...change } }), CHECKS).problems;
+const findProblems = (change: object): readonly DoctorProblem[] =>
+  runChecks(new FleetState({ ...others, icSb: { ...icSb, ...change } }), DOCTOR_CHECKS).problems;
 
 const STATE = {
   model: "clustered",
@@ -29,7 +29,7 @@ const server = (remote: string, state: object = {}) => ({
   reason: null,
   certificates: [],
 });
-const away = (remote: string) => ({
+const unreachableServer = (remote: string) => ({
   remote,
   state: null,
   reason: `${remote}: Connection refused`,
@@ -38,36 +38,38 @@ const away = (remote: string) => ({
 const [a, b, c] = ["tcp:a:6646", "tcp:b:6646", "tcp:c:6646"];
 
 /** Several servers, the first of which was read. */
-const cluster = (...servers: readonly (ReturnType<typeof server> | ReturnType<typeof away>)[]) => ({
+const cluster = (
+  ...servers: readonly (ReturnType<typeof server> | ReturnType<typeof unreachableServer>)[]
+) => ({
   remote: a,
   survey: { ...survey, index: 70, servers },
 });
 
 /** A server that presents a certificate. */
-const certified = (from: string, until: string) => {
+const withCertificate = (from: string, until: string) => {
   const certificates = [{ subject: "CN=db", from, until }];
   const servers = ["ssl:a:6646", "ssl:b:6646"].map((remote) => ({ ...server(remote), certificates }));
   return { survey: { ...survey, index: 70, servers } };
 };
 
 /** Rows as an older server has them: what was in force there is no longer. */
-const older = (rows: Readonly<Record<string, readonly object[]>>) => {
+const withOldSchema = (rows: Readonly<Record<string, readonly object[]>>) => {
   const schema = JSON.parse(JSON.stringify(icSb.schema));
   schema.tables.Encap.columns.type.type.key.enum = ["set", ["geneve", "stt", "vxlan"]];
   delete schema.tables.Route.indexes;
   return { schema, tables: { ...icSb.tables, ...rows } };
 };
-const rowsOf = (table: string) => (icSb.tables[table] ?? []).filter(isJsonObject);
-const [route] = rowsOf("Route");
-const [encap, ...encaps] = rowsOf("Encap");
+const getRows = (table: string) => (icSb.tables[table] ?? []).filter(isJsonObject);
+const [route] = getRows("Route");
+const [encap, ...encaps] = getRows("Encap");
 
-const old = JSON.parse(JSON.stringify(icSb.schema));
-delete old.tables.Address_Set;
+const oldSchema = JSON.parse(JSON.stringify(icSb.schema));
+delete oldSchema.tables.Address_Set;
 
 const CASES: readonly (readonly [code: string, wrong: object, text: string, almost: object])[] = [
   [
     "IC0901",
-    { schema: { ...old, version: "2.4.0" }, survey: undefined, server: null },
+    { schema: { ...oldSchema, version: "2.4.0" }, survey: undefined, server: null },
     "address sets are off: OVN_IC_Southbound 2.4.0 has no Address_Set",
     {},
   ],
@@ -85,21 +87,21 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
   ],
   [
     "IC0904",
-    certified("2026-01-01T00:00:00.000Z", "2026-12-17T23:59:59.000Z"),
+    withCertificate("2026-01-01T00:00:00.000Z", "2026-12-17T23:59:59.000Z"),
     "ssl:a:6646: the server's certificate CN=db has expired on 2026-12-17",
-    certified("2026-01-01T00:00:00.000Z", "2026-12-18T00:00:01.000Z"),
+    withCertificate("2026-01-01T00:00:00.000Z", "2026-12-18T00:00:01.000Z"),
   ],
   [
     "IC0904",
-    certified("2026-12-18T00:00:01.000Z", "2030-01-01T00:00:00.000Z"),
+    withCertificate("2026-12-18T00:00:01.000Z", "2030-01-01T00:00:00.000Z"),
     "ssl:a:6646: the server's certificate CN=db is not valid before 2026-12-18: is the time right?",
-    certified(TAKEN, "2030-01-01T00:00:00.000Z"),
+    withCertificate(DUMP_TIME, "2030-01-01T00:00:00.000Z"),
   ],
   [
     "IC0905",
-    certified("2026-01-01T00:00:00.000Z", "2027-01-16T23:59:59.000Z"),
+    withCertificate("2026-01-01T00:00:00.000Z", "2027-01-16T23:59:59.000Z"),
     "ssl:a:6646: the server's certificate CN=db expires on 2027-01-16",
-    certified("2026-01-01T00:00:00.000Z", "2027-01-17T00:00:00.000Z"),
+    withCertificate("2026-01-01T00:00:00.000Z", "2027-01-17T00:00:00.000Z"),
   ],
   [
     "IC0906",
@@ -109,16 +111,16 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
   ],
   [
     "IC0907",
-    cluster(server(a), server(b), away(c)),
+    cluster(server(a), server(b), unreachableServer(c)),
     `${c} does not answer (Connection refused): 2 are left`,
     cluster(server(a), server(b)),
   ],
   [
     "IC0907",
-    cluster(server(a), away(b), away(c)),
+    cluster(server(a), unreachableServer(b), unreachableServer(c)),
     `${b}, ${c} do not answer (Connection refused): without a majority the cluster takes no changes`,
     // Then there is more to be said than that one is missing.
-    cluster(away(a), away(b)),
+    cluster(unreachableServer(a), unreachableServer(b)),
   ],
   [
     "IC0908",
@@ -140,33 +142,35 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
   ],
   [
     "IC0911",
-    older({ Encap: [{ ...encap, type: "stt" }, ...encaps] }),
+    withOldSchema({ Encap: [{ ...encap, type: "stt" }, ...encaps] }),
     "1 row of Encap has type stt: ovsdb-client convert to a newer schema will be refused",
-    older({}),
+    withOldSchema({}),
   ],
   [
     "IC0911",
-    older({ Route: [...rowsOf("Route"), { ...route, _uuid: ["uuid", uuid()] }] }),
+    withOldSchema({ Route: [...getRows("Route"), { ...route, _uuid: ["uuid", nextUuid()] }] }),
     "1 row of Route is there twice: ovsdb-client convert to a newer schema will be refused",
-    older({ Route: [...rowsOf("Route"), { ...route, _uuid: ["uuid", uuid()], nexthop: "169.254.100.7" }] }),
+    withOldSchema({
+      Route: [...getRows("Route"), { ...route, _uuid: ["uuid", nextUuid()], nexthop: "169.254.100.7" }],
+    }),
   ],
 ];
 
 test.each(CASES)("%s: %#", (code, wrong, text, almost) => {
-  const of = (change: object) => found(change).filter((problem) => problem.code === code);
+  const of = (change: object) => findProblems(change).filter((problem) => problem.code === code);
   expect(of(wrong).map((problem) => problem.text.replace("OVN_IC_Southbound: ", ""))).toEqual([text]);
   expect(of(almost)).toEqual([]);
 });
 
 test("each check of servers has its case; that of releases is among those of rows", () => {
-  const codes = CHECKS.map(({ code }) => code).filter((code) => code.startsWith("IC09"));
+  const codes = DOCTOR_CHECKS.map(({ code }) => code).filter((code) => code.startsWith("IC09"));
   expect([...new Set(CASES.map(([code]) => code)), "IC0912"]).toEqual(codes);
 });
 
 test("a snapshot that says nothing of servers: that can't be told", () => {
-  const without = new World({ icNb: others.icNb, icSb: { ...icSb, survey: undefined }, zones: [] });
-  const { readings } = without;
-  const { survey: _, ...icNb } = readings.icNb;
-  const { undetermined } = examine(new World({ ...readings, icNb }), CHECKS);
+  const without = new FleetState({ icNb: others.icNb, icSb: { ...icSb, survey: undefined }, zones: [] });
+  const { dumps } = without;
+  const { survey: _, ...icNb } = dumps.icNb;
+  const { undetermined } = runChecks(new FleetState({ ...dumps, icNb }), DOCTOR_CHECKS);
   expect(undetermined.map(({ reason }) => reason)).toContain("what was read says nothing of servers");
 });

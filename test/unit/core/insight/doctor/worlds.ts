@@ -3,20 +3,20 @@
  * their names, as in test/harness/memory.
  */
 import type { OvsSchema } from "ovsdb-client-ts";
-import type { Capture } from "../../../../../src/core/insight/capture.ts";
-import type { Readings } from "../../../../../src/core/insight/index.ts";
+import type { DatabaseDump } from "../../../../../src/core/insight/capture.ts";
+import type { FleetDumps } from "../../../../../src/core/insight/index.ts";
 import type { DatabaseName } from "../../../../../src/core/model/index.ts";
 import { SCHEMAS } from "../../../../../src/core/model/index.ts";
-import type { Database } from "../../../../harness/databases/names.ts";
-import { NamedDatabase, uuidFor } from "../../../../harness/memory/database.ts";
-import { captureOf } from "../../../../harness/memory/readings.ts";
+import type { DatabaseId } from "../../../../harness/databases/names.ts";
+import { FixtureDatabase, labelToUuid } from "../../../../harness/memory/database.ts";
+import { toDatabaseDump } from "../../../../harness/memory/readings.ts";
 
 type Row = Readonly<Record<string, unknown>>;
 type Tables = Record<string, Row[]>;
 
-const KEY = 16711682;
+const TRANSIT_TUNNEL_KEY = 16711682;
 
-function zone(n: number, other: number): { readonly nb: Tables; readonly sb: Tables } {
+function buildZoneTables(n: number, other: number): { readonly nb: Tables; readonly sb: Tables } {
   const [az, gw, remote, lr] = [`az${n}`, `gw${n}`, `gw${other}`, `lr${n}`];
   const learned = `10.0.${other}.1/24`;
   const nb: Tables = {
@@ -30,7 +30,7 @@ function zone(n: number, other: number): { readonly nb: Tables; readonly sb: Tab
       {
         name: "ts1",
         ports: ["ts1-az1", "ts1-az2"],
-        other_config: { "interconn-ts": "ts1", "requested-tnl-key": String(KEY) },
+        other_config: { "interconn-ts": "ts1", "requested-tnl-key": String(TRANSIT_TUNNEL_KEY) },
       },
     ],
     Logical_Switch_Port: [
@@ -44,13 +44,13 @@ function zone(n: number, other: number): { readonly nb: Tables; readonly sb: Tab
         name: `ts1-az${other}`,
         type: "remote",
         up: true,
-        addresses: [addressOf(other)],
+        addresses: [zonePortAddress(other)],
         options: { "requested-tnl-key": String(other) },
       },
     ],
     Logical_Router: [{ name: lr, ports: [`${lr}-ts1`, `${lr}-ls1`], static_routes: [learned] }],
     Logical_Router_Port: [
-      { name: `${lr}-ts1`, mac: macOf(n), networks: [`169.254.100.${n}/24`] },
+      { name: `${lr}-ts1`, mac: zoneMac(n), networks: [`169.254.100.${n}/24`] },
       { name: `${lr}-ls1`, mac: `aa:aa:aa:aa:0${n}:01`, networks: [`10.0.${n}.1/24`] },
     ],
     Logical_Router_Static_Route: [
@@ -58,7 +58,7 @@ function zone(n: number, other: number): { readonly nb: Tables; readonly sb: Tab
         _uuid: learned,
         ip_prefix: learned,
         nexthop: `169.254.100.${other}`,
-        external_ids: { "ic-learned-route": uuidFor("icSb", "Route", `az${other}`) },
+        external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", `az${other}`) },
         options: { origin: "connected" },
       },
     ],
@@ -66,7 +66,7 @@ function zone(n: number, other: number): { readonly nb: Tables; readonly sb: Tab
   const datapathOf = (table: string, name: string, key: number): Row => ({
     _uuid: name,
     tunnel_key: key,
-    nb_uuid: uuidFor("nb", table, name),
+    nb_uuid: labelToUuid("nb", table, name),
   });
   const sb: Tables = {
     Encap: [1, 2].map((one) => ({ _uuid: `gw${one}`, ...tunnel(one), chassis_name: `gw${one}` })),
@@ -74,26 +74,29 @@ function zone(n: number, other: number): { readonly nb: Tables; readonly sb: Tab
       { name: gw, hostname: `host${n}`, encaps: [gw], other_config: { "is-interconn": "true" } },
       { name: remote, hostname: `host${other}`, encaps: [remote], other_config: { "is-remote": "true" } },
     ],
-    Datapath_Binding: [datapathOf("Logical_Switch", "ts1", KEY), datapathOf("Logical_Router", lr, 1)],
+    Datapath_Binding: [
+      datapathOf("Logical_Switch", "ts1", TRANSIT_TUNNEL_KEY),
+      datapathOf("Logical_Router", lr, 1),
+    ],
     Port_Binding: [
-      port(`ts1-${az}`, "patch", "ts1", n, { options: { peer: `${lr}-ts1` } }),
-      port(`${lr}-ts1`, "patch", lr, 1, { mac: [addressOf(n)] }),
-      port(`cr-${lr}-ts1`, "chassisredirect", lr, 2, { chassis: gw }),
-      port(`ts1-az${other}`, "remote", "ts1", other, { chassis: remote }),
+      buildPortBinding(`ts1-${az}`, "patch", "ts1", n, { options: { peer: `${lr}-ts1` } }),
+      buildPortBinding(`${lr}-ts1`, "patch", lr, 1, { mac: [zonePortAddress(n)] }),
+      buildPortBinding(`cr-${lr}-ts1`, "chassisredirect", lr, 2, { chassis: gw }),
+      buildPortBinding(`ts1-az${other}`, "remote", "ts1", other, { chassis: remote }),
     ],
   };
   return { nb, sb };
 }
 
-const macOf = (n: number) => `aa:aa:aa:aa:aa:0${n}`;
-const addressOf = (n: number) => `${macOf(n)} 169.254.100.${n}/24`;
+const zoneMac = (n: number) => `aa:aa:aa:aa:aa:0${n}`;
+const zonePortAddress = (n: number) => `${zoneMac(n)} 169.254.100.${n}/24`;
 const tunnel = (n: number): Row => ({ type: "geneve", ip: `10.255.0.${n}` });
 
-function port(name: string, type: string, datapath: string, key: number, more: Row): Row {
+function buildPortBinding(name: string, type: string, datapath: string, key: number, more: Row): Row {
   return { logical_port: name, type, datapath, tunnel_key: key, ...more };
 }
 
-function global(): { readonly icNb: Tables; readonly icSb: Tables } {
+function buildIcTables(): { readonly icNb: Tables; readonly icSb: Tables } {
   const both = [1, 2] as const;
   const icSb: Tables = {
     IC_SB_Global: [{ nb_ic_cfg: 1 }],
@@ -109,8 +112,8 @@ function global(): { readonly icNb: Tables; readonly icSb: Tables } {
       {
         transit_switch: "ts1",
         type: "transit-switch",
-        nb_ic_uuid: uuidFor("icNb", "Transit_Switch", "ts1"),
-        tunnel_key: KEY,
+        nb_ic_uuid: labelToUuid("icNb", "Transit_Switch", "ts1"),
+        tunnel_key: TRANSIT_TUNNEL_KEY,
       },
     ],
     Port_Binding: both.map((n) => ({
@@ -118,11 +121,11 @@ function global(): { readonly icNb: Tables; readonly icSb: Tables } {
       transit_switch: "ts1",
       availability_zone: `az${n}`,
       tunnel_key: n,
-      address: addressOf(n),
+      address: zonePortAddress(n),
       gateway: `gw${n}`,
       type: "transit-switch-port",
-      nb_ic_uuid: uuidFor("icNb", "Transit_Switch", "ts1"),
-      external_ids: { "router-id": uuidFor("nb", "Logical_Router", `lr${n}`) },
+      nb_ic_uuid: labelToUuid("icNb", "Transit_Switch", "ts1"),
+      external_ids: { "router-id": labelToUuid("nb", "Logical_Router", `lr${n}`) },
     })),
     Route: both.map((n) => ({
       _uuid: `az${n}`,
@@ -132,8 +135,8 @@ function global(): { readonly icNb: Tables; readonly icSb: Tables } {
       nexthop: `169.254.100.${n}`,
       origin: "connected",
       external_ids: {
-        "lr-id": uuidFor("nb", "Logical_Router", `lr${n}`),
-        "nb-id": uuidFor("nb", "Logical_Router_Port", `lr${n}-ls1`),
+        "lr-id": labelToUuid("nb", "Logical_Router", `lr${n}`),
+        "nb-id": labelToUuid("nb", "Logical_Router_Port", `lr${n}-ls1`),
       },
     })),
   };
@@ -147,13 +150,13 @@ function global(): { readonly icNb: Tables; readonly icSb: Tables } {
 }
 
 /** The rows of six databases. */
-export class Rooms {
-  readonly #tables: ReadonlyMap<Database, Tables>;
+export class FleetFixture {
+  readonly #tables: ReadonlyMap<DatabaseId, Tables>;
 
   constructor() {
-    const { icNb, icSb } = global();
-    const [az1, az2] = [zone(1, 2), zone(2, 1)];
-    this.#tables = new Map<Database, Tables>([
+    const { icNb, icSb } = buildIcTables();
+    const [az1, az2] = [buildZoneTables(1, 2), buildZoneTables(2, 1)];
+    this.#tables = new Map<DatabaseId, Tables>([
       ["ic.nb", icNb],
       ["ic.sb", icSb],
       ["az1.nb", az1.nb],
@@ -164,33 +167,33 @@ export class Rooms {
   }
 
   /** Changes columns of a row; of maps only the keys that are named. */
-  set(database: Database, table: string, name: string, columns: Row): this {
+  set(database: DatabaseId, table: string, name: string, columns: Row): this {
     const rows = this.#rows(database, table);
-    const at = rows.findIndex((row) => nameOf(row) === name);
+    const at = rows.findIndex((row) => getRowName(row) === name);
     const old = rows[at];
     if (old === undefined) throw new Error(`${database} has no ${table} ${name}`);
     const merged = Object.entries(columns).map(([column, value]) => {
       const before = old[column];
-      return [column, isMap(before) && isMap(value) ? without({ ...before, ...value }) : value];
+      return [column, isMap(before) && isMap(value) ? omitRemovedKeys({ ...before, ...value }) : value];
     });
     rows[at] = { ...old, ...Object.fromEntries(merged) };
     return this;
   }
 
-  add(database: Database, table: string, ...rows: readonly Row[]): this {
+  add(database: DatabaseId, table: string, ...rows: readonly Row[]): this {
     this.#rows(database, table).push(...rows);
     return this;
   }
 
   /** Takes rows away: those of some names, or all. */
-  drop(database: Database, table: string, ...names: readonly string[]): this {
+  drop(database: DatabaseId, table: string, ...names: readonly string[]): this {
     const rows = this.#rows(database, table);
-    const kept = rows.filter((row) => names.length > 0 && !names.includes(String(nameOf(row))));
+    const kept = rows.filter((row) => names.length > 0 && !names.includes(String(getRowName(row))));
     rows.splice(0, rows.length, ...kept);
     return this;
   }
 
-  #rows(database: Database, table: string): Row[] {
+  #rows(database: DatabaseId, table: string): Row[] {
     const tables = this.#tables.get(database) ?? {};
     const rows = tables[table] ?? [];
     tables[table] = rows;
@@ -198,8 +201,9 @@ export class Rooms {
   }
 
   /** As if all had been read from servers. */
-  get readings(): Readings {
-    const read = (database: Database, name: DatabaseName) => captured(name, this.#tables.get(database) ?? {});
+  get dumps(): FleetDumps {
+    const read = (database: DatabaseId, name: DatabaseName) =>
+      buildDump(name, this.#tables.get(database) ?? {});
     return {
       icNb: read("ic.nb", "icNb"),
       icSb: read("ic.sb", "icSb"),
@@ -212,7 +216,7 @@ export class Rooms {
   }
 }
 
-function nameOf(row: Row): unknown {
+function getRowName(row: Row): unknown {
   return row["_uuid"] ?? row["name"] ?? row["logical_port"] ?? "";
 }
 
@@ -221,23 +225,30 @@ function isMap(value: unknown): value is Row {
 }
 
 /** Keys that are to go are written as undefined. */
-function without(map: Row): Row {
+function omitRemovedKeys(map: Row): Row {
   return Object.fromEntries(Object.entries(map).filter(([, value]) => value !== undefined));
 }
 
 /** When all servers were asked. */
-export const TAKEN = "2026-12-18T00:00:00.000Z";
+export const DUMP_TIME = "2026-12-18T00:00:00.000Z";
 
-const SERVER = { model: "standalone", leader: true, connected: true, cid: null, sid: null, index: null };
+const SERVER_STATE = {
+  model: "standalone",
+  leader: true,
+  connected: true,
+  cid: null,
+  sid: null,
+  index: null,
+};
 
 /** What a server with the newest schema would have answered. */
-function captured(database: DatabaseName, given: Tables): Capture {
+function buildDump(database: DatabaseName, given: Tables): DatabaseDump {
   const schema: OvsSchema = SCHEMAS[database];
-  const memory = new NamedDatabase<OvsSchema>(database, schema);
+  const memory = new FixtureDatabase<OvsSchema>(database, schema);
   memory.edit(Object.entries(given).flatMap(([table, rows]) => rows.map((row) => ({ insert: table, row }))));
   const remote = `unix:${database}.sock`;
-  const server = { ...SERVER, schemaVersion: schema.version };
+  const server = { ...SERVER_STATE, schemaVersion: schema.version };
   const servers = [{ remote, state: server, reason: null, certificates: [] }];
-  const survey = { taken: TAKEN, servers, index: null, files: [], unverified: false };
-  return { ...captureOf(memory), remote, server, survey };
+  const survey = { taken: DUMP_TIME, servers, index: null, files: [], unverified: false };
+  return { ...toDatabaseDump(memory), remote, server, survey };
 }

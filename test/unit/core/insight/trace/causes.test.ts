@@ -2,15 +2,15 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { CAUSES } from "../../../../../src/core/insight/trace/steps.ts";
+import { OBSTACLE_CAUSES } from "../../../../../src/core/insight/trace/steps.ts";
 import { ROOT } from "../../../../harness/programs/ic-daemon.ts";
 
 const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
 
 test("causes are documented", () => {
   const schema = JSON.parse(read("json-schema/trace.json"));
-  expect(schema.$defs.obstacle.properties.cause.enum).toEqual(CAUSES);
+  expect(schema.$defs.obstacle.properties.cause.enum).toEqual(OBSTACLE_CAUSES);
   const [, section = ""] = /^\.Sh CAUSES$(.*?)^\.Sh /ms.exec(read("scripts/man/ovn-ic-trace.mdoc")) ?? [];
   const named = [...section.matchAll(/^\.It Cm (.*)$/gm)].flatMap(([, words = ""]) => words.split(" , "));
-  expect(named.sort()).toEqual([...CAUSES].sort());
+  expect(named.sort()).toEqual([...OBSTACLE_CAUSES].sort());
 });

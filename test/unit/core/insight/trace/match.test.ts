@@ -1,7 +1,7 @@
 /** The language of matches, as far as a packet's facts go: yes, no, and null for what can't be told. */
 import { expect, test } from "vitest";
-import type { Value } from "../../../../../src/core/insight/trace/rules/match.ts";
-import { matches } from "../../../../../src/core/insight/trace/rules/match.ts";
+import type { FieldValue } from "../../../../../src/core/insight/trace/rules/match.ts";
+import { evaluateMatch } from "../../../../../src/core/insight/trace/rules/match.ts";
 import { parseAddress } from "../../../../../src/core/net/prefix.ts";
 
 const address = (text: string) => {
@@ -10,8 +10,8 @@ const address = (text: string) => {
   return found;
 };
 
-const FACTS = {
-  fields: new Map<string, Value>([
+const CONTEXT = {
+  fields: new Map<string, FieldValue>([
     ["ip4", true],
     ["ip6", false],
     ["tcp", true],
@@ -67,5 +67,5 @@ test.each<[match: string, truth: boolean | null]>([
   ["ip4 # tcp", null],
   ["", null],
 ])("%s: %s", (match, truth) => {
-  expect(matches(match, FACTS)).toBe(truth);
+  expect(evaluateMatch(match, CONTEXT)).toBe(truth);
 });

@@ -1,18 +1,23 @@
 /** The two zones of doctor's tests, each with a network of its own, and a machine at its gateway. */
 
-import type { Readings } from "../../../../../src/core/insight/index.ts";
-import { World } from "../../../../../src/core/insight/index.ts";
-import type { Direction, End, Service, Trace } from "../../../../../src/core/insight/trace/index.ts";
-import { findEnds, traceBetween } from "../../../../../src/core/insight/trace/index.ts";
-import { uuidFor } from "../../../../harness/memory/database.ts";
-import { Rooms } from "../doctor/worlds.ts";
+import type { FleetDumps } from "../../../../../src/core/insight/index.ts";
+import { FleetState } from "../../../../../src/core/insight/index.ts";
+import type {
+  TraceDirection,
+  TraceEndpoint,
+  TraceResult,
+  TraceService,
+} from "../../../../../src/core/insight/trace/index.ts";
+import { findTraceEndpoints, tracePacket } from "../../../../../src/core/insight/trace/index.ts";
+import { labelToUuid } from "../../../../harness/memory/database.ts";
+import { FleetFixture } from "../doctor/worlds.ts";
 
 /** `vm1` (10.0.1.10) on `ls1` behind `lr1` in az1, and the same with 2. */
-export function machines(): Rooms {
-  const rooms = new Rooms();
+export function createFleetWithVms(): FleetFixture {
+  const fixture = new FleetFixture();
   for (const n of [1, 2] as const) {
     const [nb, sb, ls, lr] = [`az${n}.nb`, `az${n}.sb`, `ls${n}`, `lr${n}`] as const;
-    rooms
+    fixture
       .add(nb, "Logical_Switch", { name: ls, ports: [`${ls}-${lr}`, `vm${n}`] })
       .add(
         nb,
@@ -25,26 +30,35 @@ export function machines(): Rooms {
         },
         { name: `vm${n}`, addresses: [`aa:aa:aa:aa:0${n}:10 10.0.${n}.10`] },
       )
-      .add(sb, "Datapath_Binding", { _uuid: ls, tunnel_key: 9, nb_uuid: uuidFor("nb", "Logical_Switch", ls) })
+      .add(sb, "Datapath_Binding", {
+        _uuid: ls,
+        tunnel_key: 9,
+        nb_uuid: labelToUuid("nb", "Logical_Switch", ls),
+      })
       .add(sb, "Port_Binding", { logical_port: `vm${n}`, datapath: ls, tunnel_key: 1, chassis: `gw${n}` });
   }
-  return rooms;
+  return fixture;
 }
 
-export function trace(readings: Readings, from = "vm1", to = "vm2", service: Service | null = null): Trace {
-  const world = new World(readings);
-  const [source, target] = [from, to].map((text): End => {
-    const [end, ...others] = findEnds(world, text);
+export function runTrace(
+  dumps: FleetDumps,
+  from = "vm1",
+  to = "vm2",
+  service: TraceService | null = null,
+): TraceResult {
+  const fleet = new FleetState(dumps);
+  const [source, target] = [from, to].map((text): TraceEndpoint => {
+    const [end, ...others] = findTraceEndpoints(fleet, text);
     if (end === undefined || others.length > 0) throw new Error(`${text} is ${others.length + 1} places`);
     return end;
   });
-  const found = source && target && traceBetween(world, source, target, service);
+  const found = source && target && tracePacket(fleet, source, target, service);
   if (!found) throw new Error(`${from} and ${to} have no addresses of one family`);
   return found;
 }
 
 /** The verdict, and what is in the way of each way: `-` if nothing is, and `?` if it may be. */
-export function told({ verdict, ways }: Direction): string {
+export function summarizeVerdict({ verdict, ways }: TraceDirection): string {
   const causes = ways.map(({ obstacles }) =>
     obstacles.map(({ cause, certain }) => `${cause}${certain ? "" : "?"}`).join("+"),
   );

@@ -1,29 +1,29 @@
 /** How random worlds begin: three zones that are in some order, of which the first one is ours. */
 
-import type { GivenRow, Rows } from "../../../../harness/memory/rows.ts";
-import { uuidOf } from "../../../../harness/memory/rows.ts";
-import { rows } from "../cases.ts";
-import type { Chance } from "./chance.ts";
+import type { FixtureRow, FixtureRows } from "../../../../harness/memory/rows.ts";
+import { fixtureUuid } from "../../../../harness/memory/rows.ts";
+import { mergeRows } from "../cases.ts";
+import type { RandomSource } from "./chance.ts";
 import { ADDRESSES, PREFIXES, ROUTERS, ZONES } from "./values.ts";
 
-const JOINED = [
+const ATTACHMENTS = [
   { router: "lr1", on: "ts1", n: 1 },
   { router: "lr1", on: "ts2", n: 2 },
   { router: "lr2", on: "ts1", n: 3 },
 ] as const;
 
-export function beginning(chance: Chance): Rows {
+export function generateInitialRows(rng: RandomSource): FixtureRows {
   const orderly = {
-    nb: northbound(chance),
-    sb: southbound(chance),
-    icNb: globalNorthbound(chance),
-    icSb: globalSouthbound(chance),
+    nb: generateNb(rng),
+    sb: generateSb(rng),
+    icNb: generateIcNb(rng),
+    icSb: generateIcSb(rng),
   };
-  return rows(orderly, ...chance.some(OBSTACLES, 0.5));
+  return mergeRows(orderly, ...rng.pickSome(CONFLICTING_ROWS, 0.5));
 }
 
 /** What is in the way of ports that are to be made, or of the switch or router that they would be on. */
-const OBSTACLES: readonly Rows[] = [
+const CONFLICTING_ROWS: readonly FixtureRows[] = [
   {
     nb: {
       Logical_Router: [{ name: "lr9", ports: ["tsp1"] }],
@@ -55,7 +55,7 @@ const OBSTACLES: readonly Rows[] = [
   },
 ];
 
-const ON = [
+const ENABLED_OPTIONS = [
   "ic-route-adv",
   "ic-route-learn",
   "ic-route-adv-lb",
@@ -64,22 +64,25 @@ const ON = [
   "ic-as-learn",
 ];
 
-function northbound(chance: Chance): NonNullable<Rows["nb"]> {
-  const routerPorts: GivenRow<"nb", "Logical_Router_Port">[] = JOINED.map(({ router, on, n }) => ({
+function generateNb(rng: RandomSource): NonNullable<FixtureRows["nb"]> {
+  const routerPorts: FixtureRow<"nb", "Logical_Router_Port">[] = ATTACHMENTS.map(({ router, on, n }) => ({
     name: `${router}-${on}`,
     mac: `02:00:00:00:00:0${n}`,
     networks: [`169.254.${on.slice(2)}.${n}/24`, `fd0${on.slice(2)}::${n}/64`],
   }));
   return {
     NB_Global: [
-      { name: "az1", options: Object.fromEntries(chance.some(ON, 0.9).map((key) => [key, "true"])) },
+      {
+        name: "az1",
+        options: Object.fromEntries(rng.pickSome(ENABLED_OPTIONS, 0.9).map((key) => [key, "true"])),
+      },
     ],
     Logical_Switch: ["ts1", "ts2"].map((name) => ({
       name,
       other_config: { "interconn-ts": name },
-      ports: JOINED.filter(({ on }) => on === name).map(({ router, on }) => `${on}-${router}`),
+      ports: ATTACHMENTS.filter(({ on }) => on === name).map(({ router, on }) => `${on}-${router}`),
     })),
-    Logical_Switch_Port: JOINED.map(({ router, on }) => ({
+    Logical_Switch_Port: ATTACHMENTS.map(({ router, on }) => ({
       name: `${on}-${router}`,
       type: "router",
       options: { "router-port": `${router}-${on}` },
@@ -91,38 +94,38 @@ function northbound(chance: Chance): NonNullable<Rows["nb"]> {
     ],
     Logical_Router_Static_Route: [
       { _uuid: "s1", ip_prefix: "10.4.0.0/24", nexthop: "10.1.0.7" },
-      { _uuid: "s2", ip_prefix: chance.of(PREFIXES), nexthop: "10.3.0.7" },
+      { _uuid: "s2", ip_prefix: rng.pickOne(PREFIXES), nexthop: "10.3.0.7" },
     ],
     Load_Balancer: [
       { name: "lb1", vips: { "192.0.2.1:80": "10.1.0.5:80" } },
       { name: "lb2", vips: { "10.2.0.7:80": "10.1.0.5:80" } },
     ],
-    Load_Balancer_Group: [{ name: "lbg1", load_balancer: chance.some(["lb1", "lb2"]) }],
+    Load_Balancer_Group: [{ name: "lbg1", load_balancer: rng.pickSome(["lb1", "lb2"]) }],
     Logical_Router: ROUTERS.map((name) => ({
       name,
       ports: [
-        ...JOINED.filter(({ router }) => router === name).map(({ on }) => `${name}-${on}`),
+        ...ATTACHMENTS.filter(({ router }) => router === name).map(({ on }) => `${name}-${on}`),
         ...(name === "lr3" ? [] : [`${name}-net`]),
       ],
       static_routes: name === "lr1" ? ["s1"] : name === "lr2" ? ["s2"] : [],
-      load_balancer: chance.some(["lb1", "lb2"], 0.3),
-      load_balancer_group: chance.some(["lbg1"], 0.4),
+      load_balancer: rng.pickSome(["lb1", "lb2"], 0.3),
+      load_balancer_group: rng.pickSome(["lbg1"], 0.4),
     })),
     Address_Set: [
       {
         name: "as1",
         addresses: ["10.1.0.1"],
-        external_ids: chance.happens(0.6) ? { "ic-learnt": "true" } : {},
+        external_ids: rng.withProbability(0.6) ? { "ic-learnt": "true" } : {},
       },
     ],
-    Port_Group: chance.some([{ name: "pg1" }]),
+    Port_Group: rng.pickSome([{ name: "pg1" }]),
   };
 }
 
 /** What northd and ovn-controller would make of it. */
-function southbound(chance: Chance): NonNullable<Rows["sb"]> {
-  const tunnels = chance.happens(0.3) ? "vxlan" : "geneve";
-  const ports: GivenRow<"sb", "Port_Binding">[] = JOINED.flatMap(({ router, on, n }) => [
+function generateSb(rng: RandomSource): NonNullable<FixtureRows["sb"]> {
+  const tunnels = rng.withProbability(0.3) ? "vxlan" : "geneve";
+  const ports: FixtureRow<"sb", "Port_Binding">[] = ATTACHMENTS.flatMap(({ router, on, n }) => [
     {
       logical_port: `${on}-${router}`,
       type: "patch",
@@ -143,8 +146,8 @@ function southbound(chance: Chance): NonNullable<Rows["sb"]> {
       type: "chassisredirect",
       datapath: router,
       tunnel_key: n + 10,
-      chassis: chance.of(["gw1", "gw2"]),
-      encap: chance.of(["e1", null]),
+      chassis: rng.pickOne(["gw1", "gw2"]),
+      encap: rng.pickOne(["e1", null]),
     },
   ]);
   return {
@@ -159,11 +162,11 @@ function southbound(chance: Chance): NonNullable<Rows["sb"]> {
         name: "gw2",
         hostname: "h2",
         encaps: ["e2"],
-        other_config: { "is-interconn": chance.of(["true", "false"]) },
+        other_config: { "is-interconn": rng.pickOne(["true", "false"]) },
       },
     ],
     Datapath_Binding: [
-      ...ROUTERS.map((name, i) => ({ _uuid: name, tunnel_key: i + 1, ...datapathOf(chance, name) })),
+      ...ROUTERS.map((name, i) => ({ _uuid: name, tunnel_key: i + 1, ...generateDatapath(rng, name) })),
       { _uuid: "ts1", tunnel_key: 11 },
       { _uuid: "ts2", tunnel_key: 12 },
     ],
@@ -197,7 +200,7 @@ function southbound(chance: Chance): NonNullable<Rows["sb"]> {
         _uuid: "d1",
         datapath: "lr1",
         logical_port: "lr1-ts1",
-        ip_prefix: chance.of(PREFIXES),
+        ip_prefix: rng.pickOne(PREFIXES),
         nexthop: "10.1.0.9",
       },
       {
@@ -212,21 +215,21 @@ function southbound(chance: Chance): NonNullable<Rows["sb"]> {
 }
 
 /** Older northds say it in external_ids. */
-function datapathOf(chance: Chance, router: string): GivenRow<"sb", "Datapath_Binding"> {
-  const uuid = uuidOf("nb", "Logical_Router", router);
-  return chance.happens(0.5) ? { nb_uuid: uuid } : { external_ids: { "logical-router": uuid } };
+function generateDatapath(rng: RandomSource, router: string): FixtureRow<"sb", "Datapath_Binding"> {
+  const uuid = fixtureUuid("nb", "Logical_Router", router);
+  return rng.withProbability(0.5) ? { nb_uuid: uuid } : { external_ids: { "logical-router": uuid } };
 }
 
-function globalNorthbound(chance: Chance): NonNullable<Rows["icNb"]> {
+function generateIcNb(rng: RandomSource): NonNullable<FixtureRows["icNb"]> {
   return {
-    IC_NB_Global: [{ nb_ic_cfg: 1, options: { vxlan_mode: chance.of(["true", "false"]) } }],
-    Transit_Switch: [{ name: "ts1", ports: ["tsp1"] }, { name: "ts2" }, ...chance.some([{ name: "ts3" }])],
+    IC_NB_Global: [{ nb_ic_cfg: 1, options: { vxlan_mode: rng.pickOne(["true", "false"]) } }],
+    Transit_Switch: [{ name: "ts1", ports: ["tsp1"] }, { name: "ts2" }, ...rng.pickSome([{ name: "ts3" }])],
     Transit_Switch_Port: [
       {
         name: "tsp1",
-        chassis: chance.of(["", "gw1", "gw21"]),
+        chassis: rng.pickOne(["", "gw1", "gw21"]),
         addresses: ["02:00:00:00:03:01 169.254.1.77"],
-        type: chance.of(["", "router"]),
+        type: rng.pickOne(["", "router"]),
         peer: "x",
       },
     ],
@@ -235,20 +238,20 @@ function globalNorthbound(chance: Chance): NonNullable<Rows["icNb"]> {
       {
         name: "trp1",
         mac: "02:00:00:00:04:01",
-        chassis: chance.of(["gw1", "gw1", "gw21"]),
+        chassis: rng.pickOne(["gw1", "gw1", "gw21"]),
         networks: ["10.5.0.1/24"],
       },
     ],
   };
 }
 
-function globalSouthbound(chance: Chance): NonNullable<Rows["icSb"]> {
+function generateIcSb(rng: RandomSource): NonNullable<FixtureRows["icSb"]> {
   const others = ["az2", "az2", "az3"].map((zone, i) => ({
     zone,
     name: ["gw21", "gw22", "gw31"][i] ?? "",
     ip: `172.16.0.${[21, 22, 31][i]}`,
   }));
-  const ports: GivenRow<"icSb", "Port_Binding">[] = [
+  const ports: FixtureRow<"icSb", "Port_Binding">[] = [
     {
       logical_port: "p21",
       transit_switch: "ts1",
@@ -264,7 +267,7 @@ function globalSouthbound(chance: Chance): NonNullable<Rows["icSb"]> {
       tunnel_key: 6,
       gateway: "gw22",
       address: ADDRESSES[2] ?? "",
-      encap: chance.of([null, "e of gw22"]),
+      encap: rng.pickOne([null, "e of gw22"]),
     },
     {
       logical_port: "p31",
@@ -280,12 +283,12 @@ function globalSouthbound(chance: Chance): NonNullable<Rows["icSb"]> {
     "10.2.0.9/24",
     "192.0.2.1/32",
     "fd02::/64",
-    chance.of(PREFIXES),
-    chance.of(PREFIXES),
+    rng.pickOne(PREFIXES),
+    rng.pickOne(PREFIXES),
   ];
   return {
-    IC_SB_Global: [{ nb_ic_cfg: chance.below(2) }],
-    Availability_Zone: ZONES.map((name) => ({ name, nb_ic_cfg: chance.below(2) })),
+    IC_SB_Global: [{ nb_ic_cfg: rng.below(2) }],
+    Availability_Zone: ZONES.map((name) => ({ name, nb_ic_cfg: rng.below(2) })),
     Encap: others.map(({ name, ip }) => ({ _uuid: `e of ${name}`, type: "geneve", ip, gateway_name: name })),
     Gateway: others.map(({ name, zone }) => ({
       name,
@@ -296,13 +299,13 @@ function globalSouthbound(chance: Chance): NonNullable<Rows["icSb"]> {
     Port_Binding: ports,
     Route: [...new Set(routes)].map((ip_prefix, i) => ({
       _uuid: `r${i}`,
-      transit_switch: chance.of(["ts1", "ts1", "ts2"]),
-      availability_zone: chance.of(["az2", "az3"]),
+      transit_switch: rng.pickOne(["ts1", "ts1", "ts2"]),
+      availability_zone: rng.pickOne(["az2", "az3"]),
       ip_prefix,
       nexthop: ip_prefix.includes(":")
         ? "fd01::9"
-        : chance.of(["169.254.1.21", "169.254.1.22", "169.254.2.21"]),
-      origin: chance.of(["static", "connected", "loadbalancer"]),
+        : rng.pickOne(["169.254.1.21", "169.254.1.22", "169.254.2.21"]),
+      origin: rng.pickOne(["static", "connected", "loadbalancer"]),
     })),
     Service_Monitor: [
       {

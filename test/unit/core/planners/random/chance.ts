@@ -1,16 +1,16 @@
 /** Chance, of which tests ask for rows and values. The same seed gives the same answers. */
 import type { Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, TableOf } from "../../../../../src/core/model/index.ts";
-import type { World } from "../../../../harness/memory/rows.ts";
-import { pick, random } from "../../../../harness/random.ts";
+import type { MemoryZone } from "../../../../harness/memory/rows.ts";
+import { createRandom, pickRandom } from "../../../../harness/random.ts";
 
-export class Chance {
+export class RandomSource {
   readonly #random: () => number;
   /** Whose rows are asked for. */
-  world: World | null = null;
+  memoryZone: MemoryZone | null = null;
 
   constructor(seed: number) {
-    this.#random = random(seed);
+    this.#random = createRandom(seed);
   }
 
   /** A number from 0 up to a limit, which it does not reach. */
@@ -19,46 +19,46 @@ export class Chance {
   }
 
   /** Whether something happens that does so in a part of all cases. */
-  happens(part: number): boolean {
-    return this.#random() < part;
+  withProbability(probability: number): boolean {
+    return this.#random() < probability;
   }
 
-  of<V>(values: readonly V[]): V {
-    return pick(this.#random, values);
+  pickOne<V>(values: readonly V[]): V {
+    return pickRandom(this.#random, values);
   }
 
   /** Some of them, in their order. */
-  some<V>(values: readonly V[], part = 0.5): V[] {
-    return values.filter(() => this.happens(part));
+  pickSome<V>(values: readonly V[], probability = 0.5): V[] {
+    return values.filter(() => this.withProbability(probability));
   }
 
   /** Some of them, and one at least where there are any. */
-  atLeastOne<V>(values: readonly V[]): V[] {
-    return values.length === 0 ? [] : [...this.some(values, 0.3), this.of(values)];
+  pickAtLeastOne<V>(values: readonly V[]): V[] {
+    return values.length === 0 ? [] : [...this.pickSome(values, 0.3), this.pickOne(values)];
   }
 
   /** The uuids of a table's rows. */
-  all<D extends DatabaseName, T extends TableOf<D>>(database: D, table: T): Uuid<T>[] {
-    const rows = this.world?.databases[database].store(table) ?? [];
+  listUuids<D extends DatabaseName, T extends TableOf<D>>(database: D, table: T): Uuid<T>[] {
+    const rows = this.memoryZone?.databases[database].store(table) ?? [];
     return [...rows].map((row) => row._uuid as Uuid<T>); // of that table's rows
   }
 
   /** Any row of a table; null if there is none. */
-  row<D extends DatabaseName, T extends TableOf<D>>(database: D, table: T): Uuid<T> | null {
-    const all = this.all(database, table);
-    return all.length === 0 ? null : this.of(all);
+  pickUuid<D extends DatabaseName, T extends TableOf<D>>(database: D, table: T): Uuid<T> | null {
+    const all = this.listUuids(database, table);
+    return all.length === 0 ? null : this.pickOne(all);
   }
 
   /** A map with some of these keys, or with one of them changed in the map that is there. */
-  map(
+  mutateMap(
     pool: Readonly<Record<string, readonly string[]>>,
     now: ReadonlyMap<string, string> | undefined,
   ): ReadonlyMap<string, string> {
     const map = new Map(now);
     const keys = Object.keys(pool);
-    for (const key of now === undefined ? this.some(keys, 2 / keys.length) : [this.of(keys)]) {
-      if (map.has(key) && this.happens(0.5)) map.delete(key);
-      else map.set(key, this.of(pool[key] ?? []));
+    for (const key of now === undefined ? this.pickSome(keys, 2 / keys.length) : [this.pickOne(keys)]) {
+      if (map.has(key) && this.withProbability(0.5)) map.delete(key);
+      else map.set(key, this.pickOne(pool[key] ?? []));
     }
     return map;
   }

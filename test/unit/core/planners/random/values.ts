@@ -3,18 +3,18 @@
  */
 import type { ColumnName, Insert, Row } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas, TableOf } from "../../../../../src/core/model/index.ts";
-import { uuidOf } from "../../../../harness/memory/rows.ts";
-import type { Chance } from "./chance.ts";
+import { fixtureUuid } from "../../../../harness/memory/rows.ts";
+import type { RandomSource } from "./chance.ts";
 
-type Value<D extends DatabaseName, T extends TableOf<D>, C extends ColumnName<Schemas[D], T>> = (
-  chance: Chance,
+type ValueGenerator<D extends DatabaseName, T extends TableOf<D>, C extends ColumnName<Schemas[D], T>> = (
+  rng: RandomSource,
   now: Row<Schemas[D], T>[C] | undefined,
 ) => Insert<Schemas[D], T>[C] | null;
 
-type Values = {
+type ValueGenerators = {
   readonly [D in DatabaseName]: {
     readonly [T in TableOf<D>]?: {
-      readonly [C in ColumnName<Schemas[D], T>]?: Value<D, T, C>;
+      readonly [C in ColumnName<Schemas[D], T>]?: ValueGenerator<D, T, C>;
     };
   };
 };
@@ -45,7 +45,7 @@ const NEXTHOPS = [
   "fd01::9",
   "bad",
 ];
-const TABLES = ["", "", "blue"];
+const ROUTE_TABLES = ["", "", "blue"];
 const NETWORKS = [
   ["10.1.0.1/24"],
   ["10.2.0.1/24"],
@@ -128,44 +128,48 @@ const OTHER_OPTIONS = {
 const PORT_OPTIONS = {
   ...GUARDS,
   ...ROUTE_LISTS,
-  route_table: TABLES,
+  route_table: ROUTE_TABLES,
   "ic-route-filter-tag": ["t1", "t2"],
   "ic-route-tag": ["t1", "t2"],
   "ic-route-ipv4-next-hop-ipv6": BOOLEANS,
 };
-const key = (c: Chance) => c.of([1, 2, 3, 4, 5, 16711682, 16711683, 1025]);
-const portKey = (c: Chance) => 1 + c.below(12);
+const key = (c: RandomSource) => c.pickOne([1, 2, 3, 4, 5, 16711682, 16711683, 1025]);
+const portKey = (c: RandomSource) => 1 + c.below(12);
 /** A row that a text refers to. */
-const routerId = (c: Chance) => c.row("nb", "Logical_Router") ?? uuidOf("nb", "Logical_Router", "gone");
-const learnedId = (c: Chance) => c.row("icSb", "Route") ?? uuidOf("icSb", "Route", "gone");
-const zone = (c: Chance) => c.row("icSb", "Availability_Zone") ?? "";
-const perhaps = <V>(c: Chance, value: V): V | null => (c.happens(0.3) ? null : value);
+const routerId = (c: RandomSource) =>
+  c.pickUuid("nb", "Logical_Router") ?? fixtureUuid("nb", "Logical_Router", "gone");
+const learnedId = (c: RandomSource) => c.pickUuid("icSb", "Route") ?? fixtureUuid("icSb", "Route", "gone");
+const zone = (c: RandomSource) => c.pickUuid("icSb", "Availability_Zone") ?? "";
+const maybeNull = <V>(c: RandomSource, value: V): V | null => (c.withProbability(0.3) ? null : value);
 
 const monitor = {
-  type: (c: Chance) => c.of(["load-balancer", "load-balancer", null] as const),
-  ip: (c: Chance) => c.of(HOSTS),
-  port: (c: Chance) => c.of([80, 81]),
-  protocol: (c: Chance) => c.of(["tcp", "tcp", "udp", null] as const),
-  src_ip: (c: Chance) => c.of(SOURCES),
-  logical_port: (c: Chance) => c.of(["vm1", "vm2"]),
-  status: (c: Chance) => c.of(["online", "offline", "error", null] as const),
+  type: (c: RandomSource) => c.pickOne(["load-balancer", "load-balancer", null] as const),
+  ip: (c: RandomSource) => c.pickOne(HOSTS),
+  port: (c: RandomSource) => c.pickOne([80, 81]),
+  protocol: (c: RandomSource) => c.pickOne(["tcp", "tcp", "udp", null] as const),
+  src_ip: (c: RandomSource) => c.pickOne(SOURCES),
+  logical_port: (c: RandomSource) => c.pickOne(["vm1", "vm2"]),
+  status: (c: RandomSource) => c.pickOne(["online", "offline", "error", null] as const),
 };
 
-export const VALUES: Values = {
+export const VALUE_GENERATORS: ValueGenerators = {
   nb: {
     NB_Global: {
       // What concerns single rows is asked for as often as what concerns routes, of which there is more.
-      options: (c, now) => c.map(c.of([ROUTE_OPTIONS, OTHER_OPTIONS]), now),
+      options: (c, now) => c.mutateMap(c.pickOne([ROUTE_OPTIONS, OTHER_OPTIONS]), now),
     },
     Logical_Switch: {
       other_config: (c, now) =>
-        c.map({ "interconn-ts": SWITCHES, "requested-tnl-key": ["1", "2"], "ic-vxlan_mode": BOOLEANS }, now),
+        c.mutateMap(
+          { "interconn-ts": SWITCHES, "requested-tnl-key": ["1", "2"], "ic-vxlan_mode": BOOLEANS },
+          now,
+        ),
     },
     Logical_Switch_Port: {
-      name: (c) => c.of(PORTS),
-      type: (c) => c.of(["router", "router", "switch", "remote", ""]),
+      name: (c) => c.pickOne(PORTS),
+      type: (c) => c.pickOne(["router", "router", "switch", "remote", ""]),
       options: (c, now) =>
-        c.map(
+        c.mutateMap(
           {
             "router-port": LRPS,
             "interconn-tsp": ["tsp1", "tsp2"],
@@ -174,20 +178,20 @@ export const VALUES: Values = {
           },
           now,
         ),
-      addresses: (c) => c.some(ADDRESSES, 0.3),
-      external_ids: (c, now) => c.map({ "ic-encap-ip": IPS }, now),
-      peer: (c) => perhaps(c, c.of(LRPS)),
+      addresses: (c) => c.pickSome(ADDRESSES, 0.3),
+      external_ids: (c, now) => c.mutateMap({ "ic-encap-ip": IPS }, now),
+      peer: (c) => maybeNull(c, c.pickOne(LRPS)),
     },
     Address_Set: {
-      name: (c) => c.of(SETS),
-      addresses: (c) => c.some(ELEMENTS),
-      external_ids: (c, now) => c.map({ "ic-learnt": BOOLEANS }, now),
+      name: (c) => c.pickOne(SETS),
+      addresses: (c) => c.pickSome(ELEMENTS),
+      external_ids: (c, now) => c.mutateMap({ "ic-learnt": BOOLEANS }, now),
     },
-    Port_Group: { name: (c) => c.of(["pg1", "pg2"]) },
+    Port_Group: { name: (c) => c.pickOne(["pg1", "pg2"]) },
     Load_Balancer: {
-      name: (c) => c.of(["lb1", "lb2"]),
+      name: (c) => c.pickOne(["lb1", "lb2"]),
       vips: (c, now) =>
-        c.map(
+        c.mutateMap(
           {
             "192.0.2.1:80": ["10.1.0.5:80"],
             "10.2.0.7:80": ["10.1.0.5:80"],
@@ -197,16 +201,16 @@ export const VALUES: Values = {
         ),
     },
     Load_Balancer_Group: {
-      name: (c) => c.of(["lbg1", "lbg2"]),
-      load_balancer: (c) => c.some(c.all("nb", "Load_Balancer")),
+      name: (c) => c.pickOne(["lbg1", "lbg2"]),
+      load_balancer: (c) => c.pickSome(c.listUuids("nb", "Load_Balancer")),
     },
     Logical_Router: {
-      name: (c) => c.of(ROUTERS),
-      enabled: (c) => c.of([true, false, null]),
-      load_balancer: (c) => c.some(c.all("nb", "Load_Balancer")),
-      load_balancer_group: (c) => c.some(c.all("nb", "Load_Balancer_Group")),
+      name: (c) => c.pickOne(ROUTERS),
+      enabled: (c) => c.pickOne([true, false, null]),
+      load_balancer: (c) => c.pickSome(c.listUuids("nb", "Load_Balancer")),
+      load_balancer_group: (c) => c.pickSome(c.listUuids("nb", "Load_Balancer_Group")),
       options: (c, now) =>
-        c.map(
+        c.mutateMap(
           {
             ...GUARDS,
             ...ROUTE_LISTS,
@@ -218,146 +222,152 @@ export const VALUES: Values = {
         ),
     },
     Logical_Router_Port: {
-      name: (c) => c.of(LRPS),
-      mac: (c) => c.of(MACS),
-      networks: (c) => c.of(NETWORKS),
-      options: (c, now) => c.map(c.happens(0.7) ? PORT_OPTIONS : { "interconn-tr": ["trp1", "trp2"] }, now),
+      name: (c) => c.pickOne(LRPS),
+      mac: (c) => c.pickOne(MACS),
+      networks: (c) => c.pickOne(NETWORKS),
+      options: (c, now) =>
+        c.mutateMap(c.withProbability(0.7) ? PORT_OPTIONS : { "interconn-tr": ["trp1", "trp2"] }, now),
     },
     Logical_Router_Static_Route: {
-      ip_prefix: (c) => c.of(PREFIXES),
-      nexthop: (c) => c.of([...NEXTHOPS, "10.1.0.7", "discard"]),
-      route_table: (c) => c.of(TABLES),
-      policy: (c) => c.of(["src-ip", "dst-ip", null] as const),
-      options: (c, now) => c.map({ "override-connected": BOOLEANS, origin: ["static", "connected"] }, now),
-      external_ids: (c, now) => c.map({ "ic-learned-route": [learnedId(c), "none"] }, now),
+      ip_prefix: (c) => c.pickOne(PREFIXES),
+      nexthop: (c) => c.pickOne([...NEXTHOPS, "10.1.0.7", "discard"]),
+      route_table: (c) => c.pickOne(ROUTE_TABLES),
+      policy: (c) => c.pickOne(["src-ip", "dst-ip", null] as const),
+      options: (c, now) =>
+        c.mutateMap({ "override-connected": BOOLEANS, origin: ["static", "connected"] }, now),
+      external_ids: (c, now) => c.mutateMap({ "ic-learned-route": [learnedId(c), "none"] }, now),
     },
   },
   sb: {
-    SB_Global: { options: (c, now) => c.map({ svc_monitor_mac: MACS }, now) },
+    SB_Global: { options: (c, now) => c.mutateMap({ svc_monitor_mac: MACS }, now) },
     Chassis: {
-      name: (c) => c.of(GATEWAYS),
-      hostname: (c) => c.of(["h1", "h2"]),
-      encaps: (c) => c.atLeastOne(c.all("sb", "Encap")),
-      other_config: (c, now) => c.map({ "is-interconn": MOSTLY_TRUE, "is-remote": BOOLEANS }, now),
+      name: (c) => c.pickOne(GATEWAYS),
+      hostname: (c) => c.pickOne(["h1", "h2"]),
+      encaps: (c) => c.pickAtLeastOne(c.listUuids("sb", "Encap")),
+      other_config: (c, now) => c.mutateMap({ "is-interconn": MOSTLY_TRUE, "is-remote": BOOLEANS }, now),
     },
     Encap: {
-      type: (c) => c.of(["geneve", "geneve", "vxlan"] as const),
-      ip: (c) => c.of(IPS),
-      options: (c, now) => c.map({ csum: BOOLEANS }, now),
+      type: (c) => c.pickOne(["geneve", "geneve", "vxlan"] as const),
+      ip: (c) => c.pickOne(IPS),
+      options: (c, now) => c.mutateMap({ csum: BOOLEANS }, now),
     },
     Address_Set: {
-      name: (c) => c.of(SETS),
-      addresses: (c) => c.some(ELEMENTS),
-      options: (c, now) => c.map({ "ic-adv": MOSTLY_TRUE }, now),
+      name: (c) => c.pickOne(SETS),
+      addresses: (c) => c.pickSome(ELEMENTS),
+      options: (c, now) => c.mutateMap({ "ic-adv": MOSTLY_TRUE }, now),
     },
     Datapath_Binding: {
       tunnel_key: (c) => 1 + c.below(100),
-      nb_uuid: (c) => perhaps(c, routerId(c)),
-      external_ids: (c, now) => c.map({ "logical-router": [routerId(c)] }, now),
+      nb_uuid: (c) => maybeNull(c, routerId(c)),
+      external_ids: (c, now) => c.mutateMap({ "logical-router": [routerId(c)] }, now),
     },
     Port_Binding: {
-      logical_port: (c) => c.of([...PORTS, ...LRPS, "vm2", "cr-lr1-ts1", "cr-lr2-ts1"]),
-      type: (c) => c.of(["patch", "remote", "", "chassisredirect"]),
-      options: (c, now) => c.map({ peer: LRPS }, now),
-      datapath: (c) => c.row("sb", "Datapath_Binding") ?? "",
+      logical_port: (c) => c.pickOne([...PORTS, ...LRPS, "vm2", "cr-lr1-ts1", "cr-lr2-ts1"]),
+      type: (c) => c.pickOne(["patch", "remote", "", "chassisredirect"]),
+      options: (c, now) => c.mutateMap({ peer: LRPS }, now),
+      datapath: (c) => c.pickUuid("sb", "Datapath_Binding") ?? "",
       tunnel_key: (c) => 1 + c.below(1000),
-      chassis: (c) => perhaps(c, c.row("sb", "Chassis")),
-      encap: (c) => perhaps(c, c.row("sb", "Encap")),
-      mac: (c) => c.some([...ADDRESSES.slice(0, 4), "02:00:00:00:00:05 10.1.0.5"], 0.3),
-      up: (c) => c.of([true, false, null]),
+      chassis: (c) => maybeNull(c, c.pickUuid("sb", "Chassis")),
+      encap: (c) => maybeNull(c, c.pickUuid("sb", "Encap")),
+      mac: (c) => c.pickSome([...ADDRESSES.slice(0, 4), "02:00:00:00:00:05 10.1.0.5"], 0.3),
+      up: (c) => c.pickOne([true, false, null]),
     },
     Service_Monitor: {
       ...monitor,
-      src_mac: (c) => c.of(MACS),
-      chassis_name: (c) => c.of(GATEWAYS),
-      ic_learned: (c) => c.happens(0.3),
-      remote: (c) => c.happens(0.6),
-      options: (c, now) => c.map({ "az-name": ["az2", "az2", "az3", "az1"], interval: ["5", "6"] }, now),
+      src_mac: (c) => c.pickOne(MACS),
+      chassis_name: (c) => c.pickOne(GATEWAYS),
+      ic_learned: (c) => c.withProbability(0.3),
+      remote: (c) => c.withProbability(0.6),
+      options: (c, now) =>
+        c.mutateMap({ "az-name": ["az2", "az2", "az3", "az1"], interval: ["5", "6"] }, now),
     },
     Learned_Route: {
-      datapath: (c) => c.row("sb", "Datapath_Binding") ?? "",
-      logical_port: (c) => c.row("sb", "Port_Binding") ?? "",
-      ip_prefix: (c) => c.of(PREFIXES),
-      nexthop: (c) => c.of(NEXTHOPS),
+      datapath: (c) => c.pickUuid("sb", "Datapath_Binding") ?? "",
+      logical_port: (c) => c.pickUuid("sb", "Port_Binding") ?? "",
+      ip_prefix: (c) => c.pickOne(PREFIXES),
+      nexthop: (c) => c.pickOne(NEXTHOPS),
     },
   },
   icNb: {
     IC_NB_Global: {
       nb_ic_cfg: (c) => c.below(3),
       sb_ic_cfg: (c) => c.below(3),
-      options: (c, now) => c.map({ vxlan_mode: BOOLEANS }, now),
+      options: (c, now) => c.mutateMap({ vxlan_mode: BOOLEANS }, now),
     },
-    Transit_Switch: { name: (c) => c.of(SWITCHES) },
+    Transit_Switch: { name: (c) => c.pickOne(SWITCHES) },
     Transit_Switch_Port: {
-      name: (c) => c.of(["tsp1", "tsp2", "tsp3", "p22", "lr1-net"]),
-      type: (c) => c.of(["router", ""]),
-      chassis: (c) => c.of(["", "gw1", "gw1", "gw21"]),
-      peer: (c) => c.of(["", "lr2-net"]),
-      addresses: (c) => c.some(ADDRESSES, 0.3),
+      name: (c) => c.pickOne(["tsp1", "tsp2", "tsp3", "p22", "lr1-net"]),
+      type: (c) => c.pickOne(["router", ""]),
+      chassis: (c) => c.pickOne(["", "gw1", "gw1", "gw21"]),
+      peer: (c) => c.pickOne(["", "lr2-net"]),
+      addresses: (c) => c.pickSome(ADDRESSES, 0.3),
     },
-    Transit_Router: { name: (c) => c.of(["tr1", "tr2", "tr3"]) },
+    Transit_Router: { name: (c) => c.pickOne(["tr1", "tr2", "tr3"]) },
     Transit_Router_Port: {
-      name: (c) => c.of(["trp1", "trp2", "p22", "vm1"]),
-      mac: (c) => c.of(MACS),
-      chassis: (c) => c.of(["", "gw1", "gw1", "gw21"]),
-      networks: (c) => c.of(NETWORKS),
+      name: (c) => c.pickOne(["trp1", "trp2", "p22", "vm1"]),
+      mac: (c) => c.pickOne(MACS),
+      chassis: (c) => c.pickOne(["", "gw1", "gw1", "gw21"]),
+      networks: (c) => c.pickOne(NETWORKS),
     },
   },
   icSb: {
     IC_SB_Global: { nb_ic_cfg: (c) => c.below(3) },
     Availability_Zone: {
-      name: (c, now) => (c.happens(0.8) ? c.of([...ZONES, "rome"]) : now),
+      name: (c, now) => (c.withProbability(0.8) ? c.pickOne([...ZONES, "rome"]) : now),
       nb_ic_cfg: (c) => c.below(3),
     },
     Gateway: {
-      name: (c) => c.of(GATEWAYS),
-      hostname: (c) => c.of(["h1", "h2"]),
+      name: (c) => c.pickOne(GATEWAYS),
+      hostname: (c) => c.pickOne(["h1", "h2"]),
       availability_zone: zone,
-      encaps: (c) => c.atLeastOne(c.all("icSb", "Encap")),
+      encaps: (c) => c.pickAtLeastOne(c.listUuids("icSb", "Encap")),
     },
     Encap: {
-      type: (c) => c.of(["geneve", "geneve", "vxlan"] as const),
-      ip: (c) => c.of(IPS),
-      options: (c, now) => c.map({ csum: BOOLEANS }, now),
-      gateway_name: (c) => c.of(GATEWAYS),
+      type: (c) => c.pickOne(["geneve", "geneve", "vxlan"] as const),
+      ip: (c) => c.pickOne(IPS),
+      options: (c, now) => c.mutateMap({ csum: BOOLEANS }, now),
+      gateway_name: (c) => c.pickOne(GATEWAYS),
     },
     Datapath_Binding: {
-      transit_switch: (c) => c.of([...SWITCHES, ""]),
-      type: (c) => c.of(["transit-switch", "transit-router", null] as const),
-      nb_ic_uuid: (c) => perhaps(c, c.row("icNb", c.of(["Transit_Router", "Transit_Switch"] as const))),
+      transit_switch: (c) => c.pickOne([...SWITCHES, ""]),
+      type: (c) => c.pickOne(["transit-switch", "transit-router", null] as const),
+      nb_ic_uuid: (c) =>
+        maybeNull(c, c.pickUuid("icNb", c.pickOne(["Transit_Router", "Transit_Switch"] as const))),
       tunnel_key: key,
     },
     Port_Binding: {
-      logical_port: (c) => c.of(PORTS),
-      transit_switch: (c) => c.of([...SWITCHES, "tr1"]),
+      logical_port: (c) => c.pickOne(PORTS),
+      transit_switch: (c) => c.pickOne([...SWITCHES, "tr1"]),
       availability_zone: zone,
       tunnel_key: portKey,
-      gateway: (c) => c.of([...GATEWAYS, ""]),
-      encap: (c) => perhaps(c, c.row("icSb", "Encap")),
-      address: (c) => c.of(ADDRESSES),
-      type: (c) => c.of(["transit-switch-port", "transit-switch-port", "transit-router-port", null] as const),
-      external_ids: (c, now) => c.map({ "router-id": [routerId(c)] }, now),
+      gateway: (c) => c.pickOne([...GATEWAYS, ""]),
+      encap: (c) => maybeNull(c, c.pickUuid("icSb", "Encap")),
+      address: (c) => c.pickOne(ADDRESSES),
+      type: (c) =>
+        c.pickOne(["transit-switch-port", "transit-switch-port", "transit-router-port", null] as const),
+      external_ids: (c, now) => c.mutateMap({ "router-id": [routerId(c)] }, now),
     },
     Route: {
-      transit_switch: (c) => c.of(SWITCHES),
+      transit_switch: (c) => c.pickOne(SWITCHES),
       availability_zone: zone,
-      route_table: (c) => c.of(TABLES),
-      ip_prefix: (c) => c.of(PREFIXES),
-      nexthop: (c) => c.of(NEXTHOPS),
-      origin: (c) => c.of(["static", "connected", "loadbalancer", "connected-dynamic"] as const),
-      options: (c, now) => c.map({ "override-connected": BOOLEANS }, now),
-      external_ids: (c, now) => c.map({ "ic-route-tag": ["t1", "t2"], "lr-id": [routerId(c), "bad"] }, now),
+      route_table: (c) => c.pickOne(ROUTE_TABLES),
+      ip_prefix: (c) => c.pickOne(PREFIXES),
+      nexthop: (c) => c.pickOne(NEXTHOPS),
+      origin: (c) => c.pickOne(["static", "connected", "loadbalancer", "connected-dynamic"] as const),
+      options: (c, now) => c.mutateMap({ "override-connected": BOOLEANS }, now),
+      external_ids: (c, now) =>
+        c.mutateMap({ "ic-route-tag": ["t1", "t2"], "lr-id": [routerId(c), "bad"] }, now),
     },
     Service_Monitor: {
       ...monitor,
-      src_mac: (c) => c.of(MACS),
-      target_availability_zone: (c) => c.of(["az1", "az1", "az2"]),
-      source_availability_zone: (c) => c.of(["az2", "az2", "az3", "az1"]),
-      options: (c, now) => c.map({ "az-name": ["az1"], interval: ["5", "6"], odd: ["1"] }, now),
+      src_mac: (c) => c.pickOne(MACS),
+      target_availability_zone: (c) => c.pickOne(["az1", "az1", "az2"]),
+      source_availability_zone: (c) => c.pickOne(["az2", "az2", "az3", "az1"]),
+      options: (c, now) => c.mutateMap({ "az-name": ["az1"], interval: ["5", "6"], odd: ["1"] }, now),
     },
     Address_Set: {
-      name: (c) => c.of(SETS),
-      addresses: (c) => c.some(ELEMENTS),
+      name: (c) => c.pickOne(SETS),
+      addresses: (c) => c.pickSome(ELEMENTS),
       availability_zone: zone,
     },
   },

@@ -1,118 +1,118 @@
 /** A walk: a random world, in which rows change by chance, and in between by what planners ask for. */
-import type { DatabaseName, View } from "../../../../../src/core/model/index.ts";
+import type { DatabaseName, ZoneView } from "../../../../../src/core/model/index.ts";
 import { DATABASE_NAMES } from "../../../../../src/core/model/index.ts";
-import type { Planner } from "../../../../../src/core/planning/index.ts";
+import type { Reconciler } from "../../../../../src/core/planning/index.ts";
 import type { AnyEdit } from "../../../../harness/memory/database.ts";
-import { Refused } from "../../../../harness/memory/database.ts";
-import type { Announced } from "../../../../harness/memory/rows.ts";
-import { World } from "../../../../harness/memory/rows.ts";
-import { planUnit } from "../planned.ts";
-import { Recorder } from "../recorder.ts";
-import type { Forgotten } from "../tracker.ts";
-import { Tracker } from "../tracker.ts";
-import { beginning } from "./beginning.ts";
-import { Chance } from "./chance.ts";
-import { Changes, describeChange } from "./change.ts";
-import { Writer } from "./writer.ts";
+import { FixtureError } from "../../../../harness/memory/database.ts";
+import type { AppliedChanges } from "../../../../harness/memory/rows.ts";
+import { MemoryZone } from "../../../../harness/memory/rows.ts";
+import { planItem } from "../planned.ts";
+import { ReadRecorder } from "../recorder.ts";
+import type { MissedItem } from "../tracker.ts";
+import { DependencyTracker } from "../tracker.ts";
+import { generateInitialRows } from "./beginning.ts";
+import { RandomSource } from "./chance.ts";
+import { ChangeGenerator, describeChange } from "./change.ts";
+import { OperationConverter } from "./writer.ts";
 
 /** A change after which units were forgotten. */
-export interface Gap extends Forgotten {
+export interface MissedUpdate extends MissedItem {
   readonly seed: number;
   readonly change: string;
 }
 
-export interface Walked {
-  readonly gaps: readonly Gap[];
+export interface WalkResult {
+  readonly missedUpdates: readonly MissedUpdate[];
   readonly steps: number;
-  readonly tracker: Tracker;
-  readonly view: View;
+  readonly tracker: DependencyTracker;
+  readonly view: ZoneView;
 }
 
 /** Rounds in which the world is brought into order before anything changes. */
-const SETTLING = 6;
+const MAX_SETTLE_ROUNDS = 6;
 
-export function walk(seed: number, steps: number, planners: readonly Planner[]): Walked {
-  const walker = new Walker(seed, planners);
+export function runRandomWalk(seed: number, steps: number, reconcilers: readonly Reconciler[]): WalkResult {
+  const walker = new RandomWalker(seed, reconcilers);
   walker.settle();
   for (let i = 0; i < steps; i++) walker.step();
   return walker;
 }
 
-class Walker implements Walked {
-  readonly gaps: Gap[] = [];
-  readonly tracker: Tracker;
-  readonly view: View;
+class RandomWalker implements WalkResult {
+  readonly missedUpdates: MissedUpdate[] = [];
+  readonly tracker: DependencyTracker;
+  readonly view: ZoneView;
   steps = 0;
   readonly #seed: number;
-  readonly #chance: Chance;
-  readonly #world: World;
-  readonly #changes: Changes;
-  readonly #writer: Writer;
+  readonly #rng: RandomSource;
+  readonly #memoryZone: MemoryZone;
+  readonly #changes: ChangeGenerator;
+  readonly #writer: OperationConverter;
 
-  constructor(seed: number, planners: readonly Planner[]) {
+  constructor(seed: number, reconcilers: readonly Reconciler[]) {
     this.#seed = seed;
-    this.#chance = new Chance(seed);
-    const recorder = new Recorder();
-    const given = beginning(this.#chance);
-    this.#world = new World(
+    this.#rng = new RandomSource(seed);
+    const recorder = new ReadRecorder();
+    const given = generateInitialRows(this.#rng);
+    this.#memoryZone = new MemoryZone(
       given,
-      { leader: this.#chance.happens(0.7), confirmed: this.#chance.below(3) },
-      recorder.watch,
+      { leader: this.#rng.withProbability(0.7), confirmed: this.#rng.below(3) },
+      recorder.wrapSources,
     );
-    this.#chance.world = this.#world;
-    this.#writer = new Writer(this.#world.databases);
-    this.view = this.#world.view;
-    this.#changes = new Changes(this.#chance, this.#world);
-    this.tracker = new Tracker(this.#world.view, recorder, planners);
+    this.#rng.memoryZone = this.#memoryZone;
+    this.#writer = new OperationConverter(this.#memoryZone.databases);
+    this.view = this.#memoryZone.view;
+    this.#changes = new ChangeGenerator(this.#rng, this.#memoryZone);
+    this.tracker = new DependencyTracker(this.#memoryZone.view, recorder, reconcilers);
   }
 
   /** Carries out what planners ask for, until nothing is left. */
   settle(): void {
-    for (let i = 0; i < SETTLING; i++) {
-      const asking = [...this.tracker.units].filter(({ asks }) => asks);
-      if (asking.length === 0) return;
-      for (const { planner, key } of asking) this.#carryOut(planner, key);
+    for (let i = 0; i < MAX_SETTLE_ROUNDS; i++) {
+      const pending = [...this.tracker.items].filter(({ hasOperations }) => hasOperations);
+      if (pending.length === 0) return;
+      for (const { reconciler, key } of pending) this.#applyPlan(reconciler, key);
     }
   }
 
   step(): void {
-    const asking = [...this.tracker.units].filter(({ asks }) => asks);
-    if (asking.length > 0 && this.#chance.happens(0.5)) {
-      const { planner, key } = this.#chance.of(asking);
-      this.#carryOut(planner, key);
+    const pending = [...this.tracker.items].filter(({ hasOperations }) => hasOperations);
+    if (pending.length > 0 && this.#rng.withProbability(0.5)) {
+      const { reconciler, key } = this.#rng.pickOne(pending);
+      this.#applyPlan(reconciler, key);
       return;
     }
     const change = this.#changes.next();
     this.#change(change.database, change.edits, describeChange(change));
   }
 
-  #change(database: DatabaseName, edits: readonly AnyEdit[], what: string): void {
-    const announced = this.#edit(database, edits);
-    if (announced === null || announced.changes.length === 0) return;
+  #change(database: DatabaseName, edits: readonly AnyEdit[], description: string): void {
+    const update = this.#edit(database, edits);
+    if (update === null || update.changes.length === 0) return;
     this.steps++;
-    for (const forgotten of this.tracker.changed(announced))
-      this.gaps.push({
-        ...forgotten,
+    for (const missed of this.tracker.handleChanges(update))
+      this.missedUpdates.push({
+        ...missed,
         seed: this.#seed,
-        change: what,
+        change: description,
       });
   }
 
   /** null if a server would refuse it. */
-  #edit(database: DatabaseName, edits: readonly AnyEdit[]): Announced | null {
+  #edit(database: DatabaseName, edits: readonly AnyEdit[]): AppliedChanges | null {
     try {
-      return this.#world.edit(database, edits);
+      return this.#memoryZone.edit(database, edits);
     } catch (error) {
-      if (error instanceof Refused) return null;
+      if (error instanceof FixtureError) return null;
       throw error;
     }
   }
 
-  #carryOut(planner: Planner, key: string): void {
-    const { plan } = planUnit(planner, key, this.#world.view, false);
+  #applyPlan(reconciler: Reconciler, key: string): void {
+    const { plan } = planItem(reconciler, key, this.#memoryZone.view, false);
     for (const database of DATABASE_NAMES) {
-      const edits = this.#writer.editsOf(database, plan.operations[database]);
-      if (edits.length > 0) this.#change(database, edits, `what ${planner.name} asks for`);
+      const edits = this.#writer.toEdits(database, plan.operations[database]);
+      if (edits.length > 0) this.#change(database, edits, `what ${reconciler.name} asks for`);
     }
   }
 }

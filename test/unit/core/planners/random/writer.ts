@@ -1,50 +1,61 @@
 /** Carries out what planners ask for, in databases of plain rows. */
 import type { DatumInput } from "ovsdb-client-ts";
 import type { DatabaseName } from "../../../../../src/core/model/index.ts";
-import type { Operation } from "../../../../../src/core/planning/index.ts";
+import type { PlannedOperation } from "../../../../../src/core/planning/index.ts";
 import { isPlaceholder } from "../../../../../src/core/planning/index.ts";
 import type { AnyEdit } from "../../../../harness/memory/database.ts";
-import { uuidFor } from "../../../../harness/memory/database.ts";
-import type { Databases } from "../../../../harness/memory/rows.ts";
+import { labelToUuid } from "../../../../harness/memory/database.ts";
+import type { FixtureDatabases } from "../../../../harness/memory/rows.ts";
 
-export class Writer {
-  readonly #databases: Databases;
-  #made = 0;
+export class OperationConverter {
+  readonly #databases: FixtureDatabases;
+  #insertCount = 0;
   /** What rows hold when all edits so far are made. */
-  readonly #held = new Map<string, readonly unknown[]>();
+  readonly #children = new Map<string, readonly unknown[]>();
 
-  constructor(databases: Databases) {
+  constructor(databases: FixtureDatabases) {
     this.#databases = databases;
   }
 
   /** The changes that operations come to. */
-  editsOf(database: DatabaseName, operations: readonly Operation[]): AnyEdit[] {
-    const made = new Map<string, string>();
-    this.#held.clear();
-    const real = (value: DatumInput): DatumInput => {
-      if (isPlaceholder(value)) return made.get(value) ?? value;
+  toEdits(database: DatabaseName, operations: readonly PlannedOperation[]): AnyEdit[] {
+    const insertedUuids = new Map<string, string>();
+    this.#children.clear();
+    const resolve = (value: DatumInput): DatumInput => {
+      if (isPlaceholder(value)) return insertedUuids.get(value) ?? value;
       return Array.isArray(value)
-        ? value.map((one) => (isPlaceholder(one) ? (made.get(one) ?? one) : one))
+        ? value.map((one) => (isPlaceholder(one) ? (insertedUuids.get(one) ?? one) : one))
         : value;
     };
-    const editsOf = (operation: Operation): AnyEdit[] => {
+    const toEdits = (operation: PlannedOperation): AnyEdit[] => {
       const { table } = operation;
       switch (operation.kind) {
         case "absent":
           return [];
         case "insert": {
-          const uuid = uuidFor(database, table, `planned ${++this.#made}`);
-          made.set(operation.uuid, uuid);
-          const columns = Object.entries(operation.columns).map(([column, value]) => [column, real(value)]);
+          const uuid = labelToUuid(database, table, `planned ${++this.#insertCount}`);
+          insertedUuids.set(operation.uuid, uuid);
+          const columns = Object.entries(operation.columns).map(([column, value]) => [
+            column,
+            resolve(value),
+          ]);
           const row = { ...Object.fromEntries(columns), _uuid: uuid };
-          return [{ insert: table, row }, ...this.#hold(database, operation, (held) => [...held, uuid])];
+          return [
+            { insert: table, row },
+            ...this.#updateParent(database, operation, (held) => [...held, uuid]),
+          ];
         }
         case "delete":
-          if (operation.holder === null) return [{ delete: table, uuid: operation.old._uuid }];
-          return this.#hold(database, operation, (held) => held.filter((one) => one !== operation.old._uuid));
+          if (operation.parent === null) return [{ delete: table, uuid: operation.old._uuid }];
+          return this.#updateParent(database, operation, (held) =>
+            held.filter((one) => one !== operation.old._uuid),
+          );
         case "update": {
           const uuid = operation.old._uuid;
-          const columns = Object.entries(operation.columns).map(([column, value]) => [column, real(value)]);
+          const columns = Object.entries(operation.columns).map(([column, value]) => [
+            column,
+            resolve(value),
+          ]);
           const maps = Object.entries(operation.keys).map(([column, keys]) => {
             const now = this.#databases[database].store(table).get(uuid)?.[column];
             const map = new Map<unknown, unknown>(now instanceof Map ? now : []);
@@ -57,20 +68,20 @@ export class Writer {
         }
       }
     };
-    return operations.flatMap(editsOf);
+    return operations.flatMap(toEdits);
   }
 
-  #hold(
+  #updateParent(
     database: DatabaseName,
-    { holder }: Extract<Operation, { kind: "insert" | "delete" }>,
+    { parent }: Extract<PlannedOperation, { kind: "insert" | "delete" }>,
     held: (now: readonly unknown[]) => readonly unknown[],
   ): AnyEdit[] {
-    if (holder === null) return [];
-    const { table, uuid, column } = holder;
+    if (parent === null) return [];
+    const { table, uuid, column } = parent;
     const stored = this.#databases[database].store(table).get(uuid)?.[column];
-    const now = this.#held.get(`${uuid} ${column}`) ?? (Array.isArray(stored) ? stored : []);
+    const now = this.#children.get(`${uuid} ${column}`) ?? (Array.isArray(stored) ? stored : []);
     const next = held(now);
-    this.#held.set(`${uuid} ${column}`, next);
+    this.#children.set(`${uuid} ${column}`, next);
     return [{ update: table, uuid, row: { [column]: next } }];
   }
 }

@@ -1,7 +1,7 @@
 // Many who wait for one controller, and hand it the same signal.
 
 import { expect, onTestFinished, test } from "vitest";
-import { RULES } from "../../../../../src/core/planners/all.ts";
+import { CONTROLLER_RULES } from "../../../../../src/core/planners/all.ts";
 import { Controller } from "../../../../../src/core/sync/run/controller.ts";
 
 test("a hundred waits on one signal end with it, and leave no warning of a leak", async () => {
@@ -12,11 +12,11 @@ test("a hundred waits on one signal end with it, and leave no warning of a leak"
   const none = "unix:/none/none";
   const controller = new Controller({
     remotes: { nb: none, sb: none, icNb: none, icSb: none },
-    rules: RULES,
+    rules: CONTROLLER_RULES,
   });
   onTestFinished(() => controller.close());
   const abort = new AbortController();
-  const waits = Array.from({ length: 100 }, () => controller.until(() => false, abort.signal));
+  const waits = Array.from({ length: 100 }, () => controller.waitUntil(() => false, abort.signal));
   const settled = Promise.allSettled(waits);
   await new Promise((resolve) => setImmediate(resolve));
   abort.abort(new Error("enough"));

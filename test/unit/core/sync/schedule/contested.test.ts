@@ -1,18 +1,18 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import {
-  answer,
-  engine,
-  feed,
-  keys,
-  makeEngine,
-  next,
+  completeOldest,
+  emitGatewayChange,
+  listKeys,
+  planNext,
   reported,
+  resetScheduler,
+  runUntilIdle,
+  scheduler,
   script,
-  serve,
   start,
 } from "./scripted-engine.ts";
 
-beforeEach(() => makeEngine());
+beforeEach(() => resetScheduler());
 
 describe("a unit whose row somebody else changes back", () => {
   /**
@@ -22,11 +22,11 @@ describe("a unit whose row somebody else changes back", () => {
   function war(names: readonly string[], begin: number, end: number, step = 10): number[] {
     const times: number[] = [];
     for (let now = begin; now < end; now += step) {
-      for (const transaction of engine.next(now)) {
+      for (const transaction of scheduler.planNext(now)) {
         times.push(now);
-        engine.finished(transaction, { status: "committed" }, now);
+        scheduler.handleOutcome(transaction, { status: "committed" }, now);
       }
-      for (const name of names) feed(name);
+      for (const name of names) emitGatewayChange(name);
     }
     return times;
   }
@@ -55,19 +55,19 @@ describe("a unit whose row somebody else changes back", () => {
     const names = Array.from({ length: 3500 }, (_, i) => `u${i}`);
     const changedBack = () => {
       start(...names);
-      return serve(new Set(), 0).length;
+      return runUntilIdle(new Set(), 0).length;
     };
     expect(Array.from({ length: 5 }, changedBack)).toEqual([3500, 3500, 3500, 3500, 0]);
-    expect([1000, 2000].flatMap((now) => serve(new Set(), now))).toHaveLength(3500);
+    expect([1000, 2000].flatMap((now) => runUntilIdle(new Set(), now))).toHaveLength(3500);
   });
 
   it("holds up nothing else", () => {
     start("a");
     war(["a"], 0, 5000);
     script.wanted.add("b");
-    feed("b");
-    expect(keys(engine.next(5000))).toEqual([["b"]]);
-    expect(engine.stuck).toBe(false);
+    emitGatewayChange("b");
+    expect(listKeys(scheduler.planNext(5000))).toEqual([["b"]]);
+    expect(scheduler.stuck).toBe(false);
   });
 
   it("is written at once again when it was left alone for a minute", () => {
@@ -85,37 +85,37 @@ describe("a unit whose row somebody else changes back", () => {
     start("a");
     war(["a"], 0, 5000);
     script.version++;
-    feed("a");
-    expect(keys(engine.next(5000))).toEqual([["a"]]);
+    emitGatewayChange("a");
+    expect(listKeys(scheduler.planNext(5000))).toEqual([["a"]]);
   });
 
   it("goes on at once when another zone came, since that ends most quarrels", () => {
     start("a");
     war(["a"], 0, 5000);
-    expect(engine.next(5000)).toEqual([]);
+    expect(scheduler.planNext(5000)).toEqual([]);
     const change = { table: "Availability_Zone", uuid: "z", old: null, new: { _uuid: "z", name: "z" } };
-    engine.changed("icSb", Object.assign([change], { initial: false }) as never, 5000);
-    expect(keys(engine.next(5000))).toEqual([["a"]]);
+    scheduler.handleChanges("icSb", Object.assign([change], { initial: false }) as never, 5000);
+    expect(listKeys(scheduler.planNext(5000))).toEqual([["a"]]);
   });
 
   it("is waited for only while the engine is open", () => {
     start("a");
     war(["a"], 0, 5000);
-    expect(engine.next(5000)).toEqual([]);
-    expect(engine.deadline).toBeGreaterThan(5000);
-    engine.setOpen(false);
-    expect(engine.deadline).toBeNull();
+    expect(scheduler.planNext(5000)).toEqual([]);
+    expect(scheduler.deadline).toBeGreaterThan(5000);
+    scheduler.setEnabled(false);
+    expect(scheduler.deadline).toBeNull();
   });
 
   it("may write other things as often as there is a reason", () => {
     start("a");
     for (let now = 0; now < 1000; now += 10) {
       script.version++;
-      feed("a");
-      expect(keys(next(now))).toEqual([["a"]]);
+      emitGatewayChange("a");
+      expect(listKeys(planNext(now))).toEqual([["a"]]);
       script.wanted.delete("a");
-      answer({ status: "committed" }, now);
-      expect(next(now)).toEqual([]);
+      completeOldest({ status: "committed" }, now);
+      expect(planNext(now)).toEqual([]);
       script.wanted.add("a");
     }
     expect(reported).toEqual([]);
@@ -128,13 +128,13 @@ describe("a unit whose row somebody else changes back", () => {
       const times: number[] = [];
       const change = () => {
         script.version = (script.version + 1) % 3;
-        feed("a");
+        emitGatewayChange("a");
       };
       for (let now = 0; now < 10_000; now += 10)
-        for (const transaction of engine.next(now)) {
+        for (const transaction of scheduler.planNext(now)) {
           times.push(now);
           if (order === "before") change();
-          engine.finished(transaction, { status: "committed" }, now);
+          scheduler.handleOutcome(transaction, { status: "committed" }, now);
           if (order === "after") change();
         }
       expect(times.slice(0, 20).every((time) => time < 500)).toBe(true);
@@ -148,11 +148,11 @@ describe("a unit whose row somebody else changes back", () => {
     start("a");
     const times: number[] = [];
     for (let now = 0; now < 100_000; now += 10)
-      for (const transaction of engine.next(now)) {
+      for (const transaction of scheduler.planNext(now)) {
         times.push(now);
         script.version = times.length === 2 ? 0 : times.length;
-        feed("a");
-        engine.finished(transaction, { status: "committed" }, now);
+        emitGatewayChange("a");
+        scheduler.handleOutcome(transaction, { status: "committed" }, now);
       }
     expect(times.filter((time) => time > 70_000).length).toBeLessThan(10);
   });
@@ -161,11 +161,11 @@ describe("a unit whose row somebody else changes back", () => {
 it("slows down a unit whose writes lead to nothing", () => {
   start("a");
   let commits = 0;
-  while (next(0).length > 0) {
+  while (planNext(0).length > 0) {
     commits++;
-    answer({ status: "committed" }, 0);
+    completeOldest({ status: "committed" }, 0);
     expect(commits).toBeLessThan(50);
   }
   expect(reported).toHaveLength(1);
-  expect(engine.deadline).toBeGreaterThan(0);
+  expect(scheduler.deadline).toBeGreaterThan(0);
 });

@@ -1,17 +1,21 @@
 /** Whatever has happened, and whatever stays wrong: all is written that can be, and the engine rests. */
 import { expect, it } from "vitest";
 import type { DatabaseName, TableKey } from "../../../../../src/core/model/index.ts";
-import type { Outcome, PlannedTransaction, Planner } from "../../../../../src/core/planning/index.ts";
-import { pick, random } from "../../../../harness/random.ts";
-import { engine, feed, useEngine } from "./scripted-engine.ts";
+import type {
+  CommitOutcome,
+  PlannedTransaction,
+  Reconciler,
+} from "../../../../../src/core/planning/index.ts";
+import { createRandom, pickRandom } from "../../../../harness/random.ts";
+import { emitGatewayChange, scheduler, useScheduler } from "./scripted-engine.ts";
 
-const WORLDS = 250;
+const SCENARIO_COUNT = 250;
 const WRITES = [["nb"], ["icSb"], ["nb", "icSb"]] as const;
-const MISHAPS = ["tryAgain", "tryAgain", "error", "unknown", "unavailable", "notLocked"] as const;
+const FAILURE_STATUSES = ["tryAgain", "tryAgain", "error", "unknown", "unavailable", "notLocked"] as const;
 
 /** A row that a unit wants. Each has a name of its own, or it would count as contested. */
-interface Wish {
-  readonly planner: Planner;
+interface DesiredWrite {
+  readonly reconciler: Reconciler;
   readonly key: string;
   readonly database: DatabaseName;
 }
@@ -19,38 +23,38 @@ interface Wish {
 /** What does not get better. */
 type Fault = "none" | "units are refused" | "nb is read-only" | "routes don't come";
 
-class Play {
-  readonly #chance: () => number;
+class Scenario {
+  readonly #rng: () => number;
   readonly #fault: Fault;
-  readonly #planners: Planner[];
-  readonly #wishes = new Map<string, Wish>();
+  readonly #reconcilers: Reconciler[];
+  readonly #wishes = new Map<string, DesiredWrite>();
   readonly #sent: PlannedTransaction[] = [];
   #names = 0;
   #now = 1;
 
   constructor(seed: number, fault: Fault) {
-    this.#chance = random(seed);
+    this.#rng = createRandom(seed);
     this.#fault = fault;
-    this.#planners = ["a", "b", "c", "last"].map((name) => this.#planner(name));
-    useEngine(this.#planners);
-    engine.setOpen(true);
+    this.#reconcilers = ["a", "b", "c", "last"].map((name) => this.#reconciler(name));
+    useScheduler(this.#reconcilers);
+    scheduler.setEnabled(true);
   }
 
   /** Anything happens. */
   storm(): void {
-    const chance = this.#chance;
+    const rng = this.#rng;
     const events = [
       () => this.#wish(),
       () => this.#plan(),
       () => this.#plan(),
       () => this.#answer(),
-      () => this.#answer({ status: pick(chance, MISHAPS), text: "no" }),
+      () => this.#answer({ status: pickRandom(rng, FAILURE_STATUSES), text: "no" }),
       () => this.#answer({ status: "tryAgain" }),
-      () => this.#lackRoutes(chance() < 0.3),
+      () => this.#lackRoutes(rng() < 0.3),
     ];
-    for (let left = 150 * chance(); left > 0; left--) {
-      this.#now += 100 * chance();
-      pick(chance, events)();
+    for (let left = 150 * rng(); left > 0; left--) {
+      this.#now += 100 * rng();
+      pickRandom(rng, events)();
     }
   }
 
@@ -62,40 +66,40 @@ class Play {
       if (turns > 5000) throw new Error("the engine does not rest");
       this.#plan();
       if (this.#sent.length > 0) this.#answer();
-      else if (!engine.interrupted) this.#now = engine.deadline ?? end;
+      else if (!scheduler.interrupted) this.#now = scheduler.deadline ?? end;
     }
   }
 
   /** What is not written, though the fault is no reason for that. */
   get neglected(): string[] {
-    const isExcused = ({ planner, key, database }: Wish) =>
+    const isExcused = ({ reconciler, key, database }: DesiredWrite) =>
       ({
         none: false,
         "units are refused": isBad(key),
-        "nb is read-only": planner.last === true || database === "nb",
-        "routes don't come": planner.last === true || planner.feeds.icSb?.Route !== undefined,
+        "nb is read-only": reconciler.runsLast === true || database === "nb",
+        "routes don't come": reconciler.runsLast === true || reconciler.watches.icSb?.Route !== undefined,
       })[this.#fault];
-    return [...this.#wishes.values()].filter((wish) => !isExcused(wish)).map(({ key }) => key);
+    return [...this.#wishes.values()].filter((desired) => !isExcused(desired)).map(({ key }) => key);
   }
 
-  #planner(name: string): Planner {
-    const writes = pick(this.#chance, WRITES);
+  #reconciler(name: string): Reconciler {
+    const writes = pickRandom(this.#rng, WRITES);
     const last = name === "last";
-    const routes = this.#chance() < 0.5 ? { Route: () => [] } : {};
+    const routes = this.#rng() < 0.5 ? { Route: () => [] } : {};
     return {
       name,
       writes,
-      last,
-      leads: false,
-      independent: !last && writes.length === 1 && this.#chance() < 0.5,
-      feeds: {
+      runsLast: last,
+      dependsOnLeader: false,
+      independent: !last && writes.length === 1 && this.#rng() < 0.5,
+      watches: {
         icSb: { ...routes, Gateway: ({ new: row }) => (row?.name.startsWith(name) ? [row.name] : []) },
       },
-      units: () => [],
+      keys: () => [],
       plan: (key, _view, plan) => {
-        for (const [why, wish] of this.#wishes) {
-          if (wish.key !== key) continue;
-          if (wish.database === "nb") plan.insert("nb", "Logical_Switch", { name: why }, { why });
+        for (const [why, desired] of this.#wishes) {
+          if (desired.key !== key) continue;
+          if (desired.database === "nb") plan.insert("nb", "Logical_Switch", { name: why }, { why });
           else plan.insert("icSb", "Availability_Zone", { name: why }, { why });
         }
       },
@@ -103,31 +107,31 @@ class Play {
   }
 
   #wish(): void {
-    const planner = pick(this.#chance, this.#planners);
-    const key = `${planner.name}${pick(this.#chance, [0, 1, 2, 3])}`;
-    for (const database of planner.writes)
-      if (this.#chance() < 0.8) this.#wishes.set(`row${this.#names++}`, { planner, key, database });
-    feed(key);
+    const reconciler = pickRandom(this.#rng, this.#reconcilers);
+    const key = `${reconciler.name}${pickRandom(this.#rng, [0, 1, 2, 3])}`;
+    for (const database of reconciler.writes)
+      if (this.#rng() < 0.8) this.#wishes.set(`row${this.#names++}`, { reconciler, key, database });
+    emitGatewayChange(key);
   }
 
   #lackRoutes(lack: boolean): void {
-    engine.setIncomplete(new Set<TableKey>(lack ? ["icSb.Route"] : []));
+    scheduler.setIncomplete(new Set<TableKey>(lack ? ["icSb.Route"] : []));
   }
 
   #plan(): void {
-    for (const transaction of engine.next(this.#now)) this.#sent.push(transaction);
+    for (const transaction of scheduler.planNext(this.#now)) this.#sent.push(transaction);
   }
 
-  #answer(mishap?: Outcome): void {
-    const [transaction] = this.#sent.splice(Math.floor(this.#chance() * this.#sent.length), 1);
+  #answer(mishap?: CommitOutcome): void {
+    const [transaction] = this.#sent.splice(Math.floor(this.#rng() * this.#sent.length), 1);
     if (transaction === undefined) return;
-    engine.finished(transaction, mishap ?? this.#commit(transaction), this.#now);
+    scheduler.handleOutcome(transaction, mishap ?? this.#commit(transaction), this.#now);
   }
 
-  #commit({ database, parts }: PlannedTransaction): Outcome {
+  #commit({ database, parts }: PlannedTransaction): CommitOutcome {
     if (this.#fault === "nb is read-only" && database === "nb")
-      return { status: "unavailable", lasting: true };
-    if (this.#fault === "units are refused" && parts.some(({ unit }) => isBad(unit.key)))
+      return { status: "unavailable", persistent: true };
+    if (this.#fault === "units are refused" && parts.some(({ item }) => isBad(item.key)))
       return { status: "error" };
     for (const { why } of parts.flatMap(({ operations }) => operations)) this.#wishes.delete(why);
     return { status: "committed" };
@@ -141,13 +145,14 @@ function isBad(key: string): boolean {
 it.each<Fault>(["none", "units are refused", "nb is read-only", "routes don't come"])(
   "fault: %s",
   (fault) => {
-    for (let seed = 0; seed < WORLDS; seed++) {
-      const play = new Play(seed, fault);
+    for (let seed = 0; seed < SCENARIO_COUNT; seed++) {
+      const play = new Scenario(seed, fault);
       play.storm();
       play.calm();
       expect(play.neglected, `seed ${seed}`).toEqual([]);
       // By one of these `ovn-ic sync` ends.
-      if (fault !== "routes don't come") expect(engine.settled || engine.stuck, `seed ${seed}`).toBe(true);
+      if (fault !== "routes don't come")
+        expect(scheduler.settled || scheduler.stuck, `seed ${seed}`).toBe(true);
     }
   },
 );

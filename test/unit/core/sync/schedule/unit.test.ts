@@ -1,46 +1,46 @@
 // One unit's life: from which phase what leads to which, and what fits none.
 import { expect, test } from "vitest";
-import type { PlannedTransaction, Planner } from "../../../../../src/core/planning/index.ts";
-import type { Group, UnitState } from "../../../../../src/core/sync/schedule/unit.ts";
+import type { PlannedTransaction, Reconciler } from "../../../../../src/core/planning/index.ts";
+import type { QuarantineGroup, WorkItemState } from "../../../../../src/core/sync/schedule/unit.ts";
 import {
-  deferred,
-  groupOf,
+  createItemState,
+  deferUntil,
+  getQuarantineGroup,
   isDue,
-  landed,
-  newUnit,
-  planning,
-  quarantined,
-  sent,
+  markCompleted,
+  markPlanning,
+  markQuarantined,
+  markSent,
 } from "../../../../../src/core/sync/schedule/unit.ts";
 
-const planner: Planner = {
+const reconciler: Reconciler = {
   name: "gateways",
   writes: ["icSb"],
-  leads: false,
-  feeds: {},
-  units: () => [],
+  dependsOnLeader: false,
+  watches: {},
+  keys: () => [],
   plan: () => undefined,
 };
 const first: PlannedTransaction = { database: "icSb", parts: [] };
 const second: PlannedTransaction = { database: "nb", parts: [] };
-const group: Group = { database: "icSb", units: [] };
+const group: QuarantineGroup = { database: "icSb", items: [] };
 
-type Step = (unit: UnitState) => void;
+type Step = (item: WorkItemState) => void;
 const steps = {
-  planning,
-  sent: (unit) => sent(unit, first),
-  "sent to another, too": (unit) => sent(unit, second),
-  landed: (unit) => landed(unit, first),
-  "landed from the other": (unit) => landed(unit, second),
-  quarantined: (unit) => quarantined(unit, group),
-  "deferred until 7": (unit) => deferred(unit, 7),
-  fed: (unit) => deferred(unit, 0),
+  planning: markPlanning,
+  sent: (item) => markSent(item, first),
+  "sent to another, too": (item) => markSent(item, second),
+  landed: (item) => markCompleted(item, first),
+  "landed from the other": (item) => markCompleted(item, second),
+  quarantined: (item) => markQuarantined(item, group),
+  "deferred until 7": (item) => deferUntil(item, 7),
+  fed: (item) => deferUntil(item, 0),
 } as const satisfies Record<string, Step>;
 
-const after = (...names: readonly (keyof typeof steps)[]) => {
-  const unit = newUnit({ planner, key: "gw1" });
-  for (const name of names) steps[name](unit);
-  return unit;
+const stateAfter = (...names: readonly (keyof typeof steps)[]) => {
+  const item = createItemState({ reconciler, key: "gw1" });
+  for (const name of names) steps[name](item);
+  return item;
 };
 
 test.each<[names: (keyof typeof steps)[], phase: string, from: number, quarantine: boolean]>([
@@ -61,15 +61,15 @@ test.each<[names: (keyof typeof steps)[], phase: string, from: number, quarantin
   [["quarantined", "planning"], "due", 0, false],
   [["quarantined", "planning", "sent", "landed"], "due", 0, false],
 ])("%j: %s from %d on", (names, phase, from, quarantine) => {
-  const unit = after(...names);
-  expect(unit.phase).toMatchObject({ name: phase, from });
-  expect(groupOf(unit)).toBe(quarantine ? group : null);
+  const item = stateAfter(...names);
+  expect(item.phase).toMatchObject({ name: phase, from });
+  expect(getQuarantineGroup(item)).toBe(quarantine ? group : null);
 });
 
 test("it is due when its time has come, and in no other phase", () => {
-  const unit = after("deferred until 7");
-  expect([6, 7, 8].map((now) => isDue(unit, now))).toEqual([false, true, true]);
-  expect([after("sent"), after("quarantined")].map((one) => isDue(one, 9))).toEqual([false, false]);
+  const item = stateAfter("deferred until 7");
+  expect([6, 7, 8].map((now) => isDue(item, now))).toEqual([false, true, true]);
+  expect([stateAfter("sent"), stateAfter("quarantined")].map((one) => isDue(one, 9))).toEqual([false, false]);
 });
 
 test.each<[names: (keyof typeof steps)[], step: keyof typeof steps, said: string]>([
@@ -79,9 +79,9 @@ test.each<[names: (keyof typeof steps)[], step: keyof typeof steps, said: string
   [["quarantined"], "landed", "unit gateways gw1 is answered while it is quarantined"],
   [["sent"], "landed from the other", "unit gateways gw1 is answered while it is in flight"],
   [["sent", "landed"], "landed", "unit gateways gw1 is answered while it is due"],
-])("after %j, %s is wrong", (names, step, said) => {
-  const unit = after(...names);
-  const { phase } = unit;
-  expect(() => steps[step](unit)).toThrow(said);
-  expect(unit.phase).toBe(phase);
+])("after %j, %s is wrong", (names, step, messages) => {
+  const item = stateAfter(...names);
+  const { phase } = item;
+  expect(() => steps[step](item)).toThrow(messages);
+  expect(item.phase).toBe(phase);
 });

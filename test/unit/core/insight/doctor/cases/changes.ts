@@ -1,22 +1,27 @@
 /** What cases are made of: changes of two zones that are in order. */
-import { uuidFor } from "../../../../../harness/memory/database.ts";
-import type { Rooms } from "../worlds.ts";
+import { labelToUuid } from "../../../../../harness/memory/database.ts";
+import type { FleetFixture } from "../worlds.ts";
 
-export type Change = (rooms: Rooms) => unknown;
+export type FixtureMutation = (fixture: FleetFixture) => unknown;
 
 /** Code, what is wrong, the commands that are proposed then, and what is almost as wrong. */
-export type Case = readonly [code: string, wrong: Change, remedy: readonly string[], almost: Change];
+export type CheckCase = readonly [
+  code: string,
+  wrong: FixtureMutation,
+  remedy: readonly string[],
+  almost: FixtureMutation,
+];
 
 /** Nothing else comes near. */
-export const same: Change = () => {};
+export const noChange: FixtureMutation = () => {};
 
 /** The uuid of a row of az1's northbound database. */
-export const id = (table: string, name: string) => uuidFor("nb", table, name);
+export const nbUuid = (table: string, name: string) => labelToUuid("nb", table, name);
 
 /** Options of az1. */
-export const options = (more: object) => (rooms: Rooms) =>
-  rooms.set("az1.nb", "NB_Global", "az1", { options: more });
+export const setZoneOptions = (more: object) => (fixture: FleetFixture) =>
+  fixture.set("az1.nb", "NB_Global", "az1", { options: more });
 
 /** Options of az1's router port on the transit switch. */
-export const ofPort = (more: object) => (rooms: Rooms) =>
-  rooms.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options: more });
+export const setPortOptions = (more: object) => (fixture: FleetFixture) =>
+  fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options: more });

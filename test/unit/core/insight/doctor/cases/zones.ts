@@ -1,13 +1,13 @@
 /** Gateways and zones. */
 
-import { uuidFor } from "../../../../../harness/memory/database.ts";
-import type { Rooms } from "../worlds.ts";
-import type { Case } from "./changes.ts";
-import { id, options, same } from "./changes.ts";
+import { labelToUuid } from "../../../../../harness/memory/database.ts";
+import type { FleetFixture } from "../worlds.ts";
+import type { CheckCase } from "./changes.ts";
+import { nbUuid, noChange, setZoneOptions } from "./changes.ts";
 
 /** A load balancer's backend that is watched in another zone. */
-const monitor = (zone: string) => (rooms: Rooms) =>
-  rooms
+const addServiceMonitor = (zone: string) => (fixture: FleetFixture) =>
+  fixture
     .add("az1.nb", "Load_Balancer", { name: "web", vips: { "10.0.1.100:80": "10.0.2.4:80,10.0.2.5:80" } })
     .add("az1.sb", "Service_Monitor", {
       ip: "10.0.2.5",
@@ -20,47 +20,47 @@ const monitor = (zone: string) => (rooms: Rooms) =>
     });
 
 /** All in az1's southbound database is of a router that az1 doesn't have. */
-const southOf = (router: string) => (rooms: Rooms) =>
-  rooms
+const addSbDatapath = (router: string) => (fixture: FleetFixture) =>
+  fixture
     .set("az1.sb", "Datapath_Binding", "ts1", { nb_uuid: [] })
-    .set("az1.sb", "Datapath_Binding", "lr1", { nb_uuid: id("Logical_Router", router) });
+    .set("az1.sb", "Datapath_Binding", "lr1", { nb_uuid: nbUuid("Logical_Router", router) });
 
 /** The controllers have noted which interconnection their zones belong to. */
-const noted = (global: string) => (rooms: Rooms) => {
-  const external_ids = { "interconn-nb": uuidFor("icNb", "IC_NB_Global", global) };
-  return rooms
+const recordIcIdentity = (global: string) => (fixture: FleetFixture) => {
+  const external_ids = { "interconn-nb": labelToUuid("icNb", "IC_NB_Global", global) };
+  return fixture
     .set("az1.nb", "NB_Global", "az1", { external_ids })
     .set("az2.nb", "NB_Global", "az2", { external_ids });
 };
 
-export const ZONE_CASES: readonly Case[] = [
+export const ZONE_CASES: readonly CheckCase[] = [
   [
     "IC0101",
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } }),
     ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
     // It is one, and has not been made known yet.
-    (rooms) => rooms.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
+    (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
   ],
   [
     "IC0102",
-    (rooms) => rooms.set("ic.sb", "Encap", "gw1", { ip: "nowhere" }),
+    (fixture) => fixture.set("ic.sb", "Encap", "gw1", { ip: "nowhere" }),
     ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-ip=ADDRESS ?"],
-    (rooms) => rooms.set("ic.sb", "Encap", "gw1", { ip: "10.255.0.9" }),
+    (fixture) => fixture.set("ic.sb", "Encap", "gw1", { ip: "10.255.0.9" }),
   ],
   [
     "IC0103",
-    (rooms) => rooms.set("ic.sb", "Encap", "gw2", { ip: "10.255.0.1", type: "vxlan" }),
+    (fixture) => fixture.set("ic.sb", "Encap", "gw2", { ip: "10.255.0.1", type: "vxlan" }),
     ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-ip=ADDRESS ?"],
-    (rooms) => rooms.set("ic.sb", "Encap", "gw2", { ip: "10.255.0.9", type: "vxlan" }),
+    (fixture) => fixture.set("ic.sb", "Encap", "gw2", { ip: "10.255.0.9", type: "vxlan" }),
   ],
   [
     "IC0104",
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .set("az1.sb", "Chassis", "gw2", {
           other_config: { "is-remote": undefined, "is-interconn": "true" },
           encaps: ["gw2"],
@@ -70,51 +70,51 @@ export const ZONE_CASES: readonly Case[] = [
       "az1: ovs-vsctl set Open_vSwitch . external_ids:system-id=NAME ?",
       "az1: ovn-sbctl --if-exists chassis-del gw2",
     ],
-    (rooms) => rooms.set("az1.sb", "Chassis", "gw2", { hostname: "other" }),
+    (fixture) => fixture.set("az1.sb", "Chassis", "gw2", { hostname: "other" }),
   ],
   [
     "IC0105",
-    (rooms) => rooms.set("ic.sb", "Encap", "gw2", { type: "vxlan" }),
+    (fixture) => fixture.set("ic.sb", "Encap", "gw2", { type: "vxlan" }),
     ["az2: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-type=geneve"],
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .set("ic.sb", "Encap", "gw2", { type: "vxlan" })
         .add("ic.sb", "Encap", { _uuid: "too", type: "geneve", ip: "10.255.0.2", gateway_name: "gw2" })
         .set("ic.sb", "Gateway", "gw2", { encaps: ["gw2", "too"] }),
   ],
   [
     "IC0106",
-    options({ "ic-encap-filter": "10.1.0.0/16" }),
+    setZoneOptions({ "ic-encap-filter": "10.1.0.0/16" }),
     ["az1: ovn-nbctl remove NB_Global . options ic-encap-filter"],
-    options({ "ic-encap-filter": "10.255.0.0/16" }),
+    setZoneOptions({ "ic-encap-filter": "10.255.0.0/16" }),
   ],
   [
     "IC0107",
-    (rooms) => rooms.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
+    (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
     ["az1: ovn-ic sync --once"],
-    (rooms) => rooms.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
+    (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
   ],
   [
     // What a controller leaves behind that works with another zone's southbound database.
     "IC0107",
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
     ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic ?"],
-    same,
+    noChange,
   ],
   [
     "IC0201",
-    (rooms) => rooms.set("az1.nb", "NB_Global", "az1", { name: "" }),
+    (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "" }),
     ["az1: ovn-nbctl set NB_Global . name=az1"],
-    same,
+    noChange,
   ],
   [
     "IC0202",
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .set("az2.nb", "NB_Global", "az2", { _uuid: "another", name: "az1" })
         .drop("az2.sb", "Port_Binding", "cr-lr2-ts1", "ts1-az1")
         .drop("az2.sb", "Chassis")
@@ -125,105 +125,105 @@ export const ZONE_CASES: readonly Case[] = [
         .drop("ic.sb", "Encap", "gw2")
         .drop("ic.sb", "Availability_Zone", "az2"),
     ["az2: ovn-nbctl set NB_Global . name=az2"],
-    (rooms) => rooms.set("az2.nb", "NB_Global", "az2", { name: "az3" }),
+    (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "az3" }),
   ],
   [
     "IC0203",
-    (rooms) => rooms.set("az1.nb", "NB_Global", "az1", { name: "paris" }),
+    (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "paris" }),
     ["ic: ovn-ic-sbctl set Availability_Zone az1 name=paris ?"],
-    same,
+    noChange,
   ],
   [
     "IC0204",
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .drop("ic.sb", "Route", "az1")
         .drop("ic.sb", "Port_Binding", "ts1-az1")
         .drop("ic.sb", "Gateway", "gw1")
         .drop("ic.sb", "Encap", "gw1")
         .drop("ic.sb", "Availability_Zone", "az1"),
     ["az1: ovn-ic sync --once"],
-    (rooms) => rooms.drop("ic.sb", "Route", "az1"),
+    (fixture) => fixture.drop("ic.sb", "Route", "az1"),
   ],
   [
     "IC0205",
-    (rooms) => rooms.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
+    (fixture) => fixture.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
     ["az1: ovn-ic sync --once"],
     // One that has joined since all had acknowledged it is asked nothing.
-    (rooms) => rooms.set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 0 }),
+    (fixture) => fixture.set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 0 }),
   ],
   [
     "IC0206",
-    (rooms) => rooms.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
+    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
     ["az1: ovn-ic sync --once"],
     // The same of a zone that doesn't answer at all.
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] })
         .set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
   ],
   [
     "IC0207",
-    (rooms) => rooms.add("ic.sb", "Availability_Zone", { name: "az9", nb_ic_cfg: 1 }),
+    (fixture) => fixture.add("ic.sb", "Availability_Zone", { name: "az9", nb_ic_cfg: 1 }),
     [
-      `ic: ovn-ic-sbctl --if-exists destroy Availability_Zone ${uuidFor("icSb", "Availability_Zone", "az9")} ?`,
+      `ic: ovn-ic-sbctl --if-exists destroy Availability_Zone ${labelToUuid("icSb", "Availability_Zone", "az9")} ?`,
     ],
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .add("ic.sb", "Availability_Zone", { name: "az9", nb_ic_cfg: 1 })
         .add("ic.sb", "Encap", { _uuid: "gw9", type: "geneve", ip: "10.255.0.9", gateway_name: "gw9" })
         .add("ic.sb", "Gateway", { name: "gw9", availability_zone: "az9", encaps: ["gw9"] }),
   ],
   [
     "IC0208",
-    monitor("az9"),
+    addServiceMonitor("az9"),
     [
-      `az1: ovn-nbctl set Load_Balancer ${id("Load_Balancer", "web")} ip_port_mappings:10.0.2.5="vm5:10.0.1.254:ZONE" ?`,
+      `az1: ovn-nbctl set Load_Balancer ${nbUuid("Load_Balancer", "web")} ip_port_mappings:10.0.2.5="vm5:10.0.1.254:ZONE" ?`,
     ],
-    monitor("az2"),
+    addServiceMonitor("az2"),
   ],
   [
     "IC0209",
-    (rooms) => rooms.add("az1.nb", "Logical_Switch", { name: "ls8" }),
+    (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ls8" }),
     ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
-    (rooms) => rooms.add("az1.nb", "Logical_Router", { name: "lr8", enabled: false }),
+    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8", enabled: false }),
   ],
   [
     "IC0210",
-    southOf("lr2"),
+    addSbDatapath("lr2"),
     [],
     // Just one that ovn-northd hasn't come to.
-    (rooms) => rooms.add("az1.nb", "Logical_Router", { name: "lr8" }),
+    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8" }),
   ],
   [
     "IC0210",
-    southOf("lr8"),
+    addSbDatapath("lr8"),
     ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd ?"],
-    same,
+    noChange,
   ],
   [
     "IC0211",
-    (rooms) => rooms.drop("ic.nb", "Transit_Switch"),
+    (fixture) => fixture.drop("ic.nb", "Transit_Switch"),
     ["ic: ovn-ic-nbctl ts-add ts1 ?"],
     // One of several was deleted.
-    (rooms) =>
-      rooms.add("az1.nb", "Logical_Switch", { name: "ts9", other_config: { "interconn-ts": "ts9" } }),
+    (fixture) =>
+      fixture.add("az1.nb", "Logical_Switch", { name: "ts9", other_config: { "interconn-ts": "ts9" } }),
   ],
   [
     "IC0211",
-    (rooms) =>
-      noted("another")(rooms).add("az1.nb", "Logical_Switch", {
+    (fixture) =>
+      recordIcIdentity("another")(fixture).add("az1.nb", "Logical_Switch", {
         name: "ts9",
         other_config: { "interconn-ts": "ts9" },
       }),
     ["ic: ovn-ic-nbctl ts-add ts9 ?", "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?"],
     // All were deleted, in the same database.
-    (rooms) => noted("IC_NB_Global")(rooms).drop("ic.nb", "Transit_Switch"),
+    (fixture) => recordIcIdentity("IC_NB_Global")(fixture).drop("ic.nb", "Transit_Switch"),
   ],
   [
     "IC0211",
-    (rooms) =>
-      noted("another")(rooms)
+    (fixture) =>
+      recordIcIdentity("another")(fixture)
         .add("ic.nb", "Transit_Router", { name: "tr1" })
         .add("az1.nb", "Logical_Router_Port", {
           name: "trp1",
@@ -241,8 +241,8 @@ export const ZONE_CASES: readonly Case[] = [
       "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?",
     ],
     // Its ports are the operator's own.
-    (rooms) =>
-      noted("another")(rooms)
+    (fixture) =>
+      recordIcIdentity("another")(fixture)
         .add("ic.nb", "Transit_Router", { name: "tr1" })
         .add("az1.nb", "Logical_Router_Port", { name: "own", mac: "aa:aa:aa:00:00:01" })
         .add("az1.nb", "Logical_Router", {
@@ -253,33 +253,33 @@ export const ZONE_CASES: readonly Case[] = [
   ],
   [
     "IC0211",
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .drop("ic.sb", "Route")
         .drop("ic.sb", "Port_Binding")
         .drop("ic.sb", "Gateway")
         .drop("ic.sb", "Encap")
         .drop("ic.sb", "Availability_Zone"),
     ["az1: ovn-ic sync --once ?"],
-    same,
+    noChange,
   ],
   [
     "IC0212",
-    (rooms) => rooms.drop("az1.nb", "Logical_Switch").drop("az1.nb", "Logical_Switch_Port"),
+    (fixture) => fixture.drop("az1.nb", "Logical_Switch").drop("az1.nb", "Logical_Switch_Port"),
     ["az1: ovn-ic sync --once", "az1: ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1"],
     // Its port there was deleted, and no more.
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
         .drop("az1.nb", "Logical_Switch_Port", "ts1-az1"),
   ],
   [
     "IC0213",
-    (rooms) => rooms.set("ic.sb", "Gateway", "gw1", { availability_zone: "az2" }),
+    (fixture) => fixture.set("ic.sb", "Gateway", "gw1", { availability_zone: "az2" }),
     ["az1", "az2"].map((zone) => `${zone}: /usr/share/ovn/scripts/ovn-ctl restart_ic ?`),
     // It was called az3 before.
-    (rooms) =>
-      rooms
+    (fixture) =>
+      fixture
         .add("ic.sb", "Availability_Zone", { name: "az3" })
         .set("ic.sb", "Gateway", "gw1", { availability_zone: "az3" }),
   ],
