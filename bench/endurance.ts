@@ -10,13 +10,13 @@ import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
-import { nb } from "../src/core/schema/nb.ts";
-import { startSandbox } from "../src/sandbox/index.ts";
-import type { ZoneRemotes } from "../test/harness/databases/names.ts";
-import { getSandboxRemotes } from "../test/harness/databases/names.ts";
-import { DaemonInstance } from "../test/harness/faults/daemons.ts";
-import { startZoneProxies } from "../test/harness/faults/gates.ts";
-import { SCHEMA_DIRECTORY } from "../test/harness/faults/release.ts";
+import { nb } from "#core/schema/nb";
+import { startSandbox } from "#sandbox/index";
+import type { ZoneRemotes } from "#test/harness/databases/names";
+import { getSandboxRemotes } from "#test/harness/databases/names";
+import { SCHEMA_DIRECTORY } from "#test/harness/faults/controller-under-test";
+import { DaemonInstance } from "#test/harness/faults/daemon-instance";
+import { startZoneProxies } from "#test/harness/faults/zone-proxies";
 
 const readOption = (name: string, otherwise: number) =>
   Number(process.argv.find((word) => word.startsWith(`--${name}=`))?.split("=")[1] ?? otherwise);

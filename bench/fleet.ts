@@ -17,8 +17,8 @@ import { runFleet } from "./fleet/session.ts";
 import { directoriesOfC } from "./foreign.ts";
 import type { FleetResult } from "./results/fleet.ts";
 import { formatFleetReport, formatFleetTable, renderFleetPlot } from "./results/fleet.ts";
-import type { ControllerVariant } from "./sync/contender.ts";
-import { findNativeVariants, nodeVariant, variantFromPath, withRelays } from "./sync/contender.ts";
+import type { ControllerVariant } from "./sync/controller-process.ts";
+import { findNativeVariants, nodeVariant, variantFromPath, withRelays } from "./sync/controller-process.ts";
 import { describeMachine, summarize } from "./sync/report.ts";
 import type { SessionResult } from "./sync/session.ts";
 

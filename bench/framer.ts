@@ -12,7 +12,7 @@ import { closeSync, mkdtempSync, openSync, readFileSync, readSync, rmSync, write
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { Framer } from "../packages/ovsdb-client-ts/src/jsonrpc/framer.ts";
+import { Framer } from "#client/src/jsonrpc/framer";
 
 const MEGABYTES = 60;
 const RUNS = 10;

@@ -10,7 +10,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { availableParallelism, loadavg } from "node:os";
-import { nodeVariant } from "./sync/contender.ts";
+import { nodeVariant } from "./sync/controller-process.ts";
 import { DatabaseTemplate } from "./sync/databases.ts";
 import { createRouteScenario } from "./sync/scenarios.ts";
 import type { BenchStep } from "./sync/session.ts";

@@ -15,7 +15,7 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
-import { openTopology, startBrowser } from "../test/harness/programs/browser.ts";
+import { openTopology, startBrowser } from "#test/harness/programs/browser";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
 // The bundle that runs this lies in dist/run.

@@ -14,9 +14,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { OvsdbClient } from "ovsdb-client-ts";
-import { nb } from "../src/core/schema/nb.ts";
-import { startSandbox } from "../src/sandbox/index.ts";
-import { joinCtlCommands } from "../test/harness/words.ts";
+import { nb } from "#core/schema/nb";
+import { startSandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
 
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");

@@ -14,8 +14,8 @@
  */
 import { execFileSync } from "node:child_process";
 import { parseArgs } from "node:util";
-import type { ControllerVariant } from "./sync/contender.ts";
-import { findNativeVariants, nodeVariant, variantFromPath } from "./sync/contender.ts";
+import type { ControllerVariant } from "./sync/controller-process.ts";
+import { findNativeVariants, nodeVariant, variantFromPath } from "./sync/controller-process.ts";
 import { DatabaseTemplate } from "./sync/databases.ts";
 import type { MetricRow } from "./sync/report.ts";
 import { describeMachine, formatTable, summarize } from "./sync/report.ts";

@@ -60,14 +60,17 @@ export const layers = [
   // other.
   { path: "src/core/model", imports: ["ovsdb-client-ts", ...core("net", "schema", "databases")] },
   {
-    path: "src/core/planning",
+    path: "src/core/reconcile",
     imports: ["ovsdb-client-ts", ...core("net", "schema", "model")],
   },
-  { path: "src/core/planners", imports: ["ovsdb-client-ts", ...core("net", "schema", "model", "planning")] },
-  { path: "src/core/rehearsal", imports: ["ovsdb-client-ts", ...core("schema", "model", "planning")] },
-  { path: "src/core/sync/schedule", imports: ["ovsdb-client-ts", ...core("schema", "model", "planning")] },
   {
-    path: "src/core/sync/run",
+    path: "src/core/reconcilers",
+    imports: ["ovsdb-client-ts", ...core("net", "schema", "model", "planning")],
+  },
+  { path: "src/core/simulation", imports: ["ovsdb-client-ts", ...core("schema", "model", "planning")] },
+  { path: "src/core/scheduler", imports: ["ovsdb-client-ts", ...core("schema", "model", "planning")] },
+  {
+    path: "src/core/controller",
     imports: ["ovsdb-client-ts", ...core("schema", "model", "planning", "sync/schedule")],
   },
   { path: "src/core", imports: ["node:", "ovsdb-client-ts"] },
@@ -79,25 +82,29 @@ export const layers = [
   // Rooms of the commands, each known to others by its doors only. One line goes through those of `ctl` from
   // below upward.
   {
-    path: "src/commands/cli",
+    path: "src/commands/shared",
     doors: ["index", "progress", "remotes"],
     imports: ["node:", "ovsdb-client-ts", "src/core", "src/daemon"],
   },
-  { path: "src/commands/ctl/datum", doors: ["index"], imports: ["ovsdb-client-ts", "src/commands/cli"] },
+  {
+    path: "src/commands/shared/datum",
+    doors: ["index"],
+    imports: ["ovsdb-client-ts", "src/commands/shared"],
+  },
   {
     path: "src/commands/ctl/command",
     doors: ["index"],
-    imports: ["ovsdb-client-ts", "src/core", "src/commands/cli", ...ctl("datum")],
+    imports: ["ovsdb-client-ts", "src/core", "src/commands/shared", ...ctl("datum")],
   },
   {
-    path: "src/commands/ctl/find",
+    path: "src/commands/ctl/lookup",
     doors: ["index"],
-    imports: ["ovsdb-client-ts", "src/commands/cli", ...ctl("datum", "command")],
+    imports: ["ovsdb-client-ts", "src/commands/shared", ...ctl("datum", "command")],
   },
   {
-    path: "src/commands/ctl/line",
+    path: "src/commands/ctl/command-line",
     doors: ["index"],
-    imports: ["ovsdb-client-ts", "src/core", "src/daemon", "src/commands/cli", ...ctl("datum", "command")],
+    imports: ["ovsdb-client-ts", "src/core", "src/daemon", "src/commands/shared", ...ctl("datum", "command")],
   },
   {
     path: "src/commands/ctl/run",
@@ -106,19 +113,19 @@ export const layers = [
       "ovsdb-client-ts",
       "src/core",
       "src/daemon",
-      "src/commands/cli",
+      "src/commands/shared",
       ...ctl("datum", "command", "find", "line"),
     ],
   },
   {
-    path: "src/commands/ctl/commands/database",
+    path: "src/commands/ctl/common-commands/database",
     doors: ["index"],
-    imports: ["ovsdb-client-ts", "src/commands/cli", ...ctl("datum", "command", "find")],
+    imports: ["ovsdb-client-ts", "src/commands/shared", ...ctl("datum", "command", "find")],
   },
   {
-    path: "src/commands/ctl/commands",
+    path: "src/commands/ctl/common-commands",
     doors: ["index"],
-    imports: ["ovsdb-client-ts", "src/commands/cli", ...ctl("command", "find", "commands/database")],
+    imports: ["ovsdb-client-ts", "src/commands/shared", ...ctl("command", "find", "commands/database")],
   },
   {
     path: "src/commands/ctl/modes",
@@ -128,20 +135,20 @@ export const layers = [
       "ovsdb-client-ts",
       "src/core",
       "src/daemon",
-      "src/commands/cli",
+      "src/commands/shared",
       ...ctl("command", "line", "run"),
     ],
   },
   {
     path: "src/commands/ctl",
-    imports: ["src/core", "src/commands/cli", ...ctl("command", "line", "modes")],
+    imports: ["src/core", "src/commands/shared", ...ctl("command", "line", "modes")],
   },
   ...["nbctl", "sbctl"].map((program) => ({
     path: `src/commands/${program}`,
     imports: [
       "ovsdb-client-ts",
       "src/core",
-      "src/commands/cli",
+      "src/commands/shared",
       ...ctl("datum", "command", "find", "commands", "main"),
     ],
   })),
@@ -170,12 +177,12 @@ export const layers = [
   { path: "src/light", imports: ["node:", "pathe", "src/commands"] },
 
   // The page runs in browsers, so it gets no built-in modules; its rooms from below upward.
-  { path: "src/page/dom", imports: ["src/core"] },
-  { path: "src/page/model", imports: ["src/core"] },
-  { path: "src/page/draw", imports: ["cytoscape", "src/core", ...page("dom", "model")] },
-  { path: "src/page/parts", imports: ["src/core", ...page("dom", "model", "draw")] },
-  { path: "src/page/views", imports: ["src/core", ...page("dom", "model", "draw", "parts")] },
-  { path: "src/page", imports: ["src/core"] },
+  { path: "src/web/dom", imports: ["src/core"] },
+  { path: "src/web/model", imports: ["src/core"] },
+  { path: "src/web/draw", imports: ["cytoscape", "src/core", ...page("dom", "model")] },
+  { path: "src/web/parts", imports: ["src/core", ...page("dom", "model", "draw")] },
+  { path: "src/web/views", imports: ["src/core", ...page("dom", "model", "draw", "parts")] },
+  { path: "src/web", imports: ["src/core"] },
 ];
 
 /** @param {string[]} names */
@@ -190,7 +197,7 @@ function ctl(...names) {
 
 /** @param {string[]} names */
 function page(...names) {
-  return names.map((name) => `src/page/${name}`);
+  return names.map((name) => `src/web/${name}`);
 }
 
 /** @param {string[]} names */

@@ -3,7 +3,7 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 status=0
-for project in . src/page packages/ovsdb-client-ts; do
+for project in . src/web packages/ovsdb-client-ts; do
   node_modules/.bin/tsc -p "$project" --noEmit --checkers 1 || status=1
 done
 exit $status

@@ -4,8 +4,8 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { openTopology, startBrowser } from "../test/harness/programs/browser.ts";
-import { startDemoFleet } from "../test/harness/zones/cities.ts";
+import { openTopology, startBrowser } from "#test/harness/programs/browser";
+import { startDemoFleet } from "#test/harness/zones/demo-fleet";
 
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");

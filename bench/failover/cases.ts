@@ -1,9 +1,9 @@
 /** The faults that the failover benchmark measures. */
 import { setTimeout as delay } from "node:timers/promises";
-import { getSelectedRows, insert, namedUuid } from "../../test/harness/databases/transact.ts";
-import type { ChildDaemon } from "../../test/harness/programs/process.ts";
-import { waitUntil } from "../../test/harness/wait.ts";
-import { joinCtlCommands } from "../../test/harness/words.ts";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { getSelectedRows, insert, namedUuid } from "#test/harness/databases/transact";
+import type { ChildDaemon } from "#test/harness/programs/process";
+import { waitUntil } from "#test/harness/wait";
 import type { Deployment } from "./deployment.ts";
 import { ZONES } from "./deployment.ts";
 

@@ -5,16 +5,16 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Sandbox, SandboxProcess } from "../../src/sandbox/index.ts";
-import type { Chassis } from "../../test/e2e/chassis.ts";
-import type { CleanUp, DataplaneZones } from "../../test/e2e/zones.ts";
-import { addTopology, startDataplaneZones, waitForFlows, waitForTunnelKeys } from "../../test/e2e/zones.ts";
-import { DatabaseClients } from "../../test/harness/databases/databases.ts";
-import { getSandboxRemotes } from "../../test/harness/databases/names.ts";
-import { getSelectedRows } from "../../test/harness/databases/transact.ts";
-import { ChildDaemon } from "../../test/harness/programs/process.ts";
-import { waitUntil } from "../../test/harness/wait.ts";
-import { joinCtlCommands } from "../../test/harness/words.ts";
+import type { Sandbox, SandboxProcess } from "#sandbox/index";
+import type { Chassis } from "#test/e2e/chassis";
+import type { CleanUp, DataplaneZones } from "#test/e2e/zones";
+import { addTopology, startDataplaneZones, waitForFlows, waitForTunnelKeys } from "#test/e2e/zones";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { DatabaseClients } from "#test/harness/databases/database-clients";
+import { getSandboxRemotes } from "#test/harness/databases/names";
+import { getSelectedRows } from "#test/harness/databases/transact";
+import { ChildDaemon } from "#test/harness/programs/process";
+import { waitUntil } from "#test/harness/wait";
 import type { TrafficEndpoint } from "./traffic.ts";
 import { Traffic } from "./traffic.ts";
 

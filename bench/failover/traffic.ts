@@ -4,7 +4,7 @@ import { createSocket } from "node:dgram";
 import { closeSync, openSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import koffi from "koffi";
-import type { Namespace } from "../../test/e2e/network.ts";
+import type { Namespace } from "#test/e2e/namespaces";
 
 const SEND_INTERVAL_MS = 10;
 const UDP_PORT = 5001;

@@ -4,12 +4,12 @@
  * database.
  */
 import { setPriority } from "node:os";
-import { ResponsivenessProbe } from "../sync/answers.ts";
-import type { ControllerVariant } from "../sync/contender.ts";
-import { ControllerProcess } from "../sync/contender.ts";
+import type { ControllerVariant } from "../sync/controller-process.ts";
+import { ControllerProcess } from "../sync/controller-process.ts";
 import { readCpuTimeMs } from "../sync/cpu.ts";
+import { ResponsivenessProbe } from "../sync/responsiveness.ts";
+import { RowCounter, StepTimeoutError } from "../sync/row-counter.ts";
 import type { Sample, SessionResult } from "../sync/session.ts";
-import { RowCounter, StepTimeoutError } from "../sync/watch.ts";
 import type { FleetZone } from "./zones.ts";
 import { addRoute, BenchFleet, deleteGateway, getGatewayName, restoreGateway } from "./zones.ts";
 

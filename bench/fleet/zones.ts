@@ -6,9 +6,9 @@ import type { OvsSchema, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { Server } from "ovsdb-client-ts/testing";
 import { startRelay, startStandalone } from "ovsdb-client-ts/testing";
-import type { DatabaseName } from "../../src/core/databases.ts";
-import { SCHEMAS } from "../../src/core/model/databases.ts";
-import { SCHEMA_FILES } from "../../test/harness/databases/names.ts";
+import { SCHEMAS } from "#core/model/databases";
+import type { DatabaseName } from "#core/util/default-remotes";
+import { SCHEMA_FILES } from "#test/harness/databases/names";
 import type { Servers } from "../sync/databases.ts";
 import { commit } from "../sync/databases.ts";
 

@@ -5,11 +5,11 @@ import type { Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import type { Server } from "ovsdb-client-ts/testing";
 import { startStandalone } from "ovsdb-client-ts/testing";
-import type { DatabaseName } from "../../src/core/databases.ts";
-import { DATABASE_NAMES, SCHEMAS } from "../../src/core/model/databases.ts";
-import { SCHEMA_FILES } from "../../test/harness/databases/names.ts";
-import type { Dataset } from "./world.ts";
-import { generateRows } from "./world.ts";
+import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";
+import type { DatabaseName } from "#core/util/default-remotes";
+import { SCHEMA_FILES } from "#test/harness/databases/names";
+import type { Dataset } from "./dataset.ts";
+import { generateRows } from "./dataset.ts";
 
 const ROWS_PER_TRANSACTION = 5000;
 

@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import type { OvsSchema, Row } from "ovsdb-client-ts";
-import type { DatabaseName } from "../../src/core/databases.ts";
+import type { DatabaseName } from "#core/util/default-remotes";
 import type { Clients } from "./databases.ts";
 
 /** The columns that count. Tunnel keys may differ, and so may uuids of rows that the controllers make. */

@@ -1,6 +1,7 @@
 /** The worlds that are measured, and what happens in each. */
+
+import type { Dataset } from "./dataset.ts";
 import type { StepName } from "./steps.ts";
-import type { Dataset } from "./world.ts";
 
 export interface SyncScenario {
   readonly name: string;

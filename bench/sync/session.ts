@@ -3,18 +3,18 @@
  * change is made, waited for, and followed by a pause until the controller is quiet, so that no change pays
  * for the one before it.
  */
-import { callUnixctl } from "../../src/daemon/unixctl-client.ts";
-import { ResponsivenessProbe } from "./answers.ts";
-import type { ControllerVariant } from "./contender.ts";
-import { ControllerProcess } from "./contender.ts";
+import { callUnixctl } from "#daemon/unixctl-client";
+import type { ControllerVariant } from "./controller-process.ts";
+import { ControllerProcess } from "./controller-process.ts";
 import { readCpuTimeMs } from "./cpu.ts";
 import type { Clients, DatabaseTemplate, Servers } from "./databases.ts";
 import { closeAll, connectAll, stopAll } from "./databases.ts";
+import type { Dataset } from "./dataset.ts";
+import { countAdvertisableRoutes, countLearnableRoutes } from "./dataset.ts";
 import { digestDatabases } from "./digest.ts";
-import type { RowCounters } from "./watch.ts";
-import { StepTimeoutError, startRowCounters } from "./watch.ts";
-import type { Dataset } from "./world.ts";
-import { countAdvertisableRoutes, countLearnableRoutes } from "./world.ts";
+import { ResponsivenessProbe } from "./responsiveness.ts";
+import type { RowCounters } from "./row-counter.ts";
+import { StepTimeoutError, startRowCounters } from "./row-counter.ts";
 
 /** One measured value. */
 export interface Sample {

@@ -1,15 +1,15 @@
 /** What happens to a controller that is in order. */
 import type { Transaction } from "ovsdb-client-ts";
 import { commit } from "./databases.ts";
-import type { BenchSession, BenchStep } from "./session.ts";
-import type { Dataset } from "./world.ts";
+import type { Dataset } from "./dataset.ts";
 import {
   countAdvertisableRoutes,
   countLearnableRoutes,
   FILTERED_PREFIX,
   makeUuid,
   routeRow,
-} from "./world.ts";
+} from "./dataset.ts";
+import type { BenchSession, BenchStep } from "./session.ts";
 
 /** How many times a change is made: where one takes a C program seconds, fewer. */
 const getRepeatCount = ({ routes }: Dataset) => (routes > 20_000 ? 5 : 10);

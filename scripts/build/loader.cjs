@@ -153,7 +153,7 @@ function keepCompiled() {
   }
 }
 
-// Called by a program that does its work, each time that it begins some (src/commands/cli/keep-compiled.ts).
+// Called by a program that does its work, each time that it begins some (src/commands/shared/keep-compiled.ts).
 globalThis[Symbol.for("ovn-ic-tools: keep what is compiled")] = () => {
   process.off("exit", keepCompiled).once("exit", keepCompiled);
 };

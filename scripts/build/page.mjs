@@ -1,4 +1,4 @@
-// Builds the page of `ovn-ic topology --format html`, src/page, for browsers: one script and one style, which
+// Builds the page of `ovn-ic topology --format html`, src/web, for browsers: one script and one style, which
 // the program puts into each page that it writes.
 import { join } from "node:path";
 import { build } from "esbuild";
@@ -18,9 +18,9 @@ const BROWSERS = ["chrome111", "firefox113", "safari16.4"];
 export async function buildPage(define) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
-    entryPoints: ["src/page/main.ts", "src/page/style/page.css"],
+    entryPoints: ["src/web/main.ts", "src/web/style/page.css"],
     outdir: "dist/page",
-    outbase: "src/page",
+    outbase: "src/web",
     write: false,
     metafile: true,
     bundle: true,

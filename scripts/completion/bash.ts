@@ -5,14 +5,14 @@
  * lists. Names are asked of the databases, where these answer at once; completing a word never writes.
  */
 import type { Command as CommanderCommand } from "commander";
-import type { Command as CtlCommand, Program } from "../../src/commands/ctl/command/index.ts";
-import { EXTENSION_OPTIONS, getGlobalOptions } from "../../src/commands/ctl/line/index.ts";
-import { nbctl } from "../../src/commands/nbctl/program.ts";
-import { DAEMON_OPTIONS } from "../../src/commands/ovn-ic/daemon/options.ts";
-import { loadCommanderSubcommands, SUBCOMMANDS } from "../../src/commands/ovn-ic/subcommands.ts";
-import { sbctl } from "../../src/commands/sbctl/program.ts";
-import { CHECK_GROUPS, DOCTOR_CHECKS } from "../../src/core/insight/doctor/index.ts";
-import { RECONCILERS } from "../../src/core/planners/index.ts";
+import type { Command as CtlCommand, Program } from "#commands/ctl/command/index";
+import { EXTENSION_OPTIONS, getGlobalOptions } from "#commands/ctl/command-line/index";
+import { DAEMON_OPTIONS } from "#commands/daemon/options";
+import { nbctl } from "#commands/nbctl/program";
+import { loadCommanderSubcommands, SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
+import { sbctl } from "#commands/sbctl/program";
+import { CHECK_GROUPS, DOCTOR_CHECKS } from "#core/doctor/index";
+import { RECONCILERS } from "#core/reconcilers/index";
 
 /**
  * The script.

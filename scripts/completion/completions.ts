@@ -1,5 +1,5 @@
 import { formatBash } from "./bash.ts";
-import { formatFish, formatZsh } from "./others.ts";
+import { formatFish, formatZsh } from "./zsh-fish.ts";
 
 /** Each file, and what is to be in it. */
 export async function formatCompletions(): Promise<ReadonlyMap<string, string>> {

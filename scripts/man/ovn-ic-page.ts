@@ -8,16 +8,16 @@
  * - `@reasons`: why something is left out.
  */
 import type { Command } from "commander";
-import { ControllerStats } from "../../src/commands/ovn-ic/daemon/activity.ts";
-import { METRICS } from "../../src/commands/ovn-ic/daemon/metrics.ts";
-import { createDefaultLogLevels, DAEMON_OPTIONS } from "../../src/commands/ovn-ic/daemon/options.ts";
-import { createUnixctlCommands } from "../../src/commands/ovn-ic/daemon/serve.ts";
-import { SUBCOMMANDS } from "../../src/commands/ovn-ic/subcommands.ts";
-import { REASON_CODES } from "../../src/core/model/index.ts";
-import { CONTROLLER_RULES, RECONCILERS } from "../../src/core/planners/index.ts";
-import { Controller } from "../../src/core/sync/run/index.ts";
-import { Logger } from "../../src/daemon/log.ts";
-import { BUILT_IN_COMMANDS } from "../../src/daemon/unixctl-server.ts";
+import { ControllerStats } from "#commands/daemon/controller-stats";
+import { METRICS } from "#commands/daemon/metrics";
+import { createDefaultLogLevels, DAEMON_OPTIONS } from "#commands/daemon/options";
+import { createUnixctlCommands } from "#commands/daemon/serve";
+import { SUBCOMMANDS } from "#commands/ovn-ic/subcommands";
+import { Controller } from "#core/controller/index";
+import { REASON_CODES } from "#core/model/index";
+import { CONTROLLER_RULES, RECONCILERS } from "#core/reconcilers/index";
+import { Logger } from "#daemon/logger";
+import { BUILT_IN_COMMANDS } from "#daemon/unixctl-server";
 import type { MdocTemplate } from "./blocks.ts";
 import { escapeText, formatOptionList, formatTagList } from "./commander-options.ts";
 

@@ -6,7 +6,7 @@
  * - `@checks`: the checks of `ovn-ic doctor`.
  */
 import type { Command } from "commander";
-import { DOCTOR_CHECKS } from "../../src/core/insight/doctor/index.ts";
+import { DOCTOR_CHECKS } from "#core/doctor/index";
 import type { MdocTemplate } from "./blocks.ts";
 import { escapeText, formatOptionList, formatSynopsis, formatTagList } from "./commander-options.ts";
 

@@ -1,6 +1,6 @@
 // `npm run man`: writes the manual pages that are made from the programs' tables.
 import { writeFileSync } from "node:fs";
-import { formatManPages } from "./page.ts";
+import { formatManPages } from "./man-pages.ts";
 
 for (const [name, text] of await formatManPages("scripts/man")) {
   writeFileSync(`man/${name}`, text);

@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { JsonValue } from "ovsdb-client-ts";
-import { generateSchemaModule } from "../../packages/ovsdb-client-ts/src/generate/module.ts";
-import { DATABASE_NAMES, SCHEMAS } from "../../src/core/model/databases.ts";
+import { generateSchemaModule } from "#client/src/generate/schema-module";
+import { DATABASE_NAMES, SCHEMAS } from "#core/model/databases";
 
 const NEWEST_SCHEMA_PATH = "test/harness/schemas/26.09-dev.json";
 const MODULE_FILES = { nb: "nb.ts", sb: "sb.ts", icNb: "ic-nb.ts", icSb: "ic-sb.ts" } as const;

@@ -4,5 +4,5 @@ declare const __OVN_IC_TOOLS_VERSION__: string;
 /** The pages of docs/doctor by their codes, as JSON; the build puts them in. */
 declare const __OVN_IC_DOCTOR_PAGES__: string;
 
-/** The script and the style of the page in src/page, as JSON; the build puts them in. */
+/** The script and the style of the page in src/web, as JSON; the build puts them in. */
 declare const __OVN_IC_PAGE__: string;

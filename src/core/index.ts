@@ -4,6 +4,9 @@
  *
  * Other modules of the core are the project's own, and change without notice.
  */
+
+export type { ControllerConnectOptions, ControllerOptions, ControllerState } from "./controller/index.ts";
+export { Controller } from "./controller/index.ts";
 export type {
   DumpResult,
   FleetDumps,
@@ -11,7 +14,7 @@ export type {
   RouterSelector,
   ZoneDumps,
   ZoneState,
-} from "./insight/index.ts";
+} from "./insight.ts";
 export {
   computeStatus,
   dumpDatabase,
@@ -20,12 +23,10 @@ export {
   isDatabaseDump,
   listRoutes,
   readSnapshot,
-} from "./insight/index.ts";
+} from "./insight.ts";
 export type { DatabaseName, RowOf, Schemas } from "./model/index.ts";
 export { DATABASE_NAMES, SCHEMAS } from "./model/index.ts";
-export { CONTROLLER_RULES, RECONCILERS } from "./planners/index.ts";
-export type { RowDescription } from "./planning/index.ts";
-export type { Simulation } from "./rehearsal/index.ts";
-export { simulate } from "./rehearsal/index.ts";
-export type { ControllerConnectOptions, ControllerOptions, ControllerState } from "./sync/run/index.ts";
-export { Controller } from "./sync/run/index.ts";
+export type { RowDescription } from "./reconcile/index.ts";
+export { CONTROLLER_RULES, RECONCILERS } from "./reconcilers/index.ts";
+export type { Simulation } from "./simulation/index.ts";
+export { simulate } from "./simulation/index.ts";

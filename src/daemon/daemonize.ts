@@ -4,8 +4,8 @@
  */
 import type { DetachResult } from "./detach.ts";
 import { startDetached, takeReadinessPipe } from "./detach.ts";
-import { isMonitored, runProcessMonitor } from "./monitor.ts";
-import { DaemonError } from "./start.ts";
+import { isMonitored, runProcessMonitor } from "./process-monitor.ts";
+import { DaemonError } from "./startup.ts";
 
 export interface DaemonizeOptions {
   readonly detach: boolean;

@@ -17,7 +17,7 @@ import { createServer, isIP } from "node:net";
 import { hostname } from "node:os";
 import type { HttpRequest } from "./http-request.ts";
 import { findHeaderEnd, isAllowedHost, MAX_HEADER_BYTES, parseHttpRequest } from "./http-request.ts";
-import { DaemonError } from "./start.ts";
+import { DaemonError } from "./startup.ts";
 import { strerror } from "./unixctl-client.ts";
 
 export interface HttpResponse {

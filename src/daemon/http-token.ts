@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import type { HttpRequest } from "./http-request.ts";
 import type { HttpResponse } from "./http-server.ts";
 import { textResponse } from "./http-server.ts";
-import { DaemonError } from "./start.ts";
+import { DaemonError } from "./startup.ts";
 
 /** Characters: shorter ones can be found by trying. */
 const MIN_TOKEN_LENGTH = 16;

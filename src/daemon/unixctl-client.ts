@@ -4,7 +4,7 @@
  */
 import { connect } from "node:net";
 import { getSystemErrorMap } from "node:util";
-import { JsonStreamParser } from "./json-texts.ts";
+import { JsonStreamParser } from "./json-stream-parser.ts";
 
 /** What a daemon answered. */
 export type UnixctlReply = { readonly result: string } | { readonly error: string };

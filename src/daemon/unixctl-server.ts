@@ -9,7 +9,7 @@ import { existsSync, lstatSync, unlinkSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { connect, createServer } from "node:net";
 import { dirname } from "node:path";
-import { JsonStreamParser } from "./json-texts.ts";
+import { JsonStreamParser } from "./json-stream-parser.ts";
 import { strerror } from "./unixctl-client.ts";
 
 /** What a command sees besides its arguments. */

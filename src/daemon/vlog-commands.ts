@@ -1,6 +1,7 @@
 /** The commands `vlog/*` of a control socket (ovs-appctl(8), "Logging Commands"). */
-import type { Logger } from "./log.ts";
+
 import { LogSpecError } from "./log-levels.ts";
+import type { Logger } from "./logger.ts";
 import type { UnixctlCommand } from "./unixctl-server.ts";
 import { UnixctlError } from "./unixctl-server.ts";
 

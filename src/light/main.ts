@@ -10,5 +10,5 @@ import { system } from "./system.ts";
 const LONG = 400;
 
 if (system.words.length > LONG) system.handOver();
-if (basename(system.words[0] ?? "") === "ovn-ic-sbctl") void import("../commands/sbctl/main.ts");
-else void import("../commands/nbctl/main.ts");
+if (basename(system.words[0] ?? "") === "ovn-ic-sbctl") void import("#commands/sbctl/main");
+else void import("#commands/nbctl/main");

@@ -22,11 +22,11 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { describeErrno } from "../core/system-error.ts";
+import { describeErrno } from "#core/util/system-error";
 import { SandboxError } from "./error.ts";
-import type { ProcessIdentity } from "./identity.ts";
-import { isProcessAlive } from "./identity.ts";
 import { assertOwnedByUser, readOwnedFile } from "./ownership.ts";
+import type { ProcessIdentity } from "./process-identity.ts";
+import { isProcessAlive } from "./process-identity.ts";
 
 /** One availability zone's run directory and databases (remotes, `unix:PATH`). */
 export interface SandboxZone {

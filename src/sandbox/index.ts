@@ -2,9 +2,9 @@
 
 export { readRunningSandbox, recordProcess, type SandboxLayout, type SandboxZone } from "./directory.ts";
 export { formatShellExports, getSandboxEnv, toShellName } from "./environment.ts";
-export { identifyProcess } from "./identity.ts";
 export { quoteForShell } from "./installation.ts";
 export type { ControllerKind, SandboxOptions } from "./options.ts";
+export { identifyProcess } from "./process-identity.ts";
 export type { SandboxProcess } from "./processes.ts";
 export { type Sandbox, startSandbox } from "./sandbox.ts";
 export { stopSandbox } from "./stop.ts";

@@ -2,7 +2,7 @@
 // evaluates lines. So they must be those of the user who asks, also if that is root, and above all then.
 
 import { closeSync, constants, fstatSync, openSync, readFileSync, statSync } from "node:fs";
-import { describeErrno } from "../core/system-error.ts";
+import { describeErrno } from "#core/util/system-error";
 import { SandboxError } from "./error.ts";
 
 /** @throws SandboxError if a file or directory is another user's. */

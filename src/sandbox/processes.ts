@@ -17,7 +17,7 @@ import { onAbort } from "ovsdb-client-ts";
 import type { RecordedProcess } from "./directory.ts";
 import { recordProcess } from "./directory.ts";
 import { SandboxError } from "./error.ts";
-import { identifyProcess } from "./identity.ts";
+import { identifyProcess } from "./process-identity.ts";
 
 /** Milliseconds that a process gets to end by itself before it is killed. */
 export const STOP_TIMEOUT_MS = 5_000;

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import type { JsonObject } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
 import { formatDatabaseFile } from "ovsdb-client-ts/testing";
-import { describeErrno } from "../core/system-error.ts";
+import { describeErrno } from "#core/util/system-error";
 import type { SandboxLayout, SandboxZone } from "./directory.ts";
 import { createSandboxDirectory, removeSandboxDirectory } from "./directory.ts";
 import { buildZoneScripts, getSandboxEnv, getZoneEnv } from "./environment.ts";

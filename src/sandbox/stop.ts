@@ -1,11 +1,11 @@
 // Ends a sandbox from outside, by what its directory says: one that was kept, or one whose owner was killed.
 
 import { setTimeout as delay } from "node:timers/promises";
-import { findSandboxDaemons } from "./daemons.ts";
 import type { RecordedProcess } from "./directory.ts";
 import { readProcesses, readSandboxLayout, removeSandboxDirectory } from "./directory.ts";
 import { SandboxError } from "./error.ts";
-import { isProcessAlive } from "./identity.ts";
+import { findSandboxDaemons } from "./find-daemons.ts";
+import { isProcessAlive } from "./process-identity.ts";
 import { STOP_TIMEOUT_MS } from "./processes.ts";
 
 /**

@@ -6,10 +6,10 @@
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import type { SandboxZone } from "../../src/sandbox/index.ts";
+import type { SandboxZone } from "#sandbox/index";
+import { joinCtlCommands } from "../harness/command-line.ts";
 import { ChildDaemon, runOrThrow } from "../harness/programs/process.ts";
-import { joinCtlCommands } from "../harness/words.ts";
-import { Namespace } from "./network.ts";
+import { Namespace } from "./namespaces.ts";
 
 export interface ChassisOptions {
   readonly name: string;

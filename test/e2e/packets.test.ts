@@ -4,10 +4,10 @@
  *     vm1 -- hv1 == gw1a, gw1b ==(ts1)== gw2 == hv2 -- vm2
  */
 import { it, onTestFinished } from "vitest";
-import type { Sandbox } from "../../src/sandbox/index.ts";
+import type { Sandbox } from "#sandbox/index";
 import { waitUntil } from "../harness/wait.ts";
-import type { Namespace } from "./network.ts";
-import { requireNetworking } from "./network.ts";
+import type { Namespace } from "./namespaces.ts";
+import { requireNetworking } from "./namespaces.ts";
 import type { CleanUp } from "./zones.ts";
 import {
   addTopology,

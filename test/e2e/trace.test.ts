@@ -5,12 +5,12 @@
  *     vm1 -- hv1 == gw1 ==(ts1)== gw2 == hv2 -- vm2
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { splitCommandLine } from "../harness/command-line.ts";
 import { parseJsonOutput } from "../harness/json-output.ts";
 import { OVN_IC_COMMAND, runProgram } from "../harness/programs/ic-daemon.ts";
 import { expectEventually } from "../harness/wait.ts";
-import { splitCommandLine } from "../harness/words.ts";
-import type { Namespace } from "./network.ts";
-import { requireNetworking } from "./network.ts";
+import type { Namespace } from "./namespaces.ts";
+import { requireNetworking } from "./namespaces.ts";
 import type { DataplaneZones } from "./zones.ts";
 import {
   addTopology,

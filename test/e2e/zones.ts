@@ -2,13 +2,13 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Sandbox, SandboxOptions } from "../../src/sandbox/index.ts";
-import { startSandbox } from "../../src/sandbox/index.ts";
-import { programCommand } from "../harness/programs/ours.ts";
+import type { Sandbox, SandboxOptions } from "#sandbox/index";
+import { startSandbox } from "#sandbox/index";
+import { joinCtlCommands } from "../harness/command-line.ts";
+import { programCommand } from "../harness/programs/built-programs.ts";
 import { waitUntil } from "../harness/wait.ts";
-import { joinCtlCommands } from "../harness/words.ts";
 import { Chassis } from "./chassis.ts";
-import { Namespace } from "./network.ts";
+import { Namespace } from "./namespaces.ts";
 
 /** Milliseconds: packets take a while longer than rows. */
 export const DATAPLANE_TIMEOUT_MS = 90_000;

@@ -1,8 +1,8 @@
 /** Faults of the connections between controllers and servers: cut at any message, or alive and mute. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { DATABASE_NAMES } from "../../src/core/model/databases.ts";
-import { FaultTestbed, IS_FULL_RUN, scaleRounds } from "../harness/faults/arena.ts";
-import { ZONES } from "../harness/faults/world.ts";
+import { DATABASE_NAMES } from "#core/model/databases";
+import { ZONES } from "../harness/faults/fault-deployment.ts";
+import { FaultTestbed, IS_FULL_RUN, scaleRounds } from "../harness/faults/fault-testbed.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 
 describe("connections of controllers", () => {

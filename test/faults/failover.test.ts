@@ -3,19 +3,19 @@
  * place, and one that comes back writes nothing before it is active again.
  */
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
-import { DATABASE_NAMES } from "../../src/core/model/databases.ts";
-import { IS_FULL_RUN, reportRecoveryTimes, scaleRounds } from "../harness/faults/arena.ts";
-import { FakeCms } from "../harness/faults/cms.ts";
-import { DaemonInstance } from "../harness/faults/daemons.ts";
-import type { ZoneProxies } from "../harness/faults/gates.ts";
-import { startZoneProxies } from "../harness/faults/gates.ts";
-import { DesiredState } from "../harness/faults/model.ts";
-import { IS_UPSTREAM } from "../harness/faults/release.ts";
-import type { FaultDatabaseId } from "../harness/faults/world.ts";
-import { FaultDeployment, ZONES } from "../harness/faults/world.ts";
+import { DATABASE_NAMES } from "#core/model/databases";
+import { IS_UPSTREAM } from "../harness/faults/controller-under-test.ts";
+import { DaemonInstance } from "../harness/faults/daemon-instance.ts";
+import { DesiredState } from "../harness/faults/desired-state.ts";
+import { FakeCms } from "../harness/faults/fake-cms.ts";
+import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
+import { FaultDeployment, ZONES } from "../harness/faults/fault-deployment.ts";
+import { IS_FULL_RUN, reportRecoveryTimes, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import type { ZoneProxies } from "../harness/faults/zone-proxies.ts";
+import { startZoneProxies } from "../harness/faults/zone-proxies.ts";
 import { createRandom, SEED } from "../harness/random.ts";
 import { HOUR_MS } from "../harness/wait.ts";
-import { addProbedRemote, DEFAULT_PROBE_MS, setProbeInterval } from "./probing.ts";
+import { addProbedRemote, DEFAULT_PROBE_MS, setProbeInterval } from "./inactivity-probes.ts";
 
 /** The databases with the locks: their servers have to notice who is gone. */
 const LOCK_DATABASES = ["az1.sb", "ic.sb"] as const;

@@ -1,7 +1,7 @@
 /** Zones that read the global databases from relays, and what can happen to these. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { FaultTestbed, scaleRounds } from "../harness/faults/arena.ts";
-import { InProcessInstance } from "../harness/faults/instances.ts";
+import { InProcessInstance } from "../harness/faults/controller-instances.ts";
+import { FaultTestbed, scaleRounds } from "../harness/faults/fault-testbed.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 
 let testbed: FaultTestbed;

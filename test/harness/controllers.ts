@@ -1,9 +1,10 @@
 /** What is asked of our controllers, wherever they run in this process. */
-import { DATABASE_NAMES } from "../../src/core/model/databases.ts";
-import { RECONCILERS } from "../../src/core/planners/all.ts";
-import { planFullPass } from "../../src/core/planning/full-pass.ts";
-import type { PlannedTransaction } from "../../src/core/planning/transactions.ts";
-import type { Controller } from "../../src/core/sync/run/controller.ts";
+
+import type { Controller } from "#core/controller/controller";
+import { DATABASE_NAMES } from "#core/model/databases";
+import { planFullPass } from "#core/reconcile/full-pass";
+import type { PlannedTransaction } from "#core/reconcile/transactions";
+import { RECONCILERS } from "#core/reconcilers/registry";
 
 export function describePlan(plan: readonly PlannedTransaction[]): string[] {
   return plan.flatMap(({ database, parts }) =>

@@ -3,7 +3,7 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
-import { startStandalone } from "../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { startStandalone } from "#client/test/fixtures/index";
 import { createTempDirectory, ROOT, runProgram } from "../harness/programs/ic-daemon.ts";
 
 let dist: string;

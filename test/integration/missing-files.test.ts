@@ -1,8 +1,8 @@
 /** Files that somebody names, and that aren't there: one line says so, and names the file once. */
 import { expect, test } from "vitest";
+import type { BuiltProgram } from "../harness/programs/built-programs.ts";
+import { programCommand } from "../harness/programs/built-programs.ts";
 import { runProgram } from "../harness/programs/ic-daemon.ts";
-import type { BuiltProgram } from "../harness/programs/ours.ts";
-import { programCommand } from "../harness/programs/ours.ts";
 
 const FILE = "/nonexistent/file";
 

@@ -7,12 +7,12 @@ import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
-import { icSb } from "../../src/core/schema/ic-sb.ts";
-import { nb } from "../../src/core/schema/nb.ts";
+import { icSb } from "#core/schema/ic-sb";
+import { nb } from "#core/schema/nb";
+import { joinCtlCommands, splitCommandLine } from "../harness/command-line.ts";
 import { ensureDebianOvn, INSTALL_TIMEOUT_MS } from "../harness/programs/debian.ts";
 import { expectEventually, waitUntil } from "../harness/wait.ts";
-import { joinCtlCommands, splitCommandLine } from "../harness/words.ts";
-import { DebianMachine } from "./machine.ts";
+import { DebianMachine } from "./debian-machine.ts";
 
 const REPOSITORY = join(import.meta.dirname, "../..");
 const PACKAGES = join(REPOSITORY, "dist/packages");

@@ -6,15 +6,15 @@
  * begin: nothing is asked for that the server doesn't have.
  */
 
-import type { ClientStats } from "./activity.ts";
-import { ClientDiagnostics } from "./activity.ts";
+import type { ClientStats } from "./client-diagnostics.ts";
+import { ClientDiagnostics } from "./client-diagnostics.ts";
 import type { OvsdbError } from "./errors.ts";
 import { asOvsdbError, ConnectionError, ProtocolError, SchemaError } from "./errors.ts";
 import type { Connection } from "./jsonrpc/connection.ts";
 import type { JsonValue } from "./jsonrpc/json.ts";
-import type { ReplicationSource } from "./relays/relays.ts";
-import { RelayManager } from "./relays/relays.ts";
-import { findMissingFromServer, RowLayout, withClientColumnTypes } from "./replica/layout.ts";
+import type { ReplicationSource } from "./relays/relay-manager.ts";
+import { RelayManager } from "./relays/relay-manager.ts";
+import { findMissingFromServer, RowLayout, withClientColumnTypes } from "./replica/row-layout.ts";
 import type { ReplicaHost, ReplicaLink, ReplicaOptions, TableRequests } from "./replica/types.ts";
 import type { Uuid } from "./schema/atom.ts";
 import type { ColumnName, Row, TableName } from "./schema/infer.ts";
@@ -28,10 +28,10 @@ import type { WaitOptions } from "./support/wait.ts";
 import { waitFor, withRemainingTimeout } from "./support/wait.ts";
 import { formatRemote, parseRemotes } from "./transport/remote.ts";
 import { commit } from "./txn/commit.ts";
-import type { TransactionLink } from "./txn/replica.ts";
-import { Replica } from "./txn/replica.ts";
 import { buildSelectOperation, parseRowUuid, parseSelectReply } from "./txn/select.ts";
 import { Transaction } from "./txn/transaction.ts";
+import type { TransactionLink } from "./txn/writable-replica.ts";
+import { Replica } from "./txn/writable-replica.ts";
 import type { Condition } from "./wire/condition.ts";
 import { encodeCondition } from "./wire/condition.ts";
 

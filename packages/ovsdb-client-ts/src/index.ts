@@ -3,30 +3,31 @@
  *
  * @packageDocumentation
  */
+
+export { type ClientOptions, OvsdbClient, type SelectOptions } from "./client.ts";
 export type {
   ClientStats,
   SchemaMismatchMessage,
   StateMessage,
   TransactMessage,
   UpdateMessage,
-} from "./activity.ts";
-export { type ClientOptions, OvsdbClient, type SelectOptions } from "./client.ts";
+} from "./client-diagnostics.ts";
 export * from "./errors.ts";
 export type { Connection, RequestOptions } from "./jsonrpc/connection.ts";
 export { Framer, type FramerOptions } from "./jsonrpc/framer.ts";
 export { isJsonObject, type JsonObject, type JsonValue, parseJson, stringifyJson } from "./jsonrpc/json.ts";
-export type { PartialMessage, PartialMessageReader } from "./jsonrpc/spine.ts";
-export type { RowEdit } from "./memory/change.ts";
+export type { PartialMessage, PartialMessageReader } from "./jsonrpc/partial-json-builder.ts";
+export type { RowEdit } from "./memory/apply-edits.ts";
 export { type CopySource, MemoryDatabase } from "./memory/memory-database.ts";
-export type { ReplicationSource } from "./relays/relays.ts";
+export type { ReplicationSource } from "./relays/relay-manager.ts";
 export type { Change, ChangeSet } from "./replica/changes.ts";
 export type { Where } from "./replica/conditions.ts";
-export type { AnyRow } from "./replica/layout.ts";
 export type { LiveTable, RowFilter, RowHandlers } from "./replica/live-table.ts";
 export type { MonitorMethod, ReloadRequest } from "./replica/monitor.ts";
-export type { IndexRange, OrderedIndex } from "./replica/ordered-rows.ts";
+export type { IndexRange, OrderedIndex } from "./replica/ordered-index.ts";
 export type { RefRows } from "./replica/references.ts";
 export type { Index, IndexKey } from "./replica/row-index.ts";
+export type { AnyRow } from "./replica/row-layout.ts";
 export type { Snapshot } from "./replica/snapshot.ts";
 export type { ReplicaTable } from "./replica/table.ts";
 export type {
@@ -63,8 +64,8 @@ export { checkCredentials, type TlsOptions } from "./transport/tls.ts";
 export type { CommitResult } from "./txn/commit.ts";
 export type { CommitOptions, CommitStatus, SentTransaction } from "./txn/commit-host.ts";
 export type { CommitOutcome } from "./txn/outcome.ts";
-export type { Replica } from "./txn/replica.ts";
 export type { Transaction } from "./txn/transaction.ts";
+export type { Replica } from "./txn/writable-replica.ts";
 export type { ArithmeticMutator } from "./wire/arithmetic.ts";
 export type { Condition, ConditionFunction } from "./wire/condition.ts";
 export { decodeDatum, type EncodeUuid, encodeDatum, normalizeDatum } from "./wire/datum.ts";

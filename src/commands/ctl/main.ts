@@ -5,10 +5,10 @@
  * and with it the client come in by a dynamic import, so that `--version`, `--help` and mistakes cost no more
  * than starting Node does.
  */
-import type { Environment } from "../../core/databases.ts";
-import { CommandError, formatInternalError, writeEscaped } from "../cli/index.ts";
+import type { Environment } from "#core/util/default-remotes";
+import { CommandError, formatInternalError, writeEscaped } from "../shared/index.ts";
 import type { Command, Program } from "./command/index.ts";
-import { parseGlobalOptions } from "./line/index.ts";
+import { parseGlobalOptions } from "./command-line/index.ts";
 import { dispatchMode } from "./modes/index.ts";
 
 /**

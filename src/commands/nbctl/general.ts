@@ -1,7 +1,7 @@
 /** `init`, `show`, `sync`. */
 import type { Behaviour, Behaviours } from "../ctl/command/index.ts";
-import { formatAtom } from "../ctl/datum/index.ts";
-import { getColumnText, monitorTable, sortRowsBy } from "../ctl/find/index.ts";
+import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
+import { formatAtom } from "../shared/datum/index.ts";
 import { parseShowFilter } from "./show-filter.ts";
 
 const show: Behaviour = {

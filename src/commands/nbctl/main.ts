@@ -1,7 +1,7 @@
 /** The program `ovn-ic-nbctl`. */
 
-import { installUncaughtExceptionHandler } from "../cli/index.ts";
 import { runProgram } from "../ctl/main.ts";
+import { installUncaughtExceptionHandler } from "../shared/index.ts";
 import { nbctl } from "./program.ts";
 
 installUncaughtExceptionHandler(nbctl.name);

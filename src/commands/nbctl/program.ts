@@ -1,6 +1,6 @@
 /** `ovn-ic-nbctl`: the IC northbound database (ovn-ic-nbctl(8)). */
 import type { Program } from "../ctl/command/index.ts";
-import { connectionCommands, databaseCommands, sslCommands } from "../ctl/commands/index.ts";
+import { connectionCommands, databaseCommands, sslCommands } from "../ctl/common-commands/index.ts";
 import {
   generalCommands,
   transitRouterCommands,
@@ -15,7 +15,7 @@ export const nbctl: Program = {
   databaseName: "OVN_IC_Northbound",
   daemonVariable: "OVN_IC_NB_DAEMON",
   schemaVersion: "1.4.0",
-  loadSchema: async () => (await import("../../core/schema/ic-nb.ts")).icNb,
+  loadSchema: async () => (await import("#core/schema/ic-nb")).icNb,
   tables: [
     ["IC_NB_Global", true],
     ["Transit_Switch", false],

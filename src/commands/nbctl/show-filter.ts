@@ -4,8 +4,8 @@
  * is said about its table.
  */
 import type { DatabaseSchema } from "ovsdb-client-ts";
-import { CommandError } from "../cli/index.ts";
-import { findTable } from "../ctl/find/index.ts";
+import { findTable } from "../ctl/lookup/index.ts";
+import { CommandError } from "../shared/index.ts";
 
 interface Filter {
   /** null: for all tables. */

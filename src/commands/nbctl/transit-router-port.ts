@@ -1,10 +1,10 @@
 /** `trp-add`, `trp-del`. */
-import { clearHostBits, formatPrefix, parsePrefix } from "../../core/net/prefix.ts";
-import { CommandError } from "../cli/index.ts";
+import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../ctl/command/index.ts";
-import { applySetting } from "../ctl/commands/database/index.ts";
-import { findTable, getColumnText, monitorTable } from "../ctl/find/index.ts";
-import { findByNameOrUuid, notFoundError, requireByNameOrUuid, requireTable } from "./named-row.ts";
+import { applySetting } from "../ctl/common-commands/database/index.ts";
+import { findTable, getColumnText, monitorTable } from "../ctl/lookup/index.ts";
+import { CommandError } from "../shared/index.ts";
+import { findByNameOrUuid, notFoundError, requireByNameOrUuid, requireTable } from "./row-lookup.ts";
 
 const ROUTER = "Transit_Router";
 const PORT = "Transit_Router_Port";

@@ -1,9 +1,9 @@
 /** `tr-add`, `tr-del`, `tr-list`. */
 
-import { CommandError } from "../cli/index.ts";
 import type { Behaviour, Behaviours, NeedsContext } from "../ctl/command/index.ts";
-import { getColumnText, monitorTable, sortRowsBy } from "../ctl/find/index.ts";
-import { findByNameOrUuid, notFoundError, requireTable } from "./named-row.ts";
+import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
+import { CommandError } from "../shared/index.ts";
+import { findByNameOrUuid, notFoundError, requireTable } from "./row-lookup.ts";
 
 const TABLE = "Transit_Router";
 

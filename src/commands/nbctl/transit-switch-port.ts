@@ -1,11 +1,11 @@
 /** `tsp-add`, `tsp-set-addr`, `tsp-del`. */
-import { parsePortAddresses } from "../../core/net/addresses.ts";
-import { formatAddress, parseAddress } from "../../core/net/prefix.ts";
-import { CommandError } from "../cli/index.ts";
+import { parsePortAddresses } from "#core/net/port-addresses";
+import { formatAddress, parseAddress } from "#core/net/prefix";
 import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../ctl/command/index.ts";
-import { applySetting, monitorSettingColumns } from "../ctl/commands/database/index.ts";
-import { findTable, getColumnText, monitorTable } from "../ctl/find/index.ts";
-import { findByNameOrUuid, notFoundError, requireByNameOrUuid, requireTable } from "./named-row.ts";
+import { applySetting, monitorSettingColumns } from "../ctl/common-commands/database/index.ts";
+import { findTable, getColumnText, monitorTable } from "../ctl/lookup/index.ts";
+import { CommandError } from "../shared/index.ts";
+import { findByNameOrUuid, notFoundError, requireByNameOrUuid, requireTable } from "./row-lookup.ts";
 
 const SWITCH = "Transit_Switch";
 const PORT = "Transit_Switch_Port";

@@ -1,9 +1,9 @@
 /** `ts-add`, `ts-del`, `ts-list`. */
 
-import { CommandError } from "../cli/index.ts";
 import type { Behaviour, Behaviours, NeedsContext } from "../ctl/command/index.ts";
-import { getColumnText, monitorTable, sortRowsBy } from "../ctl/find/index.ts";
-import { findByNameOrUuid, notFoundError } from "./named-row.ts";
+import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
+import { CommandError } from "../shared/index.ts";
+import { findByNameOrUuid, notFoundError } from "./row-lookup.ts";
 
 const TABLE = "Transit_Switch";
 

@@ -8,9 +8,9 @@
  */
 import { writeSync } from "node:fs";
 import type { Command } from "commander";
-import { writeStdio } from "../../daemon/write.ts";
+import { writeStdio } from "#daemon/stdio";
+import { formatOvnIcVersion } from "../shared/version.ts";
 import { findSubcommand, SUBCOMMANDS } from "./subcommands.ts";
-import { formatOvnIcVersion } from "./version.ts";
 
 function formatSubcommandList(): string {
   return Object.entries(SUBCOMMANDS)
@@ -44,7 +44,7 @@ async function main(argv: readonly string[]): Promise<void> {
   if (found?.loadProgram !== undefined) {
     const { runProgram } = await import("../ctl/main.ts");
     const program = await found.loadProgram();
-    const { installUncaughtExceptionHandler } = await import("../cli/index.ts");
+    const { installUncaughtExceptionHandler } = await import("../shared/index.ts");
     installUncaughtExceptionHandler(program.name);
     process.exit(await runProgram(program, words.slice(1), process.env));
   }
@@ -54,10 +54,10 @@ async function main(argv: readonly string[]): Promise<void> {
   }
   // The words of the daemon form are options only.
   if (found === undefined && (words[0] === undefined || words[0].startsWith("-"))) {
-    const { runDaemonCommand } = await import("./daemon/main.ts");
+    const { runDaemonCommand } = await import("../daemon/command.ts");
     process.exit(await runDaemonCommand(words, process.env, formatSubcommandList()));
   }
-  const { installUncaughtExceptionHandler } = await import("../cli/index.ts");
+  const { installUncaughtExceptionHandler } = await import("../shared/index.ts");
   installUncaughtExceptionHandler(found?.load === undefined ? "ovn-ic" : `ovn-ic ${words[0]}`);
   const { Command } = await import("commander");
   const program = prefixErrors(new Command("ovn-ic"), "ovn-ic")

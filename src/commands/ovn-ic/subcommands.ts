@@ -16,35 +16,35 @@ interface Subcommand {
 export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   az: {
     description: "the life of an availability zone: drain, decommission, rename, adopt",
-    load: async () => (await import("./operate/az/command.ts")).azCommand(),
+    load: async () => (await import("../az/command.ts")).azCommand(),
   },
   apply: {
     description: "bring the interconnection in line with a file",
-    load: async () => (await import("./operate/document/command.ts")).applyCommand(),
+    load: async () => (await import("../apply/command.ts")).applyCommand(),
   },
   attach: {
     description: "give a router its place on a transit switch: ports, address, gateways, filters",
-    load: async () => (await import("./operate/attach/command.ts")).attachCommand(),
+    load: async () => (await import("../attach/command.ts")).attachCommand(),
   },
   detach: {
     description: "take a router's ports away from a transit switch, and nothing else",
-    load: async () => (await import("./operate/attach/command.ts")).detachCommand(),
+    load: async () => (await import("../attach/command.ts")).detachCommand(),
   },
   doctor: {
     description: "what is wrong, why it matters, and the commands that mend it",
-    load: async () => (await import("./insight/doctor/command.ts")).doctorCommand(),
+    load: async () => (await import("../doctor/command.ts")).doctorCommand(),
   },
   export: {
     description: "print the interconnection as a file that `ovn-ic apply` takes",
-    load: async () => (await import("./operate/document/command.ts")).exportCommand(),
+    load: async () => (await import("../apply/command.ts")).exportCommand(),
   },
   gather: {
     description: "a snapshot with a diagnosis, versions and the controller's state: for who is to help",
-    load: async () => (await import("./insight/gather.ts")).gatherCommand(),
+    load: async () => (await import("../gather/command.ts")).gatherCommand(),
   },
   ipam: {
     description: "the addresses of transit switches: which are taken, and the next free one",
-    load: async () => (await import("./operate/ipam.ts")).ipamCommand(),
+    load: async () => (await import("../ipam/command.ts")).ipamCommand(),
   },
   nbctl: {
     description: "edit the interconnection northbound database: the program ovn-ic-nbctl",
@@ -52,15 +52,15 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   replay: {
     description: "what has changed, and why, from a recording",
-    load: async () => (await import("./insight/watch/replay.ts")).replayCommand(),
+    load: async () => (await import("../replay/command.ts")).replayCommand(),
   },
   route: {
     description: "where routes come from, where they get to, and what stops them",
-    load: async () => (await import("./insight/route.ts")).routeCommand(),
+    load: async () => (await import("../route/command.ts")).routeCommand(),
   },
   sandbox: {
     description: "run IC databases and availability zones on this machine",
-    load: async () => (await import("./sandbox.ts")).sandboxCommand(),
+    load: async () => (await import("../sandbox/command.ts")).sandboxCommand(),
   },
   sbctl: {
     description: "show and edit the interconnection southbound database: the program ovn-ic-sbctl",
@@ -68,31 +68,31 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   snapshot: {
     description: "all databases in one file: save it, look at it, compare it",
-    load: async () => (await import("./insight/snapshot.ts")).snapshotCommand(),
+    load: async () => (await import("../snapshot/command.ts")).snapshotCommand(),
   },
   status: {
     description: "how far each availability zone has come, and what holds it up",
-    load: async () => (await import("./insight/status.ts")).statusCommand(),
+    load: async () => (await import("../status/command.ts")).statusCommand(),
   },
   sync: {
     description: "bring this availability zone and the interconnection databases in line with each other",
-    load: async () => (await import("./sync.ts")).syncCommand(),
+    load: async () => (await import("../sync/command.ts")).syncCommand(),
   },
   topology: {
     description: "which zones, routers and ports hang together: as a tree, a graph or a page",
-    load: async () => (await import("./insight/topology/command.ts")).topologyCommand(),
+    load: async () => (await import("../topology/command.ts")).topologyCommand(),
   },
   trace: {
     description: "whether packets get from one place to another and back, hop by hop, and what stops them",
-    load: async () => (await import("./insight/trace.ts")).traceCommand(),
+    load: async () => (await import("../trace/command.ts")).traceCommand(),
   },
   wait: {
     description: "until zones, routes or ports are there, or a zone is gone",
-    load: async () => (await import("./insight/wait.ts")).waitCommand(),
+    load: async () => (await import("../wait/command.ts")).waitCommand(),
   },
   watch: {
     description: "what changes in all zones, and why, as it happens",
-    load: async () => (await import("./insight/watch/command.ts")).watchCommand(),
+    load: async () => (await import("../watch/command.ts")).watchCommand(),
   },
 };
 
@@ -100,11 +100,11 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
 const HIDDEN_SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   names: {
     description: "what there is of a kind, for completion",
-    load: async () => (await import("./insight/names.ts")).completionNamesCommand(),
+    load: async () => (await import("../completion-names/command.ts")).completionNamesCommand(),
   },
   "page-server": {
     description: "the page of a running controller",
-    load: async () => (await import("./live/server.ts")).webServerCommand(),
+    load: async () => (await import("../web-server/command.ts")).webServerCommand(),
   },
 };
 

@@ -1,7 +1,7 @@
 /** The program `ovn-ic-sbctl`. */
 
-import { installUncaughtExceptionHandler } from "../cli/index.ts";
 import { runProgram } from "../ctl/main.ts";
+import { installUncaughtExceptionHandler } from "../shared/index.ts";
 import { sbctl } from "./program.ts";
 
 installUncaughtExceptionHandler(sbctl.name);

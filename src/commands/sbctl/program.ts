@@ -1,6 +1,6 @@
 /** `ovn-ic-sbctl`: the IC southbound database (ovn-ic-sbctl(8)). */
 import type { Program } from "../ctl/command/index.ts";
-import { connectionCommands, databaseCommands, sslCommands } from "../ctl/commands/index.ts";
+import { connectionCommands, databaseCommands, sslCommands } from "../ctl/common-commands/index.ts";
 import { generalCommands } from "./commands.ts";
 
 export const sbctl: Program = {
@@ -10,7 +10,7 @@ export const sbctl: Program = {
   databaseName: "OVN_IC_Southbound",
   daemonVariable: "OVN_IC_SB_DAEMON",
   schemaVersion: "2.7.0",
-  loadSchema: async () => (await import("../../core/schema/ic-sb.ts")).icSb,
+  loadSchema: async () => (await import("#core/schema/ic-sb")).icSb,
   tables: [
     ["IC_SB_Global", true],
     ["Availability_Zone", false],

@@ -1,10 +1,10 @@
 /** The four databases that a controller joins, by the names that the code uses for them. */
 import type { OvsSchema, Row, TableName } from "ovsdb-client-ts";
-import type { DatabaseName } from "../databases.ts";
 import { icNb } from "../schema/ic-nb.ts";
 import { icSb } from "../schema/ic-sb.ts";
 import { nb } from "../schema/nb.ts";
 import { sb } from "../schema/sb.ts";
+import type { DatabaseName } from "../util/default-remotes.ts";
 
 // Interfaces, since the compiler writes out whatever else a type is made of, each time: megabytes.
 export interface Nb extends SchemaAlias<typeof nb> {}

@@ -2,22 +2,20 @@
  * What is known: the rows of four databases, how they hang together, who we are, and what the servers can do.
  * What others may use of it.
  */
-export type { ChangeBatchContext, RowChange } from "./changes.ts";
-export {
-  isColumnChanged,
-  isOptionChanged,
-  oldAndNewRows,
-  oldAndNewRowsIfUpdated,
-  symmetricDifference,
-} from "./changes.ts";
+
+export { groupByKeys } from "../util/group-by.ts";
+export { summarizeNames } from "../util/summarize-names.ts";
+export type { RowSource } from "./counted-tables.ts";
 export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
 export { DATA_PLANE_COLUMNS, DATABASE_NAMES, SCHEMAS, SERVER_CONFIG_TABLES } from "./databases.ts";
-export { describeGeneratedSet, listPortGroupSetNames, parsePortGroupSetName } from "./derived-sets.ts";
+export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
 export { findMissingFeatures } from "./features.ts";
-export { groupByKeys } from "./grouped.ts";
-export { isSameIdentity } from "./identity.ts";
-export { listLocalPortAddresses } from "./indexes.ts";
-export type { OrphanedResources } from "./interconnection.ts";
+export {
+  describeGeneratedSet,
+  listPortGroupSetNames,
+  parsePortGroupSetName,
+} from "./generated-address-sets.ts";
+export type { OrphanedResources } from "./ic-database-reset.ts";
 export {
   describeIcSbReset,
   describeOrphans,
@@ -29,7 +27,8 @@ export {
   IC_SB_UUID_KEY,
   isIcNbReplaced,
   isIcSbReplaced,
-} from "./interconnection.ts";
+} from "./ic-database-reset.ts";
+export { listLocalPortAddresses } from "./indexes.ts";
 export {
   addressKey,
   backendKey,
@@ -42,7 +41,6 @@ export {
   prefixKey,
   splitKey,
 } from "./keys.ts";
-export { summarizeNames } from "./listed.ts";
 export {
   diffVips,
   findChangedLoadBalancers,
@@ -54,9 +52,10 @@ export {
   listLoadBalancers,
   listLoadBalancerUuids,
 } from "./load-balancers.ts";
-export { memoizeByRow, memoizePerPass } from "./memo.ts";
-export type { ReasonCode } from "./reasons.ts";
-export { REASON_CODES } from "./reasons.ts";
+export { memoizeByRow, memoizePerPass } from "./memoize.ts";
+export type { ReasonCode } from "./reason-codes.ts";
+export { REASON_CODES } from "./reason-codes.ts";
+export type { ZoneOwnedRow } from "./reassigned-rows.ts";
 export {
   DYNAMIC_ROUTES_BY_NETWORK,
   findIcRoutesForRouter,
@@ -66,25 +65,15 @@ export {
   OWN_ROUTES_BY_PREFIX,
   PORTS_BY_PREFIX,
   STATIC_ROUTES_BY_NETWORK,
-} from "./router-rows.ts";
-export type { OptionRef, PrefixFilter } from "./settings.ts";
+} from "./router-indexes.ts";
+export type { ChangeBatchContext, RowChange } from "./row-changes.ts";
 export {
-  createPrefixFilter,
-  DRAINED_OPTION,
-  formatReservationKey,
-  getNumericZoneOption,
-  getZoneFilter,
-  isDrained,
-  isStrict,
-  listReservations,
-  nbGlobalRef,
-  parseOptionNumber,
-  STRICT_OPTION,
-  zoneOptionRef,
-} from "./settings.ts";
-export type { ZoneOwnedRow } from "./stolen-rows.ts";
-export type { DecidingRow, Diagnostic, RowRef } from "./subject.ts";
-export type { RowSource } from "./tables.ts";
+  isColumnChanged,
+  isOptionChanged,
+  oldAndNewRows,
+  oldAndNewRowsIfUpdated,
+  symmetricDifference,
+} from "./row-changes.ts";
 export type { TransitPort } from "./topology.ts";
 export {
   affectsRoutes,
@@ -123,5 +112,21 @@ export {
   switchPortRef,
   switchRef,
 } from "./topology.ts";
-export type { ReconcileContext, ZoneSources } from "./view.ts";
-export { isTrue, ZoneView } from "./view.ts";
+export { isSameIdentity } from "./zone-identity.ts";
+export type { OptionRef, PrefixFilter } from "./zone-options.ts";
+export {
+  createPrefixFilter,
+  DRAINED_OPTION,
+  formatReservationKey,
+  getNumericZoneOption,
+  getZoneFilter,
+  isDrained,
+  isStrict,
+  listReservations,
+  nbGlobalRef,
+  parseOptionNumber,
+  STRICT_OPTION,
+  zoneOptionRef,
+} from "./zone-options.ts";
+export type { ReconcileContext, ZoneSources } from "./zone-view.ts";
+export { isTrue, ZoneView } from "./zone-view.ts";

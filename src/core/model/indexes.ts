@@ -1,7 +1,8 @@
 /** What rows of the four databases are found by. */
 
-import { hostKeys } from "../net/addresses.ts";
+import { hostKeys } from "../net/port-addresses.ts";
 import { listVipPrefixes } from "../net/vips.ts";
+import type { CountedTables } from "./counted-tables.ts";
 import type { RowOf, Schemas } from "./databases.ts";
 import {
   addressKey,
@@ -14,7 +15,6 @@ import {
   networkKey,
   prefixKey,
 } from "./keys.ts";
-import type { CountedTables } from "./tables.ts";
 
 export function createIcNbIndexes(tables: CountedTables<Schemas["icNb"]>) {
   return {

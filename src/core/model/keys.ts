@@ -1,7 +1,7 @@
 /** Keys of units and indexes. */
 import type { Uuid } from "ovsdb-client-ts";
 import { toUuid } from "ovsdb-client-ts";
-import { hostKey } from "../net/addresses.ts";
+import { hostKey } from "../net/port-addresses.ts";
 import {
   canonicalizePrefix,
   clearHostBits,

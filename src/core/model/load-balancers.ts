@@ -5,10 +5,10 @@ import type { Prefix } from "../net/prefix.ts";
 import { clearHostBits, formatPrefix } from "../net/prefix.ts";
 import { parseVip } from "../net/vips.ts";
 import type { LoadBalancer, LoadBalancerGroup, LogicalRouter } from "../schema/nb.ts";
-import type { ChangeBatchContext, RowChange } from "./changes.ts";
-import { isColumnChanged, oldAndNewRows, symmetricDifference } from "./changes.ts";
-import { memoizeByRow, memoizePerPass } from "./memo.ts";
-import type { ZoneView } from "./view.ts";
+import { memoizeByRow, memoizePerPass } from "./memoize.ts";
+import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
+import { isColumnChanged, oldAndNewRows, symmetricDifference } from "./row-changes.ts";
+import type { ZoneView } from "./zone-view.ts";
 
 /** The routers that have a load balancer, by themselves or by a group; none of one that is gone. */
 export function findRoutersByLoadBalancer(view: ZoneView, loadBalancer: LoadBalancer): LogicalRouter[] {

@@ -3,19 +3,19 @@
  * planners ask.
  */
 import type { Uuid } from "ovsdb-client-ts";
-import { parsePortAddresses } from "../net/addresses.ts";
+import { parsePortAddresses } from "../net/port-addresses.ts";
 import type { Prefix } from "../net/prefix.ts";
 import { parsePrefix } from "../net/prefix.ts";
 import type { PortBinding as IcPortBinding, Route as IcRoute } from "../schema/ic-sb.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { DatapathBinding, LearnedRoute } from "../schema/sb.ts";
-import type { ChangeBatchContext, RowChange } from "./changes.ts";
-import { isColumnChanged, isOptionChanged, oldAndNewRows, symmetricDifference } from "./changes.ts";
+import type { Diagnostic, RowRef } from "./diagnostic.ts";
 import { joinKey } from "./keys.ts";
-import { memoizeByRow, memoizePerPass } from "./memo.ts";
-import type { Diagnostic, RowRef } from "./subject.ts";
-import type { ZoneView } from "./view.ts";
-import { isTrue } from "./view.ts";
+import { memoizeByRow, memoizePerPass } from "./memoize.ts";
+import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
+import { isColumnChanged, isOptionChanged, oldAndNewRows, symmetricDifference } from "./row-changes.ts";
+import type { ZoneView } from "./zone-view.ts";
+import { isTrue } from "./zone-view.ts";
 
 /**
  * Rows of NB that all claim to stand for one transit switch or router: what is left by a race of controllers,

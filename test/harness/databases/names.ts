@@ -2,9 +2,9 @@
  * What databases are called. Those of several zones: `ic.nb` and `ic.sb`, which all share, and of each zone
  * `az1.nb` and `az1.sb`. Those that one controller joins: `nb`, `sb`, `icNb`, `icSb`.
  */
-import type { DatabaseName } from "../../../src/core/model/databases.ts";
-import { SCHEMAS } from "../../../src/core/model/databases.ts";
-import type { Sandbox } from "../../../src/sandbox/index.ts";
+import type { DatabaseName } from "#core/model/databases";
+import { SCHEMAS } from "#core/model/databases";
+import type { Sandbox } from "#sandbox/index";
 
 /** `ic.nb`, `ic.sb`, or of a zone `az1.nb`, `az1.sb`. */
 export type DatabaseId = `${string}.nb` | `${string}.sb`;

@@ -1,7 +1,7 @@
 /** Operations of RFC 7047, and what becomes of them. */
 import type { JsonValue, OvsdbClient, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
-import { assertTransactSucceeded } from "../../../packages/ovsdb-client-ts/src/testing/programs.ts";
+import { assertTransactSucceeded } from "#client/src/testing/programs";
 
 /** A row, or what became of an operation, as it is sent. */
 export type JsonRow = { readonly [column: string]: JsonValue };

@@ -6,19 +6,18 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { JsonValue } from "ovsdb-client-ts";
-import { dumpDatabase, FleetState, ROUTE_TABLES } from "../../../src/core/insight/index.ts";
-import type { DatabaseName } from "../../../src/core/model/databases.ts";
-import { CONTROLLER_RULES } from "../../../src/core/planners/all.ts";
-import type { PlannedTransaction } from "../../../src/core/planning/transactions.ts";
-import { simulate } from "../../../src/core/rehearsal/index.ts";
-import { Controller } from "../../../src/core/sync/run/controller.ts";
-import { getZoneEnv } from "../../../src/sandbox/environment.ts";
-import type { Sandbox, SandboxOptions, SandboxZone } from "../../../src/sandbox/index.ts";
-import { startSandbox } from "../../../src/sandbox/index.ts";
+import { Controller } from "#core/controller/controller";
+import { dumpDatabase, FleetState, ROUTE_TABLES } from "#core/insight";
+import type { DatabaseName } from "#core/model/databases";
+import type { PlannedTransaction } from "#core/reconcile/transactions";
+import { CONTROLLER_RULES } from "#core/reconcilers/registry";
+import { simulate } from "#core/simulation/index";
+import { getZoneEnv } from "#sandbox/environment";
+import type { Sandbox, SandboxOptions, SandboxZone } from "#sandbox/index";
+import { startSandbox } from "#sandbox/index";
+import { splitCommandLine } from "../command-line.ts";
 import { describePlan, listPendingWrites, waitForReplicas } from "../controllers.ts";
-import type { DatabaseContents } from "../databases/comparable.ts";
-import { normalizeContents } from "../databases/comparable.ts";
-import { DatabaseClients } from "../databases/databases.ts";
+import { DatabaseClients } from "../databases/database-clients.ts";
 import type { DatabaseId } from "../databases/names.ts";
 import {
   GLOBAL_TABLES,
@@ -27,11 +26,12 @@ import {
   getZoneRemotes,
   toDatabaseName,
 } from "../databases/names.ts";
+import type { DatabaseContents } from "../databases/normalize.ts";
+import { normalizeContents } from "../databases/normalize.ts";
 import { ovsdbMap, ovsdbSet } from "../databases/transact.ts";
 import { WAIT_TIMEOUT_MS } from "../wait.ts";
-import { splitCommandLine } from "../words.ts";
-import { UpstreamDaemon } from "./c-daemon.ts";
-import { PersistentShell } from "./shell.ts";
+import { PersistentShell } from "./persistent-shell.ts";
+import { UpstreamDaemon } from "./upstream-daemon.ts";
 
 export type ControllerImplementation = "ours" | "c";
 

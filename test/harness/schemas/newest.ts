@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { OvsSchema } from "ovsdb-client-ts";
 import { onTestFinished } from "vitest";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { nb } from "../../../src/core/schema/nb.ts";
-import { sb } from "../../../src/core/schema/sb.ts";
+import { icNb } from "#core/schema/ic-nb";
+import { icSb } from "#core/schema/ic-sb";
+import { nb } from "#core/schema/nb";
+import { sb } from "#core/schema/sb";
 
 /**
  * A directory of schemas of the newest release: the interconnection databases as described here, and the

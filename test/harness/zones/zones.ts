@@ -7,20 +7,20 @@
 import type { OvsSchema, Replica, TableRequests, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, onTestFinished } from "vitest";
-import { CONTROLLER_RULES } from "../../../src/core/planners/all.ts";
-import type { PlannedTransaction } from "../../../src/core/planning/transactions.ts";
-import type { Controller, ControllerOptions } from "../../../src/core/sync/run/controller.ts";
-import { Controller as SyncController } from "../../../src/core/sync/run/controller.ts";
-import type { Sandbox, SandboxOptions } from "../../../src/sandbox/index.ts";
-import { startSandbox } from "../../../src/sandbox/index.ts";
+import type { Controller, ControllerOptions } from "#core/controller/controller";
+import { Controller as SyncController } from "#core/controller/controller";
+import type { PlannedTransaction } from "#core/reconcile/transactions";
+import { CONTROLLER_RULES } from "#core/reconcilers/registry";
+import type { Sandbox, SandboxOptions } from "#sandbox/index";
+import { startSandbox } from "#sandbox/index";
+import { joinCtlCommands } from "../command-line.ts";
 import { listPendingWrites, waitForReplicas } from "../controllers.ts";
 import type { Cell } from "../databases/cells.ts";
 import { toSortedCells } from "../databases/cells.ts";
-import { DatabaseClients } from "../databases/databases.ts";
+import { DatabaseClients } from "../databases/database-clients.ts";
 import type { DatabaseId } from "../databases/names.ts";
 import { getSandboxRemotes, getZoneRemotes } from "../databases/names.ts";
 import { WAIT_TIMEOUT_MS } from "../wait.ts";
-import { joinCtlCommands } from "../words.ts";
 
 /** A sandbox that ends with the test. */
 export async function startTestSandbox(options: SandboxOptions = {}): Promise<Sandbox> {

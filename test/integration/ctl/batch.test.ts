@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { startStandalone } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { programCommand } from "../../harness/programs/ours.ts";
+import { startStandalone } from "#client/test/fixtures/index";
+import { programCommand } from "#test/harness/programs/built-programs";
 import type { CtlProcessResult } from "./programs.ts";
 import { nbctl } from "./programs.ts";
 

@@ -9,17 +9,17 @@
 import { execFile } from "node:child_process";
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import type { Cluster } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import type { Cluster } from "#client/test/fixtures/index";
 import {
   ovsdbClient,
   startCluster,
   startProxy,
   startStandalone,
   transact,
-} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { programCommand } from "../../harness/programs/ours.ts";
-import { waitUntil } from "../../harness/wait.ts";
+} from "#client/test/fixtures/index";
+import { icNb } from "#core/schema/ic-nb";
+import { programCommand } from "#test/harness/programs/built-programs";
+import { waitUntil } from "#test/harness/wait";
 import { nbctl } from "./programs.ts";
 
 const SHELLS = 4;

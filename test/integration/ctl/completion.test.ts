@@ -3,11 +3,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { formatCompletions } from "../../../scripts/completion/completions.ts";
-import { runProgram } from "../../harness/programs/ic-daemon.ts";
-import { programCommand } from "../../harness/programs/ours.ts";
-import { getCompletions } from "../../harness/programs/shells.ts";
-import { startTestSandbox } from "../../harness/zones/zones.ts";
+import { formatCompletions } from "#scripts/completion/completions";
+import { programCommand } from "#test/harness/programs/built-programs";
+import { runProgram } from "#test/harness/programs/ic-daemon";
+import { getCompletions } from "#test/harness/programs/shell-completion";
+import { startTestSandbox } from "#test/harness/zones/zones";
 
 test("the files for completion are as `npm run completion` writes them", async () => {
   for (const [file, text] of await formatCompletions())

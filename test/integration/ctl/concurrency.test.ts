@@ -10,9 +10,9 @@
 
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { startStandalone, transact } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { readTransactionLog } from "../../harness/databases/log.ts";
-import { createRandom, pickRandom, SEED } from "../../harness/random.ts";
+import { startStandalone, transact } from "#client/test/fixtures/index";
+import { readTransactionLog } from "#test/harness/databases/transaction-log";
+import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { nbctl } from "./programs.ts";
 
 const SHELLS = 20;

@@ -7,14 +7,11 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { Server } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import {
-  startRewritingProxy,
-  startStandalone,
-} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { programCommand } from "../../harness/programs/ours.ts";
-import { isAlive, waitForProcessExit } from "../../harness/programs/process.ts";
-import { waitUntil } from "../../harness/wait.ts";
+import type { Server } from "#client/test/fixtures/index";
+import { startRewritingProxy, startStandalone } from "#client/test/fixtures/index";
+import { programCommand } from "#test/harness/programs/built-programs";
+import { isAlive, waitForProcessExit } from "#test/harness/programs/process";
+import { waitUntil } from "#test/harness/wait";
 import type { CtlProcessResult } from "./programs.ts";
 import { nbctl } from "./programs.ts";
 

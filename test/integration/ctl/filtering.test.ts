@@ -1,14 +1,10 @@
 // What a line asks the server for: only what it needs. Seen from between the two.
 
 import { expect, onTestFinished, test } from "vitest";
-import type { ForwardedMessage } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import {
-  startProxy,
-  startStandalone,
-  transact,
-} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { icSb } from "../../../src/core/schema/ic-sb.ts";
+import type { ForwardedMessage } from "#client/test/fixtures/index";
+import { startProxy, startStandalone, transact } from "#client/test/fixtures/index";
+import { icNb } from "#core/schema/ic-nb";
+import { icSb } from "#core/schema/ic-sb";
 import { startCtl } from "./programs.ts";
 
 const SWITCHES = 400;

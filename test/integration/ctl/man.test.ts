@@ -4,9 +4,9 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { formatManPages } from "../../../scripts/man/page.ts";
-import { formatArguments } from "../../../scripts/man/synopsis.ts";
-import { programCommand } from "../../harness/programs/ours.ts";
+import { formatManPages } from "#scripts/man/man-pages";
+import { formatArguments } from "#scripts/man/synopsis";
+import { programCommand } from "#test/harness/programs/built-programs";
 
 const root = join(import.meta.dirname, "../../..");
 const pages = await formatManPages(join(root, "scripts/man"));

@@ -2,10 +2,10 @@
 // 26.03.1; of transit switch ports there is no C program yet.
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import type { Server } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { startStandalone } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { splitCommandLine } from "../../harness/words.ts";
+import type { Server } from "#client/test/fixtures/index";
+import { startStandalone } from "#client/test/fixtures/index";
+import { icNb } from "#core/schema/ic-nb";
+import { splitCommandLine } from "#test/harness/command-line";
 import { nbctl } from "./programs.ts";
 
 let server: Server;

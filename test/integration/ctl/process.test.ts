@@ -5,10 +5,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { startStandalone, transact } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { runProgram } from "../../harness/programs/ic-daemon.ts";
-import { programCommand, programShellCommand, ROOT } from "../../harness/programs/ours.ts";
+import { startStandalone, transact } from "#client/test/fixtures/index";
+import { icNb } from "#core/schema/ic-nb";
+import { programCommand, programShellCommand, ROOT } from "#test/harness/programs/built-programs";
+import { runProgram } from "#test/harness/programs/ic-daemon";
 import { nbctl, startCtl } from "./programs.ts";
 
 async function startServer(schema: string | object = "/usr/share/ovn/ovn-ic-nb.ovsschema") {

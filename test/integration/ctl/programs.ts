@@ -2,7 +2,7 @@
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
-import { programCommand } from "../../harness/programs/ours.ts";
+import { programCommand } from "#test/harness/programs/built-programs";
 
 export interface CtlProcessResult {
   readonly stdout: string;

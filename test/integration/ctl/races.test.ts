@@ -2,12 +2,7 @@
 
 import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
-import {
-  startCluster,
-  startRewritingProxy,
-  startStandalone,
-  transact,
-} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { startCluster, startRewritingProxy, startStandalone, transact } from "#client/test/fixtures/index";
 import { nbctl, startCtl } from "./programs.ts";
 
 const schema = "/usr/share/ovn/ovn-ic-nb.ovsschema";

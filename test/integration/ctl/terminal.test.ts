@@ -3,10 +3,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import type { Server } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { startStandalone } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { createTempDirectory, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { programCommand } from "../../harness/programs/ours.ts";
+import type { Server } from "#client/test/fixtures/index";
+import { startStandalone } from "#client/test/fixtures/index";
+import { programCommand } from "#test/harness/programs/built-programs";
+import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
 
 /**
  * A colour, a C1 control that erases the screen, and all that turns the direction of text; a tab and what

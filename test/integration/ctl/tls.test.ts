@@ -4,14 +4,10 @@
 import { existsSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { Certificates, Server } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import {
-  makeCertificates,
-  makeTempDirectory,
-  startStandalone,
-} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { builtProgramRunner } from "../../oracle/ctl/contender.ts";
+import type { Certificates, Server } from "#client/test/fixtures/index";
+import { makeCertificates, makeTempDirectory, startStandalone } from "#client/test/fixtures/index";
+import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { builtProgramRunner } from "#test/oracle/ctl/implementation";
 
 let dir: string;
 let pki: Certificates;

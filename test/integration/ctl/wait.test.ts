@@ -1,8 +1,8 @@
 // --wait=sb and sync: what is counted, what is waited for, and when the output comes.
 
 import { expect, onTestFinished, test } from "vitest";
-import { startStandalone, transact } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
+import { startStandalone, transact } from "#client/test/fixtures/index";
+import { icNb } from "#core/schema/ic-nb";
 import { nbctl, startCtl } from "./programs.ts";
 
 async function startServer(schema: string | object = icNb) {

@@ -5,11 +5,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
-import { formatManPages } from "../../../scripts/man/page.ts";
-import { TLS_OPTIONS } from "../../../src/commands/cli/index.ts";
-import { METRICS } from "../../../src/commands/ovn-ic/daemon/metrics.ts";
-import { readConfig } from "../../../src/commands/ovn-ic/insight/config.ts";
-import { DetachedDaemon, OVN_IC_COMMAND, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { METRICS } from "#commands/daemon/metrics";
+import { readConfig } from "#commands/shared/databases/config-file";
+import { TLS_OPTIONS } from "#commands/shared/index";
+import { formatManPages } from "#scripts/man/man-pages";
+import { DetachedDaemon, OVN_IC_COMMAND, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
 
 const page = join(ROOT, "man/ovn-ic.8");
 /** Of files, and written by hand. */

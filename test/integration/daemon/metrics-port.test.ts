@@ -5,11 +5,11 @@ import type { Socket } from "node:net";
 import { connect } from "node:net";
 import { hostname } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
-import { startSandbox } from "../../../src/sandbox/index.ts";
-import { DetachedDaemon, OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { programCommand } from "../../harness/programs/ours.ts";
-import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
-import { waitUntil } from "../../harness/wait.ts";
+import { startSandbox } from "#sandbox/index";
+import { programCommand } from "#test/harness/programs/built-programs";
+import { DetachedDaemon, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { waitUntil } from "#test/harness/wait";
 
 /** Without databases: it can be asked all the same. */
 async function start(...args: string[]): Promise<{ daemon: DetachedDaemon; port: number }> {

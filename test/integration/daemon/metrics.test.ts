@@ -4,9 +4,10 @@ import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { METRICS } from "../../../src/commands/ovn-ic/daemon/metrics.ts";
-import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { startSandbox } from "../../../src/sandbox/index.ts";
+import { METRICS } from "#commands/daemon/metrics";
+import type { Sandbox } from "#sandbox/index";
+import { startSandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
 import {
   buildDaemonEnv,
   createTempDirectory,
@@ -14,9 +15,8 @@ import {
   OVN_IC_COMMAND,
   ROOT,
   runProgram,
-} from "../../harness/programs/ic-daemon.ts";
-import { waitUntil } from "../../harness/wait.ts";
-import { joinCtlCommands } from "../../harness/words.ts";
+} from "#test/harness/programs/ic-daemon";
+import { waitUntil } from "#test/harness/wait";
 
 const contrib = join(ROOT, "contrib");
 let sandbox: Sandbox;

@@ -5,17 +5,17 @@ import type { Server } from "node:http";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { makeCertificates } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { startSandbox } from "../../../src/sandbox/index.ts";
+import { makeCertificates } from "#client/test/fixtures/index";
+import type { Sandbox } from "#sandbox/index";
+import { startSandbox } from "#sandbox/index";
 import {
   buildDaemonEnv,
   createTempDirectory,
   DetachedDaemon,
   OVN_IC_COMMAND,
   runProgram,
-} from "../../harness/programs/ic-daemon.ts";
-import { waitUntil } from "../../harness/wait.ts";
+} from "#test/harness/programs/ic-daemon";
+import { waitUntil } from "#test/harness/wait";
 
 let sandbox: Sandbox;
 

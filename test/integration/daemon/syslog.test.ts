@@ -6,14 +6,14 @@ import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { receiveDatagrams } from "../../harness/programs/datagrams.ts";
+import { receiveDatagrams } from "#test/harness/programs/datagrams";
 import {
   createTempDirectory,
   DetachedDaemon,
   OVN_IC_COMMAND,
   runProgram,
-} from "../../harness/programs/ic-daemon.ts";
-import { waitUntil } from "../../harness/wait.ts";
+} from "#test/harness/programs/ic-daemon";
+import { waitUntil } from "#test/harness/wait";
 
 /** Gives a command a /dev of its own, whose log is a socket elsewhere. */
 const PRIVATE_DEV_SCRIPT = `

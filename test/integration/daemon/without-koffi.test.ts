@@ -3,7 +3,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { createTempDirectory, DetachedDaemon, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { createTempDirectory, DetachedDaemon, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
 
 test("without koffi the daemon runs, says what is missing, and its pidfile still keeps others of its kind from starting", async () => {
   const place = createTempDirectory();

@@ -1,12 +1,12 @@
 /** Address sets across zones, which need the newest schemas. */
 import { describe, expect, it } from "vitest";
-import { Dropped } from "../../../src/commands/ovn-ic/daemon/dropped.ts";
-import type { Diagnostic } from "../../../src/core/model/subject.ts";
-import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { sb } from "../../../src/core/schema/sb.ts";
-import type { ControllerOptions } from "../../../src/core/sync/run/controller.ts";
-import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { Dropped } from "#commands/daemon/rejection-counter";
+import type { ControllerOptions } from "#core/controller/controller";
+import type { Diagnostic } from "#core/model/diagnostic";
+import { icSb } from "#core/schema/ic-sb";
+import { sb } from "#core/schema/sb";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   createTestController,
   selectRows,
@@ -15,7 +15,7 @@ import {
   startTwoZones,
   syncOnce,
   writeDatabase,
-} from "../../harness/zones/zones.ts";
+} from "#test/harness/zones/zones";
 
 /** @param second of the controller of az2 */
 async function startWithAddressSets(second: Partial<ControllerOptions> = {}) {

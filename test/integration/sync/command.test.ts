@@ -2,13 +2,13 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { countTransactions } from "../../harness/databases/log.ts";
-import { parseJsonOutput } from "../../harness/json-output.ts";
-import { programShellCommand } from "../../harness/programs/ours.ts";
-import { collectOutput, runSyncCommand, startSyncCommand } from "../../harness/programs/sync-program.ts";
-import { WAIT_TIMEOUT_MS, waitUntil } from "../../harness/wait.ts";
-import { joinCtlCommands } from "../../harness/words.ts";
+import type { Sandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { countTransactions } from "#test/harness/databases/transaction-log";
+import { parseJsonOutput } from "#test/harness/json-output";
+import { programShellCommand } from "#test/harness/programs/built-programs";
+import { collectOutput, runSyncCommand, startSyncCommand } from "#test/harness/programs/sync-command";
+import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import {
   addRouter,
   attachToSwitch,
@@ -16,7 +16,7 @@ import {
   selectRows,
   settle,
   startTestSandbox,
-} from "../../harness/zones/zones.ts";
+} from "#test/harness/zones/zones";
 
 /** A watching instance that is active. */
 async function startSyncWatch(sandbox: Sandbox): Promise<ChildProcess> {

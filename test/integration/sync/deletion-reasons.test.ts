@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { runSyncCommand } from "../../harness/programs/sync-program.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import { startTwoSyncedZones } from "../../harness/zones/zones.ts";
+import { runSyncCommand } from "#test/harness/programs/sync-command";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { startTwoSyncedZones } from "#test/harness/zones/zones";
 
 describe("sync --dry-run", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("names the rule, row and option of each filter that removes a route", async () => {

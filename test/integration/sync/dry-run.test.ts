@@ -2,14 +2,14 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { PlannedTransaction, RowDescription } from "../../../src/core/planning/index.ts";
-import { describeRows } from "../../../src/core/planning/index.ts";
-import { PlanAllowlist } from "../../../src/core/rehearsal/index.ts";
-import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { countTransactions } from "../../harness/databases/log.ts";
-import { runSyncCommand } from "../../harness/programs/sync-program.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import { joinCtlCommands } from "../../harness/words.ts";
+import type { PlannedTransaction, RowDescription } from "#core/reconcile/index";
+import { describeRows } from "#core/reconcile/index";
+import { PlanAllowlist } from "#core/simulation/index";
+import type { Sandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { countTransactions } from "#test/harness/databases/transaction-log";
+import { runSyncCommand } from "#test/harness/programs/sync-command";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   addRouter,
   attachToSwitch,
@@ -17,7 +17,7 @@ import {
   selectRows,
   startTestSandbox,
   syncOnce,
-} from "../../harness/zones/zones.ts";
+} from "#test/harness/zones/zones";
 
 /** Each row as often as it is written, in an order that is always the same. */
 function toSortedRowKeys(written: readonly RowDescription[]): string[] {

@@ -3,11 +3,11 @@
  * order leaves none.
  */
 import { describe, expect, it } from "vitest";
-import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { DetachedDaemon, OVN_IC_COMMAND } from "../../harness/programs/ic-daemon.ts";
-import { runSyncCommand } from "../../harness/programs/sync-program.ts";
-import { WAIT_TIMEOUT_MS, waitUntil } from "../../harness/wait.ts";
-import { listLearnedRoutes, startTwoSyncedZones, syncOnce } from "../../harness/zones/zones.ts";
+import type { Sandbox } from "#sandbox/index";
+import { DetachedDaemon, OVN_IC_COMMAND } from "#test/harness/programs/ic-daemon";
+import { runSyncCommand } from "#test/harness/programs/sync-command";
+import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
+import { listLearnedRoutes, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
 
 /** Two zones with a router each on ts1, in order: their gateways have taken the ports. */
 async function startHealthyZones(): Promise<Sandbox> {

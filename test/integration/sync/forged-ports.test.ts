@@ -1,11 +1,11 @@
 /** Rows of the global database that name ports of this zone which are on no transit switch. */
 import { expect, it } from "vitest";
-import type { Diagnostic } from "../../../src/core/model/subject.ts";
-import { followTransactionLog } from "../../harness/databases/log.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import { joinCtlCommands } from "../../harness/words.ts";
-import { createFakeRemoteZone } from "../../harness/zones/stranger.ts";
-import { listLearnedRoutes, selectRows, startTwoZones } from "../../harness/zones/zones.ts";
+import type { Diagnostic } from "#core/model/diagnostic";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { followTransactionLog } from "#test/harness/databases/transaction-log";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { createFakeRemoteZone } from "#test/harness/zones/fake-remote-zone";
+import { listLearnedRoutes, selectRows, startTwoZones } from "#test/harness/zones/zones";
 
 const TEST_TIMEOUT_MS = 2 * WAIT_TIMEOUT_MS;
 

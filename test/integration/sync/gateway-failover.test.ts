@@ -1,22 +1,22 @@
 /** Gateway moves reach the other zone during database outages, under load, and when the active instance dies. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { DATABASE_NAMES } from "../../../src/core/model/databases.ts";
-import type { Sandbox, SandboxProcess } from "../../../src/sandbox/index.ts";
-import { getSandboxRemotes } from "../../harness/databases/names.ts";
-import { DaemonInstance } from "../../harness/faults/daemons.ts";
-import { startZoneProxies } from "../../harness/faults/gates.ts";
-import { programCommand } from "../../harness/programs/ours.ts";
-import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "../../harness/wait.ts";
-import { joinCtlCommands } from "../../harness/words.ts";
-import type { TestController } from "../../harness/zones/zones.ts";
+import { DATABASE_NAMES } from "#core/model/databases";
+import type { Sandbox, SandboxProcess } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { getSandboxRemotes } from "#test/harness/databases/names";
+import { DaemonInstance } from "#test/harness/faults/daemon-instance";
+import { startZoneProxies } from "#test/harness/faults/zone-proxies";
+import { programCommand } from "#test/harness/programs/built-programs";
+import { expectEventually, WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
+import type { TestController } from "#test/harness/zones/zones";
 import {
   createTestController,
   listAdvertisedRoutes,
   selectRows,
   settle,
   startTwoZones,
-} from "../../harness/zones/zones.ts";
+} from "#test/harness/zones/zones";
 
 /** The transit port of az1. */
 const PORT = "ts1-az1";

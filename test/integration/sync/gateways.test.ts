@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import { joinCtlCommands } from "../../harness/words.ts";
-import { selectRows, startTwoZones } from "../../harness/zones/zones.ts";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { selectRows, startTwoZones } from "#test/harness/zones/zones";
 
 describe("gateways", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("are made known to the other zone, and follow their chassis", async () => {

@@ -1,8 +1,8 @@
 // What a server may send at once, as `ovn-ic sync` and the daemon have it.
 
 import { expect, onTestFinished, test } from "vitest";
-import { startStandalone, transact } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { OVN_IC_COMMAND, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { startStandalone, transact } from "#client/test/fixtures/index";
+import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 
 test("a database that is larger than --max-message-size says is given up, and that is said", async () => {
   const schemas = ["ovn-ic-nb", "ovn-ic-sb", "ovn-nb", "ovn-sb"].map(

@@ -1,9 +1,9 @@
 /** What other zones say of the addresses of their ports. */
 import { describe, expect, it } from "vitest";
-import { Dropped } from "../../../src/commands/ovn-ic/daemon/dropped.ts";
-import type { Diagnostic } from "../../../src/core/model/subject.ts";
-import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { Dropped } from "#commands/daemon/rejection-counter";
+import type { Diagnostic } from "#core/model/diagnostic";
+import { icSb } from "#core/schema/ic-sb";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   createTestController,
   selectRows,
@@ -11,7 +11,7 @@ import {
   startTwoSyncedZones,
   syncOnce,
   writeDatabase,
-} from "../../harness/zones/zones.ts";
+} from "#test/harness/zones/zones";
 
 const ADDRESS = "aa:aa:aa:aa:aa:02 169.254.100.2/24";
 

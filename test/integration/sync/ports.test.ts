@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import { joinCtlCommands } from "../../harness/words.ts";
-import { selectRows, startTwoZones } from "../../harness/zones/zones.ts";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { selectRows, startTwoZones } from "#test/harness/zones/zones";
 
 describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("are made known with address, router and gateway, and become remote ports elsewhere", async () => {

@@ -4,15 +4,15 @@
  */
 import { execFileSync } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startRelay } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { PlannedTransaction, WorkItemProblem } from "../../../src/core/planning/index.ts";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import type { Sandbox } from "../../../src/sandbox/index.ts";
-import type { LoggedTransaction } from "../../harness/databases/log.ts";
-import { followTransactionLog } from "../../harness/databases/log.ts";
-import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { startRelay } from "#client/test/fixtures/index";
+import type { PlannedTransaction, WorkItemProblem } from "#core/reconcile/index";
+import { icNb } from "#core/schema/ic-nb";
+import { icSb } from "#core/schema/ic-sb";
+import type { Sandbox } from "#sandbox/index";
+import type { LoggedTransaction } from "#test/harness/databases/transaction-log";
+import { followTransactionLog } from "#test/harness/databases/transaction-log";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   addRouter,
   attachToSwitch,
@@ -21,7 +21,7 @@ import {
   startTestSandbox,
   syncOnce,
   writeDatabase,
-} from "../../harness/zones/zones.ts";
+} from "#test/harness/zones/zones";
 
 const ZONES = ["az1", "az2", "az3", "az4", "az5"];
 const SWITCHES = Array.from({ length: 10 }, (_, i) => `ts${i + 1}`);

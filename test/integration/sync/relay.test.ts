@@ -5,14 +5,14 @@
  */
 import type { Lock } from "ovsdb-client-ts";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { startRelay } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { DatabaseName } from "../../../src/core/model/databases.ts";
-import { SCHEMAS } from "../../../src/core/model/databases.ts";
-import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { DetachedDaemon, OVN_IC_COMMAND } from "../../harness/programs/ic-daemon.ts";
-import { runSyncCommand } from "../../harness/programs/sync-program.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import { createTestController, selectRows, settle, startTestSandbox } from "../../harness/zones/zones.ts";
+import { startRelay } from "#client/test/fixtures/index";
+import type { DatabaseName } from "#core/model/databases";
+import { SCHEMAS } from "#core/model/databases";
+import type { Sandbox } from "#sandbox/index";
+import { DetachedDaemon, OVN_IC_COMMAND } from "#test/harness/programs/ic-daemon";
+import { runSyncCommand } from "#test/harness/programs/sync-command";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { createTestController, selectRows, settle, startTestSandbox } from "#test/harness/zones/zones";
 
 const timeoutSignal = () => AbortSignal.timeout(WAIT_TIMEOUT_MS);
 

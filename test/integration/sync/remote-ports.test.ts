@@ -1,15 +1,15 @@
 /** How many transactions remote ports cost: before 26.09, northd computes everything anew for each. */
 import { describe, expect, it } from "vitest";
-import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { followTransactionLog } from "../../harness/databases/log.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { icSb } from "#core/schema/ic-sb";
+import { followTransactionLog } from "#test/harness/databases/transaction-log";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   addRouter,
   createTestController,
   settle,
   startTestSandbox,
   writeDatabase,
-} from "../../harness/zones/zones.ts";
+} from "#test/harness/zones/zones";
 
 const PORTS = 300;
 

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import type { Diagnostic } from "../../../src/core/model/subject.ts";
-import { RECONCILERS } from "../../../src/core/planners/all.ts";
-import { planFullPass } from "../../../src/core/planning/full-pass.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import type { Diagnostic } from "#core/model/diagnostic";
+import { planFullPass } from "#core/reconcile/full-pass";
+import { RECONCILERS } from "#core/reconcilers/registry";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   listAdvertisedRoutes,
   listLearnedRoutes,
   selectRows,
   startTwoZones,
-} from "../../harness/zones/zones.ts";
+} from "#test/harness/zones/zones";
 
 type TwoZones = Awaited<ReturnType<typeof startTwoZones>>;
 

@@ -1,12 +1,12 @@
 /** The numbers behind `ovn-ic-nbctl --wait=sb`. */
 import { describe, expect, it } from "vitest";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { waitForReplicas } from "../../harness/controllers.ts";
-import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import { joinCtlCommands } from "../../harness/words.ts";
-import { selectRows, startTwoZones, writeDatabase } from "../../harness/zones/zones.ts";
+import { icNb } from "#core/schema/ic-nb";
+import { icSb } from "#core/schema/ic-sb";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { waitForReplicas } from "#test/harness/controllers";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { selectRows, startTwoZones, writeDatabase } from "#test/harness/zones/zones";
 
 async function startZonesWithSequenceNumbers() {
   const deployment = await startTwoZones({}, { schemas: writeNewestSchemas() });

@@ -1,17 +1,17 @@
 /** Service monitors across zones, which need newer schemas than the installed ones. */
 import { describe, expect, it } from "vitest";
-import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { sb } from "../../../src/core/schema/sb.ts";
-import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import type { TestController } from "../../harness/zones/zones.ts";
+import { icSb } from "#core/schema/ic-sb";
+import { sb } from "#core/schema/sb";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import type { TestController } from "#test/harness/zones/zones";
 import {
   createTestController,
   settle,
   startTestSandbox,
   syncOnce,
   writeDatabase,
-} from "../../harness/zones/zones.ts";
+} from "#test/harness/zones/zones";
 
 const MONITOR = {
   type: "load-balancer",

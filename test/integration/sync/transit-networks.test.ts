@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { describeRows } from "../../../src/core/planning/index.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import { joinCtlCommands } from "../../harness/words.ts";
-import { startTwoZones } from "../../harness/zones/zones.ts";
+import { describeRows } from "#core/reconcile/index";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { startTwoZones } from "#test/harness/zones/zones";
 
 // The network is not link-local, because link-local prefixes are never advertised.
 const ROUTER_PORT = ["lrp-add lr1 lr1-ts2 aa:aa:aa:aa:bb:01 192.168.2.1/24"];

@@ -1,11 +1,11 @@
 /** Transit routers and their ports, which need the newest schemas. */
 import { describe, expect, it } from "vitest";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import type { TestController } from "../../harness/zones/zones.ts";
-import { selectRows, startTwoZones, syncOnce, writeDatabase } from "../../harness/zones/zones.ts";
+import { icNb } from "#core/schema/ic-nb";
+import { icSb } from "#core/schema/ic-sb";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import type { TestController } from "#test/harness/zones/zones";
+import { selectRows, startTwoZones, syncOnce, writeDatabase } from "#test/harness/zones/zones";
 
 const MAC = "aa:aa:aa:00:00:01";
 

@@ -1,9 +1,9 @@
 /** Ports of transit switches that INB asks for, which need the newest schemas. */
 import { describe, expect, it } from "vitest";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import { selectRows, startTwoZones, syncOnce, writeDatabase } from "../../harness/zones/zones.ts";
+import { icNb } from "#core/schema/ic-nb";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { selectRows, startTwoZones, syncOnce, writeDatabase } from "#test/harness/zones/zones";
 
 type RequestedPort = { name: string; type?: string; chassis?: string; peer?: string; addresses?: string[] };
 

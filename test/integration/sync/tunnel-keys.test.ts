@@ -1,11 +1,11 @@
 /** Tunnel keys when there are no more of them. */
 import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { icSb } from "../../../src/core/schema/ic-sb.ts";
-import { writeNewestSchemas } from "../../harness/schemas/newest.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
-import { createTestController, settle, startTestSandbox, writeDatabase } from "../../harness/zones/zones.ts";
+import { icNb } from "#core/schema/ic-nb";
+import { icSb } from "#core/schema/ic-sb";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { createTestController, settle, startTestSandbox, writeDatabase } from "#test/harness/zones/zones";
 
 /** Zone az1 without northd, which would take minutes for so many switches. */
 async function startZoneWithoutNorthd() {

@@ -1,4 +1,4 @@
-import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import type { IcDatabaseKind } from "./fixture.ts";
 
 /** What a program is to do other than its oracle. */

@@ -1,6 +1,6 @@
 // Options, `--`, numbers of arguments, connections.
 
-import { splitCommandLine } from "../../harness/words.ts";
+import { splitCommandLine } from "#test/harness/command-line";
 import type { CtlCase } from "./case.ts";
 import { parseCases } from "./case.ts";
 

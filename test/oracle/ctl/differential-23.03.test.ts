@@ -3,6 +3,6 @@ import { vi } from "vitest";
 import { defineDifferentialTests } from "./differential.ts";
 import { createSamplingRunner } from "./in-process.ts";
 
-vi.mock("../../../src/daemon/write.ts", () => import("./captured-output.ts"));
+vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 
 defineDifferentialTests("23.03.1", createSamplingRunner(50));

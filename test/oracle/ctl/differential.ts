@@ -2,18 +2,18 @@
 // status and the database afterwards must be equal.
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
-import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
-import { splitCommandLine } from "../../harness/words.ts";
+import { splitCommandLine } from "#test/harness/command-line";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
 import { callerCases } from "./cases-callers.ts";
 import { databaseCases } from "./cases-database.ts";
 import { formatCases } from "./cases-format.ts";
 import { grammarCases } from "./cases-grammar.ts";
+import { icCommandCases } from "./cases-ic-commands.ts";
 import { newerCases } from "./cases-newer.ts";
-import { icCommandCases } from "./cases-nouns.ts";
-import { normalizeRowOrder } from "./compare.ts";
-import type { CtlRunner } from "./contender.ts";
-import { ComparisonPool } from "./lanes.ts";
+import { ComparisonPool } from "./comparison-pool.ts";
+import type { CtlRunner } from "./implementation.ts";
+import { normalizeRowOrder } from "./row-order.ts";
 
 const CASE_GROUPS = {
   grammar: grammarCases,

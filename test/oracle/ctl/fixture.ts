@@ -1,7 +1,7 @@
 // The database contents that every case of the differential test starts from, with uuids that are always the
 // same.
 
-import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 
 /** An operation of RFC 7047 §5.2. */
 type Operation = Readonly<Record<string, unknown>>;

@@ -8,22 +8,22 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { parseSchema } from "ovsdb-client-ts";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { makeTempDirectory } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
-import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
-import { SEED } from "../../harness/random.ts";
-import type { CtlResult } from "./answer.ts";
-import { anyOrder } from "./compare.ts";
-import { builtProgramRunner } from "./contender.ts";
+import { makeTempDirectory } from "#client/test/fixtures/index";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { SEED } from "#test/harness/random";
+import { ComparisonPool } from "./comparison-pool.ts";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
 import type { GeneratedLine } from "./generator.ts";
 import { lineArbitrary } from "./generator.ts";
+import { builtProgramRunner } from "./implementation.ts";
 import { inProcessRunner } from "./in-process.ts";
-import { ComparisonPool } from "./lanes.ts";
 import { findRelease } from "./release.ts";
+import type { CtlResult } from "./result.ts";
+import { anyOrder } from "./row-order.ts";
 
-vi.mock("../../../src/daemon/write.ts", () => import("./captured-output.ts"));
+vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 
 const count = Number(process.env.OVSDB_TEST_LINES ?? 1500);
 

@@ -1,15 +1,15 @@
 // Our programs within the process of the test, which is many times faster than a process each. A test file
 // that uses it replaces the module that writes to stdout and stderr:
 //
-//   vi.mock("../../../src/daemon/write.ts", () => import("./captured-output.ts"));
+//   vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 
-import { runProgram } from "../../../src/commands/ctl/main.ts";
-import { nbctl } from "../../../src/commands/nbctl/program.ts";
-import { sbctl } from "../../../src/commands/sbctl/program.ts";
-import { IS_NATIVE } from "../../harness/programs/ours.ts";
+import { runProgram } from "#commands/ctl/main";
+import { nbctl } from "#commands/nbctl/program";
+import { sbctl } from "#commands/sbctl/program";
+import { IS_NATIVE } from "#test/harness/programs/built-programs";
 import { outputCapture } from "./captured-output.ts";
-import type { CtlRunner } from "./contender.ts";
-import { builtProgramRunner } from "./contender.ts";
+import type { CtlRunner } from "./implementation.ts";
+import { builtProgramRunner } from "./implementation.ts";
 
 /** Runs our programs in this process. A line must not wait for what never comes: there is nothing to kill. */
 export const inProcessRunner: CtlRunner = async (which, args, environment) => {

@@ -5,19 +5,14 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import {
-  makeTempDirectory,
-  runProgram,
-  startProxy,
-  startStandalone,
-} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
-import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
-import { splitCommandLine } from "../../harness/words.ts";
-import type { CtlRunner } from "./contender.ts";
-import { builtProgramRunner, createUpstreamRunner } from "./contender.ts";
+import { makeTempDirectory, runProgram, startProxy, startStandalone } from "#client/test/fixtures/index";
+import { splitCommandLine } from "#test/harness/command-line";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases, FIXTURE_UUIDS, getFixtureOperations } from "./fixture.ts";
+import type { CtlRunner } from "./implementation.ts";
+import { builtProgramRunner, createUpstreamRunner } from "./implementation.ts";
 import { findRelease } from "./release.ts";
 import { RpcConnection } from "./rpc.ts";
 

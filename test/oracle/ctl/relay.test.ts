@@ -3,18 +3,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import {
-  makeTempDirectory,
-  runProgram,
-  startRelay,
-  startStandalone,
-} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
-import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
-import { splitCommandLine } from "../../harness/words.ts";
-import { builtProgramRunner, createUpstreamRunner } from "./contender.ts";
+import { makeTempDirectory, runProgram, startRelay, startStandalone } from "#client/test/fixtures/index";
+import { splitCommandLine } from "#test/harness/command-line";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { databases } from "./fixture.ts";
+import { builtProgramRunner, createUpstreamRunner } from "./implementation.ts";
 import type { ReleaseFiles } from "./release.ts";
 import { findRelease } from "./release.ts";
 

@@ -3,10 +3,10 @@
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import type { OvnInstallation, OvnProgram, OvnSchemaFile } from "../../../src/sandbox/installation.ts";
-import { findInstallation, linkPrograms, requirePrograms } from "../../../src/sandbox/installation.ts";
-import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
-import { ensureSidOvn } from "../../harness/programs/ovn-sid.ts";
+import type { OvnInstallation, OvnProgram, OvnSchemaFile } from "#sandbox/installation";
+import { findInstallation, linkPrograms, requirePrograms } from "#sandbox/installation";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import { ensureSidOvn } from "#test/harness/programs/ovn-sid";
 
 /** Programs and schemas of a release, ready to be used. */
 export interface ReleaseFiles {

@@ -3,10 +3,7 @@
 
 import type { Socket } from "node:net";
 import { connect } from "node:net";
-import {
-  assertTransactSucceeded,
-  MessageSplitter,
-} from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
+import { assertTransactSucceeded, MessageSplitter } from "#client/test/fixtures/index";
 
 interface Reply {
   readonly id: unknown;

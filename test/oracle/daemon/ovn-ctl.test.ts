@@ -3,13 +3,13 @@
 import { readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { startSandbox } from "../../../src/sandbox/index.ts";
-import { buildDaemonEnv, createTempDirectory, runProgram } from "../../harness/programs/ic-daemon.ts";
-import { BIN_DIRECTORY } from "../../harness/programs/ours.ts";
-import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
-import { isAlive } from "../../harness/programs/process.ts";
-import { waitUntil } from "../../harness/wait.ts";
+import type { Sandbox } from "#sandbox/index";
+import { startSandbox } from "#sandbox/index";
+import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
+import { buildDaemonEnv, createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
+import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { isAlive } from "#test/harness/programs/process";
+import { waitUntil } from "#test/harness/wait";
 
 let sandbox: Sandbox;
 let sid = "";

@@ -1,7 +1,7 @@
 /** Plays a scenario with our controllers and with the C ones, each in a lab of its own, and compares. */
 import { expect } from "vitest";
-import { diffRows, normalizeContents } from "../../harness/databases/comparable.ts";
-import type { Lab } from "../../harness/lab/lab.ts";
+import { diffRows, normalizeContents } from "#test/harness/databases/normalize";
+import type { Lab } from "#test/harness/lab/lab";
 import { maskKnownDifferences } from "./differences.ts";
 
 export interface LabPair {

@@ -2,11 +2,12 @@
  * Intended differences between this controller's defaults and OVN's ovn-ic. A scenario that names an entry
  * must produce different rows. Entries that occur in many scenarios have a `maskKnownDifferences` function instead.
  */
-import type { DatabaseContents } from "../../harness/databases/comparable.ts";
-import type { DatabaseId } from "../../harness/databases/names.ts";
-import type { JsonRow } from "../../harness/databases/transact.ts";
-import { getRowUuid } from "../../harness/databases/transact.ts";
-import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+
+import type { DatabaseId } from "#test/harness/databases/names";
+import type { DatabaseContents } from "#test/harness/databases/normalize";
+import type { JsonRow } from "#test/harness/databases/transact";
+import { getRowUuid } from "#test/harness/databases/transact";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 
 /**
  * The only reasons for which a default may differ from OVN. Other behaviour belongs behind `ic-strict`.

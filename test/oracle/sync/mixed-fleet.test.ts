@@ -3,13 +3,13 @@
  * run by ours. The global schema is that of 26.03, which all can use; az1's own databases are of 23.03.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { DatabaseContents } from "../../harness/databases/comparable.ts";
-import { diffRows, normalizeContents } from "../../harness/databases/comparable.ts";
-import type { ControllerImplementation, Lab } from "../../harness/lab/lab.ts";
-import { startMixedLab } from "../../harness/lab/releases.ts";
-import { attachCommands, gatewayCommands, routerCommands } from "../../harness/lab/topology.ts";
-import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import type { DatabaseContents } from "#test/harness/databases/normalize";
+import { diffRows, normalizeContents } from "#test/harness/databases/normalize";
+import type { ControllerImplementation, Lab } from "#test/harness/lab/lab";
+import { startMixedLab } from "#test/harness/lab/releases";
+import { attachCommands, gatewayCommands, routerCommands } from "#test/harness/lab/topology";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { maskKnownDifferences } from "./differences.ts";
 
 /** Who runs which zone: what is C in az1 is 23.03.1, elsewhere 26.03.1. */

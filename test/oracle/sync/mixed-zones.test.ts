@@ -1,13 +1,13 @@
 import { describe, it } from "vitest";
-import type { Sandbox } from "../../../src/sandbox/index.ts";
-import { expectEventually, WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import type { Sandbox } from "#sandbox/index";
+import { expectEventually, WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   addRouter,
   attachToSwitch,
   createTestController,
   listLearnedRoutes,
   startTestSandbox,
-} from "../../harness/zones/zones.ts";
+} from "#test/harness/zones/zones";
 
 async function waitForTransitSwitch(sandbox: Sandbox): Promise<void> {
   const names = async (zone: string) => {

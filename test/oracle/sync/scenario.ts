@@ -1,6 +1,6 @@
 /** Scenarios: what is done to the databases of zones az1 and az2, as data. */
 
-import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import type { DifferenceName } from "./differences.ts";
 
 export interface Scenario {

@@ -8,7 +8,7 @@ import {
   setPortOption,
   setZoneOption,
   TWO_SWITCH_TOPOLOGY,
-} from "../../harness/lab/topology.ts";
+} from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
 import { NEWER_RELEASES } from "./scenario.ts";
 

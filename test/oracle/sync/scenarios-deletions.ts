@@ -1,5 +1,5 @@
 /** Scenarios in which somebody deletes what is not theirs to delete. */
-import { gatewayCommands, STATIC_ROUTE_TOPOLOGY } from "../../harness/lab/topology.ts";
+import { gatewayCommands, STATIC_ROUTE_TOPOLOGY } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
 
 export const DELETION_SCENARIOS: readonly Scenario[] = (

@@ -5,7 +5,7 @@ import {
   gatewayCommands,
   routerCommands,
   UNATTACHED_TOPOLOGY,
-} from "../../harness/lab/topology.ts";
+} from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
 import { NEWER_RELEASES } from "./scenario.ts";
 

@@ -1,5 +1,5 @@
 /** Scenarios of transit switches and transit routers. */
-import { ATTACHED_TOPOLOGY, gatewayCommands } from "../../harness/lab/topology.ts";
+import { ATTACHED_TOPOLOGY, gatewayCommands } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
 import { NEWER_RELEASES } from "./scenario.ts";
 

@@ -6,7 +6,7 @@ import {
   createRemoteRow,
   gatewayCommands,
   STATIC_ROUTE_TOPOLOGY,
-} from "../../harness/lab/topology.ts";
+} from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
 import { NEWER_RELEASES } from "./scenario.ts";
 

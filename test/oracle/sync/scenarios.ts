@@ -1,9 +1,9 @@
 /** Runs every scenario with the C controller of one release, and with ours on the same databases. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { startLab } from "../../harness/lab/releases.ts";
-import type { OvnRelease } from "../../harness/programs/ovn-sid.ts";
-import { INSTALL_TIMEOUT_MS } from "../../harness/programs/ovn-sid.ts";
-import { WAIT_TIMEOUT_MS } from "../../harness/wait.ts";
+import { startLab } from "#test/harness/lab/releases";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import type { LabPair } from "./compare.ts";
 import {
   applyToBothLabs,
@@ -20,7 +20,10 @@ import { LEARNED_ROUTE_SCENARIOS } from "./scenarios-learned.ts";
 import { PORT_SCENARIOS } from "./scenarios-ports.ts";
 import { SERVICE_MONITOR_SCENARIOS } from "./scenarios-services.ts";
 import { TRANSIT_ROUTER_SCENARIOS, TRANSIT_SWITCH_SCENARIOS } from "./scenarios-switches.ts";
-import { UNUSUAL_ADVERTISED_ROUTE_SCENARIOS, UNUSUAL_LEARNED_ROUTE_SCENARIOS } from "./scenarios-values.ts";
+import {
+  UNUSUAL_ADVERTISED_ROUTE_SCENARIOS,
+  UNUSUAL_LEARNED_ROUTE_SCENARIOS,
+} from "./scenarios-unusual-routes.ts";
 import { GATEWAY_SCENARIOS, ZONE_SCENARIOS } from "./scenarios-zones.ts";
 
 const SCENARIOS: readonly Scenario[] = [

@@ -6,9 +6,9 @@ import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { callUnixctl } from "../../../src/daemon/unixctl-client.ts";
-import type { UnixctlCommand } from "../../../src/daemon/unixctl-server.ts";
-import { UnixctlError, UnixctlServer } from "../../../src/daemon/unixctl-server.ts";
+import { callUnixctl } from "#daemon/unixctl-client";
+import type { UnixctlCommand } from "#daemon/unixctl-server";
+import { UnixctlError, UnixctlServer } from "#daemon/unixctl-server";
 
 function makePath(): string {
   const directory = mkdtempSync(join(tmpdir(), "unixctl-"));

@@ -84,10 +84,12 @@ test.each([
   ["past its doors", "words.ts", 1],
 ])("another room of the commands %s", (_way, file, expected) => {
   const { status, problems } = runImportCheck({
-    "src/commands/ctl/line/index.ts": `export { words } from "./words.ts";\n`,
+    "src/commands/ctl/command-line/index.ts": `export { words } from "./words.ts";\n`,
     "src/commands/ctl/line/words.ts": "export const words = 1;\n",
     "src/commands/ctl/run/run.ts": `import { words } from "../line/${file}";\n`,
   });
-  expect(problems.includes("others know src/commands/ctl/line by index.ts only")).toBe(expected === 1);
+  expect(problems.includes("others know src/commands/ctl/command-line by index.ts only")).toBe(
+    expected === 1,
+  );
   expect(status).toBe(expected);
 });

@@ -3,8 +3,8 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { makeTempDirectory } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
-import { ROOT } from "../../harness/programs/ours.ts";
+import { makeTempDirectory } from "#client/test/fixtures/index";
+import { ROOT } from "#test/harness/programs/built-programs";
 
 const run = (script: string, ...words: string[]) =>
   spawnSync(process.execPath, [join(ROOT, script), ...words], { encoding: "utf8" });

@@ -1,11 +1,11 @@
 /** `ovsdb-client-ts generate`: argv in, texts and an exit status out. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { canonicalizeSchema } from "./canonical.ts";
-import { parseDocumentation } from "./documentation.ts";
-import type { SchemaSelection } from "./module.ts";
-import { generateSchemaModule, isSameModule } from "./module.ts";
-import { readSchema } from "./source.ts";
+import { canonicalizeSchema } from "./canonicalize-schema.ts";
+import { readSchema } from "./read-schema.ts";
+import type { SchemaSelection } from "./schema-module.ts";
+import { generateSchemaModule, isSameModule } from "./schema-module.ts";
+import { parseDocumentation } from "./xml-documentation.ts";
 
 const USAGE = `usage: ovsdb-client-ts generate SCHEMA|REMOTE [OPTION...]
 

@@ -12,11 +12,11 @@ import type { OvsdbError } from "../errors.ts";
 import { asConnectionError, asOvsdbError, ConnectionError, ProtocolError, RequestError } from "../errors.ts";
 import { onTimeoutOrAbort } from "../support/wait.ts";
 import type { ByteStream } from "../transport/byte-stream.ts";
-import { describeSocketError, END_OF_FILE } from "../transport/reason.ts";
+import { describeSocketError, END_OF_FILE } from "../transport/socket-errors.ts";
 import { Framer } from "./framer.ts";
 import type { JsonObject, JsonValue } from "./json.ts";
 import { isJsonArray, isJsonObject, stringifyJson } from "./json.ts";
-import type { PartialMessage, PartialMessageReader } from "./spine.ts";
+import type { PartialMessage, PartialMessageReader } from "./partial-json-builder.ts";
 
 export interface ConnectionHandlers {
   /**

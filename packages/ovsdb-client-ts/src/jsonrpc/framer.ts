@@ -19,11 +19,11 @@
  */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { ProtocolError } from "../errors.ts";
-import { parseJsonWithBigInt } from "./exact.ts";
+import { parseJsonWithBigInt } from "./bigint-parser.ts";
 import type { JsonValue } from "./json.ts";
 import { LONG_INTEGER_DIGITS, parseJsonNative } from "./json.ts";
-import type { PartialMessageReader } from "./spine.ts";
-import { PartialJsonBuilder } from "./spine.ts";
+import type { PartialMessageReader } from "./partial-json-builder.ts";
+import { PartialJsonBuilder } from "./partial-json-builder.ts";
 
 export interface FramerOptions {
   /** Greatest size of one message in bytes. Default 1 GiB. */

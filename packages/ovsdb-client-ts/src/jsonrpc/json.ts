@@ -6,7 +6,7 @@
  * Invariant: `parseJson(stringifyJson(v))` equals `v` for every finite JsonValue with integers of at most 20
  * digits, the types of numbers included.
  */
-import { parseJsonWithBigInt } from "./exact.ts";
+import { parseJsonWithBigInt } from "./bigint-parser.ts";
 import type { JsonObject, JsonValue } from "./json-value.ts";
 import { isJsonArray } from "./json-value.ts";
 

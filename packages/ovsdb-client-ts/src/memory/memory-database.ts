@@ -4,8 +4,8 @@ import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonObject } from "../jsonrpc/json.ts";
 import type { ChangeSet } from "../replica/changes.ts";
 import { createChangeSet } from "../replica/changes.ts";
-import type { AnyRow } from "../replica/layout.ts";
-import { RowLayout, withClientColumnTypes } from "../replica/layout.ts";
+import type { AnyRow } from "../replica/row-layout.ts";
+import { RowLayout, withClientColumnTypes } from "../replica/row-layout.ts";
 import type { ReplicaTable } from "../replica/table.ts";
 import { TableStore } from "../replica/table.ts";
 import type { Uuid } from "../schema/atom.ts";
@@ -18,13 +18,13 @@ import type { CommitResult } from "../txn/commit.ts";
 import type { TransactionPayload } from "../txn/commit-host.ts";
 import type { PendingRow } from "../txn/pending-row.ts";
 import { Transaction } from "../txn/transaction.ts";
-import type { RowEdit } from "./change.ts";
-import { applyRowEdits } from "./change.ts";
-import type { ReferenceColumns } from "./referring.ts";
-import { getReferenceColumns } from "./referring.ts";
-import type { WritableTable } from "./table-copy.ts";
-import { CopyOnWriteTable } from "./table-copy.ts";
-import { isWaitSatisfied } from "./wait.ts";
+import type { RowEdit } from "./apply-edits.ts";
+import { applyRowEdits } from "./apply-edits.ts";
+import type { WritableTable } from "./copy-on-write-table.ts";
+import { CopyOnWriteTable } from "./copy-on-write-table.ts";
+import { isWaitSatisfied } from "./evaluate-wait.ts";
+import type { ReferenceColumns } from "./reference-columns.ts";
+import { getReferenceColumns } from "./reference-columns.ts";
 
 /** Whatever has rows to be copied: a replica, or another database in memory. */
 export interface CopySource<S extends OvsSchema> {

@@ -8,7 +8,7 @@
  */
 import type { Connection } from "../jsonrpc/connection.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
-import { queryTransactionHistory } from "../replica/rowless.ts";
+import { queryTransactionHistory } from "../replica/empty-monitor.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
 import type { Session } from "../session/session.ts";

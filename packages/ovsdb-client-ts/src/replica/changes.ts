@@ -4,7 +4,7 @@ import type { Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
 import type { ColumnName, Row, TableName } from "../schema/infer.ts";
 import type { OvsSchema } from "../schema/schema.ts";
-import type { AnyRow } from "./layout.ts";
+import type { AnyRow } from "./row-layout.ts";
 
 /** A row that came (`old` null), went (`new` null) or changed. Typed by its table's name. */
 export type Change<S extends OvsSchema = OvsSchema> = {

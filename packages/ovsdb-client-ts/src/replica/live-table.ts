@@ -4,10 +4,10 @@ import type { Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
 import { callListener } from "../support/listeners.ts";
 import type { AnyChange } from "./changes.ts";
-import type { AnyRow, RowLayout } from "./layout.ts";
-import type { OrderedIndex } from "./ordered-rows.ts";
-import { OrderedRowIndex } from "./ordered-rows.ts";
+import type { OrderedIndex } from "./ordered-index.ts";
+import { OrderedRowIndex } from "./ordered-index.ts";
 import { extractReferences, getReferencedTable } from "./references.ts";
+import type { AnyRow, RowLayout } from "./row-layout.ts";
 import type { ReplicaTable } from "./table.ts";
 import { TableStore } from "./table.ts";
 

@@ -16,19 +16,19 @@
  * (`onResult`), so no update overtakes the dump that it builds on.
  */
 import { ConnectionError, isUnknownMethod, OvsdbError, ProtocolError } from "../errors.ts";
-import { checkObjectReply } from "../jsonrpc/answers.ts";
+import { checkObjectReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray } from "../jsonrpc/json.ts";
-import type { PartialMessage } from "../jsonrpc/spine.ts";
+import type { PartialMessage } from "../jsonrpc/partial-json-builder.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 import type { DatabaseSchema, TableSchema } from "../schema/schema.ts";
 import { findConditionColumn } from "../wire/condition.ts";
 import type { AnyChange } from "./changes.ts";
 import type { ConditionSet, SentConditions } from "./conditions.ts";
 import { encodeWhere, getConditionColumns } from "./conditions.ts";
-import { InitialDump } from "./dump.ts";
-import { queryTransactionHistory, watchSchemaChanges } from "./rowless.ts";
+import { queryTransactionHistory, watchSchemaChanges } from "./empty-monitor.ts";
+import { InitialDump } from "./initial-dump.ts";
 import type { TableStore } from "./table.ts";
 import type { UpdateFormat } from "./updates.ts";
 import { decodeDump, decodeUpdates, predecodeRows } from "./updates.ts";

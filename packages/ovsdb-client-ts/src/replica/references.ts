@@ -3,7 +3,7 @@ import type { Atom, Datum, Uuid, UuidTarget } from "../schema/atom.ts";
 import type { Row, TableName } from "../schema/infer.ts";
 import type { ColumnSchema, OvsSchema } from "../schema/schema.ts";
 import type { AnyChange } from "./changes.ts";
-import type { AnyRow } from "./layout.ts";
+import type { AnyRow } from "./row-layout.ts";
 
 /**
  * The table that a column's values refer to (its values, if it is a map both of whose sides do); null if it

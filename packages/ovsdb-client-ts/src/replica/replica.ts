@@ -17,13 +17,13 @@ import type { AnyChange, ChangeSet } from "./changes.ts";
 import { createChangeSet } from "./changes.ts";
 import type { Where } from "./conditions.ts";
 import { ConditionSet, checkWhere, encodeWhere } from "./conditions.ts";
-import { RowLayout } from "./layout.ts";
 import type { LiveTable } from "./live-table.ts";
 import { LiveTableStore } from "./live-table.ts";
 import type { MonitorMethod, OutstandingRequest } from "./monitor.ts";
 import { Monitor } from "./monitor.ts";
 import type { RefRows } from "./references.ts";
 import { extractReferences, getPreviousRows, getReferencedTable } from "./references.ts";
+import { RowLayout } from "./row-layout.ts";
 import { Snapshot } from "./snapshot.ts";
 import type { TableStore } from "./table.ts";
 import type {

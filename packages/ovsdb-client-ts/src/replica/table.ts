@@ -7,9 +7,9 @@
 import { SchemaError } from "../errors.ts";
 import type { JsonObject } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";
-import type { AnyRow, RowLayout } from "./layout.ts";
 import type { Index, IndexKey, KeyExtractor } from "./row-index.ts";
 import { createColumnKeyExtractor, createComputedKeyExtractor, RowIndex } from "./row-index.ts";
+import type { AnyRow, RowLayout } from "./row-layout.ts";
 
 /**
  * A table of a replica, to be read. Rows are immutable, and stay the same objects while they don't change.

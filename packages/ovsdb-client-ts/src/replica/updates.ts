@@ -12,7 +12,7 @@ import { ProtocolError } from "../errors.ts";
 import type { Uuid } from "../schema/atom.ts";
 import { toUuid } from "../schema/atom.ts";
 import { AnyChange } from "./changes.ts";
-import type { AnyRow, RowLayout } from "./layout.ts";
+import type { AnyRow, RowLayout } from "./row-layout.ts";
 import type { TableStore } from "./table.ts";
 
 type JsonObject = Readonly<Record<string, unknown>>;

@@ -9,7 +9,7 @@
 import { setImmediate } from "node:timers";
 import type { OvsdbError } from "../errors.ts";
 import { asConnectionError, ConnectionError } from "../errors.ts";
-import { checkEchoReply } from "../jsonrpc/answers.ts";
+import { checkEchoReply } from "../jsonrpc/check-reply.ts";
 import { Connection } from "../jsonrpc/connection.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
@@ -18,9 +18,9 @@ import type { ByteStream } from "../transport/byte-stream.ts";
 import { connect } from "../transport/connect.ts";
 import type { Listener } from "../transport/listen.ts";
 import { listen } from "../transport/listen.ts";
-import { END_OF_FILE } from "../transport/reason.ts";
 import type { ActiveRemote, PassiveRemote, Remote } from "../transport/remote.ts";
 import { formatRemote, isPassive, parseRemotes } from "../transport/remote.ts";
+import { END_OF_FILE } from "../transport/socket-errors.ts";
 import { Reconnect } from "./reconnect.ts";
 import type { Log, LogModule, SessionOptions } from "./types.ts";
 

@@ -14,7 +14,7 @@
  * `steal` and `unlock`, and notifications count only when no `unlock` is unanswered.
  */
 import { asOvsdbError, ConnectionError, OvsdbError, ProtocolError } from "../errors.ts";
-import { checkObjectReply } from "../jsonrpc/answers.ts";
+import { checkObjectReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonObject } from "../jsonrpc/json.ts";

@@ -19,7 +19,7 @@
  */
 
 import { asOvsdbError, ConnectionError, OvsdbError, UnsuitableServerError } from "../errors.ts";
-import { checkEchoReply } from "../jsonrpc/answers.ts";
+import { checkEchoReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { monotonicNow } from "../support/clock.ts";
@@ -28,11 +28,11 @@ import { notifyListeners } from "../support/listeners.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { waitFor, withRemainingTimeout } from "../support/wait.ts";
 import { JsonrpcSession } from "./jsonrpc-session.ts";
-import type { DatabaseStatus } from "./leader.ts";
-import { checkServer, formatMissingDatabase } from "./leader.ts";
 import type { Lock } from "./locks.ts";
 import { LockManager } from "./locks.ts";
-import { ServerStatusMonitor } from "./server-database.ts";
+import type { DatabaseStatus } from "./server-check.ts";
+import { checkServer, formatMissingDatabase } from "./server-check.ts";
+import { ServerStatusMonitor } from "./server-status-monitor.ts";
 import type {
   Log,
   SessionOptions,

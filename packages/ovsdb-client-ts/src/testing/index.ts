@@ -12,6 +12,6 @@ export {
   startCluster,
   startRelay,
 } from "./cluster.ts";
-export { formatDatabaseFile } from "./file.ts";
+export { formatDatabaseFile } from "./database-file.ts";
 export type { Seed } from "./seed.ts";
 export { type Server, type ServerListenOptions, type StandaloneOptions, startStandalone } from "./server.ts";

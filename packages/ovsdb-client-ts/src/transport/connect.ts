@@ -10,13 +10,18 @@ import type { TLSSocket } from "node:tls";
 import { connect as connectTls } from "node:tls";
 import { ConnectionError } from "../errors.ts";
 import { waitFor } from "../support/wait.ts";
-import { findCaFileToBootstrap, saveBootstrapCa } from "./bootstrap.ts";
+import { findCaFileToBootstrap, saveBootstrapCa } from "./bootstrap-ca.ts";
 import type { SocketAddress } from "./bun-socket.ts";
 import type { ByteStream } from "./byte-stream.ts";
-import { getPeerCertificateChain } from "./presented.ts";
-import { describeSocketError, END_OF_FILE, isCertificateRejected, isUnknownCaError } from "./reason.ts";
+import { getPeerCertificateChain } from "./certificate-chain.ts";
 import type { ActiveRemote } from "./remote.ts";
 import { formatRemote, parseRemote } from "./remote.ts";
+import {
+  describeSocketError,
+  END_OF_FILE,
+  isCertificateRejected,
+  isUnknownCaError,
+} from "./socket-errors.ts";
 import type { Credentials, TlsOptions } from "./tls.ts";
 import {
   findKeyPairError,

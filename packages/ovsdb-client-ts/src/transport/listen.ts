@@ -6,11 +6,11 @@ import type { ListenOptions, Server, Socket } from "node:net";
 import { createServer } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
 import { ConnectionError } from "../errors.ts";
-import { findCaFileToBootstrap } from "./bootstrap.ts";
+import { findCaFileToBootstrap } from "./bootstrap-ca.ts";
 import type { ByteStream } from "./byte-stream.ts";
-import { describeSocketError } from "./reason.ts";
 import type { PassiveRemote } from "./remote.ts";
 import { formatRemote } from "./remote.ts";
+import { describeSocketError } from "./socket-errors.ts";
 import type { TlsOptions } from "./tls.ts";
 import { findKeyPairError, findNameMismatch, loadCredentials, loadCredentialsToBootstrap } from "./tls.ts";
 

@@ -13,8 +13,8 @@ import { isIP } from "node:net";
 import type { PeerCertificate, SecureContextOptions } from "node:tls";
 import { checkServerIdentity, DEFAULT_CIPHERS } from "node:tls";
 import { ConnectionError } from "../errors.ts";
-import { findCaFileToBootstrap } from "./bootstrap.ts";
-import { describeSocketError } from "./reason.ts";
+import { findCaFileToBootstrap } from "./bootstrap-ca.ts";
+import { describeSocketError } from "./socket-errors.ts";
 
 export interface TlsOptions {
   /** PEM file with the private key (`--private-key`). */

@@ -5,7 +5,7 @@
  */
 import { SchemaError } from "../errors.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
-import type { AnyRow } from "../replica/layout.ts";
+import type { AnyRow } from "../replica/row-layout.ts";
 import type { Datum, Uuid } from "../schema/atom.ts";
 import type { DatumInput } from "../schema/infer.ts";
 import type { TableSchema } from "../schema/schema.ts";

@@ -7,8 +7,8 @@
  */
 import { OvsdbError, SchemaError } from "../errors.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
-import type { AnyRow } from "../replica/layout.ts";
 import type { IndexKey } from "../replica/row-index.ts";
+import type { AnyRow } from "../replica/row-layout.ts";
 import type { Integer, Uuid } from "../schema/atom.ts";
 import { isUuid } from "../schema/atom.ts";
 import type {

@@ -4,7 +4,7 @@ import { ConnectionError, ProtocolError, RequestError, TimeoutError } from "../.
 import { parseServerError } from "../../src/jsonrpc/connection.ts";
 import type { JsonValue } from "../../src/jsonrpc/json.ts";
 import { stringifyJson } from "../../src/jsonrpc/json.ts";
-import { createScriptedConnection } from "./scripted.ts";
+import { createScriptedConnection } from "./scripted-connection.ts";
 
 const reply = (id: number, result: JsonValue) => ({ id, result, error: null });
 

@@ -5,7 +5,7 @@ import type { FramerOptions } from "../../src/jsonrpc/framer.ts";
 import { Framer } from "../../src/jsonrpc/framer.ts";
 import type { JsonValue } from "../../src/jsonrpc/json.ts";
 import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
-import { jsonArbitrary } from "./values.ts";
+import { jsonArbitrary } from "./arbitraries.ts";
 
 function frame(chunks: Iterable<Uint8Array>, options?: FramerOptions): JsonValue[] {
   const messages: JsonValue[] = [];

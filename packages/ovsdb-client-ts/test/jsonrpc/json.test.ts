@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { parseJsonWithBigInt } from "../../src/jsonrpc/exact.ts";
+import { parseJsonWithBigInt } from "../../src/jsonrpc/bigint-parser.ts";
 import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
-import { jsonArbitrary } from "./values.ts";
+import { jsonArbitrary } from "./arbitraries.ts";
 
 test("what was written is read back as it was, types of numbers included", () => {
   fc.assert(

@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ConnectionError, OvsdbError } from "../../src/errors.ts";
 import type { Lock } from "../../src/session/locks.ts";
 import { startProxy, startStandalone } from "../fixtures/index.ts";
-import { attachRecorder, schema, startSession, TIMEOUT_MS } from "./sessions.ts";
+import { attachRecorder, schema, startSession, TIMEOUT_MS } from "./helpers.ts";
 
 async function twoSessions() {
   const server = await startStandalone({ schema });

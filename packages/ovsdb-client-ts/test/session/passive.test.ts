@@ -1,7 +1,7 @@
 import { createServer } from "node:net";
 import { describe, expect, test, vi } from "vitest";
 import { Session } from "../../src/session/session.ts";
-import { attachRecorder, startSession, startTestServer, TIMEOUT_MS, waitForState } from "./sessions.ts";
+import { attachRecorder, startSession, startTestServer, TIMEOUT_MS, waitForState } from "./helpers.ts";
 
 describe("passive", () => {
   test("the server connects to us, also anew", async () => {

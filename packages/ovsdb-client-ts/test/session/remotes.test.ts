@@ -8,7 +8,7 @@ import {
   startTestServer,
   TIMEOUT_MS,
   waitForState,
-} from "./sessions.ts";
+} from "./helpers.ts";
 
 test("a connection to a server that is no longer named is left for the new one at once", async () => {
   const [first, second] = [await startTestServer(), await startTestServer()];

@@ -22,7 +22,7 @@ import {
   startTestServer,
   TIMEOUT_MS,
   waitForState,
-} from "./sessions.ts";
+} from "./helpers.ts";
 
 describe("up", () => {
   test("over unix, tcp and ssl", async () => {

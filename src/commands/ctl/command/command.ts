@@ -18,9 +18,9 @@ import type {
   Uuid,
   Where,
 } from "ovsdb-client-ts";
-import type { DatabaseName } from "../../../core/databases.ts";
-import type { OutputTable } from "../datum/index.ts";
-import type { SymbolTable } from "./symbols.ts";
+import type { OutputTable } from "#commands/shared/datum/index";
+import type { DatabaseName } from "#core/util/default-remotes";
+import type { SymbolTable } from "./symbol-table.ts";
 
 /** A row of any table. */
 export type AnyRow = Row<OvsSchema, string>;

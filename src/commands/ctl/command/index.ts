@@ -12,4 +12,4 @@ export {
   type Program,
   TryAgain,
 } from "./command.ts";
-export { SymbolTable } from "./symbols.ts";
+export { SymbolTable } from "./symbol-table.ts";

@@ -2,7 +2,7 @@
  * Death by a signal as the C programs die: the log says so, and whoever waits for the process sees which
  * signal it was.
  */
-import type { Logger } from "../../../daemon/log.ts";
+import type { Logger } from "#daemon/logger";
 
 const SIGNAL_DESCRIPTIONS = {
   SIGHUP: "signal 1 (Hangup)",

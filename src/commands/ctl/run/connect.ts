@@ -9,11 +9,11 @@ import {
   SchemaError,
   UnsuitableServerError,
 } from "ovsdb-client-ts";
-import { toPrintable } from "../../../core/printable.ts";
-import type { Logger } from "../../../daemon/log.ts";
-import { CommandError, keepCompiled } from "../../cli/index.ts";
-import type { LoadedCommandLine } from "./line.ts";
-import { collectPrerequisites } from "./needs.ts";
+import { CommandError, keepCompiled } from "#commands/shared/index";
+import { toPrintable } from "#core/util/printable";
+import type { Logger } from "#daemon/logger";
+import type { LoadedCommandLine } from "./load-handlers.ts";
+import { collectPrerequisites } from "./prerequisites.ts";
 
 /** Milliseconds between tries, where there are several: an election in a cluster takes about a second. */
 const RECONNECT_BACKOFF_MS = { min: 100, max: 1000 };

@@ -8,13 +8,13 @@
  */
 import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbError, ProtocolError } from "ovsdb-client-ts";
-import { CommandError } from "../../cli/index.ts";
-import { TransactionAttempt } from "./attempt.ts";
+import { CommandError } from "#commands/shared/index";
+import { handleCommitResult } from "./commit-result.ts";
 import { connectionFailedError } from "./connect.ts";
-import type { LoadedCommandLine } from "./line.ts";
-import type { Prerequisites } from "./needs.ts";
-import { collectPrerequisites } from "./needs.ts";
-import { handleCommitResult } from "./outcome.ts";
+import type { LoadedCommandLine } from "./load-handlers.ts";
+import type { Prerequisites } from "./prerequisites.ts";
+import { collectPrerequisites } from "./prerequisites.ts";
+import { TransactionAttempt } from "./transaction-attempt.ts";
 import { waitForReplicaChange, waitForSouthbound } from "./wait.ts";
 
 /** Where lines run: the connection to the database, and copies of what they need. */

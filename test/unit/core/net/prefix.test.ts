@@ -17,7 +17,7 @@ import {
   parsePrefix,
   parseRoutePrefix,
   prefixContains,
-} from "../../../../src/core/net/prefix.ts";
+} from "#core/net/prefix";
 
 function prefix(text: string) {
   const parsed = parsePrefix(text);

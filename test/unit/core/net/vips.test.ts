@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { formatPrefix } from "../../../../src/core/net/prefix.ts";
-import { parseVip } from "../../../../src/core/net/vips.ts";
+import { formatPrefix } from "#core/net/prefix";
+import { parseVip } from "#core/net/vips";
 
 /** Keys of Load_Balancer.vips, and what northd makes of them: 23.03.1 and 26.03.1 agree. */
 const KEYS: readonly (readonly [string, string | null])[] = [

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { isSameModule } from "../../../../packages/ovsdb-client-ts/src/generate/module.ts";
-import { generateSchemaModules } from "../../../../scripts/schema/modules.ts";
+import { isSameModule } from "#client/src/generate/schema-module";
+import { generateSchemaModules } from "#scripts/schema/modules";
 
 const root = join(import.meta.dirname, "../../../..");
 

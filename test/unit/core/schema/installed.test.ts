@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from "node:fs";
 import type { BaseType, ColumnSchema, DatabaseSchema, OvsSchema } from "ovsdb-client-ts";
 import { parseSchema } from "ovsdb-client-ts";
 import { describe, expect, it } from "vitest";
-import { icNb } from "../../../../src/core/schema/ic-nb.ts";
-import { icSb } from "../../../../src/core/schema/ic-sb.ts";
-import { nb } from "../../../../src/core/schema/nb.ts";
-import { sb } from "../../../../src/core/schema/sb.ts";
+import { icNb } from "#core/schema/ic-nb";
+import { icSb } from "#core/schema/ic-sb";
+import { nb } from "#core/schema/nb";
+import { sb } from "#core/schema/sb";
 
 const DIRECTORIES = ["/usr/share/ovn", "/usr/local/share/ovn"];
 

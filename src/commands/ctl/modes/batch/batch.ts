@@ -6,17 +6,22 @@
  * The next line begins when the one before it is committed, since it sees what that one did.
  */
 import type { OvsdbClient } from "ovsdb-client-ts";
-import { CommandError, writeEscaped } from "../../../cli/index.ts";
-import { ProgressLine } from "../../../cli/progress.ts";
-import type { Command } from "../../command/index.ts";
-import type { BatchSettings, OptionTable, ParsedCommand } from "../../line/index.ts";
-import { allOptions, parseBatchOptions, parseCommands } from "../../line/index.ts";
-import type { ExecutionHost, LoadedCommandLine, OutputWriter, ParsedCommandLine } from "../../run/index.ts";
-import { connectToDatabase, executeCommandLine, loadHandlers, ReplicaCache } from "../../run/index.ts";
+import type { Command } from "#commands/ctl/command/index";
+import type { BatchSettings, OptionTable, ParsedCommand } from "#commands/ctl/command-line/index";
+import { allOptions, parseBatchOptions, parseCommands } from "#commands/ctl/command-line/index";
+import type {
+  ExecutionHost,
+  LoadedCommandLine,
+  OutputWriter,
+  ParsedCommandLine,
+} from "#commands/ctl/run/index";
+import { connectToDatabase, executeCommandLine, loadHandlers, ReplicaCache } from "#commands/ctl/run/index";
+import { CommandError, writeEscaped } from "#commands/shared/index";
+import { ProgressLine } from "#commands/shared/progress";
 import { runOneShot } from "../one-shot.ts";
 import type { InputLine } from "./input.ts";
 import { formatInputName, readLines } from "./input.ts";
-import { splitShellWords } from "./words.ts";
+import { splitShellWords } from "./shell-words.ts";
 
 /** What all lines of a batch share. */
 export type CtlBatchContext = Omit<ParsedCommandLine, "commands">;

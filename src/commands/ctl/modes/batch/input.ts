@@ -4,8 +4,8 @@
  */
 import { createReadStream } from "node:fs";
 import type { Readable } from "node:stream";
-import { describeErrno } from "../../../../core/system-error.ts";
-import { CommandError } from "../../../cli/index.ts";
+import { CommandError } from "#commands/shared/index";
+import { describeErrno } from "#core/util/system-error";
 
 /** A line of the input, its end left out, and its number, from 1. */
 export interface InputLine {

@@ -3,12 +3,12 @@
  * Mode"). Nothing is loaded for it but the socket; what the line says is the daemon's business.
  */
 import { resolve } from "node:path";
-import type { Environment } from "../../../../core/databases.ts";
-import { getRunDirectory } from "../../../../core/databases.ts";
-import type { Logger } from "../../../../daemon/log.ts";
-import { CommandError, writeEscaped } from "../../../cli/index.ts";
-import type { Program } from "../../command/index.ts";
-import type { GlobalLine } from "../../line/index.ts";
+import type { Program } from "#commands/ctl/command/index";
+import type { GlobalLine } from "#commands/ctl/command-line/index";
+import { CommandError, writeEscaped } from "#commands/shared/index";
+import type { Environment } from "#core/util/default-remotes";
+import { getRunDirectory } from "#core/util/default-remotes";
+import type { Logger } from "#daemon/logger";
 
 /**
  * The control socket of the daemon that is to run a line; null: none is, the line runs in this process.
@@ -44,7 +44,7 @@ export async function runThroughDaemon(
   socket: string,
   print: (text: string) => void,
 ): Promise<number> {
-  const { callUnixctl, UnixctlConnectionError } = await import("../../../../daemon/unixctl-client.ts");
+  const { callUnixctl, UnixctlConnectionError } = await import("#daemon/unixctl-client");
   try {
     const reply = await callUnixctl(socket, "run", [...forLine, "--", ...rest]);
     if ("result" in reply) print(reply.result);

@@ -7,14 +7,14 @@
  * the server is away, lines wait for it.
  */
 import { resolve } from "node:path";
-import { getRunDirectory } from "../../../../core/databases.ts";
-import { closeInspector } from "../../../../daemon/debugger.ts";
-import type { Logger } from "../../../../daemon/log.ts";
-import { createExitCommand, createPidfile, openControlSocket } from "../../../../daemon/start.ts";
-import { formatInternalError } from "../../../cli/index.ts";
-import { formatProgramInfo } from "../../line/index.ts";
-import type { CtlDaemonContext } from "./lines.ts";
-import { DaemonRequestHandler } from "./lines.ts";
+import { formatProgramInfo } from "#commands/ctl/command-line/index";
+import { formatInternalError } from "#commands/shared/index";
+import { getRunDirectory } from "#core/util/default-remotes";
+import { closeInspector } from "#daemon/debugger";
+import type { Logger } from "#daemon/logger";
+import { createExitCommand, createPidfile, openControlSocket } from "#daemon/startup";
+import type { CtlDaemonContext } from "./request-handler.ts";
+import { DaemonRequestHandler } from "./request-handler.ts";
 
 /**
  * Runs the daemon until it is told to end, by `exit` or a signal.

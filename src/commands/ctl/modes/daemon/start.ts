@@ -1,10 +1,11 @@
 /** `--detach`: starts the daemon in the background; in the background, is the daemon. */
-import { daemonize } from "../../../../daemon/daemonize.ts";
-import type { Logger } from "../../../../daemon/log.ts";
-import { DaemonError } from "../../../../daemon/start.ts";
-import { writeStdio } from "../../../../daemon/write.ts";
-import { CommandError } from "../../../cli/index.ts";
-import type { CtlDaemonContext } from "./lines.ts";
+
+import { CommandError } from "#commands/shared/index";
+import { daemonize } from "#daemon/daemonize";
+import type { Logger } from "#daemon/logger";
+import { DaemonError } from "#daemon/startup";
+import { writeStdio } from "#daemon/stdio";
+import type { CtlDaemonContext } from "./request-handler.ts";
 
 /**
  * Prints the path of the daemon's control socket once it listens.

@@ -1,0 +1,212 @@
+/** A controller as a process: ours, or the C program. What it costs is read from the kernel's accounting. */
+import type { ChildProcess } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { programAt } from "../foreign.ts";
+import { readCpuTimeMs } from "./cpu.ts";
+import type { Servers } from "./databases.ts";
+import { NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./report.ts";
+import { StepTimeoutError } from "./row-counter.ts";
+import { RuntimeProbe } from "./runtime-probe.ts";
+
+// The bundle that runs this lies in dist/run.
+const root = join(import.meta.dirname, "../..");
+const IDLE_WINDOW_MS = 150;
+/** CPU time in that while which is still quiet: an idle Node.js has a timer now and then. */
+const MAX_IDLE_CPU_MS = 2;
+const IDLE_TIMEOUT_MS = 120_000;
+
+/** Something to be measured. */
+export interface ControllerVariant {
+  readonly name: string;
+  readonly schemas: string;
+  /** Milliseconds of CPU time in a while in which it does nothing. */
+  readonly quietCpu: number;
+  /** How many relays it needs; default: none. */
+  readonly relays?: number;
+  /** In its own words. */
+  version(): string;
+  command(servers: Servers, directory: string): { program: string; args: string[]; env?: NodeJS.ProcessEnv };
+}
+
+/**
+ * The controller of this package, or another build of it, as a daemon.
+ *
+ * @param profiles a directory to which each process writes a profile of its CPU time, for people who look for
+ *   what to improve
+ */
+export function nodeVariant(
+  bundle = join(root, "dist/ovn-ic.cjs"),
+  name = NODE_VARIANT_NAME,
+  profiles?: string,
+): ControllerVariant {
+  const profiling =
+    profiles === undefined
+      ? []
+      : ["--cpu-prof", "--cpu-prof-interval=2000", `--cpu-prof-dir=${resolve(profiles)}`];
+  return {
+    name,
+    schemas: "/usr/share/ovn",
+    // A profiler is never quiet.
+    quietCpu: profiles === undefined ? MAX_IDLE_CPU_MS : 40 * MAX_IDLE_CPU_MS,
+    version: () => runOnce(process.execPath, bundle, "--version"),
+    command: (servers, directory) => ({
+      program: process.execPath,
+      args: [...profiling, bundle, ...daemonOptions(directory), ...remoteOptions(servers)],
+      env: { NODE_OPTIONS: RuntimeProbe.nodeOptions(root), OVN_IC_BENCH_PROBE: RuntimeProbe.file(directory) },
+    }),
+  };
+}
+
+/** The same, reading the global southbound database from relays: each zone from one of so many. */
+export function withRelays(variant: ControllerVariant, relays: number): ControllerVariant {
+  return {
+    ...variant,
+    name: `${variant.name}, ${relays} relay${relays === 1 ? "" : "s"}`,
+    relays,
+    command(servers, directory) {
+      const { args, ...rest } = variant.command(servers, directory);
+      return { ...rest, args: [...args, `--ic-sb-read=${servers.icSbRelay?.remote}`] };
+    },
+  };
+}
+
+/** Our programs as one executable, if that was built: it is measured beside those that Node.js runs. */
+export function findNativeVariants(): ControllerVariant[] {
+  const path = join(root, "dist/native/ovn-ic");
+  return existsSync(path) ? [executableVariant(path)] : [];
+}
+
+/** What is at a path: another build of ours (`dist/ovn-ic.cjs` of some tree), or an executable. */
+export function variantFromPath(path: string): ControllerVariant {
+  return path.endsWith(".cjs") ? nodeVariant(resolve(path), path) : executableVariant(path);
+}
+
+function executableVariant(path: string): ControllerVariant {
+  const { words, schemas } = programAt(path);
+  const version = runOnce(...words, "--version");
+  return {
+    name: version.includes("ovn-ic-tools") ? NATIVE_VARIANT_NAME : version.replace("ovn-ic", "C"),
+    schemas,
+    quietCpu: MAX_IDLE_CPU_MS,
+    version: () => version,
+    command(servers, directory) {
+      const [program = "", ...args] = [...words, ...daemonOptions(directory), ...remoteOptions(servers)];
+      return { program, args };
+    },
+  };
+}
+
+function daemonOptions(directory: string): string[] {
+  return ["-vconsole:off", "-vsyslog:off", `--unixctl=${controlSocket(directory)}`];
+}
+
+function controlSocket(directory: string): string {
+  return join(directory, "ovn-ic.ctl");
+}
+
+function runOnce(program = "", ...args: readonly string[]): string {
+  return execFileSync(program, args, { encoding: "utf8" }).split("\n")[0] ?? "";
+}
+
+function remoteOptions(servers: Servers): string[] {
+  return [
+    `--ovnnb-db=${servers.nb.remote}`,
+    `--ovnsb-db=${servers.sb.remote}`,
+    `--ic-nb-db=${servers.icNb.remote}`,
+    `--ic-sb-db=${servers.icSb.remote}`,
+  ];
+}
+
+const EXIT_TIMEOUT_MS = 10_000;
+
+/** A running one. */
+export class ControllerProcess {
+  readonly directory = mkdtempSync("/tmp/ov-bench-");
+  readonly probe: RuntimeProbe | null;
+  readonly #quietCpu: number;
+  readonly #child: ChildProcess;
+  readonly #exited: Promise<void>;
+  /** Rejects if it ends by itself. */
+  readonly ended: Promise<never>;
+  #gone = false;
+
+  constructor(variant: ControllerVariant, servers: Servers) {
+    const { program, args, env } = variant.command(servers, this.directory);
+    this.#quietCpu = variant.quietCpu;
+    const log = openSync(join(this.directory, "log"), "a");
+    const environment = { ...process.env, OVN_RUNDIR: this.directory, ...env };
+    this.#child = spawn("setpriv", ["--pdeathsig", "KILL", program, ...args], {
+      stdio: ["ignore", log, log],
+      env: environment,
+    });
+    closeSync(log);
+    this.probe = env === undefined ? null : new RuntimeProbe(this.directory, this.pid);
+    this.#exited = new Promise((done) => {
+      const gone = () => {
+        this.#gone = true;
+        done();
+      };
+      this.#child.once("exit", gone);
+      this.#child.once("error", gone);
+    });
+    this.ended = this.#exited.then(() => Promise.reject(new StepTimeoutError(this.#logTail)));
+    // It may end when nobody waits for anything.
+    this.ended.catch(() => {});
+  }
+
+  /** Where it answers questions. */
+  get control(): string {
+    return controlSocket(this.directory);
+  }
+
+  get pid(): number {
+    return this.#child.pid ?? 0;
+  }
+
+  /** @throws Error if it has ended by itself. */
+  check(): void {
+    if (this.#gone) throw new StepTimeoutError(this.#logTail);
+  }
+
+  get #logTail(): string {
+    const log = join(this.directory, "log");
+    return `it has ended: ${existsSync(log) ? readFileSync(log, "utf8") : ""}`;
+  }
+
+  /** Milliseconds of CPU time so far, of all threads. */
+  get cpu(): number {
+    return readCpuTimeMs(this.pid);
+  }
+
+  /** MiB of memory: resident now, and at most so far. */
+  get memory(): { now: number; peak: number } {
+    const status = readFileSync(`/proc/${this.pid}/status`, "latin1");
+    const of = (name: string) => Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1]) / 1024;
+    return { now: of("VmRSS"), peak: of("VmHWM") };
+  }
+
+  /** Waits until it has done nothing for a while. */
+  async waitUntilIdle(): Promise<void> {
+    const deadline = performance.now() + IDLE_TIMEOUT_MS;
+    for (let before = this.cpu; performance.now() < deadline; ) {
+      await delay(IDLE_WINDOW_MS);
+      this.check();
+      const now = this.cpu;
+      if (now - before < this.#quietCpu) return;
+      before = now;
+    }
+    throw new StepTimeoutError(`not quiet after ${IDLE_TIMEOUT_MS / 1000} s`);
+  }
+
+  async stop(): Promise<void> {
+    this.#child.kill("SIGTERM");
+    // C takes signals between two passes only, and one may take many minutes.
+    const impatient = setTimeout(() => this.#child.kill("SIGKILL"), EXIT_TIMEOUT_MS);
+    await this.#exited;
+    clearTimeout(impatient);
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,304 @@
+/**
+ * What the four databases of a zone hold before its controller starts: transit switches with a router of this
+ * zone on each that it is attached to, other zones that advertise routes there, and, since there is no
+ * northd, what northd would have made of it.
+ *
+ * All uuids are chosen here, so that every run begins with the same rows.
+ */
+import type { DatabaseName } from "#core/util/default-remotes";
+
+export interface Dataset {
+  readonly switches: number;
+  /** On how many of them, the first ones, this zone has a router. */
+  readonly attached: number;
+  /** Of other zones, spread evenly over the switches. */
+  readonly routes: number;
+  /** Whether all switches have the same prefixes, as the networks of tenants do. */
+  readonly samePrefixes: boolean;
+  /** Whether these are of IPv6. */
+  readonly ipv6: boolean;
+  /** Static routes of each of this zone's routers, which it advertises. */
+  readonly ownRoutes: number;
+  readonly otherZones: number;
+  /** Ports of each other zone on each switch. */
+  readonly portsPerZone: number;
+  /** Switch ports, and as many port bindings, that have nothing to do with interconnection. */
+  readonly unrelated: number;
+  /** Whether SB has the bindings of other zones' ports already. */
+  readonly remoteBindings: boolean;
+}
+
+/** A row to be inserted. */
+export interface RowInsert {
+  readonly database: DatabaseName;
+  readonly table: string;
+  readonly uuid: string;
+  readonly row: Readonly<Record<string, unknown>>;
+}
+
+export const PORTS_PER_SWITCH = 1000;
+/** A deny list with this prefix keeps every tenth route out. */
+export const FILTERED_PREFIX = "172.16.0.0/12";
+
+const ROW_KINDS = [
+  "ts",
+  "dp",
+  "ls",
+  "lsp",
+  "lr",
+  "lrp",
+  "localLrp",
+  "binding",
+  "peer",
+  "crp",
+  "lrDatapath",
+  "lsDatapath",
+  "route",
+  "icPort",
+  "zone",
+  "gateway",
+  "encap",
+  "chassis",
+  "chassisEncap",
+  "remoteBinding",
+  "unrelatedLs",
+  "unrelatedLsp",
+  "unrelatedPb",
+  "unrelatedDp",
+  "global",
+  "addedPort",
+  "ownRoute",
+] as const;
+
+/** The uuid of the n-th object of a kind. */
+export function makeUuid(kind: (typeof ROW_KINDS)[number], n: number): string {
+  const hex = (value: number) => (value >>> 0).toString(16).padStart(8, "0");
+  const code = ROW_KINDS.indexOf(kind);
+  // The servers and the C programs hash a uuid by its first 32 bits: these must be spread, as those of random
+  // ones are.
+  const spread = Math.imul(n * ROW_KINDS.length + code + 1, 0x9e3779b1);
+  return `${hex(spread)}-0000-4000-8000-${hex(code).slice(-4)}${hex(n)}`;
+}
+
+export function switchName(n: number): string {
+  return `ts${n}`;
+}
+
+/** A route of another zone. Every tenth one lies in a range of its own. */
+export function routeRow(dataset: Dataset, n: number): Record<string, unknown> {
+  const zone = Math.floor(n / dataset.switches) % dataset.otherZones;
+  const part = (m: number) => `${(m >> 8) & 255}.${m & 255}/32`;
+  const net = dataset.samePrefixes ? Math.floor(n / dataset.switches) : n;
+  const tenth = Math.floor(net / 10);
+  const ipv4 = net % 10 === 0 ? `172.${16 + (tenth >> 16)}.${part(tenth)}` : `10.${net >> 16}.${part(net)}`;
+  const ipv6 = `2001:db8:${(1 + (net >> 12)).toString(16)}:${(1 + (net & 0xfff)).toString(16)}::/64`;
+  return {
+    transit_switch: switchName(n % dataset.switches),
+    availability_zone: makeUuid("zone", zone),
+    ip_prefix: dataset.ipv6 ? ipv6 : ipv4,
+    nexthop: dataset.ipv6 ? `fd00::1:${zone + 1}` : remoteAddress(zone * dataset.portsPerZone),
+    origin: "static",
+  };
+}
+
+/** That of this zone's routers, on all transit switches. */
+export const OWN_ADDRESS = "169.254.0.1";
+/** That of their own static routes. */
+export const OWN_NEXTHOP = "192.168.0.0";
+
+function transitNetworks({ ipv6 }: Dataset): string[] {
+  return [`${OWN_ADDRESS}/16`, ...(ipv6 ? ["fd00::1/64"] : [])];
+}
+
+function remoteAddress(n: number): string {
+  return `169.254.${1 + (n >> 8)}.${n & 255}`;
+}
+
+function mac(n: number): string {
+  const hex = (byte: number) => (byte & 255).toString(16).padStart(2, "0");
+  return `0a:00:${hex(n >> 24)}:${hex(n >> 16)}:${hex(n >> 8)}:${hex(n)}`;
+}
+
+function range(count: number): number[] {
+  return Array.from({ length: count }, (_, n) => n);
+}
+
+/** All rows, those of one database after another's. */
+export function* generateRows(dataset: Dataset): Generator<RowInsert> {
+  yield* icRows(dataset);
+  yield* nbRows(dataset);
+  yield* sbRows(dataset);
+  if (dataset.unrelated > 0) yield* unrelatedRows(dataset);
+}
+
+function* icRows(dataset: Dataset): Generator<RowInsert> {
+  const icSb = "icSb";
+  for (const n of range(dataset.switches)) {
+    const name = switchName(n);
+    yield { database: "icNb", table: "Transit_Switch", uuid: makeUuid("ts", n), row: { name } };
+    const row = { transit_switch: name, tunnel_key: 16711682 + n };
+    yield { database: icSb, table: "Datapath_Binding", uuid: makeUuid("dp", n), row };
+  }
+  for (const zone of range(dataset.otherZones)) {
+    const name = `other${zone}`;
+    const gateway = `gateway-${name}`;
+    yield { database: icSb, table: "Availability_Zone", uuid: makeUuid("zone", zone), row: { name } };
+    const encap = { gateway_name: gateway, type: "geneve", ip: `10.255.${zone >> 8}.${zone & 255}` };
+    yield { database: icSb, table: "Encap", uuid: makeUuid("encap", zone), row: encap };
+    const row = { name: gateway, availability_zone: makeUuid("zone", zone), hostname: gateway };
+    yield {
+      database: icSb,
+      table: "Gateway",
+      uuid: makeUuid("gateway", zone),
+      row: { ...row, encaps: [makeUuid("encap", zone)] },
+    };
+  }
+  for (const port of remotePorts(dataset)) {
+    yield { database: icSb, table: "Port_Binding", uuid: makeUuid("icPort", port.n), row: port.row };
+  }
+  for (const n of range(dataset.routes))
+    yield { database: icSb, table: "Route", uuid: makeUuid("route", n), row: routeRow(dataset, n) };
+}
+
+/** Other zones' ports in the global database. */
+function* remotePorts(dataset: Dataset): Generator<{ n: number; row: Record<string, unknown> }> {
+  const perSwitch = dataset.otherZones * dataset.portsPerZone;
+  for (const ts of range(dataset.switches)) {
+    for (const port of range(perSwitch)) {
+      const zone = Math.floor(port / dataset.portsPerZone);
+      const row = {
+        logical_port: `ts${ts}-port${port}`,
+        transit_switch: switchName(ts),
+        availability_zone: makeUuid("zone", zone),
+        tunnel_key: port + 2,
+        gateway: `gateway-other${zone}`,
+        address: `${mac(port + 1)} ${remoteAddress(port)}/16`,
+      };
+      yield { n: ts * perSwitch + port, row };
+    }
+  }
+}
+
+function* nbRows(dataset: Dataset): Generator<RowInsert> {
+  const database = "nb";
+  const options = { "ic-route-learn": "true", "ic-route-adv": "true" };
+  yield { database, table: "NB_Global", uuid: makeUuid("global", 0), row: { name: "here", options } };
+  for (const n of range(dataset.switches)) {
+    const name = switchName(n);
+    const attached = n < dataset.attached;
+    const ports = attached ? [makeUuid("lsp", n)] : [];
+    const row = { name, ports, other_config: { "interconn-ts": name } };
+    yield { database, table: "Logical_Switch", uuid: makeUuid("ls", n), row };
+    if (attached) yield* routerRows(dataset, n);
+  }
+}
+
+/** A router with a port on a transit switch, and one on a network of its own. */
+function* routerRows(dataset: Dataset, n: number): Generator<RowInsert> {
+  const database = "nb";
+  const port = { name: `ts${n}-lr`, type: "router", addresses: ["router"] };
+  const options = { "router-port": `lr${n}-ts` };
+  yield { database, table: "Logical_Switch_Port", uuid: makeUuid("lsp", n), row: { ...port, options } };
+  const transit = { name: `lr${n}-ts`, mac: mac(0x1000000 + n), networks: transitNetworks(dataset) };
+  yield { database, table: "Logical_Router_Port", uuid: makeUuid("lrp", n), row: transit };
+  const networks = [`192.168.${n >> 8}.${n & 255}/32`];
+  const local = { name: `lr${n}-local`, mac: mac(0x2000000 + n), networks };
+  yield { database, table: "Logical_Router_Port", uuid: makeUuid("localLrp", n), row: local };
+  const ports = [makeUuid("lrp", n), makeUuid("localLrp", n)];
+  const own = range(dataset.ownRoutes).map((one) => n * dataset.ownRoutes + one);
+  for (const one of own) {
+    const row = {
+      ip_prefix: `100.${64 + (one >> 16)}.${(one >> 8) & 255}.${one & 255}/32`,
+      nexthop: OWN_NEXTHOP,
+    };
+    yield { database, table: "Logical_Router_Static_Route", uuid: makeUuid("ownRoute", one), row };
+  }
+  const router = { name: `lr${n}`, ports, static_routes: own.map((one) => makeUuid("ownRoute", one)) };
+  yield { database, table: "Logical_Router", uuid: makeUuid("lr", n), row: router };
+}
+
+function* sbRows(dataset: Dataset): Generator<RowInsert> {
+  const database = "sb";
+  yield { database, table: "SB_Global", uuid: makeUuid("global", 1), row: {} };
+  const encap = { chassis_name: "gateway", type: "geneve", ip: "10.254.0.1" };
+  yield { database, table: "Encap", uuid: makeUuid("chassisEncap", 0), row: encap };
+  const chassis = { name: "gateway", hostname: "gateway", encaps: [makeUuid("chassisEncap", 0)] };
+  const row = { ...chassis, other_config: { "is-interconn": "true" } };
+  yield { database, table: "Chassis", uuid: makeUuid("chassis", 0), row };
+  for (const n of range(dataset.switches)) {
+    const external_ids = { "logical-switch": makeUuid("ls", n), name: switchName(n) };
+    const datapath = { tunnel_key: 2 * n + 2, external_ids };
+    yield { database, table: "Datapath_Binding", uuid: makeUuid("lsDatapath", n), row: datapath };
+    if (n < dataset.attached) yield* bindingRows(dataset, n);
+  }
+  if (!dataset.remoteBindings) return;
+  for (const { n, row } of remotePorts(dataset)) {
+    const ts = Math.floor(n / (dataset.otherZones * dataset.portsPerZone));
+    const { logical_port, tunnel_key } = row;
+    const binding = { logical_port, tunnel_key, type: "remote", datapath: makeUuid("lsDatapath", ts) };
+    yield { database, table: "Port_Binding", uuid: makeUuid("remoteBinding", n), row: binding };
+  }
+}
+
+function* bindingRows(dataset: Dataset, n: number): Generator<RowInsert> {
+  const database = "sb";
+  const table = "Port_Binding";
+  const external_ids = { "logical-router": makeUuid("lr", n), name: `lr${n}` };
+  const router = makeUuid("lrDatapath", n);
+  yield {
+    database,
+    table: "Datapath_Binding",
+    uuid: router,
+    row: { tunnel_key: 2 * n + 1, external_ids },
+  };
+  const address = [mac(0x1000000 + n), ...transitNetworks(dataset)].join(" ");
+  const port = { type: "patch", logical_port: `ts${n}-lr`, tunnel_key: 1, mac: ["router"] };
+  const row = { ...port, datapath: makeUuid("lsDatapath", n), options: { peer: `lr${n}-ts` } };
+  yield { database, table, uuid: makeUuid("binding", n), row };
+  const peer = { type: "patch", logical_port: `lr${n}-ts`, tunnel_key: 1, datapath: router };
+  const peerRow = { ...peer, mac: [address], options: { peer: `ts${n}-lr` } };
+  yield { database, table, uuid: makeUuid("peer", n), row: peerRow };
+  const crp = { type: "chassisredirect", logical_port: `cr-lr${n}-ts`, tunnel_key: 2, datapath: router };
+  yield {
+    database,
+    table,
+    uuid: makeUuid("crp", n),
+    row: { ...crp, mac: [address], chassis: [makeUuid("chassis", 0)] },
+  };
+}
+
+function* unrelatedRows(dataset: Dataset): Generator<RowInsert> {
+  for (let first = 0; first < dataset.unrelated; first += PORTS_PER_SWITCH) {
+    const n = first / PORTS_PER_SWITCH;
+    const own = range(Math.min(PORTS_PER_SWITCH, dataset.unrelated - first)).map((one) => first + one);
+    const ports = own.map((one) => makeUuid("unrelatedLsp", one));
+    const ls = { name: `net${n}`, ports };
+    yield { database: "nb", table: "Logical_Switch", uuid: makeUuid("unrelatedLs", n), row: ls };
+    const external_ids = { "logical-switch": makeUuid("unrelatedLs", n), name: `net${n}` };
+    const dp = { tunnel_key: 1_000_000 + n, external_ids };
+    yield { database: "sb", table: "Datapath_Binding", uuid: makeUuid("unrelatedDp", n), row: dp };
+    for (const one of own) {
+      const name = `vm${one}`;
+      const addresses = [`${mac(0x3000000 + one)} 10.0.${(one >> 8) & 255}.${one & 255}`];
+      yield {
+        database: "nb",
+        table: "Logical_Switch_Port",
+        uuid: makeUuid("unrelatedLsp", one),
+        row: { name, addresses, port_security: addresses },
+      };
+      const binding = { logical_port: name, mac: addresses, port_security: addresses };
+      const row = { ...binding, tunnel_key: one - first + 1, datapath: makeUuid("unrelatedDp", n) };
+      yield { database: "sb", table: "Port_Binding", uuid: makeUuid("unrelatedPb", one), row };
+    }
+  }
+}
+
+/** How many routes a zone learns of those that others advertise. */
+export function countLearnableRoutes({ routes, switches, attached }: Dataset): number {
+  return Math.floor(routes / switches) * attached + Math.min(routes % switches, attached);
+}
+
+/** How many routes it advertises: a network of each router, and its static routes. */
+export function countAdvertisableRoutes({ attached, ownRoutes }: Dataset): number {
+  return attached * (1 + ownRoutes);
+}

@@ -1,0 +1,84 @@
+/** Which columns of a database refer to rows, and to whose. */
+
+import { extractReferences, getReferencedTable } from "../replica/references.ts";
+import type { Index } from "../replica/row-index.ts";
+import type { AnyRow } from "../replica/row-layout.ts";
+import type { ReplicaTable } from "../replica/table.ts";
+import type { Atom, Datum } from "../schema/atom.ts";
+import { makeMap, makeSet } from "../schema/atom.ts";
+import type { ColumnSchema, DatabaseSchema } from "../schema/schema.ts";
+
+/** A column with references to rows of a table. */
+export interface ReferenceColumn {
+  readonly table: string;
+  readonly column: ColumnSchema;
+  readonly to: string;
+  readonly strong: boolean;
+}
+
+/** All of them: by the table that they are in, and by the one that they lead to. */
+export interface ReferenceColumns {
+  readonly byTable: ReadonlyMap<string, readonly ReferenceColumn[]>;
+  readonly byTarget: ReadonlyMap<string, readonly ReferenceColumn[]>;
+}
+
+/** The same for all databases of one description, of which there may be many in one program. */
+const referenceColumnsCache = new WeakMap<DatabaseSchema, ReferenceColumns>();
+
+export function getReferenceColumns(clientSchema: DatabaseSchema): ReferenceColumns {
+  const references = referenceColumnsCache.get(clientSchema) ?? findReferenceColumns(clientSchema);
+  referenceColumnsCache.set(clientSchema, references);
+  return references;
+}
+
+function findReferenceColumns(clientSchema: DatabaseSchema): ReferenceColumns {
+  const found = { in: new Map<string, ReferenceColumn[]>(), to: new Map<string, ReferenceColumn[]>() };
+  for (const table of clientSchema.tables.values()) {
+    for (const column of table.columns.values()) {
+      const to = getReferencedTable(column);
+      if (to === null || !clientSchema.tables.has(to)) continue;
+      const side = column.value?.refTable == null ? column.key : column.value;
+      const reference = { table: table.name, column, to, strong: side.refType !== "weak" };
+      found.in.set(table.name, [...(found.in.get(table.name) ?? []), reference]);
+      found.to.set(to, [...(found.to.get(to) ?? []), reference]);
+    }
+  }
+  return found;
+}
+
+/** The uuids that a row has in such a column. */
+export function getReferencedUuids(row: AnyRow | null, { column }: ReferenceColumn): readonly Atom[] {
+  return row === null ? [] : extractReferences(row[column.name] ?? null, column);
+}
+
+/** Finds the rows that refer to one in such a column. */
+export function getReferrerIndex(table: ReplicaTable<AnyRow>, reference: ReferenceColumn): Index<AnyRow> {
+  const { name, kind } = reference.column;
+  if (kind !== "map") return table.index([name]);
+  return table.indexBy(`references in ${name}`, (row) => getReferencedUuids(row, reference));
+}
+
+/** A row without some of these references; null if the column must not be without them. */
+export function withoutReferences(
+  row: AnyRow,
+  { column }: ReferenceColumn,
+  gone: ReadonlySet<Atom>,
+): AnyRow | null {
+  const left = datumWithoutReferences(row[column.name] ?? null, column, gone);
+  return left === undefined ? null : { ...row, [column.name]: left };
+}
+
+function datumWithoutReferences(
+  value: Datum,
+  column: ColumnSchema,
+  gone: ReadonlySet<Atom>,
+): Datum | undefined {
+  if (value instanceof Map) {
+    const isGone = ([key, one]: readonly [Atom, Atom]) =>
+      gone.has((column.value?.refTable ?? null) === null ? key : one);
+    return makeMap([...value].filter((pair) => !isGone(pair)));
+  }
+  if (!Array.isArray(value)) return column.min === 0 ? null : undefined;
+  const left = makeSet(value.filter((atom: Atom) => !gone.has(atom)));
+  return left.length < column.min ? undefined : left;
+}

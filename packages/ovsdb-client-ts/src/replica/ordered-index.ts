@@ -1,0 +1,128 @@
+/**
+ * The rows of a replica's table in the order of some columns, kept so while the table changes.
+ *
+ * They are sorted when they are first asked for. From then on a changed row is put into its place, unless so
+ * many have changed since the last question that sorting anew is quicker.
+ */
+import type { Uuid } from "../schema/atom.ts";
+import { compareAtoms } from "../schema/atom.ts";
+import type { IndexKey } from "./row-index.ts";
+import type { AnyRow } from "./row-layout.ts";
+
+/** Where a range of rows begins and ends, both included. */
+export interface IndexRange {
+  /**
+   * Values of the first columns, or of all; what begins with them is in the range. Default: the first row.
+   */
+  readonly from?: readonly IndexKey[];
+  /** The same for the end. Default: the last row. */
+  readonly to?: readonly IndexKey[];
+}
+
+/** Rows in the order of some columns: numbers by value, texts by code points, an empty optional first. */
+export interface OrderedIndex<R> extends Iterable<R> {
+  /**
+   * The rows within a range, in order.
+   *
+   * @example replica.table("Route").ordered(["transit_switch", "ip_prefix"]).range({ from: ["ts1"], to: ["ts1"] })
+   */
+  range(range: IndexRange): readonly R[];
+}
+
+interface Entry {
+  readonly keys: readonly IndexKey[];
+  readonly uuid: Uuid;
+}
+
+/** Changes since the last question after which everything is sorted anew. */
+const MAX_INCREMENTAL_CHANGES = 1000;
+
+interface RowSource extends Iterable<AnyRow> {
+  get(uuid: Uuid): AnyRow | undefined;
+}
+
+export class OrderedRowIndex implements OrderedIndex<AnyRow> {
+  readonly #rows: RowSource;
+  readonly #columns: readonly string[];
+  #entries: Entry[] | null = null;
+  #changes = 0;
+
+  /** @param columns scalar or optional ones */
+  constructor(rows: RowSource, columns: readonly string[]) {
+    this.#rows = rows;
+    this.#columns = columns;
+  }
+
+  [Symbol.iterator](): Iterator<AnyRow> {
+    return this.range({})[Symbol.iterator]();
+  }
+
+  range({ from = [], to = [] }: IndexRange): readonly AnyRow[] {
+    const entries = this.#sorted();
+    const first = partitionPoint(entries, (entry) => compareKeys(entry.keys, from) >= 0);
+    const end = partitionPoint(entries, (entry) => compareKeys(entry.keys, to) > 0);
+    return entries.slice(first, end).flatMap(({ uuid }) => this.#rows.get(uuid) ?? []);
+  }
+
+  /** A row came (no `old`), went (no `row`), or changed. */
+  replace(old: AnyRow | undefined, row: AnyRow | undefined): void {
+    const entries = this.#entries;
+    if (entries === null) return;
+    const before = old && this.#entry(old);
+    const after = row && this.#entry(row);
+    if (before !== undefined && after !== undefined && compareKeys(before.keys, after.keys) === 0) return;
+    if (++this.#changes > MAX_INCREMENTAL_CHANGES) {
+      this.#entries = null;
+      return;
+    }
+    if (before !== undefined) entries.splice(findEntryPosition(entries, before), 1);
+    if (after !== undefined) entries.splice(findEntryPosition(entries, after), 0, after);
+  }
+
+  #sorted(): Entry[] {
+    this.#changes = 0;
+    this.#entries ??= Array.from(this.#rows, (row) => this.#entry(row)).sort(compareEntries);
+    return this.#entries;
+  }
+
+  #entry(row: AnyRow): Entry {
+    const keys = this.#columns.map((column): IndexKey => {
+      const value = row[column] ?? null;
+      return typeof value === "object" ? null : value;
+    });
+    return { keys, uuid: row._uuid };
+  }
+}
+
+function findEntryPosition(entries: readonly Entry[], entry: Entry): number {
+  return partitionPoint(entries, (other) => compareEntries(other, entry) >= 0);
+}
+
+/** The first place from which on something is true, of a list in which it is first false and then true. */
+function partitionPoint(entries: readonly Entry[], predicate: (entry: Entry) => boolean): number {
+  let low = 0;
+  let high = entries.length;
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    const entry = entries[middle];
+    if (entry === undefined || predicate(entry)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+function compareEntries(a: Entry, b: Entry): number {
+  return compareKeys(a.keys, b.keys) || compareAtoms(a.uuid, b.uuid);
+}
+
+/** Compares as many values as the shorter list has. */
+function compareKeys(a: readonly IndexKey[], b: readonly IndexKey[]): number {
+  const length = Math.min(a.length, b.length);
+  for (let i = 0; i < length; i++) {
+    const [x, y] = [a[i] ?? null, b[i] ?? null];
+    if (x === y) continue;
+    if (x === null || y === null) return x === null ? -1 : 1;
+    return compareAtoms(x, y);
+  }
+  return 0;
+}

@@ -1,0 +1,119 @@
+/**
+ * The manual pages. Those of `ovn-ic-nbctl` and `ovn-ic-sbctl` are made here: prose from the .mdoc files
+ * beside this one (see blocks.ts), lists of commands, options and records from the programs' own tables.
+ * Their directives:
+ * - `@commands HEADING` stands for the commands of that group, each with its block `command:NAME`,
+ * - `@options` for the program's options, each with its block `option:NAME VALUE`,
+ * - `@records` for the names of records.
+ * A block `command:NAME` may begin with a line `@args`, for arguments that the table's notation can't say.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { Command, Program } from "#commands/ctl/command/index";
+import { EXTENSION_OPTIONS, getGlobalOptions } from "#commands/ctl/command-line/index";
+import { nbctl } from "#commands/nbctl/program";
+import { loadCommanderSubcommands } from "#commands/ovn-ic/subcommands";
+import { sbctl } from "#commands/sbctl/program";
+import type { MdocBlock } from "./blocks.ts";
+import { assertAllUsed, formatFlag, MdocTemplate, readBlocks } from "./blocks.ts";
+import { formatOvnIcPage } from "./ovn-ic-page.ts";
+import { formatSubcommandPage } from "./subcommand-page.ts";
+import { formatArguments, formatOptions } from "./synopsis.ts";
+
+const PROGRAM_VARIABLES = {
+  icNb: { VARIABLE: "OVN_IC_NB_DB", SOCKET: "ovn_ic_nb_db.sock", DAEMON: "OVN_IC_NB_DAEMON" },
+  icSb: { VARIABLE: "OVN_IC_SB_DB", SOCKET: "ovn_ic_sb_db.sock", DAEMON: "OVN_IC_SB_DAEMON" },
+} as const;
+
+/**
+ * The pages by file name.
+ *
+ * @param directory where the sources lie.
+ * @throws RangeError when sources and tables don't fit each other.
+ * @example (await formatManPages("scripts/man")).get("ovn-ic-nbctl.8");
+ */
+export async function formatManPages(directory: string): Promise<ReadonlyMap<string, string>> {
+  const path = (name: string) => join(directory, `${name}.mdoc`);
+  const read = (name: string) => readBlocks(path(name));
+  const shared = read("shared");
+  const used = new Set<string>();
+  const make = (name: string, format: (blocks: MdocTemplate) => string): readonly [string, string] => {
+    const own = read(name);
+    const blocks = new MdocTemplate(name, new Map<string, MdocBlock>([...shared, ...own]));
+    const text = format(blocks);
+    assertAllUsed(name, own.keys(), blocks.used);
+    for (const block of blocks.used) used.add(block);
+    return [`${name}.8`, text];
+  };
+  const pages = [nbctl, sbctl].map((program) =>
+    make(program.name, (blocks) => new CtlManPage(program, blocks).format()),
+  );
+  const subcommands = await loadCommanderSubcommands();
+  const paged = subcommands.filter((command) => existsSync(path(`ovn-ic-${command.name()}`)));
+  const names = new Set(paged.map((command) => command.name()));
+  pages.push(make("ovn-ic", (blocks) => formatOvnIcPage(subcommands, names, blocks)));
+  for (const command of paged)
+    pages.push(make(`ovn-ic-${command.name()}`, (blocks) => formatSubcommandPage(command, blocks)));
+  assertAllUsed("shared", shared.keys(), used);
+  return new Map(pages);
+}
+
+class CtlManPage {
+  readonly #program: Program;
+  readonly #blocks: MdocTemplate;
+
+  constructor(program: Program, blocks: MdocTemplate) {
+    this.#program = program;
+    this.#blocks = blocks;
+  }
+
+  format(): string {
+    const { name, database } = this.#program;
+    const directives = {
+      "@commands": (heading: string) => this.#commands(heading),
+      "@options": () => this.#options(),
+      "@records": () => this.#records(),
+    };
+    return this.#blocks.format(directives, {
+      PROGRAM: name,
+      ...(database === "icNb" ? PROGRAM_VARIABLES.icNb : PROGRAM_VARIABLES.icSb),
+    });
+  }
+
+  #commands(heading: string): string[] {
+    const group = this.#program.groups.find((one) => one.heading === heading);
+    if (group === undefined) throw new RangeError(`${this.#program.name} has no commands "${heading}"`);
+    const items = group.commands.flatMap((command) => this.#command(command));
+    return [`.Ss ${heading}`, ".Bl -tag -width Ds", ...items, ".El"];
+  }
+
+  #command(command: Command): string[] {
+    const { lines } = this.#blocks.get(`command:${command.name}`);
+    const [first = ""] = lines;
+    const ownArguments = first.startsWith("@args ") ? first.slice("@args ".length) : null;
+    const args = ownArguments ?? formatArguments(command.usage);
+    const options = formatOptions(command).map((option) => `.Op ${formatFlag(option)}`);
+    return [
+      ".It Xo",
+      ...options,
+      `.Ic ${command.name}${args === "" ? "" : ` Ar ${args}`}`,
+      ".Xc",
+      ...(ownArguments === null ? lines : lines.slice(1)),
+    ];
+  }
+
+  #options(): string[] {
+    const options = [...getGlobalOptions(this.#program.database), ...EXTENSION_OPTIONS];
+    return [".Bl -tag -width Ds", ...options.flatMap((option) => this.#blocks.option(option)), ".El"];
+  }
+
+  #records(): string[] {
+    const { tables, recordNames } = this.#program;
+    const items = tables.flatMap(([table, singleton]) => {
+      const names = (recordNames[table] ?? []).map((column) => `its\n.Em ${column}`);
+      const ways = [...(singleton ? [".Li \\&. ,\nsince there is only one"] : []), ...names];
+      return ways.length === 0 ? [] : [`.It Em ${table}`, ...ways.join(" ,\nor\n").split("\n")];
+    });
+    return [".Bl -tag -width Ds -compact", ...items, ".El"];
+  }
+}

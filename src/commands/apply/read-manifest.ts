@@ -1,0 +1,56 @@
+// An interconnection from a file: YAML, or JSON, which is YAML, too. Mistakes are told with their place.
+
+import type { ErrorObject } from "ajv/dist/2020.js";
+import { Ajv2020 } from "ajv/dist/2020.js";
+import { isMap, isNode, isScalar, LineCounter, parseDocument } from "yaml";
+import type { Manifest } from "#core/admin/manifest/index";
+import schema from "../../../json-schema/interconnection.json" with { type: "json" };
+import { CommandError } from "../shared/index.ts";
+import { readInputFile } from "../shared/read-file.ts";
+
+/** @param file - : standard input. @throws CommandError */
+export function readInterconnection(file: string): Manifest {
+  const lines = new LineCounter();
+  const document = parseDocument(readInputFile(file === "-" ? 0 : file).toString("utf8"), {
+    lineCounter: lines,
+    prettyErrors: false,
+  });
+  const at = (offset: number) => {
+    const { line, col } = lines.linePos(offset);
+    return `${file}:${line}:${col}`;
+  };
+  const [error] = document.errors;
+  if (error !== undefined) throw new CommandError(`${at(error.pos[0])}: ${error.message}`);
+  const content: unknown = document.toJS();
+  const validate = new Ajv2020({
+    allErrors: true,
+    allowUnionTypes: true,
+    verbose: true,
+  }).compile<Manifest>(schema);
+  if (validate(content)) return content;
+  // Which of two descriptions something doesn't fit says nothing besides the mistake in it.
+  const errors = (validate.errors ?? []).filter(({ keyword }) => keyword !== "if");
+  const mistakes = errors.map((error) => {
+    const { instancePath, params } = error;
+    const path = instancePath
+      .split("/")
+      .slice(1)
+      .map((part) => part.replaceAll("~1", "/").replaceAll("~0", "~"));
+    const unknown = "additionalProperty" in params ? String(params["additionalProperty"]) : null;
+    const found = path.length === 0 ? document.contents : document.getIn(path, true);
+    const keys = isMap(found) ? found.items.map(({ key }) => key) : [];
+    const node = keys.find((key) => isScalar(key) && String(key.value) === unknown) ?? found;
+    const what = unknown === null ? wordsOf(error) : `there is no ${unknown} here`;
+    return `${at((isNode(node) && node.range?.[0]) || 0)}: ${path.length === 0 ? "" : `${path.join(".")}: `}${what}`;
+  });
+  throw new CommandError([...new Set(mistakes)].join("\n"));
+}
+
+function wordsOf({ keyword, message = "", params, parentSchema }: ErrorObject): string {
+  if (keyword === "const") return `must be ${JSON.stringify(params["allowedValue"])}`;
+  if (keyword === "pattern" && typeof parentSchema?.["description"] === "string")
+    return `must be ${parentSchema["description"]}`;
+  if (keyword === "type" && params["type"] === "object")
+    return "must have names with what belongs to them, as `ovn-ic export` prints it";
+  return message;
+}

@@ -1,0 +1,46 @@
+// What has become of a router's routes on a transit switch: `attach --wait` ends with it.
+
+import type { FleetState, RouterSelector, RouteSummary } from "#core/insight";
+import { explainRoute, formatCountedNoun, isPropagationPending, summarizeRoutes } from "#core/insight";
+import { toPrintable } from "#core/util/printable";
+import type { Ended } from "../shared/admin/convergence.ts";
+import {
+  formatRouteVerdict,
+  MAX_LISTED_NAMES,
+  suggestRouteCommands,
+} from "../shared/format/route-explanation.ts";
+import { EXIT_STATUS } from "../shared/output.ts";
+
+/** @returns what is not done yet; or, once controllers have nothing left to do, the verdicts */
+export function howRoutesFare(
+  world: FleetState,
+  { zone, router }: RouterSelector,
+  over: string,
+): string | Ended {
+  const from = { zone, router };
+  const found = summarizeRoutes(world, from, over);
+  if (found.length === 0)
+    return { said: toPrintable(`${zone}/${router} has no route to advertise yet.`), status: EXIT_STATUS.ok };
+  const explain = ({ asked: text }: RouteSummary) => explainRoute(world, { text, from, to: null, over });
+  const underWay = found.find(isPropagationPending);
+  if (underWay !== undefined) return formatRouteVerdict(explain(underWay)).replace(/\.$/, "");
+  // What a zone keeps to itself, as it does default routes, nobody waits for; unless it is all.
+  const offered = found.filter(({ paths }) => paths.some(({ advertised }) => advertised !== null));
+  const told = offered.length > 0 ? offered : found;
+  const stopped = told.filter(({ verdict }) => verdict === "stopped");
+  const first = [...stopped, ...told.filter(({ verdict }) => verdict !== "stopped")]
+    .slice(0, MAX_LISTED_NAMES)
+    .map(explain);
+  const more = told.length - first.length;
+  const lines = [
+    ...first.map(formatRouteVerdict),
+    ...(more > 0
+      ? [`${formatCountedNoun(more, "more route")}: ovn-ic route list --zone ${toPrintable(zone)}`]
+      : []),
+    ...new Set(first.flatMap(suggestRouteCommands)),
+  ];
+  const isUnknown = told.some(({ verdict }) => verdict === "undetermined");
+  const status =
+    stopped.length > 0 ? EXIT_STATUS.unsatisfiable : isUnknown ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
+  return { said: lines.join("\n"), status };
+}

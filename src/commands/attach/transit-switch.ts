@@ -1,0 +1,66 @@
+// What it takes to attach a router to a transit switch.
+
+import type { Transaction } from "ovsdb-client-ts";
+import { datumEquals } from "ovsdb-client-ts";
+import type { AttachmentSpec, DatabaseEdit } from "#core/admin/index";
+import { ensureAttachment, ensureLocalSwitch, findAttachment } from "#core/admin/index";
+import type { Schemas } from "#core/model/index";
+import { requireAddressPool } from "../shared/admin/address-pool.ts";
+import type { EditStep } from "../shared/admin/confirm-and-apply.ts";
+import { createEditStep } from "../shared/admin/confirm-and-apply.ts";
+import { buildReservationEdit, chooseAddresses, validateAttachOptions } from "./addresses.ts";
+import type { Opened, Options } from "./context.ts";
+import { suggested } from "./context.ts";
+
+/** @throws Refusal */
+export function planSwitchAttach(context: Opened, ts: string, options: Options): EditStep[] {
+  const { zone, router, nb, icNb } = context;
+  const { pool } = requireAddressPool(context, ts);
+  // Its controller makes the zone's end of the switch.
+  const given = (txn: Transaction<Schemas["nb"]>): void => ensureLocalSwitch(txn, ts);
+  const txn = nb.replica.transaction();
+  given(txn);
+  const [ports = null] = findAttachment(txn, router, ts).ports;
+  validateAttachOptions(context, ts, ports, pool, options);
+  const { address = [], mac = "" } = options;
+  const hasExplicitAddress = address.length > 0;
+  const networks = hasExplicitAddress ? address : ports === null ? chooseAddresses(context, ts, pool) : null;
+  const desired: AttachmentSpec = {
+    router,
+    transitSwitch: ts,
+    routerPort: options.routerPort ?? `lrp-${router}-${ts}`,
+    switchPort: options.switchPort ?? chooseSwitchPortName(context, ts),
+    networks,
+    mac: mac === "" ? null : mac,
+    gateways: options.gateway?.length ? options.gateway : null,
+    suggested: suggested(context),
+    options: buildRouteFilterOptions(options),
+    routes: options.routes,
+  };
+  const fill: DatabaseEdit<"nb">["fill"] = (txn) => {
+    ensureAttachment(txn, desired);
+  };
+  const attachStep = createEditStep({ database: "nb", zone, prerequisite: given, fill }, nb);
+  if (networks === null || (ports !== null && datumEquals([...networks].sort(), ports.router.networks)))
+    return [attachStep];
+  // Nobody else gets the addresses meanwhile.
+  return [createEditStep(buildReservationEdit(context, ts, networks, ports?.switch.name), icNb), attachStep];
+}
+
+/** What the options say of the router port's own; null: to be removed. */
+function buildRouteFilterOptions({ advertise, learn, tag }: Options): Map<string, string | null> {
+  const requested = [
+    ["ic-route-filter-adv", advertise === "" ? null : advertise],
+    ["ic-route-filter-learn", learn === "" ? null : learn],
+    ["ic-route-tag", tag === "none" ? null : tag],
+  ] as const;
+  return new Map(requested.flatMap(([option, value]) => (value === undefined ? [] : [[option, value]])));
+}
+
+/** Ports of all zones share one space of names. */
+function chooseSwitchPortName({ zone, router, icSb }: Opened, ts: string): string {
+  const name = `lsp-${ts}-${router}`;
+  const port = icSb.table("Port_Binding").index(["logical_port"]).get(name);
+  const owner = port === undefined ? undefined : icSb.table("Availability_Zone").get(port.availability_zone);
+  return owner === undefined || owner.name === zone ? name : `lsp-${ts}-${zone}-${router}`;
+}

@@ -1,0 +1,79 @@
+// What `ovn-ic az` answers without writing anything.
+
+import type { FleetState } from "#core/insight";
+import { isDrained } from "#core/model/index";
+import { toPrintable } from "#core/util/printable";
+import { readWorld } from "../shared/databases/read-fleet.ts";
+import { CommandError } from "../shared/index.ts";
+import { EXIT_STATUS, formatTextTable, print, printJson } from "../shared/output.ts";
+import { describeDependents, findZoneDependents } from "./dependents.ts";
+import type { AzOptions } from "./lifecycle.ts";
+
+/** @throws CommandError if it isn't known which zones there are */
+async function readZones(options: AzOptions): Promise<FleetState> {
+  const fleet = await readWorld(options, process.env);
+  if (!fleet.isAvailable("icSb"))
+    throw new CommandError("OVN_IC_Southbound can't be read: see ovn-ic status");
+  return fleet;
+}
+
+export async function listZones(options: AzOptions): Promise<number> {
+  const { ic: global, zones } = await readZones(options);
+  const listed = [...zones.values()].map(({ name, row, view }) => {
+    const count = (index: { readonly count: (uuid: string) => number }) =>
+      row === undefined ? 0 : index.count(row._uuid);
+    return {
+      name,
+      registered: row !== undefined,
+      gateways:
+        row === undefined
+          ? 0
+          : [...global.icSb.Gateway].filter((one) => one.availability_zone === row._uuid).length,
+      ports:
+        row === undefined
+          ? 0
+          : [...global.icSb.Port_Binding].filter((one) => one.availability_zone === row._uuid).length,
+      routes: count(global.icSbIndexes.routeByZone),
+      drained: view === null ? null : isDrained(view.options),
+    };
+  });
+  if (options.json === true) printJson("az list", { zones: listed });
+  else if (listed.length === 0) print("No zones.\n\nNext: ovn-ic doctor --join\n");
+  else {
+    const rows = listed.map(({ name, registered, gateways, ports, routes, drained }) => [
+      name,
+      String(gateways),
+      String(ports),
+      String(routes),
+      registered ? (drained === true ? "drained" : "") : "not registered",
+    ]);
+    print(formatTextTable(["ZONE", "GATEWAYS", "PORTS", "ROUTES", ""], rows, process.stdout));
+  }
+  return EXIT_STATUS.ok;
+}
+
+export async function checkSafeToRemove(name: string, options: AzOptions): Promise<number> {
+  const fleet = await readZones(options);
+  const dependents = findZoneDependents(fleet, name);
+  const reasons = describeDependents(dependents, name);
+  const { unknown } = dependents;
+  const isRegistered = fleet.ic.icSbIndexes.zoneByName.has(name);
+  if (options.json === true)
+    printJson("az safe-to-remove", { zone: name, safe: reasons.length === 0, reasons, unknown });
+  else {
+    const known =
+      unknown.length === 0
+        ? ""
+        : `, as far as it is known: the databases of ${unknown.join(", ")} were not read`;
+    const nothing = isRegistered
+      ? `Nothing depends on ${name}`
+      : `No zone ${name} is registered, and nothing depends on it`;
+    const verdict = reasons.length === 0 ? `${nothing}${known}.` : `${name} is needed:`;
+    print(
+      `${[verdict, ...reasons.map((reason) => `  ${reason}`)].map((line) => toPrintable(line)).join("\n")}\n`,
+    );
+  }
+  if (reasons.length > 0) return EXIT_STATUS.findings;
+  // A script that goes on at 0 must not take "nobody knows" for it.
+  return unknown.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
+}

@@ -1,0 +1,89 @@
+// `ovn-ic names`: what there is of a kind, a name a line: completion asks for it, and nobody types it.
+
+import { Command } from "commander";
+import type { DatabaseSelection } from "#core/insight";
+import { dumpDatabase, isDatabaseDump } from "#core/insight";
+import type { DatabaseName } from "#core/model/index";
+import { toPrintable } from "#core/util/printable";
+import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
+import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoints.ts";
+import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import { print, runSubcommand } from "../shared/output.ts";
+
+/** Says names as they become known: whoever asks does not wait for a server that is slow. */
+type EmitNames = (names: Iterable<string>) => void;
+
+const NAME_SOURCES: Readonly<
+  Record<string, (endpoints: FleetEndpoints, emit: EmitNames) => Promise<unknown>>
+> = {
+  zones: emitZoneNames,
+  places: (endpoints, emit) =>
+    Promise.all([emitZoneNames(endpoints, emit), emitZoneResourceNames(endpoints, emit, ["Logical_Router"])]),
+  // What a packet can come from, and go to.
+  ends: (endpoints, emit) =>
+    emitZoneResourceNames(endpoints, emit, ["Logical_Router", "Logical_Switch_Port"]),
+  switches: async ({ icNb }, emit) => emit(await readColumnValues("icNb", icNb, "Transit_Switch", "name")),
+  prefixes: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Route", "ip_prefix")),
+  ports: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Port_Binding", "logical_port")),
+};
+
+export function completionNamesCommand(): Command {
+  const command = new Command("names")
+    .argument("<KINDS>")
+    // The rest of a line that is not complete: where the databases are is all that matters of it.
+    .allowUnknownOption()
+    .allowExcessArguments()
+    .helpOption(false);
+  return addEndpointOptions(command).action((kinds: string, options: EndpointOptions) =>
+    runSubcommand("names", async () => {
+      const emitted = new Set<string>();
+      const emit = (names: Iterable<string>) => {
+        const newNames = [...new Set(names)].filter((name) => !emitted.has(name));
+        for (const name of newNames) emitted.add(name);
+        print(newNames.map((name) => `${toPrintable(name)}\n`).join(""));
+      };
+      const endpoints = resolveFleetEndpoints(options, process.env);
+      await Promise.all(kinds.split(",").map((kind) => NAME_SOURCES[kind]?.(endpoints, emit)));
+      return 0;
+    }),
+  );
+}
+
+/** Names in the zones' own databases, each behind that of its zone. */
+async function emitZoneResourceNames(
+  { zones }: FleetEndpoints,
+  emit: EmitNames,
+  tables: readonly string[],
+): Promise<void> {
+  await Promise.all(
+    zones.map(async ({ name, nb }) => {
+      if (nb === null) return;
+      const names = (
+        await Promise.all(tables.map((table) => readColumnValues("nb", nb, table, "name")))
+      ).flat();
+      const zone = name ?? (await readColumnValues("nb", nb, "NB_Global", "name"))[0] ?? "";
+      emit(names.map((one) => `${zone}/${one}`));
+    }),
+  );
+}
+
+async function emitZoneNames({ icSb, zones }: FleetEndpoints, emit: EmitNames): Promise<void> {
+  emit(zones.flatMap(({ name }) => name ?? []));
+  emit(await readColumnValues("icSb", icSb, "Availability_Zone", "name"));
+}
+
+/** The values of one column; none if they can't be had. */
+async function readColumnValues(
+  database: DatabaseName,
+  { remotes, tls }: DatabaseEndpoint,
+  table: string,
+  name: string,
+) {
+  const tables: DatabaseSelection = { [table]: [name] };
+  const dump = await dumpDatabase(database, remotes, { tls, needs: tables });
+  const rows = isDatabaseDump(dump) ? (dump.tables[table] ?? []) : [];
+  return rows.flatMap((row) => {
+    const value = typeof row === "object" && row !== null && name in row ? Object(row)[name] : undefined;
+    return typeof value === "string" ? [value] : [];
+  });
+}

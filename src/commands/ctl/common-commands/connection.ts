@@ -1,0 +1,67 @@
+/**
+ * `get-connection`, `del-connection`, `set-connection`: where the database server itself listens, or connects
+ * to.
+ */
+import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../command/index.ts";
+import { getColumnText, getGlobalRow, monitorTable, verifyColumns } from "../lookup/index.ts";
+
+const TARGET_METHODS = ["tcp", "ssl", "unix", "ptcp", "pssl", "punix"];
+
+const getConnection: Behaviour = {
+  needs: monitorConnections,
+  run: (context) => {
+    const targets = readConnections(context).map((row) => getColumnText(row, "target"));
+    for (const target of targets.sort()) context.print(`${target}\n`);
+  },
+};
+
+const delConnection: Behaviour = {
+  needs: monitorConnections,
+  run: deleteConnections,
+};
+
+const setConnection: Behaviour = {
+  needs: monitorConnections,
+  run: (context) => {
+    const { args, options, txn } = context;
+    deleteConnections(context);
+    const probe = options.get("inactivity-probe") ?? null;
+    const connections = args.map((target) => {
+      const known = TARGET_METHODS.some((method) => target.startsWith(`${method}:`));
+      if (!known) context.warn(`target type "${target}" is possibly erroneous`);
+      // Like strtoll(3): as many digits as there are, and none are 0.
+      const rest = probe === null ? {} : { inactivity_probe: Number.parseInt(probe, 10) || 0 };
+      return txn.insert("Connection", { target, ...rest });
+    });
+    const { table, uuid } = getGlobalRow(context);
+    txn.update(table, uuid, { connections });
+  },
+};
+
+function monitorConnections(context: NeedsContext): void {
+  monitorTable(context, "Connection", ["target", "inactivity_probe"]);
+  monitorTable(context, context.globalTable, ["connections"]);
+}
+
+/** The connections, which must be the same ones when the line is committed. */
+function readConnections(context: CommandContext): AnyRow[] {
+  const { txn } = context;
+  const { table, row } = getGlobalRow(context);
+  if (row !== undefined) verifyColumns(context, table, row, ["connections"]);
+  const rows = [...txn.rows("Connection")];
+  for (const connection of rows) verifyColumns(context, "Connection", connection, ["target"]);
+  return rows;
+}
+
+function deleteConnections(context: CommandContext): void {
+  const { txn } = context;
+  const { table, uuid } = getGlobalRow(context);
+  for (const row of readConnections(context)) txn.delete("Connection", row._uuid);
+  txn.update(table, uuid, { connections: [] });
+}
+
+export const handlers: Behaviours = {
+  "get-connection": getConnection,
+  "del-connection": delConnection,
+  "set-connection": setConnection,
+};

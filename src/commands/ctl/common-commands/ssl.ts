@@ -1,0 +1,80 @@
+/** `get-ssl`, `del-ssl`, `set-ssl`: the keys and certificates that the database server itself uses. */
+
+import { CommandError } from "#commands/shared/index";
+import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../command/index.ts";
+import { getColumnText, getGlobalRow, monitorTable, verifyColumns } from "../lookup/index.ts";
+
+const DISPLAYED_COLUMNS = ["private_key", "certificate", "ca_cert", "bootstrap_ca_cert"];
+
+const getSsl: Behaviour = {
+  needs: monitorSsl,
+  run: (context) => {
+    const { print } = context;
+    const row = findSslRow(context);
+    if (row === undefined) return;
+    verifyColumns(context, "SSL", row, DISPLAYED_COLUMNS);
+    print(`Private key: ${getColumnText(row, "private_key")}\n`);
+    print(`Certificate: ${getColumnText(row, "certificate")}\n`);
+    print(`CA Certificate: ${getColumnText(row, "ca_cert")}\n`);
+    print(`Bootstrap: ${row.bootstrap_ca_cert === true}\n`);
+  },
+};
+
+const delSsl: Behaviour = {
+  needs: monitorSsl,
+  run: deleteSsl,
+};
+
+const setSsl: Behaviour = {
+  needs: monitorSsl,
+  run: (context) => {
+    const { args, options, schema, txn } = context;
+    const [private_key = "", certificate = "", ca_cert = "", protocols, ciphers, ciphersuites] = args;
+    const known = schema.tables.get("SSL")?.columns.has("ssl_ciphersuites") === true;
+    if (ciphersuites !== undefined && !known) {
+      throw new CommandError(
+        "set-ssl: the database lacks column ssl_ciphersuites of table SSL; upgrade its schema",
+      );
+    }
+    deleteSsl(context);
+    const ssl = txn.insert("SSL", {
+      private_key,
+      certificate,
+      ca_cert,
+      bootstrap_ca_cert: options.has("bootstrap"),
+      ...(protocols === undefined ? {} : { ssl_protocols: protocols }),
+      ...(ciphers === undefined ? {} : { ssl_ciphers: ciphers }),
+      ...(ciphersuites === undefined ? {} : { ssl_ciphersuites: ciphersuites }),
+    });
+    const { table, uuid } = getGlobalRow(context);
+    txn.update(table, uuid, { ssl });
+  },
+};
+
+function monitorSsl(context: NeedsContext): void {
+  monitorTable(context, "SSL", DISPLAYED_COLUMNS);
+  monitorTable(context, context.globalTable, ["ssl"]);
+}
+
+/**
+ * The row that counts: the one referred to, since another may be about to go. It must be so when the line is
+ * committed.
+ */
+function findSslRow(context: CommandContext): AnyRow | undefined {
+  const { txn, destroyed } = context;
+  const { table, uuid, row } = getGlobalRow(context);
+  if (row !== undefined) verifyColumns(context, table, row, ["ssl"]);
+  const rows = [...txn.rows("SSL")].filter((one) => !destroyed.has(one._uuid));
+  return rows.find((one) => one._uuid === txn.get(table, uuid)?.ssl) ?? rows[0];
+}
+
+function deleteSsl(context: CommandContext): void {
+  const { txn } = context;
+  const row = findSslRow(context);
+  if (row === undefined) return;
+  const { table, uuid } = getGlobalRow(context);
+  txn.delete("SSL", row._uuid);
+  txn.update(table, uuid, { ssl: null });
+}
+
+export const handlers: Behaviours = { "get-ssl": getSsl, "del-ssl": delSsl, "set-ssl": setSsl };

@@ -1,0 +1,105 @@
+/**
+ * What a program does, by its settings: it tells something about itself, runs a line, or many from a file,
+ * has a daemon run one, or starts a daemon. Only what that takes is loaded.
+ */
+
+import {
+  CommandError,
+  getDefaultLogFile,
+  warnIfPeerValidationDisabled,
+  writeEscaped,
+} from "#commands/shared/index";
+import type { Environment } from "#core/util/default-remotes";
+import { Logger } from "#daemon/logger";
+import type { Command, Program } from "../command/index.ts";
+import type { CtlSettings, GlobalLine } from "../command-line/index.ts";
+import { formatProgramInfo, parseCommands } from "../command-line/index.ts";
+import { findDaemonSocket, runThroughDaemon } from "./daemon/client.ts";
+import { FatalSignalHandler, setAlarm } from "./fatal-signals.ts";
+
+/** What a program was started with. */
+export interface CtlInvocation {
+  readonly program: Program;
+  /** The program's commands by name. */
+  readonly commands: ReadonlyMap<string, Command>;
+  /** The words after the program's name. */
+  readonly words: readonly string[];
+  readonly environment: Environment;
+}
+
+/**
+ * Does what the words of a program ask for.
+ *
+ * @returns the exit status.
+ * @throws CommandError
+ */
+export async function dispatchMode(invocation: CtlInvocation, global: GlobalLine): Promise<number> {
+  const { program, commands, words, environment } = invocation;
+  const { settings, first, rest } = global;
+  const { mode } = settings;
+  if (mode.kind === "tell") {
+    writeEscaped(1, formatProgramInfo(program, mode.topic, environment));
+    return 0;
+  }
+  if (mode.kind === "daemon") {
+    const { startCtlDaemon } = await import("./daemon/start.ts");
+    return await startCtlDaemon({ ...invocation, settings, daemon: mode }, () =>
+      openLog(invocation, settings),
+    );
+  }
+  // Through a daemon the log is this process's all the same.
+  const log = openLog(invocation, settings);
+  if (mode.kind === "batch") {
+    return await runInForeground(invocation, settings, log, true, async (print) => {
+      const { runBatch } = await import("./batch/batch.ts");
+      return await runBatch({ program, settings, words, log }, mode, commands, print);
+    });
+  }
+  const socket = findDaemonSocket(program, mode.daemon, settings.hasDbOption, environment, log);
+  if (socket !== null) {
+    return await runInForeground(invocation, settings, log, false, (print) =>
+      runThroughDaemon(program, global, socket, print),
+    );
+  }
+  const line = parseCommands(rest, commands, first);
+  const mayWrite = line.some(({ command }) => command.readOnly !== true);
+  return await runInForeground(invocation, settings, log, mayWrite, async (print) => {
+    const { runOneShot } = await import("./one-shot.ts");
+    await runOneShot({ program, settings, commands: line, words, log }, print);
+    return 0;
+  });
+}
+
+/** Does work that prints, and that signals and the time limit end as they end the C programs. */
+async function runInForeground(
+  { program, words }: CtlInvocation,
+  settings: CtlSettings,
+  log: Logger,
+  mayWrite: boolean,
+  work: (print: (text: string) => void) => Promise<number>,
+): Promise<number> {
+  const signals = new FatalSignalHandler(log);
+  log.write(mayWrite ? "INFO" : "DBG", program.logModule, `Called as ${[program.name, ...words].join(" ")}`);
+  const alarm = setAlarm(settings.timeout, signals);
+  try {
+    return await work((text) => signals.runBlocking(() => writeEscaped(1, text)));
+  } finally {
+    clearTimeout(alarm);
+    signals.stop();
+  }
+}
+
+function openLog(
+  { program: { name }, environment }: CtlInvocation,
+  { logLevels, logFiles, tls }: CtlSettings,
+): Logger {
+  const log = new Logger({ program: name, levels: logLevels });
+  for (const file of logFiles) {
+    const path = file ?? getDefaultLogFile(name, environment);
+    // As in the C programs the log line is the whole message; and without the default file the line runs all
+    // the same.
+    if (!log.openFile(path) && file !== null) throw new CommandError("");
+  }
+  warnIfPeerValidationDisabled(log, tls.caCert, tls.bootstrapCaCert);
+  return log;
+}

@@ -1,0 +1,105 @@
+/** `ovn-ic` without a subcommand: the controller as a daemon, a drop-in replacement of the C program. */
+import { resolve } from "node:path";
+import type { Environment } from "#core/util/default-remotes";
+import { daemonize } from "#daemon/daemonize";
+import { Logger } from "#daemon/logger";
+import { DaemonError } from "#daemon/startup";
+import { writeStdio } from "#daemon/stdio";
+import { openSyslog } from "#daemon/syslog";
+import { applyLogLevelSpec, CommandError, getDefaultLogFile } from "../shared/index.ts";
+import { formatOvnIcVersion, PROGRAM_NAME } from "../shared/version.ts";
+import { formatDaemonHelp, formatDaemonOptionList } from "./help.ts";
+import type { DaemonSettings } from "./options.ts";
+import { createDefaultLogLevels, parseDaemonOptions } from "./options.ts";
+
+/**
+ * Runs the daemon, or starts it in the background.
+ *
+ * @param subcommands lines for `--help`.
+ * @returns the exit status.
+ */
+export async function runDaemonCommand(
+  args: readonly string[],
+  environment: Environment,
+  subcommands: string,
+): Promise<number> {
+  try {
+    const settings = parseDaemonOptions(args, environment);
+    if (settings.action !== "run") {
+      writeStdio(1, await formatDaemonInfo(settings, environment, subcommands));
+      return 0;
+    }
+    return await startDaemon(settings, environment);
+  } catch (error) {
+    if (!(error instanceof CommandError || error instanceof DaemonError)) throw error;
+    if (error.message !== "") writeStdio(2, `${PROGRAM_NAME}: ${error.message}\n`);
+    return 1;
+  }
+}
+
+async function formatDaemonInfo(
+  { action, graph }: DaemonSettings,
+  environment: Environment,
+  subcommands: string,
+): Promise<string> {
+  if (action === "help") return formatDaemonHelp(environment, subcommands);
+  if (action === "options") return formatDaemonOptionList();
+  if (action === "version") return formatOvnIcVersion();
+  const { RECONCILERS } = await import("#core/reconcilers/index");
+  const { formatReconcilerGraph } = await import("./reconciler-graph.ts");
+  return formatReconcilerGraph(RECONCILERS, graph);
+}
+
+async function startDaemon(settings: DaemonSettings, environment: Environment): Promise<number> {
+  const outcome = await daemonize({
+    detach: settings.detach,
+    monitor: settings.monitor,
+    serve: async (ready) => {
+      const { runControllerDaemon } = await import("./serve.ts");
+      await runControllerDaemon(settings, environment, await openLog(settings, environment), () =>
+        ready("started"),
+      );
+    },
+    onCrash: async (text) => (await openLog(settings, environment)).write("ERR", "daemon_unix", text),
+  });
+  if ("failed" in outcome) throw new DaemonError(outcome.failed);
+  return "status" in outcome ? outcome.status : 0;
+}
+
+/**
+ * What is said about the log takes effect in order: what comes after a file may keep it from being mentioned,
+ * or not.
+ *
+ * @throws DaemonError; with no text if the log has said it.
+ */
+async function openLog(settings: DaemonSettings, environment: Environment): Promise<Logger> {
+  const { logSteps, logJson, syslogMethod, syslogTarget } = settings;
+  const { targets: routes, startupMessages: remarks } = await openSyslog(
+    syslogMethod ?? environment.OVS_SYSLOG_METHOD ?? null,
+    syslogTarget,
+  );
+  const log = new Logger({
+    program: PROGRAM_NAME,
+    levels: createDefaultLogLevels(),
+    json: logJson,
+    syslog: routes,
+    willDropPrivileges: settings.user !== null,
+  });
+  for (const { what, value } of logSteps) {
+    if (what === "levels") setDaemonLevels(log, value);
+    else if (value !== "" && !log.openFile(resolve(value))) throw new DaemonError("");
+    // The default file is a convenience: without it the daemon runs, as C's does.
+    else if (value === "") log.openFile(resolve(getDefaultLogFile(PROGRAM_NAME, environment)));
+  }
+  for (const { level, module, text } of remarks) log.write(level, module, text);
+  return log;
+}
+
+/** Whoever waits for a daemon in the background hears of DaemonErrors. */
+function setDaemonLevels(log: Logger, spec: string): void {
+  try {
+    applyLogLevelSpec(log, spec);
+  } catch (error) {
+    throw error instanceof CommandError ? new DaemonError(error.message) : error;
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * Databases that are away: said once they have been for some seconds, for a restart of a server is nothing to
+ * be told of, and then less and less often.
+ *
+ * States of a database, and what leaves each:
+ * - connected. The connection is lost, or not made at the start → missed.
+ * - missed: nobody was told yet. Some seconds → away; connected again → connected.
+ * - away: it was said, and is said again from time to time. Connected again → connected, which is said.
+ */
+
+import type { DatabaseConnections } from "#core/controller/index";
+import type { DatabaseName } from "#core/model/index";
+import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import { toPrintable } from "#core/util/printable";
+
+/** Milliseconds until something is said, and said again. The last one goes on. */
+const WARNING_DELAYS_MS = [5_000, 10 * 60_000, 60 * 60_000] as const;
+
+interface Outage {
+  readonly since: number;
+  /** How often it was said. */
+  warningCount: number;
+  timer: NodeJS.Timeout;
+}
+
+export interface OutageListener {
+  readonly warn: (text: string) => void;
+  readonly info: (text: string) => void;
+  /** Called when a database is away, or there again. */
+  readonly changed: () => void;
+}
+
+export class OutageMonitor {
+  readonly #connections: DatabaseConnections;
+  readonly #listener: OutageListener;
+  readonly #outages = new Map<DatabaseName, Outage>();
+
+  /** Begins with the connections as they are: to be made when they are about to be started. */
+  constructor(connections: DatabaseConnections, listener: OutageListener) {
+    this.#connections = connections;
+    this.#listener = listener;
+    for (const name of DATABASE_NAMES) {
+      const { session } = connections[name].client;
+      session.onStateChange((state) => {
+        if (state === "up" || state === "closed") this.#endOutage(name, state);
+        else this.#onDisconnected(name);
+      });
+    }
+  }
+
+  /** The databases that are away, and why, for people. */
+  get current(): string[] {
+    return DATABASE_NAMES.flatMap((name) =>
+      (this.#outages.get(name)?.warningCount ?? 0) > 0
+        ? `${SCHEMAS[name].name} (${this.#describeFailure(name)})`
+        : [],
+    );
+  }
+
+  #onDisconnected(name: DatabaseName): void {
+    if (this.#outages.has(name)) return;
+    const timer = setTimeout(() => this.#logOutage(name), WARNING_DELAYS_MS[0]).unref();
+    this.#outages.set(name, { since: performance.now(), warningCount: 0, timer });
+  }
+
+  #logOutage(name: DatabaseName): void {
+    const outage = this.#outages.get(name);
+    if (outage === undefined) return;
+    outage.warningCount++;
+    const pause = WARNING_DELAYS_MS[outage.warningCount] ?? WARNING_DELAYS_MS[WARNING_DELAYS_MS.length - 1];
+    outage.timer = setTimeout(() => this.#logOutage(name), pause).unref();
+    const what = `${SCHEMAS[name].name} is not connected for ${elapsedSeconds(outage)} s (${this.#describeFailure(name)})`;
+    const effect =
+      name === "nb" || name === "icNb"
+        ? "synchronization is suspended, except for gateway failover"
+        : "synchronization and gateway failover are suspended";
+    this.#listener.warn(`${what}: ${effect}`);
+    if (outage.warningCount === 1) this.#listener.changed();
+  }
+
+  #endOutage(name: DatabaseName, state: "up" | "closed"): void {
+    const outage = this.#outages.get(name);
+    if (outage === undefined) return;
+    clearTimeout(outage.timer);
+    this.#outages.delete(name);
+    if (outage.warningCount === 0 || state === "closed") return;
+    this.#listener.info(`${SCHEMAS[name].name} is connected again after ${elapsedSeconds(outage)} s`);
+    this.#listener.changed();
+  }
+
+  #describeFailure(name: DatabaseName): string {
+    // It may quote what a server has sent.
+    return toPrintable(this.#connections[name].failure ?? "no answer yet");
+  }
+}
+
+function elapsedSeconds({ since }: Outage): number {
+  return Math.round((performance.now() - since) / 1000);
+}

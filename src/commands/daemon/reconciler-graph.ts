@@ -1,0 +1,26 @@
+/** `--dump-inc-proc-graph`: what feeds which planner, as a graph in the language DOT. */
+import type { TableKey } from "#core/model/index";
+import type { Reconciler } from "#core/reconcile/index";
+import { getWatchedTables } from "#core/reconcile/index";
+
+const DATABASE_PREFIXES = { nb: "NB", sb: "SB", icNb: "ICNB", icSb: "ICSB" } as const;
+
+/** @param name of the only planner to be shown; "": all */
+export function formatReconcilerGraph(reconcilers: readonly Reconciler[], name: string): string {
+  const shown = reconcilers.filter((reconciler) => name === "" || reconciler.name === name);
+  const inputs = new Map(
+    shown.map((reconciler) => [reconciler, getWatchedTables(reconciler).map(formatNodeName)]),
+  );
+  const nodes = new Set([...inputs.values()].flat());
+  for (const reconciler of shown) nodes.add(reconciler.name);
+  const node = (text: string) => `\t"${text}" [style=filled, shape=box, fillcolor=white, label="${text}"];\n`;
+  const edges = [...inputs].flatMap(([reconciler, tables]) =>
+    tables.map((table) => `\t"${table}" -> "${reconciler.name}" [label=""];\n`),
+  );
+  return `digraph "Incremental-Processing-Engine" {\n\trankdir=LR;\n${[...nodes].map(node).join("")}${edges.join("")}}\n`;
+}
+
+function formatNodeName(key: TableKey): string {
+  const prefix = Object.entries(DATABASE_PREFIXES).find(([database]) => key.startsWith(`${database}.`))?.[1];
+  return `${prefix}${key.slice(key.indexOf(".")).replace(".", "_").toLowerCase()}`;
+}

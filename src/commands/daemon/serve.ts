@@ -1,0 +1,252 @@
+/** The daemon itself: a controller, a control socket, and what ends them. */
+import { writeFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { ConnectionError } from "ovsdb-client-ts";
+import { Controller } from "#core/controller/index";
+import { CONTROLLER_RULES } from "#core/reconcilers/index";
+import type { Environment } from "#core/util/default-remotes";
+import { getRunDirectory } from "#core/util/default-remotes";
+import { toPrintable } from "#core/util/printable";
+import { closeInspector } from "#daemon/debugger";
+import { dropPrivileges } from "#daemon/drop-privileges";
+import type { HttpServer } from "#daemon/http-server";
+import type { Logger } from "#daemon/logger";
+import type { Pidfile } from "#daemon/pidfile";
+import { createExitCommand, createPidfile, DaemonError, openControlSocket } from "#daemon/startup";
+import { SystemdNotifier } from "#daemon/systemd-notifier";
+import type { UnixctlCommand } from "#daemon/unixctl-server";
+import { createVlogCommands } from "#daemon/vlog-commands";
+import { letYoungGenerationGrow, setUpV8 } from "../ovn-ic/v8.ts";
+import { FindingTracker } from "../shared/finding-tracker.ts";
+import { keepCompiled, warnIfPeerValidationDisabled } from "../shared/index.ts";
+import { validateRemotes } from "../shared/remotes.ts";
+import { formatOvnIcVersion, PROGRAM_NAME } from "../shared/version.ts";
+import type { WebServerProcess } from "../web-server/child-process.ts";
+import { ControllerStats } from "./controller-stats.ts";
+import { createLoggingCallbacks, logTransactions } from "./event-logging.ts";
+import type { DaemonSettings } from "./options.ts";
+import { OutageMonitor } from "./outage-monitor.ts";
+import { Dropped } from "./rejection-counter.ts";
+import type { UnixctlContext } from "./unixctl-commands.ts";
+import {
+  createControllerCommands,
+  createCoverageCounters,
+  describeOutages,
+  describeState,
+} from "./unixctl-commands.ts";
+
+/** Milliseconds that saying goodbye to servers may take. */
+const SHUTDOWN_TIMEOUT_MS = 1000;
+
+/**
+ * Runs until it is told to end, by `exit` or a signal.
+ *
+ * @param ready called when the pidfile is written and the control socket listens.
+ * @throws DaemonError if it can't start.
+ */
+export async function runControllerDaemon(
+  settings: DaemonSettings,
+  environment: Environment,
+  log: Logger,
+  ready: () => void,
+): Promise<void> {
+  setProcessName();
+  closeInspector();
+  // A token may be for root's eyes only.
+  const webServer = await createWebServerProcess(settings, () => context.controller.status.zone);
+  if (settings.user !== null) dropPrivileges(settings.user, log);
+  validateConnectionSettings(settings);
+  const directory = getRunDirectory(environment);
+  const pidfile = await createDaemonPidfile(settings, directory, log);
+  let exit: () => void = () => undefined;
+  const ended = new Promise<void>((resolve) => {
+    exit = resolve;
+  });
+  let shuttingDown = false;
+  const systemd = await SystemdNotifier.fromEnvironment(process.env);
+  const context: DaemonContext = createDaemonContext(settings, log, systemd, webServer, () => shuttingDown);
+  const control = createUnixctlCommands(context, exit);
+  let metrics: HttpServer | null = null;
+  try {
+    if (settings.metricsListen !== null)
+      metrics = await serveMetrics(settings.metricsListen, settings, context, webServer);
+    const server =
+      settings.unixctl === "none"
+        ? null
+        : await openControlSocket({
+            path: resolve(directory, settings.unixctl ?? `${PROGRAM_NAME}.${process.pid}.ctl`),
+            version: formatOvnIcVersion(),
+            commands: control.commands,
+            debug: (text) => log.debug("unixctl", text),
+          });
+    handleSignals(exit, log);
+    logTransactions(log);
+    if (settings.detach && settings.chdir) process.chdir("/");
+    pidfile?.commit();
+    ready();
+    warnIfPeerValidationDisabled(log, settings.tls.caCert);
+    systemd?.notify("READY=1", `STATUS=${describeState(context.controller)}`);
+    context.controller.start();
+    await ended;
+    shuttingDown = true;
+    systemd?.notify("STOPPING=1");
+    await Promise.race([
+      Promise.all([server?.close(), context.controller.close()]),
+      sleep(SHUTDOWN_TIMEOUT_MS),
+    ]);
+  } finally {
+    control.close();
+    systemd?.close();
+    metrics?.close();
+    webServer?.close();
+    pidfile?.remove();
+  }
+}
+
+/** All commands of the control socket; `close` ends what measures for them. */
+export function createUnixctlCommands(
+  context: UnixctlContext,
+  exit: () => void,
+): { readonly commands: readonly UnixctlCommand[]; readonly close: () => void } {
+  const coverage = createCoverageCounters(context);
+  return {
+    commands: [
+      ...createControllerCommands(context),
+      ...coverage.commands,
+      ...createVlogCommands(context.log),
+      createExitCommand(exit),
+    ],
+    close: () => coverage.close(),
+  };
+}
+
+/** @throws DaemonError for what no server could mend. */
+function validateConnectionSettings(settings: DaemonSettings): void {
+  try {
+    validateRemotes([...Object.values(settings.remotes), ...Object.values(settings.readFrom)], settings.tls);
+  } catch (error) {
+    throw error instanceof ConnectionError ? new DaemonError(error.message) : error;
+  }
+}
+
+interface DaemonContext extends UnixctlContext {
+  readonly rejections: Dropped;
+  readonly findings: FindingTracker;
+}
+
+function createDaemonContext(
+  settings: DaemonSettings,
+  log: Logger,
+  systemd: SystemdNotifier | null,
+  webServer: WebServerProcess | null,
+  shuttingDown: () => boolean,
+): DaemonContext {
+  setUpV8();
+  keepCompiled();
+  const rejections = new Dropped();
+  const explained = settings.metricsListen !== null;
+  const findings = new FindingTracker(({ text }) => log.info("ovn_ic", toPrintable(text)));
+  const stats = new ControllerStats(CONTROLLER_RULES.reconcilers);
+  const events = createLoggingCallbacks(log, () => controller, shuttingDown);
+  const controller: Controller = new Controller({
+    remotes: settings.remotes,
+    readFrom: settings.readFrom,
+    tls: settings.tls,
+    rules: CONTROLLER_RULES,
+    observers: [stats, findings, ...(explained ? [rejections] : [])],
+    maxMessageSize: settings.maxMessageSize,
+    ...events,
+    onCommitted: (transaction) => {
+      events.onCommitted(transaction);
+      webServer?.recordCommit(transaction);
+    },
+    ...(explained ? { explain: rejections.explain } : {}),
+    finding: findings.finding,
+    onOutcome: stats.recordTransaction,
+    onPlanned: () => {
+      stats.recordIteration(controller);
+      if (!controller.scheduler.interrupted) letYoungGenerationGrow(false);
+    },
+    onStateChange: (state) => {
+      letYoungGenerationGrow(state !== "standby");
+      if (state !== "active") {
+        rejections.clear();
+        findings.clear();
+      }
+      notifySystemdStatus();
+    },
+  });
+  const outages = new OutageMonitor(controller.connections, {
+    warn: (text) => log.warn("ovn_ic", text),
+    info: (text) => log.info("ovn_ic", text),
+    changed: () => notifySystemdStatus(),
+  });
+  const notifySystemdStatus = () =>
+    systemd?.notify(`STATUS=${[controller.state, ...describeOutages(outages)].join("; ")}`);
+  return { controller, stats, outages, rejections, findings, log };
+}
+
+/** The page that is at the metrics' port, too. @throws DaemonError */
+async function createWebServerProcess(
+  settings: DaemonSettings,
+  zone: () => string,
+): Promise<WebServerProcess | null> {
+  const { metricsListen: where, httpTokenFile: tokenFile } = settings;
+  if (where === null) return null;
+  const { WebServerProcess } = await import("../web-server/child-process.ts");
+  return new WebServerProcess({ ...settings, listenAddress: where, tokenFile, zone });
+}
+
+async function serveMetrics(
+  where: string,
+  { metricsHosts }: DaemonSettings,
+  context: DaemonContext,
+  webServer: WebServerProcess | null,
+): Promise<HttpServer> {
+  const { listenHttp } = await import("#daemon/http-server");
+  const { createMetricsHandlers } = await import("./metrics.ts");
+  const server = await listenHttp(where, createMetricsHandlers(context), {
+    allowedHosts: metricsHosts,
+    allowedHostsFlag: "--metrics-host",
+    ...(webServer === null
+      ? {}
+      : { fallback: (request, socket) => webServer.forwardRequest(request, socket) }),
+  });
+  context.log.info("ovn_ic", `metrics at http://${server.address}/metrics`);
+  return server;
+}
+
+async function createDaemonPidfile(
+  settings: DaemonSettings,
+  directory: string,
+  log: Logger,
+): Promise<Pidfile | null> {
+  if (settings.pidfile === null) return null;
+  const path = resolve(directory, settings.pidfile || `${PROGRAM_NAME}.pid`);
+  return createPidfile(path, settings.overwritePidfile, (text) => log.warn("daemon_unix", text));
+}
+
+function handleSignals(exit: () => void, log: Logger): void {
+  for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, exit);
+  process.on("SIGHUP", () => log.reopenFile());
+  // SIGUSR1 is ignored from the first line of the program on.
+  process.on("SIGUSR2", () => undefined);
+  process.on("uncaughtException", (error) => {
+    log.write("EMER", "ovn_ic", `mistake in this program: ${error.stack ?? error.message}`);
+    // What a mistake in a C program ends in: a monitor or systemd starts it again.
+    process.kill(process.pid, "SIGABRT");
+  });
+}
+
+/** Scripts know a daemon by the name of its process. */
+function setProcessName(): void {
+  try {
+    writeFileSync("/proc/self/comm", PROGRAM_NAME);
+  } catch {
+    // Not Linux.
+  }
+}
+
+function sleep(milliseconds: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, milliseconds).unref());
+}

@@ -1,0 +1,202 @@
+/** The control socket's commands that are about the controller (ovn-ic(8), "Runtime Management Commands"). */
+import { performance } from "node:perf_hooks";
+import type { Controller } from "#core/controller/index";
+import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import type { DatabaseName } from "#core/util/default-remotes";
+import { toPrintable } from "#core/util/printable";
+import { CoverageCounters } from "#daemon/coverage";
+import type { Logger } from "#daemon/logger";
+import { Stopwatches } from "#daemon/stopwatch";
+import type { UnixctlCommand } from "#daemon/unixctl-server";
+import { UnixctlError } from "#daemon/unixctl-server";
+import type { ControllerStats, ReconcilerStats } from "./controller-stats.ts";
+import { waitForInitialLockReply } from "./initial-lock-reply.ts";
+import type { OutageMonitor } from "./outage-monitor.ts";
+
+/** What the commands speak of. */
+export interface UnixctlContext {
+  readonly controller: Controller;
+  readonly stats: ControllerStats;
+  readonly outages: Pick<OutageMonitor, "current">;
+  readonly log: Logger;
+}
+
+/** By the command that tells whether they are connected. */
+export const CONNECTION_STATUS_COMMANDS: readonly (readonly [command: string, database: DatabaseName])[] = [
+  ["nb-connection-status", "nb"],
+  ["sb-connection-status", "sb"],
+  ["ic-nb-connection-status", "icNb"],
+  ["ic-sb-connection-status", "icSb"],
+];
+
+export function createControllerCommands(context: UnixctlContext): UnixctlCommand[] {
+  const { controller, outages, log } = context;
+  const answered = waitForInitialLockReply(controller.connections.sb.client.session);
+  return [
+    {
+      name: "status",
+      usage: "",
+      args: [0, 0],
+      // C's answer is the first line; others are there only with relays, and if something is wrong for some
+      // time already.
+      run: async () => {
+        await answered;
+        return [
+          `Status: ${describeState(controller)}`,
+          ...describeRelays(controller),
+          ...describeOutages(outages),
+          ...describeHold(controller),
+        ].join("\n");
+      },
+    },
+    noArgCommand("is-paused", () => String(controller.paused)),
+    noArgCommand("pause", () => {
+      if (!controller.paused) log.info("ovn_ic", "This ovn-ic instance is now paused.");
+      controller.pause();
+      return "";
+    }),
+    noArgCommand("resume", () => {
+      controller.resume();
+      return "";
+    }),
+    ...CONNECTION_STATUS_COMMANDS.map(([name, database]) =>
+      noArgCommand(name, () =>
+        controller.connections[database].client.connected ? "connected" : "not connected",
+      ),
+    ),
+    noArgCommand("memory/show", () => showMemory(controller)),
+    ...createIncEngineCommands(context),
+  ];
+}
+
+/** What counts is the lock, as for the C program: who has it lets nobody else be active. */
+export function describeState(controller: Controller): "active" | "standby" | "paused" {
+  if (controller.paused) return "paused";
+  return controller.status.locked ? "active" : "standby";
+}
+
+function describeHold({ blockedReason: hold }: Controller): string[] {
+  return hold === null ? [] : [toPrintable(hold.summary ?? hold.text)];
+}
+
+/** A line for each database that is read from relays. */
+function describeRelays({ connections }: Controller): string[] {
+  return DATABASE_NAMES.flatMap((name) => {
+    const { replicationSource: feed } = connections[name].client;
+    if (feed === null) return [];
+    const { remote, isRelay: relayed, lagMs: behind } = feed;
+    const what = relayed
+      ? `a relay, ${behind === null ? "not connected" : `${Math.ceil(behind)} ms behind`}`
+      : "no relay is there";
+    return `${SCHEMAS[name].name} is read from ${remote} (${what})`;
+  });
+}
+
+/** One line for the databases that are away; none if all are there. */
+export function describeOutages({ current }: Pick<OutageMonitor, "current">): string[] {
+  return current.length === 0 ? [] : [`not connected: ${current.join("; ")}`];
+}
+
+function noArgCommand(name: string, run: () => string): UnixctlCommand {
+  return { name, usage: "", args: [0, 0], run };
+}
+
+function showMemory({ status }: Controller): string {
+  const { rss, heapUsed } = process.memoryUsage();
+  return `rss-kB:${Math.round(rss / 1024)} heap-kB:${Math.round(heapUsed / 1024)} units:${status.left}`;
+}
+
+/** Milliseconds of one stage in one turn, after which the log mentions it. */
+const DEFAULT_COMPUTE_LOG_THRESHOLD_MS = 500;
+
+function createIncEngineCommands({ controller, stats, log }: UnixctlContext): UnixctlCommand[] {
+  const stopwatches = new Stopwatches(stats.stages.map(({ name }) => name));
+  let slow = DEFAULT_COMPUTE_LOG_THRESHOLD_MS;
+  stats.onIteration((stage, milliseconds, full) => {
+    stopwatches.add(stage.name, milliseconds);
+    if (milliseconds < slow) return;
+    const what = full ? "recompute" : "compute";
+    log.info("inc_proc_eng", `node: ${stage.name}, ${what} took ${Math.round(milliseconds)}ms`);
+  });
+  return [
+    ...stopwatches.commands,
+    noArgCommand("inc-engine/recompute", () => {
+      log.info("inc_proc_eng", "User triggered force recompute.");
+      controller.recompute();
+      return "";
+    }),
+    {
+      name: "inc-engine/show-stats",
+      usage: "",
+      args: [0, 2],
+      run: ([node, stat]) => showStats(stats.stages, node, stat),
+    },
+    noArgCommand("inc-engine/clear-stats", () => {
+      stats.clearReconcilerStats();
+      return "";
+    }),
+    {
+      name: "inc-engine/compute-log-timeout",
+      usage: "",
+      args: [1, 1],
+      run: ([text = ""]) => {
+        if (!/^\d+$/.test(text)) throw new UnixctlError("unsigned integer required");
+        slow = Number(text);
+        return "";
+      },
+    },
+    // Takes an argument and makes nothing of it, as C's.
+    {
+      name: "inc-engine/list-stopwatches",
+      usage: "",
+      args: [0, 1],
+      run: () => stopwatches.names.map((name) => `${name}\n`).join(""),
+    },
+  ];
+}
+
+function showStats(
+  stages: readonly ReconcilerStats[],
+  node: string | undefined,
+  stat: string | undefined,
+): string {
+  const chosen = stages.filter(({ name }) => node === undefined || name === node);
+  const counts = ({ recomputed, computed }: ReconcilerStats) =>
+    new Map([
+      ["recompute", recomputed],
+      ["compute", computed],
+      ["cancel", 0],
+    ]);
+  if (stat !== undefined) {
+    return chosen.map((stage) => `${counts(stage).get(stat) ?? `Invalid stat type : ${stat}`}\n`).join("");
+  }
+  const line = ([name, count]: [string, number]) =>
+    `- ${`${name}:`.padEnd(10)}${String(count).padStart(13)}\n`;
+  return chosen.map((stage) => `Node: ${stage.name}\n${[...counts(stage)].map(line).join("")}`).join("");
+}
+
+/** Of the event loop; a runtime other than Node.js doesn't count them. */
+function getEventLoopMetrics(): { readonly loopCount: number; readonly eventsWaiting: number } {
+  const { nodeTiming }: Partial<typeof performance> = performance;
+  return nodeTiming?.uvMetricsInfo ?? { loopCount: 0, eventsWaiting: 0 };
+}
+
+/** What is counted, by the names of the C program where it counts the same. */
+export function createCoverageCounters({ controller, stats }: UnixctlContext): CoverageCounters {
+  const { transactions } = stats;
+  const { counters } = controller.scheduler;
+  const answered = () => Object.values(transactions).reduce((sum, count) => sum + count, 0);
+  return new CoverageCounters({
+    poll_create_node: () => getEventLoopMetrics().loopCount,
+    poll_zero_timeout: () => getEventLoopMetrics().eventsWaiting,
+    txn_error: () => transactions.error + transactions.unavailable,
+    txn_incomplete: () => answered() - transactions.unchanged,
+    txn_success: () => transactions.committed,
+    txn_try_again: () => transactions.tryAgain + transactions.notLocked,
+    txn_unchanged: () => transactions.unchanged,
+    txn_uncommitted: () => transactions.unknown,
+    engine_full_pass: () => counters.fullPasses,
+    engine_units_planned: () => counters.planned,
+    engine_rows_read: () => counters.rowsRead,
+  });
+}

@@ -1,0 +1,51 @@
+// `ovn-ic doctor --join ZONE`: what the zone needs to take part, in order.
+
+import { buildJoinChecklist } from "#core/doctor/index";
+import { formatCountedNoun, UNNAMED_ZONE } from "#core/insight";
+import { toPrintable } from "#core/util/printable";
+import { selectPalette } from "../shared/colours.ts";
+import type { WorldOptions } from "../shared/databases/read-fleet.ts";
+import { readWorld } from "../shared/databases/read-fleet.ts";
+import { CommandError } from "../shared/index.ts";
+import { EXIT_STATUS, print, printJson, shellQuote } from "../shared/output.ts";
+import { formatFix } from "./format.ts";
+
+const STEP_LABELS = { done: "done", todo: "TODO", undetermined: "?   " } as const;
+
+export async function runJoinChecklist(
+  name: string,
+  options: WorldOptions,
+  asJson: boolean,
+): Promise<number> {
+  const fleet = await readWorld(options, process.env);
+  const nameless = fleet.zones.get(UNNAMED_ZONE);
+  // To be called so is the first thing that a new zone needs.
+  const zone = fleet.zones.get(name) ?? (nameless === undefined ? undefined : { ...nameless, name });
+  if (zone?.dumps == null)
+    throw new CommandError(
+      `nobody said where the databases of ${toPrintable(name)} are: --az ${toPrintable(name)},nb=REMOTES,sb=REMOTES`,
+    );
+  const steps = buildJoinChecklist(fleet, zone);
+  const left = steps.filter(({ state }) => state === "todo").length;
+  const unclear = steps.some(({ state }) => state === "undetermined");
+  if (asJson) printJson("doctor join", { zone: name, steps });
+  else {
+    const palette = await selectPalette(process.stdout, process.env);
+    const shown = toPrintable(name);
+    const verdict = unclear
+      ? `It can't be told what zone ${shown} needs.`
+      : left === 0
+        ? `Zone ${shown} has all that it takes.`
+        : `Zone ${shown} needs ${formatCountedNoun(left, "more step")}, in this order.`;
+    const lines = steps.flatMap(({ state, text, remedy }) => [
+      `${STEP_LABELS[state]}  ${toPrintable(text)}`,
+      ...remedy.map((one) => `        ${formatFix(one, palette)}`),
+    ]);
+    const next =
+      left === 0
+        ? shellQuote(["ovn-ic", "status", name])
+        : `${shellQuote(["ovn-ic", "doctor", "--join", name])}, to see what is left`;
+    print(`${[verdict, "", ...lines, "", palette.heading(`Next: ${next}`)].join("\n")}\n`);
+  }
+  return unclear ? EXIT_STATUS.unknown : left > 0 ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+}

@@ -1,0 +1,56 @@
+// What is muted: in a file beside the config, which people write by hand and nobody should write over.
+
+import { mkdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import type { Mute } from "#core/doctor/index";
+import type { Environment } from "#core/util/default-remotes";
+import { describeErrno } from "#core/util/system-error";
+import { getDefaultConfigPath } from "../shared/databases/config-file.ts";
+import { CommandError } from "../shared/index.ts";
+import { writeFileAtomically } from "../shared/write-file.ts";
+
+/** Where it is, given what was said of the config. */
+export function getMuteFilePath(config: string | undefined, environment: Environment): string {
+  return join(dirname(config ?? getDefaultConfigPath(environment)), "mutes.json");
+}
+
+/** @throws CommandError for a file that is none */
+export function readMutes(path: string): Mute[] {
+  let text: string;
+  try {
+    text = readFileSync(path, "utf8");
+  } catch (error) {
+    if (error instanceof Error && "code" in error && error.code === "ENOENT") return [];
+    throw new CommandError(`${path}: could not be read (${describeErrno(error)})`);
+  }
+  const list = parseJsonFile(path, text);
+  if (!Array.isArray(list) || !list.every(isMute)) throw new CommandError(`${path}: it is no list of mutes`);
+  return list;
+}
+
+/** Reads JSON that somebody may have written. */
+export function parseJsonFile(path: string, text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    throw new CommandError(`${path}: ${error instanceof Error ? error.message : error}`);
+  }
+}
+
+function isMute(value: unknown): value is Mute {
+  if (typeof value !== "object" || value === null) return false;
+  const { code, row, until, problems } = { code: 0, row: 0, until: 0, problems: "", ...value };
+  const isText = (one: unknown) => one === null || typeof one === "string";
+  const isTime = until === null || (typeof until === "string" && !Number.isNaN(Date.parse(until)));
+  return typeof code === "string" && isText(row) && isTime && typeof problems === "number";
+}
+
+/** @throws CommandError */
+export function writeMutes(path: string, mutes: readonly Mute[]): void {
+  try {
+    mkdirSync(dirname(path), { recursive: true });
+  } catch (error) {
+    throw new CommandError(`${path}: could not be written (${describeErrno(error)})`);
+  }
+  writeFileAtomically(path, `${JSON.stringify(mutes, null, 2)}\n`);
+}

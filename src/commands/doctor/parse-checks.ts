@@ -1,0 +1,31 @@
+// Checks as people name them: by code, name or group.
+
+import type { DoctorCheck } from "#core/doctor/index";
+import { CHECK_GROUPS, DOCTOR_CHECKS, getCheckGroup } from "#core/doctor/index";
+import { CommandError } from "../shared/index.ts";
+
+/**
+ * Several, with commas between them, besides those that were named before.
+ *
+ * @throws CommandError
+ */
+export function parseChecks(text: string, before: readonly DoctorCheck[] = []): readonly DoctorCheck[] {
+  const named = text.split(",").flatMap((word) => {
+    const found = DOCTOR_CHECKS.filter(
+      (check) =>
+        check.code === word.toUpperCase() || check.name === word || getCheckGroup(check.code) === word,
+    );
+    if (found.length > 0) return found;
+    throw new CommandError(
+      `there is no check ${word}: name a code (IC0101), a name (gateway-missing) or a group (${CHECK_GROUPS.join(", ")})`,
+    );
+  });
+  return DOCTOR_CHECKS.filter((check) => before.includes(check) || named.includes(check));
+}
+
+/** @throws CommandError */
+export function parseCheck(text: string): DoctorCheck {
+  const [check, ...others] = parseChecks(text);
+  if (check !== undefined && others.length === 0) return check;
+  throw new CommandError(`${text} is several checks: name one of them`);
+}

@@ -1,0 +1,91 @@
+// `ovn-ic gather`: what somebody needs who is to help: a snapshot, with what is wrong, which versions there
+// are, and what the controller of this machine says.
+
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
+import { Command } from "commander";
+import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
+import type { FleetDumps, SnapshotReports } from "#core/insight";
+import { getRunDirectory } from "#core/util/default-remotes";
+import { callUnixctl } from "#daemon/unixctl-client";
+import { addWorldOptions, makeWorld } from "../shared/databases/read-fleet.ts";
+import type { SaveSnapshotOptions } from "../shared/databases/save-snapshot.ts";
+import { saveSnapshot } from "../shared/databases/save-snapshot.ts";
+import { formatJsonOutput } from "../shared/json-output.ts";
+import { runSubcommand } from "../shared/output.ts";
+
+export function gatherCommand(): Command {
+  const command = new Command("gather")
+    .description("a snapshot with a diagnosis, versions and the controller's state: for who is to help")
+    .argument("<FILE>")
+    .option("--force", "write over a file that is there");
+  return addWorldOptions(command, true).action((file: string, options: SaveSnapshotOptions) =>
+    runSubcommand("gather", () => saveSnapshot("gather", file, options, collectReports)),
+  );
+}
+
+async function collectReports(dumps: FleetDumps): Promise<SnapshotReports> {
+  return new Map([
+    ["doctor", formatJsonOutput("doctor", runChecks(makeWorld(dumps), DOCTOR_CHECKS))],
+    ["versions", formatJsonOutput("versions", collectVersions())],
+    ["controller", await queryControllers()],
+  ]);
+}
+
+function collectVersions(): object {
+  const { versions: node, platform, arch } = process;
+  return { tools: __OVN_IC_TOOLS_VERSION__, node: node.node, platform, arch };
+}
+
+/** What both C's controller and ours know. None of it changes anything. */
+const APPCTL_COMMANDS = [
+  "version",
+  "status",
+  "nb-connection-status",
+  "sb-connection-status",
+  "ic-nb-connection-status",
+  "ic-sb-connection-status",
+  "vlog/list",
+  "coverage/show",
+];
+
+/** Milliseconds for each answer. */
+const APPCTL_TIMEOUT_MS = 2000;
+
+/** Asks each controller that has a control socket in the run directory, as `ovn-appctl` does. */
+async function queryControllers(): Promise<string> {
+  const directory = getRunDirectory(process.env);
+  const parts: string[] = [];
+  for (const name of findControlSockets(directory)) {
+    for (const appctlCommand of APPCTL_COMMANDS)
+      parts.push(
+        `$ ovn-appctl -t ${name} ${appctlCommand}\n${await runAppctlCommand(name, appctlCommand)}\n`,
+      );
+  }
+  return parts.length === 0 ? `no controller has a control socket in ${directory}\n` : parts.join("\n");
+}
+
+function findControlSockets(directory: string): string[] {
+  try {
+    return readdirSync(directory)
+      .filter((name) => /^ovn-ic\.\d+\.ctl$/.test(name))
+      .map((name) => join(directory, name));
+  } catch {
+    return [];
+  }
+}
+
+async function runAppctlCommand(socket: string, appctlCommand: string): Promise<string> {
+  const late = new Promise<never>((_, reject) => {
+    setTimeout(
+      () => reject(new Error(`no answer within ${APPCTL_TIMEOUT_MS} ms`)),
+      APPCTL_TIMEOUT_MS,
+    ).unref();
+  });
+  try {
+    const reply = await Promise.race([callUnixctl(socket, appctlCommand, []), late]);
+    return "result" in reply ? reply.result.trimEnd() : reply.error.trimEnd();
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}

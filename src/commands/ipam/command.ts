@@ -1,0 +1,142 @@
+// `ovn-ic ipam`: which addresses of a transit switch are taken, and which is the next.
+
+import { randomUUID } from "node:crypto";
+import { Command } from "commander";
+import type { AddressPool, DatabaseEdit } from "#core/admin/index";
+import { commitEdit, deriveMac, PreconditionError } from "#core/admin/index";
+import { formatReservationKey } from "#core/model/index";
+import { clearHostBits, compareAddresses, formatPrefix, parsePrefix } from "#core/net/prefix";
+import { toPrintable } from "#core/util/printable";
+import type { OpenIcDatabases } from "../shared/admin/address-pool.ts";
+import { requireAddressPool } from "../shared/admin/address-pool.ts";
+import type { ConfirmAndApplyOptions } from "../shared/admin/confirm-and-apply.ts";
+import { confirmAndApply, createEditStep, withCommandErrors } from "../shared/admin/confirm-and-apply.ts";
+import { openDatabase } from "../shared/admin/open-database.ts";
+import { addQueryOptions, addWriteOptions } from "../shared/admin/options.ts";
+import { withClients } from "../shared/databases/client-pool.ts";
+import type { EndpointOptions } from "../shared/databases/endpoints.ts";
+import { addEndpointOptions } from "../shared/databases/endpoints.ts";
+import { EXIT_STATUS, formatTextTable, print, printJson, runSubcommand } from "../shared/output.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
+
+interface IpamOptions extends EndpointOptions, ConfirmAndApplyOptions {
+  readonly for?: string;
+}
+
+export function ipamCommand(): Command {
+  const common = (command: Command) => addEndpointOptions(addQueryOptions(command));
+  const next = new Command("next")
+    .description("reserve the next free address of each network, and print them with an Ethernet address")
+    .argument("<TS>", "the transit switch")
+    .option("--for <OWNER>", "who gets it: the same owner gets the same again")
+    .option("--dry-run", "print what it would be, reserve nothing, and end with status 2");
+  const list = new Command("list").description("which addresses are taken, and by whom").argument("<TS>");
+  const free = new Command("free")
+    .description("take a reservation back")
+    .argument("<TS>")
+    .argument("<ADDRESS|OWNER>");
+  return new Command("ipam")
+    .description("the addresses of transit switches: which are taken, and the next free one")
+    .addCommand(
+      common(next).action((name: string, options: IpamOptions) =>
+        runSubcommand("ipam next", () => reserveAddresses(name, options)),
+      ),
+    )
+    .addCommand(
+      common(list).action((name: string, options: IpamOptions) =>
+        runSubcommand("ipam list", () => listAllocations(name, options)),
+      ),
+    )
+    .addCommand(
+      addEndpointOptions(addWriteOptions(free)).action((name: string, what: string, options: IpamOptions) =>
+        runSubcommand("ipam free", () => releaseReservation(name, what, options)),
+      ),
+    );
+}
+
+async function withIcDatabases(
+  options: IpamOptions,
+  work: (ic: OpenIcDatabases) => Promise<number>,
+): Promise<number> {
+  return withClients(options, async (clients, endpoints) => {
+    const [icNb, icSb] = await Promise.all([
+      openDatabase(clients, "icNb", endpoints.icNb, { Transit_Switch: true }, options.timeout),
+      openDatabase(clients, "icSb", endpoints.icSb, { Port_Binding: true }, options.timeout),
+    ]);
+    return await withCommandErrors(() => work({ icNb, icSb }));
+  });
+}
+
+function reserveAddresses(name: string, options: IpamOptions): Promise<number> {
+  return withIcDatabases(options, async (ic) => {
+    let addresses: string[] = [];
+    // Whoever gives no name is nobody else, even if both ask at the same time.
+    const owner = options.for ?? `${new Date().toISOString()} ${randomUUID().slice(0, 8)}`;
+    const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
+      const { ts, pool } = requireAddressPool(ic, name);
+      transaction.verify("Transit_Switch", ts._uuid, ["external_ids"]);
+      const known = pool.reservedBy(owner);
+      addresses = known.length > 0 ? known : requireNextAddresses(name, pool);
+      for (const address of addresses)
+        transaction.setKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address), owner);
+    };
+    const isDryRun = options.dryRun === true;
+    if (isDryRun) fill(ic.icNb.replica.transaction());
+    else
+      await commitEdit({ database: "icNb", zone: null, fill }, ic.icNb.replica, toTimeoutMs(options.timeout));
+    const mac = deriveMac(addresses[0] ?? "");
+    if (options.json === true) printJson("ipam next", { transitSwitch: name, addresses, mac });
+    else print(`${[mac, ...addresses].join(" ")}\n`);
+    return isDryRun ? EXIT_STATUS.findings : EXIT_STATUS.ok;
+  });
+}
+
+/** @throws Refusal */
+function requireNextAddresses(name: string, pool: AddressPool): string[] {
+  if (pool.networks.length === 0)
+    throw new PreconditionError(
+      `${toPrintable(name)} has no network yet: ovn-ic-nbctl set Transit_Switch ${toPrintable(name)} other_config:subnet=169.254.100.0/24`,
+    );
+  const next = pool.nextFreeAddresses();
+  const full = pool.networks.filter((_, i) => next[i] === null);
+  if (full.length > 0)
+    throw new PreconditionError(
+      `${full.map((network) => formatPrefix(clearHostBits(network))).join(", ")} has no free address`,
+    );
+  return next.flatMap((address) => address ?? []);
+}
+
+function listAllocations(name: string, options: IpamOptions): Promise<number> {
+  return withIcDatabases(options, async (ic) => {
+    const { pool } = requireAddressPool(ic, name);
+    const networks = pool.networks.map(formatPrefix);
+    const taken = [...pool.taken].sort((a, b) => {
+      const [one, other] = [parsePrefix(a.address), parsePrefix(b.address)];
+      // What is no address was written by hand.
+      return one && other ? compareAddresses(one, other) : Number(one === null) - Number(other === null);
+    });
+    if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, taken });
+    else {
+      const rows = taken.map(({ address, by, reserved }) => [address, reserved ? "reserved" : "port", by]);
+      print(`${toPrintable(name)}: ${networks.join(", ") || "no network"}\n`);
+      if (rows.length > 0) print(`\n${formatTextTable(["ADDRESS", "", "BY"], rows, process.stdout)}`);
+    }
+    return EXIT_STATUS.ok;
+  });
+}
+
+function releaseReservation(name: string, what: string, options: IpamOptions): Promise<number> {
+  return withIcDatabases(options, (ic) => {
+    const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
+      const { ts, pool } = requireAddressPool(ic, name);
+      for (const { address, by, reserved } of pool.taken)
+        if (reserved && (by === what || address === what || address.startsWith(`${what}/`)))
+          transaction.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
+    };
+    return confirmAndApply(
+      "ipam free",
+      () => [createEditStep({ database: "icNb", zone: null, fill }, ic.icNb)],
+      options,
+    );
+  });
+}

@@ -1,0 +1,63 @@
+// `ovn-ic replay`: what `ovn-ic watch` would have said at the time.
+
+import { Command } from "commander";
+import type { Recording, RecordingEntry } from "#core/insight";
+import { buildChangeEvents, ChangeTracker, RecordingPlayer } from "#core/insight";
+import { selectPalette } from "../shared/colours.ts";
+import { openRecording, parseRecordingTime } from "../shared/databases/dump-files.ts";
+import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
+import { addTellerOptions } from "../watch/command.ts";
+import type { EventPrinterOptions } from "../watch/event-printer.ts";
+import { EventPrinter } from "../watch/event-printer.ts";
+import { addEventFilterOptions } from "../watch/filter.ts";
+
+interface ReplayOptions extends EventPrinterOptions {
+  readonly since?: string;
+  readonly until?: string;
+}
+
+export function replayCommand(): Command {
+  const command = new Command("replay")
+    .description("what has changed, and why, from a recording")
+    .argument("<FILE>")
+    .option("--since <TIME>", "from then on: 14:05, or 2026-12-18T14:05:30Z")
+    .option("--until <TIME>", "until then");
+  return addTellerOptions(addEventFilterOptions(command)).action((file: string, options: ReplayOptions) =>
+    runSubcommand("replay", () => runReplay(file, options)),
+  );
+}
+
+async function runReplay(file: string, options: ReplayOptions): Promise<number> {
+  const recording = await openRecording(file);
+  const parseTimeOption = (text: string | undefined, otherwise: number) =>
+    text === undefined ? otherwise : parseRecordingTime(text, recording.end).getTime();
+  const since = parseTimeOption(options.since, Number.NEGATIVE_INFINITY);
+  const until = parseTimeOption(options.until, Number.POSITIVE_INFINITY);
+  const printer = new EventPrinter("replay", options, await selectPalette(process.stdout, process.env));
+  const state = new RecordingPlayer(recording);
+  let tracker: ChangeTracker | null = null;
+  for (const [at, entries] of groupEntriesByTime(recording)) {
+    if (Date.parse(at) > until) break;
+    const isNew = entries.map((entry) => state.applyEntry(entry, tracker)).includes(true);
+    const fleet = state.fleet();
+    const events = tracker === null ? [] : buildChangeEvents(tracker.takeDifferences(fleet), fleet, at);
+    if (tracker === null) tracker = new ChangeTracker(fleet);
+    else if (isNew) tracker.resetBaseline(fleet);
+    const isInRange = Date.parse(at) >= since;
+    if (isInRange && !(printer.printStabilized(at) && printer.printEvents(events))) break;
+  }
+  return EXIT_STATUS.ok;
+}
+
+/** What was written at one time happened together. */
+function* groupEntriesByTime({ entries }: Recording): Generator<[at: string, entries: RecordingEntry[]]> {
+  let batch: [string, RecordingEntry[]] | null = null;
+  for (const entry of entries) {
+    if (batch?.[0] === entry.at) batch[1].push(entry);
+    else {
+      if (batch !== null) yield batch;
+      batch = [entry.at, [entry]];
+    }
+  }
+  if (batch !== null) yield batch;
+}

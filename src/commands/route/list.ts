@@ -1,0 +1,102 @@
+// `ovn-ic route list`: all routes of all zones, those that are kept back too.
+
+import { Command, Option } from "commander";
+import type { ListedRoute, RouteState } from "#core/insight";
+import {
+  formatCountedNoun,
+  listRoutes,
+  listUnreadDatabases,
+  ROUTE_STATES,
+  ROUTE_TABLES,
+} from "#core/insight";
+import { toPrintable } from "#core/util/printable";
+import { selectPalette } from "../shared/colours.ts";
+import type { WorldOptions } from "../shared/databases/read-fleet.ts";
+import { addWorldOptions, readWorld } from "../shared/databases/read-fleet.ts";
+import { formatCause, formatTruncatedNames } from "../shared/format/route-explanation.ts";
+import { writeEscaped } from "../shared/index.ts";
+import type { FailOnSeverity } from "../shared/output.ts";
+import {
+  EXIT_STATUS,
+  failOnOption,
+  formatTextTable,
+  meetsFailThreshold,
+  print,
+  printJson,
+  runSubcommand,
+  shellQuote,
+} from "../shared/output.ts";
+
+interface RouteListOptions extends WorldOptions {
+  readonly state?: readonly RouteState[];
+  readonly zone?: readonly string[];
+  readonly origin?: readonly string[];
+  readonly json?: boolean;
+  readonly failOn: FailOnSeverity;
+}
+
+const ORIGINS = ["static", "connected", "loadbalancer", "connected-dynamic"];
+
+export function routeListCommand(): Command {
+  const command = new Command("list")
+    .description("all routes of all zones, with the reasons of those that are kept back")
+    .addOption(new Option("--state <STATE...>", "only those in these states").choices(ROUTE_STATES))
+    .option("--zone <ZONE...>", "only as these zones have them")
+    .addOption(new Option("--origin <ORIGIN...>", "only those of these origins").choices(ORIGINS))
+    .option("--json", "print JSON")
+    .addOption(failOnOption());
+  return addWorldOptions(command).action((options: RouteListOptions) =>
+    runSubcommand("route list", () => runRouteList(options)),
+  );
+}
+
+async function runRouteList(options: RouteListOptions): Promise<number> {
+  const { state, zone, origin, json } = options;
+  const fleet = await readWorld(options, process.env, ROUTE_TABLES);
+  const is = (wanted: readonly string[] | undefined, value: string | null) =>
+    wanted === undefined || (value !== null && wanted.includes(value));
+  const routes = listRoutes(fleet).filter(
+    (route) => is(state, route.state) && is(zone, route.zone) && is(origin, route.origin),
+  );
+  const firstFiltered = routes.find((route) => route.state === "filtered");
+  const unread = listUnreadDatabases(fleet);
+  if (json === true) printJson("route list", { routes, unread });
+  else {
+    const palette = await selectPalette(process.stdout, process.env);
+    print(`${formatRouteSummary(routes)}\n`);
+    if (routes.length > 0) print(`\n${formatRouteTable(routes)}`);
+    if (firstFiltered !== undefined) {
+      const next = shellQuote(["ovn-ic", "route", "explain", firstFiltered.prefix]);
+      print(`\n${palette.heading(`Next: ${next}`)}\n`);
+    }
+  }
+  for (const reason of new Set(unread.map((one) => one.reason))) {
+    const zoneNames = unread
+      .filter((one) => one.reason === reason)
+      .map((one) => one.zone ?? "global databases");
+    writeEscaped(2, `ovn-ic route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
+  }
+  if (!fleet.isAvailable("icSb") || !fleet.isAvailable("icNb")) return EXIT_STATUS.unknown;
+  // Most of what is kept back is so on purpose.
+  return firstFiltered !== undefined && meetsFailThreshold("info", options.failOn)
+    ? EXIT_STATUS.findings
+    : EXIT_STATUS.ok;
+}
+
+function formatRouteSummary(routes: readonly ListedRoute[]): string {
+  if (routes.length === 0) return "No such routes.";
+  const parts = ROUTE_STATES.flatMap((state) => {
+    const number = routes.filter((route) => route.state === state).length;
+    return number === 0 ? [] : [`${number} ${state}`];
+  });
+  return `${formatCountedNoun(routes.length, "route")}: ${parts.join(", ")}.`;
+}
+
+function formatRouteTable(routes: readonly ListedRoute[]): string {
+  const rows = routes.map((route) => {
+    const { zone, router, state, prefix, origin, transitSwitch, from } = route;
+    const reason = route.reason === undefined ? (zone === from ? "" : `of ${from}`) : formatCause(route);
+    return [zone, router ?? "?", state, prefix, origin ?? "", transitSwitch, reason];
+  });
+  return formatTextTable(["ZONE", "ROUTER", "STATE", "PREFIX", "ORIGIN", "SWITCH", ""], rows, process.stdout);
+}

@@ -1,0 +1,75 @@
+/**
+ * What there is to look at in a sandbox, by `--example`: in each zone a gateway, and a router between a
+ * network of its own and transit switch ts1.
+ *
+ *     vm1, 10.0.1.2 -- ls1 -- lr1 (169.254.100.1) -- ts1 -- (169.254.100.2) lr2 -- ls2 -- vm2, 10.0.2.2
+ */
+import { execFile } from "node:child_process";
+import { promisify } from "node:util";
+import { selfExecCommand } from "#daemon/itself";
+import type { Sandbox } from "#sandbox/index";
+
+/** Numbers are parts of addresses. */
+export const MAX_EXAMPLE_ZONES = 250;
+
+/** Resolves when each zone has learned the networks of the others; its zones must have controllers. */
+export async function createExampleTopology(sandbox: Sandbox, signal: AbortSignal): Promise<void> {
+  const ovnIc = async (...words: readonly string[]) => {
+    const { file, args, options } = selfExecCommand(words);
+    await promisify(execFile)(file, args, { ...options, env: { ...process.env, ...sandbox.env }, signal });
+  };
+  const zones = [...sandbox.azs.keys()].map((name, index) => ({ name, n: index + 1 }));
+  const set = joinCtlCommands("ts-add ts1", "set Transit_Switch ts1 other_config:subnet=169.254.100.0/24");
+  await sandbox.run("ovn-ic-nbctl", set);
+  await Promise.all(zones.map(({ name, n }) => addNetwork(sandbox, name, n)));
+  // One after the other, so that they have their addresses in this order.
+  for (const { name, n } of zones) await ovnIc("attach", `${name}/lr${n}`, "ts1", "--yes");
+  await Promise.all(zones.map(({ name, n }) => bindPorts(sandbox, name, n)));
+  const learned = zones.flatMap(({ name, n }) =>
+    zones.filter((other) => other.n !== n).map((other) => `--route=10.0.${other.n}.0/24@${name}/lr${n}`),
+  );
+  if (learned.length > 0) await ovnIc("wait", ...learned);
+}
+
+async function addNetwork(sandbox: Sandbox, zone: string, n: number): Promise<void> {
+  const hex = n.toString(16).padStart(2, "0");
+  await sandbox.run(
+    "ovn-sbctl",
+    joinCtlCommands(
+      `chassis-add gw${n} geneve 192.0.2.${n}`,
+      `set Chassis gw${n} other_config:is-interconn=true`,
+    ),
+    zone,
+  );
+  await sandbox.run(
+    "ovn-nbctl",
+    joinCtlCommands(
+      `lr-add lr${n}`,
+      `lrp-add lr${n} lr${n}-ls${n} 0a:00:00:00:${hex}:01 10.0.${n}.1/24`,
+      `ls-add ls${n}`,
+      `lsp-add ls${n} ls${n}-lr${n}`,
+      `lsp-set-type ls${n}-lr${n} router`,
+      `lsp-set-addresses ls${n}-lr${n} router`,
+      `lsp-set-options ls${n}-lr${n} router-port=lr${n}-ls${n}`,
+      `lsp-add ls${n} vm${n}`,
+    ),
+    zone,
+  );
+  await sandbox.run("ovn-nbctl", ["lsp-set-addresses", `vm${n}`, `0a:00:00:00:${hex}:02 10.0.${n}.2`], zone);
+  await sandbox.run("ovn-nbctl", ["wait-until", "Logical_Switch", "ts1"], zone);
+}
+
+/** What `ovn-controller` does on a real gateway. */
+async function bindPorts(sandbox: Sandbox, zone: string, n: number): Promise<void> {
+  await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
+  await sandbox.run(
+    "ovn-sbctl",
+    joinCtlCommands(`lsp-bind cr-lrp-lr${n}-ts1 gw${n}`, `lsp-bind vm${n} gw${n}`),
+    zone,
+  );
+}
+
+/** Commands without spaces in their words, as one transaction. */
+function joinCtlCommands(...lines: readonly string[]): string[] {
+  return lines.flatMap((line, index) => [...(index === 0 ? [] : ["--"]), ...line.split(" ")]);
+}

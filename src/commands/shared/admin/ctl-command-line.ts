@@ -1,0 +1,154 @@
+// Changes as the command line that does the same by hand: `ovn-nbctl create ... -- add ...`.
+
+import type {
+  AnyRow,
+  Atom,
+  Change,
+  ColumnSchema,
+  DatabaseSchema,
+  Datum,
+  TableSchema,
+  Uuid,
+} from "ovsdb-client-ts";
+import { datumEquals, isUuid, parseConstantSchema } from "ovsdb-client-ts";
+import type { SimulatedEdit } from "#core/admin/index";
+import type { DatabaseName } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
+import { datumToElements, formatAtom, formatDatum } from "../datum/index.ts";
+
+const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
+  nb: "ovn-nbctl",
+  sb: "ovn-sbctl",
+  icNb: "ovn-ic-nbctl",
+  icSb: "ovn-ic-sbctl",
+};
+
+/** The words of one command line that makes some changes; none if there are none. */
+export function buildCtlCommandLine(database: DatabaseName, { changes, rows }: SimulatedEdit): string[] {
+  const commands = new CtlCommandBuilder(parseConstantSchema(SCHEMAS[database]), changes, rows).commands();
+  const [first] = commands;
+  if (first === undefined) return [];
+  // An option of the first command would be one of the program.
+  const beginning = first[0]?.startsWith("--") === true ? ["--"] : [];
+  return [
+    CTL_PROGRAMS[database],
+    ...beginning,
+    ...commands.flatMap((command, i) => (i === 0 ? command : ["--", ...command])),
+  ];
+}
+
+class CtlCommandBuilder {
+  readonly #schema: DatabaseSchema;
+  readonly #changes: readonly Change[];
+  /** What new rows are called by others of the same line. */
+  readonly #symbols = new Map<Uuid, string>();
+  /** Rows that are no more, so that what goes can be read: by uuid, what they are called. */
+  readonly #deletedRows = new Map<string, { readonly table: string; readonly name: string }>();
+  readonly #rows: SimulatedEdit["rows"];
+  #lookups = 0;
+
+  constructor(schema: DatabaseSchema, changes: readonly Change[], rows: SimulatedEdit["rows"]) {
+    this.#schema = schema;
+    this.#changes = changes;
+    this.#rows = rows;
+    const seen = new Map<string, Uuid>();
+    for (const { table, uuid, old, new: row } of changes) {
+      if (old === null) this.#symbols.set(uuid, `@new${this.#symbols.size + 1}`);
+      const column = table === "Port_Binding" ? "logical_port" : "name";
+      const name = old?.[column];
+      if (row !== null || !isPlainName(name) || this.#countRows(table, column, name) > 0) continue;
+      // Two of one name can only be told apart by their uuids.
+      const other = seen.get(`${table} ${name}`);
+      if (other === undefined) this.#deletedRows.set(uuid, { table, name });
+      else this.#deletedRows.delete(other);
+      seen.set(`${table} ${name}`, uuid);
+    }
+  }
+
+  commands(): string[][] {
+    return this.#changes.flatMap(({ table: name, uuid, old, new: row }) => {
+      const table = this.#schema.tables.get(name);
+      if (table === undefined) return [];
+      if (old === null) return row === null ? [] : [this.#buildCreate(table, uuid, row)];
+      // What nothing holds any more goes by itself.
+      if (row === null)
+        return table.isRoot ? [["destroy", name, this.#deletedRows.get(uuid)?.name ?? uuid]] : [];
+      return [...table.columns.values()].flatMap((column) =>
+        this.#buildUpdate(table, old, column, old[column.name] ?? null, row[column.name] ?? null),
+      );
+    });
+  }
+
+  #buildCreate(table: TableSchema, uuid: Uuid, row: AnyRow): string[] {
+    const values = [...table.columns.values()].flatMap((column) => {
+      const value = row[column.name] ?? null;
+      return isEmpty(value) ? [] : [`${column.name}=${this.#formatValue(value, column)}`];
+    });
+    return [`--id=${this.#symbols.get(uuid)}`, "create", table.name, ...values];
+  }
+
+  #buildUpdate(table: TableSchema, row: AnyRow, column: ColumnSchema, old: Datum, now: Datum): string[][] {
+    if (datumEquals(old, now)) return [];
+    const record = [table.name, this.#getRecordId(table, row)];
+    if (column.kind === "scalar")
+      return [["set", ...record, `${column.name}=${this.#formatValue(now, column)}`]];
+    const [before, after] = [datumToElements(old), datumToElements(now)].map(
+      (elements) => new Map(elements.map(([key, value]) => [this.#formatElement(column, key), value])),
+    );
+    const removed = [...(before ?? [])].flatMap(([key]) => (after?.has(key) === true ? [] : [key]));
+    const added = [...(after ?? [])].filter(
+      ([key, value]) => before?.has(key) !== true || before.get(key) !== value,
+    );
+    const isMap = column.kind === "map";
+    // References are uuids for the programs: they look these up by name first.
+    const lookups = removed.flatMap((key, i) => {
+      const gone = this.#deletedRows.get(key);
+      if (gone === undefined) return [];
+      const symbol = `@old${++this.#lookups}`;
+      removed[i] = symbol;
+      return [[`--id=${symbol}`, "get", gone.table, gone.name]];
+    });
+    const settings = added.map(([key, value = ""]) => `${column.name}:${key}=${formatAtom(value)}`);
+    return [
+      ...lookups,
+      ...(removed.length === 0 ? [] : [["remove", ...record, column.name, ...removed]]),
+      ...(added.length === 0
+        ? []
+        : [
+            isMap
+              ? ["set", ...record, ...settings]
+              : ["add", ...record, column.name, ...added.map(([key]) => key)],
+          ]),
+    ];
+  }
+
+  #getRecordId({ name: table, columns }: TableSchema, { _uuid: uuid, name }: AnyRow): string {
+    const isOne = columns.has("name") && isPlainName(name) && this.#countRows(table, "name", name) === 1;
+    return isOne ? name : uuid;
+  }
+
+  #countRows(table: string, column: string, name: string): number {
+    return this.#rows.table(table).index([column]).count(name);
+  }
+
+  #formatValue(value: Datum, column: ColumnSchema): string {
+    const { key } = column;
+    if (key.type !== "uuid") return formatDatum(value, column);
+    const atoms = datumToElements(value).map(([atom]) => this.#formatElement(column, atom));
+    return column.kind === "set" ? `[${atoms.join(",")}]` : atoms.join();
+  }
+
+  #formatElement({ key: { type } }: ColumnSchema, atom: Atom): string {
+    return type === "uuid" ? (this.#symbols.get(String(atom)) ?? String(atom)) : formatAtom(atom);
+  }
+}
+
+/** Whether a program takes it for a row's name, and for nothing else. */
+function isPlainName(name: Datum | undefined): name is string {
+  return typeof name === "string" && /^[A-Za-z_][\w.-]*$/.test(name) && !isUuid(name);
+}
+
+function isEmpty(value: Datum): boolean {
+  if (value === null || value === "" || value === 0 || value === false) return true;
+  return typeof value === "object" && datumToElements(value).length === 0;
+}

@@ -1,0 +1,57 @@
+// Which databases can't be read: said when they have been away for a while, and when they are back.
+
+import type { ChangeEvent, FleetState, MonitoredDatabase } from "#core/insight";
+
+/** Milliseconds: a leader that moves is no trouble. */
+const OUTAGE_GRACE_MS = 3000;
+
+const SCHEMA_NAMES = {
+  nb: "OVN_Northbound",
+  sb: "OVN_Southbound",
+  icNb: "OVN_IC_Northbound",
+  icSb: "OVN_IC_Southbound",
+};
+
+export class OutageEventSource {
+  readonly #databases: readonly MonitoredDatabase[];
+  /** Since when they are away, in milliseconds since 1970, and whether that was said. */
+  readonly #outages = new Map<MonitoredDatabase, { readonly since: number; reported: boolean }>();
+
+  /** @param databases those that nobody said where to find are no trouble */
+  constructor(databases: readonly MonitoredDatabase[]) {
+    this.#databases = databases.filter(({ isConfigured: isFollowed }) => isFollowed);
+  }
+
+  /** What is to be said now. */
+  poll(at: string, fleet: FleetState): ChangeEvent[] {
+    return this.#databases.flatMap((database): ChangeEvent[] => {
+      const { unavailableReason: trouble, zone, database: name } = database;
+      const outage = this.#outages.get(database);
+      const dumps = zone === null ? null : fleet.dumps.zones[zone];
+      const owner = [...fleet.zones.values()].find((one) => one.dumps === dumps)?.name ?? null;
+      const event = { at, kind: "database", zone: dumps === null ? null : owner } as const;
+      if (trouble === null) {
+        this.#outages.delete(database);
+        return outage?.reported === true
+          ? [{ ...event, change: "added", things: [{ name: SCHEMA_NAMES[name] }] }]
+          : [];
+      }
+      const since = outage?.since ?? Date.parse(at);
+      const isLong = Date.parse(at) - since >= OUTAGE_GRACE_MS;
+      this.#outages.set(database, { since, reported: isLong });
+      if (!isLong || outage?.reported === true) return [];
+      return [
+        { ...event, change: "removed", things: [{ name: SCHEMA_NAMES[name], cause: { reason: trouble } }] },
+      ];
+    });
+  }
+
+  /** When there may be more to say, in milliseconds since 1970. */
+  get nextDeadline(): number {
+    const waiting = [...this.#outages.values()].filter(({ reported }) => !reported);
+    return waiting.reduce(
+      (first, { since }) => Math.min(first, since + OUTAGE_GRACE_MS),
+      Number.POSITIVE_INFINITY,
+    );
+  }
+}

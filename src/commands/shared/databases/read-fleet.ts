@@ -1,0 +1,105 @@
+// Reading all that a command looks at: live, or from a file.
+
+import type { Command } from "commander";
+import { setUpV8 } from "#commands/ovn-ic/v8";
+import type { DumpResult, FleetDumps, TableSelection, ZoneDumps } from "#core/insight";
+import { dumpDatabase, FleetState, filterFleetDumps, isDatabaseDump } from "#core/insight";
+import type { DatabaseName } from "#core/model/index";
+import type { Environment } from "#core/util/default-remotes";
+import { CommandError } from "../index.ts";
+import { parseSeconds, toTimeoutMs } from "../seconds.ts";
+import type { DatabaseEndpoint } from "./config-file.ts";
+import { readDumpFile } from "./dump-files.ts";
+import type { EndpointOptions } from "./endpoints.ts";
+import { addEndpointOptions, resolveFleetEndpoints } from "./endpoints.ts";
+
+export interface WorldOptions extends EndpointOptions {
+  readonly from?: string;
+  readonly timeout: number;
+}
+
+/** Adds what says where to read. */
+export function addWorldOptions(command: Command, live = false): Command {
+  if (!live)
+    command.option(
+      "--from <FILE>",
+      "a snapshot or a recording, or FILE@TIME of one, instead of live databases",
+    );
+  command.option(
+    "--timeout <SECONDS>",
+    "give up a server that doesn't answer for so long; 0: never",
+    parseSeconds,
+    30,
+  );
+  return addEndpointOptions(command);
+}
+
+/**
+ * Reads all that can be read.
+ *
+ * @param needs what is needed. Default: all.
+ * @param before what was read before: who did not answer then is not waited for again
+ * @throws CommandError for what somebody typed or wrote into a config, and for a file that is no snapshot
+ */
+export async function readDatabases(
+  options: WorldOptions,
+  environment: Environment,
+  needs?: TableSelection,
+  before?: FleetDumps,
+): Promise<FleetDumps> {
+  setUpV8();
+  if (options.from !== undefined) {
+    const stored = await readDumpFile(options.from);
+    return needs === undefined ? stored : filterFleetDumps(stored, needs);
+  }
+  const places = resolveFleetEndpoints(options, environment);
+  const read = async (
+    database: DatabaseName,
+    place: DatabaseEndpoint | null,
+    known: DumpResult | undefined,
+  ): Promise<DumpResult> => {
+    if (known !== undefined && !isDatabaseDump(known)) return known;
+    if (place === null) return { database, remote: null, reason: "nobody said where it is" };
+    return dumpDatabase(database, place.remotes, {
+      tls: place.tls,
+      timeout: toTimeoutMs(options.timeout),
+      ...(needs === undefined ? {} : { needs: needs[database] }),
+      ...(options.maxMessageSize === undefined ? {} : { maxMessageSize: options.maxMessageSize }),
+    });
+  };
+  const zones = places.zones.map(async ({ name, nb, sb }, i): Promise<ZoneDumps> => {
+    const known = before?.zones[i];
+    const [ofNb, ofSb] = await Promise.all([read("nb", nb, known?.nb), read("sb", sb, known?.sb)]);
+    return { name, nb: ofNb, sb: ofSb };
+  });
+  const [icNb, icSb, ...rest] = await Promise.all([
+    read("icNb", places.icNb, before?.icNb),
+    read("icSb", places.icSb, before?.icSb),
+    ...zones,
+  ]);
+  return { icNb, icSb, zones: rest };
+}
+
+/**
+ * The same, ready for questions. Its rows are there once only: what the servers said is let go.
+ *
+ * @throws CommandError as `readDatabases`, and for what is no database of OVN
+ */
+export async function readWorld(
+  options: WorldOptions,
+  environment: Environment,
+  needs?: TableSelection,
+): Promise<FleetState> {
+  return makeWorld(await readDatabases(options, environment, needs));
+}
+
+/** @throws CommandError */
+export function makeWorld(readings: FleetDumps): FleetState {
+  try {
+    return new FleetState(readings);
+  } catch (error) {
+    throw new CommandError(
+      `what was read is no OVN database: ${error instanceof Error ? error.message : error}`,
+    );
+  }
+}

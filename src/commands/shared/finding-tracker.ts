@@ -1,0 +1,125 @@
+/**
+ * What looks like a mistake in the configuration, as it is now: kept by unit, since each time that a unit is
+ * planned all that was found of it is found again.
+ *
+ * What is found for the first time is said after some seconds, if it is still so: while somebody sets
+ * something up, one thing comes after the other, and what is in order in the end is not worth a word. What
+ * has been said is not said again until it was gone, nor within a minute; and only so much is said in a
+ * minute. What that holds back is said later, if it is still so then.
+ */
+import type { Diagnostic } from "#core/model/index";
+import type { PlanObserver, Reconciler, WorkItem } from "#core/reconcile/index";
+
+/** Milliseconds. */
+const REPORT_DELAY_MS = 5000;
+const RATE_LIMIT_WINDOW_MS = 60_000;
+/** Findings that are said in a minute. */
+const MAX_REPORTS_PER_WINDOW = 20;
+
+interface TrackedFinding {
+  readonly diagnostic: Diagnostic;
+  readonly reportAt: number;
+}
+
+type FindingsByText = Map<string, TrackedFinding>;
+
+export class FindingTracker implements PlanObserver {
+  readonly #report: (diagnostic: Diagnostic) => void;
+  readonly #findingsByItem = new Map<Reconciler, Map<string, FindingsByText>>();
+  /** Not said yet. */
+  readonly #pending = new Set<TrackedFinding>();
+  /** What was said within the last minute, and when, in the order of time. */
+  readonly #reportedAt = new Map<string, number>();
+  #previous: FindingsByText | undefined;
+  #current: FindingsByText | null = null;
+  #timer: NodeJS.Timeout | null = null;
+
+  /** @param report called for what was found some seconds ago and is still so */
+  constructor(report: (diagnostic: Diagnostic) => void = () => {}) {
+    this.#report = report;
+  }
+
+  /** To be handed to whoever plans. */
+  readonly finding = (diagnostic: Diagnostic): void => {
+    if (this.#current?.has(diagnostic.text) === true) return;
+    const known = this.#previous?.get(diagnostic.text);
+    const finding = known ?? { diagnostic, reportAt: this.#computeReportTime(diagnostic) };
+    this.#current ??= new Map();
+    this.#current.set(diagnostic.text, finding);
+    if (known !== undefined) return;
+    this.#pending.add(finding);
+    this.#timer ??= this.#scheduleReport(REPORT_DELAY_MS);
+  };
+
+  #computeReportTime({ text }: Diagnostic): number {
+    return Math.max(
+      performance.now() + REPORT_DELAY_MS,
+      (this.#reportedAt.get(text) ?? Number.NEGATIVE_INFINITY) + RATE_LIMIT_WINDOW_MS,
+    );
+  }
+
+  /** To be handed to whoever plans: which unit it is that something is found of. */
+  readonly beforePlan = ({ reconciler: planner, key }: WorkItem): void => {
+    this.#previous = this.#findingsByItem.get(planner)?.get(key);
+    this.#current = null;
+  };
+
+  readonly afterPlan = ({ reconciler: planner, key }: WorkItem): void => {
+    const [before, now] = [this.#previous, this.#current];
+    if (now === null && before === undefined) return;
+    const items = this.#findingsByItem.get(planner) ?? new Map<string, FindingsByText>();
+    this.#findingsByItem.set(planner, items);
+    if (now === null) items.delete(key);
+    else items.set(key, now);
+    for (const [text, finding] of before ?? []) if (now?.has(text) !== true) this.#pending.delete(finding);
+  };
+
+  /** All that is so now. */
+  get diagnostics(): Diagnostic[] {
+    const found = [...this.#findingsByItem.values()].flatMap((items) => [...items.values()]);
+    return found.flatMap((diagnostics) => [...diagnostics.values()].map(({ diagnostic }) => diagnostic));
+  }
+
+  /** How much of it there is, by reason. */
+  get counts(): Map<string, number> {
+    const counts = new Map<string, number>();
+    for (const { reason } of this.diagnostics) counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    return counts;
+  }
+
+  /** Forgets everything: who plans nothing finds nothing. */
+  clear(): void {
+    for (const items of this.#findingsByItem.values()) items.clear();
+    this.#pending.clear();
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timer = null;
+  }
+
+  #scheduleReport(milliseconds: number): NodeJS.Timeout {
+    return setTimeout(() => this.#reportPending(), Math.max(1, milliseconds)).unref();
+  }
+
+  #reportPending(): void {
+    this.#timer = null;
+    const now = performance.now();
+    for (const [text, time] of this.#reportedAt)
+      if (time + RATE_LIMIT_WINDOW_MS <= now) this.#reportedAt.delete(text);
+    for (const finding of this.#pending) {
+      if (finding.reportAt > now || this.#reportedAt.size >= MAX_REPORTS_PER_WINDOW) continue;
+      this.#pending.delete(finding);
+      this.#reportedAt.delete(finding.diagnostic.text);
+      this.#reportedAt.set(finding.diagnostic.text, now);
+      this.#report(finding.diagnostic);
+    }
+    if (this.#pending.size > 0) this.#timer = this.#scheduleReport(this.#nextReportTime(now) - now);
+  }
+
+  #nextReportTime(now: number): number {
+    let due = Number.POSITIVE_INFINITY;
+    for (const finding of this.#pending) due = Math.min(due, finding.reportAt);
+    const [oldest = now] = this.#reportedAt.values();
+    return this.#reportedAt.size >= MAX_REPORTS_PER_WINDOW
+      ? Math.max(due, oldest + RATE_LIMIT_WINDOW_MS)
+      : due;
+  }
+}

@@ -1,0 +1,17 @@
+/**
+ * What all programs share. What others may use of it, besides `remotes.ts` and `progress.ts`: these are not
+ * loaded at every start.
+ */
+export { CONNECTION_METHODS_HELP } from "./connections-help.ts";
+export { CommandError, formatInternalError, installUncaughtExceptionHandler } from "./errors.ts";
+export { type OptionSpec, readOptions } from "./getopt.ts";
+export { keepCompiled } from "./keep-compiled.ts";
+export { applyLogLevelSpec, checkSyslogMethod, getDefaultLogFile } from "./logging.ts";
+export {
+  resolveTlsPaths,
+  setTlsOption,
+  TLS_OPTIONS,
+  type TlsOptionName,
+  warnIfPeerValidationDisabled,
+} from "./tls.ts";
+export { writeEscaped } from "./write-escaped.ts";

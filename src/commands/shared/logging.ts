@@ -1,0 +1,26 @@
+/** What options say about the log, and where its file is by default. */
+import type { Environment } from "#core/util/default-remotes";
+import { LogSpecError } from "#daemon/log-levels";
+import { isSyslogMethod } from "#daemon/syslog";
+import { CommandError } from "./errors.ts";
+
+/** Applies one `-vSPEC`. @throws CommandError */
+export function applyLogLevelSpec(log: { set(spec: string): void }, spec: string): void {
+  try {
+    log.set(spec);
+  } catch (error) {
+    if (error instanceof LogSpecError) throw new CommandError(`processing "${spec}": ${error.message}`);
+    throw error;
+  }
+}
+
+/** What `--syslog-method` says. @throws CommandError for what the C programs refuse. */
+export function checkSyslogMethod(text: string): string {
+  if (isSyslogMethod(text)) return text;
+  throw new CommandError(`unsupported syslog method '${text}'`);
+}
+
+/** The file of a `--log-file` that names none. */
+export function getDefaultLogFile(program: string, environment: Environment): string {
+  return `${environment.OVS_LOGDIR ?? "/var/log/openvswitch"}/${program}.log`;
+}

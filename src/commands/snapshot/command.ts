@@ -1,0 +1,123 @@
+// `ovn-ic snapshot`: all that can be read, in one file, and what such a file has.
+
+import { createHash } from "node:crypto";
+import { Command } from "commander";
+import type { DumpResult, FleetDumps, SnapshotReports } from "#core/insight";
+import { isDatabaseDump, iterateDumps, readSnapshot, SnapshotError } from "#core/insight";
+import { toPrintable, toPrintableJson } from "#core/util/printable";
+import { addWorldOptions } from "../shared/databases/read-fleet.ts";
+import type { SaveSnapshotOptions } from "../shared/databases/save-snapshot.ts";
+import { flattenDumps, saveSnapshot } from "../shared/databases/save-snapshot.ts";
+import { CommandError, writeEscaped } from "../shared/index.ts";
+import { EXIT_STATUS, formatTextTable, print, printJson, runSubcommand } from "../shared/output.ts";
+import { readInputFile } from "../shared/read-file.ts";
+import { snapshotDiffCommand } from "./diff.ts";
+import { restoreCommand } from "./restore.ts";
+
+interface ShowOptions {
+  readonly table?: string;
+  readonly report?: string;
+  readonly json?: boolean;
+}
+
+export function snapshotCommand(): Command {
+  const saving = new Command("save")
+    .description("write what the databases hold to a file")
+    .argument("<FILE>")
+    .option("--force", "write over a file that is there");
+  const print = new Command("show")
+    .description("print what a snapshot has")
+    .argument("<FILE>")
+    .option("--table <TABLE>", "print the rows of a table")
+    .option("--report <REPORT>", "print a report that `ovn-ic gather` has put into it")
+    .option("--json", "print JSON");
+  return new Command("snapshot")
+    .description("all databases in one file: save it, look at it, compare it")
+    .addCommand(
+      addWorldOptions(saving, true).action((file: string, options: SaveSnapshotOptions) =>
+        runSubcommand("snapshot save", () => saveSnapshot("snapshot save", file, options)),
+      ),
+    )
+    .addCommand(
+      print.action((file: string, options: ShowOptions) =>
+        runSubcommand("snapshot show", () => showSnapshot(file, options)),
+      ),
+    )
+    .addCommand(snapshotDiffCommand())
+    .addCommand(restoreCommand());
+}
+
+async function showSnapshot(file: string, { table, report, json }: ShowOptions): Promise<number> {
+  const bytes = readInputFile(file);
+  const { dumps, reports, taken } = await readSnapshot(bytes).catch((error: unknown) => {
+    throw error instanceof SnapshotError ? new CommandError(`${file}: ${error.message}`) : error;
+  });
+  if (table !== undefined) return showTable(dumps, table);
+  if (report !== undefined) return showReport(reports, report);
+  const databases = flattenDumps(dumps).map(([zone, dump]) => summarizeDump(zone, dump));
+  if (json === true)
+    printJson("snapshot show", { taken, sha256: sha256(bytes), databases, reports: [...reports.keys()] });
+  else {
+    print(`Taken ${toPrintable(taken)}, SHA-256 ${sha256(bytes)}\n\n`);
+    const rows = databases.map(({ zone, database, schemaVersion, remote, rows, reason }) => [
+      zone ?? "",
+      database,
+      schemaVersion ?? "",
+      remote ?? "",
+      // The last column is the one that is wrapped on a narrow terminal.
+      reason ??
+        (Object.entries(rows ?? {})
+          .map(([name, size]) => `${name} ${size}`)
+          .join(", ") ||
+          "no rows"),
+    ]);
+    print(formatTextTable(["ZONE", "DATABASE", "SCHEMA", "FROM", "ROWS"], rows, process.stdout));
+    if (reports.size > 0) print(`\nReports: ${toPrintable([...reports.keys()].join(", "))}\n`);
+  }
+  return EXIT_STATUS.ok;
+}
+
+function showReport(reports: SnapshotReports, name: string): number {
+  const text = reports.get(name);
+  if (text === undefined)
+    throw new CommandError(
+      `it has no report ${name}: there are ${toPrintable([...reports.keys()].join(", ") || "none")}`,
+    );
+  writeEscaped(1, text);
+  return EXIT_STATUS.ok;
+}
+
+function sha256(bytes: Buffer): string {
+  return createHash("sha256").update(bytes).digest("hex");
+}
+
+/** The rows of one table, in all databases that have it, a line of JSON each. */
+function showTable(dumps: FleetDumps, table: string): number {
+  let found = false;
+  for (const [zone, capture] of iterateDumps(dumps)) {
+    const rows = capture.tables[table];
+    if (rows === undefined) continue;
+    found = true;
+    for (const row of rows) print(`${toPrintableJson({ zone, database: capture.database, row })}\n`);
+  }
+  if (!found) throw new CommandError(`no database of it has a table ${toPrintable(table)}`);
+  return EXIT_STATUS.ok;
+}
+
+function summarizeDump(zone: string | null, dump: DumpResult) {
+  const { database, remote } = dump;
+  if (!isDatabaseDump(dump)) return { zone, database, remote, reason: dump.reason };
+  const rows = Object.entries(dump.tables).flatMap(([name, list]) =>
+    list.length === 0 ? [] : [[name, list.length] as const],
+  );
+  const { schema, taken, server } = dump;
+  return {
+    zone,
+    database,
+    remote,
+    taken,
+    server,
+    schemaVersion: typeof schema["version"] === "string" ? schema["version"] : null,
+    rows: Object.fromEntries(rows),
+  };
+}

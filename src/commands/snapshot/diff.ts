@@ -1,0 +1,56 @@
+// `ovn-ic snapshot diff`: what has become of it since, told by what it means.
+
+import { Command } from "commander";
+import type { FleetComparison } from "#core/insight";
+import { compareFleets } from "#core/insight";
+import { toPrintable } from "#core/util/printable";
+import type { WorldOptions } from "../shared/databases/read-fleet.ts";
+import { addWorldOptions, makeWorld, readDatabases } from "../shared/databases/read-fleet.ts";
+import { formatChangedResource, formatDifference } from "../shared/format/differences.ts";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
+
+interface DiffOptions extends WorldOptions {
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+}
+
+export function snapshotDiffCommand(): Command {
+  const command = new Command("diff")
+    .description("print what is different between two snapshots, or one and what is there now")
+    .argument("<FILE>", "what was")
+    .argument("[FILE2]", "what is (default: the live databases)")
+    .option("-v, --verbose", "each row")
+    .option("--json", "print JSON");
+  return addWorldOptions(command, true).action((a: string, b: string | undefined, options: DiffOptions) =>
+    runSubcommand("snapshot diff", () => runSnapshotDiff(a, b, options)),
+  );
+}
+
+async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOptions): Promise<number> {
+  const [before, now] = await Promise.all([
+    readDatabases({ ...options, from: a }, process.env),
+    readDatabases(b === undefined ? options : { ...options, from: b }, process.env),
+  ]);
+  const comparison = compareFleets(makeWorld(before), makeWorld(now));
+  if (options.json === true) printJson("snapshot diff", comparison);
+  else print(formatSnapshotDiff(comparison, options.verbose === true));
+  return comparison.differences.length > 0
+    ? EXIT_STATUS.findings
+    : comparison.unknown.length > 0
+      ? EXIT_STATUS.unknown
+      : EXIT_STATUS.ok;
+}
+
+function formatSnapshotDiff({ differences, unknown }: FleetComparison, verbose: boolean): string {
+  const lines = differences.flatMap((difference) => [
+    formatDifference(difference),
+    ...(verbose && difference.things.length > 1
+      ? difference.things.map((resource) => `  ${formatChangedResource(resource)}`)
+      : []),
+  ]);
+  if (lines.length === 0)
+    lines.push(`Nothing is different${unknown.length === 0 ? "" : " in what could be compared"}.`);
+  for (const what of unknown)
+    lines.push(`Not compared, for it could be read in one of them only: ${toPrintable(what)}`);
+  return `${lines.join("\n")}\n`;
+}

@@ -1,0 +1,132 @@
+// `ovn-ic snapshot restore`: a global database as a snapshot has it.
+
+import { randomUUID } from "node:crypto";
+import { Command, InvalidArgumentError, Option } from "commander";
+import type { MemoryDatabase, OvsSchema, Transaction } from "ovsdb-client-ts";
+import type { DatabaseEdit, RestoreSource } from "#core/admin/index";
+import { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "#core/admin/index";
+import type { FleetDumps } from "#core/insight";
+import { formatCountedNoun, iterateDumps, loadDump } from "#core/insight";
+import type { DatabaseName } from "#core/model/index";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import { toPrintable } from "#core/util/printable";
+import type { ConfirmAndApplyOptions, EditStep } from "../shared/admin/confirm-and-apply.ts";
+import { confirmAndApply, createEditStep } from "../shared/admin/confirm-and-apply.ts";
+import type { OpenDatabase } from "../shared/admin/open-database.ts";
+import { findAttachedZone, openDatabase, selectAllTables } from "../shared/admin/open-database.ts";
+import { addWriteOptions } from "../shared/admin/options.ts";
+import { withClients } from "../shared/databases/client-pool.ts";
+import { readDumpFile } from "../shared/databases/dump-files.ts";
+import type { EndpointOptions } from "../shared/databases/endpoints.ts";
+import { addEndpointOptions } from "../shared/databases/endpoints.ts";
+import { CommandError, writeEscaped } from "../shared/index.ts";
+import { runSubcommand, shellQuote } from "../shared/output.ts";
+
+interface RestoreCommandOptions extends EndpointOptions, ConfirmAndApplyOptions {
+  readonly only?: readonly string[];
+  readonly except: readonly string[];
+  readonly force?: boolean;
+}
+
+const IC_DATABASES = ["icNb", "icSb"] as const satisfies readonly DatabaseName[];
+
+const RESTORABLE_TABLES = IC_DATABASES.flatMap((name) => Object.keys(SCHEMAS[name].tables)).filter(
+  (name) => !SERVER_CONFIG_TABLES.has(name) && !isZoneOwnedTable(name),
+);
+
+export function restoreCommand(): Command {
+  const command = new Command("restore")
+    .description("bring the interconnection databases back to what a snapshot has of them")
+    .argument("<FILE>", "a snapshot, or FILE@TIME of a recording")
+    .addOption(
+      new Option("--only <TABLES>", "these tables only, separated by commas").argParser((text: string) => {
+        const unknown = text.split(",").find((name) => !RESTORABLE_TABLES.includes(name));
+        if (unknown !== undefined)
+          throw new InvalidArgumentError(`It is some of ${RESTORABLE_TABLES.join(", ")}.`);
+        return text.split(",");
+      }),
+    )
+    .option(
+      "--except <ZONE>",
+      "don't bring this zone back; may be repeated",
+      (zone: string, before: readonly string[]) => [...before, zone],
+      [],
+    )
+    .option("--force", "remove transit switches, too, that came later and have ports");
+  return addEndpointOptions(addWriteOptions(command)).action((file: string, options: RestoreCommandOptions) =>
+    runSubcommand("snapshot restore", () => runRestore(file, options)),
+  );
+}
+
+async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
+  const dumps = await readDumpFile(file);
+  const { only, except, force = false, timeout } = options;
+  return withClients(options, async (clients, endpoints) => {
+    const [icNb, icSb] = await Promise.all([
+      openDatabase(clients, "icNb", endpoints.icNb, selectAllTables("icNb"), timeout),
+      openDatabase(clients, "icSb", endpoints.icSb, selectAllTables("icSb"), timeout),
+    ]);
+    const steps: EditStep[] = [];
+    for (const database of IC_DATABASES) {
+      const rows = database === "icNb" ? icNb : icSb;
+      const toStep = (edit: DatabaseEdit) =>
+        createEditStep(edit, rows as unknown as OpenDatabase<DatabaseName>);
+      const stored: RestoreSource = {
+        database,
+        rows: loadSnapshotRows(dumps, database),
+        server: rows.serverSchema,
+        findUser: (name) => (force ? null : findAttachedZone(icSb, name)),
+        isWanted: (table) => only === undefined || only.includes(table),
+        // Any table is as good as another.
+        keepUuids: await supportsClientUuids(
+          rows.replica.transaction() as unknown as Transaction<OvsSchema>,
+          database,
+        ),
+      };
+      steps.push(toStep(planSharedRestore(stored)));
+      const zones = planZoneRestores(stored);
+      const unknown = database === "icSb" ? except.find((name) => !zones.has(name)) : undefined;
+      if (unknown !== undefined)
+        throw new CommandError(
+          `--except ${unknown}: the snapshot has ${[...zones.keys()].join(", ") || "no zones"}`,
+        );
+      for (const [name, edit] of zones) {
+        if (except.includes(name)) continue;
+        const step = toStep(edit);
+        if ((await step.plan()).length > 0) warnZoneRestored(name, stored.rows);
+        steps.push(step);
+      }
+    }
+    return await confirmAndApply("snapshot restore", () => steps, options);
+  });
+}
+
+/** It may have been decommissioned since. */
+function warnZoneRestored(name: string, rows: MemoryDatabase<OvsSchema>): void {
+  const zone = rows.table("Availability_Zone").index(["name"]).get(name);
+  const routes = [...rows.table("Route")].filter(
+    (route) => route["availability_zone"] === zone?._uuid,
+  ).length;
+  const what = routes === 0 ? "" : `, with ${formatCountedNoun(routes, "route")} that others will learn`;
+  writeEscaped(
+    2,
+    `ovn-ic snapshot restore: zone ${toPrintable(name)} is gone, and comes back${what}: ${shellQuote(["--except", name])} leaves it out\n`,
+  );
+}
+
+/** @throws CommandError if the snapshot lacks the database */
+function loadSnapshotRows(dumps: FleetDumps, database: "icNb" | "icSb") {
+  for (const [, capture] of iterateDumps(dumps))
+    if (capture.database === database) return loadDump<OvsSchema>(SCHEMAS[database], capture);
+  throw new CommandError(`the snapshot lacks ${SCHEMAS[database].name}: it could not be read then`);
+}
+
+/** Whether a server lets its clients choose uuids, as Open vSwitch 3.1 and later do: tried, and not done. */
+async function supportsClientUuids(
+  transaction: Transaction<OvsSchema>,
+  database: "icNb" | "icSb",
+): Promise<boolean> {
+  const table = database === "icNb" ? "Transit_Switch" : "Availability_Zone";
+  transaction.insert(table, { name: randomUUID() }, { uuid: randomUUID() });
+  return (await transaction.commit({ dryRun: true })).status !== "error";
+}

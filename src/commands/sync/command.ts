@@ -1,0 +1,150 @@
+// `ovn-ic sync`: the controller's reconciliation, once, continuously, or as a plan.
+//
+// Exit status: 0 in sync; 1 error; 2 a dry run found changes, or a plan is out of date; 3 another instance is
+// active for this zone; 4 not in sync in time; 128 and more: ended by a signal (--watch ends with 0 then).
+
+import type { Command } from "commander";
+import { ConnectionError } from "ovsdb-client-ts";
+import type { ControllerOptions } from "#core/controller/index";
+import { Controller } from "#core/controller/index";
+import { describeProblem } from "#core/reconcile/index";
+import { CONTROLLER_RULES } from "#core/reconcilers/index";
+import { simulate } from "#core/simulation/index";
+import { setUpV8 } from "../ovn-ic/v8.ts";
+import { CommandError, keepCompiled } from "../shared/index.ts";
+import { validateRemotes } from "../shared/remotes.ts";
+import { TerminationSignals } from "../shared/termination-signals.ts";
+import { checkOverwrite } from "../shared/write-file.ts";
+import type { SyncReport } from "./format.ts";
+import type { SyncCommandOptions } from "./options.ts";
+import { buildConnectOptions, defineSyncCommand } from "./options.ts";
+import { buildFailureOutcome, checkZoneParticipation } from "./outcomes.ts";
+import { printSyncResult, runControllerUntil, SyncRunLog } from "./run-controller.ts";
+import { applySavedPlan, savePlanFile } from "./saved-plan.ts";
+import { northdHasBound } from "./wait-for-northd.ts";
+import { runSyncWatch } from "./watch.ts";
+
+/** The subcommand `sync` of `ovn-ic`. */
+export function syncCommand(): Command {
+  return defineSyncCommand().action((options: SyncCommandOptions) => runSync(options));
+}
+
+async function runSync(options: SyncCommandOptions): Promise<void> {
+  setUpV8();
+  keepCompiled();
+  const signals = new TerminationSignals();
+  // A reader that has seen enough (`| head -1`) is no reason to stop half-way.
+  process.stdout.on("error", () => {});
+  try {
+    const { remotes, readFrom, tls } = buildConnectOptions(options);
+    validateRemotes([...Object.values(remotes), ...Object.values(readFrom ?? {})], tls);
+    if (options.http !== undefined && options.watch !== true)
+      throw new CommandError("--http serves a page while the controller runs: say --watch, too");
+    if (options.watch) await runSyncWatch(options, signals);
+    else await printSyncResult(options, signals, await runToCompletion(options, signals));
+  } catch (error) {
+    if (!(error instanceof ConnectionError || error instanceof CommandError)) throw error;
+    await printSyncResult(options, signals, { ...EMPTY_ERROR_REPORT, message: error.message });
+  } finally {
+    signals.release();
+  }
+}
+
+/** Of a run that could not begin. */
+const EMPTY_ERROR_REPORT: SyncReport = {
+  zone: "",
+  status: "error",
+  transactions: 0,
+  rows: [],
+  notes: [],
+  findings: [],
+  problems: [],
+};
+
+async function runToCompletion(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
+): Promise<SyncReport> {
+  const { dryRun, out, plan, force = false } = options;
+  if (out !== undefined && !dryRun) throw new CommandError("--out keeps what --dry-run finds: say both");
+  if (plan !== undefined) {
+    return applySavedPlan(plan, {
+      simulate: () => runDryRun(options, signals, new SyncRunLog(true)),
+      write: (forbid) => syncOnce(options, signals, { forbid }),
+    });
+  }
+  if (!dryRun) return syncOnce(options, signals);
+  if (out !== undefined) checkOverwrite(out, force);
+  const report = await runDryRun(options, signals);
+  if (out !== undefined) savePlanFile(out, report);
+  return report;
+}
+
+async function syncOnce(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
+  more: Pick<ControllerOptions, "forbid"> = {},
+): Promise<SyncReport> {
+  const record = new SyncRunLog();
+  const { findings } = record;
+  const controller = new Controller({
+    ...buildConnectOptions(options),
+    ...more,
+    // A single pass needs all four databases, and must write exactly the rows of a saved plan.
+    rules: { ...CONTROLLER_RULES, failover: undefined },
+    observers: [findings],
+    finding: findings.finding,
+    onCommitted: (transaction) => record.transactions.push(transaction),
+    warn: (note) => record.warn(note),
+    problem: (problem) => record.printWarning(describeProblem(problem)),
+  });
+  return runControllerUntil(
+    options,
+    signals,
+    controller,
+    record,
+    () => controller.state === "standby" || controller.settled || controller.stuck,
+    async () => {
+      if (controller.settled) await northdHasBound(controller, record.transactions, signals.abortSignal);
+      if (controller.state === "standby")
+        return {
+          status: "standby",
+          message: "another instance is active for this availability zone: if it does nothing, restart it",
+        };
+      return (
+        checkZoneParticipation(controller) ??
+        (controller.settled ? { status: "in-sync" } : buildFailureOutcome(controller))
+      );
+    },
+  );
+}
+
+/** Plans everything to its end, and writes nothing. */
+async function runDryRun(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
+  record = new SyncRunLog(),
+): Promise<SyncReport> {
+  // What is needed later follows from what is written before: all is read at once.
+  const rules = { ...CONTROLLER_RULES, needs: [] };
+  const controller = new Controller({ ...buildConnectOptions(options), rules, readOnly: true });
+  return runControllerUntil(
+    options,
+    signals,
+    controller,
+    record,
+    () => controller.state !== "connecting" && controller.caughtUp,
+    async () => {
+      const { findings } = record;
+      record.simulation = await simulate(controller.sources, CONTROLLER_RULES.reconcilers, {
+        observers: [findings],
+        warn: (note) => record.warn(note),
+        finding: findings.finding,
+      });
+      const { rows, problems, unfinished } = record.simulation;
+      for (const problem of problems) record.printWarning(describeProblem(problem));
+      if (unfinished !== null) return { status: "error", message: unfinished };
+      return checkZoneParticipation(controller) ?? { status: rows.length === 0 ? "in-sync" : "changes" };
+    },
+  );
+}

@@ -1,0 +1,148 @@
+// What `ovn-ic sync` prints: for people, or one JSON object per line for programs.
+//
+// The JSON has a version, `"version": 1`; it changes when a member is renamed or removed, not when one is
+// added.
+
+import { writeSync } from "node:fs";
+import type { Diagnostic } from "#core/model/index";
+import type { JsonColumn, RowCounts, RowDescription, WorkItemProblem } from "#core/reconcile/index";
+import { countRows } from "#core/reconcile/index";
+import { toPrintable } from "#core/util/printable";
+import type { TerminalPalette } from "../shared/colours.ts";
+import { PLAIN_PALETTE } from "../shared/colours.ts";
+import { formatJsonOutput } from "../shared/json-output.ts";
+
+/** How a run ended. */
+export type SyncStatus = "in-sync" | "changes" | "moved" | "standby" | "not-converged" | "error";
+
+export interface SyncReport {
+  readonly zone: string;
+  readonly status: SyncStatus;
+  /** Why it is not in sync, for people. */
+  readonly message?: string;
+  readonly transactions: number;
+  readonly rows: readonly RowDescription[];
+  readonly notes: readonly Diagnostic[];
+  /** What is most likely a mistake. */
+  readonly findings: readonly Diagnostic[];
+  readonly problems: readonly WorkItemProblem[];
+}
+
+/** One line of JSON for a whole run. `rows` are only listed for a dry run: afterwards the counts tell. */
+export function formatSyncJson(report: SyncReport, withRows: boolean): string {
+  const { zone, status, message, transactions, rows, notes, findings, problems } = report;
+  const counts = Object.fromEntries(
+    [...countRows(rows)].map(([database, tables]) => [database, Object.fromEntries(tables)]),
+  );
+  return formatJsonOutput("sync", {
+    zone,
+    status,
+    ...(message === undefined ? {} : { message }),
+    ...sumRowCounts(rows),
+    transactions,
+    tables: counts,
+    ...(withRows ? { rows } : {}),
+    notes: [...notes, ...findings],
+    problems: problems.map(({ item: unit, name, text }) => ({
+      planner: unit.reconciler.name,
+      unit: name,
+      text,
+    })),
+  });
+}
+
+/** What was done, for people. */
+export function formatSyncSummary(report: SyncReport): string {
+  const { rows, transactions } = report;
+  const zone = toPrintable(report.zone);
+  if (rows.length === 0 && report.status !== "in-sync") return "";
+  if (rows.length === 0) return `${zone}: in sync, nothing to do\n`;
+  const { inserted, updated, deleted } = sumRowCounts(rows);
+  const lines = [
+    `${zone}: ${formatCounts({ inserted, updated, deleted })} in ${plural(transactions, "transaction")}`,
+  ];
+  for (const [database, tables] of countRows(rows)) {
+    for (const [table, counts] of tables) lines.push(`  ${database} ${table}: ${formatCounts(counts)}`);
+  }
+  return `${lines.join("\n")}\n`;
+}
+
+/** What a run would do, for people: by database, table and row. */
+export function formatSyncPlan(report: SyncReport, palette: TerminalPalette = PLAIN_PALETTE): string {
+  const zone = toPrintable(report.zone);
+  if (report.rows.length === 0) return `${zone}: in sync, nothing to do\n`;
+  const lines: string[] = [];
+  for (const [database, tables] of groupRowsByTable(report.rows)) {
+    lines.push(palette.heading(database));
+    for (const row of [...tables.values()].flat())
+      for (const line of formatRow(row, palette)) lines.push(line);
+  }
+  lines.push(`${zone}: to do: ${formatCounts(sumRowCounts(report.rows))}`);
+  return `${lines.join("\n")}\n`;
+}
+
+function groupRowsByTable(rows: readonly RowDescription[]): Map<string, Map<string, RowDescription[]>> {
+  const databases = new Map<string, Map<string, RowDescription[]>>();
+  for (const row of rows) {
+    const tables = databases.get(row.database) ?? new Map<string, RowDescription[]>();
+    databases.set(row.database, tables);
+    const list = tables.get(row.table) ?? [];
+    tables.set(row.table, list);
+    list.push(row);
+  }
+  return databases;
+}
+
+/** A row's change in some words: `+ Logical_Switch ts1`. */
+export function formatRowName({ action, table, name }: RowDescription): string {
+  return `${ACTION_SIGNS[action]} ${table} ${toPrintable(name)}`;
+}
+
+const ACTION_SIGNS = { insert: "+", update: "~", delete: "-" } as const;
+
+function formatRow(row: RowDescription, palette: TerminalPalette): string[] {
+  const columns = Object.entries(row.columns).map(([column, { old, new: now, choice }]) => {
+    const before = row.action === "update" ? `${formatValue(old)} → ` : "";
+    const after = choice === undefined ? formatValue(now) : `(${choice}, ${formatValue(now)})`;
+    return `      ${toPrintable(column)}: ${before}${after}`;
+  });
+  if (row.after !== undefined) columns.push(`      after ${row.after}`);
+  const head = palette[row.action](formatRowName(row));
+  return [`  ${head}`, ...columns, palette.dim(`      (${toPrintable(row.why)})`)];
+}
+
+function formatValue(value: JsonColumn | undefined): string {
+  if (value === null || value === undefined) return "(none)";
+  if (typeof value === "string") return value === "" ? '""' : toPrintable(value);
+  return toPrintable(JSON.stringify(value));
+}
+
+function sumRowCounts(rows: readonly RowDescription[]): RowCounts {
+  const counts: RowCounts = { inserted: 0, updated: 0, deleted: 0 };
+  for (const tables of countRows(rows).values()) {
+    for (const one of tables.values()) {
+      counts.inserted += one.inserted;
+      counts.updated += one.updated;
+      counts.deleted += one.deleted;
+    }
+  }
+  return counts;
+}
+
+function formatCounts({ inserted, updated, deleted }: RowCounts): string {
+  const parts = [
+    [inserted, "inserted"],
+    [updated, "changed"],
+    [deleted, "deleted"],
+  ] as const;
+  return parts.flatMap(([n, word]) => (n === 0 ? [] : [`${n} ${word}`])).join(", ");
+}
+
+function plural(n: number, word: string): string {
+  return `${n} ${word}${n === 1 ? "" : "s"}`;
+}
+
+/** Says something on standard error. */
+export function printSyncWarning(text: string): void {
+  writeSync(2, `ovn-ic sync: ${toPrintable(text)}\n`);
+}

@@ -1,0 +1,176 @@
+// A run of `ovn-ic sync` that ends by itself: what is told meanwhile, and in the end.
+
+import type { Controller } from "#core/controller/index";
+import type { Diagnostic } from "#core/model/index";
+import { IC_NB_RESET_REASON } from "#core/model/index";
+import type { PlannedTransaction } from "#core/reconcile/index";
+import { describeRows } from "#core/reconcile/index";
+import { FORMER_ZONE_REASON, UNNAMED_ZONE_REASON } from "#core/reconcilers/index";
+import type { Simulation } from "#core/simulation/index";
+import { toPrintable } from "#core/util/printable";
+import { selectPalette } from "../shared/colours.ts";
+import { FindingTracker } from "../shared/finding-tracker.ts";
+import { ProgressLine } from "../shared/progress.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
+import type { TerminationSignals } from "../shared/termination-signals.ts";
+import type { SyncReport, SyncStatus } from "./format.ts";
+import { formatSyncJson, formatSyncPlan, formatSyncSummary, printSyncWarning } from "./format.ts";
+import type { SyncCommandOptions } from "./options.ts";
+import type { SyncOutcome } from "./outcomes.ts";
+import {
+  buildNotConvergedOutcome,
+  CONNECT_WARNING_DELAY_MS,
+  describeNotConnected,
+  listUnavailableDatabases,
+  reportUnavailableDatabases,
+  signalOnPermanentFailure,
+} from "./outcomes.ts";
+
+const SYNC_EXIT_STATUS: Readonly<Record<SyncStatus, number>> = {
+  "in-sync": 0,
+  changes: 2,
+  moved: 2,
+  standby: 3,
+  "not-converged": 4,
+  error: 1,
+};
+
+/** What a controller tells while it runs. */
+export class SyncRunLog {
+  readonly transactions: PlannedTransaction[] = [];
+  /** Of a dry run: nothing of it was written. */
+  simulation: Simulation | null = null;
+  readonly diagnostics = new Map<string, Diagnostic>();
+  readonly findings = new FindingTracker();
+  progress: ProgressLine | null = null;
+  readonly #silent: boolean;
+
+  /** @param silent whether what there is to say will be said by another run */
+  constructor(silent = false) {
+    this.#silent = silent;
+  }
+
+  get written(): boolean {
+    return this.transactions.length > 0;
+  }
+
+  /** Says something on standard error, above the line that shows progress. */
+  printWarning(text: string): void {
+    this.progress?.clear();
+    if (!this.#silent) printSyncWarning(text);
+  }
+
+  /**
+   * Keeps a warning, and says it: the first time, since the same bad row gives the same one in every pass.
+   */
+  warn(diagnostic: Diagnostic): void {
+    const known = this.diagnostics.has(diagnostic.text);
+    this.diagnostics.set(diagnostic.text, diagnostic);
+    // These are what the run ends with.
+    if (!known && diagnostic.reason !== FORMER_ZONE_REASON && diagnostic.reason !== IC_NB_RESET_REASON)
+      this.printWarning(diagnostic.text);
+  }
+}
+
+/** Runs a controller until it is done, and closes it. */
+export async function runControllerUntil(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
+  controller: Controller,
+  record: SyncRunLog,
+  done: () => boolean,
+  evaluateOutcome: () => SyncOutcome | Promise<SyncOutcome>,
+): Promise<SyncReport> {
+  const clock = options.timeout === 0 ? [] : [AbortSignal.timeout(toTimeoutMs(options.timeout))];
+  const progress = new ProgressLine(process.stderr, !options.quiet && !options.json, () =>
+    describeProgress(controller, record),
+  );
+  record.progress = progress;
+  const connectWarningTimer = setTimeout(
+    () => reportUnavailableDatabases(controller, (text) => record.printWarning(text)),
+    CONNECT_WARNING_DELAY_MS,
+  );
+  const permanentFailure = signalOnPermanentFailure(controller);
+  controller.start();
+  let end: SyncOutcome;
+  try {
+    await controller.waitUntil(done, AbortSignal.any([...clock, signals.abortSignal, permanentFailure]));
+    end = await evaluateOutcome();
+  } catch (error) {
+    if (permanentFailure.aborted)
+      end = { status: "error", message: describeNotConnected(controller, record.written) };
+    else if (signals.firstSignal !== undefined || isTimeout(error))
+      end = buildNotConvergedOutcome(
+        controller,
+        record.written,
+        signals.firstSignal ?? `${options.timeout} seconds`,
+      );
+    else throw error;
+  } finally {
+    clearTimeout(connectWarningTimer);
+    progress.end();
+  }
+  const { zone } = controller.status;
+  const { transactions, problems } = record.simulation ?? { ...controller.status, ...record };
+  await controller.close();
+  return {
+    ...end,
+    zone,
+    transactions: transactions.length,
+    rows: record.simulation?.rows ?? describeRows(transactions),
+    notes: [...record.diagnostics.values()],
+    findings: record.findings.diagnostics,
+    problems,
+  };
+}
+
+/** Prints what there is to say in the end, and sets the exit status. */
+export async function printSyncResult(
+  options: SyncCommandOptions,
+  signals: TerminationSignals,
+  result: SyncReport,
+): Promise<void> {
+  if (options.json) process.stdout.write(formatSyncJson(result, options.dryRun ?? false));
+  else if (!options.quiet && result.zone !== "") process.stdout.write(await formatText(options, result));
+  if (result.message !== undefined && !(options.quiet && result.status === "standby"))
+    printSyncWarning(result.message);
+  if (!options.quiet) printFindings(result.findings);
+  process.exitCode = signals.firstSignal === undefined ? SYNC_EXIT_STATUS[result.status] : signals.exitStatus;
+}
+
+/** Findings of one kind that are said one by one. */
+const MAX_FINDINGS_PER_REASON = 10;
+
+function printFindings(findings: readonly Diagnostic[]): void {
+  const kinds = new Map<string, Diagnostic[]>();
+  // What the run ends with is said already.
+  for (const diagnostic of findings)
+    if (diagnostic.reason !== UNNAMED_ZONE_REASON)
+      kinds.set(diagnostic.reason, [...(kinds.get(diagnostic.reason) ?? []), diagnostic]);
+  for (const [reason, notes] of kinds) {
+    for (const { text } of notes.slice(0, MAX_FINDINGS_PER_REASON)) printSyncWarning(text);
+    if (notes.length > MAX_FINDINGS_PER_REASON)
+      printSyncWarning(`${reason}: ${notes.length - MAX_FINDINGS_PER_REASON} more, which --json lists`);
+  }
+}
+
+async function formatText(options: SyncCommandOptions, result: SyncReport): Promise<string> {
+  if (!options.dryRun) return formatSyncSummary(result);
+  // A plan that could not be made is not an empty one.
+  if (result.message !== undefined && result.rows.length === 0) return "";
+  return formatSyncPlan(result, await selectPalette(process.stdout, process.env));
+}
+
+function describeProgress(controller: Controller, record: SyncRunLog): string {
+  if (controller.state === "connecting")
+    return `waiting for ${listUnavailableDatabases(controller).join("; ") || "rows"}`;
+  const written = record.transactions.reduce(
+    (sum, { parts }) => parts.reduce((count, { operations }) => count + operations.length, sum),
+    0,
+  );
+  return `${toPrintable(controller.status.zone)}: ${written} operations done, ${controller.status.left} objects left`;
+}
+
+function isTimeout(error: unknown): boolean {
+  return error instanceof DOMException && error.name === "TimeoutError";
+}

@@ -1,0 +1,81 @@
+// The topology in Graphviz's language.
+
+import type { Topology } from "#core/topology/index";
+import type { GraphEdge, GraphRouterNode, GraphTransitNode, GraphZoneNode, RenderGraph } from "./graph.ts";
+import { buildRenderGraph } from "./graph.ts";
+
+export function renderDot(topology: Topology): string {
+  return formatDot(buildRenderGraph(topology));
+}
+
+/** Grey, with one colour for what joins zones; a dashed line stands for what gets no packets. */
+const GRAPH_STYLE = `\
+  graph [rankdir=LR, ranksep=2.4, nodesep=0.2, pad=0.3];
+  node [fontname="Helvetica", fontsize=12, shape=plain];
+  edge [color="#8b95a3", penwidth=1.2];`;
+
+const TRANSIT_NODE_STYLE =
+  'shape=box, style="rounded,filled", color="#1f5fa8", fontcolor="white", height=0.4, margin="0.22,0.05"';
+
+export function formatDot({ zones, transits, edges }: RenderGraph): string {
+  const ports = new Map<string, string[]>();
+  for (const [i, { from, label }] of edges.entries()) {
+    const row = formatLabelRow(escapeLabel(label), label.length, `PORT="p${i}"`);
+    const known = ports.get(from);
+    if (known === undefined) ports.set(from, [row]);
+    else known.push(row);
+  }
+  const lines = [
+    ...zones.flatMap((zone) =>
+      zone.routers.length === 0
+        ? [formatNode(zone.id, formatLabelTable([formatHeaderRow(zone.label)]))]
+        : zone.routers.map((router) => formatRouterNode(zone, router, ports.get(router.id) ?? [])),
+    ),
+    ...transits.map(formatTransitNode),
+    ...edges.map(formatEdge),
+  ];
+  return `graph interconnection {\n${GRAPH_STYLE}\n${lines.join("\n")}\n}\n`;
+}
+
+/** A card with a row for each port, where its line begins: so nobody has to guess which is whose. */
+function formatRouterNode(zone: GraphZoneNode, router: GraphRouterNode, ports: readonly string[]): string {
+  return formatNode(
+    router.id,
+    formatLabelTable([formatHeaderRow(`${zone.label} / ${router.label}`), ...ports]),
+  );
+}
+
+function formatNode(id: string, label: string): string {
+  return `  ${id} [label=<${label}>];`;
+}
+
+function formatLabelTable(rows: readonly string[]): string {
+  const look = 'BORDER="1" CELLBORDER="0" CELLSPACING="0" CELLPADDING="4" STYLE="ROUNDED" COLOR="#b9c1cc"';
+  return `<TABLE ${look}>${rows.join("")}</TABLE>`;
+}
+
+function formatHeaderRow(label: string): string {
+  return formatLabelRow(`<B>${escapeLabel(label)}</B>`, label.length);
+}
+
+/**
+ * Graphviz reckons with Helvetica, and where a picture is seen there may be wider letters only: a point more
+ * for each, in a cell of its own, is room enough.
+ */
+function formatLabelRow(content: string, letters: number, end = ""): string {
+  return `<TR><TD ALIGN="LEFT">${content}</TD><TD ${end} WIDTH="${letters}"></TD></TR>`;
+}
+
+function formatTransitNode({ id, label, kind }: GraphTransitNode): string {
+  return `  ${id} [label=<${escapeLabel(label)}>, ${TRANSIT_NODE_STYLE}${kind === "router" ? ", shape=octagon, style=filled" : ""}];`;
+}
+
+function formatEdge({ from, to, bound }: GraphEdge, i: number): string {
+  const begin = from.startsWith("r") ? `${from}:p${i}:e` : from;
+  return `  ${begin} -- ${to}${bound ? "" : ' [style=dashed, color="#b3321f"]'};`;
+}
+
+/** A text between tags, which may not be empty. */
+function escapeLabel(label: string): string {
+  return label === "" ? "-" : label.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
+}

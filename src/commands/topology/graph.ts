@@ -1,0 +1,71 @@
+// The topology as a graph: what dot and mermaid draw. Names are whatever somebody wrote into a row, so nodes
+// have ids of our own.
+
+import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
+import { toPrintable } from "#core/util/printable";
+
+/** A router, or a port without one, in its zone. */
+export interface GraphRouterNode {
+  readonly id: string;
+  readonly label: string;
+}
+
+export interface GraphZoneNode {
+  readonly id: string;
+  readonly label: string;
+  readonly routers: readonly GraphRouterNode[];
+}
+
+export interface GraphTransitNode {
+  readonly id: string;
+  readonly label: string;
+  readonly kind: TransitDatapath["kind"];
+}
+
+export interface GraphEdge {
+  readonly from: string;
+  readonly to: string;
+  readonly label: string;
+  /** Whether packets get through: it is bound to a gateway. */
+  readonly bound: boolean;
+}
+
+export interface RenderGraph {
+  readonly zones: readonly GraphZoneNode[];
+  readonly transits: readonly GraphTransitNode[];
+  readonly edges: readonly GraphEdge[];
+}
+
+/** Characters of a label: longer ones would be wider than all else. */
+const MAX_LABEL_LENGTH = 60;
+
+export function buildRenderGraph({ zones, transits }: Topology): RenderGraph {
+  const routers = new Map<string, GraphRouterNode & { readonly zone: string }>();
+  const edges: GraphEdge[] = [];
+  const nodes = transits.map(({ kind, name, ports }, i): GraphTransitNode => {
+    const to = `t${i}`;
+    for (const port of ports) {
+      const key = JSON.stringify([port.zone, port.router ?? port.name]);
+      const label = toPrintable(port.router ?? port.name, MAX_LABEL_LENGTH);
+      const node = routers.get(key) ?? { id: `r${routers.size}`, label, zone: port.zone };
+      routers.set(key, node);
+      edges.push({ from: node.id, to, label: formatPortLabel(port), bound: port.gateway !== null });
+    }
+    return { id: to, label: toPrintable(name, MAX_LABEL_LENGTH), kind };
+  });
+  const all = [...routers.values()];
+  return {
+    zones: zones.map(({ name }, i) => ({
+      id: `z${i}`,
+      label: toPrintable(name, MAX_LABEL_LENGTH),
+      routers: all.filter(({ zone }) => zone === name),
+    })),
+    transits: nodes,
+    edges,
+  };
+}
+
+function formatPortLabel({ addresses, key, gateway }: TopologyPort): string {
+  const by = gateway === null ? ", no gateway" : "";
+  return toPrintable(`${addresses.join(" ")} key ${key}${by}`.trim(), MAX_LABEL_LENGTH);
+}

@@ -1,0 +1,28 @@
+// The topology in Mermaid's language, which many wikis and forges draw.
+
+import type { Topology } from "#core/topology/index";
+import { buildRenderGraph } from "./graph.ts";
+
+export function mermaidOf(topology: Topology): string {
+  const { zones, transits, edges } = buildRenderGraph(topology);
+  const lines = [
+    "flowchart LR",
+    ...zones.flatMap(({ id, label, routers }) => [
+      `  subgraph ${id}[${quoted(label)}]`,
+      ...routers.map((router) => `    ${router.id}[${quoted(router.label)}]`),
+      "  end",
+    ]),
+    ...transits.map(({ id, label, kind }) =>
+      kind === "router" ? `  ${id}{{${quoted(label)}}}` : `  ${id}([${quoted(label)}])`,
+    ),
+    ...edges.map(
+      ({ from, to, label, bound }) => `  ${from} ${bound ? "---" : "-.-"}|${quoted(label)}| ${to}`,
+    ),
+  ];
+  return `${lines.join("\n")}\n`;
+}
+
+/** What Mermaid, Markdown or HTML would obey is written as the number of its character. */
+function quoted(text: string): string {
+  return `"${text.replace(/[^\p{L}\p{N} .,:/_-]/gu, (character) => `#${character.codePointAt(0)};`)}"`;
+}

@@ -1,0 +1,79 @@
+// The topology as a tree, for terminals: transit switches and routers, and who is on them.
+
+import { formatCountedNoun } from "#core/insight";
+import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
+import { toPrintable } from "#core/util/printable";
+import type { TerminalPalette } from "../shared/colours.ts";
+
+export function renderTree(topology: Topology, palette: TerminalPalette): string {
+  const { zones, transits, problems } = topology;
+  const routes = countRoutesByPort(topology);
+  const rows = transits.map(({ ports }) =>
+    ports.map((port) => formatPortCells(port, routes.get(port.name) ?? 0, problems)),
+  );
+  const widths = computeColumnWidths(rows.flat());
+  const trees = transits.map((transit, i) => {
+    const branches = (rows[i] ?? []).map((cells, n, all) => {
+      const line = cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  ");
+      return `${palette.dim(n === all.length - 1 ? "└─" : "├─")} ${line.trimEnd()}`;
+    });
+    return [formatTransitHeader(transit, palette), ...branches].join("\n");
+  });
+  const joined = new Set(transits.flatMap(({ ports }) => ports.map(({ zone }) => zone)));
+  const alone = zones.flatMap(({ name }) => (joined.has(name) ? [] : [name]));
+  const parts = [
+    formatSummary(topology),
+    ...trees,
+    ...(alone.length === 0 ? [] : [`On none of them: ${toPrintable(alone.join(", "))}`]),
+    ...(problems.some(({ severity }) => severity !== "info") ? [palette.heading("Next: ovn-ic doctor")] : []),
+  ];
+  return `${parts.join("\n\n")}\n`;
+}
+
+function formatSummary({ zones, transits, routes, unread }: Topology): string {
+  if (unread.some(({ zone }) => zone === null)) return "Not all of the global databases could be read.";
+  const several = transits.some(({ kind }) => kind === "router")
+    ? formatCountedNoun(transits.length, "transit switch or router", "transit switches and routers")
+    : formatCountedNoun(transits.length, "transit switch", "transit switches");
+  const ports = transits.reduce((sum, transit) => sum + transit.ports.length, 0);
+  const advertised = routes.filter(({ state }) => state === "advertised").length;
+  return `${formatCountedNoun(zones.length, "zone")}, ${several}, ${formatCountedNoun(ports, "port")}, ${formatCountedNoun(advertised, "advertised route")}.`;
+}
+
+function formatTransitHeader({ kind, name, key, ports }: TransitDatapath, palette: TerminalPalette): string {
+  const details = [
+    ...(kind === "router" ? ["transit router"] : []),
+    key === null ? "no key yet" : `key ${key}`,
+    ...(ports.length === 0 ? ["no ports"] : []),
+  ];
+  return `${palette.heading(toPrintable(name))}  ${palette.dim(details.join(", "))}`;
+}
+
+/** How many routes lead to a port, by its name. */
+function countRoutesByPort({ routes }: Topology): Map<string, number> {
+  const counts = new Map<string, number>();
+  for (const { port, state } of routes)
+    if (port !== null && state === "advertised") counts.set(port, (counts.get(port) ?? 0) + 1);
+  return counts;
+}
+
+function formatPortCells(port: TopologyPort, routes: number, problems: Topology["problems"]): string[] {
+  const { name, zone, router, addresses, key, gateway } = port;
+  const codes = new Set(port.problems.flatMap((index) => problems[index]?.code ?? []));
+  return [
+    zone,
+    router ?? name,
+    addresses.join(" "),
+    `key ${key}`,
+    gateway === null ? "NO GATEWAY" : `by ${gateway}`,
+    formatCountedNoun(routes, "route"),
+    [...codes].join(" "),
+  ].map((cell) => toPrintable(cell));
+}
+
+function computeColumnWidths(rows: readonly (readonly string[])[]): number[] {
+  const widths: number[] = [];
+  for (const row of rows)
+    for (const [column, { length }] of row.entries()) widths[column] = Math.max(widths[column] ?? 0, length);
+  return widths;
+}

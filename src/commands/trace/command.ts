@@ -1,0 +1,125 @@
+// `ovn-ic trace`: whether packets get from one place to another, and the answers back.
+
+import { Command, InvalidArgumentError } from "commander";
+import type { FleetState } from "#core/insight";
+import { listUnreadDatabases } from "#core/insight";
+import type { TraceEndpoint, TraceResult, TraceService } from "#core/trace/index";
+import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/trace/index";
+import { toPrintable } from "#core/util/printable";
+import { selectPalette } from "../shared/colours.ts";
+import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import type { WorldOptions } from "../shared/databases/read-fleet.ts";
+import { addWorldOptions, readWorld } from "../shared/databases/read-fleet.ts";
+import { CommandError } from "../shared/index.ts";
+import type { FailOnSeverity } from "../shared/output.ts";
+import {
+  EXIT_STATUS,
+  failOnOption,
+  meetsFailThreshold,
+  print,
+  printJson,
+  runSubcommand,
+} from "../shared/output.ts";
+import { toTimeoutMs } from "../shared/seconds.ts";
+import { formatOvnTraceComparison, formatTrace } from "./format.ts";
+import type { OvnTraceComparison } from "./ovn-trace.ts";
+import { compareWithOvnTrace } from "./ovn-trace.ts";
+
+interface TraceCommandOptions extends WorldOptions {
+  readonly tcp?: number;
+  readonly udp?: number;
+  readonly ovnTrace?: boolean;
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+  readonly failOn: FailOnSeverity;
+}
+
+export function traceCommand(): Command {
+  const command = new Command("trace")
+    .description("whether packets get from one place to another and back, hop by hop, and what stops them")
+    .argument("<SOURCE>", "a port, a router or an address: [ZONE/]NAME")
+    .argument("<TARGET>", "the same")
+    .option("--tcp <PORT>", "packets for this port, instead of echo requests", parsePort)
+    .option("--udp <PORT>", "the same for UDP", parsePort)
+    .option("--ovn-trace", "compare with what ovn-trace(8) says in each zone: it reads all logical flows")
+    .option("-v, --verbose", "every way that packets can take, and what is behind an obstacle")
+    .option("--json", "print JSON")
+    .addOption(failOnOption());
+  return addWorldOptions(command).action((from: string, to: string, options: TraceCommandOptions) =>
+    runSubcommand("trace", () => runTrace(from, to, options)),
+  );
+}
+
+function parsePort(text: string): number {
+  const port = Number(text);
+  if (!/^[0-9]+$/.test(text) || port < 1 || port > 65535)
+    throw new InvalidArgumentError("It must be a port from 1 to 65535.");
+  return port;
+}
+
+async function runTrace(source: string, target: string, options: TraceCommandOptions): Promise<number> {
+  const service = parseServiceOptions(options);
+  if (options.ovnTrace === true && options.from !== undefined)
+    throw new CommandError("--ovn-trace needs live databases: a snapshot has no logical flows");
+  const fleet = await readWorld(options, process.env, TRACE_TABLES);
+  const [from, to] = [requireTraceEndpoint(fleet, source), requireTraceEndpoint(fleet, target)];
+  const found = tracePacket(fleet, from, to, service);
+  if (found === null)
+    throw new CommandError(
+      `${toPrintable(source)} and ${toPrintable(target)} have no addresses of one family`,
+    );
+  const compared = options.ovnTrace === true ? await runOvnTraceComparison(fleet, found, options) : null;
+  if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
+  else {
+    const palette = await selectPalette(process.stdout, process.env);
+    print(formatTrace(found, { source, target }, options.verbose === true, palette));
+    if (compared !== null) print(`\n${formatOvnTraceComparison(compared)}`);
+  }
+  if (found.verdict === "undetermined" || compared?.some(({ agrees }) => !agrees)) return EXIT_STATUS.unknown;
+  return found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn)
+    ? EXIT_STATUS.findings
+    : EXIT_STATUS.ok;
+}
+
+function runOvnTraceComparison(
+  fleet: FleetState,
+  found: TraceResult,
+  options: TraceCommandOptions,
+): Promise<OvnTraceComparison[]> {
+  const { zones } = resolveFleetEndpoints(options, process.env);
+  // What was read is in the order of the places: zones may call themselves otherwise than we do.
+  const findSbEndpoint = (name: string) => {
+    const dumps = fleet.zones.get(name)?.dumps ?? null;
+    return (dumps && zones[fleet.dumps.zones.indexOf(dumps)]?.sb) ?? null;
+  };
+  return compareWithOvnTrace(found, { findSbEndpoint, timeout: toTimeoutMs(options.timeout) });
+}
+
+function parseServiceOptions({ tcp, udp }: TraceCommandOptions): TraceService | null {
+  if (tcp !== undefined && udp !== undefined) throw new CommandError("--tcp and --udp exclude each other");
+  if (tcp !== undefined) return { protocol: "tcp", port: tcp };
+  return udp === undefined ? null : { protocol: "udp", port: udp };
+}
+
+/** @throws CommandError unless the text means one place */
+function requireTraceEndpoint(fleet: FleetState, text: string): TraceEndpoint {
+  const [first, ...others] = findTraceEndpoints(fleet, text);
+  if (first === undefined) {
+    const unread = listUnreadDatabases(fleet).map(
+      ({ zone, reason }) => `${zone ?? "global databases"} (${reason})`,
+    );
+    throw new CommandError(
+      toPrintable(
+        unread.length === 0
+          ? `no port or router is called ${text}`
+          : `it can't be told where ${text} is, for not all could be read: ${unread.join(", ")}`,
+      ),
+    );
+  }
+  if (others.length > 0) {
+    const names = [first, ...others].map(({ at }) => `${at?.zone}/${at?.row.name} (${at?.row.table})`);
+    throw new CommandError(toPrintable(`${text} can be one of ${names.join(", ")}: say which`));
+  }
+  if (first.addresses.length === 0) throw new CommandError(`${toPrintable(text)} has no IP address`);
+  return first;
+}

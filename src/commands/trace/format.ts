@@ -1,0 +1,187 @@
+// What `ovn-ic trace` says to people: the verdict, each way with what is on it, and what to do next.
+
+import { formatCountedNoun } from "#core/insight";
+import type { PacketPath, TraceDirection, TraceObstacle, TraceResult, TraceStep } from "#core/trace/index";
+import { toPrintable } from "#core/util/printable";
+import type { TerminalPalette } from "../shared/colours.ts";
+import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
+import { formatTextTable, shellQuote } from "../shared/output.ts";
+import type { OvnTraceComparison } from "./ovn-trace.ts";
+
+interface EndpointNames {
+  readonly source: string;
+  readonly target: string;
+}
+
+export function formatTrace(
+  found: TraceResult,
+  names: EndpointNames,
+  verbose: boolean,
+  palette: TerminalPalette,
+): string {
+  const { forward, return: back } = found;
+  const next = [...new Set([forward, back].flatMap(suggestCommands))];
+  const rows = [
+    ...formatDirectionRows("forward", forward, verbose),
+    [],
+    ...formatDirectionRows("return", back, verbose),
+  ];
+  return [
+    `${formatHeadline(found, names)}\n`,
+    formatTextTable(
+      ["ZONE", "WHERE", "WHAT"],
+      rows.map((row) => (row.length === 0 ? ["", "", ""] : row)),
+      process.stdout,
+    ),
+    ...(next.length === 0 ? [] : [`${next.map((line) => palette.heading(line)).join("\n")}\n`]),
+  ].join("\n");
+}
+
+export function formatOvnTraceComparison(compared: readonly OvnTraceComparison[]): string {
+  const rows = compared.map(({ zone, expected, found, agrees }) => {
+    const actual = found.length === 0 ? "dropped" : `to ${found.join(", ")}`;
+    const predicted = expected.map((port) => (port === null ? "dropped" : `to ${port}`)).join(" or ");
+    return [zone, agrees ? "agrees" : "DISAGREES", agrees ? actual : `${actual}, and not ${predicted}`];
+  });
+  if (rows.length === 0) return "ovn-trace has nothing to compare.\n";
+  const wrong = compared.filter(({ agrees }) => !agrees).map(({ argv }) => `See: ${shellQuote(argv)}\n`);
+  return [formatTextTable(["ZONE", "OVN-TRACE", "PACKET"], rows, process.stdout), ...wrong].join("\n");
+}
+
+function formatHeadline(
+  { verdict, forward, return: back }: TraceResult,
+  { source, target }: EndpointNames,
+): string {
+  const [from, to] = [
+    formatEndpointName(source, forward.source),
+    formatEndpointName(target, forward.destination),
+  ];
+  const broken = forward.verdict === "reachable" ? back : forward;
+  const [reason] = broken.ways.flatMap(({ obstacles }) => findDecisiveObstacle(obstacles) ?? []);
+  const where = reason === undefined || reason.zone === null ? "" : `in ${reason.zone}, `;
+  const because = reason === undefined ? "" : `: ${toPrintable(where + reason.text)}`;
+  const subject = forward.verdict === "reachable" ? `${from} reaches ${to}` : `${from} to ${to}`;
+  switch (verdict) {
+    case "reachable":
+      return `${subject}, and the answer comes back.`;
+    case "unreachable":
+      return forward.verdict === "reachable"
+        ? `${subject}, but the answer doesn't come back${because}.`
+        : `${from} doesn't reach ${to}${because}.`;
+    case "ambiguous":
+      return `${subject}: it depends on the way that packets take. Some of them get lost${because}.`;
+    case "undetermined":
+      return `${subject}: it can't be told${because}.`;
+  }
+}
+
+function formatEndpointName(text: string, address: string): string {
+  return toPrintable(text === address ? text : `${text} (${address})`);
+}
+
+/** What decides: the first that surely is in the way, or else the first that may be. */
+function findDecisiveObstacle(obstacles: readonly TraceObstacle[]): TraceObstacle | undefined {
+  return obstacles.find(({ certain }) => certain) ?? obstacles[0];
+}
+
+function formatDirectionRows(
+  title: string,
+  { ways, source, destination }: TraceDirection,
+  verbose: boolean,
+): string[][] {
+  const shown = verbose ? ways : selectDistinctPaths(ways);
+  const more = ways.length - shown.length;
+  return [
+    ["", title, `${source} to ${destination}`],
+    ...shown.flatMap((path, i) => [
+      ...(shown.length > 1 ? [["", `way ${i + 1}`, path.verdict]] : []),
+      ...formatPathRows(path, verbose),
+    ]),
+    ...(more === 0
+      ? []
+      : [["", "", `${formatCountedNoun(more, "more way", "more ways")} like these: -v shows all`]]),
+  ];
+}
+
+/** One of each kind: those that end in another way. */
+function selectDistinctPaths(paths: readonly PacketPath[]): PacketPath[] {
+  const kinds = new Map<string, PacketPath>();
+  for (const path of paths) {
+    const kind = path.obstacles.map(({ cause, row }) => `${cause} ${row?.uuid}`).join();
+    if (!kinds.has(kind)) kinds.set(kind, path);
+  }
+  return [...kinds.values()];
+}
+
+/** Behind what surely stops it, there are only the next obstacles, unless somebody wants all. */
+function formatPathRows({ steps, obstacles }: PacketPath, verbose: boolean): string[][] {
+  const first = findDecisiveObstacle(obstacles);
+  const end = verbose || first?.certain !== true ? steps.length : first.after;
+  const met = (after: number) =>
+    obstacles
+      .filter((one) => Math.min(one.after, end) === after)
+      .map((one) => [
+        one.zone ?? "",
+        one === first || !one.certain ? formatObstacleLabel(one) : "then",
+        one.text,
+      ]);
+  const passed = steps.slice(0, end).flatMap((step, i) => [...met(i), [step.zone, ...formatHop(step)]]);
+  return [...passed, ...met(end)];
+}
+
+function formatObstacleLabel({ certain }: TraceObstacle): string {
+  return certain ? "STOPPED" : "PERHAPS STOPPED";
+}
+
+function formatHop(step: TraceStep): [what: string, how: string] {
+  const { name } = step.row;
+  switch (step.kind) {
+    case "port":
+      return [`port ${name}`, `on ${step.switch}${formatChassisSuffix(step.chassis)}`];
+    case "router": {
+      const { route, nexthop, port, mtu } = step;
+      const by = route === null ? "a policy" : `${route.kind} ${route.network}`;
+      return [`router ${name}`, `${by}: to ${nexthop} by ${port}${mtu === null ? "" : `, MTU ${mtu}`}`];
+    }
+    case "transit":
+      return [`transit ${name}`, `from ${step.from} to ${step.port} of zone ${step.to}`];
+    case "tunnel": {
+      const { type, from, to, datapathKey, portKey, overhead } = step;
+      const keys = datapathKey === null ? "" : `, keys: datapath ${datapathKey}, port ${portKey}`;
+      return [
+        "tunnel",
+        `${type} ${from.chassis} ${from.address} to ${to.chassis} ${to.address}, +${overhead} bytes${keys}`,
+      ];
+    }
+    case "nat":
+      return ["NAT", `${step.side} ${step.from} becomes ${step.to} (${name})`];
+    case "load-balancer":
+      return [`load balancer ${name}`, `${step.from} becomes ${step.to}`];
+    case "acl":
+      return ["ACL", `${step.action}: ${name}`];
+    case "policy":
+      return ["policy", `${step.action}: ${name}`];
+    case "arrival":
+      return [
+        step.row.table === "Logical_Router" ? `router ${name}` : `port ${name}`,
+        `arrived${formatChassisSuffix(step.chassis)}`,
+      ];
+  }
+}
+
+function formatChassisSuffix(chassis: string | null): string {
+  return chassis === null ? "" : ` at ${chassis}`;
+}
+
+/** What mends the first obstacle of a direction. */
+function suggestCommands({ ways }: TraceDirection): string[] {
+  return selectDistinctPaths(ways).flatMap(({ obstacles }) => {
+    const first = findDecisiveObstacle(obstacles);
+    if (first?.explanation !== undefined)
+      return [`Route: ${formatRouteVerdict(first.explanation)}`, ...suggestRouteCommands(first.explanation)];
+    if (first?.remedy === undefined) return [];
+    const { zone, argv, host } = first.remedy;
+    const where = host === undefined ? (zone === null ? "" : `, in ${zone}`) : `, on ${host}`;
+    return [`Next${toPrintable(where)}: ${shellQuote(argv)}`];
+  });
+}

@@ -1,0 +1,242 @@
+// `ovn-ic wait`: until what somebody names is there, for scripts.
+
+import { Command } from "commander";
+import { OvsdbError } from "ovsdb-client-ts";
+import type { IcClients, WaitCondition, WaitResult } from "#core/insight";
+import {
+  explainRoute,
+  findBlockingOption,
+  portBoundCondition,
+  routePresentCondition,
+  zoneAcknowledgedCondition,
+  zoneRemovedCondition,
+} from "#core/insight";
+import { parsePrefix } from "#core/net/prefix";
+import { toPrintable } from "#core/util/printable";
+import { ClientPool } from "../shared/databases/client-pool.ts";
+import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
+import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoints.ts";
+import { addEndpointOptions, resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import { readFleetForPrefix } from "../shared/databases/read-prefix.ts";
+import { formatCause } from "../shared/format/route-explanation.ts";
+import { CommandError, writeEscaped } from "../shared/index.ts";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
+import { parseSeconds, toTimeoutMs } from "../shared/seconds.ts";
+import { TerminationSignals } from "../shared/termination-signals.ts";
+
+interface WaitCommandOptions extends EndpointOptions {
+  readonly all?: boolean;
+  readonly except: readonly string[];
+  readonly route: readonly string[];
+  readonly port: readonly string[];
+  readonly gone: readonly string[];
+  readonly any?: boolean;
+  readonly timeout: number;
+  readonly json?: boolean;
+}
+
+export function waitCommand(): Command {
+  const collect = (value: string, before: readonly string[]) => [...before, value];
+  const command = new Command("wait")
+    .description("until zones, routes or ports are there, or a zone is gone")
+    .argument("[ZONE...]", "their controllers have done what was asked for so far")
+    .option("--all", "all zones that are registered now")
+    .option("--except <ZONE>", "with --all: not this one, which is known to be down", collect, [])
+    .option("--route <PREFIX@ZONE[/ROUTER]>", "the zone, or that router of it, has the route", collect, [])
+    .option("--port <SWITCH-PORT>", "the port on a transit switch is bound to a gateway", collect, [])
+    .option("--gone <ZONE>", "nothing is left of the zone", collect, [])
+    .option("--any", "one of them is enough")
+    .option("--timeout <SECONDS>", "give up after so long; 0: never", parseSeconds, 60)
+    .option("--json", "print JSON at the end");
+  return addEndpointOptions(command).action(async (zones: readonly string[], options: WaitCommandOptions) => {
+    await runSubcommand("wait", () => runWait(zones, options));
+    // What `findUnsatisfiableReason` is still reading is of no use any more, and a server may never answer.
+    process.exit();
+  });
+}
+
+async function runWait(zones: readonly string[], options: WaitCommandOptions): Promise<number> {
+  if (options.except.length > 0 && options.all !== true)
+    throw new CommandError("--except leaves a zone out of --all, which was not given");
+  const endpoints = resolveFleetEndpoints(options, process.env);
+  const clients = new ClientPool(options);
+  const signals = new TerminationSignals();
+  const began = performance.now();
+  try {
+    const goals = await buildGoals(zones, options, endpoints, clients, signals.abortSignal);
+    if (goals.length === 0)
+      throw new CommandError("nothing to wait for: name a zone, or use --all, --route, --port or --gone");
+    const end = await waitForGoals(goals, options, signals.abortSignal, () =>
+      findUnsatisfiableReason(options),
+    );
+    if (signals.firstSignal !== undefined) return signals.exitStatus;
+    const met = end === "met";
+    const seconds = (performance.now() - began) / 1000;
+    const results = goals.map((goal) => ({ name: goal.name, ...goal.evaluate() }));
+    if (options.json === true) printJson("wait", { met, seconds, goals: results });
+    else printResults(results, met, seconds);
+    if (met) return EXIT_STATUS.ok;
+    if (end === "never") return EXIT_STATUS.unsatisfiable;
+    return results.every(({ state }) => state === "unknown") ? EXIT_STATUS.unknown : EXIT_STATUS.timeout;
+  } catch (error) {
+    // Whoever ends it while it asks which zones there are has no use for an error.
+    if (signals.firstSignal !== undefined) return signals.exitStatus;
+    throw error;
+  } finally {
+    signals.release();
+    await clients.close();
+  }
+}
+
+async function buildGoals(
+  zones: readonly string[],
+  options: WaitCommandOptions,
+  endpoints: FleetEndpoints,
+  clients: ClientPool,
+  signal: AbortSignal,
+): Promise<WaitCondition[]> {
+  const ic = clients.openIc(endpoints);
+  const registered = options.all === true ? await listRegisteredZones(ic, options, signal) : [];
+  const unknown = options.except.find((name) => !registered.includes(name));
+  if (unknown !== undefined)
+    throw new CommandError(
+      `--except ${unknown}: there is no such zone: there are ${registered.join(", ") || "none"}`,
+    );
+  const names = new Set([...zones, ...registered.filter((name) => !options.except.includes(name))]);
+  return [
+    ...[...names].map((zone) => zoneAcknowledgedCondition(ic, zone)),
+    ...options.route.map((text) => {
+      const { prefix, zone, router } = parseRouteOption(text);
+      return routePresentCondition(
+        clients.open("nb", requireNbEndpoint(endpoints, zone)),
+        prefix,
+        zone,
+        router,
+      );
+    }),
+    ...options.port.map((port) => portBoundCondition(ic, port)),
+    ...options.gone.map((zone) => zoneRemovedCondition(ic, zone)),
+  ];
+}
+
+/** @throws CommandError */
+function parseRouteOption(text: string): { prefix: string; zone: string; router: string | null } {
+  const [, prefix = "", zone = "", router = null] = /^([^@]+)@([^/]+)(?:\/(.+))?$/.exec(text) ?? [];
+  if (zone === "") throw new CommandError(`--route ${text}: it is PREFIX@ZONE or PREFIX@ZONE/ROUTER`);
+  if (parsePrefix(prefix) === null)
+    throw new CommandError(`--route ${text}: ${prefix} is no address or prefix, as 10.0.0.0/16 is`);
+  return { prefix, zone, router };
+}
+
+/** Why one of the routes will not come as things are set; null if all may. With --any others may do. */
+async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<string | null> {
+  if (options.route.length === 0 || options.any === true) return null;
+  for (const route of options.route) {
+    const { prefix, zone, router } = parseRouteOption(route);
+    const { fleet: world, knownPrefixes: written } = await readFleetForPrefix(prefix, options);
+    const stop = findBlockingOption(
+      explainRoute(world, { text: prefix, from: null, to: { zone, router } }, written),
+    );
+    if (stop !== null) return `${route} will not come, as it is set: ${formatCause(stop)}`;
+  }
+  return null;
+}
+
+async function listRegisteredZones(
+  { icSb }: IcClients,
+  { timeout }: WaitCommandOptions,
+  signal: AbortSignal,
+): Promise<string[]> {
+  try {
+    const options = { columns: ["name"], signal, timeout: toTimeoutMs(timeout) } as const;
+    return (await icSb.select("Availability_Zone", options)).map(({ name }) => name).sort();
+  } catch (error) {
+    throw error instanceof OvsdbError ? new CommandError(`--all: ${error.message}`) : error;
+  }
+}
+
+/** @throws CommandError */
+function requireNbEndpoint({ zones }: FleetEndpoints, zone: string): DatabaseEndpoint {
+  // The environment knows one zone, and not its name: the database says whether it is this one.
+  const found = zones.find(({ name }) => name === zone) ?? zones.find(({ name }) => name === null);
+  if (found?.nb != null) return found.nb;
+  throw new CommandError(`nobody said where the databases of zone ${zone} are: --az ${zone},nb=REMOTES does`);
+}
+
+/** Milliseconds that a database has to answer before it is said that it doesn't. */
+const CONNECT_GRACE_MS = 1000;
+
+/** Milliseconds between two looks for what keeps a route back, at most. */
+const MAX_RECHECK_INTERVAL_MS = 60_000;
+
+type WaitOutcome = "met" | "late" | "never";
+
+/**
+ * Resolves when the goals are reached, can't be, or there is no more time; says what is missing, as it
+ * changes.
+ */
+function waitForGoals(
+  goals: readonly WaitCondition[],
+  { any, timeout }: WaitCommandOptions,
+  signal: AbortSignal,
+  findUnsatisfiableReason: () => Promise<string | null>,
+): Promise<WaitOutcome> {
+  return new Promise((resolve, reject) => {
+    const lastMessages = new Map<WaitCondition, string>();
+    let inGracePeriod = true;
+    let finished = false;
+    const cleanups: (() => void)[] = [];
+    const finish = (end: WaitOutcome) => {
+      finished = true;
+      for (const stop of cleanups) stop();
+      resolve(end);
+    };
+    const evaluateGoals = () => {
+      const evaluations = goals.map((goal) => [goal, goal.evaluate()] as const);
+      const reached = evaluations.filter(([, { state }]) => state === "reached").length;
+      if (any === true ? reached > 0 : reached === goals.length) return finish("met");
+      for (const [goal, { state, text }] of evaluations) {
+        if (lastMessages.get(goal) === text || (state === "unknown" && inGracePeriod)) continue;
+        lastMessages.set(goal, text);
+        if (state !== "reached") writeEscaped(2, `ovn-ic wait: ${toPrintable(text)}\n`);
+      }
+    };
+    const giveUp = () => finish("late");
+    const timeUp = () => {
+      // A database that doesn't answer may not have been named yet.
+      inGracePeriod = false;
+      evaluateGoals();
+      giveUp();
+    };
+    const after = (milliseconds: number, work: () => void) => {
+      const timer = setTimeout(work, milliseconds);
+      cleanups.push(() => clearTimeout(timer));
+    };
+    // The route, or what keeps it back, may come at any time. To look costs servers a read: ever more rarely.
+    const checkSatisfiable = (pause: number) => {
+      findUnsatisfiableReason().then((text) => {
+        if (finished) return;
+        if (text === null)
+          return after(pause, () => checkSatisfiable(Math.min(2 * pause, MAX_RECHECK_INTERVAL_MS)));
+        writeEscaped(2, `ovn-ic wait: ${toPrintable(text)}\n`);
+        finish("never");
+      }, reject);
+    };
+    after(CONNECT_GRACE_MS, () => {
+      inGracePeriod = false;
+      evaluateGoals();
+      checkSatisfiable(2 * CONNECT_GRACE_MS);
+    });
+    if (timeout > 0) after(toTimeoutMs(timeout), timeUp);
+    signal.addEventListener("abort", giveUp);
+    cleanups.push(() => signal.removeEventListener("abort", giveUp));
+    for (const goal of goals) cleanups.push(goal.subscribe(evaluateGoals));
+    evaluateGoals();
+  });
+}
+
+/** What is missing was said while it waited. */
+function printResults(results: readonly WaitResult[], met: boolean, seconds: number): void {
+  print(met ? `Reached after ${seconds.toFixed(1)} s:\n` : `Not reached after ${seconds.toFixed(1)} s.\n`);
+  if (met) for (const { state, text } of results) if (state === "reached") print(`  ${toPrintable(text)}\n`);
+}

@@ -1,0 +1,77 @@
+// What has changed, told line by line: for people a storm is one line, and what flaps is told of once.
+
+import type { ChangeEvent, ExplainedChange } from "#core/insight";
+import { FlapDampener } from "#core/insight";
+import { toPrintable } from "#core/util/printable";
+import type { TerminalPalette } from "../shared/colours.ts";
+import { formatEventLines } from "../shared/format/change-events.ts";
+import { formatDifference } from "../shared/format/differences.ts";
+import { formatJsonOutput } from "../shared/json-output.ts";
+import { print } from "../shared/output.ts";
+import type { EventFilterOptions } from "./filter.ts";
+import { filterEvent } from "./filter.ts";
+
+export interface EventPrinterOptions extends EventFilterOptions {
+  readonly verbose?: boolean;
+  readonly json?: boolean;
+  /** Seconds. */
+  readonly halfLife: number;
+}
+
+export class EventPrinter {
+  readonly #command: string;
+  readonly #options: EventPrinterOptions;
+  readonly #palette: TerminalPalette;
+  readonly #flapDamper: FlapDampener<ChangeEvent>;
+
+  constructor(command: "watch" | "replay", options: EventPrinterOptions, palette: TerminalPalette) {
+    this.#command = command;
+    this.#options = options;
+    this.#palette = palette;
+    this.#flapDamper = new FlapDampener(options.halfLife * 1000);
+  }
+
+  /** @returns false if nobody reads any more */
+  printEvents(events: readonly ChangeEvent[]): boolean {
+    return events
+      .flatMap((event) => filterEvent(event, this.#options) ?? [])
+      .every((event) => (this.#options.json === true ? this.#printJson(event) : this.#printText(event)));
+  }
+
+  /** When something will have come to rest, in milliseconds since 1970; null if nothing flaps. */
+  get nextStableAt(): number | null {
+    return this.#options.json === true ? null : this.#flapDamper.nextReuseTime();
+  }
+
+  /** Tells what has come to rest by now, and how it is. */
+  printStabilized(at: string): boolean {
+    const stabilized = this.#flapDamper.takeStabilized(Date.parse(at));
+    return stabilized.every((event) => this.#printLine(at, formatDifference(event), "it has come to rest"));
+  }
+
+  #printJson({ at, kind, zone, change, things }: ChangeEvent): boolean {
+    return things.every((resource) =>
+      print(formatJsonOutput(this.#command, { at, kind, zone, change, ...resource })),
+    );
+  }
+
+  #printText(event: ChangeEvent): boolean {
+    const stable: ExplainedChange[] = [];
+    for (const resource of event.things) {
+      const one = { ...event, things: [resource] };
+      const key = [event.kind, event.zone, resource.name].join("\0");
+      const state = this.#flapDamper.recordChange(key, one, Date.parse(event.at));
+      if (state === "steady") stable.push(resource);
+      const note = "it comes and goes: no more is told of it until it rests";
+      if (state === "begins to flap" && !this.#printLine(event.at, formatDifference(one), note)) return false;
+    }
+    return formatEventLines({ ...event, things: stable }, this.#options.verbose).every(({ text, why }) =>
+      this.#printLine(event.at, text, why),
+    );
+  }
+
+  #printLine(at: string, text: string, cause = ""): boolean {
+    const time = new Date(at).toLocaleTimeString("en-GB");
+    return print(`${this.#palette.dim(time)} ${text}${cause === "" ? "" : `: ${toPrintable(cause)}`}\n`);
+  }
+}

@@ -1,0 +1,98 @@
+// Which changes somebody wants to hear of.
+
+import type { Command } from "commander";
+import { InvalidArgumentError } from "commander";
+import type { ChangeEvent, ExplainedChange } from "#core/insight";
+import { RESOURCE_KIND_NAMES } from "#core/insight";
+import type { Prefix } from "#core/net/prefix";
+import { parsePrefix, prefixContains } from "#core/net/prefix";
+
+/** One of `include`, if there are any, and none of `exclude`. */
+interface IncludeExclude<T> {
+  readonly include: readonly T[];
+  readonly exclude: readonly T[];
+}
+
+export interface EventFilterOptions {
+  readonly zone?: IncludeExclude<string>;
+  readonly switch?: IncludeExclude<string>;
+  readonly prefix?: IncludeExclude<Prefix>;
+  readonly kind?: IncludeExclude<string>;
+}
+
+export function addEventFilterOptions(command: Command): Command {
+  return command
+    .option(
+      "--zone <ZONES>",
+      "changes of these zones only; of all but one: !ZONE",
+      createFilterParser(String),
+    )
+    .option("--switch <SWITCHES>", "on these transit switches only, or !SWITCH", createFilterParser(String))
+    .option(
+      "--prefix <PREFIXES>",
+      "of routes within these prefixes only, or !PREFIX",
+      createFilterParser(parsePrefixArgument),
+    )
+    .option(
+      "--kind <KINDS>",
+      `of these kinds only, or !KIND: ${KINDS.join(", ")}`,
+      createFilterParser(parseKindArgument),
+    );
+}
+
+/** As they are typed. */
+const KINDS: readonly string[] = RESOURCE_KIND_NAMES.map((name) => name.replaceAll(" ", "-"));
+
+function parseKindArgument(text: string): string {
+  if (!KINDS.includes(text)) throw new InvalidArgumentError(`${text} is none of ${KINDS.join(", ")}.`);
+  return text.replaceAll("-", " ");
+}
+
+function parsePrefixArgument(text: string): Prefix {
+  const prefix = parsePrefix(text);
+  if (prefix === null) throw new InvalidArgumentError(`${text} is no prefix, as 10.0.0.0/8 is.`);
+  return prefix;
+}
+
+function createFilterParser<T>(
+  parse: (text: string) => T,
+): (text: string, before?: IncludeExclude<T>) => IncludeExclude<T> {
+  return (text, before = { include: [], exclude: [] }) => {
+    const words = text.split(",").filter((word) => word !== "");
+    const [not, only] = [true, false].map((negated) =>
+      words.filter((word) => word.startsWith("!") === negated).map((word) => parse(word.replace("!", ""))),
+    );
+    return { include: [...before.include, ...(only ?? [])], exclude: [...before.exclude, ...(not ?? [])] };
+  };
+}
+
+/** What is left of events; null if that is nothing. */
+export function filterEvent(
+  event: ChangeEvent,
+  { zone, kind, ...options }: EventFilterOptions,
+): ChangeEvent | null {
+  const { zone: name } = event;
+  const isWanted =
+    matchesFilter(kind, (one) => one === event.kind) && matchesFilter(zone, (one) => one === name);
+  if (!isWanted) return null;
+  const things = event.things.filter((resource) => matchesResource(resource, options));
+  return things.length === 0 ? null : { ...event, things };
+}
+
+function matchesResource(
+  resource: ExplainedChange,
+  { switch: switches, prefix }: EventFilterOptions,
+): boolean {
+  const network = resource.prefix === undefined ? null : parsePrefix(resource.prefix);
+  return (
+    matchesFilter(switches, (one) => one === resource.transitSwitch) &&
+    matchesFilter(prefix, (one) => network !== null && prefixContains(one, network))
+  );
+}
+
+function matchesFilter<T>(
+  { include: only, exclude: not }: IncludeExclude<T> = { include: [], exclude: [] },
+  matches: (one: T) => boolean,
+): boolean {
+  return (only.length === 0 || only.some(matches)) && !not.some(matches);
+}

@@ -1,0 +1,106 @@
+// What is answered at which path: the same JSON that the commands print, of rows that are there already.
+
+import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
+import type { FleetState } from "#core/insight";
+import { computeStatus, explainRoute, listRoutes, listUnreadDatabases } from "#core/insight";
+import { parsePrefix } from "#core/net/prefix";
+import type { Topology } from "#core/topology/index";
+import { buildTopology } from "#core/topology/index";
+import { toPrintable } from "#core/util/printable";
+import type { HttpResponse } from "#daemon/http-server";
+import { textResponse } from "#daemon/http-server";
+import { getMuteFilePath, readMutes } from "../doctor/mute-file.ts";
+import type { FleetWatcher } from "../shared/databases/fleet-watcher.ts";
+import { formatJsonOutput } from "../shared/json-output.ts";
+
+/** Milliseconds for which an answer is good, and how many times as long as it took to make. */
+const MIN_CACHE_TTL_MS = 1000;
+const CACHE_TTL_FACTOR = 4;
+
+const ROUTE_PATH_PREFIX = "/api/v1/route/";
+
+export class WebApi {
+  readonly #watcher: FleetWatcher;
+  readonly #handlers: Readonly<Record<string, () => string>>;
+  /** Of the rows as they are: it is made anew after each change. */
+  readonly #fleet: () => FleetState;
+  readonly topology: () => Topology;
+  #topologyVersion = -1;
+
+  constructor(watcher: FleetWatcher) {
+    this.#watcher = watcher;
+    this.#fleet = this.#cached(() => watcher.follower.fleet(), true);
+    const diagnosis = this.#cached(() => runChecks(this.#fleet(), DOCTOR_CHECKS));
+    this.topology = this.#cached(() => {
+      this.#topologyVersion = watcher.version;
+      return buildTopology(this.#fleet(), diagnosis());
+    });
+    this.#handlers = {
+      "/api/v1/status": this.#cached(() =>
+        formatJsonOutput("status", computeStatus(this.#fleet(), { counted: true })),
+      ),
+      "/api/v1/topology": this.#cached(() => formatJsonOutput("topology", this.topology())),
+      "/api/v1/routes": this.#cached(() => {
+        const fleet = this.#fleet();
+        return formatJsonOutput("route list", {
+          routes: listRoutes(fleet),
+          unread: listUnreadDatabases(fleet),
+        });
+      }),
+      "/api/v1/doctor": this.#cached(() => {
+        const unmuted = applyMutes(
+          diagnosis(),
+          readMutes(getMuteFilePath(undefined, process.env)),
+          new Date(),
+        );
+        return formatJsonOutput("doctor", { ...unmuted.diagnosis, mutes: unmuted.mutes });
+      }),
+    };
+  }
+
+  /** Milliseconds until the topology may be another one than was given out last; null: it is the same. */
+  get refreshDelayMs(): number | null {
+    return this.#topologyVersion === this.#watcher.version ? null : MIN_CACHE_TTL_MS;
+  }
+
+  handle(path: string): HttpResponse {
+    if (path.startsWith(ROUTE_PATH_PREFIX)) return this.#explain(path.slice(ROUTE_PATH_PREFIX.length));
+    const text = Object.hasOwn(this.#handlers, path) ? this.#handlers[path]?.() : undefined;
+    if (text !== undefined) return jsonReply(text);
+    const known = ["/", ...Object.keys(this.#handlers), `${ROUTE_PATH_PREFIX}PREFIX`, "/api/v1/events"];
+    return textResponse(404, `${known.join("\n")}\n`);
+  }
+
+  #explain(encoded: string): HttpResponse {
+    let text: string;
+    try {
+      text = decodeURIComponent(encoded);
+    } catch {
+      return textResponse(400, `${encoded} is neither a prefix nor an address\n`);
+    }
+    const fleet = this.#fleet();
+    const found = explainRoute(fleet, { text, from: null, to: null });
+    // As with the command: rows may say what is no prefix.
+    if (found.paths.length === 0 && parsePrefix(text) === null)
+      return textResponse(400, `${toPrintable(text)} is neither a prefix nor an address\n`);
+    return jsonReply(formatJsonOutput("route explain", found));
+  }
+
+  /** Makes something when it is asked for. @param strict whether it is good only while nothing changes */
+  #cached<T>(make: () => T, strict = false): () => T {
+    let entry: { readonly value: T; readonly version: number; readonly end: number } | null = null;
+    return () => {
+      const began = performance.now();
+      const { version } = this.#watcher;
+      if (entry !== null && (entry.version === version || (!strict && began < entry.end))) return entry.value;
+      const value = make();
+      const now = performance.now();
+      entry = { value, version, end: now + Math.max(MIN_CACHE_TTL_MS, (now - began) * CACHE_TTL_FACTOR) };
+      return value;
+    };
+  }
+}
+
+function jsonReply(body: string): HttpResponse {
+  return { status: 200, type: "application/json", body };
+}

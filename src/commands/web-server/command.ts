@@ -1,0 +1,259 @@
+// The process that serves the page of a running controller: it follows all databases, answers on connections
+// that the controller hands on, and ends when that lets go of it.
+
+import { writeFileSync } from "node:fs";
+import type { Socket } from "node:net";
+import { Socket as AnySocket } from "node:net";
+import { constants, setPriority } from "node:os";
+import { setTimeout as delay } from "node:timers/promises";
+import { Command } from "commander";
+import { OvsdbError } from "ovsdb-client-ts";
+import { buildChangeEvents, ChangeTracker } from "#core/insight";
+import type { ActivityEntry } from "#core/topology/activity";
+import { sendResponse, textResponse } from "#daemon/http-server";
+import { ClientPool } from "../shared/databases/client-pool.ts";
+import type { FleetEndpoints } from "../shared/databases/endpoints.ts";
+import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
+import { FleetWatcher } from "../shared/databases/fleet-watcher.ts";
+import { OutageEventSource } from "../shared/databases/outage-events.ts";
+import { formatEventLines } from "../shared/format/change-events.ts";
+import { CommandError, writeEscaped } from "../shared/index.ts";
+import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
+import { renderHtml } from "../topology/html.ts";
+import { WebApi } from "./api.ts";
+import { WEB_SERVER_SUBCOMMAND } from "./child-process.ts";
+import { EventHistory } from "./event-history.ts";
+import type { ForwardedRequest, IdleMessage, WebServerMessage } from "./ipc-messages.ts";
+import { isWebServerMessage } from "./ipc-messages.ts";
+import { SseClients } from "./sse-clients.ts";
+
+/** Milliseconds without a request after which there may be nobody. */
+const IDLE_TIMEOUT_MS = 300_000;
+/** Milliseconds that databases have to answer before who asks is told that they don't. */
+const INITIAL_LOAD_TIMEOUT_MS = 10_000;
+/** Milliseconds between two looks at servers, and that one of them may take to answer. */
+const PROBE_INTERVAL_MS = 60_000;
+const PROBE_TIMEOUT_MS = 5000;
+/** Milliseconds that somebody may take to read an answer. */
+const RESPONSE_TIMEOUT_MS = 60_000;
+/** Answers that may be on their way at once. */
+const MAX_CONCURRENT_REQUESTS = 256;
+/** Bytes that are thrown away of who goes on sending after a request. */
+const MAX_TRAILING_BYTES = 8192;
+/** Of the time, three parts in four are for those who ask. */
+const THROTTLE_FACTOR = 3;
+
+export function webServerCommand(): Command {
+  return new Command(WEB_SERVER_SUBCOMMAND).action(() => runSubcommand(WEB_SERVER_SUBCOMMAND, runWebServer));
+}
+
+async function runWebServer(): Promise<number> {
+  if (process.send === undefined)
+    throw new CommandError("a controller starts it: ovn-ic sync --watch --http=PORT");
+  lowerProcessPriority();
+  // A terminal sends it to both; the controller says when it is over.
+  process.on("SIGINT", () => {});
+  let server: WebServer | null = null;
+  process.on("message", (message: unknown, socket: unknown) => {
+    if (!isWebServerMessage(message)) return;
+    if (message.kind === "begin") server = new WebServer(message);
+    else if (message.kind === "news") server?.publishActivity(message.news);
+    else void server?.handleRequest(message.asked, socket instanceof AnySocket ? socket : null);
+  });
+  await new Promise<void>((resolve) => process.once("disconnect", resolve));
+  process.exit(EXIT_STATUS.ok);
+}
+
+/** Whatever is asked here, the controller goes first: for processors, and when memory is short. */
+function lowerProcessPriority(): void {
+  for (const step of [
+    () => setPriority(constants.priority.PRIORITY_BELOW_NORMAL),
+    () => writeFileSync("/proc/self/oom_score_adj", "1000"),
+  ])
+    try {
+      step();
+    } catch {
+      // A unit of systemd may forbid it, and another system not have it.
+    }
+}
+
+type InitMessage = Extract<WebServerMessage, { kind: "begin" }>;
+
+/** The controller's zone, and the others that a config knows: as commands do that are run here. */
+function resolveServerEndpoints({ places: { icNb, icSb, nb, sb }, zone }: InitMessage): FleetEndpoints {
+  let known: FleetEndpoints["zones"] = [];
+  try {
+    known = resolveFleetEndpoints({}, process.env).zones;
+  } catch (error) {
+    // Somebody's file is no reason to show nothing.
+    if (!(error instanceof CommandError)) throw error;
+    writeEscaped(2, `ovn-ic: the page shows one zone's databases only: ${error.message}\n`);
+  }
+  const others = known.filter(
+    (one) => one.name !== null && one.name !== zone && one.nb?.remotes !== nb.remotes,
+  );
+  return { icNb, icSb, zones: [{ name: null, nb, sb }, ...others] };
+}
+
+class WebServer {
+  readonly #sseClients = new SseClients();
+  readonly #history = new EventHistory();
+  readonly #watcher: FleetWatcher;
+  readonly #api: WebApi;
+  readonly #ready: Promise<void>;
+  readonly #neverAborted = new AbortController().signal;
+  #requests = 0;
+  #activeRequests = 0;
+  #lastRequest = Date.now();
+  /** The page as it was written last, and for which event. */
+  #cachedHtml: { readonly id: string; readonly body: Promise<string> } | null = null;
+
+  constructor(init: InitMessage) {
+    const { maxMessageSize } = init;
+    const clients = new ClientPool(maxMessageSize === null ? {} : { maxMessageSize });
+    const endpoints = resolveServerEndpoints(init);
+    this.#watcher = new FleetWatcher(clients.openAll(endpoints));
+    this.#api = new WebApi(this.#watcher);
+    this.#ready = this.#watcher
+      .ready(this.#neverAborted, INITIAL_LOAD_TIMEOUT_MS)
+      .then(() => this.#readSchemas());
+    void this.#watchLoop();
+    void this.#probeServersLoop(endpoints);
+  }
+
+  /** @param socket null if the connection has ended meanwhile */
+  async handleRequest(
+    { method, path, query, lastEvent }: ForwardedRequest,
+    socket: Socket | null,
+  ): Promise<void> {
+    this.#requests++;
+    this.#lastRequest = Date.now();
+    if (socket === null) return;
+    // Who has said all may still be answered.
+    socket.allowHalfOpen = true;
+    socket.on("error", () => socket.destroy());
+    let surplus = 0;
+    socket.on("data", ({ length }) => {
+      surplus += length;
+      if (surplus > MAX_TRAILING_BYTES) socket.destroy();
+    });
+    if (this.#activeRequests >= MAX_CONCURRENT_REQUESTS) return void socket.destroy();
+    this.#activeRequests++;
+    const responseTimer = setTimeout(() => socket.destroy(), RESPONSE_TIMEOUT_MS);
+    const onFinished = () => {
+      clearTimeout(responseTimer);
+      this.#activeRequests--;
+    };
+    socket.once("close", onFinished);
+    try {
+      await this.#ready;
+      if (path === "/api/v1/events" && !this.#sseClients.isFull) {
+        this.#subscribe(socket, lastEvent ?? new URLSearchParams(query).get("since") ?? "");
+        socket.off("close", onFinished);
+        return onFinished();
+      }
+      sendResponse(socket, method, path === "/" ? await this.#renderIndex() : this.#handleApiRequest(path));
+    } catch (error) {
+      sendResponse(
+        socket,
+        method,
+        textResponse(500, `${error instanceof Error ? error.message : String(error)}\n`),
+      );
+    }
+  }
+
+  /** Something has happened. */
+  publishActivity(news: readonly ActivityEntry[]): void {
+    if (news.length > 0) this.#sseClients.broadcast(this.#history.addActivity(news));
+  }
+
+  #handleApiRequest(path: string) {
+    return path === "/api/v1/events"
+      ? textResponse(503, "too many listen already: ask again later\n")
+      : this.#api.handle(path);
+  }
+
+  #subscribe(socket: Socket, since: string): void {
+    if (socket.destroyed) return;
+    // A browser that closes the page ends its half only.
+    socket.once("end", () => socket.destroy());
+    this.#refreshTopology();
+    this.#sseClients.add(socket, this.#history.getEventsSince(since));
+  }
+
+  async #renderIndex() {
+    const topology = this.#refreshTopology();
+    const { initialEventId: id } = this.#history;
+    if (this.#cachedHtml?.id !== id) this.#cachedHtml = { id, body: renderHtml(topology, id) };
+    return { status: 200, type: "text/html; charset=utf-8", body: await this.#cachedHtml.body };
+  }
+
+  /** Looks at what there is now, and tells who listens what has changed of it. */
+  #refreshTopology() {
+    const topology = this.#api.topology();
+    const event = this.#history.updateTopology(topology);
+    if (event !== null) this.#sseClients.broadcast(event);
+    return topology;
+  }
+
+  /** Some findings are about them. One that is not there yet is read when it can be. */
+  async #readSchemas(): Promise<void> {
+    await Promise.all(
+      this.#watcher.follower.databases.map((database) =>
+        database.readSchema().catch((error: unknown) => {
+          if (!(error instanceof OvsdbError)) throw error;
+        }),
+      ),
+    );
+  }
+
+  /** Keeps asking servers about themselves. */
+  async #probeServersLoop(endpoints: FleetEndpoints): Promise<never> {
+    for (; ; await delay(PROBE_INTERVAL_MS)) {
+      await Promise.all(
+        this.#watcher.follower.databases.map(async (one) => {
+          const { database, zone } = one;
+          const endpoint =
+            database === "icNb" || database === "icSb"
+              ? endpoints[database]
+              : endpoints.zones[zone ?? 0]?.[database];
+          if (endpoint != null)
+            await one.refreshProbe(endpoint.remotes, { tls: endpoint.tls, timeout: PROBE_TIMEOUT_MS });
+        }),
+      );
+      this.#watcher.invalidate();
+    }
+  }
+
+  async #watchLoop(): Promise<never> {
+    await this.#ready;
+    const { follower } = this.#watcher;
+    const tracker = new ChangeTracker(follower.fleet());
+    const outages = new OutageEventSource(follower.databases);
+    for (;;) {
+      const refreshDelayMs = this.#sseClients.size === 0 ? null : this.#api.refreshDelayMs;
+      const deadline = Math.min(Date.now() + (refreshDelayMs ?? IDLE_TIMEOUT_MS), outages.nextDeadline);
+      const batch = await this.#watcher.next(deadline, this.#neverAborted);
+      const began = performance.now();
+      for (const [database, tables] of batch.touched) tracker.markChanged(database, tables);
+      const fleet = follower.fleet();
+      const events = [
+        ...outages.poll(batch.at, fleet),
+        ...buildChangeEvents(tracker.takeDifferences(fleet), fleet, batch.at),
+      ];
+      if (batch.loaded.length > 0) {
+        tracker.resetBaseline(fleet);
+        await this.#readSchemas();
+      }
+      this.publishActivity(
+        events.flatMap((event) =>
+          formatEventLines(event).map((line) => ({ at: event.at, kind: "changed", ...line })),
+        ),
+      );
+      if (this.#sseClients.size > 0) this.#refreshTopology();
+      else if (Date.now() - this.#lastRequest >= IDLE_TIMEOUT_MS)
+        process.send?.({ kind: "idle", requests: this.#requests } satisfies IdleMessage);
+      await delay((performance.now() - began) * THROTTLE_FACTOR);
+    }
+  }
+}

@@ -1,0 +1,44 @@
+// What a controller has written, in words: rows of a table for which there is the same reason are one.
+
+import { SCHEMAS } from "#core/model/index";
+import type { PlannedTransaction } from "#core/reconcile/index";
+import { getRowName } from "#core/reconcile/index";
+import type { ActivityEntry } from "#core/topology/activity";
+import { formatTruncatedNames, MAX_LISTED_NAMES } from "../shared/format/route-explanation.ts";
+
+const OPERATION_LABELS = { insert: "added", update: "changed", delete: "removed" } as const;
+
+interface OperationGroup {
+  readonly what: string;
+  readonly why: string;
+  readonly names: string[];
+  count: number;
+}
+
+/** The controller waits for it: of many rows only some are looked at closely. */
+export function summarizeCommit({ database, parts }: PlannedTransaction, zone: string): ActivityEntry[] {
+  const groups = new Map<string, OperationGroup>();
+  for (const { operations } of parts)
+    for (const operation of operations) {
+      if (operation.kind === "absent") continue;
+      const { kind, table, why } = operation;
+      const key = `${kind} ${table} ${why}`;
+      const group = groups.get(key) ?? {
+        what: `${OPERATION_LABELS[kind]} ${table}`,
+        why,
+        names: [],
+        count: 0,
+      };
+      groups.set(key, group);
+      group.count++;
+      if (group.names.length < MAX_LISTED_NAMES)
+        group.names.push(getRowName(kind === "insert" ? operation.columns : operation.old));
+    }
+  const at = new Date().toISOString();
+  return [...groups.values()].map(({ what, why, names, count }) => ({
+    at,
+    kind: "written",
+    text: `${zone}: ${what} ${formatTruncatedNames(names, count)} in ${SCHEMAS[database].name}`,
+    why,
+  }));
+}

@@ -1,0 +1,70 @@
+// The topology as it is now, and what leads to it from earlier ones; and what has happened. Who was away for
+// a while gets what they have missed.
+//
+// An event's id says how much of both somebody has: BEGINNING-REVISION-NEWS. Another process has another
+// beginning, and nobody's earlier topology.
+
+import type { ActivityEntry } from "#core/topology/activity";
+import type { Topology } from "#core/topology/index";
+import type { PatchOperation } from "#core/topology/json-patch";
+import { createPatch } from "#core/topology/json-patch";
+import type { SseEvent } from "./sse-clients.ts";
+
+/** Steps that are kept. */
+const MAX_HISTORY_ENTRIES = 100;
+
+export class EventHistory {
+  readonly #epoch = Date.now().toString(36);
+  #topology: Topology | null = null;
+  /** The last ones; the newest leads to revision `#revision`. */
+  #patches: (readonly PatchOperation[])[] = [];
+  #revision = 0;
+  #activity: ActivityEntry[] = [];
+  #activityCount = 0;
+
+  get id(): string {
+    return `${this.#epoch}-${this.#revision}-${this.#activityCount}`;
+  }
+
+  /** Of a page that has the topology, and no news yet. */
+  get initialEventId(): string {
+    return `${this.#epoch}-${this.#revision}-0`;
+  }
+
+  /** @returns what to tell those who have the last one; null if nothing has changed but the time */
+  updateTopology(now: Topology): SseEvent | null {
+    const before = this.#topology;
+    const patch = before === null ? [] : createPatch(before, now);
+    if (before !== null && patch.every(({ path }) => path === "/taken")) return null;
+    this.#topology = now;
+    this.#revision++;
+    this.#patches = [...this.#patches, patch].slice(-MAX_HISTORY_ENTRIES);
+    return { id: this.id, name: "topology", data: patch };
+  }
+
+  addActivity(entries: readonly ActivityEntry[]): SseEvent {
+    this.#activity = [...this.#activity, ...entries].slice(-MAX_HISTORY_ENTRIES);
+    this.#activityCount += entries.length;
+    return { id: this.id, name: "news", data: entries };
+  }
+
+  /**
+   * What somebody has missed who had got as far as an id says.
+   *
+   * @param id "" if they have nothing: then they get what happened of late, and all that is to come
+   */
+  getEventsSince(id: string): SseEvent[] {
+    const [epoch, revision, seenCount] = id.split("-");
+    const isSameEpoch = epoch === this.#epoch;
+    const missed = isSameEpoch ? this.#revision - Number(revision) : 0;
+    const unseenCount = isSameEpoch ? this.#activityCount - Number(seenCount) : this.#activity.length;
+    const entries = unseenCount > 0 ? this.#activity.slice(-unseenCount) : [];
+    const isLost = (id !== "" && !isSameEpoch) || !(missed >= 0 && missed <= this.#patches.length);
+    const patches = missed === 0 || isLost ? [] : this.#patches.slice(-missed);
+    return [
+      ...(entries.length === 0 ? [] : [{ id: null, name: "news", data: entries }]),
+      ...patches.map((data) => ({ id: null, name: "topology", data })),
+      { id: this.id, name: isLost ? "stale" : "current", data: {} },
+    ];
+  }
+}

@@ -1,0 +1,44 @@
+// What a controller and the process that serves its page say to each other.
+
+import type { DatabaseName } from "#core/model/index";
+import type { ActivityEntry } from "#core/topology/activity";
+import type { HttpRequest } from "#daemon/http-request";
+import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
+
+/** What of a request decides its answer. */
+export interface ForwardedRequest extends Pick<HttpRequest, "method" | "path" | "query"> {
+  /** The last event that a browser had before its connection broke. */
+  readonly lastEvent: string | null;
+}
+
+export type WebServerMessage =
+  | {
+      readonly kind: "begin";
+      /** The databases of the controller. */
+      readonly places: Readonly<Record<DatabaseName, DatabaseEndpoint>>;
+      /** What its zone is called; "" if that is not known yet. */
+      readonly zone: string;
+      readonly maxMessageSize: number | null;
+    }
+  /** With the connection on which it is to be answered. */
+  | { readonly kind: "request"; readonly asked: ForwardedRequest }
+  | { readonly kind: "news"; readonly news: readonly ActivityEntry[] };
+
+/** Nobody has asked for a while. `requests`: how many there were until then. */
+export interface IdleMessage {
+  readonly kind: "idle";
+  readonly requests: number;
+}
+
+/** Both are the same program, so that a message of a kind is as it should be. */
+export function isWebServerMessage(message: unknown): message is WebServerMessage {
+  return ["begin", "request", "news"].includes(getMessageKind(message));
+}
+
+export function isIdleMessage(message: unknown): message is IdleMessage {
+  return getMessageKind(message) === "idle";
+}
+
+function getMessageKind(message: unknown): string {
+  return typeof message === "object" && message !== null && "kind" in message ? String(message.kind) : "";
+}

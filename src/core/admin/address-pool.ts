@@ -1,0 +1,83 @@
+/**
+ * The addresses of a transit switch: who has which, and which is free. An address is taken by a port that has
+ * it, or by a reservation: a key of the switch's external_ids, which every zone sees.
+ */
+
+import { listReservations } from "../model/index.ts";
+import { findLowestFreeAddress, rankNetworksByUsage } from "../net/address-allocation.ts";
+import { hostKey, hostKeys } from "../net/port-addresses.ts";
+import type { Prefix } from "../net/prefix.ts";
+import { clearHostBits, formatAddress, formatPrefix, isMulticast, parsePrefix } from "../net/prefix.ts";
+import type { TransitSwitch } from "../schema/ic-nb.ts";
+import type { PortBinding } from "../schema/ic-sb.ts";
+
+export interface AddressAllocation {
+  readonly address: string;
+  /** Who has it: a port, or whoever has reserved it. */
+  readonly by: string;
+  readonly reserved: boolean;
+}
+
+export class AddressPool {
+  readonly networks: readonly Prefix[];
+  readonly taken: readonly AddressAllocation[];
+  readonly #hosts: ReadonlySet<string>;
+
+  /** @param ports those on the switch, of all zones */
+  constructor({ other_config, external_ids }: TransitSwitch, ports: readonly PortBinding[]) {
+    const reserved = listReservations(external_ids).map(
+      (one): AddressAllocation => ({ ...one, reserved: true }),
+    );
+    const bound = ports.flatMap(({ address, logical_port: by }): AddressAllocation[] =>
+      parseAddresses(address).map((one) => ({ address: one, by, reserved: false })),
+    );
+    this.taken = [...bound, ...reserved];
+    this.#hosts = new Set([
+      ...hostKeys(ports.map(({ address }) => address)),
+      ...reserved.flatMap(({ address }) => hostKey(address) ?? []),
+    ]);
+    const subnets = (other_config.get("subnet") ?? external_ids.get("subnet") ?? "").split(/[\s,]+/);
+    const named = subnets.flatMap((text) => parsePrefix(text) ?? []);
+    this.networks = named.length > 0 ? named.map(clearHostBits) : findMostUsedNetworks(this.taken);
+  }
+
+  /** What somebody has reserved, in the order of the networks. */
+  reservedBy(owner: string): string[] {
+    return this.taken.flatMap(({ address, by, reserved }) => (reserved && by === owner ? [address] : []));
+  }
+
+  /** Who has an address, whatever the length of its network; null: nobody. */
+  findOwner(address: string): string | null {
+    const host = hostKey(address);
+    return this.taken.find((one) => hostKey(one.address) === host)?.by ?? null;
+  }
+
+  /** The lowest free address of each network; null where there is none. */
+  nextFreeAddresses(): (string | null)[] {
+    return this.networks.map((network) => {
+      const free = findLowestFreeAddress(network, (address) => this.#hosts.has(formatAddress(address)));
+      return free && formatPrefix(free);
+    });
+  }
+}
+
+/**
+ * An Ethernet address that follows from an IP address, so that it is as free as that one is: locally
+ * administered, with the last 32 bits.
+ */
+export function deriveMac(address: string): string {
+  const word = parsePrefix(address)?.words.at(-1) ?? 0;
+  const bytes = [24, 16, 8, 0].map((shift) => ((word >>> shift) & 0xff).toString(16).padStart(2, "0"));
+  return ["0a", "00", ...bytes].join(":");
+}
+
+function parseAddresses(text: string): string[] {
+  return text.split(" ").filter((word) => parsePrefix(word) !== null);
+}
+
+/** The network that most ports are in, of each family. */
+function findMostUsedNetworks(taken: readonly AddressAllocation[]): Prefix[] {
+  const addresses = taken.flatMap(({ address }) => parsePrefix(address) ?? []);
+  const networks = rankNetworksByUsage(addresses.filter((address) => !isMulticast(address)));
+  return ([4, 6] as const).flatMap((family) => networks.find((one) => one.family === family) ?? []);
+}

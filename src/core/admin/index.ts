@@ -1,0 +1,21 @@
+/** Changes that somebody asks for. What others may use of it. */
+
+export { AddressPool, deriveMac } from "./address-pool.ts";
+export type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
+export { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "./attach.ts";
+export { commitEdit } from "./commit-edit.ts";
+export type { DatabaseEdit, SimulatedEdit } from "./edit.ts";
+export { ConflictError, PreconditionError, simulateEdit } from "./edit.ts";
+export type { GatewayPriority } from "./gateways.ts";
+export type { RestoreSource } from "./restore.ts";
+export { isZoneOwnedTable, planSharedRestore, planZoneRestores } from "./restore.ts";
+export {
+  addTransitRouterPort,
+  connectRouter,
+  connectSwitch,
+  disconnectRouter,
+  disconnectSwitch,
+  ensureLocalTransitRouterPort,
+  removeTransitRouterPort,
+} from "./transit-router.ts";
+export { adoptZoneRow, deleteZoneRows, setZoneDrained, setZoneName } from "./zone-lifecycle.ts";

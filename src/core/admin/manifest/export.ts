@@ -1,0 +1,113 @@
+/** What there is, as a file from which `apply` makes the same. */
+import type { FleetState, ZoneState } from "#core/insight";
+import { UNNAMED_ZONE } from "#core/insight";
+import type { TransitSwitch } from "#core/schema/ic-nb";
+import type { AttachmentManifest, Manifest, ZoneManifest } from "./manifest.ts";
+import { MANAGED_MARKER } from "./manifest.ts";
+
+/** Of zones that have no name, or whose databases could not be read, nothing is said. */
+export function exportManifest({ ic, zones }: FleetState): Manifest {
+  const { Transit_Switch, Transit_Switch_Port, Transit_Router, Transit_Router_Port, IC_NB_Global } = ic.icNb;
+  const switches = [...Transit_Switch].map((row) => {
+    const ports = row.ports.flatMap((uuid) => Transit_Switch_Port.get(uuid) ?? []);
+    const described = ports.map(({ name, type, peer, chassis, addresses, other_config, external_ids }) => {
+      const maps = { other_config: exportMap(other_config), external_ids: exportMap(external_ids) };
+      return [name, omitEmpty({ type, peer, chassis, addresses, ...maps })] as const;
+    });
+    return [row.name, exportTransit(row, described)] as const;
+  });
+  const routers = [...Transit_Router].map((row) => {
+    const ports = row.ports.flatMap((uuid) => Transit_Router_Port.get(uuid) ?? []);
+    const described = ports.map(
+      ({ name, mac, chassis, networks, other_config }) =>
+        [name, omitEmpty({ mac, chassis, networks, other_config: exportMap(other_config) })] as const,
+    );
+    return [row.name, exportTransit(row, described)] as const;
+  });
+  const known = [...zones.values()].filter(({ name, view }) => view !== null && name !== UNNAMED_ZONE);
+  return {
+    version: 1,
+    ...omitEmpty({
+      options: exportMap(IC_NB_Global.first()?.options ?? new Map()),
+      transit_switches: toSortedRecord(switches),
+      transit_routers: toSortedRecord(routers),
+      zones: toSortedRecord(known.map((zone) => [zone.name, exportZone(zone)] as const)),
+    }),
+  };
+}
+
+function exportTransit<T>(
+  { other_config, external_ids }: Pick<TransitSwitch, "other_config" | "external_ids">,
+  ports: readonly (readonly [string, T])[],
+) {
+  const maps = { other_config: exportMap(other_config), external_ids: exportMap(external_ids) };
+  return omitEmpty({ ...maps, ports: toSortedRecord(ports) });
+}
+
+/** Options that are about interconnection. */
+const IC_OPTION_PATTERN = /^ic-/;
+
+function exportZone({ view }: ZoneState): ZoneManifest {
+  if (view === null) return {};
+  const groups = new Map<string, Record<string, number>>();
+  const routers = [...view.nb.Logical_Router].flatMap(({ name, ports, options }) => {
+    const attachments = new Map<string, AttachmentManifest[]>();
+    const own = ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
+    for (const port of own.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+      const other = view.nbIndexes.switchPortByRouterPort.get(port.name);
+      const localSwitch = [...view.nb.Logical_Switch].find(
+        (one) => other !== undefined && one.ports.includes(other._uuid),
+      );
+      const transitSwitch = localSwitch?.other_config.get("interconn-ts");
+      if (other === undefined || transitSwitch === undefined) continue;
+      const group = view.nb.HA_Chassis_Group.get(port.ha_chassis_group ?? "");
+      const gateways = port.gateway_chassis.flatMap((one) => view.nb.Gateway_Chassis.get(one) ?? []);
+      const shared = group?.ha_chassis.flatMap((one) => view.nb.HA_Chassis.get(one) ?? []) ?? [];
+      if (group !== undefined) groups.set(group.name, exportPriorities(shared));
+      const attachment = omitEmpty({
+        router_port: port.name,
+        switch_port: other.name,
+        networks: port.networks,
+        mac: port.mac,
+        gateway_chassis: exportPriorities(gateways),
+        ha_chassis_group: group?.name ?? "",
+        options: exportMap(port.options),
+      });
+      attachments.set(transitSwitch, [...(attachments.get(transitSwitch) ?? []), attachment]);
+    }
+    const joined = [...attachments].map(([ts, [first = {}, ...more]]) => {
+      return [ts, more.length === 0 ? first : [first, ...more]] as const;
+    });
+    const exported = omitEmpty({
+      options: exportMap(options, IC_OPTION_PATTERN),
+      transit_switches: toSortedRecord(joined),
+    });
+    return Object.keys(exported).length === 0 ? [] : [[name, exported] as const];
+  });
+  const zone = { ha_chassis_groups: toSortedRecord([...groups]), routers: toSortedRecord(routers) };
+  return omitEmpty({ options: exportMap(view.options, IC_OPTION_PATTERN), ...zone });
+}
+
+function exportPriorities(
+  gateways: readonly { readonly chassis_name: string; readonly priority: number }[],
+): Record<string, number> {
+  return toSortedRecord(gateways.map(({ chassis_name, priority }) => [chassis_name, priority] as const));
+}
+
+/** Without the mark of what was made from a file: that isn't part of what is wanted. */
+function exportMap(map: ReadonlyMap<string, string>, keys = /^/): Record<string, string> {
+  return toSortedRecord([...map].filter(([key]) => keys.test(key) && key !== MANAGED_MARKER[0]));
+}
+
+function toSortedRecord<T>(entries: readonly (readonly [string, T])[]): Record<string, T> {
+  return Object.fromEntries([...entries].sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+/** Without what says nothing. */
+function omitEmpty<T extends object>(columns: T): Partial<T> {
+  const isNonEmpty = (value: unknown) =>
+    value !== "" &&
+    value !== undefined &&
+    !(typeof value === "object" && value !== null && Object.keys(value).length === 0);
+  return Object.fromEntries(Object.entries(columns).filter(([, value]) => isNonEmpty(value))) as Partial<T>;
+}

@@ -1,0 +1,173 @@
+/**
+ * A place on a transit router: the router's port in the global northbound database, of which each zone's
+ * controller makes one in its own, and what leads there in the zone that is attached: a port of a switch, or
+ * one of a router.
+ */
+import type { Transaction } from "ovsdb-client-ts";
+import type { Schemas } from "../model/index.ts";
+import { parsePrefix, prefixesOverlap } from "../net/prefix.ts";
+import { deriveMac } from "./address-pool.ts";
+import { setPortGateways } from "./attach.ts";
+import { ConflictError, PreconditionError } from "./edit.ts";
+import type { GatewayPriority } from "./gateways.ts";
+
+type IcNbTransaction = Transaction<Schemas["icNb"]>;
+type NbTransaction = Transaction<Schemas["nb"]>;
+
+export interface TransitRouterPortSpec {
+  readonly transitRouter: string;
+  /** The port's name: in all databases the same. */
+  readonly name: string;
+  /** The transit router's addresses there; null: as they are. */
+  readonly networks: readonly string[] | null;
+  /** Whether others will do, if these are taken meanwhile. */
+  readonly isAnyNetwork: boolean;
+  readonly mac: string | null;
+  /** A gateway of the zone that is attached; null: as it is, or `suggested`. */
+  readonly chassis: string | null;
+  readonly suggested: string | null;
+}
+
+/** @throws Refusal */
+export function addTransitRouterPort(txn: IcNbTransaction, spec: TransitRouterPortSpec): void {
+  const { transitRouter, name, networks, mac, chassis, suggested } = spec;
+  const [router] = txn.find("Transit_Router", "name", transitRouter);
+  if (router === undefined) throw new PreconditionError(`there is no transit router ${transitRouter}`);
+  txn.verify("Transit_Router", router._uuid, ["ports"]);
+  const [known] = txn.find("Transit_Router_Port", "name", name);
+  const others = router.ports.flatMap((uuid) => txn.get("Transit_Router_Port", uuid) ?? []);
+  for (const other of others) {
+    const taken = networks?.find((text) => other.name !== name && overlaps(text, other.networks));
+    if (taken === undefined) continue;
+    const what = `${transitRouter} has the network of ${taken} at ${other.name} already`;
+    throw spec.isAnyNetwork ? new ConflictError(what) : new PreconditionError(what);
+  }
+  if (known !== undefined) {
+    if (!router.ports.includes(known._uuid))
+      throw new PreconditionError(
+        `there is a port ${name} that is not on ${transitRouter}: give this one another name`,
+      );
+    if (networks !== null) txn.update("Transit_Router_Port", known._uuid, { networks });
+    if (mac !== null) txn.update("Transit_Router_Port", known._uuid, { mac });
+    if (chassis !== null) txn.update("Transit_Router_Port", known._uuid, { chassis });
+    return;
+  }
+  const [first] = networks ?? [];
+  const home = chassis ?? suggested;
+  if (networks === null || first === undefined)
+    throw new PreconditionError(
+      `${transitRouter} needs an address in the switch's network: --address=10.0.1.1/24`,
+    );
+  // Nobody makes a port that has no zone.
+  if (home === null)
+    throw new PreconditionError("the zone has no interconnection gateway: --gateway names a chassis");
+  const port = txn.insert("Transit_Router_Port", {
+    name,
+    networks,
+    mac: mac ?? deriveMac(first),
+    chassis: home,
+    tr_uuid: router._uuid,
+  });
+  txn.mutate("Transit_Router", router._uuid, "ports", "insert", [port]);
+}
+
+function overlaps(text: string, networks: readonly string[]): boolean {
+  const prefix = parsePrefix(text);
+  return networks.some((network) => {
+    const other = parsePrefix(network);
+    return prefix !== null && other !== null && prefixesOverlap(prefix, other);
+  });
+}
+
+export function removeTransitRouterPort(txn: IcNbTransaction, transitRouter: string, name: string): void {
+  const [router] = txn.find("Transit_Router", "name", transitRouter);
+  const [port] = txn.find("Transit_Router_Port", "name", name);
+  if (router !== undefined && port !== undefined && router.ports.includes(port._uuid))
+    txn.mutate("Transit_Router", router._uuid, "ports", "delete", [port._uuid]);
+}
+
+/** Leads a switch to a transit router's port. @throws Refusal */
+export function connectSwitch(txn: NbTransaction, name: string, switchPort: string, port: string): void {
+  const [own, other] = [...txn.find("Logical_Switch", "name", name)];
+  if (own === undefined || other !== undefined)
+    throw new PreconditionError(
+      `there is ${own === undefined ? "no" : "more than one"} switch called ${name}`,
+    );
+  txn.verify("Logical_Switch", own._uuid, ["ports"]);
+  const [known] = txn.find("Logical_Switch_Port", "name", switchPort);
+  const options = { "router-port": port };
+  if (known === undefined) {
+    const made = { name: switchPort, type: "router", addresses: ["router"], options };
+    const uuid = txn.insert("Logical_Switch_Port", made);
+    txn.mutate("Logical_Switch", own._uuid, "ports", "insert", [uuid]);
+  } else if (!own.ports.includes(known._uuid) || known.options.get("router-port") !== port)
+    throw new PreconditionError(`there is a switch port ${switchPort} already: give this one another name`);
+}
+
+export function disconnectSwitch(txn: NbTransaction, name: string, port: string): void {
+  for (const { _uuid, ports } of txn.find("Logical_Switch", "name", name)) {
+    const left = ports.filter(
+      (uuid) => txn.get("Logical_Switch_Port", uuid)?.options.get("router-port") === port,
+    );
+    if (left.length > 0) txn.mutate("Logical_Switch", _uuid, "ports", "delete", left);
+  }
+}
+
+export interface RouterPeerSpec {
+  readonly router: string;
+  /** The router's own port. */
+  readonly name: string;
+  /** The transit router's port that it leads to. */
+  readonly peer: string;
+  readonly networks: readonly string[] | null;
+  readonly mac: string | null;
+  readonly gateways: readonly GatewayPriority[] | null;
+  readonly suggested: readonly GatewayPriority[];
+}
+
+/** What a controller makes of a transit router's port in its zone. */
+export function ensureLocalTransitRouterPort(txn: NbTransaction, transitRouter: string, name: string): void {
+  if ([...txn.find("Logical_Router_Port", "name", name)].length > 0) return;
+  const copy = [...txn.rows("Logical_Router")].find(
+    ({ options }) => options.get("interconn-tr") === transitRouter,
+  );
+  const router =
+    copy?._uuid ??
+    txn.insert("Logical_Router", { name: transitRouter, options: { "interconn-tr": transitRouter } });
+  const port = txn.insert("Logical_Router_Port", { name, options: { "interconn-tr": name } });
+  txn.mutate("Logical_Router", router, "ports", "insert", [port]);
+}
+
+/** Makes a router's port and that of a transit router peers. @throws Refusal */
+export function connectRouter(txn: NbTransaction, spec: RouterPeerSpec): void {
+  const { router: routerName, name, peer, networks, mac } = spec;
+  const [router] = txn.find("Logical_Router", "name", routerName);
+  const [copy] = txn.find("Logical_Router_Port", "name", peer);
+  if (router === undefined || copy === undefined)
+    throw new PreconditionError(
+      `there is no ${router === undefined ? `router ${routerName}` : `port ${peer}`}`,
+    );
+  txn.verify("Logical_Router", router._uuid, ["ports"]);
+  const [known] = txn.find("Logical_Router_Port", "name", name);
+  if (known !== undefined && (known.peer !== peer || !router.ports.includes(known._uuid)))
+    throw new PreconditionError(`there is a router port ${name} already: give this one another name`);
+  const [first = ""] = networks ?? [];
+  const port =
+    known?._uuid ??
+    txn.insert("Logical_Router_Port", { name, networks: networks ?? [], mac: mac ?? deriveMac(first), peer });
+  if (known === undefined) txn.mutate("Logical_Router", router._uuid, "ports", "insert", [port]);
+  else {
+    if (networks !== null) txn.update("Logical_Router_Port", port, { networks });
+    if (mac !== null) txn.update("Logical_Router_Port", port, { mac });
+  }
+  setPortGateways(txn, port, spec);
+  txn.update("Logical_Router_Port", copy._uuid, { peer: name });
+}
+
+/** Takes a router's port away that leads to a transit router's. */
+export function disconnectRouter(txn: NbTransaction, name: string, peer: string): void {
+  for (const { _uuid, ports } of txn.find("Logical_Router", "name", name)) {
+    const left = ports.filter((uuid) => txn.get("Logical_Router_Port", uuid)?.peer === peer);
+    if (left.length > 0) txn.mutate("Logical_Router", _uuid, "ports", "delete", left);
+  }
+}

@@ -1,0 +1,146 @@
+/** Makes checks of all that is known, and says which of them could not tell. */
+
+import type { CheckCode, CheckGroup, DoctorCheck, Finding, LoadedZone } from "../diagnostics/check.ts";
+import { getCheckGroup, isFleetCheck } from "../diagnostics/check.ts";
+import type { Severity } from "../diagnostics/severity.ts";
+import { SEVERITIES } from "../diagnostics/severity.ts";
+import type { ZoneDryRun } from "../diagnostics/zone-plan.ts";
+import { dryRunZone } from "../diagnostics/zone-plan.ts";
+import type { UnreachableDatabase } from "../state/database-dump.ts";
+import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
+import type { ZoneState } from "../state/fleet-state.ts";
+import { FleetState } from "../state/fleet-state.ts";
+import { findInconsistentZones } from "./inconsistent-zones.ts";
+import { listDuplicateNamePairs } from "./zones.ts";
+
+/** A finding, with the check that found it. */
+export interface DoctorProblem extends Omit<Finding, "key"> {
+  /** The same for as long as it is the same problem, whatever its text says. */
+  readonly id: string;
+  readonly code: CheckCode;
+  readonly name: string;
+  readonly group: CheckGroup;
+  readonly severity: Severity;
+}
+
+/** Checks that could not tell. */
+export interface SkippedChecks {
+  /** Where; null: anywhere. */
+  readonly zone: string | null;
+  readonly reason: string;
+  /** Whether somebody said where to look, and nobody answered there. */
+  readonly failed: boolean;
+  readonly checks: readonly CheckCode[];
+}
+
+export interface DoctorReport {
+  /** The worst first, each once. */
+  readonly problems: readonly DoctorProblem[];
+  readonly checks: readonly CheckCode[];
+  readonly undetermined: readonly SkippedChecks[];
+}
+
+const IC_DATABASES = ["icNb", "icSb"] as const;
+
+/** The first of some global databases that could not be read. */
+function findUnreachableIcDatabase(
+  { dumps }: FleetState,
+  names: readonly (typeof IC_DATABASES)[number][],
+): UnreachableDatabase | undefined {
+  return names.map((name) => dumps[name]).find((one): one is UnreachableDatabase => !isDatabaseDump(one));
+}
+
+export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]): DoctorReport {
+  const inconsistent = findInconsistentZones(rawFleet);
+  const names = new Set(inconsistent.keys());
+  const fleet = names.size === 0 ? rawFleet : new FleetState(rawFleet.dumps, rawFleet.rows, names);
+  const problems = new Map<string, DoctorProblem>();
+  const skipped = new Map<string, SkippedChecks & { readonly checks: CheckCode[] }>();
+  const skip = ({ code }: DoctorCheck, zone: string | null, reason: string, failed: boolean) => {
+    const key = `${zone ?? ""}\n${reason}`;
+    const known = skipped.get(key) ?? { zone, reason, failed, checks: [] };
+    skipped.set(key, known);
+    if (!known.checks.includes(code)) known.checks.push(code);
+  };
+  const planned = new Map<ZoneState, ZoneDryRun>();
+  const getZonePlan = (zone: LoadedZone) => {
+    const known = planned.get(zone) ?? dryRunZone(zone.view);
+    planned.set(zone, known);
+    return known;
+  };
+  // Rows of one would be taken for leftovers of the other, and the advice would be to delete them.
+  const shared = new Set([...listDuplicateNamePairs(fleet)].flatMap((pair) => pair.map(({ name }) => name)));
+  for (const check of checks) {
+    // Without the global databases nothing is known of any zone.
+    const away = findUnreachableIcDatabase(fleet, isFleetCheck(check) ? check.requires : IC_DATABASES);
+    if (away !== undefined) skip(check, null, describeUnreachable(away), true);
+    else if (isFleetCheck(check)) {
+      const reason = check.skipReason?.(fleet) ?? null;
+      if (reason === null) collectFindings(problems, check, check.find(fleet, rawFleet));
+      else skip(check, null, reason, false);
+    } else
+      for (const zone of fleet.zones.values()) {
+        const inconsistency = inconsistent.get(zone.name);
+        if (inconsistency !== undefined) skip(check, zone.name, inconsistency, true);
+        else if (shared.has(zone.name)) skip(check, zone.name, DUPLICATE_NAME_REASON, true);
+        else if (isLoaded(zone))
+          collectFindings(problems, check, check.findIn(zone, getZonePlan(zone), fleet));
+        else skip(check, zone.name, ...describeNotLoaded(zone));
+      }
+  }
+  return {
+    problems: [...problems.values()].sort(createProblemComparator(checks)),
+    checks: checks.map(({ code }) => code),
+    undetermined: [...skipped.values()],
+  };
+}
+
+const DUPLICATE_NAME_REASON =
+  "another deployment has the same name (IC0202): it can't be told what belongs to which";
+
+function isLoaded(zone: ZoneState): zone is LoadedZone {
+  return zone.view !== null;
+}
+
+function describeNotLoaded({ dumps }: ZoneState): [reason: string, failed: boolean] {
+  if (dumps === null) return ["nobody said where its databases are", false];
+  const away = [dumps.nb, dumps.sb].find((one): one is UnreachableDatabase => !isDatabaseDump(one));
+  return [away === undefined ? "" : describeUnreachable(away), true];
+}
+
+function collectFindings(
+  problems: Map<string, DoctorProblem>,
+  check: DoctorCheck,
+  found: Iterable<Finding>,
+): void {
+  const { code, name, severity } = check;
+  const group = getCheckGroup(code);
+  for (const { key, ...finding } of found) {
+    const { zone, rows } = finding;
+    const id = `${code} ${key ?? [zone ?? "", ...rows.map(({ uuid }) => uuid)].join(" ")}`;
+    if (!problems.has(id)) problems.set(id, { id, code, name, group, severity, ...finding });
+  }
+}
+
+/** Of problems that are as bad, a cause comes before what follows from it. */
+function createProblemComparator(
+  checks: readonly DoctorCheck[],
+): (a: DoctorProblem, b: DoctorProblem) => number {
+  const effects = new Map(checks.map(({ code, leadsTo }) => [code, leadsTo]));
+  const getSortPosition = (
+    code: CheckCode,
+    steps = 0,
+  ): { readonly at: CheckCode; readonly steps: number } => {
+    const effect = effects.get(code);
+    return effect === undefined ? { at: code, steps } : getSortPosition(effect, steps + 1);
+  };
+  return (a, b) => {
+    const bySeverity = SEVERITIES.indexOf(b.severity) - SEVERITIES.indexOf(a.severity);
+    if (bySeverity !== 0) return bySeverity;
+    const [first, second] = [getSortPosition(a.code), getSortPosition(b.code)];
+    if (first.at !== second.at) return first.at < second.at ? -1 : 1;
+    if (first.steps !== second.steps) return second.steps - first.steps;
+    const [one, other] = [a, b].map(({ code, zone, text }) => `${code} ${zone ?? ""} ${text}`);
+    return (one ?? "") < (other ?? "") ? -1 : 1;
+  };
+}

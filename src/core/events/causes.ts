@@ -1,0 +1,68 @@
+/** Why a route is not there any more: asked of the planners, as `explainRoute` does. */
+
+import type { RuleResult } from "../explain/index.ts";
+import { evaluateAdvertising, evaluateLearning, listFailedRules, withMemoization } from "../explain/index.ts";
+import { networkKey } from "../model/index.ts";
+import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import type { ResourceChange, ResourceDiff } from "./compare.ts";
+
+export interface ChangeCause extends Pick<RuleResult, "decidedBy"> {
+  /** A `Reason`, or in words what kept a database from being read. */
+  readonly reason?: string;
+}
+
+/** @returns null if there is none that could be told, or none is needed. */
+export function findChangeCause(
+  fleet: FleetState,
+  { kind, zone: name, change }: Pick<ResourceDiff, "kind" | "zone" | "change">,
+  resource: ResourceChange,
+): ChangeCause | null {
+  const zone = fleet.zones.get(name ?? "");
+  if (change !== "removed" || resource.prefix === undefined || zone === undefined || zone.view === null)
+    return null;
+  const network = networkKey(resource.prefix);
+  if (kind === "advertised route")
+    return withMemoization(fleet, () => explainWithdrawal(fleet, zone, network, resource));
+  if (kind === "learned route")
+    return withMemoization(fleet, () => explainLearnedRouteRemoval(fleet, zone, network, resource));
+  return null;
+}
+
+function explainWithdrawal(
+  fleet: FleetState,
+  zone: ZoneState,
+  network: string,
+  { transitSwitch = "" }: ResourceChange,
+): ChangeCause | null {
+  const left = evaluateAdvertising(fleet, zone, network)
+    .map(({ advertisement }) => advertisement)
+    .filter((one) => one.transitSwitch === transitSwitch);
+  if (left.length === 0) return { reason: "no-source" };
+  return left.some(({ advertised }) => advertised !== null) ? null : findFirstRejection(left);
+}
+
+function explainLearnedRouteRemoval(
+  fleet: FleetState,
+  zone: ZoneState,
+  network: string,
+  { router }: ResourceChange,
+): ChangeCause | null {
+  const offered = fleet.ic.icSbIndexes.routeByNetwork
+    .find(network)
+    .filter((route) => route.availability_zone !== zone.row?._uuid);
+  if (offered.length === 0) return { reason: "withdrawn" };
+  const to = { zone: zone.name, router: router ?? null };
+  return findFirstRejection(offered.flatMap((route) => evaluateLearning(fleet, zone, route, true, to)));
+}
+
+/** That a controller has not got to it yet is no reason for what it did. */
+function findFirstRejection(
+  results: readonly { readonly ladder: readonly RuleResult[] }[],
+): ChangeCause | null {
+  const [stop] = results.flatMap(({ ladder }) =>
+    listFailedRules(ladder).filter(({ rule }) => rule !== "controller"),
+  );
+  if (stop === undefined) return null;
+  const { reason, decidedBy } = stop;
+  return { reason, ...(decidedBy === undefined ? {} : { decidedBy }) };
+}

@@ -1,0 +1,122 @@
+/**
+ * What happens, told from the rows that were touched: what a change costs doesn't grow with all that there
+ * is.
+ *
+ * That a row moves from one holder to another, as no program does it, goes untold.
+ *
+ * Invariant: after `takeDifferences` it knows of each row the things that were told of it last.
+ */
+import type { Uuid } from "ovsdb-client-ts";
+import type { DatabaseName } from "../model/index.ts";
+import type { FleetState } from "../state/fleet-state.ts";
+import type { ResourceDiff } from "./compare.ts";
+import { diffResources } from "./compare.ts";
+import type { Resource, ResourceKind } from "./resources.ts";
+import { findResourceTables, RESOURCE_KINDS } from "./resources.ts";
+
+/** A database that is followed: a zone's own, by its place among those that were read, or a global one. */
+export interface DatabaseId {
+  readonly database: DatabaseName;
+  readonly zone: number | null;
+}
+
+/** Rows of a database that have come, gone or changed, by table. */
+export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
+
+const NO_RESOURCES: readonly Resource[] = [];
+
+export class ChangeTracker {
+  /** By table, as `tableKey` calls it. */
+  readonly #resourcesByRow = new Map<string, Map<Uuid, readonly Resource[]>>();
+  readonly #dirtyRows = new Map<string, Set<Uuid>>();
+  #nameFingerprint = "";
+
+  /** @param fleet what there is: nothing is told of that */
+  constructor(fleet: FleetState) {
+    this.resetBaseline(fleet);
+  }
+
+  /** Takes all that there is for known. */
+  resetBaseline(fleet: FleetState): void {
+    this.#dirtyRows.clear();
+    this.#nameFingerprint = computeNameFingerprint(fleet);
+    for (const kind of RESOURCE_KINDS)
+      for (const { rows, zone, index } of findResourceTables(kind, fleet)) {
+        const resources = [...rows].map((row) => [row._uuid, kind.toResources(row, fleet, zone)] as const);
+        this.#resourcesByRow.set(
+          tableKey(kind, index),
+          new Map(resources.filter(([, { length }]) => length > 0)),
+        );
+      }
+  }
+
+  /** Rows have come, gone or changed. */
+  markChanged({ database, zone }: DatabaseId, touched: ChangedRowIds): void {
+    for (const [table, uuids] of touched) {
+      const key = tableKey({ database, table }, zone);
+      const all = this.#dirtyRows.get(key) ?? new Set();
+      for (const uuid of uuids) all.add(uuid);
+      this.#dirtyRows.set(key, all);
+    }
+  }
+
+  /** What has become of it since it was asked last. What came and went meanwhile is nothing. */
+  takeDifferences(fleet: FleetState): ResourceDiff[] {
+    // Things are known by the names of their zones and routers, too.
+    const names = computeNameFingerprint(fleet);
+    const isRenamed = names !== this.#nameFingerprint;
+    this.#nameFingerprint = names;
+    const differences = RESOURCE_KINDS.flatMap((kind) => this.#diffKind(kind, fleet, isRenamed));
+    this.#dirtyRows.clear();
+    return differences;
+  }
+
+  /** @param all whether all things may be others */
+  #diffKind(kind: ResourceKind, fleet: FleetState, all: boolean): ResourceDiff[] {
+    const [before, now]: [Resource[], Resource[]] = [[], []];
+    for (const { rows, zone, index } of findResourceTables(kind, fleet)) {
+      const key = tableKey(kind, index);
+      const known = this.#resourcesByRow.get(key) ?? new Map<Uuid, readonly Resource[]>();
+      this.#resourcesByRow.set(key, known);
+      const everything = all ? [...known.keys(), ...[...rows].map(({ _uuid }) => _uuid)] : [];
+      for (const uuid of new Set([...everything, ...this.#findChangedRows(kind, key, index, fleet)])) {
+        const row = rows.get(uuid);
+        const resources = row === undefined ? NO_RESOURCES : kind.toResources(row, fleet, zone);
+        for (const resource of known.get(uuid) ?? NO_RESOURCES) before.push(resource);
+        for (const resource of resources) now.push(resource);
+        if (resources.length === 0) known.delete(uuid);
+        else known.set(uuid, resources);
+      }
+    }
+    return diffResources(kind.name, before, now);
+  }
+
+  #findChangedRows(
+    { database, children: parts }: ResourceKind,
+    key: string,
+    index: number | null,
+    fleet: FleetState,
+  ): Set<Uuid> {
+    const touched = new Set(this.#dirtyRows.get(key));
+    if (parts === undefined) return touched;
+    for (const part of this.#dirtyRows.get(tableKey({ database, table: parts.table }, index)) ?? [])
+      for (const parent of parts.findParents(part, fleet)) touched.add(parent);
+    return touched;
+  }
+}
+
+function computeNameFingerprint({ ic, zones }: FleetState): string {
+  const registered = [...ic.icSb.Availability_Zone].map(({ _uuid, name }) => `${_uuid} ${name}`);
+  const routers = [...zones.values()].map(({ name, view }) => [
+    name,
+    [...(view?.nb.Logical_Router ?? [])].map((router) => `${router._uuid} ${router.name}`).sort(),
+  ]);
+  return JSON.stringify([registered.sort(), routers]);
+}
+
+function tableKey(
+  { database, table }: Pick<ResourceKind, "database" | "table">,
+  zone: number | null,
+): string {
+  return `${zone ?? ""}/${database}/${table}`;
+}

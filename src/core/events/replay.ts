@@ -1,0 +1,83 @@
+/** A recording, played: a world that becomes what it was from one change to the next. */
+import type { OvsSchema } from "ovsdb-client-ts";
+import { MemoryDatabase } from "ovsdb-client-ts";
+import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
+import { SCHEMAS } from "../model/index.ts";
+import type { DumpResult } from "../state/database-dump.ts";
+import { isDatabaseDump, loadDump } from "../state/database-dump.ts";
+import { createEmptyRowSource, FleetState } from "../state/fleet-state.ts";
+import type { Recording, RecordingEntry } from "../state/recording.ts";
+import type { ChangeTracker, DatabaseId } from "./index.ts";
+
+interface ReplayedDatabase {
+  readonly reading: DumpResult;
+  readonly rows: MemoryDatabase<OvsSchema>;
+}
+
+export class RecordingPlayer {
+  readonly #zones: Recording["zones"];
+  readonly #states = new Map<string, ReplayedDatabase>();
+
+  constructor({ zones }: Pick<Recording, "zones">) {
+    this.#zones = zones;
+  }
+
+  /** Makes a change. @returns whether a whole database has come or gone: then all that it has is new */
+  applyEntry({ where, reading, rows = {} }: RecordingEntry, tracker: ChangeTracker | null): boolean {
+    const key = databaseKey(where);
+    if (reading !== undefined) {
+      const description: OvsSchema = SCHEMAS[where.database];
+      this.#states.set(key, {
+        reading,
+        rows: isDatabaseDump(reading) ? loadDump(description, reading) : new MemoryDatabase(description),
+      });
+      return true;
+    }
+    const database = this.#states.get(key)?.rows;
+    for (const [table, changed] of Object.entries(rows)) {
+      const all = Object.entries(changed);
+      database?.load(
+        table,
+        all.flatMap(([, row]) => row ?? []),
+      );
+      database?.unload(
+        table,
+        all.flatMap(([uuid, row]) => (row === null ? [uuid] : [])),
+      );
+      tracker?.markChanged(where, new Map([[table, new Set(Object.keys(changed))]]));
+    }
+    return false;
+  }
+
+  fleet(): FleetState {
+    const at = (database: DatabaseName, zone: number | null): DumpResult =>
+      this.#states.get(databaseKey({ database, zone }))?.reading ?? {
+        database,
+        remote: null,
+        reason: "not recorded",
+      };
+    const rows = <D extends DatabaseName>(database: D, zone: number | null): RowSource<Schemas[D]> => {
+      const state = this.#states.get(databaseKey({ database, zone }));
+      // It was made of that database's description.
+      return state !== undefined && isDatabaseDump(state.reading)
+        ? (state.rows as unknown as RowSource<Schemas[D]>)
+        : createEmptyRowSource(database);
+    };
+    return new FleetState(
+      {
+        icNb: at("icNb", null),
+        icSb: at("icSb", null),
+        zones: this.#zones.map((name, i) => ({ name, nb: at("nb", i), sb: at("sb", i) })),
+      },
+      {
+        icNb: rows("icNb", null),
+        icSb: rows("icSb", null),
+        zones: this.#zones.map((_, i) => ({ nb: rows("nb", i), sb: rows("sb", i) })),
+      },
+    );
+  }
+}
+
+function databaseKey({ database, zone }: DatabaseId): string {
+  return `${zone ?? ""}/${database}`;
+}

@@ -1,0 +1,202 @@
+/**
+ * Why a route is, or is not, where somebody expects it: from the row that it comes from, through every rule
+ * that could keep it back, to each router that could learn it.
+ */
+import { groupByKeys, joinKey, networkKey } from "../model/index.ts";
+import { parseAddress } from "../net/prefix.ts";
+import type { FleetState } from "../state/fleet-state.ts";
+import { withMemoization } from "../state/memoization.ts";
+import type { UnreadDatabase } from "../state/unread-databases.ts";
+import { listUnreadDatabases } from "../state/unread-databases.ts";
+import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
+import { evaluateAdvertising } from "./advertise-results.ts";
+import type { BestRouteSelection } from "./best-route.ts";
+import { selectBestRoute } from "./best-route.ts";
+import type { LearnResult, LearnState, RouterSelector } from "./learn-results.ts";
+import { evaluateLearning, matchesSelector } from "./learn-results.ts";
+import type { NearbyPrefix } from "./prefix-lookup.ts";
+import {
+  createLazyNetworks,
+  findNearbyPrefixes,
+  listRoutePrefixes,
+  resolveQueryNetwork,
+} from "./prefix-lookup.ts";
+import type { Redistribution } from "./redistribution.ts";
+import { findRedistribution } from "./redistribution.ts";
+import type { RouteOverride } from "./route-overrides.ts";
+import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
+
+/**
+ * `learned`: by all routers that could, as far as they are known. `advertised`: there is no other router that
+ * could learn it. `not-seen`: no zone has it. `undetermined`: what it takes to tell could not be read.
+ */
+export type RouteVerdict = "learned" | "advertised" | "stopped" | "not-seen" | "undetermined";
+
+export interface RouteQuery {
+  /** A prefix or an address. */
+  readonly text: string;
+  readonly from: RouterSelector | null;
+  readonly to: RouterSelector | null;
+  /** Only as it goes over this transit switch; absent: over any. */
+  readonly over?: string;
+}
+
+/** One way from a row of one zone over one transit switch. */
+export interface RoutePath extends AdvertiseResult {
+  readonly arrivals: readonly LearnResult[];
+}
+
+export interface RouteExplanation {
+  readonly asked: string;
+  /** The network that is explained; null if there is none that covers the address. */
+  readonly prefix: string | null;
+  readonly verdict: RouteVerdict;
+  readonly paths: readonly RoutePath[];
+  /** How each router fares, by its best way. */
+  readonly routers: readonly RouterOutcome[];
+  /** If nobody has it: what there is instead. */
+  readonly near: readonly NearbyPrefix[];
+  /** What was not read, and could have to do with it. */
+  readonly unread: readonly UnreadDatabase[];
+}
+
+export interface RouterOutcome {
+  readonly zone: string;
+  readonly router: string | null;
+  readonly state: LearnState;
+  /** Which of its routes to the network takes the packets; null if the zone's databases were not read. */
+  readonly choice: BestRouteSelection | null;
+  /** What takes packets for the network another way, where it is learned. */
+  readonly detours: readonly RouteOverride[];
+  /** Whether the route leaves it by a routing protocol; null if the router speaks none. */
+  readonly redistribution: Redistribution | null;
+}
+
+/**
+ * @param written how all networks are written, if `fleet` has only what explains this one (`selectTablesForNetwork`)
+ * @example explainRoute(world, { text: "10.0.1.0/24", from: null, to: { zone: "az2", router: null } }).verdict
+ */
+export function explainRoute(
+  fleet: FleetState,
+  query: RouteQuery,
+  written?: ReadonlySet<string>,
+): RouteExplanation {
+  const { text, from } = query;
+  return withMemoization(fleet, () => {
+    const networks = createLazyNetworks(fleet, written);
+    const network = resolveQueryNetwork(networks, text);
+    const offers =
+      network === null
+        ? []
+        : [...fleet.zones.values()].flatMap((zone) => evaluateAdvertising(fleet, zone, network));
+    const paths = buildRoutePaths(fleet, offers, query);
+    // The longest prefix that covers an address has no part that does.
+    const parts =
+      network === null || parseAddress(text) !== null
+        ? new Set<string>()
+        : findSubnets(written ?? listRoutePrefixes(fleet), network);
+    const routers = network === null ? [] : buildRouterOutcomes(fleet, network, paths, parts);
+    const unread = listUnreadDatabases(fleet);
+    return {
+      asked: text,
+      prefix: network,
+      verdict: computeVerdict(
+        paths,
+        unread.some(({ zone }) => zone === null || matchesSelector(from, zone, null)),
+      ),
+      paths,
+      routers,
+      near: paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network),
+      unread,
+    };
+  });
+}
+
+/** How far a network gets, without what routers do with it. */
+export type RouteSummary = Pick<RouteExplanation, "asked" | "verdict" | "paths">;
+
+/**
+ * The outlines of all networks that a router has for a transit switch. To explain each would take a look at
+ * all the others.
+ */
+export function summarizeRoutes(fleet: FleetState, from: RouterSelector, over: string): RouteSummary[] {
+  const zone = fleet.zones.get(from.zone);
+  if (zone === undefined) return [];
+  return withMemoization(fleet, () => {
+    const own = evaluateAdvertising(fleet, zone, null).filter(
+      ({ advertisement }) => advertisement.router === from.router,
+    );
+    const networks = groupByKeys(buildRoutePaths(fleet, own, { from, to: null, over }), ({ prefix }) => [
+      networkKey(prefix),
+    ]);
+    return [...networks].map(([asked, paths]) => ({ asked, paths, verdict: computeVerdict(paths, false) }));
+  });
+}
+
+function buildRoutePaths(
+  fleet: FleetState,
+  offers: readonly AdvertisedCandidate[],
+  { from, to, over }: Omit<RouteQuery, "text">,
+): RoutePath[] {
+  return offers
+    .filter(
+      ({ advertisement: { zone, router, transitSwitch } }) =>
+        matchesSelector(from, zone, router) && (over === undefined || transitSwitch === over),
+    )
+    .map(({ advertisement, route }) => ({
+      ...advertisement,
+      arrivals:
+        route === null
+          ? []
+          : [...fleet.zones.values()].flatMap((zone) =>
+              evaluateLearning(fleet, zone, route, advertisement.advertised !== null, to),
+            ),
+    }));
+}
+
+const LEARN_STATE_ORDER: readonly LearnState[] = ["learned", "undetermined", "stopped", "not-reached"];
+
+/** One for each router. */
+function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
+  const best = new Map<string, LearnResult>();
+  for (const learnResult of paths.flatMap(({ arrivals }) => arrivals)) {
+    const key = joinKey(learnResult.zone, learnResult.router ?? "");
+    const known = best.get(key);
+    if (
+      known === undefined ||
+      LEARN_STATE_ORDER.indexOf(learnResult.state) < LEARN_STATE_ORDER.indexOf(known.state)
+    )
+      best.set(key, learnResult);
+  }
+  return [...best.values()];
+}
+
+function buildRouterOutcomes(
+  { zones }: FleetState,
+  network: string,
+  paths: readonly RoutePath[],
+  parts: ReadonlySet<string>,
+): RouterOutcome[] {
+  return selectBestLearnResults(paths).map(({ zone, router: name, state }): RouterOutcome => {
+    const view = zones.get(zone)?.view ?? null;
+    const router = [...(view?.nb.Logical_Router ?? [])].find((one) => one.name === name);
+    const isKnown = view !== null && router !== undefined;
+    return {
+      zone,
+      router: name,
+      state,
+      choice: isKnown ? selectBestRoute(view, router, network) : null,
+      detours: isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts) : [],
+      redistribution: isKnown ? findRedistribution(view, router, network) : null,
+    };
+  });
+}
+
+function computeVerdict(paths: readonly RoutePath[], isPartlyUnread: boolean): RouteVerdict {
+  if (paths.length === 0) return isPartlyUnread ? "undetermined" : "not-seen";
+  const states = new Set(selectBestLearnResults(paths).map(({ state }) => state));
+  if (states.has("stopped") || states.has("not-reached")) return "stopped";
+  if (states.has("learned")) return "learned";
+  if (states.has("undetermined")) return "undetermined";
+  return paths.some(({ advertised }) => advertised !== null) ? "advertised" : "stopped";
+}

@@ -1,0 +1,29 @@
+/** Where routes come from, where they get to, and what stops them. What others may use of it. */
+
+export { withMemoization } from "../state/memoization.ts";
+export { listUnreadDatabases } from "../state/unread-databases.ts";
+export type { AdvertiseResult } from "./advertise-results.ts";
+export { evaluateAdvertising } from "./advertise-results.ts";
+export { isInAllRouteTables, selectBestRoute } from "./best-route.ts";
+export { findBlockingOption, isPropagationPending, PARTICIPATION_RULES } from "./blocking-rules.ts";
+export type { RouteExplanation, RoutePath, RouterOutcome, RouteSummary } from "./explain.ts";
+export { explainRoute, summarizeRoutes } from "./explain.ts";
+export type { LearnResult, RouterSelector } from "./learn-results.ts";
+export { evaluateLearning } from "./learn-results.ts";
+export type { ListedRoute, RouteState } from "./list-routes.ts";
+export { getRouteState, listRoutes, ROUTE_STATES } from "./list-routes.ts";
+export { detectNorthdRelease } from "./northd-release.ts";
+export { findOutputPort } from "./output-port.ts";
+export { listRoutePropagations } from "./propagation.ts";
+export { suggestRouteFix } from "./route-fixes.ts";
+export type { ParsedPolicy } from "./router-policies.ts";
+export { describePolicyAction, findOverridingPolicy, parseRouterPolicies } from "./router-policies.ts";
+export type { FailedRule, RuleResult } from "./rule-results.ts";
+export { findNextFailedRule, listFailedRules } from "./rule-results.ts";
+export {
+  collectStoredPrefixes,
+  hasRouteLimit,
+  PREFIX_TABLES,
+  ROUTE_TABLES,
+  selectTablesForNetwork,
+} from "./tables.ts";

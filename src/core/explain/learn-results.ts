@@ -1,0 +1,144 @@
+/** How far a route of the global database gets on its way into the other zones: to each router there. */
+import type { RowRef, ZoneView } from "../model/index.ts";
+import {
+  getLearnedRouteSource,
+  listAttachedRouters,
+  networkKey,
+  routerRef,
+  STATIC_ROUTES_BY_NETWORK,
+} from "../model/index.ts";
+import { evaluateOffers } from "../reconcilers/index.ts";
+import type { Route } from "../schema/ic-sb.ts";
+import type { LogicalRouter } from "../schema/nb.ts";
+import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import { evaluateRegistration } from "./advertise-results.ts";
+import type { RejectedRoute } from "./route-fixes.ts";
+import type { RuleResult } from "./rule-results.ts";
+import { buildRuleResults, evaluateControllerRule, listFailedRules } from "./rule-results.ts";
+import { listTransitLinks } from "./transit-links.ts";
+
+/**
+ * `not-reached`: the route doesn't get out of its zone. `undetermined`: the zone's databases were not read.
+ */
+export type LearnState = "learned" | "stopped" | "not-reached" | "undetermined";
+
+export interface LearnResult {
+  readonly zone: string;
+  /** null if it isn't known. */
+  readonly router: string | null;
+  /** The router's port by which it comes. */
+  readonly port: string | null;
+  readonly state: LearnState;
+  readonly ladder: readonly RuleResult[];
+  /** What was learned: its row in the zone's northbound database. */
+  readonly learned: RowRef | null;
+}
+
+/** Which zone, and which router of it, somebody asks about. */
+export interface RouterSelector {
+  readonly zone: string;
+  readonly router: string | null;
+}
+
+export function matchesSelector(
+  selector: RouterSelector | null,
+  zone: string,
+  router: string | null,
+): boolean {
+  if (selector === null) return true;
+  return (
+    selector.zone === zone && (selector.router === null || router === null || selector.router === router)
+  );
+}
+
+/**
+ * @param written whether the route is there, or only would be
+ * @param to where it is asked about; null: wherever it could get to
+ */
+export function evaluateLearning(
+  fleet: FleetState,
+  zone: ZoneState,
+  route: Route,
+  written: boolean,
+  to: RouterSelector | null,
+): LearnResult[] {
+  const { view, name } = zone;
+  if (!matchesSelector(to, name, null)) return [];
+  if (view === null) {
+    const ports = fleet.ic.icSbIndexes.portBySwitch.find(route.transit_switch);
+    const isThere = ports.some((port) => port.availability_zone === zone.row?._uuid);
+    const isOwn = route.availability_zone === zone.row?._uuid;
+    if (isOwn || (!isThere && to === null)) return [];
+    return [{ zone: name, router: null, port: null, state: "undetermined", ladder: [], learned: null }];
+  }
+  // Nobody wonders that a router doesn't learn from itself, unless it is asked for by name.
+  const isSelected = (router: LogicalRouter) =>
+    matchesSelector(to, name, router.name) &&
+    ((to?.router ?? null) !== null || route.external_ids.get("lr-id") !== router._uuid);
+  const found = listAttachedRouters(view, route.transit_switch)
+    .flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? [])
+    .filter(isSelected)
+    .flatMap((router) => evaluateLearningAtRouter(view, name, router, route, written));
+  if (found.length > 0 || to === null) return found;
+  return [...view.nb.Logical_Router]
+    .filter(isSelected)
+    .map((router) => createUnattachedResult(view, name, router, route, written));
+}
+
+function evaluateLearningAtRouter(
+  view: ZoneView,
+  zone: string,
+  router: LogicalRouter,
+  route: Route,
+  written: boolean,
+): LearnResult[] {
+  const row = STATIC_ROUTES_BY_NETWORK.find(view, router, networkKey(route.ip_prefix)).find(
+    (one) => getLearnedRouteSource(one) === route._uuid,
+  );
+  const learned: RowRef | null =
+    row === undefined
+      ? null
+      : { database: "nb", table: "Logical_Router_Static_Route", uuid: row._uuid, name: row.ip_prefix };
+  return evaluateOffers(view, router, route).map(({ port, evaluations }) => {
+    const all = [evaluateRegistration(view), { rule: "transit-port", drop: null }, ...evaluations];
+    const last = evaluateControllerRule(all, !written || learned !== null, "not-learned-yet", view);
+    const ladder = buildRuleResults(view, [...all, last], toRejectedRoute(view, route), written);
+    const state = !written ? "not-reached" : listFailedRules(ladder).length === 0 ? "learned" : "stopped";
+    return { zone, router: router.name, port: port.routerPort.name, state, ladder, learned };
+  });
+}
+
+/** A router that somebody asks about, and that has no port there. */
+function createUnattachedResult(
+  view: ZoneView,
+  zone: string,
+  router: LogicalRouter,
+  route: Route,
+  written: boolean,
+): LearnResult {
+  const link = listTransitLinks(view, router).find(
+    ({ transitSwitch }) => transitSwitch === route.transit_switch,
+  );
+  const rejection = link?.drop ?? { reason: "no-transit-port", decidedBy: routerRef(router) };
+  const ladder = buildRuleResults(
+    view,
+    [evaluateRegistration(view), { rule: "transit-port", rejection }],
+    toRejectedRoute(view, route),
+    written,
+  );
+  return {
+    zone,
+    router: router.name,
+    port: null,
+    state: written ? "stopped" : "not-reached",
+    ladder,
+    learned: null,
+  };
+}
+
+function toRejectedRoute(
+  view: ZoneView,
+  { ip_prefix: prefix, availability_zone: zone }: Route,
+): RejectedRoute {
+  return { prefix, routes: view.icSbIndexes.routeByZone.count(zone) };
+}

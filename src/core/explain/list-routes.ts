@@ -1,0 +1,67 @@
+/** All routes of all zones, on their way out and on their way in: those that are kept back, too. */
+import type { DecidingRow } from "../model/index.ts";
+import type { FleetState } from "../state/fleet-state.ts";
+import { withMemoization } from "../state/memoization.ts";
+import type { AdvertiseResult } from "./advertise-results.ts";
+import type { LearnResult } from "./learn-results.ts";
+import { listRoutePropagations } from "./propagation.ts";
+import { listFailedRules } from "./rule-results.ts";
+
+/** `pending`: nothing keeps it back, and the zone's controller has not done it yet. */
+export const ROUTE_STATES = ["advertised", "learned", "filtered", "pending"] as const;
+export type RouteState = (typeof ROUTE_STATES)[number];
+
+/** A route as one router sees it: it advertises or learns it, or one of its zone's rules is against that. */
+export interface ListedRoute {
+  readonly zone: string;
+  /** null if the zone's own databases were not read. */
+  readonly router: string | null;
+  readonly state: RouteState;
+  readonly prefix: string;
+  readonly origin: string | null;
+  readonly transitSwitch: string;
+  /** The zone that advertises it. */
+  readonly from: string;
+  /** Why it is not where it could be, or why it is about to go. */
+  readonly reason?: string;
+  readonly decidedBy?: DecidingRow;
+}
+
+export function listRoutes(fleet: FleetState): ListedRoute[] {
+  return withMemoization(fleet, () => {
+    const routes: ListedRoute[] = [];
+    for (const { advertisement, transitSwitch, learnResults: arrivals } of listRoutePropagations(fleet))
+      for (const step of [advertisement, ...arrivals])
+        routes.push(toListedRoute(advertisement, transitSwitch, step));
+    return routes;
+  });
+}
+
+/** How far a route is on its way out of its zone, or into a router. */
+export function getRouteState(step: AdvertiseResult | LearnResult): RouteState {
+  if ("learned" in step) {
+    if (step.learned !== null) return "learned";
+  } else if (step.advertised !== null) return "advertised";
+  const [stop] = listFailedRules(step.ladder);
+  return stop === undefined || stop.rule === "controller" ? "pending" : "filtered";
+}
+
+function toListedRoute(
+  { zone: from, prefix, origin }: AdvertiseResult,
+  transitSwitch: string,
+  step: AdvertiseResult | LearnResult,
+): ListedRoute {
+  const { zone, router, ladder } = step;
+  const { reason, decidedBy } = listFailedRules(ladder)[0] ?? {};
+  return {
+    zone,
+    router,
+    state: getRouteState(step),
+    prefix,
+    origin,
+    transitSwitch,
+    from,
+    ...(reason === undefined ? {} : { reason }),
+    ...(decidedBy === undefined ? {} : { decidedBy }),
+  };
+}

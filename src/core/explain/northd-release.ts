@@ -1,0 +1,25 @@
+/** Which release of northd a zone has: it decides which of several routes takes the packets. */
+import type { ZoneView } from "../model/index.ts";
+import { compareNatural } from "../util/natural-order.ts";
+
+export interface NorthdRelease {
+  /** As `26.03`. */
+  readonly release: string;
+  /** false: northd has not said it, and the schema of its database is all that there is to go by. */
+  readonly certain: boolean;
+}
+
+/** Versions of the northbound schema from which on northd treats routes in another way. */
+const RELEASE_BY_SCHEMA: readonly (readonly [schema: string, release: string])[] = [
+  ["7.19", "26.09"],
+  ["7.11", "25.03"],
+];
+
+export function detectNorthdRelease(view: ZoneView): NorthdRelease {
+  const reported = view.options.get("northd_internal_version");
+  const release = /^[0-9]{2}\.[0-9]{2}/.exec(reported ?? "")?.[0];
+  if (release !== undefined) return { release, certain: true };
+  const schema = view.schemas.version("nb") ?? "";
+  const known = RELEASE_BY_SCHEMA.find(([since]) => compareNatural(schema, since) >= 0);
+  return { release: known?.[1] ?? "24.09", certain: false };
+}

@@ -1,0 +1,111 @@
+/** What would let a route pass a rule, where one value in one row does. */
+
+import { quoteCtlValue, undrainFix, uniqueNameOrUuid } from "../diagnostics/fixes.ts";
+import type { DecidingRow, ZoneView } from "../model/index.ts";
+import { isDrained } from "../model/index.ts";
+import type { Prefix } from "../net/prefix.ts";
+import { clearHostBits, formatPrefix, parsePrefix } from "../net/prefix.ts";
+import { parsePrefixList, prefixListMatches } from "../net/prefix-list.ts";
+import type { Rejection } from "../reconcilers/index.ts";
+
+/** A value of a row of the zone's northbound database. */
+export interface RouteFix {
+  readonly table: string;
+  readonly uuid: string;
+  readonly column: string;
+  /** The key, if the column is a map. */
+  readonly key: string | null;
+  /** null: the key is to go. */
+  readonly value: string | null;
+  /** The same, as words of a command line. */
+  readonly command: readonly string[];
+}
+
+type ColumnChange = Pick<RouteFix, "column" | "key" | "value">;
+
+const optionChange = (key: string, value: string | null): ColumnChange => ({ column: "options", key, value });
+
+type OptionDecision = DecidingRow & { readonly option: string };
+
+/** What is stopped. */
+export interface RejectedRoute {
+  readonly prefix: string;
+  /** How many routes its zone has in the global database. */
+  readonly routes?: number;
+}
+
+/** By reason: what is to be done about the option that decides. */
+const FIXES_BY_REASON: Readonly<
+  Record<string, (decision: OptionDecision, prefix: Prefix, routes: number) => ColumnChange>
+> = {
+  "advertising-off": enableOption,
+  "learning-off": enableOption,
+  "default-route-not-allowed": enableOption,
+  "load-balancer-not-allowed": enableOption,
+  "overlaps-connected-network": disableOption,
+  "nexthop-not-of-zone": disableOption,
+  tag: disableOption,
+  "deny-list": ({ option: name, value }, prefix) => {
+    const entries = splitEntries(value).filter((entry) => !prefixListMatches(parsePrefixList(entry), prefix));
+    return optionChange(name, entries.length === 0 ? null : entries.join());
+  },
+  "allow-list": ({ option: name, value }, prefix) =>
+    optionChange(name, [...splitEntries(value), formatPrefix(clearHostBits(prefix))].join()),
+  "prefix-too-short": ({ option: name }, prefix) => optionChange(name, String(prefix.length)),
+  // With one more, for a route that isn't there yet.
+  "too-many-routes": ({ option: name }, _, routes) => optionChange(name, String(routes + 1)),
+};
+
+function enableOption({ option: name }: OptionDecision): ColumnChange {
+  return optionChange(name, "true");
+}
+
+/** Taken away, an option of a port lets that of its router or zone count: only a value of its own decides. */
+function disableOption({ option: name }: OptionDecision): ColumnChange {
+  return optionChange(name, name === "ic-route-filter-tag" ? null : "false");
+}
+
+function splitEntries(value: string | undefined): string[] {
+  return (value ?? "").split(",").filter((entry) => entry !== "");
+}
+
+export function suggestRouteFix(
+  view: ZoneView,
+  { reason, decidedBy }: Rejection,
+  stopped: RejectedRoute,
+): RouteFix | null {
+  const prefix = parsePrefix(stopped.prefix);
+  if (decidedBy === undefined || decidedBy.database !== "nb" || prefix === null) return null;
+  const { table, uuid, option: name } = decidedBy;
+  const change =
+    reason === "router-disabled"
+      ? { column: "enabled", key: null, value: "true" }
+      : name === undefined
+        ? null
+        : (FIXES_BY_REASON[reason]?.({ ...decidedBy, option: name }, prefix, stopped.routes ?? 0) ?? null);
+  if (change === null) return null;
+  const isWithdrawn = reason === "advertising-off" && isDrained(view.options);
+  const command = isWithdrawn ? undrainFix(decidedBy.name).argv : buildFixCommand(view, decidedBy, change);
+  return { table, uuid, ...change, command };
+}
+
+function buildFixCommand(
+  view: ZoneView,
+  decision: DecidingRow,
+  { column, key, value }: ColumnChange,
+): readonly string[] {
+  const { table } = decision;
+  const row = formatRecordArg(view, decision);
+  if (key !== null && value === null) return ["ovn-nbctl", "remove", table, row, column, key];
+  const name = key === null ? column : `${column}:${key}`;
+  return ["ovn-nbctl", "set", table, row, `${name}=${quoteCtlValue(value ?? "")}`];
+}
+
+/** What ovn-nbctl finds a row by, and people too, if that is possible. */
+function formatRecordArg({ nb }: ZoneView, { table, uuid: _uuid, name }: DecidingRow): string {
+  if (table === "NB_Global") return ".";
+  return uniqueNameOrUuid(
+    { _uuid, name },
+    table === "Logical_Router" ? nb.Logical_Router : nb.Logical_Router_Port,
+  );
+}

@@ -1,0 +1,86 @@
+/**
+ * What takes packets for a network another way than the router's route to it does: routes to parts of the
+ * network, since the longest prefix wins, and policies.
+ */
+import type { RowRef, ZoneView } from "../model/index.ts";
+import { networkKey } from "../model/index.ts";
+import { parsePrefix, prefixContains } from "../net/prefix.ts";
+import type { LogicalRouter } from "../schema/nb.ts";
+import type { CompetingRoute } from "./best-route.ts";
+import { selectBestRoute } from "./best-route.ts";
+import { describePolicyAction, findOverridingPolicy, parseRouterPolicies } from "./router-policies.ts";
+
+export interface RouteOverride {
+  readonly kind: CompetingRoute["kind"] | "policy";
+  readonly row: RowRef;
+  /** Which packets, and where they go, for people. */
+  readonly text: string;
+}
+
+/** A network with more parts is one that others are cut from, as 10.0.0.0/8, and that is no news. */
+const MAX_SUBNETS = 20;
+
+/** The networks that are a part of another one; none if there are many. */
+export function findSubnets(texts: Iterable<string>, network: string): ReadonlySet<string> {
+  const whole = parsePrefix(network);
+  const parts = new Set<string>();
+  if (whole === null || whole.length === 0) return parts;
+  for (const text of texts) {
+    const prefix = parsePrefix(text);
+    if (prefix !== null && prefix.length > whole.length && prefixContains(whole, prefix))
+      parts.add(networkKey(text));
+    if (parts.size > MAX_SUBNETS) return new Set();
+  }
+  return parts;
+}
+
+/** @param parts those of which there may be routes; what the router is connected to is found here */
+export function findRouteOverrides(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+  parts: ReadonlySet<string>,
+): RouteOverride[] {
+  const taken = listBestRoutes(view, router, network);
+  const nexthops = new Set(taken.map(({ nexthop }) => nexthop));
+  const own = router.ports.flatMap((uuid) => [...(view.nb.Logical_Router_Port.get(uuid)?.networks ?? [])]);
+  const routes = [...new Set([...parts, ...findSubnets(own, network)])]
+    .sort()
+    .flatMap((part): RouteOverride[] => {
+      const winners = listBestRoutes(view, router, part);
+      const [first] = winners;
+      if (first === undefined || winners.some(({ nexthop }) => nexthops.has(nexthop))) return [];
+      const { kind, row, nexthop } = first;
+      return [{ kind, row, text: `${part}: ${kind}${nexthop === null ? "" : ` via ${nexthop}`}` }];
+    });
+  return [...routes, ...findPolicyOverrides(view, router, network, taken)];
+}
+
+function listBestRoutes(view: ZoneView, router: LogicalRouter, network: string): CompetingRoute[] {
+  return selectBestRoute(view, router, network).contenders.filter(({ wins }) => wins);
+}
+
+function findPolicyOverrides(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+  taken: readonly CompetingRoute[],
+): RouteOverride[] {
+  const prefix = parsePrefix(network);
+  const learnedNexthop = taken.find(({ kind }) => kind === "learned")?.nexthop ?? null;
+  const rule =
+    prefix &&
+    learnedNexthop &&
+    findOverridingPolicy(parseRouterPolicies(view, router), prefix, learnedNexthop);
+  if (!rule) return [];
+  const { _uuid: uuid, priority, match } = rule.policy;
+  const row: RowRef = { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` };
+  const which = rule.isNarrow ? "what matches it" : "all";
+  return [
+    {
+      kind: "policy",
+      row,
+      text: `${which}: policy ${priority} (${match}) ${describePolicyAction(rule.policy)}`,
+    },
+  ];
+}

@@ -1,0 +1,91 @@
+/**
+ * What is read to tell of routes. Of one network that is little: a first look finds out how networks are
+ * written, a second one reads the rows of this one.
+ */
+import { networkKey } from "../model/index.ts";
+import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
+import { ROUTE_QUOTA } from "../reconcilers/index.ts";
+import type { RowSelection, TableSelection } from "../state/database-dump.ts";
+import { listColumnStrings } from "../state/database-dump.ts";
+import type { FleetDumps, FleetState } from "../state/fleet-state.ts";
+import { iterateDumps } from "../state/fleet-state.ts";
+import { findSubnets } from "./route-overrides.ts";
+
+/** All that planners of routes look at, and who a zone is. */
+export const ROUTE_TABLES: TableSelection = {
+  icNb: { Transit_Switch: ["name"] },
+  icSb: { Availability_Zone: true, Gateway: true, Encap: true, Port_Binding: true, Route: true },
+  nb: {
+    NB_Global: true,
+    Logical_Router: true,
+    Logical_Router_Port: true,
+    Logical_Router_Static_Route: true,
+    Logical_Router_Policy: true,
+    BFD: ["status"],
+    Load_Balancer: true,
+    Load_Balancer_Group: true,
+    Logical_Switch: true,
+    Logical_Switch_Port: ["name", "type", "options"],
+  },
+  sb: {
+    Chassis: true,
+    Encap: true,
+    Datapath_Binding: true,
+    Port_Binding: ["logical_port"],
+    Learned_Route: true,
+  },
+};
+
+/** The tables that grow with the routes of all zones. */
+const LARGE_TABLES = { icSb: "Route", nb: "Logical_Router_Static_Route" } as const;
+
+const DISTINCT_PREFIXES: RowSelection = { columns: ["ip_prefix"], distinct: true };
+
+/** The first look: for `collectStoredPrefixes`. */
+export const PREFIX_TABLES: TableSelection = {
+  icNb: {},
+  icSb: { [LARGE_TABLES.icSb]: DISTINCT_PREFIXES },
+  nb: { [LARGE_TABLES.nb]: DISTINCT_PREFIXES },
+  sb: {},
+};
+
+/** The networks of all routes, as they are written: by their address, or by that of a host in it. */
+export function collectStoredPrefixes(dumps: FleetDumps): ReadonlySet<string> {
+  const texts = new Set<string>();
+  for (const [, dump] of iterateDumps(dumps))
+    for (const table of Object.values(LARGE_TABLES))
+      for (const text of listColumnStrings(dump, table, "ip_prefix")) texts.add(text);
+  return texts;
+}
+
+/** Asking a server for so many texts, one by one, is no longer better than reading all. */
+const MAX_PREFIX_SELECTS = 50;
+
+/**
+ * What explains one network, or one address.
+ *
+ * @param written the networks that there are, as after `PREFIX_TABLES`
+ */
+export function selectTablesForNetwork(written: ReadonlySet<string>, asked: string): TableSelection {
+  const address = parseAddress(asked);
+  const network = networkKey(asked);
+  const isMeant = (text: string): boolean => {
+    if (address === null) return networkKey(text) === network;
+    const prefix = parsePrefix(text);
+    return prefix !== null && prefixContains(prefix, address);
+  };
+  const parts = address === null ? findSubnets(written, network) : new Set<string>();
+  const texts = [...written].filter((text) => isMeant(text) || parts.has(networkKey(text)));
+  if (texts.length > MAX_PREFIX_SELECTS) return ROUTE_TABLES;
+  const selection: RowSelection = { columns: true, where: { column: "ip_prefix", values: texts } };
+  return {
+    ...ROUTE_TABLES,
+    icSb: { ...ROUTE_TABLES.icSb, [LARGE_TABLES.icSb]: selection },
+    nb: { ...ROUTE_TABLES.nb, [LARGE_TABLES.nb]: selection },
+  };
+}
+
+/** Whether some zone learns only so many routes: then all have to be read, since each counts. */
+export function hasRouteLimit({ zones }: FleetState): boolean {
+  return [...zones.values()].some(({ view }) => view !== null && ROUTE_QUOTA.isSet(view));
+}

@@ -1,0 +1,63 @@
+/**
+ * What has to be there before any rule is asked: a router's port on a transit switch, known in the global
+ * database.
+ */
+import type { ZoneView } from "../model/index.ts";
+import {
+  icPortRef,
+  listAttachedTransitSwitches,
+  listTransitPorts,
+  routerRef,
+  switchPortRef,
+  switchRef,
+} from "../model/index.ts";
+import type { Rejection } from "../reconcilers/index.ts";
+import type { LogicalRouter, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
+
+export interface TransitLink {
+  /** null: the router has no port on any. */
+  readonly transitSwitch: string | null;
+  /** Why it doesn't count; null if it does. */
+  readonly drop: Rejection | null;
+}
+
+/** The transit switches that a router has a port on, or should have; there is always one approach. */
+export function listTransitLinks(view: ZoneView, router: LogicalRouter): TransitLink[] {
+  const found = new Map<string, Rejection | null>();
+  for (const uuid of router.ports) {
+    const name = view.nb.Logical_Router_Port.get(uuid)?.name ?? "";
+    for (const port of view.nbIndexes.switchPortByRouterPort.find(name)) {
+      const ls = view.nbIndexes.switchByPort.get(port._uuid);
+      const transitSwitch = ls?.other_config.get("interconn-ts");
+      if (ls === undefined || transitSwitch === undefined || found.get(transitSwitch) === null) continue;
+      found.set(transitSwitch, checkTransitLink(view, router, ls, port, transitSwitch));
+    }
+  }
+  for (const transitSwitch of listAttachedTransitSwitches(view, router._uuid)) {
+    const isThere = view.icNbIndexes.transitSwitchByName.has(transitSwitch);
+    if (isThere && listTransitPorts(view, router, transitSwitch).length > 0) found.set(transitSwitch, null);
+  }
+  if (found.size === 0)
+    return [{ transitSwitch: null, drop: { reason: "no-transit-port", decidedBy: routerRef(router) } }];
+  return [...found].map(([transitSwitch, rejection]) => ({ transitSwitch, drop: rejection }));
+}
+
+function checkTransitLink(
+  view: ZoneView,
+  router: LogicalRouter,
+  ls: LogicalSwitch,
+  port: LogicalSwitchPort,
+  transitSwitch: string,
+): Rejection | null {
+  if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
+    return { reason: "transit-switch-missing", decidedBy: switchRef(ls) };
+  if (listTransitPorts(view, router, transitSwitch).length > 0) return null;
+  const binding = view.icSbIndexes.portByName.get(port.name);
+  if (binding !== undefined) return { reason: "port-of-no-router", decidedBy: icPortRef(binding) };
+  // northd makes its row first, and the zone's controller reads that.
+  const isBound = view.sbIndexes.portByName.has(port.name);
+  return {
+    reason: isBound ? "port-not-registered" : "port-not-in-southbound",
+    decidedBy: switchPortRef(port),
+  };
+}

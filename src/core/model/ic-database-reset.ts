@@ -1,0 +1,124 @@
+/**
+ * Which interconnection this zone belongs to. Its controller notes here the uuids of IC_NB_Global and
+ * IC_SB_Global. If a row is another one than noted, its database was made anew, or is another
+ * interconnection's: that something is missing there is no reason to delete it here, then.
+ */
+import { summarizeNames } from "../util/summarize-names.ts";
+import type { Diagnostic } from "./diagnostic.ts";
+import { memoizePerPass } from "./memoize.ts";
+import { nbGlobalRef } from "./zone-options.ts";
+import type { ZoneView } from "./zone-view.ts";
+
+/** The keys of `NB_Global.external_ids` with these uuids. */
+export const IC_NB_UUID_KEY = "interconn-nb";
+export const IC_SB_UUID_KEY = "interconn-sb";
+
+/** Names. */
+export interface OrphanedResources {
+  readonly switches: readonly string[];
+  readonly routers: readonly string[];
+  /** Those that were asked for there; others belong to their zone. */
+  readonly ports: readonly string[];
+}
+
+/**
+ * The transit switches, routers and ports that this zone has from another database than the present one,
+ * which lacks them; null if there are none. As long as there are, nothing may be written.
+ */
+export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | null => {
+  if (!isIcNbReplaced(view)) return null;
+  const { icNbIndexes: ic, nbIndexes: local } = view;
+  const switches = findMissingNames(local.switchByTransitSwitch, ic.transitSwitchByName);
+  // What a schema has no place for is left alone anyhow.
+  const hasRouters = view.supports("transit routers");
+  const routers = hasRouters ? findMissingNames(local.routerByTransitRouter, ic.transitRouterByName) : [];
+  const ports = [
+    ...(hasRouters ? findMissingNames(local.routerPortByTransitRouterPort, ic.transitRouterPortByName) : []),
+    ...(view.supports("transit switch ports")
+      ? findMissingNames(local.switchPortByTransitSwitchPort, ic.transitSwitchPortByName)
+      : []),
+  ];
+  return switches.length + routers.length + ports.length === 0 ? null : { switches, routers, ports };
+});
+
+/** Whether another northbound interconnection database than the present one was noted. */
+export function isIcNbReplaced(view: ZoneView): boolean {
+  return isReplaced(view, IC_NB_UUID_KEY, view.icNb.IC_NB_Global.first());
+}
+
+/** Whether the southbound database is another one than noted: its zones may not have come back yet. */
+export function isIcSbReplaced(view: ZoneView): boolean {
+  return isReplaced(view, IC_SB_UUID_KEY, view.icSb.IC_SB_Global.first());
+}
+
+function isReplaced(view: ZoneView, key: string, globalRow: { readonly _uuid: string } | undefined): boolean {
+  const uuid = getRecordedUuid(view, key);
+  return uuid !== undefined && uuid !== globalRow?._uuid;
+}
+
+function getRecordedUuid({ nb }: ZoneView, key: string): string | undefined {
+  return nb.NB_Global.first()?.external_ids.get(key);
+}
+
+/** The uuid of the interconnection's IC_NB_Global, as noted; null if it wasn't. */
+export function getRecordedIcNbUuid(view: ZoneView): string | null {
+  return getRecordedUuid(view, IC_NB_UUID_KEY) ?? null;
+}
+
+function findMissingNames(
+  local: { keys(): Iterable<unknown> },
+  ic: { has(name: string): boolean },
+): readonly string[] {
+  return Array.from(local.keys(), String)
+    .filter((name) => !ic.has(name))
+    .sort();
+}
+
+export const IC_NB_RESET_REASON = "interconnection-made-anew";
+
+/** What is lacking, for a sentence. */
+export function formatOrphans({ switches, routers, ports }: OrphanedResources): string {
+  return [
+    ...summarizeNames("transit switch", switches, "transit switches"),
+    ...summarizeNames("transit router", routers),
+    ...summarizeNames("port", ports),
+  ].join(" and ");
+}
+
+/** Commands that are proposed one by one. */
+const MAX_SUGGESTED_COMMANDS = 5;
+
+/** Why nothing is written; null if that isn't so. */
+export function describeOrphans(view: ZoneView): Diagnostic | null {
+  const found = findOrphans(view);
+  if (found === null) return null;
+  const { switches, routers, ports } = found;
+  const now = view.icNb.IC_NB_Global.first()?._uuid;
+  const summary =
+    `the northbound interconnection database is not the one that this zone belongs to (IC_NB_Global was ${getRecordedIcNbUuid(view)}, ` +
+    `and is ${now ?? "missing"}), and lacks its ${formatOrphans(found)}: nothing is deleted, nor written`;
+  const add = [...switches.map((name) => `ts-add ${name}`), ...routers.map((name) => `tr-add ${name}`)];
+  const fixes = [
+    ...(add.length === 0 ? [] : [`ovn-ic-nbctl ${add.slice(0, MAX_SUGGESTED_COMMANDS).join(" -- ")}`]),
+    ...(ports.length === 0 ? [] : ["ports with tsp-add or trp-add"]),
+  ];
+  return {
+    reason: IC_NB_RESET_REASON,
+    text:
+      `${summary}. If it was made anew, bring back its contents, or make them again: ${fixes.join(", and ")}. ` +
+      `If they are to be deleted: ovn-nbctl remove NB_Global . external_ids ${IC_NB_UUID_KEY}`,
+    summary,
+    subject: nbGlobalRef(view),
+  };
+}
+
+/** Why what others have made known stays here for a while, though it is missing. */
+export function describeIcSbReset(view: ZoneView, seconds: number): Diagnostic {
+  return {
+    reason: "others-not-registered",
+    text:
+      `the southbound interconnection database was made anew: what is known of other zones is not deleted for ${seconds} seconds, ` +
+      "so that they can register again",
+    subject: nbGlobalRef(view),
+  };
+}

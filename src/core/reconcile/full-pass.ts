@@ -1,0 +1,72 @@
+/**
+ * A full pass from what the databases hold now, without an engine: what a dry run shows, and what must be
+ * nothing once all is in order.
+ */
+import type { Diagnostic, ZoneView } from "../model/index.ts";
+import { DATABASE_NAMES, findOrphans } from "../model/index.ts";
+import { Plan } from "./plan.ts";
+import type { PlanObserver } from "./plan-observer.ts";
+import { runWithObservers } from "./plan-observer.ts";
+import type { Reconciler } from "./reconciler.ts";
+import { listAllKeys } from "./reconciler.ts";
+import type { PlannedTransaction, WorkItemOperations } from "./transactions.ts";
+import { TunnelKeyAllocator } from "./tunnel-keys.ts";
+
+export interface FullPassOptions {
+  readonly warn?: (diagnostic: Diagnostic) => void;
+  readonly explain?: (diagnostic: Diagnostic) => void;
+  readonly finding?: (diagnostic: Diagnostic) => void;
+  readonly observers?: readonly PlanObserver[];
+  /**
+   * Who leads: the engine knows, if nothing is said here. true shows what the leader would write, whoever
+   * that is.
+   */
+  readonly leader?: boolean;
+}
+
+/**
+ * Plans every unit once. What depends on the outcome of the first writes (a row's uuid, a key, what northd
+ * makes of it) is not in it.
+ *
+ * @returns for each database that would be written to, what each unit would do.
+ */
+export function planFullPass(
+  view: ZoneView,
+  reconcilers: readonly Reconciler[],
+  options: FullPassOptions = {},
+): PlannedTransaction[] {
+  const { leader = view.leader } = options;
+  return view.withContext({ leader }, () => view.passCache.run(() => planAll(view, reconcilers, options)));
+}
+
+function planAll(
+  view: ZoneView,
+  reconcilers: readonly Reconciler[],
+  options: FullPassOptions,
+): PlannedTransaction[] {
+  const tunnelKeys = new TunnelKeyAllocator(view);
+  const parts = new Map<string, WorkItemOperations[]>(DATABASE_NAMES.map((database) => [database, []]));
+  view.refreshIdentity();
+  if (findOrphans(view) !== null) return [];
+  for (const reconciler of reconcilers) {
+    if (reconciler.runsLast === true && [...parts.values()].some((list) => list.length > 0)) continue;
+    for (const key of listAllKeys(reconciler, view)) {
+      const plan = new Plan({
+        warn: options.warn ?? (() => {}),
+        explain: options.explain ?? null,
+        finding: options.finding ?? null,
+        tunnelKeys,
+        columnOf: view.schemas.columnOf,
+      });
+      runWithObservers(options.observers ?? [], { reconciler, key }, () => reconciler.plan(key, view, plan));
+      for (const database of DATABASE_NAMES) {
+        const operations = plan.operations[database];
+        if (operations.length > 0) parts.get(database)?.push({ item: { reconciler, key }, operations });
+      }
+    }
+  }
+  return DATABASE_NAMES.flatMap((database) => {
+    const list = parts.get(database) ?? [];
+    return list.length === 0 ? [] : [{ database, parts: list }];
+  });
+}

@@ -1,0 +1,38 @@
+/** What a planner is, and what it says: operations, notes, and for whom. What others may use of it. */
+export { applyOperations, IC_SB_LOCK } from "./apply-operations.ts";
+export type { ColumnChange, JsonColumn, NewRow, RowCounts, RowDescription } from "./describe-rows.ts";
+export { countRows, describeRows } from "./describe-rows.ts";
+export type { FullPassOptions } from "./full-pass.ts";
+export { planFullPass } from "./full-pass.ts";
+export type { ConditionWatches, MonitorCondition, RowSelector } from "./monitor-condition.ts";
+export { getTableKey, listConditionalTables } from "./monitor-condition.ts";
+export type { ParentRef, PlannedOperation } from "./operations.ts";
+export { getRowName, isPlaceholder } from "./operations.ts";
+export type { PlanOptions } from "./plan.ts";
+export { Plan } from "./plan.ts";
+export type { PlanObserver } from "./plan-observer.ts";
+export { runWithObservers } from "./plan-observer.ts";
+export type { DesiredRow } from "./reconcile-rows.ts";
+export { isUpdateApplied, reconcileRows, updateRow } from "./reconcile-rows.ts";
+export type { ControllerRules, FailoverReconciler, Reconciler, Watch, WorkKeys } from "./reconciler.ts";
+export { ALL_KEYS, getWatchedTables, lazyKeys } from "./reconciler.ts";
+export type {
+  CommitOutcome,
+  PlannedTransaction,
+  WorkItem,
+  WorkItemOperations,
+  WorkItemProblem,
+} from "./transactions.ts";
+export {
+  findDatapathsSharingKeys,
+  findDatapathsSharingKeysByOwner,
+  getDatapathKeyUsage,
+  hasTunnelKeyConflict,
+  isKeyPendingRelease,
+  listSwitchDatapaths,
+  selectDatapathKey,
+  sortDatapathsByPreference,
+  TunnelKeyAllocator,
+} from "./tunnel-keys.ts";
+export { ChangeBatch, collectAffectedKeys } from "./watches.ts";
+export { describeProblem, formatWorkItemName } from "./work-item-name.ts";

@@ -1,0 +1,220 @@
+/**
+ * Address sets across zones: those of SB that are to be known elsewhere become rows of ISB, and what all
+ * other zones say there under one name becomes one set of NB. A unit is a set's name.
+ */
+import type { RowRef, ZoneView } from "#core/model/index";
+import {
+  describeGeneratedSet,
+  isOptionChanged,
+  isStrict,
+  isTrue,
+  listPortGroupSetNames,
+  oldAndNewRows,
+  STRICT_OPTION,
+  zoneOptionRef,
+} from "#core/model/index";
+import { isAddressSetElement } from "#core/net/port-addresses";
+import type { DesiredRow, Plan, Reconciler } from "#core/reconcile/index";
+import { ALL_KEYS, reconcileRows } from "#core/reconcile/index";
+import type { AddressSet as IcAddressSet } from "#core/schema/ic-sb";
+import type { AddressSet } from "#core/schema/nb";
+import type { Rejection } from "../shared/rejection.ts";
+import { describeRejection } from "../shared/rejection.ts";
+
+export const addressSetReconciler: Reconciler = {
+  name: "address-sets",
+  writes: ["icSb", "nb"],
+  dependsOnLeader: false,
+  watches: {
+    nb: {
+      NB_Global: (change) =>
+        [STRICT_OPTION, "ic-as-adv", "ic-as-learn"].some((key) => isOptionChanged(change, key))
+          ? ALL_KEYS
+          : [],
+      Address_Set: (change, view) =>
+        oldAndNewRows(change).flatMap((set) =>
+          isLearnedSet(set) || view.icSbIndexes.addressSetByName.has(set.name) ? [set.name] : [],
+        ),
+      Port_Group: (change) => oldAndNewRows(change).flatMap(({ name }) => listPortGroupSetNames(name)),
+    },
+    sb: {
+      Address_Set: (change, view) =>
+        oldAndNewRows(change).some(
+          ({ name, options }) => options.has("ic-adv") || view.icSbIndexes.addressSetByName.has(name),
+        )
+          ? oldAndNewRows(change).map(({ name }) => name)
+          : [],
+    },
+    icSb: { Address_Set: (change) => oldAndNewRows(change).map(({ name }) => name) },
+  },
+  *keys(view) {
+    for (const set of view.sb.Address_Set) if (set.options.has("ic-adv")) yield set.name;
+    for (const set of view.nb.Address_Set) if (isLearnedSet(set)) yield set.name;
+    for (const name of view.icSbIndexes.addressSetByName.keys()) yield String(name);
+  },
+  plan(name, view, plan) {
+    if (view.zone === null || !view.supports("address sets")) return;
+    const known = [...view.icSbIndexes.addressSetByName.find(name)];
+    planAdvertised(
+      view,
+      plan,
+      name,
+      known.filter((set) => set.availability_zone === view.zone),
+    );
+    planLearned(
+      view,
+      plan,
+      name,
+      known.filter((set) => set.availability_zone !== view.zone),
+    );
+  },
+};
+
+function isLearnedSet(set: AddressSet): boolean {
+  return isTrue(set.external_ids.get("ic-learnt"));
+}
+
+function planAdvertised(view: ZoneView, plan: Plan, name: string, existing: readonly IcAddressSet[]): void {
+  const set = view.sbIndexes.addressSetByName.get(name);
+  const wanted = set !== undefined && isTrue(set.options.get("ic-adv"));
+  const allowed = isTrue(view.options.get("ic-as-adv"));
+  if (wanted && !allowed) {
+    plan.explain?.({
+      reason: "address-sets-not-advertised",
+      text: `address set ${name} is not made known`,
+      subject: { database: "sb", table: "Address_Set", uuid: set._uuid, name },
+    });
+  }
+  reconcileRows(view, plan, {
+    database: "icSb",
+    table: "Address_Set",
+    existing,
+    matchKeys: () => [""],
+    desired:
+      wanted && allowed
+        ? [
+            {
+              keys: [""],
+              columns: { name, availability_zone: view.zone ?? "", addresses: set.addresses },
+              why: `address-sets: SB Address_Set ${name} has ic-adv`,
+            },
+          ]
+        : [],
+    deletionReason: () => {
+      if (!wanted) return `address-sets: no SB Address_Set ${name} with options:ic-adv=true`;
+      if (allowed) return `address-sets: duplicate ISB Address_Set ${name}`;
+      const rejection: Rejection = {
+        reason: "address-sets-not-advertised",
+        decidedBy: zoneOptionRef(view, "ic-as-adv"),
+      };
+      return `address-sets: SB Address_Set ${name} is ${describeRejection(rejection)}`;
+    },
+  });
+}
+
+function planLearned(view: ZoneView, plan: Plan, name: string, sources: readonly IcAddressSet[]): void {
+  const set = view.nbIndexes.addressSetByName.get(name);
+  const desired: DesiredRow<"nb", "Address_Set">[] = [];
+  const shouldLearn = sources.length > 0 && isTrue(view.options.get("ic-as-learn"));
+  if (shouldLearn && !conflictsWithGeneratedSet(view, plan, name, sources)) {
+    if (set !== undefined && !isLearnedSet(set)) {
+      plan.explain?.({
+        reason: "own-address-set-wins",
+        text: `address set ${name} of other zones is not learnt`,
+        subject: { database: "icSb", table: "Address_Set", uuid: sources[0]?._uuid ?? "", name },
+        decidedBy: { database: "nb", table: "Address_Set", uuid: set._uuid, name },
+      });
+      return;
+    }
+    desired.push({
+      keys: [""],
+      columns: {
+        name,
+        addresses: [...new Set(sources.flatMap((source) => filterValidElements(view, plan, source)))],
+      },
+      mapKeys: { external_ids: { "ic-learnt": "true" } },
+      why: `address-sets: ISB Address_Set ${name} of other zones`,
+    });
+  }
+  reconcileRows(view, plan, {
+    database: "nb",
+    table: "Address_Set",
+    existing: set !== undefined && isLearnedSet(set) ? [set] : [],
+    matchKeys: () => [""],
+    desired,
+    deletionReason: () => `address-sets: ${describeRemoval(view, name, sources)}`,
+  });
+}
+
+/** Explains why a learned address set is removed. */
+function describeRemoval(view: ZoneView, name: string, sources: readonly IcAddressSet[]): string {
+  // Sets of other zones are not replicated while learning is off, so the option is checked first.
+  if (!isTrue(view.options.get("ic-as-learn"))) {
+    const rejection: Rejection = {
+      reason: "address-sets-not-learned",
+      decidedBy: zoneOptionRef(view, "ic-as-learn"),
+    };
+    return `Address_Set ${name} is ${describeRejection(rejection)}`;
+  }
+  if (sources.length === 0) return `no other zone advertises Address_Set ${name}`;
+  const verdict = describeRejection({ reason: "address-set-name-taken" });
+  return `ISB Address_Set ${name} is ${verdict} (${describeGeneratedSet(view, name)})`;
+}
+
+/**
+ * Whether northd makes, or has made, an SB set of this name of its own accord: one that we learnt would take
+ * its place in every ACL that names it.
+ *
+ * Of a set that is learnt northd makes one too. So one that is there says something only while nothing is
+ * learnt; it may be the rest of one that was in NB a moment ago, and then its end comes with northd's next
+ * turn, and feeds the unit.
+ */
+function conflictsWithGeneratedSet(
+  view: ZoneView,
+  plan: Plan,
+  name: string,
+  sources: readonly IcAddressSet[],
+): boolean {
+  const subject: RowRef = { database: "icSb", table: "Address_Set", uuid: sources[0]?._uuid ?? "", name };
+  const reason = "address-set-name-taken";
+  const from = describeGeneratedSet(view, name);
+  if (from !== null) {
+    plan.reject({ reason, text: `address set ${name} of other zones is not learnt: ${from}`, subject });
+    return true;
+  }
+  const generated = view.sbIndexes.addressSetByName.get(name);
+  if (generated === undefined || view.nbIndexes.addressSetByName.has(name)) return false;
+  const diagnostic = {
+    reason,
+    text: `address set ${name} of other zones is not learnt: there is one of that name in SB, which northd made of its own accord`,
+    subject,
+    decidedBy: { database: "sb", table: "Address_Set", uuid: generated._uuid, name },
+  } as const;
+  plan.explain?.(diagnostic);
+  plan.finding?.(diagnostic);
+  return true;
+}
+
+/** Elements that are shown in a warning. */
+const MAX_LISTED_ELEMENTS = 3;
+
+/** Returns the elements to learn from another zone's set. Strict mode removes invalid elements. */
+function filterValidElements(
+  view: ZoneView,
+  plan: Plan,
+  { _uuid: uuid, name, availability_zone, addresses }: IcAddressSet,
+): readonly string[] {
+  if (!isStrict(view)) return addresses;
+  const good = addresses.filter(isAddressSetElement);
+  if (good.length === addresses.length) return good;
+  const bad = addresses.filter((one) => !isAddressSetElement(one));
+  const zone = view.icSb.Availability_Zone.get(availability_zone)?.name ?? "";
+  const shown = bad.slice(0, MAX_LISTED_ELEMENTS).map((one) => JSON.stringify(one.slice(0, 40)));
+  const more = bad.length > MAX_LISTED_ELEMENTS ? ` and ${bad.length - MAX_LISTED_ELEMENTS} more` : "";
+  plan.reject({
+    reason: "address-set-element",
+    text: `address set ${name} of zone ${zone}: ${shown.join(", ")}${more} can't be in an address set, and ${bad.length === 1 ? "is" : "are"} left out`,
+    subject: { database: "icSb", table: "Address_Set", uuid, name },
+  });
+  return good;
+}

@@ -1,0 +1,118 @@
+/**
+ * A zone that was renamed while no controller ran: its new name gets a row of its own in the global database,
+ * and the row of the former name still holds its gateways and ports, whose names are unique there. Nothing
+ * tells that row from another zone's for certain, so it is for the administrator to say; until then what was
+ * learned stays.
+ */
+import type { Uuid } from "ovsdb-client-ts";
+import type { Diagnostic, TransitPort, ZoneView } from "#core/model/index";
+import { joinKey, memoizePerPass, resolveTransitPort, summarizeNames } from "#core/model/index";
+import type { Plan } from "#core/reconcile/index";
+import type { AvailabilityZone } from "#core/schema/ic-sb";
+import type { LogicalRouter } from "#core/schema/nb";
+
+/** A zone without a name takes no part. */
+export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
+  const uuid = nb.NB_Global.first()?._uuid ?? "";
+  const summary = "NB_Global.name is empty: this availability zone takes no part";
+  return {
+    reason: UNNAMED_ZONE_REASON,
+    text: `${summary}; give it a name: ovn-nbctl set NB_Global . name=NAME`,
+    summary,
+    subject: { database: "nb", table: "NB_Global", uuid, name: "" },
+  };
+}
+
+/** What is this zone's and belongs to another row. */
+export interface FormerZone {
+  readonly row: AvailabilityZone;
+  /** Names, in order. */
+  readonly gateways: readonly string[];
+  readonly ports: readonly string[];
+}
+
+export const UNNAMED_ZONE_REASON = "no-zone-name";
+export const FORMER_ZONE_REASON = "former-zone-holds-rows";
+
+/** The row that holds most of what is this zone's; null if none does. */
+export function findFormerZone(view: ZoneView): FormerZone | null {
+  if (view.identity.name === "") return null;
+  const owned = new Map<Uuid, { gateways: string[]; ports: string[] }>();
+  const getEntry = (zone: Uuid) => {
+    const known = owned.get(zone) ?? { gateways: [], ports: [] };
+    owned.set(zone, known);
+    return known;
+  };
+  for (const [zone, names] of view.listOwnGatewaysByZone())
+    if (zone !== view.zone) for (const name of names) getEntry(zone).gateways.push(name);
+  for (const binding of view.icSb.Port_Binding) {
+    if (binding.availability_zone !== view.zone && resolveTransitPort(view, binding) !== undefined)
+      getEntry(binding.availability_zone).ports.push(binding.logical_port);
+  }
+  const count = ([, { gateways, ports }]: [Uuid, { gateways: string[]; ports: string[] }]) =>
+    gateways.length + ports.length;
+  const [largest] = [...owned].sort((a, b) => count(b) - count(a) || (a[0] < b[0] ? -1 : 1));
+  const row = largest === undefined ? undefined : view.icSb.Availability_Zone.get(largest[0]);
+  if (largest === undefined || row === undefined) return null;
+  return { row, gateways: largest[1].gateways.sort(), ports: largest[1].ports.sort() };
+}
+
+/** A router's ports on a transit switch that another row holds: by these it goes on learning. */
+export const listFormerZonePorts = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
+    const bindings = view.icSbIndexes.portByRouterAndSwitch.find(joinKey(router._uuid, transitSwitch));
+    return bindings.flatMap((binding) =>
+      binding.availability_zone === view.zone ? [] : (resolveTransitPort(view, binding) ?? []),
+    );
+  },
+);
+
+/** Warns if another row holds what is this zone's. */
+export function warnAboutFormerZone(view: ZoneView, plan: Plan): void {
+  const former = findFormerZone(view);
+  if (former !== null) plan.warn(describeFormerZone(view, former));
+}
+
+export function describeFormerZone(view: ZoneView, { row, gateways, ports }: FormerZone): Diagnostic {
+  const { name } = view.identity;
+  const owned = [...summarizeNames("gateway", gateways), ...summarizeNames("port", ports)].join(" and ");
+  const summary =
+    `this zone is called ${name} now, and the Availability_Zone row of ${row.name} still holds its ${owned}: ` +
+    `they can't be registered again, and what was learned is kept as it is`;
+  const { advice, command } = suggestFormerZoneFix(view, row);
+  return {
+    reason: FORMER_ZONE_REASON,
+    text: `${summary}. ${advice}: ${command.map(quoteShellWord).join(" ")}`,
+    summary,
+    subject: { database: "icSb", table: "Availability_Zone", uuid: row._uuid, name: row.name },
+  };
+}
+
+/** What to do about it: when that is right, and the command's words. */
+export function suggestFormerZoneFix(
+  view: ZoneView,
+  row: AvailabilityZone,
+): { readonly advice: string; readonly command: readonly string[] } {
+  const { name } = view.identity;
+  const nameOwner = view.icSbIndexes.zoneByName.get(name);
+  if (view.zone === null && nameOwner !== undefined)
+    return {
+      advice:
+        `${name} is another zone's name (Availability_Zone ${nameOwner._uuid}): this zone takes no part until it has a name of its own, ` +
+        `its former one for example`,
+      command: ["ovn-nbctl", "set", "NB_Global", ".", `name=${row.name}`],
+    };
+  // A row that holds something can't just be destroyed.
+  const emptied =
+    view.zone !== null && view.zoneOwnsRows(view.zone) ? `: delete what belongs to ${name} there, then` : "";
+  const destroy = view.zone === null ? [] : ["destroy", "Availability_Zone", name, "--"];
+  return {
+    advice: `If ${row.name} is this zone's former name, give the row the new one${emptied}`,
+    command: ["ovn-ic-sbctl", ...destroy, "set", "Availability_Zone", row.name, `name=${name}`],
+  };
+}
+
+/** A word of a shell's line. */
+function quoteShellWord(word: string): string {
+  return /^[\w.:=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}

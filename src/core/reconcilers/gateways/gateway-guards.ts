@@ -1,0 +1,218 @@
+/** Which tunnel addresses another zone's gateway may have here, and how many gateways a zone. */
+import type { Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
+import {
+  addressKey,
+  getZoneFilter,
+  isColumnChanged,
+  isStrict,
+  isTrue,
+  memoizePerPass,
+  oldAndNewRows,
+  zoneOptionRef,
+} from "#core/model/index";
+import type { Address } from "#core/net/prefix";
+import { isLoopback, isUnicast, parseAddress, unmapIpv4 } from "#core/net/prefix";
+import { prefixListMatches } from "#core/net/prefix-list";
+import type { Plan } from "#core/reconcile/index";
+import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
+import type { Chassis } from "#core/schema/sb";
+import { Quota } from "../shared/quota.ts";
+import type { Rejection } from "../shared/rejection.ts";
+import { warnInvalidFilterEntries } from "../shared/rejection.ts";
+
+export const ENCAP_FILTER_OPTION = "ic-encap-filter";
+
+export const GATEWAY_QUOTA = new Quota<Gateway>({
+  resource: "gateways",
+  option: "ic-max-gateways",
+  countRows: (view, zone) => view.icSbIndexes.gatewayByZone.count(zone),
+  listRows: (view, zone) => view.icSbIndexes.gatewayByZone.find(zone),
+  identityColumns: ["name"],
+  isImported: (view, { name }) => {
+    const chassis = view.sbIndexes.chassisByName.get(name);
+    return chassis !== undefined && isRemoteChassis(chassis);
+  },
+});
+
+/**
+ * Whether a chassis stands for another zone's gateway. One that is a gateway here is not, whatever else it is
+ * said to be.
+ */
+export function isRemoteChassis({ other_config: config }: Pick<Chassis, "other_config">): boolean {
+  return isTrue(config.get("is-remote")) && !isTrue(config.get("is-interconn"));
+}
+
+/**
+ * Checks an encap of a remote gateway and reports any problem with its IP. Returns null if allowed. Outside
+ * strict mode an invalid or duplicate IP is accepted with a warning, unless SB would reject the row.
+ */
+export function checkTunnelAddress(
+  view: ZoneView,
+  plan: Plan,
+  encap: TunnelEndpoint,
+  subject: RowRef,
+): Rejection | null {
+  const describe = ({ reason, text, decidedBy }: EncapProblem, outcome: string): Diagnostic => ({
+    reason,
+    text: `Gateway ${subject.name} of another zone: tunnel address ${encap.ip} (${encap.type}) ${text}${outcome}`,
+    subject,
+    ...(decidedBy === undefined ? {} : { decidedBy }),
+  });
+  const problem = findEncapProblem(view, encap);
+  const isRejected = problem !== null && (isStrict(view) || collidesWithLocalEncap(view, encap));
+  const rejection = isRejected ? problem : findFilterProblem(view, plan, encap);
+  if (rejection === null) {
+    if (problem !== null) plan.warn(describe(problem, ""));
+    return null;
+  }
+  const diagnostic = describe(rejection, ", it is left out");
+  plan.reject(diagnostic);
+  return diagnostic;
+}
+
+/** A problem with an encap IP. `text` completes the sentence "tunnel address IP (TYPE) ...". */
+type EncapProblem = Pick<Diagnostic, "reason" | "text" | "decidedBy">;
+
+function findEncapProblem(view: ZoneView, encap: TunnelEndpoint): EncapProblem | null {
+  const address = parseAddress(encap.ip);
+  // Single-host labs run their tunnels over loopback addresses.
+  if (address === null || !(isUnicast(address) || (isLoopback(address) && !isStrict(view))))
+    return { reason: "encap-ip-invalid", text: "can be no host's" };
+  const owner = indexLocalTunnelAddresses(view).get(addressKey(encap.ip));
+  if (owner !== undefined)
+    return {
+      reason: "encap-ip-taken",
+      text: `is that of this zone's chassis ${owner.name}`,
+      decidedBy: { database: "sb", table: "Chassis", uuid: owner._uuid, name: owner.name },
+    };
+  const other = findCanonicalDuplicate(view, encap);
+  if (other === undefined) return null;
+  return {
+    reason: "encap-ip-taken",
+    text: `is that of gateway ${other.gateway_name}, written in another way`,
+    decidedBy: { database: "icSb", table: "Encap", uuid: other._uuid, name: other.ip },
+  };
+}
+
+/** Returns whether a local chassis has the same type and IP, which violates the unique index of SB Encap. */
+function collidesWithLocalEncap(view: ZoneView, { type, ip }: TunnelEndpoint): boolean {
+  return view.sbIndexes.encapByAddress
+    .find(addressKey(ip))
+    .filter((encap) => encap.type === type && encap.ip === ip)
+    .some((encap) =>
+      view.sbIndexes.chassisByEncap.find(encap._uuid).some((chassis) => !isRemoteChassis(chassis)),
+    );
+}
+
+function findFilterProblem(view: ZoneView, plan: Plan, { ip }: TunnelEndpoint): EncapProblem | null {
+  if (passesEncapFilter(view, plan, parseAddress(ip))) return null;
+  return {
+    reason: "encap-filter",
+    text: `is not in NB_Global.options:${ENCAP_FILTER_OPTION}`,
+    decidedBy: zoneOptionRef(view, ENCAP_FILTER_OPTION),
+  };
+}
+
+/**
+ * Who has a tunnel address as everybody writes it, if this one is written otherwise. The server keeps two
+ * gateways from having one address only if both write it alike; here one could take the other's place.
+ */
+function findCanonicalDuplicate(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap | undefined {
+  const key = addressKey(ip);
+  return key === ip ? undefined : findExactEncaps(view, { type, ip: key })[0];
+}
+
+type TunnelEndpoint = Pick<IcEncap, "type" | "ip">;
+
+/** Who has a tunnel address of the global database, written exactly so. */
+function findExactEncaps(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap[] {
+  return [...view.icSbIndexes.encapByAddress.find(addressKey(ip))].filter(
+    (encap) => encap.type === type && encap.ip === ip,
+  );
+}
+
+function passesEncapFilter(view: ZoneView, plan: Plan, address: Address | null): boolean {
+  const filter = getZoneFilter(view, ENCAP_FILTER_OPTION);
+  warnInvalidFilterEntries(plan, filter);
+  if (!filter.list.exists) return true;
+  if (address === null) return false;
+  const plain = unmapIpv4(address);
+  return prefixListMatches(filter.list, { ...plain, length: plain.family === 4 ? 32 : 128 });
+}
+
+/** The tunnel addresses of this zone's chassis, whatever their type, in canonical text. */
+const indexLocalTunnelAddresses = memoizePerPass((view: ZoneView): ReadonlyMap<string, Chassis> => {
+  const owners = new Map<string, Chassis>();
+  for (const chassis of view.sb.Chassis) {
+    if (isRemoteChassis(chassis)) continue;
+    for (const uuid of chassis.encaps) {
+      const encap = view.sb.Encap.get(uuid);
+      if (encap !== undefined) owners.set(addressKey(encap.ip), chassis);
+    }
+  }
+  return owners;
+});
+
+/** The gateways of the global database that have one of these tunnel addresses. */
+export function findGatewaysByTunnelAddress(
+  view: ZoneView,
+  encaps: readonly Pick<IcEncap, "ip">[],
+): string[] {
+  return encaps.flatMap(({ ip }) =>
+    view.icSbIndexes.encapByAddress
+      .find(addressKey(ip))
+      .flatMap((encap) => view.icSbIndexes.gatewayByEncap.find(encap._uuid).map(({ name }) => name)),
+  );
+}
+
+/** The gateways about which a chassis decides by its tunnel addresses. */
+export function findGatewaysAffectedByChassis(view: ZoneView, change: RowChange<Chassis>): string[] {
+  if (!isColumnChanged(change, "encaps") && !isColumnChanged(change, "other_config")) return [];
+  const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);
+  return findGatewaysByTunnelAddress(
+    view,
+    uuids.flatMap((uuid) => view.sb.Encap.get(uuid) ?? []),
+  );
+}
+
+/**
+ * Whether a chassis may be made known with a tunnel address: no two gateways have the same one in the global
+ * database, and the server refuses all of a gateway if another zone's has one of its addresses.
+ */
+export function isTunnelEndpointFree(
+  view: ZoneView,
+  plan: Plan,
+  { type, ip }: TunnelEndpoint,
+  chassis: Chassis,
+): boolean {
+  const holder = findExactEncaps(view, { type, ip })
+    .flatMap((encap) => view.icSbIndexes.gatewayByEncap.find(encap._uuid))
+    .find((gateway) => !view.isOwnRow(gateway));
+  if (holder === undefined) return true;
+  plan.reject({
+    reason: "encap-ip-taken",
+    text: `Chassis ${chassis.name}: another zone's gateway ${holder.name} has its tunnel address ${ip} (${type}), it is not made known`,
+    subject: { database: "icSb", table: "Gateway", uuid: holder._uuid, name: holder.name },
+    decidedBy: { database: "sb", table: "Chassis", uuid: chassis._uuid, name: chassis.name },
+  });
+  return false;
+}
+
+/** The chassis that have one of these tunnel addresses. */
+export function findChassisByTunnelAddress(view: ZoneView, encaps: readonly Pick<IcEncap, "ip">[]): string[] {
+  return encaps.flatMap(({ ip }) =>
+    view.sbIndexes.encapByAddress
+      .find(addressKey(ip))
+      .flatMap((encap) => view.sbIndexes.chassisByEncap.find(encap._uuid).map(({ name }) => name)),
+  );
+}
+
+/** The chassis about which a gateway decides by its tunnel addresses. */
+export function findChassisAffectedByGateway(view: ZoneView, change: RowChange<Gateway>): string[] {
+  if (!isColumnChanged(change, "encaps") && !isColumnChanged(change, "availability_zone")) return [];
+  const uuids = oldAndNewRows(change).flatMap((row) => [...row.encaps]);
+  return findChassisByTunnelAddress(
+    view,
+    uuids.flatMap((uuid) => view.icSb.Encap.get(uuid) ?? []),
+  );
+}

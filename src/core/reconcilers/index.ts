@@ -1,0 +1,18 @@
+/** What should exist, kind by kind, and the rows that this needs. What others may use of it. */
+
+export {
+  describeFormerZone,
+  describeUnnamedZone,
+  FORMER_ZONE_REASON,
+  findFormerZone,
+  suggestFormerZoneFix,
+  UNNAMED_ZONE_REASON,
+} from "./availability-zone/former-zone.ts";
+export { findGatewayMisconfiguration } from "./ports/port-misconfiguration.ts";
+export { CONTROLLER_RULES, RECONCILERS } from "./registry.ts";
+export { listAdvertisablePrefixes } from "./routes/advertised-routes.ts";
+export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
+export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";
+export { ROUTE_QUOTA } from "./routes/route-guards.ts";
+export type { Rejection } from "./shared/rejection.ts";
+export type { RuleEvaluation } from "./shared/rules.ts";

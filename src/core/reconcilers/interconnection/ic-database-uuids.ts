@@ -1,0 +1,52 @@
+/**
+ * Notes in the zone's own database which interconnection it belongs to: without that a controller can't tell
+ * a database that was made anew from one in which everything was deleted. One unit each.
+ */
+import type { ZoneView } from "#core/model/index";
+import { IC_NB_UUID_KEY, IC_SB_UUID_KEY } from "#core/model/index";
+import type { Plan, Reconciler } from "#core/reconcile/index";
+import { ALL_KEYS, updateRow } from "#core/reconcile/index";
+
+export const icNbUuidReconciler: Reconciler = {
+  name: "interconnection-northbound",
+  writes: ["nb"],
+  dependsOnLeader: false,
+  watches: {
+    // Ports tell whether all is there again: before they are known whole, nothing is noted.
+    nb: { NB_Global: () => ALL_KEYS, Logical_Switch_Port: () => [] },
+    icNb: { IC_NB_Global: () => ALL_KEYS },
+  },
+  keys: () => [""],
+  plan(_key, view, plan) {
+    const isFirst = view.nb.NB_Global.first()?.external_ids.has(IC_SB_UUID_KEY) === false;
+    recordUuids(view, plan, {
+      [IC_NB_UUID_KEY]: getIcNbUuid(view),
+      ...(isFirst ? { [IC_SB_UUID_KEY]: getIcSbUuid(view) } : {}),
+    });
+  },
+};
+
+/** Planned last, where it is another one than noted: what did not come back has to be gone before. */
+export const icSbUuidReconciler: Reconciler = {
+  name: "interconnection-southbound",
+  writes: ["nb"],
+  dependsOnLeader: false,
+  runsLast: true,
+  watches: { nb: { NB_Global: () => ALL_KEYS }, icSb: { IC_SB_Global: () => ALL_KEYS } },
+  keys: () => [""],
+  plan: (_key, view, plan) => recordUuids(view, plan, { [IC_SB_UUID_KEY]: getIcSbUuid(view) }),
+};
+
+const getIcNbUuid = ({ icNb }: ZoneView) => icNb.IC_NB_Global.first()?._uuid;
+const getIcSbUuid = ({ icSb }: ZoneView) => icSb.IC_SB_Global.first()?._uuid;
+
+function recordUuids(view: ZoneView, plan: Plan, uuids: Readonly<Record<string, string | undefined>>): void {
+  const zone = view.nb.NB_Global.first();
+  const known = Object.entries(uuids).flatMap(([key, uuid]) => (uuid === undefined ? [] : [[key, uuid]]));
+  if (view.zone === null || zone === undefined || known.length === 0) return;
+  updateRow(view, plan, "nb", "NB_Global", zone, {
+    columns: {},
+    mapKeys: { external_ids: Object.fromEntries(known) },
+    why: "interconnection: the zone belongs to that of these databases",
+  });
+}

@@ -1,0 +1,360 @@
+/**
+ * Ports on transit switches, the classic way: a local port of the CMS is made known in the global database,
+ * and the ports of other zones become `remote` ports here. A unit is a port's name, which is unique in each
+ * of the databases.
+ */
+import type { ChangeBatchContext, ReasonCode, RowChange, RowRef, ZoneView } from "#core/model/index";
+import {
+  findContendedTransitSwitch,
+  findLocalRouterIds,
+  findTransitSwitchOfPort,
+  icPortRef,
+  isColumnChanged,
+  isIcNbManagedPort,
+  isOptionChanged,
+  oldAndNewRows,
+  STRICT_OPTION,
+  switchPortRef,
+  symmetricDifference,
+} from "#core/model/index";
+import { hostKeys } from "#core/net/port-addresses";
+import type { DesiredRow, Plan, Reconciler } from "#core/reconcile/index";
+import { ALL_KEYS, reconcileRows, updateRow } from "#core/reconcile/index";
+import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { PortBinding } from "#core/schema/sb";
+import { createKeyListMapper } from "../shared/quota.ts";
+import { reportReclaimedRow } from "../shared/reclaim.ts";
+import {
+  findPeerRouterId,
+  getGatewayColumns,
+  listPortsAffectedByBinding,
+  listPortsOnGateway,
+  stripRedirectPrefix,
+} from "./gateway-failover.ts";
+import { namesReservedBy, PORT_QUOTA } from "./port-guards.ts";
+import { reportPortMisconfiguration } from "./port-misconfiguration.ts";
+import {
+  ADDRESS_CHECK_OPTION,
+  findRemotePortsByAddress,
+  findRemotePortsSharingAddress,
+  mayAffectAddresses,
+} from "./remote-port-addresses.ts";
+import { planRemotePort, warnPortNameTaken } from "./remote-ports.ts";
+
+const LOCAL_PORT_TYPES = new Set(["router", "switch"]);
+
+export const portBindingReconciler: Reconciler = {
+  name: "port-bindings",
+  writes: ["icSb", "nb", "sb"],
+  dependsOnLeader: false,
+  watches: {
+    nb: {
+      NB_Global: (change) =>
+        [STRICT_OPTION, ADDRESS_CHECK_OPTION, PORT_QUOTA.option].some((key) => isOptionChanged(change, key))
+          ? ALL_KEYS
+          : [],
+      Logical_Router_Port: (change, view) => [
+        ...(isColumnChanged(change, "mac") ||
+        isColumnChanged(change, "networks") ||
+        isColumnChanged(change, "name")
+          ? findRemotePortsByAddress(
+              view,
+              hostKeys(
+                oldAndNewRows(change)
+                  .filter(({ name }) => isOnTransitSwitch(view, name))
+                  .flatMap(({ mac, networks }) => [mac, ...networks]),
+              ),
+            )
+          : []),
+        ...(change.old?.name === change.new?.name
+          ? []
+          : oldAndNewRows(change).flatMap(({ name }) => [
+              ...namesReservedBy(name).filter((reserved) => view.icSbIndexes.portByName.has(reserved)),
+              ...keysForRouterPort(view, name),
+            ])),
+      ],
+      Logical_Switch_Port: (change, view) => [
+        ...oldAndNewRows(change).map((port) => port.name),
+        ...keysForPorts(view, findReplacementPorts(view, change)),
+        ...(mayAffectAddresses(change) ? findRemotePortsSharingAddress(view, oldAndNewRows(change)) : []),
+        ...findContendedTransitSwitch(view, change).flatMap((name) => keysForTransitSwitch(view, name)),
+      ],
+      Logical_Switch: keysForChangedSwitch,
+      // Another zone's port of a router that is here is one that the row of a former name holds. What may be
+      // wrong with ports is nothing while their router is switched off.
+      Logical_Router: (change, view) =>
+        change.old === null || change.new === null || isColumnChanged(change, "enabled")
+          ? oldAndNewRows(change).flatMap(({ _uuid }) =>
+              view.icSbIndexes.portByRouter.find(_uuid).map((port) => port.logical_port),
+            )
+          : [],
+    },
+    sb: {
+      Encap: (change, view) =>
+        oldAndNewRows(change).flatMap((encap) => [
+          ...listPortsOnGateway(view, encap.chassis_name),
+          ...view.sbIndexes.portByEncap.find(encap._uuid).flatMap((port) => keysForSbBinding(view, port)),
+        ]),
+      Port_Binding: (change, view) => oldAndNewRows(change).flatMap((port) => keysForSbBinding(view, port)),
+      Datapath_Binding: (change, view) =>
+        oldAndNewRows(change).flatMap((datapath) =>
+          [...view.sbIndexes.portByDatapath.find(datapath._uuid)].flatMap((port) =>
+            keysForSbBinding(view, port),
+          ),
+        ),
+      Chassis: (change, view) => {
+        // The latter is looked at to see what may be wrong with ports.
+        if (!isColumnChanged(change, "name") && !isColumnChanged(change, "other_config")) return [];
+        return oldAndNewRows(change).flatMap((chassis) => [
+          ...listPortsOnGateway(view, chassis.name),
+          ...view.sbIndexes.portByChassis.find(chassis._uuid).flatMap((port) => keysForSbBinding(view, port)),
+        ]);
+      },
+    },
+    icNb: {
+      Transit_Switch: (change, view) => {
+        if (change.old?.name === change.new?.name) return [];
+        return oldAndNewRows(change).flatMap(({ name }) => keysForTransitSwitch(view, name));
+      },
+      // A port that INB asks for takes no place.
+      Transit_Switch_Port: (change, view) =>
+        oldAndNewRows(change).flatMap(({ name }) => {
+          const binding = view.icSbIndexes.portByName.get(name);
+          return [name, ...keysForPorts(view, PORT_QUOTA.findReplacements(view, binding))];
+        }),
+    },
+    icSb: {
+      // Whatever gateway another zone says that it is of.
+      Encap: (change, view) =>
+        oldAndNewRows(change).flatMap((encap) => [
+          ...listPortsOnGateway(view, encap.gateway_name),
+          ...view.icSbIndexes.gatewayByEncap
+            .find(encap._uuid)
+            .flatMap(({ name }) => listPortsOnGateway(view, name)),
+          ...view.icSbIndexes.portByEncap.find(encap._uuid).map((port) => port.logical_port),
+        ]),
+      // A port counts only with a gateway of its own zone, and is reached by an encapsulation of that
+      // gateway.
+      Gateway: (change, view) =>
+        (["name", "availability_zone", "encaps"] as const).some((column) => isColumnChanged(change, column))
+          ? oldAndNewRows(change).flatMap(({ name }) => listPortsOnGateway(view, name))
+          : [],
+      Port_Binding: (change, view, batch) => [
+        ...oldAndNewRows(change).map((port) => port.logical_port),
+        ...keysForPorts(view, ...PORT_QUOTA.findRowsAffectedByChange(view, change, batch)),
+      ],
+    },
+  },
+  *keys(view) {
+    for (const port of view.icSb.Port_Binding) yield port.logical_port;
+    for (const name of view.nbIndexes.switchByTransitSwitch.keys())
+      yield* listLocalPortNames(view, String(name));
+  },
+  plan(name, view, plan) {
+    if (view.zone === null) return;
+    if (view.pendingPorts.has(name)) return plan.waitForRows();
+    const port = view.nbIndexes.switchPortByName.get(name);
+    const binding = view.icSbIndexes.portByName.get(name);
+    if (isIcNbManagedPort(view, name, binding)) return;
+    if (port?.options.has("interconn-tsp")) {
+      // INB asks for it no more: the switch port is about to go too.
+      if (binding?.availability_zone === view.zone)
+        deleteBinding(plan, binding, `port-bindings: no INB Transit_Switch_Port ${name}`);
+      return;
+    }
+    const transitSwitch = port && findTransitSwitchOfPort(view, port);
+    if (port !== undefined && transitSwitch !== undefined && LOCAL_PORT_TYPES.has(port.type)) {
+      planLocalPort(view, plan, port, transitSwitch, binding);
+      return;
+    }
+    const foreign = binding !== undefined && binding.availability_zone !== view.zone;
+    if (!foreign)
+      deleteBinding(
+        plan,
+        binding,
+        `port-bindings: no port ${name} of this zone on ${binding?.transit_switch}`,
+      );
+    planRemotePort(view, plan, { port, transitSwitch }, foreign ? binding : undefined);
+  },
+};
+
+const keysForPorts = createKeyListMapper((_, port: IcPortBinding) => [port.logical_port]);
+
+/** The ports of another zone that may take the place of one that somebody has removed here. */
+function findReplacementPorts(
+  view: ZoneView,
+  { old, new: now }: RowChange<LogicalSwitchPort>,
+): readonly IcPortBinding[] {
+  if (old?.type !== "remote" || (now?.type === "remote" && now.name === old.name)) return [];
+  return PORT_QUOTA.findReplacements(view, view.icSbIndexes.portByName.get(old.name));
+}
+
+/** Ports that came to a switch or left it; all, if it stands for another transit switch now, or may do so. */
+function keysForChangedSwitch(
+  change: RowChange<LogicalSwitch>,
+  view: ZoneView,
+  batch: ChangeBatchContext,
+): string[] {
+  const names = new Set(oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []));
+  if (names.size === 0) return [];
+  const [name = ""] = names;
+  const isSameTransitSwitch = [change.old, change.new].every(
+    (row) => row?.other_config.get("interconn-ts") === name,
+  );
+  const same = isSameTransitSwitch && view.nbIndexes.switchByTransitSwitch.find(name).length === 1;
+  const uuids = same
+    ? symmetricDifference(change.old?.ports, change.new?.ports)
+    : oldAndNewRows(change).flatMap((row) => [...row.ports]);
+  const rows = uuids.flatMap(
+    (uuid) =>
+      view.nb.Logical_Switch_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Switch_Port", uuid) ?? [],
+  );
+  const ports = [...rows.map((port) => port.name), ...findRemotePortsSharingAddress(view, rows)];
+  return same ? ports : [...ports, ...[...names].flatMap((one) => keysForTransitSwitch(view, one))];
+}
+
+/**
+ * The local switch ports that what SB says about a port may concern: its own name, its peer, or what it is
+ * the gateway of.
+ */
+function keysForSbBinding(view: ZoneView, port: PortBinding): string[] {
+  return [...listPortsAffectedByBinding(view, port), ...keysForRouterPort(view, stripRedirectPrefix(port))];
+}
+
+/** The switch ports that lead to a router's port, as the CMS says: northd may not have said so yet. */
+function keysForRouterPort(view: ZoneView, routerPort: string): string[] {
+  return view.nbIndexes.switchPortByRouterPort.find(routerPort).map(({ name }) => name);
+}
+
+/**
+ * Whether a router's port leads to a transit switch. The addresses of others are nothing to other zones, and
+ * many ports may have the same.
+ */
+function isOnTransitSwitch(view: ZoneView, routerPort: string): boolean {
+  return view.nbIndexes.switchPortByRouterPort
+    .find(routerPort)
+    .some((port) => findTransitSwitchOfPort(view, port) !== undefined);
+}
+
+function listLocalPortNames(view: ZoneView, transitSwitch: string): string[] {
+  const switches = [...view.nbIndexes.switchByTransitSwitch.find(transitSwitch)];
+  return switches.flatMap((row) =>
+    row.ports.flatMap((uuid) => view.nb.Logical_Switch_Port.get(uuid)?.name ?? []),
+  );
+}
+
+function keysForTransitSwitch(view: ZoneView, transitSwitch: string): string[] {
+  const bindings = [...view.icSbIndexes.portBySwitch.find(transitSwitch)].map(
+    (binding) => binding.logical_port,
+  );
+  return [...listLocalPortNames(view, transitSwitch), ...bindings];
+}
+
+function planLocalPort(
+  view: ZoneView,
+  plan: Plan,
+  port: LogicalSwitchPort,
+  transitSwitch: string,
+  binding: IcPortBinding | undefined,
+): void {
+  if (binding !== undefined && !view.isOwnRow(binding)) {
+    // The row of a former name holds it: that is said of the zone.
+    if (findLocalRouterIds(view, binding).length > 0) return;
+    warnPortNameTaken(
+      plan,
+      switchPortRef(port),
+      `port ${port.name} exists in this zone and in another one: rename one of them`,
+    );
+    return;
+  }
+  if (binding !== undefined && view.isReassigned(binding)) {
+    reportReclaimedRow(view, plan, icPortRef(binding), binding, `the port is on ${transitSwitch} here`);
+  }
+  const southbound = view.sbIndexes.portByName.get(port.name);
+  reportPortMisconfiguration(view, plan, port, transitSwitch, southbound);
+  const unusable = checkSbBinding(view, port, southbound);
+  if (southbound === undefined || unusable !== null) {
+    plan.explain?.({
+      reason: unusable ?? "no-port-binding",
+      text: `port ${port.name} is not made known`,
+      subject: switchPortRef(port),
+    });
+    deleteBinding(plan, binding, `port-bindings: ${port.name}: ${unusable}`);
+    return;
+  }
+  const keptBinding = binding?.transit_switch === transitSwitch ? binding : undefined;
+  const columns = buildLocalColumns(view, port, southbound, transitSwitch);
+  const why = `port-bindings: Logical_Switch_Port ${port.name} on ${transitSwitch}`;
+  const routerId = findPeerRouterId(view, southbound);
+  const desired: DesiredRow<"icSb", "Port_Binding"> = {
+    keys: [transitSwitch],
+    columns,
+    ...(routerId === undefined ? {} : { mapKeys: { external_ids: { "router-id": routerId } } }),
+    why,
+  };
+  // No `waitForRows` goes with a new port: unlike those of datapaths, the unique indexes on ports are in every
+  // schema.
+  const key = keptBinding === undefined ? plan.tunnelKeys.allocatePortKey(transitSwitch, port.options) : null;
+  if (keptBinding === undefined && key === null) {
+    warnNoKey(plan, switchPortRef(port), transitSwitch);
+    return;
+  }
+  reconcileRows(view, plan, {
+    database: "icSb",
+    table: "Port_Binding",
+    existing: binding === undefined ? [] : [binding],
+    matchKeys: (row) => [row.transit_switch],
+    desired: [{ ...desired, initial: () => (key === null ? {} : { tunnel_key: key }) }],
+    deletionReason: (row) => `port-bindings: ${port.name} is not on ${row.transit_switch} any more`,
+  });
+  if (keptBinding !== undefined) {
+    const mapKeys = { options: { "requested-tnl-key": String(keptBinding.tunnel_key) } };
+    updateRow(view, plan, "nb", "Logical_Switch_Port", port, { columns: {}, mapKeys, why });
+  }
+}
+
+function checkSbBinding(
+  view: ZoneView,
+  port: LogicalSwitchPort,
+  southbound: PortBinding | undefined,
+): ReasonCode | null {
+  if (southbound === undefined) return "no-southbound-port-binding";
+  const needsRouterPort = port.type === "router" && !view.has("icSb", "Port_Binding", "type");
+  return needsRouterPort && !port.options.has("router-port") ? "no-router-port" : null;
+}
+
+function buildLocalColumns(
+  view: ZoneView,
+  port: LogicalSwitchPort,
+  southbound: PortBinding,
+  transitSwitch: string,
+) {
+  const isRouter = port.type === "router";
+  const peerName = southbound.options.get("peer");
+  const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
+  const bound = isRouter
+    ? view.sbIndexes.portByName.get(`cr-${peerName ?? port.options.get("router-port")}`)
+    : southbound;
+  return {
+    logical_port: port.name,
+    transit_switch: transitSwitch,
+    availability_zone: view.zone ?? "",
+    address: isRouter ? (peer?.mac[0] ?? "") : "unknown",
+    ...getGatewayColumns(view, bound),
+    type: "transit-switch-port",
+    nb_ic_uuid: view.icNbIndexes.transitSwitchByName.get(transitSwitch)?._uuid ?? null,
+  } as const;
+}
+
+function deleteBinding(plan: Plan, binding: IcPortBinding | undefined, why: string): void {
+  if (binding !== undefined) plan.delete("icSb", "Port_Binding", binding, { why });
+}
+
+function warnNoKey(plan: Plan, subject: RowRef, transitSwitch: string): void {
+  plan.warn({
+    reason: "no-free-tunnel-key",
+    text: `port ${subject.name}: no free tunnel key on ${transitSwitch}`,
+    subject,
+  });
+}

@@ -1,0 +1,120 @@
+/**
+ * The commonest mistakes with a router's port on a transit switch. None of them keeps the port from being
+ * made known, and each of them keeps packets from getting through.
+ */
+import type { Diagnostic, ReasonCode, ZoneView } from "#core/model/index";
+import { isTrue, routerPortRef, switchPortRef } from "#core/model/index";
+import type { Plan } from "#core/reconcile/index";
+import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
+import type { PortBinding } from "#core/schema/sb";
+
+interface Misconfiguration {
+  readonly reason: ReasonCode;
+  readonly text: string;
+  /** What to do about it. */
+  readonly advice?: string;
+}
+
+/** What keeps other zones from reaching a router's port, and its packets from getting there. */
+interface GatewayMisconfiguration extends Misconfiguration {
+  readonly reason:
+    | "no-southbound-port-binding"
+    | "gateway-router"
+    | "no-gateway-chassis"
+    | "gateway-not-bound"
+    | "gateway-not-interconn";
+}
+
+/** Finds what is wrong with a local port; the first of several, for the others may follow from it. */
+export function reportPortMisconfiguration(
+  view: ZoneView,
+  plan: Plan,
+  port: LogicalSwitchPort,
+  transitSwitch: string,
+  southbound: PortBinding | undefined,
+): void {
+  if (plan.finding === null || port.type !== "router") return;
+  const name = port.options.get("router-port");
+  const routerPort = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
+  const misconfiguration =
+    routerPort === undefined
+      ? describeMissingRouterPort(name)
+      : findGatewayMisconfiguration(view, routerPort, southbound !== undefined);
+  if (misconfiguration === null) return;
+  const where =
+    routerPort === undefined ? `port ${port.name}` : describeRouterPort(view, routerPort, port.name);
+  const { reason, text, advice } = misconfiguration;
+  const summary = `${where} on ${transitSwitch}: ${text}`;
+  plan.finding(
+    prefixWithZone(view, {
+      reason,
+      text: advice === undefined ? summary : `${summary}: ${advice}`,
+      summary,
+      subject: switchPortRef(port),
+      ...(routerPort === undefined ? {} : { decidedBy: routerPortRef(routerPort) }),
+    }),
+  );
+}
+
+/** A note that says which zone it is about. */
+export function prefixWithZone(view: ZoneView, diagnostic: Diagnostic): Diagnostic {
+  const { text, summary = text } = diagnostic;
+  return { ...diagnostic, text: `zone ${view.zoneName || view.identity.name}: ${text}`, summary };
+}
+
+function describeRouterPort(view: ZoneView, routerPort: LogicalRouterPort, switchPort: string): string {
+  const router = view.nbIndexes.routerByPort.get(routerPort._uuid)?.name ?? "?";
+  return `router ${router}, port ${routerPort.name} (${routerPort.networks.join(" ")}) behind ${switchPort}`;
+}
+
+function describeMissingRouterPort(name: string | undefined): Misconfiguration {
+  return name === undefined
+    ? { reason: "no-router-port", text: "options:router-port is not set: no router is behind it" }
+    : {
+        reason: "router-port-missing",
+        text: `options:router-port is ${name}, and no router has a port of that name`,
+      };
+}
+
+/** @param bound whether northd knows the switch's port */
+export function findGatewayMisconfiguration(
+  view: ZoneView,
+  routerPort: LogicalRouterPort,
+  bound: boolean,
+): GatewayMisconfiguration | null {
+  const { name } = routerPort;
+  if (!bound)
+    return {
+      reason: "no-southbound-port-binding",
+      text: "there is no SB Port_Binding for it",
+      advice: "does ovn-northd run?",
+    };
+  const router = view.nbIndexes.routerByPort.get(routerPort._uuid);
+  // northd then leaves out all of its ports, and their gateways have nothing to do with that.
+  if (router?.enabled === false) return null;
+  if (router?.options.has("chassis") === true)
+    return {
+      reason: "gateway-router",
+      text: "it is on a gateway router (options:chassis), whose ports have no gateway chassis, so that no other zone can reach it",
+    };
+  const gateway = view.sbIndexes.portByName.get(`cr-${name}`);
+  if (gateway === undefined)
+    return {
+      reason: "no-gateway-chassis",
+      text: "it has no gateway chassis, so that no other zone can reach it",
+      advice: `ovn-nbctl lrp-set-gateway-chassis ${name} CHASSIS`,
+    };
+  const chassis = gateway.chassis === null ? undefined : view.sb.Chassis.get(gateway.chassis);
+  if (chassis === undefined)
+    return {
+      reason: "gateway-not-bound",
+      text: "none of its gateway chassis has taken it, so that no other zone can reach it",
+      advice: "are they there (ovn-sbctl show)?",
+    };
+  if (isTrue(chassis.other_config.get("is-interconn"))) return null;
+  return {
+    reason: "gateway-not-interconn",
+    text: `its gateway chassis ${chassis.name} is not made known to other zones`,
+    advice: "there, ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true",
+  };
+}

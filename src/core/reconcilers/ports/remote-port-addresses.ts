@@ -1,0 +1,124 @@
+/** Addresses of ports of other zones: what may be one, and whose it is here already. */
+import type { RowChange, ZoneView } from "#core/model/index";
+import {
+  icPortRef,
+  isColumnChanged,
+  isOptionChanged,
+  isStrict,
+  isTrue,
+  listLocalPortAddresses,
+  memoizePerPass,
+  zoneOptionRef,
+} from "#core/model/index";
+import { hostKeys, parsePortAddressesStrict } from "#core/net/port-addresses";
+import type { Plan } from "#core/reconcile/index";
+import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Rejection } from "../shared/rejection.ts";
+
+/** Characters of an address that are taken: some hundred IP addresses. */
+const MAX_ADDRESS_CHARS = 4096;
+const MAX_LOGGED_ADDRESS_CHARS = 80;
+
+/** Whether a port of another zone that has an address of a port here is refused. */
+export const ADDRESS_CHECK_OPTION = "ic-port-address-check";
+
+/**
+ * Returns the `addresses` of the switch port for a remote port. Strict mode replaces anything but a MAC
+ * followed by IP addresses with `unknown`, so that northd does not act on keywords such as `dynamic`.
+ */
+export function sanitizeRemoteAddresses(view: ZoneView, plan: Plan, binding: IcPortBinding): string[] {
+  const { address, logical_port: name, transit_switch: on } = binding;
+  if (address === "") return [];
+  if (address === "unknown" || !isStrict(view)) return [address];
+  if (address.length <= MAX_ADDRESS_CHARS && parsePortAddressesStrict(address) !== null) return [address];
+  const shown =
+    address.length > MAX_LOGGED_ADDRESS_CHARS ? `${address.slice(0, MAX_LOGGED_ADDRESS_CHARS)}…` : address;
+  plan.reject({
+    reason: "port-address-invalid",
+    text: `port ${name} of another zone on ${on}: its address ${JSON.stringify(shown)} is not understood, and taken for unknown`,
+    subject: icPortRef(binding),
+  });
+  return ["unknown"];
+}
+
+/** Checks another zone's port for an address conflict on a switch. Returns null if the port is allowed. */
+export function checkPortAddress(
+  view: ZoneView,
+  plan: Plan,
+  binding: IcPortBinding,
+  on: LogicalSwitch,
+): Rejection | null {
+  const conflict = findAddressConflict(view, binding, on);
+  if (conflict === null) return null;
+  const shouldReject = isTrue(view.options.get(ADDRESS_CHECK_OPTION));
+  const { port, address } = conflict;
+  const diagnostic = {
+    reason: "port-address-taken",
+    text:
+      `port ${binding.logical_port} of another zone on ${binding.transit_switch} has the address ${address} of ${port.name} here` +
+      (shouldReject
+        ? " and is left out"
+        : `: one of them must change (NB_Global.options:${ADDRESS_CHECK_OPTION}=true leaves such ports out)`),
+    subject: icPortRef(binding),
+    decidedBy: { database: "nb", table: "Logical_Switch_Port", uuid: port._uuid, name: port.name },
+  } as const;
+  if (shouldReject) plan.reject(diagnostic);
+  else plan.warn(diagnostic);
+  return shouldReject
+    ? { reason: diagnostic.reason, decidedBy: zoneOptionRef(view, ADDRESS_CHECK_OPTION) }
+    : null;
+}
+
+/** The first port here with an address, by its switch: all transit switches may have the same subnet. */
+const indexAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
+  const routerPorts = view.nbIndexes.routerPortByAddress.find(key);
+  const ports = [
+    ...view.nbIndexes.localPortByAddress.find(key),
+    ...routerPorts.flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name)),
+  ];
+  return new Map(ports.reverse().map((port) => [view.nbIndexes.switchByPort.get(port._uuid)?._uuid, port]));
+});
+
+function findAddressConflict(
+  view: ZoneView,
+  { address }: IcPortBinding,
+  on: LogicalSwitch,
+): { readonly port: LogicalSwitchPort; readonly address: string } | null {
+  for (const key of hostKeys([address])) {
+    const port = indexAddressOwners(view, key).get(on._uuid);
+    if (port !== undefined) return { port, address: key };
+  }
+  return null;
+}
+
+/** The ports of other zones that have one of some addresses. */
+export function findRemotePortsByAddress(view: ZoneView, addresses: readonly string[]): string[] {
+  return addresses.flatMap((key) =>
+    view.icSbIndexes.portByAddress
+      .find(key)
+      .flatMap((binding) => (binding.availability_zone === view.zone ? [] : [binding.logical_port])),
+  );
+}
+
+/** The ports of other zones that may have an address of one of this zone's, as it was or is. */
+export function findRemotePortsSharingAddress(view: ZoneView, ports: readonly LogicalSwitchPort[]): string[] {
+  const addresses = ports.flatMap((port) => {
+    const name = port.type === "router" ? port.options.get("router-port") : undefined;
+    const routerPort = name === undefined ? undefined : view.nbIndexes.routerPortByName.get(name);
+    return [
+      ...listLocalPortAddresses(port),
+      ...(routerPort === undefined ? [] : hostKeys([routerPort.mac, ...routerPort.networks])),
+    ];
+  });
+  return findRemotePortsByAddress(view, addresses);
+}
+
+/** Whether a change of a switch port may be one of its addresses. */
+export function mayAffectAddresses(change: RowChange<LogicalSwitchPort>): boolean {
+  return (
+    isColumnChanged(change, "addresses") ||
+    isColumnChanged(change, "type") ||
+    isOptionChanged(change, "router-port")
+  );
+}

@@ -1,0 +1,167 @@
+/** Ports of other zones on transit switches, as switch ports of type `remote` here. */
+import type { RowRef, ZoneView } from "#core/model/index";
+import { findSwitchForTransitSwitch, icPortRef, switchPortRef } from "#core/model/index";
+import type { DesiredRow, Plan } from "#core/reconcile/index";
+import { reconcileRows, updateRow } from "#core/reconcile/index";
+import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { Rejection } from "../shared/rejection.ts";
+import { describeRejection } from "../shared/rejection.ts";
+import { findRemoteChassis } from "./gateway-failover.ts";
+import { checkPortName, PORT_QUOTA } from "./port-guards.ts";
+import { checkPortAddress, sanitizeRemoteAddresses } from "./remote-port-addresses.ts";
+
+/** Where a switch port is. */
+export interface SwitchPortLocation {
+  readonly port: LogicalSwitchPort | undefined;
+  /** The transit switch that the port is on. */
+  readonly transitSwitch: string | undefined;
+}
+
+/** Asks for what makes a port of another zone known here; without `binding` there is none. */
+export function planRemotePort(
+  view: ZoneView,
+  plan: Plan,
+  location: SwitchPortLocation,
+  binding: IcPortBinding | undefined,
+): void {
+  const { port, transitSwitch } = location;
+  // One on a switch that claims to be a transit switch, but isn't used as one, moves to the one that is.
+  const claimed = port !== undefined && view.nbIndexes.switchByPort.has(port._uuid);
+  const remote = claimed && port.type === "remote" ? port : undefined;
+  const logicalSwitch =
+    binding === undefined || !view.icNbIndexes.transitSwitchByName.has(binding.transit_switch)
+      ? undefined
+      : findSwitchForTransitSwitch(view, binding.transit_switch);
+  const requested = logicalSwitch === undefined ? undefined : binding;
+  if (requested !== undefined && port !== undefined && remote === undefined) {
+    warnPortNameTaken(
+      plan,
+      switchPortRef(port),
+      `port ${port.name} of another zone can't be made on ${requested.transit_switch}: a port of this name exists`,
+    );
+    return;
+  }
+  const rejection =
+    requested === undefined
+      ? null
+      : checkRemotePort(view, plan, requested, logicalSwitch, remote !== undefined);
+  const wanted = rejection === null ? requested : undefined;
+  const encap = getEncapMapKeys(view, remote, binding);
+  const desired: DesiredRow<"nb", "Logical_Switch_Port">[] = [];
+  if (wanted !== undefined && (remote === undefined || wanted.transit_switch === transitSwitch)) {
+    desired.push({
+      keys: [""],
+      columns: { addresses: sanitizeRemoteAddresses(view, plan, wanted) },
+      mapKeys: {
+        options: { "requested-tnl-key": String(wanted.tunnel_key), ...encap.options },
+        external_ids: encap.external_ids,
+      },
+      initial: () => ({ name: wanted.logical_port, type: "remote", up: true }),
+      why: `port-bindings: ISB Port_Binding ${wanted.logical_port} on ${wanted.transit_switch} of another zone`,
+    });
+  }
+  const parentSwitch = remote === undefined ? logicalSwitch : view.nbIndexes.switchByPort.get(remote._uuid);
+  reconcileRows(view, plan, {
+    database: "nb",
+    table: "Logical_Switch_Port",
+    existing: remote === undefined ? [] : [remote],
+    matchKeys: () => [""],
+    desired,
+    deletionReason: (row) => `port-bindings: ${describeRemoval(view, row, binding, rejection)}`,
+    parent: () =>
+      parentSwitch === undefined
+        ? null
+        : { table: "Logical_Switch", uuid: parentSwitch._uuid, column: "ports" },
+  });
+  if (remote !== undefined && desired.length > 0 && wanted !== undefined)
+    planChassis(view, plan, remote, wanted);
+}
+
+/** Explains why a remote port is removed from its switch. */
+function describeRemoval(
+  view: ZoneView,
+  port: LogicalSwitchPort,
+  binding: IcPortBinding | undefined,
+  rejection: Rejection | null,
+): string {
+  if (binding === undefined) return `no other zone has a port ${port.name}`;
+  const { transit_switch: transitSwitch } = binding;
+  if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
+    return `no INB Transit_Switch ${transitSwitch}`;
+  const verdict = rejection === null ? "on a different logical switch" : describeRejection(rejection);
+  return `ISB Port_Binding ${port.name} on ${transitSwitch} is ${verdict}`;
+}
+
+/** Applies the guards and the quota to another zone's port. Returns null if the port is allowed. */
+function checkRemotePort(
+  view: ZoneView,
+  plan: Plan,
+  binding: IcPortBinding,
+  logicalSwitch: LogicalSwitch | undefined,
+  exists: boolean,
+): Rejection | null {
+  const { logical_port: name, transit_switch: transitSwitch } = binding;
+  const description = `port ${name} of another zone on ${transitSwitch}`;
+  const conflict =
+    checkPortName(view, plan, { name, table: "Logical_Switch_Port", exists, description }) ??
+    (logicalSwitch === undefined ? null : checkPortAddress(view, plan, binding, logicalSwitch));
+  if (conflict !== null) return conflict;
+  const rejection = PORT_QUOTA.check(view, plan, binding);
+  if (rejection !== null)
+    plan.explain?.({ ...rejection, text: `${description} is left out`, subject: icPortRef(binding) });
+  return rejection;
+}
+
+const REQUESTED_ENCAP_OPTION = "requested-encap-ip";
+/** Tells our request from one that the CMS made. */
+const ENCAP_MARKER_KEY = "ic-encap-ip";
+
+/** By which of the gateway's tunnel addresses a port is to be reached, unless the CMS said that itself. */
+function getEncapMapKeys(
+  view: ZoneView,
+  port: LogicalSwitchPort | undefined,
+  binding: IcPortBinding | undefined,
+): { readonly options: Record<string, string | null>; readonly external_ids: Record<string, string | null> } {
+  const mark = port?.external_ids.get(ENCAP_MARKER_KEY) ?? null;
+  const ip = binding?.encap == null ? null : (view.icSb.Encap.get(binding.encap)?.ip ?? null);
+  const requested = port?.options.get(REQUESTED_ENCAP_OPTION) ?? null;
+  if (!view.supports("encapsulations of ports") || (mark === null && ip === null))
+    return { options: {}, external_ids: {} };
+  if (requested !== null && requested !== mark)
+    return { options: {}, external_ids: { [ENCAP_MARKER_KEY]: null } };
+  return { options: { [REQUESTED_ENCAP_OPTION]: ip }, external_ids: { [ENCAP_MARKER_KEY]: ip } };
+}
+
+/** Where the packets for a remote port are sent to, unless the CMS said that itself. */
+function planChassis(view: ZoneView, plan: Plan, port: LogicalSwitchPort, binding: IcPortBinding): void {
+  const southbound = view.sbIndexes.portByName.get(port.name);
+  // Before northd has made it one of this type it is none of ours.
+  if (southbound?.type !== "remote" || port.options.has("requested-chassis")) return;
+  const chassis = findRemoteChassis(view, binding);
+  if (!chassis && binding.gateway !== "") reportMissingGateway(plan, binding, chassis === null);
+  if (chassis === undefined) return;
+  const why = `port-bindings: ISB Port_Binding ${port.name} has gateway ${binding.gateway}`;
+  updateRow(view, plan, "sb", "Port_Binding", southbound, {
+    columns: { chassis: chassis?._uuid ?? null },
+    why,
+  });
+}
+
+function reportMissingGateway(plan: Plan, binding: IcPortBinding, isForeign: boolean): void {
+  const { gateway: name, logical_port: port } = binding;
+  const subject = icPortRef(binding);
+  if (!isForeign) {
+    plan.explain?.({ reason: "gateway-unknown", text: `no chassis ${name} for port ${port}`, subject });
+    return;
+  }
+  plan.reject({
+    reason: "gateway-not-of-zone",
+    text: `port ${port} of another zone has gateway ${name}, which is not that zone's here: it gets none`,
+    subject,
+  });
+}
+
+export function warnPortNameTaken(plan: Plan, subject: RowRef, text: string): void {
+  plan.reject({ reason: "port-name-taken", text, subject });
+}

@@ -1,0 +1,41 @@
+/** All planners, in the order of one pass, and the rows that they need. */
+
+import type { ControllerRules, Reconciler } from "../reconcile/index.ts";
+import { addressSetReconciler } from "./address-sets/address-sets.ts";
+import { availabilityZoneReconciler } from "./availability-zone/availability-zone.ts";
+import { gatewayReconciler } from "./gateways/gateways.ts";
+import { icNbUuidReconciler, icSbUuidReconciler } from "./interconnection/ic-database-uuids.ts";
+import { MONITOR_CONDITIONS } from "./monitor-conditions.ts";
+import { gatewayMoveReconciler, newGatewayReconciler } from "./ports/gateway-failover.ts";
+import { portBindingReconciler } from "./ports/port-bindings.ts";
+import { transitRouterPortReconciler } from "./ports/transit-router-ports.ts";
+import { transitSwitchPortReconciler } from "./ports/transit-switch-ports.ts";
+import { advertisedRouteReconciler } from "./routes/advertised-routes.ts";
+import { learnedRouteReconciler } from "./routes/learned-routes.ts";
+import { sequenceNumberReconciler } from "./sequence-numbers/sequence-numbers.ts";
+import { serviceMonitorReconciler } from "./service-monitors/service-monitors.ts";
+import { transitRouterReconciler } from "./transit-routers/transit-routers.ts";
+import { transitSwitchReconciler } from "./transit-switches/transit-switches.ts";
+
+/** For what any controller does, C's too. */
+export const RECONCILERS: readonly Reconciler[] = [
+  availabilityZoneReconciler,
+  gatewayReconciler,
+  transitSwitchReconciler,
+  transitRouterReconciler,
+  portBindingReconciler,
+  transitSwitchPortReconciler,
+  transitRouterPortReconciler,
+  advertisedRouteReconciler,
+  learnedRouteReconciler,
+  serviceMonitorReconciler,
+  addressSetReconciler,
+  sequenceNumberReconciler,
+];
+
+/** For controllers of ours, which note something for themselves, too. */
+export const CONTROLLER_RULES: ControllerRules = {
+  reconcilers: [...RECONCILERS, icNbUuidReconciler, icSbUuidReconciler],
+  conditions: MONITOR_CONDITIONS,
+  failover: { moves: gatewayMoveReconciler, gateways: newGatewayReconciler },
+};

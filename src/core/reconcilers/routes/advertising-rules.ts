@@ -1,0 +1,176 @@
+/** The rules that keep something of a router from being advertised on a transit switch. */
+import type { RowRef, TransitPort, ZoneView } from "#core/model/index";
+import { isTrue, memoizeByRow, routerPortRef, routerRef, zoneOptionRef } from "#core/model/index";
+import { parsePortAddresses } from "#core/net/port-addresses";
+import type { Prefix } from "#core/net/prefix";
+import { formatAddress, isLinkLocalNexthop, parseNexthop, parsePrefix } from "#core/net/prefix";
+import type { Plan } from "#core/reconcile/index";
+import type { LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { Rejection, WarningSink } from "../shared/rejection.ts";
+import type { RejectionRule } from "../shared/rules.ts";
+import { findFirstRejection } from "../shared/rules.ts";
+import type { PrefixRuleContext } from "./route-filters.ts";
+import { createPrefixRules } from "./route-filters.ts";
+
+export type RouteSourceKind = "static" | "connected" | "loadbalancer" | "dynamic";
+
+/** Something that could be advertised. Of several for one row, the first kind of source wins. */
+export interface RouteCandidate {
+  readonly kind: RouteSourceKind;
+  readonly origin: "static" | "connected" | "loadbalancer" | "connected-dynamic";
+  readonly port: TransitPort;
+  readonly source: RowRef;
+  readonly routeTable: string;
+  readonly override: boolean;
+  /** The row of a static route, which has rules of its own. */
+  readonly route?: LogicalRouterStaticRoute;
+}
+
+/** A candidate under its prefix, on its way out by its port. */
+export interface AdvertiseContext extends PrefixRuleContext {
+  readonly candidate: RouteCandidate;
+  /** The prefix as it is written. */
+  readonly text: string;
+}
+
+/** The rules of all kinds of sources, in their order. */
+const COMMON_RULES: readonly RejectionRule<AdvertiseContext>[] = [
+  { name: "advertising-on", check: ({ view }) => checkAdvertisingEnabled(view) },
+  { name: "prefix", check: checkPrefixValid },
+  ...createPrefixRules("adv"),
+  { name: "port-address", check: checkPortHasAddress },
+];
+
+const STATIC_RULES: readonly RejectionRule<AdvertiseContext>[] = [
+  {
+    name: "policy",
+    check: ({ candidate: { route } }) => (route?.policy === "src-ip" ? { reason: "source-policy" } : null),
+  },
+  { name: "route-table", check: checkRouteTable },
+  { name: "nexthop", check: checkNexthopValid },
+];
+
+const LOAD_BALANCER_RULES: readonly RejectionRule<AdvertiseContext>[] = [
+  {
+    name: "schema",
+    check: ({ view }) =>
+      view.allowsEnumValue("icSb", "Route", "origin", "loadbalancer") ? null : { reason: "schema-too-old" },
+  },
+  {
+    name: "load-balancer",
+    check: ({ view }) =>
+      isTrue(view.options.get("ic-route-adv-lb"))
+        ? null
+        : { reason: "load-balancer-not-allowed", decidedBy: zoneOptionRef(view, "ic-route-adv-lb") },
+  },
+];
+
+/** The rules of each kind of source, in their order: its own come before those of all. */
+export const ADVERTISING_RULES: Readonly<
+  Record<RouteSourceKind, readonly RejectionRule<AdvertiseContext>[]>
+> = {
+  static: [...STATIC_RULES, ...COMMON_RULES],
+  connected: COMMON_RULES,
+  loadbalancer: [...LOAD_BALANCER_RULES, ...COMMON_RULES],
+  dynamic: COMMON_RULES,
+};
+
+/** Whether a candidate may be advertised; if not, it is explained. */
+export function isAdvertisable(plan: Plan, context: AdvertiseContext): boolean {
+  const { candidate, text } = context;
+  const rejection = findFirstRejection(ADVERTISING_RULES[candidate.kind], context);
+  if (rejection === null) return true;
+  // What nothing else decided, the row itself did.
+  plan.explain?.({
+    decidedBy: candidate.source,
+    ...rejection,
+    text: `${text} of router ${candidate.port.router.name} is not advertised on ${candidate.port.transitSwitch}`,
+    subject: candidate.source,
+  });
+  return false;
+}
+
+/** Rejects every route unless the zone has enabled advertising. */
+export function checkAdvertisingEnabled(view: ZoneView): Rejection | null {
+  if (isTrue(view.options.get("ic-route-adv"))) return null;
+  return { reason: "advertising-off", decidedBy: zoneOptionRef(view, "ic-route-adv") };
+}
+
+const getPortAddresses = memoizeByRow(
+  ({ binding }: TransitPort) => parsePortAddresses(binding.address) ?? { ipv4: [], ipv6: [] },
+);
+
+/** The port's own address of the prefix's family; null if it has none. */
+export function selectNexthop(port: TransitPort, prefix: Prefix): string | null {
+  const addresses = getPortAddresses(port);
+  const ipv6 = addresses.ipv6.find((address) => !isLinkLocalNexthop(address));
+  if (prefix.family === 6) return ipv6 === undefined ? null : formatAddress(ipv6);
+  const option = "ic-route-ipv4-next-hop-ipv6";
+  const prefersIpv6 = isTrue(port.routerPort.options.get(option) ?? port.router.options.get(option));
+  const address = prefersIpv6 && ipv6 !== undefined ? ipv6 : addresses.ipv4[0];
+  return address === undefined ? null : formatAddress(address);
+}
+
+function checkPortHasAddress({ prefix, candidate: { port } }: AdvertiseContext): Rejection | null {
+  if (prefix === null || selectNexthop(port, prefix) !== null) return null;
+  // northd leaves out all ports of such a router, and with them their addresses.
+  if (port.router.enabled === false) return { reason: "router-disabled", decidedBy: routerRef(port.router) };
+  return { reason: `no-ipv${prefix.family}-address-on-port`, decidedBy: routerPortRef(port.routerPort) };
+}
+
+function checkPrefixValid({ plan, candidate, text, prefix }: AdvertiseContext): Rejection | null {
+  if (prefix !== null) {
+    warnIfMalformed(plan, candidate, text);
+    return null;
+  }
+  warnInvalid(plan, candidate, "prefix", text);
+  return { reason: "invalid-prefix" };
+}
+
+/** Reports a static route whose prefix is probably a typo, such as 10.0.300.0/24, which OVN accepts. */
+function warnIfMalformed(
+  plan: WarningSink,
+  { route, source, port }: RouteCandidate,
+  canonical: string,
+): void {
+  if (route === undefined || route.ip_prefix === canonical || parsePrefix(route.ip_prefix) !== null) return;
+  plan.warn({
+    reason: "invalid-prefix",
+    text: `${source.table} ${source.uuid} of router ${port.router.name} has the malformed prefix "${route.ip_prefix}", which OVN reads as ${canonical}`,
+    subject: source,
+  });
+}
+
+function checkRouteTable({ candidate: { port, route } }: AdvertiseContext): Rejection | null {
+  const option = "route_table";
+  const value = port.routerPort.options.get(option) ?? "";
+  if (route === undefined || route.route_table === value) return null;
+  return {
+    reason: "other-route-table",
+    decidedBy: { ...routerPortRef(port.routerPort), option, value },
+  };
+}
+
+function checkNexthopValid({ plan, candidate }: AdvertiseContext): Rejection | null {
+  const { route } = candidate;
+  if (route === undefined || route.nexthop === "discard") return null;
+  const nexthop = parseNexthop(route.nexthop);
+  if (nexthop !== null) return isLinkLocalNexthop(nexthop) ? { reason: "link-local-nexthop" } : null;
+  warnInvalid(plan, candidate, "nexthop", route.nexthop);
+  return { reason: "invalid-nexthop" };
+}
+
+/** Says that a row can't be advertised because of what somebody wrote there. */
+function warnInvalid(
+  plan: WarningSink,
+  candidate: RouteCandidate,
+  what: "prefix" | "nexthop",
+  value: string,
+): void {
+  const { source, port } = candidate;
+  plan.warn({
+    reason: `invalid-${what}`,
+    text: `${source.table} ${source.uuid} of router ${port.router.name} is not advertised on ${port.transitSwitch}: "${value}" is no ${what}`,
+    subject: source,
+  });
+}

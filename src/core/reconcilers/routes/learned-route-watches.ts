@@ -1,0 +1,227 @@
+/** The units of `learnedRoutes`, each a network of a router: which there are, and which a change concerns. */
+import type { Uuid } from "ovsdb-client-ts";
+import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
+import {
+  affectsRoutes,
+  diffVips,
+  findChangedLoadBalancers,
+  findLoadBalancersOfChangedGroups,
+  findLocalRouterIds,
+  findOldAndNewRouterIds,
+  findRouterIdsByRouterPort,
+  findRoutersAffectedByPort,
+  findRoutersAffectedBySwitch,
+  findRoutersByChangedGroup,
+  findRoutersByLoadBalancer,
+  findRoutersByStaticRoute,
+  findRoutesAffectedByDatapath,
+  getLearnedRouteSource,
+  hasRegisteredPeer,
+  isColumnChanged,
+  joinKey,
+  listAttachedRouters,
+  listAttachedTransitSwitches,
+  listCoveringPrefixes,
+  memoizePerPass,
+  networkKey,
+  oldAndNewRows,
+  oldAndNewRowsIfUpdated,
+  symmetricDifference,
+} from "#core/model/index";
+import type { Reconciler, WorkKeys } from "#core/reconcile/index";
+import { ALL_KEYS, lazyKeys } from "#core/reconcile/index";
+import type { PortBinding, Route } from "#core/schema/ic-sb";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import { createKeyListMapper } from "../shared/quota.ts";
+import { keysForChangedOptions } from "./option-changes.ts";
+import { hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
+
+export const LEARNED_ROUTE_WATCHES: Reconciler["feeds"] = {
+  nb: {
+    NB_Global: (change, view) =>
+      keysForChangedOptions(change, (isAffected) => {
+        // Where a zone has a limit, a route that is left out makes room for another one.
+        if (ROUTE_QUOTA.isSet(view)) return ALL_KEYS;
+        const routes = [...view.icSb.Route].filter((route) => isAffected(route.ip_prefix));
+        return routes.flatMap((route) => keysForIcRoute(view, route));
+      }),
+    Logical_Router: keysForChangedRouter,
+    Logical_Router_Port: (change, view) =>
+      oldAndNewRows(change).flatMap((port) => {
+        const router = view.nbIndexes.routerByPort.get(port._uuid);
+        // What the global database says of the port may be another router's, or that of one which has lost
+        // it.
+        const peerKeys = findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid));
+        if (router === undefined) return peerKeys;
+        const affectsAllRoutes = hasRegisteredPeer(view, port) || hasRouteGuard(view, router, "connected");
+        return affectsAllRoutes ? [...peerKeys, keysForRouter(view, router._uuid)] : peerKeys;
+      }),
+    Logical_Router_Static_Route: (change, view) => [
+      ...oldAndNewRowsIfUpdated(change).flatMap((route) =>
+        findRoutersByStaticRoute(view, route).map((router) => makeWorkKey(router._uuid, route.ip_prefix)),
+      ),
+      ...keysForIcRoutes(view, findReplacementRoutes(view, change)),
+    ],
+    Load_Balancer: (change, view) =>
+      diffVips(change).flatMap((loadBalancer) => {
+        const prefixes = listCoveringPrefixes(loadBalancer);
+        return findRoutersByLoadBalancer(view, loadBalancer).flatMap((router) =>
+          keysForAdvertisedPrefixes(view, router._uuid, prefixes),
+        );
+      }),
+    Load_Balancer_Group: (change, view, batch) => {
+      const prefixes = findChangedLoadBalancers(change, view, batch).flatMap(listCoveringPrefixes);
+      return findRoutersByChangedGroup(view, change).flatMap((router) =>
+        keysForAdvertisedPrefixes(view, router._uuid, prefixes),
+      );
+    },
+    Logical_Switch: (change, view, batch) =>
+      findRoutersAffectedBySwitch(view, change, batch).map((uuid) => keysForRouter(view, uuid)),
+    Logical_Switch_Port: (change, view) =>
+      findRoutersAffectedByPort(view, change).map((uuid) => keysForRouter(view, uuid)),
+  },
+  icSb: {
+    Port_Binding: (change, view) =>
+      (affectsRoutes(change) ? oldAndNewRows(change) : []).flatMap((row) =>
+        findLocalRouterIds(view, row)
+          .flatMap((uuid) => [
+            keysForRouter(view, uuid),
+            ...keysForDetachedSwitch(view, uuid, row.transit_switch),
+          ])
+          .concat(
+            affectsNexthopCheck(change)
+              ? findRoutersCheckingNexthops(view, row).map((uuid) => keysForRouter(view, uuid))
+              : [],
+          ),
+      ),
+    Route: (change, view, batch) => [
+      ...oldAndNewRows(change).flatMap((route) => keysForIcRoute(view, route)),
+      ...keysForIcRoutes(view, ...ROUTE_QUOTA.findRowsAffectedByChange(view, change, batch)),
+    ],
+  },
+  sb: {
+    Learned_Route: (change, view, batch) =>
+      oldAndNewRows(change).flatMap((route) =>
+        findOldAndNewRouterIds(view, batch, route.datapath).map((uuid) => makeWorkKey(uuid, route.ip_prefix)),
+      ),
+    Datapath_Binding: (change, view) =>
+      findRoutesAffectedByDatapath(view, change).map(({ router, prefix }) => makeWorkKey(router, prefix)),
+  },
+};
+
+function makeWorkKey(router: Uuid, prefix: string): string {
+  return joinKey(router, networkKey(prefix));
+}
+
+function keysForIcRoute(view: ZoneView, route: Route): string[] {
+  return listAttachedRouters(view, route.transit_switch).map((uuid) => makeWorkKey(uuid, route.ip_prefix));
+}
+
+const keysForIcRoutes = createKeyListMapper(keysForIcRoute);
+
+/** The routes of another zone that may take the place of one that somebody has removed here. */
+function findReplacementRoutes(
+  view: ZoneView,
+  { old, new: now }: RowChange<LogicalRouterStaticRoute>,
+): readonly Route[] {
+  const uuid = old === null ? undefined : getLearnedRouteSource(old);
+  if (uuid === undefined || (now !== null && getLearnedRouteSource(now) === uuid)) return [];
+  return ROUTE_QUOTA.findReplacements(view, view.icSb.Route.get(uuid));
+}
+
+/** Everything that a router has learned or could learn. */
+const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
+  lazyKeys(function* () {
+    yield* keysForOfferedRoutes(view, uuid);
+    for (const key of keysForOrphanRoutes(view, uuid)) if (key !== null) yield key;
+  }),
+);
+
+/** What is advertised on the transit switches of a router. */
+export function* keysForOfferedRoutes(view: ZoneView, uuid: Uuid): Generator<string, void, void> {
+  for (const name of listAttachedTransitSwitches(view, uuid)) yield* keysForSwitch(view, uuid, name);
+}
+
+/** What a router has learned from routes that are not among these; null for each of the others. */
+export function* keysForOrphanRoutes(view: ZoneView, uuid: Uuid): Generator<string | null, void, void> {
+  const switches = new Set(listAttachedTransitSwitches(view, uuid));
+  for (const one of view.nb.Logical_Router.get(uuid)?.static_routes ?? []) {
+    const route = view.nb.Logical_Router_Static_Route.get(one);
+    const from = route && getLearnedRouteSource(route);
+    if (route === undefined || from === undefined) continue;
+    const source = view.icSb.Route.get(from);
+    const isOffered = source?.ip_prefix === route.ip_prefix && switches.has(source.transit_switch);
+    yield isOffered ? null : makeWorkKey(uuid, route.ip_prefix);
+  }
+}
+
+/** Whether a change of a port is one of what next hops are checked against. */
+function affectsNexthopCheck(change: RowChange<PortBinding>): boolean {
+  return (["address", "transit_switch", "availability_zone"] as const).some((column) =>
+    isColumnChanged(change, column),
+  );
+}
+
+/**
+ * Routers of this zone to which a port says which next hops are its zone's: routers of one zone learn from
+ * each other, too.
+ */
+function findRoutersCheckingNexthops(view: ZoneView, binding: PortBinding): string[] {
+  return listAttachedRouters(view, binding.transit_switch).filter((uuid) => {
+    const router = view.nb.Logical_Router.get(uuid);
+    return router !== undefined && hasRouteGuard(view, router, "nexthop");
+  });
+}
+
+const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch: string) =>
+  lazyKeys(function* () {
+    for (const route of view.icSbIndexes.routeBySwitch.find(transitSwitch))
+      yield makeWorkKey(uuid, route.ip_prefix);
+  }),
+);
+
+/** The same of a switch that the router has left, which are not among all of the router. */
+function keysForDetachedSwitch(view: ZoneView, uuid: Uuid, transitSwitch: string): Iterable<string>[] {
+  const isOn = view.icSbIndexes.portByRouterAndSwitch.has(joinKey(uuid, transitSwitch));
+  return isOn ? [] : [keysForSwitch(view, uuid, transitSwitch)];
+}
+
+function keysForChangedRouter(
+  change: RowChange<LogicalRouter>,
+  view: ZoneView,
+  batch: ChangeBatchContext,
+): WorkKeys {
+  const { old, new: now } = change;
+  if (now === null) return [];
+  if (old === null || isColumnChanged(change, "options") || isColumnChanged(change, "enabled"))
+    return [keysForRouter(view, now._uuid)];
+  const ports = symmetricDifference(old.ports, now.ports);
+  const transit = ports.some((uuid) => {
+    const port = view.nb.Logical_Router_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Router_Port", uuid);
+    return port !== undefined && hasRegisteredPeer(view, port);
+  });
+  if (transit || (ports.length > 0 && hasRouteGuard(view, now, "connected")))
+    return [keysForRouter(view, now._uuid)];
+  const loadBalancers = [
+    ...findChangedLoadBalancers(change, view, batch),
+    ...findLoadBalancersOfChangedGroups(change, view, batch),
+  ];
+  const routes = symmetricDifference(old.static_routes, now.static_routes).flatMap((uuid) => {
+    const route =
+      view.nb.Logical_Router_Static_Route.get(uuid) ??
+      batch.getOldRow("nb", "Logical_Router_Static_Route", uuid);
+    return route === undefined ? [] : makeWorkKey(now._uuid, route.ip_prefix);
+  });
+  if (loadBalancers.length === 0) return routes;
+  return [
+    ...routes,
+    ...keysForAdvertisedPrefixes(view, now._uuid, loadBalancers.flatMap(listCoveringPrefixes)),
+  ];
+}
+
+/** The units of those prefixes that are advertised by anybody. */
+function keysForAdvertisedPrefixes(view: ZoneView, uuid: Uuid, prefixes: readonly string[]): string[] {
+  return prefixes
+    .filter((prefix) => view.icSbIndexes.routeByNetwork.has(prefix))
+    .map((prefix) => joinKey(uuid, prefix));
+}

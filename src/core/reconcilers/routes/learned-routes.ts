@@ -1,0 +1,292 @@
+/**
+ * Routes that this zone learns: what others advertise on a transit switch becomes static routes of the
+ * routers that have a port there. A unit is a network of a router: all routes to it decide about each other,
+ * whatever host bits their texts have.
+ */
+import type { ReasonCode, TransitPort, ZoneView } from "#core/model/index";
+import {
+  findIcRoutesForRouter,
+  findRoutersByStaticRoute,
+  getLearnedRouteSource,
+  icRouteRef,
+  isLearnedRoute,
+  isTrue,
+  joinKey,
+  listTransitPorts,
+  networkKey,
+  routerPortRef,
+  STATIC_ROUTES_BY_NETWORK,
+  splitKey,
+} from "#core/model/index";
+import { parseNexthop, unmapIpv4 } from "#core/net/prefix";
+import type { DesiredRow, Plan, Reconciler } from "#core/reconcile/index";
+import { reconcileRows } from "#core/reconcile/index";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import { listFormerZonePorts } from "../availability-zone/former-zone.ts";
+import { prefixWithZone } from "../ports/port-misconfiguration.ts";
+import type { Rejection } from "../shared/rejection.ts";
+import { DISCARD_WARNINGS, describeRejection } from "../shared/rejection.ts";
+import { keysForOfferedRoutes, keysForOrphanRoutes, LEARNED_ROUTE_WATCHES } from "./learned-route-watches.ts";
+import { findLearnRejection } from "./learning-rules.ts";
+import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
+
+export const learnedRouteReconciler: Reconciler = {
+  name: "learned-routes",
+  writes: ["nb"],
+  dependsOnLeader: false,
+  independent: true,
+  // 100,000 routes take seconds to come: what has come is learned meanwhile.
+  partialTables: ["icSb.Route"],
+  watches: LEARNED_ROUTE_WATCHES,
+  formatKey(key, view) {
+    const [uuid = "", text = ""] = splitKey(key);
+    return `${text} of router ${view.nb.Logical_Router.get(uuid)?.name ?? uuid}`;
+  },
+  *keys(view) {
+    for (const router of view.nb.Logical_Router) yield* keysForOfferedRoutes(view, router._uuid);
+  },
+  *orphanKeys(view) {
+    for (const router of view.nb.Logical_Router) yield* keysForOrphanRoutes(view, router._uuid);
+  },
+  plan(key, view, plan) {
+    if (view.zone === null) return;
+    const [uuid = "", network = ""] = splitKey(key);
+    const router = view.nb.Logical_Router.get(uuid);
+    if (router === undefined) return;
+    // Which of a zone's routes came first can't be told while they come.
+    if (ROUTE_QUOTA.isSet(view) && view.incompleteTables.has("icSb.Route")) {
+      plan.waitForRows();
+      return;
+    }
+    const { learned, own } = findStaticRoutesTo(view, router, network);
+    const accepted = selectAcceptedRoutes(view, plan, router, network, own);
+    if (isUpToDate(view, learned, accepted)) return;
+    // What is not to be learned from what has come may be from what comes.
+    if (learned.length > 0 && view.incompleteTables.has("icSb.Route")) {
+      plan.waitForRows();
+      return;
+    }
+    reconcileRows(view, plan, {
+      database: "nb",
+      table: "Logical_Router_Static_Route",
+      existing: learned,
+      // The same route under another uuid is taken over, not replaced: that costs the data path nothing.
+      matchKeys: (route) => getLearnedRouteMatchKeys(view, route, accepted),
+      desired: accepted.map(({ port, route }) => buildDesiredRoute(view, port, route)),
+      deletionReason: (row) => `learned-routes: ${describeRemoval(view, router, row, own)}`,
+      parent: () => ({ table: "Logical_Router", uuid: router._uuid, column: "static_routes" }),
+    });
+  },
+};
+
+/** Explains why a learned route is removed from a router. */
+function describeRemoval(
+  view: ZoneView,
+  router: LogicalRouter,
+  row: LogicalRouterStaticRoute,
+  own: readonly LogicalRouterStaticRoute[],
+): string {
+  const name = `ISB Route ${row.ip_prefix} via ${row.nexthop}`;
+  const offers = findIcRoutesForRouter(view, router, networkKey(row.ip_prefix))
+    .filter(
+      ({ ip_prefix, nexthop, route_table }) =>
+        ip_prefix === row.ip_prefix && nexthop === row.nexthop && route_table === row.route_table,
+    )
+    .flatMap((route) => listLearningPorts(view, router, route).map((port) => ({ port, route })));
+  const offer = offers.find(({ route }) => route._uuid === getLearnedRouteSource(row)) ?? offers[0];
+  if (offer === undefined) {
+    const table = row.route_table === "" ? "" : ` in route table ${row.route_table}`;
+    return `no ${name}${table} on a transit switch that router ${router.name} is attached to`;
+  }
+  const rejection = findLearnRejection({ view, plan: DISCARD_WARNINGS, ...offer, own });
+  const verdict = rejection === null ? "represented by another static route" : describeRejection(rejection);
+  return `${name} on ${offer.route.transit_switch} for router ${router.name} is ${verdict}`;
+}
+
+/** What a router has to a network: what it has learned, and what wins over that. */
+export function findStaticRoutesTo(view: ZoneView, router: LogicalRouter, network: string) {
+  const learned: LogicalRouterStaticRoute[] = [];
+  const own: LogicalRouterStaticRoute[] = [];
+  for (const route of STATIC_ROUTES_BY_NETWORK.find(view, router, network)) {
+    if (isLearnedRoute(route)) learned.push(route);
+    // One that names something else than a row is advertised, but wins over none.
+    else if (!route.external_ids.has("ic-learned-route")) own.push(route);
+  }
+  return { learned, own };
+}
+
+/** Returns the keys that match a row with an advertised route. As in OVN, a new origin replaces the row. */
+function buildMatchKeys(
+  route: { readonly ip_prefix: string; readonly nexthop: string; readonly route_table: string },
+  origin: string,
+  icRoute: string,
+): string[] {
+  const key = joinKey(route.ip_prefix, route.nexthop, route.route_table, origin);
+  return [joinKey(key, icRoute), key];
+}
+
+/** A route that is to be learned, and the port that leads to it. */
+interface AcceptedRoute {
+  readonly port: TransitPort;
+  readonly route: Route;
+}
+
+function selectAcceptedRoutes(
+  view: ZoneView,
+  plan: Plan,
+  router: LogicalRouter,
+  network: string,
+  own: readonly LogicalRouterStaticRoute[],
+): AcceptedRoute[] {
+  const accepted: AcceptedRoute[] = [];
+  if (!isTrue(view.options.get("ic-route-learn")) && plan.explain === null) return accepted;
+  for (const route of findIcRoutesForRouter(view, router, network)) {
+    let misconfiguration: { readonly port: TransitPort; readonly reason: ReasonCode } | null = null;
+    for (const port of listLearningPorts(view, router, route)) {
+      const rejection = findLearnRejection({ view, plan, port, route, own });
+      if (rejection !== null) {
+        explainRejection(plan, port, route, rejection);
+        if (MISCONFIGURATION_MESSAGES.has(rejection.reason))
+          misconfiguration ??= { port, reason: rejection.reason };
+        continue;
+      }
+      accepted.push({ port, route });
+      misconfiguration = null;
+      warnOfOwnNexthop(view, plan, port, route);
+      break;
+    }
+    if (misconfiguration !== null)
+      reportMisconfiguration(view, plan, misconfiguration.port, misconfiguration.reason, route);
+  }
+  if (accepted.length > 1) accepted.sort((a, b) => (a.route._uuid < b.route._uuid ? -1 : 1));
+  return accepted;
+}
+
+/** The ports by which a router could learn a route. */
+export function listLearningPorts(
+  view: ZoneView,
+  router: LogicalRouter,
+  route: Route,
+): readonly TransitPort[] {
+  const ports = listTransitPorts(view, router, route.transit_switch);
+  if (ports.length > 0) return ports;
+  const zone = route.availability_zone;
+  return listFormerZonePorts(view, router, route.transit_switch).filter(
+    ({ binding }) => binding.availability_zone !== zone,
+  );
+}
+
+/**
+ * Whether there is one row, and it is what is wanted: so are nearly all, and to see that here takes half the
+ * time.
+ */
+function isUpToDate(
+  view: ZoneView,
+  learned: readonly LogicalRouterStaticRoute[],
+  accepted: readonly AcceptedRoute[],
+): boolean {
+  const [row, first] = [learned[0], accepted[0]];
+  if (learned.length > 1 || accepted.length > 1 || row === undefined || first === undefined)
+    return learned.length + accepted.length === 0;
+  return matchesAcceptedRoute(view, row, first);
+}
+
+/** A row that somebody has given to several routers is not changed for one of them: that gets its own. */
+function getLearnedRouteMatchKeys(
+  view: ZoneView,
+  row: LogicalRouterStaticRoute,
+  accepted: readonly AcceptedRoute[],
+): string[] {
+  const keys = buildMatchKeys(row, row.options.get("origin") ?? "", getLearnedRouteSource(row) ?? "");
+  if (findRoutersByStaticRoute(view, row).length === 1) return keys;
+  return accepted.some((one) => matchesAcceptedRoute(view, row, one)) ? keys.slice(0, 1) : [];
+}
+
+function matchesAcceptedRoute(
+  view: ZoneView,
+  row: LogicalRouterStaticRoute,
+  { port, route: wanted }: AcceptedRoute,
+): boolean {
+  const override = overridesConnected(view, port, wanted) ? "true" : undefined;
+  return (
+    row.external_ids.get("ic-learned-route") === wanted._uuid &&
+    row.ip_prefix === wanted.ip_prefix &&
+    row.nexthop === wanted.nexthop &&
+    row.route_table === wanted.route_table &&
+    row.options.get("origin") === wanted.origin &&
+    row.options.get("override-connected") === override
+  );
+}
+
+function buildDesiredRoute(
+  view: ZoneView,
+  port: TransitPort,
+  route: Route,
+): DesiredRow<"nb", "Logical_Router_Static_Route"> {
+  const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
+  return {
+    keys: buildMatchKeys(route, route.origin, route._uuid),
+    columns: { ip_prefix: route.ip_prefix, nexthop: route.nexthop, route_table: route.route_table },
+    mapKeys: {
+      external_ids: { "ic-learned-route": route._uuid },
+      options: {
+        origin: route.origin,
+        "override-connected": overridesConnected(view, port, route) ? "true" : null,
+      },
+    },
+    why: `learned-routes: ISB Route ${route.ip_prefix} via ${route.nexthop} from ${zone} on ${port.transitSwitch}`,
+  };
+}
+
+/** What nobody would configure on purpose, and what is wrong then. */
+const MISCONFIGURATION_MESSAGES: ReadonlyMap<string, (port: TransitPort, nexthop: string) => string> =
+  new Map([
+    [
+      "nexthop-not-on-network",
+      ({ routerPort }, nexthop) =>
+        `the next hop ${nexthop} is in no network of port ${routerPort.name} (${routerPort.networks.join(" ")})`,
+    ],
+    [
+      "nexthop-is-own-address",
+      ({ routerPort }, nexthop) =>
+        `the next hop ${nexthop} is this router's own address (port ${routerPort.name}): on a transit switch each port needs an address of its own`,
+    ],
+  ]);
+
+function reportMisconfiguration(
+  view: ZoneView,
+  plan: Plan,
+  port: TransitPort,
+  reason: ReasonCode,
+  route: Route,
+  outcome: "learns" | "does not learn" = "does not learn",
+): void {
+  const zone = view.icSb.Availability_Zone.get(route.availability_zone)?.name ?? "?";
+  const where = `router ${port.router.name} ${outcome} ${route.ip_prefix} of zone ${zone} on ${port.transitSwitch}`;
+  plan.finding?.(
+    prefixWithZone(view, {
+      reason,
+      text: `${where}: ${MISCONFIGURATION_MESSAGES.get(reason)?.(port, route.nexthop)}`,
+      subject: icRouteRef(route),
+      decidedBy: routerPortRef(port.routerPort),
+    }),
+  );
+}
+
+/** Reports a route that is learned, as in OVN, although its next hop is the learning router itself. */
+function warnOfOwnNexthop(view: ZoneView, plan: Plan, port: TransitPort, route: Route): void {
+  const nexthop = plan.finding === null ? null : parseNexthop(route.nexthop);
+  const rejection = nexthop && checkNexthopNotOwn(view, port, unmapIpv4(nexthop));
+  if (rejection !== null) reportMisconfiguration(view, plan, port, rejection.reason, route, "learns");
+}
+
+function explainRejection(plan: Plan, port: TransitPort, route: Route, rejection: Rejection): void {
+  const subject = icRouteRef(route);
+  plan.explain?.({
+    decidedBy: subject,
+    ...rejection,
+    text: `${route.ip_prefix} via ${route.nexthop} on ${route.transit_switch} is not learned by router ${port.router.name}`,
+    subject,
+  });
+}

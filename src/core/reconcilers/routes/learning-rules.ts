@@ -1,0 +1,215 @@
+/** The rules that keep a route of the global database from being learned by a router. */
+import { isUuid } from "ovsdb-client-ts";
+import type { TransitPort, ZoneView } from "#core/model/index";
+import {
+  DYNAMIC_ROUTES_BY_NETWORK,
+  findCoveredLoadBalancer,
+  getTransitPortNetworks,
+  icRouteRef,
+  isStrict,
+  isTrue,
+  networkKey,
+  routerPortRef,
+  routerRef,
+  zoneOptionRef,
+} from "#core/model/index";
+import type { Address, Prefix } from "#core/net/prefix";
+import {
+  isLinkLocalNexthop,
+  isSameNetwork,
+  parseNexthop,
+  parseRoutePrefix,
+  unmapIpv4,
+} from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { Rejection, WarningSink } from "../shared/rejection.ts";
+import type { RejectionRule, RuleEvaluation } from "../shared/rules.ts";
+import { evaluateRules, findFirstRejection } from "../shared/rules.ts";
+import { createPrefixRules } from "./route-filters.ts";
+import {
+  checkConnectedOverlap,
+  checkNexthopNotOwn,
+  checkNexthopZone,
+  checkPrefixLength,
+  ROUTE_QUOTA,
+} from "./route-guards.ts";
+
+/** A route of the global database that a router could learn by one of its ports. */
+export interface RouteOffer {
+  readonly view: ZoneView;
+  readonly plan: WarningSink;
+  readonly port: TransitPort;
+  readonly route: Route;
+  /** Static routes of the router that are not learned, to the same network. */
+  readonly own: readonly LogicalRouterStaticRoute[];
+}
+
+/** One whose prefix and next hop can be read. */
+interface ParsedOffer extends RouteOffer {
+  readonly prefix: Prefix;
+  readonly nexthop: Address;
+}
+
+/** The rules of one that can be read, in their order. */
+const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
+  { name: "port-address", check: checkPortHasAddress },
+  { name: "own-route", check: checkNotOwnRoute },
+  { name: "tag", check: checkTag },
+  { name: "route-table", check: checkRouteTable },
+  { name: "load-balancer", check: checkLoadBalancerLearning },
+  {
+    name: "router-enabled",
+    check: ({ port: { router } }) =>
+      router.enabled === false ? { reason: "router-disabled", decidedBy: routerRef(router) } : null,
+  },
+  ...createPrefixRules("learn"),
+  { name: "own-static-route", check: checkStaticRouteConflict },
+  { name: "nexthop-network", check: checkNexthopOnLink },
+  {
+    name: "nexthop-own-address",
+    check: ({ view, port, nexthop }) => (isStrict(view) ? checkNexthopNotOwn(view, port, nexthop) : null),
+  },
+  {
+    name: "prefix-length",
+    check: ({ view, plan, port, prefix }) => checkPrefixLength(view, plan, port, prefix),
+  },
+  {
+    name: "connected-networks",
+    check: ({ view, port, prefix }) => checkConnectedOverlap(view, port, prefix),
+  },
+  {
+    name: "nexthop-of-zone",
+    check: ({ view, port, route, nexthop }) => checkNexthopZone(view, port, route, nexthop),
+  },
+  { name: "own-load-balancer", check: checkLoadBalancerConflict },
+  { name: "dynamic-route", check: checkDynamicRouteConflict },
+  { name: "most-routes", check: ({ view, plan, route }) => ROUTE_QUOTA.check(view, plan, route) },
+];
+
+/** The first rule that keeps a route from being learned; null if none does. */
+export function findLearnRejection(offer: RouteOffer): Rejection | null {
+  const off = checkLearningEnabled(offer);
+  if (off !== null) return off;
+  const parsed = parseOffer(offer);
+  return "reason" in parsed ? parsed : findFirstRejection(LEARNING_RULES, parsed);
+}
+
+/** What every rule says of an offer. */
+export function evaluateOffer(offer: RouteOffer): RuleEvaluation[] {
+  const parsed = parseOffer(offer);
+  const isParsed = !("reason" in parsed);
+  return [
+    { rule: "learning-on", rejection: checkLearningEnabled(offer) },
+    { rule: "prefix-and-nexthop", rejection: isParsed ? null : parsed },
+    // Nothing can be said of what can't be read.
+    ...(isParsed
+      ? evaluateRules(LEARNING_RULES, parsed)
+      : LEARNING_RULES.map(({ name }) => ({ rule: name, drop: null }))),
+  ];
+}
+
+function checkLearningEnabled({ view }: RouteOffer): Rejection | null {
+  if (isTrue(view.options.get("ic-route-learn"))) return null;
+  return { reason: "learning-off", decidedBy: zoneOptionRef(view, "ic-route-learn") };
+}
+
+function parseOffer({ view, plan, port, route, own }: RouteOffer): ParsedOffer | Rejection {
+  const prefix = parseRoutePrefix(route.ip_prefix);
+  const nexthop = parseNexthop(route.nexthop);
+  if (prefix !== null && nexthop !== null && !isLinkLocalNexthop(nexthop))
+    return { view, plan, port, route, own, prefix, nexthop: unmapIpv4(nexthop) };
+  const reason =
+    prefix === null ? "invalid-prefix" : nexthop === null ? "invalid-nexthop" : "link-local-nexthop";
+  const subject = icRouteRef(route);
+  plan.warn({
+    reason,
+    text: `ISB Route ${subject.name} on ${route.transit_switch} is not learned: ${reason}`,
+    subject,
+  });
+  return { reason };
+}
+
+function checkPortHasAddress({ port: { binding, router, routerPort } }: RouteOffer): Rejection | null {
+  if (binding.address !== "") return null;
+  // northd leaves out all ports of such a router, and with them their addresses.
+  if (router.enabled === false) return { reason: "router-disabled", decidedBy: routerRef(router) };
+  return { reason: "no-address-on-port", decidedBy: routerPortRef(routerPort) };
+}
+
+function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): Rejection | null {
+  const routerId = route.external_ids.get("lr-id");
+  if (routerId === undefined ? route.availability_zone === view.zone : routerId === router._uuid)
+    return { reason: "own-route", decidedBy: routerRef(router) };
+  if (routerId !== undefined && !isUuid(routerId.toLowerCase())) return { reason: "invalid-router-id" };
+  return null;
+}
+
+function checkTag({ port: { routerPort }, route }: RouteOffer): Rejection | null {
+  const option = "ic-route-filter-tag";
+  // A port without a filter rejects the empty tag, as in C.
+  const value = routerPort.options.get(option) ?? "";
+  if (value !== route.external_ids.get("ic-route-tag")) return null;
+  return { reason: "tag", decidedBy: { ...routerPortRef(routerPort), option, value } };
+}
+
+function checkRouteTable({ port: { routerPort }, route }: RouteOffer): Rejection | null {
+  const value = routerPort.options.get("route_table") ?? "";
+  if (route.route_table === "" || route.route_table === value) return null;
+  return {
+    reason: "other-route-table",
+    decidedBy: { ...routerPortRef(routerPort), option: "route_table", value },
+  };
+}
+
+function checkLoadBalancerLearning({ view, route }: RouteOffer): Rejection | null {
+  if (route.origin !== "loadbalancer" || isTrue(view.options.get("ic-route-learn-lb"))) return null;
+  return { reason: "load-balancer-not-allowed", decidedBy: zoneOptionRef(view, "ic-route-learn-lb") };
+}
+
+/**
+ * Returns whether a local route suppresses an advertised route to the same network. OVN compares the prefixes
+ * as strings, so 10.0.1.0/24 suppresses 10.0.1.1/24 in strict mode only.
+ */
+function suppresses(view: ZoneView, local: { readonly ip_prefix: string }, advertised: Route): boolean {
+  return local.ip_prefix === advertised.ip_prefix || isStrict(view);
+}
+
+function checkStaticRouteConflict({ view, port, route, own }: RouteOffer): Rejection | null {
+  const winner = own.find(
+    (local) => local.route_table === route.route_table && suppresses(view, local, route),
+  );
+  if (winner === undefined) return null;
+  const name = `${winner.ip_prefix} of ${port.router.name}`;
+  return {
+    reason: "own-static-route-wins",
+    decidedBy: { database: "nb", table: "Logical_Router_Static_Route", uuid: winner._uuid, name },
+  };
+}
+
+function checkNexthopOnLink({ port, nexthop }: ParsedOffer): Rejection | null {
+  if (getTransitPortNetworks(port).some((network) => isSameNetwork(network, nexthop, network.length)))
+    return null;
+  return { reason: "nexthop-not-on-network", decidedBy: routerPortRef(port.routerPort) };
+}
+
+function checkLoadBalancerConflict({ view, port, route, prefix }: ParsedOffer): Rejection | null {
+  const loadBalancer = findCoveredLoadBalancer(view, port.router, prefix, route.ip_prefix);
+  if (loadBalancer === undefined) return null;
+  return {
+    reason: "own-load-balancer-wins",
+    decidedBy: { database: "nb", table: "Load_Balancer", uuid: loadBalancer._uuid, name: loadBalancer.name },
+  };
+}
+
+function checkDynamicRouteConflict({ view, port, route }: RouteOffer): Rejection | null {
+  if (!view.sb.Learned_Route.exists) return null;
+  const dynamic = DYNAMIC_ROUTES_BY_NETWORK.find(view, port.router, networkKey(route.ip_prefix)).find(
+    (local) => suppresses(view, local, route),
+  );
+  if (dynamic === undefined) return null;
+  return {
+    reason: "dynamic-route-wins",
+    decidedBy: { database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: dynamic.ip_prefix },
+  };
+}

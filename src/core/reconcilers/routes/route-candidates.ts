@@ -1,0 +1,191 @@
+/** What routers could advertise: the rows behind routes. */
+import { compareAtoms } from "ovsdb-client-ts";
+import type { RowRef, TransitPort, ZoneView } from "#core/model/index";
+import {
+  DYNAMIC_ROUTES_BY_NETWORK,
+  findIcRoutesOnSwitch,
+  isTransitPort,
+  isTrue,
+  joinKey,
+  LOAD_BALANCERS_BY_VIP,
+  listAttachedRouters,
+  listTransitPorts,
+  memoizePerPass,
+  networkKey,
+  OWN_ROUTES_BY_PREFIX,
+  PORTS_BY_PREFIX,
+  prefixKey,
+  routerPortRef,
+  routerRef,
+} from "#core/model/index";
+import type {
+  LoadBalancer,
+  LogicalRouter,
+  LogicalRouterPort,
+  LogicalRouterStaticRoute,
+} from "#core/schema/nb";
+import type { LearnedRoute } from "#core/schema/sb";
+import type { RouteCandidate, RouteSourceKind } from "./advertising-rules.ts";
+
+const SOURCE_PRIORITY: Readonly<Record<RouteSourceKind, number>> = {
+  static: 0,
+  connected: 1,
+  loadbalancer: 2,
+  dynamic: 3,
+};
+
+const getAttachedRouterSet = memoizePerPass(
+  (view: ZoneView, transitSwitch: string) => new Set(listAttachedRouters(view, transitSwitch)),
+);
+
+/** What has this prefix, the most wanted first. */
+export function listRouteCandidates(view: ZoneView, transitSwitch: string, text: string): RouteCandidate[] {
+  const found: RouteCandidate[][] = [];
+  const routers = getAttachedRouterSet(view, transitSwitch);
+  const getPorts = (router: LogicalRouter) => listTransitPorts(view, router, transitSwitch);
+  for (const { router, row } of OWN_ROUTES_BY_PREFIX.findForRouters(view, routers, text))
+    for (const port of getPorts(router)) found.push([createStaticCandidate(view, row, port)]);
+  for (const { router, row } of PORTS_BY_PREFIX.findForRouters(view, routers, text)) {
+    if (isTransitPort(view, router, row)) continue;
+    for (const port of getPorts(router)) found.push(createConnectedCandidates(view, row, port));
+  }
+  for (const { router, row } of LOAD_BALANCERS_BY_VIP.findForRouters(view, routers, text))
+    for (const port of getPorts(router)) found.push(createLoadBalancerCandidates(row, port));
+  for (const { router, row } of DYNAMIC_ROUTES_BY_NETWORK.findForRouters(view, routers, networkKey(text))) {
+    if (prefixKey(row.ip_prefix) !== text) continue;
+    for (const port of getPorts(router)) found.push(createDynamicCandidates(view, row, port));
+  }
+  // Load balancers with the same VIP yield the same route. Keeping the one that the row names avoids a write
+  // after taking over from OVN, which may have chosen either.
+  const isCurrent = ({ kind, source }: RouteCandidate) =>
+    kind === "loadbalancer" &&
+    findIcRoutesOnSwitch(view, transitSwitch, networkKey(text)).some(
+      (route) => route.availability_zone === view.zone && route.external_ids.get("nb-id") === source.uuid,
+    );
+  return found
+    .flat()
+    .sort(
+      (a, b) =>
+        SOURCE_PRIORITY[a.kind] - SOURCE_PRIORITY[b.kind] ||
+        Number(isCurrent(b)) - Number(isCurrent(a)) ||
+        compareSources(a, b),
+    );
+}
+
+/** Of several candidates with one place in the global database the first one gets it. */
+export function getIcRouteKey({ routeTable }: RouteCandidate, nexthop: string): string {
+  return joinKey(routeTable, nexthop);
+}
+
+/** What a candidate becomes in the global database. */
+export function buildAdvertisement(view: ZoneView, candidate: RouteCandidate, text: string, nexthop: string) {
+  const { port, source, routeTable, origin, override } = candidate;
+  return {
+    columns: {
+      transit_switch: port.transitSwitch,
+      availability_zone: view.zone ?? "",
+      route_table: routeTable,
+      ip_prefix: text,
+      nexthop,
+      origin,
+    },
+    mapKeys: {
+      options: { "override-connected": override ? "true" : null },
+      external_ids: {
+        "nb-id": source.uuid,
+        "lr-id": port.router._uuid,
+        "ic-route-tag": port.routerPort.options.get("ic-route-tag") ?? null,
+      },
+    },
+  };
+}
+
+function compareSources(a: RouteCandidate, b: RouteCandidate): number {
+  if (a.source.uuid !== b.source.uuid) return a.source.uuid < b.source.uuid ? -1 : 1;
+  // Of routers that share it, the same one in each run.
+  return Number(a.override) - Number(b.override) || compareAtoms(a.port.router._uuid, b.port.router._uuid);
+}
+
+function createStaticCandidate(
+  view: ZoneView,
+  route: LogicalRouterStaticRoute,
+  port: TransitPort,
+): RouteCandidate {
+  return {
+    kind: "static",
+    origin: "static",
+    port,
+    source: staticRouteRef(route),
+    routeTable: route.route_table,
+    override: view.has("icSb", "Route", "options") && isTrue(route.options.get("override-connected")),
+    route,
+  };
+}
+
+function staticRouteRef(route: LogicalRouterStaticRoute): RowRef {
+  return {
+    database: "nb",
+    table: "Logical_Router_Static_Route",
+    uuid: route._uuid,
+    name: route.ip_prefix,
+  };
+}
+
+/**
+ * A network is advertised into the main table, and where the transit port has a table of its own, into that
+ * too.
+ */
+function createConnectedCandidates(
+  view: ZoneView,
+  routerPort: LogicalRouterPort,
+  port: TransitPort,
+): RouteCandidate[] {
+  const main: RouteCandidate = {
+    kind: "connected",
+    origin: "connected",
+    port,
+    source: routerPortRef(routerPort),
+    routeTable: "",
+    override: false,
+  };
+  return [main, ...copyToPortRouteTable(view, main)];
+}
+
+/** Networks go into the table of the transit port once more, if it has one. */
+function copyToPortRouteTable(view: ZoneView, main: RouteCandidate): RouteCandidate[] {
+  const table = main.port.routerPort.options.get("route_table") ?? "";
+  if (table === "" || !view.has("icSb", "Route", "options")) return [];
+  return [{ ...main, origin: "connected", routeTable: table, override: true }];
+}
+
+function createLoadBalancerCandidates(loadBalancer: LoadBalancer, port: TransitPort): RouteCandidate[] {
+  const source: RowRef = {
+    database: "nb",
+    table: "Load_Balancer",
+    uuid: loadBalancer._uuid,
+    name: loadBalancer.name,
+  };
+  const candidate: RouteCandidate = {
+    kind: "loadbalancer",
+    origin: "loadbalancer",
+    port,
+    source,
+    routeTable: "",
+    override: false,
+  };
+  return [candidate];
+}
+
+/** What northd learned from outside, by dynamic routing. */
+function createDynamicCandidates(view: ZoneView, route: LearnedRoute, port: TransitPort): RouteCandidate[] {
+  const known = view.allowsEnumValue("icSb", "Route", "origin", "connected-dynamic");
+  const main: RouteCandidate = {
+    kind: "dynamic",
+    origin: known ? "connected-dynamic" : "connected",
+    port,
+    source: { ...routerRef(port.router), name: `${port.router.name} (${route.ip_prefix})` },
+    routeTable: "",
+    override: false,
+  };
+  return [main, ...copyToPortRouteTable(view, main)];
+}

@@ -1,0 +1,142 @@
+/**
+ * The rules by which a route is dropped, on its way out and on its way in, and their machine-readable
+ * reasons.
+ */
+import type { PrefixFilter, ReasonCode, TransitPort, ZoneView } from "#core/model/index";
+import {
+  createPrefixFilter,
+  getZoneFilter,
+  isStrict,
+  isTrue,
+  memoizePerPass,
+  routerPortRef,
+  routerRef,
+  zoneOptionRef,
+} from "#core/model/index";
+import type { Prefix } from "#core/net/prefix";
+import { isDefaultRoute, isLinkLocal, isLoopback, isMulticast } from "#core/net/prefix";
+import { prefixListMatches } from "#core/net/prefix-list";
+import type { Rejection, WarningSink } from "../shared/rejection.ts";
+import { warnInvalidFilterEntries } from "../shared/rejection.ts";
+import type { RejectionRule } from "../shared/rules.ts";
+
+type RouteDirection = "adv" | "learn";
+
+/** The zone's list for what it learns alone. */
+export const DENY_LEARN_OPTION = "ic-route-deny-learn";
+
+/** A prefix that is on its way out or in by a port. */
+export interface PrefixRuleContext {
+  readonly view: ZoneView;
+  readonly plan: WarningSink;
+  readonly port: TransitPort;
+  /** null if it can't be read: another rule says so. */
+  readonly prefix: Prefix | null;
+}
+
+/** The rules about a prefix alone, in their order: nearly the same in both directions. */
+export function createPrefixRules(direction: RouteDirection): readonly RejectionRule<PrefixRuleContext>[] {
+  const option = `ic-route-${direction}-default`;
+  const checkDenied = (context: PrefixRuleContext) => checkDenyLists(context, direction);
+  return [
+    {
+      name: "default-route",
+      check: ({ view, prefix }) =>
+        prefix !== null && isDefaultRoute(prefix) && !isTrue(view.options.get(option))
+          ? { reason: "default-route-not-allowed", decidedBy: zoneOptionRef(view, option) }
+          : null,
+    },
+    createPrefixRule("link-local-prefix", isLinkLocal),
+    // Strict mode validates input from other zones only.
+    ...(direction === "learn"
+      ? [dropWhenStrict("loopback-prefix", isLoopback), dropWhenStrict("multicast-prefix", isMulticast)]
+      : []),
+    { name: "deny-list", check: (context) => checkDenied(context)[0] ?? null, checkAll: checkDenied },
+    { name: "allow-list", check: (context) => checkAllowLists(context, direction) },
+  ];
+}
+
+function createPrefixRule(
+  reason: ReasonCode,
+  matches: (prefix: Prefix) => boolean,
+): RejectionRule<PrefixRuleContext> {
+  return { name: reason, check: ({ prefix }) => (prefix !== null && matches(prefix) ? { reason } : null) };
+}
+
+function dropWhenStrict(
+  reason: ReasonCode,
+  matches: (prefix: Prefix) => boolean,
+): RejectionRule<PrefixRuleContext> {
+  const { name, check: drop } = createPrefixRule(reason, matches);
+  return { name, check: (context) => (isStrict(context.view) ? drop(context) : null) };
+}
+
+const NO_REJECTIONS: readonly Rejection[] = [];
+
+/** What each list says that denies a prefix. */
+function checkDenyLists(
+  { view, plan, port, prefix }: PrefixRuleContext,
+  direction: RouteDirection,
+): readonly Rejection[] {
+  const { deny, allow } = getPortFilters(view, port, direction);
+  if (prefix === null || deny.length + allow.length === 0) return NO_REJECTIONS;
+  for (const list of [...deny, ...allow]) warnInvalidFilterEntries(plan, list);
+  return deny
+    .filter(({ list }) => prefixListMatches(list, prefix))
+    .map((denying) => ({ reason: "deny-list", decidedBy: toOptionRef(denying) }));
+}
+
+function checkAllowLists(
+  { view, port, prefix }: PrefixRuleContext,
+  direction: RouteDirection,
+): Rejection | null {
+  const { allow } = getPortFilters(view, port, direction);
+  const [first] = allow;
+  if (prefix === null || first === undefined) return null;
+  if (allow.some(({ list }) => prefixListMatches(list, prefix))) return null;
+  return { reason: "allow-list", decidedBy: toOptionRef(first) };
+}
+
+/** The lists that decide about all routes of a port in one direction; only those that there are. */
+interface PortFilters {
+  readonly deny: readonly PrefixFilter[];
+  readonly allow: readonly PrefixFilter[];
+}
+
+const getPortFilters = memoizePerPass(
+  (view: ZoneView, port: TransitPort, direction: RouteDirection): PortFilters => {
+    const own = (key: string): PrefixFilter[] => [
+      createPrefixFilter(view, routerPortRef(port.routerPort), key, port.routerPort.options.get(key)),
+      createPrefixFilter(view, routerRef(port.router), key, port.router.options.get(key)),
+    ];
+    return {
+      deny: [...own(`ic-route-deny-${direction}`), ...getZoneDenyLists(view, direction)].filter(
+        ({ list }) => list.exists,
+      ),
+      allow: own(`ic-route-filter-${direction}`).filter(({ list }) => list.exists),
+    };
+  },
+);
+
+/**
+ * The list for one direction only is ours. Of it there is one for what is learned: what is advertised is the
+ * zone's own.
+ */
+function getZoneDenyLists(view: ZoneView, direction: RouteDirection): PrefixFilter[] {
+  if (direction === "adv") return [getSharedDenyList(view)];
+  return [getSharedDenyList(view), getZoneFilter(view, DENY_LEARN_OPTION)];
+}
+
+function getSharedDenyList(view: ZoneView): PrefixFilter {
+  return getZoneFilter(view, getDenyListOptionName(view.options));
+}
+
+/** The option of the zone that holds its list for both directions: that before 24.09 had another name. */
+export function getDenyListOptionName(options: ReadonlyMap<string, string>): string {
+  const current = options.get("ic-route-denylist");
+  return current === undefined || current === "" ? "ic-route-blacklist" : "ic-route-denylist";
+}
+
+function toOptionRef({ subject, option, value }: PrefixFilter) {
+  return { ...subject, option, value };
+}

@@ -1,0 +1,189 @@
+/**
+ * What a zone may forbid other zones to have it learn. Each guard is an option of the router's port, of the
+ * router or of NB_Global, of which the first that is there counts. All are ours, and off unless set.
+ */
+import type { OptionRef, RowRef, TransitPort, ZoneView } from "#core/model/index";
+import {
+  getTransitPortNetworks,
+  isTrue,
+  joinKey,
+  listTransitPorts,
+  memoizePerPass,
+  nbGlobalRef,
+  networkKey,
+  parseOptionNumber,
+  routerPortRef,
+  routerRef,
+} from "#core/model/index";
+import { parsePortAddresses } from "#core/net/port-addresses";
+import type { Address, Prefix } from "#core/net/prefix";
+import { formatAddress, isDefaultRoute, isSameAddress, parsePrefix, prefixesOverlap } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import type { LogicalRouter } from "#core/schema/nb";
+import { Quota } from "../shared/quota.ts";
+import type { Rejection, WarningSink } from "../shared/rejection.ts";
+
+/** Nothing inside or over a network that the router is connected to. */
+const PROTECT_CONNECTED_OPTION = "ic-route-learn-protect-connected";
+/** Next hops are addresses of ports that the advertising zone has on that switch. */
+const CHECK_NEXTHOP_OPTION = "ic-route-learn-check-nexthop";
+/** What a route asks for over connected networks is not granted. */
+const IGNORE_OVERRIDE_OPTION = "ic-route-learn-ignore-override";
+/** No prefix shorter than this, but for default routes, which have an option of their own. */
+const MIN_LENGTH_OPTIONS = { 4: "ic-route-learn-min-plen", 6: "ic-route-learn-min-plen-ipv6" } as const;
+
+/**
+ * How many routes of a zone are learned at most, counted as it advertises them on the transit switches that
+ * we have routers on.
+ */
+export const ROUTE_QUOTA = new Quota<Route>({
+  resource: "routes",
+  option: "ic-max-routes",
+  countRows: (view, zone) => view.icSbIndexes.routeByZone.count(zone),
+  listRows: (view, zone) => view.icSbIndexes.routeByZone.find(zone),
+  identityColumns: ["ip_prefix"],
+  isImported: (view, route) =>
+    view.nbIndexes.routeBySource
+      .find(route._uuid)
+      .some((own) => networkKey(own.ip_prefix) === networkKey(route.ip_prefix)),
+});
+
+/** What other zones must not have a port's router learn: those guards that are on. */
+interface RouteGuards {
+  readonly protectConnected: OptionRef | null;
+  readonly checkNexthop: OptionRef | null;
+  readonly ignoreOverride: OptionRef | null;
+  readonly minLength: { readonly 4: OptionRef | null; readonly 6: OptionRef | null };
+}
+
+const getRouteGuards = memoizePerPass((view: ZoneView, port: TransitPort): RouteGuards => {
+  const setting = (option: string) =>
+    resolveOption(view, port.router, option, {
+      subject: routerPortRef(port.routerPort),
+      value: port.routerPort.options.get(option),
+    });
+  const onlyTrue = (found: OptionRef | null) => (isTrue(found?.value) ? found : null);
+  return {
+    protectConnected: onlyTrue(setting(PROTECT_CONNECTED_OPTION)),
+    checkNexthop: onlyTrue(setting(CHECK_NEXTHOP_OPTION)),
+    ignoreOverride: onlyTrue(setting(IGNORE_OVERRIDE_OPTION)),
+    minLength: { 4: setting(MIN_LENGTH_OPTIONS[4]), 6: setting(MIN_LENGTH_OPTIONS[6]) },
+  };
+});
+
+interface PortOption {
+  readonly subject: RowRef;
+  readonly value: string | undefined;
+}
+
+function resolveOption(
+  view: ZoneView,
+  router: LogicalRouter,
+  option: string,
+  port?: PortOption,
+): OptionRef | null {
+  const scopes: PortOption[] = [
+    ...(port === undefined ? [] : [port]),
+    { subject: routerRef(router), value: router.options.get(option) },
+    { subject: nbGlobalRef(view), value: view.options.get(option) },
+  ];
+  for (const { subject, value } of scopes) if (value !== undefined) return { ...subject, option, value };
+  return null;
+}
+
+export function checkPrefixLength(
+  view: ZoneView,
+  plan: WarningSink,
+  port: TransitPort,
+  prefix: Prefix,
+): Rejection | null {
+  const setting = getRouteGuards(view, port).minLength[prefix.family];
+  if (setting === null || isDefaultRoute(prefix)) return null;
+  const minLength = parseOptionNumber(setting.value);
+  if (minLength === null) {
+    const { table, name, option, value } = setting;
+    const text = `${table} ${name}: option ${option}: "${value}" is no length and is ignored`;
+    plan.warn({ reason: "invalid-option", text, subject: setting, decidedBy: setting });
+    return null;
+  }
+  return prefix.length < minLength ? { reason: "prefix-too-short", decidedBy: setting } : null;
+}
+
+export function checkConnectedOverlap(view: ZoneView, port: TransitPort, prefix: Prefix): Rejection | null {
+  const { protectConnected } = getRouteGuards(view, port);
+  const { router } = port;
+  if (protectConnected === null || isDefaultRoute(prefix)) return null;
+  const overlaps = listConnectedNetworks(view, router).some((network) => prefixesOverlap(network, prefix));
+  return overlaps ? { reason: "overlaps-connected-network", decidedBy: protectConnected } : null;
+}
+
+const listConnectedNetworks = memoizePerPass((view: ZoneView, router: LogicalRouter): readonly Prefix[] =>
+  router.ports.flatMap((uuid) => {
+    const networks = view.nb.Logical_Router_Port.get(uuid)?.networks ?? [];
+    return networks.flatMap((network) => parsePrefix(network) ?? []);
+  }),
+);
+
+export function checkNexthopZone(
+  view: ZoneView,
+  port: TransitPort,
+  route: Route,
+  nexthop: Address,
+): Rejection | null {
+  const { checkNexthop } = getRouteGuards(view, port);
+  if (checkNexthop === null) return null;
+  const addresses = indexSwitchAddresses(view, route.transit_switch);
+  const known = addresses.has(joinKey(route.availability_zone, formatAddress(nexthop)));
+  return known ? null : { reason: "nexthop-not-of-zone", decidedBy: checkNexthop };
+}
+
+/** The addresses of ports on a transit switch, with the zones that have them. */
+const indexSwitchAddresses = memoizePerPass((view: ZoneView, transitSwitch: string): ReadonlySet<string> => {
+  const keys = new Set<string>();
+  for (const port of view.icSbIndexes.portBySwitch.find(transitSwitch)) {
+    const addresses = parsePortAddresses(port.address);
+    for (const one of [...(addresses?.ipv4 ?? []), ...(addresses?.ipv6 ?? [])])
+      keys.add(joinKey(port.availability_zone, formatAddress(one)));
+  }
+  return keys;
+});
+
+/**
+ * A next hop that is the router's own address would have it send to itself: two zones use one address on the
+ * transit switch.
+ */
+export function checkNexthopNotOwn(view: ZoneView, port: TransitPort, nexthop: Address): Rejection | null {
+  const ports = listTransitPorts(view, port.router, port.transitSwitch);
+  const owner = ports.find((own) =>
+    getTransitPortNetworks(own).some((address) => isSameAddress(address, nexthop)),
+  );
+  if (owner === undefined) return null;
+  return { reason: "nexthop-is-own-address", decidedBy: routerPortRef(owner.routerPort) };
+}
+
+/** Whether a route that is learned wins over connected networks, as it asks for. */
+export function overridesConnected(view: ZoneView, port: TransitPort, route: Route): boolean {
+  return (
+    isTrue(route.options.get("override-connected")) && getRouteGuards(view, port).ignoreOverride === null
+  );
+}
+
+/**
+ * Whether some port of a router asks for a guard, so that what it looks at decides about the router's routes.
+ */
+export function hasRouteGuard(
+  view: ZoneView,
+  router: LogicalRouter,
+  guard: "connected" | "nexthop",
+): boolean {
+  const option = guard === "connected" ? PROTECT_CONNECTED_OPTION : CHECK_NEXTHOP_OPTION;
+  if (isTrue(resolveOption(view, router, option)?.value)) return true;
+  return findRoutersWithPortGuard(view, option).has(router);
+}
+
+const findRoutersWithPortGuard = memoizePerPass((view: ZoneView, option: string) => {
+  const ports = view.nbIndexes.routerPortByGuard
+    .find(option)
+    .filter((port) => isTrue(port.options.get(option)));
+  return new Set(ports.map((port) => view.nbIndexes.routerByPort.get(port._uuid)));
+});

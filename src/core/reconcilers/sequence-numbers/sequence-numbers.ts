@@ -1,0 +1,45 @@
+/**
+ * The sequence numbers behind `ovn-ic-nbctl --wait=sb`: each zone says up to which change everything of its
+ * own is in place, and once all zones have said so, that is made known to who waits. One unit, which is
+ * planned only when nothing else is left to be written.
+ */
+import type { Reconciler } from "#core/reconcile/index";
+import { ALL_KEYS, updateRow } from "#core/reconcile/index";
+
+export const sequenceNumberReconciler: Reconciler = {
+  name: "sequence-numbers",
+  writes: ["icNb", "icSb"],
+  dependsOnLeader: false,
+  runsLast: true,
+  watches: {
+    icNb: { IC_NB_Global: () => ALL_KEYS },
+    icSb: { IC_SB_Global: () => ALL_KEYS, Availability_Zone: () => ALL_KEYS },
+  },
+  keys: () => [""],
+  plan(_key, view, plan) {
+    if (view.zone === null || !view.supports("sequence numbers")) return;
+    const icNbGlobal = view.icNb.IC_NB_Global.first();
+    const icSbGlobal = view.icSb.IC_SB_Global.first();
+    const zone = view.icSb.Availability_Zone.get(view.zone);
+    const missing = { why: "sequence-numbers: the row that holds them is missing" };
+    if (icNbGlobal === undefined) plan.insert("icNb", "IC_NB_Global", {}, missing);
+    if (icSbGlobal === undefined) plan.insert("icSb", "IC_SB_Global", {}, missing);
+    if (icNbGlobal === undefined || icSbGlobal === undefined || zone === undefined) return;
+
+    const wanted = icNbGlobal.nb_ic_cfg;
+    if (view.confirmedNbIcCfg !== wanted) return;
+    const why = `sequence-numbers: IC_NB_Global.nb_ic_cfg is ${wanted}`;
+    // A zone that came later has nothing to say about what all others have agreed on; one that is ahead of
+    // all never could.
+    if (zone.nb_ic_cfg !== wanted && (icSbGlobal.nb_ic_cfg !== wanted || zone.nb_ic_cfg > wanted)) {
+      updateRow(view, plan, "icSb", "Availability_Zone", zone, { columns: { nb_ic_cfg: wanted }, why });
+      return;
+    }
+    const agreed =
+      icSbGlobal.nb_ic_cfg === wanted ||
+      [...view.icSb.Availability_Zone].every((one) => one.nb_ic_cfg === wanted);
+    if (!agreed) return;
+    updateRow(view, plan, "icSb", "IC_SB_Global", icSbGlobal, { columns: { nb_ic_cfg: wanted }, why });
+    updateRow(view, plan, "icNb", "IC_NB_Global", icNbGlobal, { columns: { sb_ic_cfg: wanted }, why });
+  },
+};

@@ -1,0 +1,223 @@
+/**
+ * Which service monitors of other zones are run here: whoever can write to the global database can ask for
+ * any.
+ */
+import type { Diagnostic, RowRef, ZoneView } from "#core/model/index";
+import {
+  getNumericZoneOption,
+  isStrict,
+  memoizePerPass,
+  monitorHostKey,
+  monitorKey,
+  STRICT_OPTION,
+  zoneOptionRef,
+} from "#core/model/index";
+import { hostKeys, isMacKey } from "#core/net/port-addresses";
+import type { Plan } from "#core/reconcile/index";
+import type { ServiceMonitor } from "#core/schema/ic-sb";
+import type { PortBinding } from "#core/schema/sb";
+import type { Rejection } from "../shared/rejection.ts";
+import { warnInvalidNumber } from "../shared/rejection.ts";
+
+const LEARN_OPTION = "ic-svc-monitor-learn";
+const DENY_OPTION = "ic-svc-monitor-deny";
+const MAX_MONITORS_OPTION = "ic-max-svc-monitors";
+
+/** What a monitor is where the schema has no column for it. */
+export const SUPPORTED_MONITOR_TYPE = "load-balancer";
+
+/** What decides for all monitors at once. */
+export const MONITOR_OPTIONS = [STRICT_OPTION, LEARN_OPTION, DENY_OPTION, MAX_MONITORS_OPTION] as const;
+
+/** Service_Monitor.options of ovn-sb(5). */
+const KNOWN_OPTIONS = ["interval", "timeout", "success_count", "failure_count"];
+/** By this northd names the zone that is asked, and controllers hand it on. */
+const ZONE_OPTION = "az-name";
+
+/** What zones ask for, and is run here; for the others it is said why not. */
+export function filterAcceptedMonitors(
+  view: ZoneView,
+  plan: Plan,
+  requests: readonly ServiceMonitor[],
+): ServiceMonitor[] {
+  return requests.filter((monitor) => {
+    const rejection = checkZonePolicy(view, monitor) ?? checkAddresses(view, monitor);
+    if (rejection === null) return isWithinLimit(view, plan, monitor);
+    if (rejection.quiet) plan.explain?.(toDiagnostic(monitor, rejection));
+    else plan.reject(toDiagnostic(monitor, rejection));
+    return false;
+  });
+}
+
+interface MonitorRejection extends Rejection {
+  readonly text: string;
+  /** Whether it is what the administrator wants, and worth no warning. */
+  readonly quiet: boolean;
+}
+
+function checkZonePolicy(
+  view: ZoneView,
+  { source_availability_zone: zone }: ServiceMonitor,
+): MonitorRejection | null {
+  const { options } = view;
+  if (options.get(LEARN_OPTION)?.toLowerCase() === "false")
+    return {
+      reason: "monitors-not-learned",
+      text: `NB_Global.options:${LEARN_OPTION} is false`,
+      quiet: true,
+      decidedBy: zoneOptionRef(view, LEARN_OPTION),
+    };
+  const denied = options.get(DENY_OPTION)?.split(",") ?? [];
+  if (denied.some((name) => name.trim() === zone))
+    return {
+      reason: "monitor-zone-denied",
+      text: `NB_Global.options:${DENY_OPTION} has ${zone}`,
+      quiet: true,
+      decidedBy: zoneOptionRef(view, DENY_OPTION),
+    };
+  return null;
+}
+
+/** Validates the addresses of a monitor in strict mode. A port with unknown addresses accepts any `ip`. */
+function checkAddresses(
+  view: ZoneView,
+  { ip, src_ip, logical_port: name }: ServiceMonitor,
+): MonitorRejection | null {
+  if (!isStrict(view)) return null;
+  const port = view.sbIndexes.portByName.get(name);
+  const addresses = port === undefined ? [] : listPortIps(port);
+  const target = monitorHostKey(ip);
+  if (target === null || (addresses.length > 0 && !addresses.includes(target)))
+    return { reason: "monitor-ip-not-of-port", text: `${ip} is no address of ${name}`, quiet: false };
+  const source = monitorHostKey(src_ip);
+  if (source !== null && !addresses.includes(source) && !view.nbIndexes.routerPortByAddress.has(source))
+    return null;
+  const text = `${src_ip} is ${source === null ? "no address" : "an address of this zone"}, and can't be where another one asks from`;
+  return { reason: "monitor-source-not-remote", text, quiet: false };
+}
+
+/** IP addresses that a port is known to have. */
+function listPortIps({ mac }: PortBinding): string[] {
+  // With "unknown" it may have others, too.
+  if (mac.includes("unknown")) return [];
+  return hostKeys(mac).filter((key) => !isMacKey(key));
+}
+
+/**
+ * Whether what one monitor of a zone is decides about others: it asks for more than it may have, or did
+ * before some were gone.
+ */
+export function exceedsMonitorLimit(view: ZoneView, zone: string, removedCount: number): boolean {
+  const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
+  return limit !== null && view.icSbIndexes.monitorBySource.count(zone) + removedCount > limit;
+}
+
+/** Whether a monitor that another zone asks for would be run here. */
+export function isMonitorAccepted(view: ZoneView, monitor: ServiceMonitor): boolean {
+  return monitor.target_availability_zone === view.zoneName && checkMonitorGuards(view, monitor) === null;
+}
+
+/** Returns the first guard that rejects a monitor requested by another zone, or null. Logs nothing. */
+export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rejection | null {
+  if (!isMonitorSupported(monitor)) return { reason: "monitor-not-supported" };
+  const rejection = checkZonePolicy(view, monitor) ?? checkAddresses(view, monitor);
+  if (rejection !== null) return rejection;
+  if (getRankOverLimit(view, monitor) === null) return null;
+  return { reason: "too-many-monitors", decidedBy: zoneOptionRef(view, MAX_MONITORS_OPTION) };
+}
+
+/** The place of a monitor in what its zone asks for, if that is beyond what it may have. */
+function getRankOverLimit(view: ZoneView, monitor: ServiceMonitor): number | null {
+  const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
+  const zone = monitor.source_availability_zone;
+  if (limit === null || view.icSbIndexes.monitorBySource.count(zone) <= limit) return null;
+  const rank = rankMonitors(view, zone).get(monitorKey(monitor));
+  // One that can't be run now takes nobody's place.
+  return rank === undefined || rank < limit ? null : rank;
+}
+
+function isWithinLimit(view: ZoneView, plan: Plan, monitor: ServiceMonitor): boolean {
+  warnInvalidNumber(view, plan, MAX_MONITORS_OPTION);
+  const rank = getRankOverLimit(view, monitor);
+  if (rank === null) return true;
+  const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
+  const zone = monitor.source_availability_zone;
+  const diagnostic = toDiagnostic(monitor, {
+    reason: "too-many-monitors",
+    text: `${MAX_MONITORS_OPTION} is ${limit}`,
+    quiet: true,
+  });
+  plan.explain?.(diagnostic);
+  if (rank === limit)
+    plan.warn({
+      ...diagnostic,
+      text: `zone ${zone} asks for ${rankMonitors(view, zone).size} service monitors, and NB_Global.options:${MAX_MONITORS_OPTION} is ${limit}: those that came later are left out`,
+    });
+  return false;
+}
+
+/**
+ * The keys of what a zone asks for and can be run, with their places in the order in which there is room:
+ * first what is run already.
+ */
+const rankMonitors = memoizePerPass((view: ZoneView, zone: string): ReadonlyMap<string, number> => {
+  const keys = new Set<string>();
+  for (const monitor of view.icSbIndexes.monitorBySource.find(zone)) {
+    const targetsThisZone = monitor.target_availability_zone === view.zoneName;
+    if (
+      targetsThisZone &&
+      hasPort(view, monitor) &&
+      isMonitorSupported(monitor) &&
+      checkAddresses(view, monitor) === null
+    )
+      keys.add(monitorKey(monitor));
+  }
+  const isRun = (key: string) => view.sbIndexes.monitorByKey.find(key).some((row) => row.ic_learned);
+  const [run, fresh] = [[...keys].filter(isRun), [...keys].filter((key) => !isRun(key))];
+  return new Map([...run.sort(), ...fresh.sort()].map((key, rank) => [key, rank]));
+});
+
+function hasPort(view: ZoneView, { logical_port: name }: ServiceMonitor): boolean {
+  return isPortUp(view.sbIndexes.portByName.get(name));
+}
+
+/** Whether zones can tell each other of such a monitor. */
+export function isMonitorSupported(monitor: {
+  readonly type: string | null;
+  readonly protocol: string | null;
+}): boolean {
+  const { type, protocol } = monitor;
+  return (type === null || type === SUPPORTED_MONITOR_TYPE) && protocol !== "icmp";
+}
+
+export function isPortUp(port: PortBinding | undefined): boolean {
+  return port !== undefined && port.up !== null;
+}
+
+/** Returns the options of a monitor to copy to SB. Strict mode removes unknown options. */
+export function acceptedOptions(
+  view: ZoneView,
+  plan: Plan,
+  monitor: ServiceMonitor,
+): ReadonlyMap<string, string> {
+  const { options, target_availability_zone: zone } = monitor;
+  if (!isStrict(view)) return options;
+  const isKnown = ([name, value]: readonly [string, string]) =>
+    KNOWN_OPTIONS.includes(name) || (name === ZONE_OPTION && value === zone);
+  const kept = [...options].filter(isKnown);
+  if (kept.length === options.size) return options;
+  const names = [...options].filter((pair) => !isKnown(pair)).map(([name]) => name);
+  const text = `its options ${names.join(", ")} are not known, and left out`;
+  plan.reject(toDiagnostic(monitor, { reason: "monitor-option-unknown", text, quiet: false }));
+  return new Map(kept);
+}
+
+function toDiagnostic(monitor: ServiceMonitor, { reason, text }: MonitorRejection): Diagnostic {
+  const { logical_port: name, ip, port, source_availability_zone: zone } = monitor;
+  const subject: RowRef = { database: "icSb", table: "Service_Monitor", uuid: monitor._uuid, name };
+  return {
+    reason,
+    text: `service monitor of ${name}, ${ip} port ${port}, that zone ${zone} asks for: ${text}`,
+    subject,
+  };
+}

@@ -1,0 +1,334 @@
+/**
+ * Service monitors across zones. One that northd made here for a backend in another zone is pushed to ISB,
+ * pulled into the SB of that zone, and what is found out there about the backend's health comes back the same
+ * way.
+ *
+ * A unit is a direction and what both sides know a monitor by: port, address and protocol; for those pushed,
+ * the zone they are for as well.
+ */
+import type { ChangeBatchContext, RowChange, RowRef, ZoneView } from "#core/model/index";
+import {
+  backendKey,
+  isColumnChanged,
+  isOptionChanged,
+  isStrict,
+  joinKey,
+  memoizePerPass,
+  monitorKey,
+  oldAndNewRows,
+  splitKey,
+} from "#core/model/index";
+import { hostKeys } from "#core/net/port-addresses";
+import type { DesiredRow, Plan, Reconciler } from "#core/reconcile/index";
+import { ALL_KEYS, reconcileRows, updateRow } from "#core/reconcile/index";
+import type { AvailabilityZone, ServiceMonitor as IcServiceMonitor } from "#core/schema/ic-sb";
+import type { ServiceMonitor } from "#core/schema/sb";
+import { describeRejection } from "../shared/rejection.ts";
+import {
+  acceptedOptions,
+  checkMonitorGuards,
+  exceedsMonitorLimit,
+  filterAcceptedMonitors,
+  isMonitorAccepted,
+  isMonitorSupported,
+  isPortUp,
+  MONITOR_OPTIONS,
+  SUPPORTED_MONITOR_TYPE,
+} from "./monitor-guards.ts";
+
+const PUSH = "push";
+const PULL = "pull";
+
+export const serviceMonitorReconciler: Reconciler = {
+  name: "service-monitors",
+  writes: ["icSb", "sb"],
+  dependsOnLeader: false,
+  watches: {
+    nb: {
+      NB_Global: (change) => (MONITOR_OPTIONS.some((key) => isOptionChanged(change, key)) ? ALL_KEYS : []),
+      Logical_Router_Port: (change, view, { size }) =>
+        isColumnChanged(change, "networks")
+          ? hostKeys(oldAndNewRows(change).flatMap((port) => port.networks)).flatMap((address) =>
+              view.icSbIndexes.monitorBySourceAddress
+                .find(address)
+                .flatMap((one) => pullKeysForMonitor(view, one, size)),
+            )
+          : [],
+    },
+    sb: {
+      SB_Global: (change) => (isOptionChanged(change, "svc_monitor_mac") ? ALL_KEYS : []),
+      Service_Monitor: (change, view, { size }) => [
+        ...oldAndNewRows(change).flatMap(keysForSbMonitor),
+        ...oldAndNewRows(change).flatMap((row) => pullKeysForBackend(view, row)),
+        // What is run already comes before what isn't.
+        ...(isColumnChanged(change, "ic_learned")
+          ? oldAndNewRows(change)
+              .flatMap((row) => view.icSbIndexes.monitorByKey.find(monitorKey(row)))
+              .flatMap((one) => pullKeysForMonitor(view, one, size))
+          : []),
+      ],
+      Port_Binding: (change, view, batch) =>
+        oldAndNewRows(change).flatMap(({ logical_port: name }) => keysForPort(view, name, batch)),
+      Chassis: (change, view, batch) =>
+        change.old?.name === change.new?.name
+          ? []
+          : oldAndNewRows(change).flatMap((chassis) =>
+              [...view.sbIndexes.portByChassis.find(chassis._uuid)].flatMap((port) => [
+                ...keysForPort(view, port.logical_port, batch),
+              ]),
+            ),
+    },
+    icSb: {
+      // A rename reaches the monitors together with our row. One that somebody else has renamed goes by its
+      // former name, until another row has it.
+      Availability_Zone: (change, view) => {
+        const isOwnZone = ({ _uuid, name }: AvailabilityZone) =>
+          _uuid === view.zone || name === view.identity.name;
+        return isColumnChanged(change, "name") && oldAndNewRows(change).some(isOwnZone) ? ALL_KEYS : [];
+      },
+      Service_Monitor: (change, view, { size }) => [
+        ...oldAndNewRows(change).flatMap(keysForIcMonitor),
+        // Only the status changes often.
+        ...(isSameMonitor(change)
+          ? []
+          : oldAndNewRows(change).flatMap((one) => [
+              ...pullKeysForMonitor(view, one, size),
+              ...pullKeysForBackend(view, one),
+            ])),
+      ],
+    },
+  },
+  *keys(view) {
+    for (const monitor of view.sb.Service_Monitor) yield* keysForSbMonitor(monitor);
+    for (const monitor of view.icSb.Service_Monitor) yield* keysForIcMonitor(monitor);
+  },
+  plan(workKey, view, plan) {
+    const mac = view.sb.SB_Global.first()?.options.get("svc_monitor_mac");
+    if (view.zone === null || !view.supports("service monitors") || mac === undefined) return;
+    const [direction, target = "", port = "", ...rest] = splitKey(workKey);
+    const key = joinKey(port, ...rest);
+    if (direction === PUSH) planPush(view, plan, target, key, mac);
+    else if (isWaitingForPorts(view, port)) plan.waitForRows();
+    else planPull(view, plan, key, mac);
+  },
+};
+
+/** Whether the monitors of a port have to wait: for it, or for others that may take their room. */
+function isWaitingForPorts(view: ZoneView, port: string): boolean {
+  if (view.pendingPorts.size === 0) return false;
+  const isOverLimit = (one: IcServiceMonitor) => exceedsMonitorLimit(view, one.source_availability_zone, 0);
+  return view.pendingPorts.has(port) || view.icSbIndexes.monitorByPort.find(port).some(isOverLimit);
+}
+
+function makeWorkKey(direction: string, target: string, key: string): string {
+  return joinKey(direction, target, key);
+}
+
+function keysForSbMonitor(monitor: ServiceMonitor): string[] {
+  const key = monitorKey(monitor);
+  if (!monitor.remote) return [makeWorkKey(PULL, "", key)];
+  return [makeWorkKey(PUSH, monitor.options.get("az-name") ?? "", key), makeWorkKey(PULL, "", key)];
+}
+
+function keysForIcMonitor(monitor: IcServiceMonitor): string[] {
+  const key = monitorKey(monitor);
+  return [makeWorkKey(PUSH, monitor.target_availability_zone, key), makeWorkKey(PULL, "", key)];
+}
+
+function keysForPort(
+  view: ZoneView,
+  name: string,
+  { size }: ChangeBatchContext,
+): (string | readonly string[])[] {
+  return view.icSbIndexes.monitorByPort
+    .find(name)
+    .flatMap((monitor) => pullKeysForMonitor(view, monitor, size));
+}
+
+/**
+ * What is run for a monitor of another zone; with it, if that zone asks for more than it may have, all that
+ * it asks for.
+ */
+function pullKeysForMonitor(
+  view: ZoneView,
+  monitor: IcServiceMonitor,
+  removedCount: number,
+): (string | readonly string[])[] {
+  const zone = monitor.source_availability_zone;
+  const own = makeWorkKey(PULL, "", monitorKey(monitor));
+  return exceedsMonitorLimit(view, zone, removedCount) ? [own, pullKeysForZone(view, zone)] : [own];
+}
+
+const pullKeysForZone = memoizePerPass((view: ZoneView, zone: string): readonly string[] =>
+  view.icSbIndexes.monitorBySource.find(zone).map((one) => makeWorkKey(PULL, "", monitorKey(one))),
+);
+
+/** What else is asked of a backend: one row of SB serves all. */
+function pullKeysForBackend(view: ZoneView, monitor: Parameters<typeof backendKey>[0]): string[] {
+  return view.icSbIndexes.monitorByBackend
+    .find(backendKey(monitor))
+    .map((one) => makeWorkKey(PULL, "", monitorKey(one)));
+}
+
+function isSameMonitor({ old, new: now }: RowChange<IcServiceMonitor>): boolean {
+  return (
+    old !== null &&
+    now !== null &&
+    monitorKey(old) === monitorKey(now) &&
+    old.source_availability_zone === now.source_availability_zone &&
+    old.target_availability_zone === now.target_availability_zone
+  );
+}
+
+/** What northd wants to know of a backend in another zone. */
+function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: string): void {
+  const name = view.zoneName;
+  const requests = [...view.sbIndexes.monitorByKey.find(key)].filter(
+    (monitor) => monitor.remote && monitor.options.get("az-name") === target,
+  );
+  const existing = [...view.icSbIndexes.monitorByKey.find(key)].filter(
+    (monitor) => monitor.source_availability_zone === name && monitor.target_availability_zone === target,
+  );
+  const monitor = target === "" || target === name ? undefined : requests[0];
+  const wanted = monitor !== undefined && checkMonitorSupported(plan, "sb", monitor) ? monitor : undefined;
+  const desired: DesiredRow<"icSb", "Service_Monitor">[] = [];
+  if (wanted !== undefined) {
+    desired.push({
+      keys: [""],
+      columns: {
+        ...getCommonColumns(wanted),
+        src_mac: mac,
+        source_availability_zone: name,
+        target_availability_zone: target,
+      },
+      why: `service-monitors: SB Service_Monitor of ${wanted.logical_port} is for zone ${target}`,
+    });
+  }
+  reconcileRows(view, plan, {
+    database: "icSb",
+    table: "Service_Monitor",
+    existing,
+    matchKeys: () => [""],
+    desired,
+    deletionReason: ({ logical_port: port }) => {
+      if (monitor === undefined)
+        return `service-monitors: no SB Service_Monitor of ${port} for zone ${target}`;
+      if (wanted !== undefined) return `service-monitors: duplicate ISB Service_Monitor of ${port}`;
+      return `service-monitors: SB Service_Monitor of ${port} is ${describeRejection({ reason: "monitor-not-supported" })}`;
+    },
+  });
+  const [icMonitor] = existing;
+  if (wanted === undefined || icMonitor === undefined) return;
+  // northd treats an empty status as available, so strict mode keeps "offline" until the first result.
+  if (icMonitor.status === null && isStrict(view)) return;
+  const why = `service-monitors: ISB Service_Monitor of ${icMonitor.logical_port} in zone ${target}`;
+  updateRow(view, plan, "sb", "Service_Monitor", wanted, { columns: { status: icMonitor.status }, why });
+}
+
+/** What other zones want to know of a backend here. */
+function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
+  const all = [...view.icSbIndexes.monitorByKey.find(key)]
+    .filter((monitor) => monitor.target_availability_zone === view.zoneName)
+    .sort((a, b) => (a._uuid < b._uuid ? -1 : 1));
+  const requests = filterAcceptedMonitors(view, plan, all);
+  const localMonitors = [...view.sbIndexes.monitorByKey.find(key)].filter((monitor) => !monitor.remote);
+  // One that northd made for a load balancer of this zone is as good, and is only read.
+  const own = localMonitors.find((monitor) => !monitor.ic_learned);
+  const [first] = requests;
+  const port = first && view.sbIndexes.portByName.get(first.logical_port);
+  const usable = first !== undefined && isPortUp(port) && checkMonitorSupported(plan, "icSb", first);
+  const other = usable ? findSharedBackendMonitor(view, key, first) : null;
+  const desired: DesiredRow<"sb", "Service_Monitor">[] = [];
+  if (usable && own === undefined && other === null) {
+    const chassis = port?.chassis == null ? undefined : view.sb.Chassis.get(port.chassis);
+    desired.push({
+      keys: [""],
+      columns: {
+        ...getCommonColumns(first),
+        options: acceptedOptions(view, plan, first),
+        src_mac: mac,
+        chassis_name: chassis?.name ?? "",
+        ic_learned: true,
+        remote: false,
+      },
+      why: `service-monitors: ISB Service_Monitor of ${first.logical_port} from zone ${first.source_availability_zone}`,
+    });
+  }
+  const learned = localMonitors.filter((monitor) => monitor.ic_learned);
+  reconcileRows(view, plan, {
+    database: "sb",
+    table: "Service_Monitor",
+    existing: learned,
+    matchKeys: () => [""],
+    desired,
+    deletionReason: (row) => `service-monitors: ${describeRemoval(view, row, first ?? all[0])}`,
+  });
+  const found = own ?? learned[0] ?? other?.row;
+  if (found === undefined || !usable) return;
+  for (const monitor of requests) {
+    const why = `service-monitors: SB Service_Monitor of ${monitor.logical_port}`;
+    updateRow(view, plan, "icSb", "Service_Monitor", monitor, { columns: { status: found.status }, why });
+  }
+}
+
+/** Explains why a monitor that was created for another zone's `request` is removed from SB. */
+function describeRemoval(
+  view: ZoneView,
+  { logical_port: port }: ServiceMonitor,
+  request: IcServiceMonitor | undefined,
+): string {
+  if (request === undefined) return `no other zone requests this monitor of ${port}`;
+  const name = `ISB Service_Monitor of ${port} from zone ${request.source_availability_zone}`;
+  const rejection = checkMonitorGuards(view, request);
+  if (rejection !== null) return `${name} is ${describeRejection(rejection)}`;
+  if (!isPortUp(view.sbIndexes.portByName.get(port))) return `port ${port} is missing from SB or is not up`;
+  return `${name} is served by another SB Service_Monitor`;
+}
+
+/**
+ * The monitor that serves another who asks for the same backend, from another address: SB has one row for
+ * each. `row` is undefined while it is to be made; null if it is for us to make one.
+ */
+function findSharedBackendMonitor(
+  view: ZoneView,
+  key: string,
+  request: IcServiceMonitor,
+): { readonly row: ServiceMonitor | undefined } | null {
+  const backend = backendKey(request);
+  const rows = view.sbIndexes.monitorByBackend.find(backend).filter((row) => !row.remote);
+  if (rows.length > 0) {
+    const row = rows.find((one) => monitorKey(one) !== key);
+    return row === undefined ? null : { row };
+  }
+  const isBefore = (one: IcServiceMonitor) => one._uuid < request._uuid && monitorKey(one) !== key;
+  const others = view.icSbIndexes.monitorByBackend.find(backend);
+  return others.some((one) => isBefore(one) && isMonitorAccepted(view, one)) ? { row: undefined } : null;
+}
+
+/** Columns that both databases have. */
+function getCommonColumns(
+  monitor: Pick<ServiceMonitor | IcServiceMonitor, keyof IcServiceMonitor & keyof ServiceMonitor>,
+) {
+  return {
+    type: SUPPORTED_MONITOR_TYPE,
+    ip: monitor.ip,
+    port: monitor.port,
+    protocol: monitor.protocol === "icmp" ? null : monitor.protocol,
+    src_ip: monitor.src_ip,
+    logical_port: monitor.logical_port,
+    options: monitor.options,
+  } as const;
+}
+
+function checkMonitorSupported(
+  plan: Plan,
+  database: "sb" | "icSb",
+  monitor: ServiceMonitor | IcServiceMonitor,
+): boolean {
+  const { type, protocol, logical_port: name } = monitor;
+  if (isMonitorSupported(monitor)) return true;
+  const subject: RowRef = { database, table: "Service_Monitor", uuid: monitor._uuid, name };
+  const text = `Service_Monitor of ${name}: ${type} by ${protocol} can't be watched across zones`;
+  plan.explain?.({ reason: "monitor-not-supported", text, subject });
+  return false;
+}

@@ -1,0 +1,25 @@
+/**
+ * Rows of ours that somebody else has given to another zone, and that planners take back: see `ReassignedRowTracker`.
+ */
+import type { RowRef, ZoneOwnedRow, ZoneView } from "#core/model/index";
+import type { Plan } from "#core/reconcile/index";
+
+/**
+ * Says that somebody else has given a row of ours to another zone, that it is taken back, and why it is ours.
+ */
+export function reportReclaimedRow(
+  view: ZoneView,
+  plan: Plan,
+  subject: RowRef,
+  row: ZoneOwnedRow,
+  evidence: string,
+): void {
+  const zone = view.icSb.Availability_Zone.get(row.availability_zone)?.name ?? row.availability_zone;
+  plan.reject({
+    reason: "row-given-away",
+    text:
+      `somebody else has given ${subject.table} ${subject.name} to zone ${zone}: it was this zone's since its controller ` +
+      `was started, and ${evidence}, so that it is this zone's again`,
+    subject,
+  });
+}

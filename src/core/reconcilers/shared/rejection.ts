@@ -1,0 +1,58 @@
+/** Why something that is asked for is left out, and what is said of options that are no good. */
+import type { DecidingRow, PrefixFilter, ReasonCode, ZoneView } from "#core/model/index";
+import { nbGlobalRef, parseOptionNumber } from "#core/model/index";
+import type { Plan } from "#core/reconcile/index";
+
+/** Why something is left out, and which row and option decided it. */
+export interface Rejection {
+  readonly reason: ReasonCode;
+  readonly decidedBy?: DecidingRow;
+}
+
+/** Longest option value that a deletion reason quotes: a prefix list may have thousands of entries. */
+const MAX_VALUE_LENGTH = 80;
+
+/**
+ * Formats a drop as the reason for a deletion: the reason code, then the row and the option that decided.
+ *
+ * @example "rejected: deny-list (Logical_Router lr1 options:ic-route-deny-learn=10.0.0.0/8)"
+ */
+export function describeRejection({ reason, decidedBy }: Rejection): string {
+  if (decidedBy === undefined) return `rejected: ${reason}`;
+  const { table, name, option, value = "" } = decidedBy;
+  const row = table === "NB_Global" ? table : `${table} ${name}`;
+  if (option === undefined) return `rejected: ${reason} (${row})`;
+  const shown = value.length > MAX_VALUE_LENGTH ? `${value.slice(0, MAX_VALUE_LENGTH)}…` : value;
+  return `rejected: ${reason} (${row} options:${option}${value === "" ? " is not set" : `=${shown}`})`;
+}
+
+/** Whoever wants to know of bad data: a plan, as a rule. */
+export type WarningSink = Pick<Plan, "warn">;
+
+/** Discards warnings, for callers that need only the result of a rule. */
+export const DISCARD_WARNINGS: WarningSink = { warn: () => {} };
+
+/**
+ * Bad entries of one option that are named: there may be as many as fit into it, and every route asks again.
+ */
+const MAX_REPORTED_ENTRIES = 3;
+
+export function warnInvalidFilterEntries(plan: WarningSink, { subject, option, list }: PrefixFilter): void {
+  for (const entry of list.invalid.slice(0, MAX_REPORTED_ENTRIES)) {
+    const text = `${subject.table} ${subject.name}: option ${option}: "${entry}" is not a prefix, and is ignored`;
+    plan.warn({
+      reason: "invalid-filter-entry",
+      text,
+      subject,
+      decidedBy: { ...subject, option, value: entry },
+    });
+  }
+}
+
+export function warnInvalidNumber(view: ZoneView, plan: WarningSink, option: string): void {
+  const value = view.options.get(option);
+  if (value === undefined || parseOptionNumber(value) !== null) return;
+  const subject = nbGlobalRef(view);
+  const text = `NB_Global: option ${option}: "${value}" is no whole number and is ignored`;
+  plan.warn({ reason: "invalid-option", text, subject, decidedBy: { ...subject, option, value } });
+}

@@ -1,0 +1,214 @@
+/**
+ * Transit routers: each has a logical router here, and one datapath with a tunnel key in the global database,
+ * which the leader makes.
+ *
+ * A unit is either the logical router of a transit router, by name, or its datapath, by the transit router's
+ * uuid, which is all that a datapath knows of it.
+ */
+import type { Uuid } from "ovsdb-client-ts";
+import { isUuid } from "ovsdb-client-ts";
+import type { RowChange, ZoneView } from "#core/model/index";
+import {
+  describeDuplicateClaim,
+  findContendedTransitRouter,
+  findRouterForTransitRouter,
+  joinKey,
+  oldAndNewRows,
+  resolveRouterClaims,
+  routerRef,
+  splitKey,
+} from "#core/model/index";
+import type { DesiredRow, Plan, Reconciler } from "#core/reconcile/index";
+import {
+  findDatapathsSharingKeys,
+  findDatapathsSharingKeysByOwner,
+  isKeyPendingRelease,
+  reconcileRows,
+  selectDatapathKey,
+  sortDatapathsByPreference,
+} from "#core/reconcile/index";
+import type { TransitRouter } from "#core/schema/ic-nb";
+import type { DatapathBinding } from "#core/schema/ic-sb";
+import type { LogicalRouter } from "#core/schema/nb";
+
+const ROUTER = "router";
+const DATAPATH = "datapath";
+
+export const transitRouterReconciler: Reconciler = {
+  name: "transit-routers",
+  writes: ["icSb", "nb"],
+  dependsOnLeader: true,
+  watches: {
+    icNb: {
+      Transit_Router: (change, view) => {
+        if (change.old?.name === change.new?.name) return [];
+        const own = oldAndNewRows(change).flatMap((row) => [
+          joinKey(ROUTER, row.name),
+          joinKey(DATAPATH, row._uuid),
+        ]);
+        const datapaths = oldAndNewRows(change).flatMap((row) => listRouterDatapaths(view, row._uuid));
+        return [
+          ...own,
+          ...keysSharingTunnelKey(view, oldAndNewRows(change)),
+          ...keysWaitingForTunnelKey(view, datapaths),
+        ];
+      },
+      Transit_Switch: (change, view) =>
+        change.old?.name === change.new?.name ? [] : keysSharingTunnelKey(view, oldAndNewRows(change)),
+    },
+    icSb: { Datapath_Binding: keysForChangedDatapath },
+    nb: {
+      Logical_Router: (change, view) =>
+        oldAndNewRows(change)
+          .flatMap((row) => row.options.get("interconn-tr") ?? [])
+          .flatMap((name) => {
+            const router = view.icNbIndexes.transitRouterByName.get(name);
+            return [
+              joinKey(ROUTER, name),
+              ...(router === undefined ? [] : [joinKey(DATAPATH, router._uuid)]),
+            ];
+          }),
+      Logical_Router_Port: (change, view) =>
+        findContendedTransitRouter(view, change).map((name) => joinKey(ROUTER, name)),
+    },
+  },
+  formatKey(key, view) {
+    const [kind, id = ""] = splitKey(key);
+    if (kind === ROUTER) return id;
+    const router = isUuid(id) ? view.icNb.Transit_Router.get(id) : undefined;
+    return `datapath of ${router?.name ?? id}`;
+  },
+  *keys(view) {
+    for (const row of view.icNb.Transit_Router) {
+      yield joinKey(ROUTER, row.name);
+      yield joinKey(DATAPATH, row._uuid);
+    }
+    for (const name of view.nbIndexes.routerByTransitRouter.keys()) yield joinKey(ROUTER, String(name));
+    for (const uuid of view.icSbIndexes.datapathByTransitRouter.keys()) yield joinKey(DATAPATH, String(uuid));
+  },
+  plan(key, view, plan) {
+    if (view.zone === null || !view.supports("transit routers")) return;
+    const [kind, id = ""] = splitKey(key);
+    if (kind === ROUTER) planRouter(view, plan, id);
+    else if (view.leader) planDatapath(view, plan, id);
+  },
+};
+
+function keysForChangedDatapath(change: RowChange<DatapathBinding>, view: ZoneView): string[] {
+  const keys = findDatapathsSharingKeys(view, oldAndNewRows(change)).flatMap(({ type, nb_ic_uuid: uuid }) => {
+    if (type !== "transit-router") return [];
+    const router = uuid === null ? undefined : view.icNb.Transit_Router.get(uuid);
+    const datapath = joinKey(DATAPATH, uuid ?? "");
+    return router === undefined ? [datapath] : [datapath, joinKey(ROUTER, router.name)];
+  });
+  return [...keys, ...keysWaitingForTunnelKey(view, oldAndNewRows(change))];
+}
+
+/** The datapaths of transit routers that may have waited for the key of another one. */
+function keysWaitingForTunnelKey(view: ZoneView, datapaths: readonly DatapathBinding[]): string[] {
+  const routers = datapaths.flatMap((row) => view.nbIndexes.transitRouterByKey.find(String(row.tunnel_key)));
+  return routers.flatMap(({ options }) => {
+    const router = view.icNbIndexes.transitRouterByName.get(options.get("interconn-tr") ?? "");
+    return router === undefined ? [] : [joinKey(DATAPATH, router._uuid)];
+  });
+}
+
+/** The datapaths of transit routers whose keys somebody else had, who came or went. */
+function keysSharingTunnelKey(
+  view: ZoneView,
+  holders: Parameters<typeof findDatapathsSharingKeysByOwner>[1],
+): string[] {
+  return findDatapathsSharingKeysByOwner(view, holders).flatMap(({ type, nb_ic_uuid: uuid }) =>
+    type === "transit-router" ? [joinKey(DATAPATH, uuid ?? "")] : [],
+  );
+}
+
+function listRouterDatapaths(view: ZoneView, uuid: Uuid): DatapathBinding[] {
+  return sortDatapathsByPreference(view.icSbIndexes.datapathByTransitRouter.find(uuid), () => {
+    const name = isUuid(uuid) ? view.icNb.Transit_Router.get(uuid)?.name : undefined;
+    return name === undefined ? undefined : findRouterForTransitRouter(view, name)?.options;
+  });
+}
+
+function planDatapath(view: ZoneView, plan: Plan, uuid: Uuid): void {
+  const router = view.icNb.Transit_Router.get(uuid);
+  const existing = listRouterDatapaths(view, uuid);
+  const desired: DesiredRow<"icSb", "Datapath_Binding">[] = [];
+  if (router !== undefined) {
+    const why = `transit-routers: INB Transit_Router ${router.name}`;
+    const [current] = existing;
+    const options = findRouterForTransitRouter(view, router.name)?.options;
+    if (current === undefined && isKeyPendingRelease(view, options)) return;
+    const key = selectDatapathKey(view, plan.tunnelKeys, current, false, options);
+    if (key === null) {
+      warnNoKey(plan, router);
+      return;
+    }
+    if (key !== current?.tunnel_key) {
+      plan.requireAbsent("icSb", "Datapath_Binding", { tunnel_key: key }, { why, leader: true });
+      if (current === undefined)
+        plan.requireAbsent("icSb", "Datapath_Binding", { nb_ic_uuid: uuid }, { why, leader: true });
+    }
+    desired.push({
+      keys: [""],
+      columns: { transit_switch: "", type: "transit-router", nb_ic_uuid: uuid, tunnel_key: key },
+      why,
+    });
+  }
+  reconcileRows(view, plan, {
+    database: "icSb",
+    table: "Datapath_Binding",
+    existing,
+    matchKeys: () => [""],
+    desired,
+    deletionReason: () =>
+      router === undefined
+        ? `transit-routers: no INB Transit_Router ${uuid}`
+        : `transit-routers: ${router.name} has another datapath`,
+    leader: true,
+  });
+}
+
+function planRouter(view: ZoneView, plan: Plan, name: string): void {
+  const router = view.icNbIndexes.transitRouterByName.get(name);
+  const { chosen, redundant, foreign } = resolveRouterClaims(view, name);
+  if (router !== undefined && chosen !== undefined)
+    for (const row of foreign)
+      plan.warn(describeDuplicateClaim(`interconn-tr=${name}`, routerRef(row), routerRef(chosen)));
+  const others = router === undefined ? [...redundant, ...foreign] : redundant;
+  const desired: DesiredRow<"nb", "Logical_Router">[] = [];
+  if (router !== undefined) {
+    const [datapath] = listRouterDatapaths(view, router._uuid);
+    const keys: Record<string, string> = { "interconn-tr": name };
+    if (datapath !== undefined) keys["requested-tnl-key"] = String(datapath.tunnel_key);
+    desired.push({
+      keys: [""],
+      columns: {},
+      initial: () => ({ name }),
+      mapKeys: { options: keys },
+      why: `transit-routers: INB Transit_Router ${name}`,
+    });
+  }
+  const existing: readonly LogicalRouter[] = chosen === undefined ? others : [chosen, ...others];
+  reconcileRows(view, plan, {
+    database: "nb",
+    table: "Logical_Router",
+    // Somebody may put a port there meanwhile, and then it has to stay.
+    verify: router === undefined ? [] : ["ports"],
+    existing,
+    matchKeys: () => [""],
+    desired,
+    deletionReason: () =>
+      router === undefined
+        ? `transit-routers: no INB Transit_Router ${name}`
+        : `transit-routers: ${name} has another router`,
+  });
+}
+
+function warnNoKey(plan: Plan, router: TransitRouter): void {
+  plan.warn({
+    reason: "no-free-tunnel-key",
+    text: `Transit_Router ${router.name}: no free tunnel key for a datapath`,
+    subject: { database: "icNb", table: "Transit_Router", uuid: router._uuid, name: router.name },
+  });
+}

@@ -1,0 +1,205 @@
+/**
+ * Transit switches: each has a logical switch here, and one datapath with a tunnel key in the global
+ * database, which the leader makes. A unit is a transit switch's name; the empty one stands for datapaths of
+ * none.
+ */
+import type { ZoneView } from "#core/model/index";
+import {
+  describeDuplicateClaim,
+  findContendedTransitSwitch,
+  findSwitchForTransitSwitch,
+  isOptionChanged,
+  isTrue,
+  oldAndNewRows,
+  resolveSwitchClaims,
+  switchRef,
+} from "#core/model/index";
+import type { DesiredRow, Plan, Reconciler } from "#core/reconcile/index";
+import {
+  ALL_KEYS,
+  findDatapathsSharingKeys,
+  findDatapathsSharingKeysByOwner,
+  listSwitchDatapaths,
+  reconcileRows,
+  selectDatapathKey,
+  sortDatapathsByPreference,
+} from "#core/reconcile/index";
+import type { TransitSwitch } from "#core/schema/ic-nb";
+import type { DatapathBinding } from "#core/schema/ic-sb";
+
+export const transitSwitchReconciler: Reconciler = {
+  name: "transit-switches",
+  writes: ["icSb", "nb"],
+  dependsOnLeader: true,
+  watches: {
+    icNb: {
+      IC_NB_Global: (change) => (isOptionChanged(change, "vxlan_mode") ? ALL_KEYS : []),
+      Transit_Switch: (change, view) => [
+        ...oldAndNewRows(change).map((row) => row.name),
+        ...(change.old?.name === change.new?.name
+          ? []
+          : findSwitchesSharingKeys(view, oldAndNewRows(change))),
+      ],
+      Transit_Router: (change, view) =>
+        change.old === null || change.new === null
+          ? findSwitchesSharingKeys(view, oldAndNewRows(change))
+          : [],
+    },
+    icSb: {
+      Datapath_Binding: (change, view) =>
+        findDatapathsSharingKeys(view, oldAndNewRows(change)).map((row) => row.transit_switch),
+      Encap: (change, view) =>
+        oldAndNewRows(change).some((encap) => encap.type === "vxlan") && isVxlanRequested(view)
+          ? ALL_KEYS
+          : [],
+    },
+    nb: {
+      Logical_Switch: (change) =>
+        oldAndNewRows(change).flatMap((row) => row.other_config.get("interconn-ts") ?? []),
+      Logical_Switch_Port: (change, view) => findContendedTransitSwitch(view, change),
+    },
+  },
+  formatKey: (name) => (name === "" ? "datapaths of no transit switch" : undefined),
+  *keys(view) {
+    for (const row of view.icNb.Transit_Switch) yield row.name;
+    for (const name of view.nbIndexes.switchByTransitSwitch.keys()) yield String(name);
+    for (const name of view.icSbIndexes.datapathBySwitch.keys()) yield String(name);
+  },
+  plan(name, view, plan) {
+    if (view.zone === null) return;
+    if (name === "") {
+      if (view.leader) deleteOrphanDatapaths(view, plan);
+      return;
+    }
+    const transitSwitch = view.icNbIndexes.transitSwitchByName.get(name);
+    const datapaths = sortDatapathsByPreference(
+      listSwitchDatapaths(view, name),
+      () => findSwitchForTransitSwitch(view, name)?.other_config,
+    );
+    if (view.leader) planDatapath(view, plan, name, transitSwitch, datapaths);
+    planSwitch(view, plan, name, transitSwitch, datapaths[0]);
+  },
+};
+
+/** The transit switches whose keys somebody else had, who came or went. */
+function findSwitchesSharingKeys(
+  view: ZoneView,
+  holders: Parameters<typeof findDatapathsSharingKeysByOwner>[1],
+): string[] {
+  return findDatapathsSharingKeysByOwner(view, holders).map((row) => row.transit_switch);
+}
+
+/**
+ * Datapaths of nothing: a conversion to an older schema and back leaves such rows of what was a transit
+ * router's.
+ */
+function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
+  for (const row of view.icSbIndexes.datapathBySwitch.find("")) {
+    if (row.type !== null && row.type !== "transit-switch") continue;
+    plan.delete("icSb", "Datapath_Binding", row, {
+      why: "transit-switches: a datapath of no transit switch",
+      leader: true,
+    });
+  }
+}
+
+function isVxlanRequested(view: ZoneView): boolean {
+  return isTrue(view.icNb.IC_NB_Global.first()?.options.get("vxlan_mode"));
+}
+
+function planDatapath(
+  view: ZoneView,
+  plan: Plan,
+  name: string,
+  transitSwitch: TransitSwitch | undefined,
+  datapaths: readonly DatapathBinding[],
+): void {
+  const why = `transit-switches: INB Transit_Switch ${name}`;
+  const desired: DesiredRow<"icSb", "Datapath_Binding">[] = [];
+  if (transitSwitch !== undefined) {
+    const [current] = datapaths;
+    const options = findSwitchForTransitSwitch(view, name)?.other_config;
+    const key = selectDatapathKey(view, plan.tunnelKeys, current, view.vxlanMode, options);
+    if (key === null) {
+      warnNoKey(plan, transitSwitch);
+      return;
+    }
+    if (key !== current?.tunnel_key) {
+      plan.requireAbsent("icSb", "Datapath_Binding", { tunnel_key: key }, { why, leader: true });
+      if (current === undefined) {
+        plan.requireAbsent("icSb", "Datapath_Binding", { transit_switch: name }, { why, leader: true });
+      }
+    }
+    const columns = {
+      transit_switch: name,
+      type: "transit-switch",
+      nb_ic_uuid: transitSwitch._uuid,
+      tunnel_key: key,
+    } as const;
+    desired.push({ keys: [""], columns, why });
+  }
+  reconcileRows(view, plan, {
+    database: "icSb",
+    table: "Datapath_Binding",
+    existing: datapaths,
+    matchKeys: () => [""],
+    desired,
+    deletionReason: () =>
+      transitSwitch === undefined
+        ? `transit-switches: no INB Transit_Switch ${name}`
+        : `transit-switches: ${name} has another datapath`,
+    leader: true,
+  });
+}
+
+function warnNoKey(plan: Plan, transitSwitch: TransitSwitch): void {
+  const { _uuid: uuid, name } = transitSwitch;
+  plan.warn({
+    reason: "no-free-tunnel-key",
+    text: `Transit_Switch ${name}: no free tunnel key for a datapath`,
+    subject: { database: "icNb", table: "Transit_Switch", uuid, name },
+  });
+}
+
+function planSwitch(
+  view: ZoneView,
+  plan: Plan,
+  name: string,
+  transitSwitch: TransitSwitch | undefined,
+  datapath: DatapathBinding | undefined,
+): void {
+  const { chosen, redundant, foreign } = resolveSwitchClaims(view, name);
+  if (transitSwitch !== undefined && chosen !== undefined)
+    for (const row of foreign)
+      plan.warn(describeDuplicateClaim(`interconn-ts=${name}`, switchRef(row), switchRef(chosen)));
+  const others = transitSwitch === undefined ? [...redundant, ...foreign] : redundant;
+  const desired: DesiredRow<"nb", "Logical_Switch">[] = [];
+  if (transitSwitch !== undefined) {
+    const keys: Record<string, string> = { "interconn-ts": name };
+    if (datapath !== undefined) keys["requested-tnl-key"] = String(datapath.tunnel_key);
+    const vxlanMode = view.vxlanMode;
+    if (chosen === undefined || isTrue(chosen.other_config.get("ic-vxlan_mode")) !== vxlanMode) {
+      keys["ic-vxlan_mode"] = String(vxlanMode);
+    }
+    desired.push({
+      keys: [""],
+      columns: {},
+      initial: () => ({ name }),
+      mapKeys: { other_config: keys },
+      why: `transit-switches: INB Transit_Switch ${name}`,
+    });
+  }
+  reconcileRows(view, plan, {
+    database: "nb",
+    table: "Logical_Switch",
+    // Somebody may put a port there meanwhile, and then it has to stay.
+    verify: transitSwitch === undefined ? [] : ["ports"],
+    existing: chosen === undefined ? others : [chosen, ...others],
+    matchKeys: () => [""],
+    desired,
+    deletionReason: () =>
+      transitSwitch === undefined
+        ? `transit-switches: no INB Transit_Switch ${name}`
+        : `transit-switches: ${name} has another switch`,
+  });
+}

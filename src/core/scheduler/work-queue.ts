@@ -1,0 +1,191 @@
+/** The units of all planners that are not clean. */
+import type { ZoneView } from "../model/index.ts";
+import type { Reconciler } from "../reconcile/index.ts";
+import type { WorkItemState } from "./work-item-state.ts";
+import { createItemState, isStalled } from "./work-item-state.ts";
+
+export class WorkQueue {
+  readonly #items: ReadonlyMap<Reconciler, Map<string, WorkItemState>>;
+  /** Those of them that are urgent. */
+  readonly #urgent: ReadonlyMap<Reconciler, Set<WorkItemState>>;
+
+  /** @param reconcilers in the order in which they are planned */
+  constructor(reconcilers: readonly Reconciler[]) {
+    this.#items = new Map(reconcilers.map((reconciler) => [reconciler, new Map<string, WorkItemState>()]));
+    this.#urgent = new Map(reconcilers.map((reconciler) => [reconciler, new Set<WorkItemState>()]));
+  }
+
+  get reconcilers(): Iterable<Reconciler> {
+    return this.#items.keys();
+  }
+
+  /**
+   * The urgent ones and the oldest ones by turns, so that neither kind waits for the end of the other. The
+   * former may come twice.
+   */
+  *itemsFor(reconciler: Reconciler): Generator<WorkItemState, void, void> {
+    const oldest = this.#items.get(reconciler)?.values();
+    for (const item of this.#urgent.get(reconciler) ?? []) {
+      yield item;
+      const next = oldest?.next().value;
+      if (next !== undefined) yield next;
+    }
+    yield* oldest ?? [];
+  }
+
+  /** Makes a unit urgent, until it is clean. */
+  expedite(item: WorkItemState): void {
+    this.#urgent.get(item.reconciler)?.add(item);
+  }
+
+  some(reconciler: Reconciler, condition: (item: WorkItemState) => boolean): boolean {
+    for (const item of this.itemsFor(reconciler)) if (condition(item)) return true;
+    return false;
+  }
+
+  /** A unit, which is due if it was clean. */
+  getOrAdd(reconciler: Reconciler, key: string): WorkItemState {
+    const items = this.#items.get(reconciler);
+    const known = items?.get(key);
+    if (known !== undefined) return known;
+    const item = createItemState({ reconciler, key });
+    items?.set(key, item);
+    return item;
+  }
+
+  has(item: WorkItemState): boolean {
+    return this.#items.get(item.reconciler)?.get(item.key) === item;
+  }
+
+  /** A unit is clean. */
+  remove(item: WorkItemState): void {
+    this.#items.get(item.reconciler)?.delete(item.key);
+    this.#urgent.get(item.reconciler)?.delete(item);
+  }
+
+  get size(): number {
+    return [...this.#items.values()].reduce((sum, items) => sum + items.size, 0);
+  }
+
+  /**
+   * Whether all units but those of the last planners are clean or given up.
+   *
+   * What is refused again and again, and nothing has changed since that might help, does not hold up the last
+   * ones, with which a zone says that all is in place: "all" is what can be. What is wrong with one row,
+   * perhaps since months, and is reported here, would otherwise let everybody wait for ever who asks all
+   * zones of a fleet about anything. That is no different from what is skipped with a warning. Whoever asks
+   * makes it be tried once more, and so does a change that feeds it: then that comes first.
+   */
+  get isDrained(): boolean {
+    for (const [reconciler, items] of this.#items) {
+      if (reconciler.runsLast === true) continue;
+      for (const item of items.values()) if (!isStalled(item)) return false;
+    }
+    return true;
+  }
+
+  /**
+   * Whether something is left, and all of that is given up.
+   *
+   * @param isUnwritable whether all units of a planner count so, tried or not
+   */
+  isStuck(isUnwritable: (reconciler: Reconciler) => boolean): boolean {
+    for (const item of this) if (!isStalled(item) && !isUnwritable(item.reconciler)) return false;
+    return this.size > 0;
+  }
+
+  *[Symbol.iterator](): Generator<WorkItemState, void, void> {
+    for (const items of this.#items.values()) yield* items.values();
+  }
+}
+
+/** Units of one planner that a change may concern, and be a small one. */
+const MAX_URGENT_KEYS = 50;
+
+type EnqueueKey = (reconciler: Reconciler, key: string, isUrgent: boolean) => void;
+
+/**
+ * Units that are to be planned, but have not been named yet: all of a planner (a full pass), or those that
+ * changes concern. A few are named at a time, for there may be 100,000 of them.
+ */
+export class KeyEnumerator {
+  readonly #view: ZoneView;
+  readonly #enqueue: EnqueueKey;
+  readonly #fullPasses = new Map<Reconciler, Iterator<string>>();
+  readonly #orphanScans = new Map<Reconciler, Iterator<string | null>>();
+  readonly #affectedKeys = new Map<Reconciler, Iterator<string>>();
+
+  constructor(view: ZoneView, enqueue: EnqueueKey) {
+    this.#view = view;
+    this.#enqueue = enqueue;
+  }
+
+  /** Begins a full pass, anew if one is under way. What changes meanwhile is named by its feeds. */
+  startFullPass(reconciler: Reconciler): void {
+    this.#fullPasses.set(reconciler, reconciler.keys(this.#view)[Symbol.iterator]());
+    if (reconciler.orphanKeys !== undefined)
+      this.#orphanScans.set(reconciler, reconciler.orphanKeys(this.#view));
+  }
+
+  /**
+   * Adds what a batch of changes concerns, and names so many at most. If some of an earlier batch have not
+   * been named yet, all are: nothing is planned before, and who changes much without end must not keep it so.
+   *
+   * What a small change concerns is urgent: a withdrawal must not wait for 60,000 new routes of another zone.
+   */
+  add(affected: readonly (readonly [Reconciler, Iterable<string>])[], limit: number): void {
+    const budget = this.#affectedKeys.size > 0 ? Number.POSITIVE_INFINITY : limit;
+    this.#take(this.#affectedKeys, budget);
+    for (const [reconciler, keys] of affected) {
+      const rest = keys[Symbol.iterator]();
+      const first = takeFirst(rest, MAX_URGENT_KEYS + 1);
+      const isSmall = first.length <= MAX_URGENT_KEYS;
+      for (const key of first) this.#enqueue(reconciler, key, isSmall);
+      if (!isSmall) this.#affectedKeys.set(reconciler, rest);
+    }
+    this.#take(this.#affectedKeys, budget);
+  }
+
+  /** Whether some have not been named that can be. */
+  get pending(): boolean {
+    return this.#fullPasses.size + this.#affectedKeys.size > 0 || this.#canScanOrphans;
+  }
+
+  get #canScanOrphans(): boolean {
+    const tables = [...this.#orphanScans.keys()].flatMap(({ partialTables: partial = [] }) => partial);
+    return this.#orphanScans.size > 0 && !tables.some((table) => this.#view.incompleteTables.has(table));
+  }
+
+  /** Names so many at most. */
+  take(limit: number): void {
+    const remaining = this.#take(this.#fullPasses, this.#take(this.#affectedKeys, limit));
+    if (this.#canScanOrphans) this.#take(this.#orphanScans, remaining);
+  }
+
+  /** Gives how many more might have been. */
+  #take(passes: Map<Reconciler, Iterator<string | null>>, limit: number): number {
+    let remaining = limit;
+    for (const [reconciler, keys] of passes) {
+      for (; remaining > 0; remaining--) {
+        const next = keys.next();
+        if (next.done === true) {
+          passes.delete(reconciler);
+          break;
+        }
+        if (next.value !== null) this.#enqueue(reconciler, next.value, false);
+      }
+    }
+    return remaining;
+  }
+}
+
+/** Takes so many at most, and leaves the iterator open. */
+function takeFirst(keys: Iterator<string>, limit: number): string[] {
+  const first: string[] = [];
+  while (first.length < limit) {
+    const next = keys.next();
+    if (next.done === true) break;
+    first.push(next.value);
+  }
+  return first;
+}

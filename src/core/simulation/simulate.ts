@@ -1,0 +1,121 @@
+/**
+ * Plays what a controller would do to its end, on copies in memory: plans, writes there, and plans again,
+ * until nothing is left.
+ */
+import type { ZoneSources, ZoneView } from "../model/index.ts";
+import type {
+  FullPassOptions,
+  PlannedTransaction,
+  Reconciler,
+  RowDescription,
+  WorkItem,
+  WorkItemOperations,
+  WorkItemProblem,
+} from "../reconcile/index.ts";
+import { describeRows, formatWorkItemName, planFullPass } from "../reconcile/index.ts";
+import { bindRemotePorts } from "./simulated-northd.ts";
+import { copyDatabases, SimulatedZone } from "./simulated-zone.ts";
+
+/** From a new zone to its end it takes six. */
+const MAX_ROUNDS = 50;
+
+export interface Simulation {
+  /** What would be committed, in this order. */
+  readonly transactions: readonly PlannedTransaction[];
+  readonly rows: readonly RowDescription[];
+  /** What servers would refuse. */
+  readonly problems: readonly WorkItemProblem[];
+  /** All as it would be in the end. */
+  readonly view: ZoneView;
+  /** Why this is not all: one thing undoes another, and so on. As a rule null. */
+  readonly unfinished: string | null;
+}
+
+type SimulationOptions = Omit<FullPassOptions, "leader">;
+
+/** @param sources must not change meanwhile: nothing but memory is waited for */
+export function simulate(
+  sources: ZoneSources,
+  reconcilers: readonly Reconciler[],
+  options: SimulationOptions = {},
+): Promise<Simulation> {
+  return simulateInPlace(new SimulatedZone(copyDatabases(sources)), reconcilers, options);
+}
+
+/** Does it on copies that somebody has made, and goes on to use. */
+export async function simulateInPlace(
+  zone: SimulatedZone,
+  reconcilers: readonly Reconciler[],
+  options: SimulationOptions = {},
+): Promise<Simulation> {
+  const run = new SimulationRun(zone);
+  const { transactions, rows, problems } = run;
+  const { view } = zone;
+  const plan = () => run.omitRejected(planFullPass(view, reconcilers, { ...options, leader: true }));
+  let planned = plan();
+  for (let round = 0; round < MAX_ROUNDS; round++) {
+    for (const { database, parts } of planned) await run.write(database, parts);
+    if (planned.length === 0 && !(await bindRemotePorts(zone)))
+      return { transactions, rows, problems, view, unfinished: null };
+    planned = plan();
+  }
+  return { transactions, rows, problems, view, unfinished: describeNonConvergence(planned, view) };
+}
+
+function describeNonConvergence(planned: readonly PlannedTransaction[], view: ZoneView): string {
+  const items = planned.flatMap(({ parts }) => parts.map(({ item }) => formatItem(item, view)));
+  const examples = items.slice(0, 5).join("; ");
+  return `the plan has no end: after ${MAX_ROUNDS} rounds there is still something to do for ${examples}`;
+}
+
+function formatItem(item: WorkItem, view: ZoneView): string {
+  return `${item.reconciler.name}: ${formatWorkItemName(item, view)}`;
+}
+
+class SimulationRun {
+  readonly zone: SimulatedZone;
+  readonly transactions: PlannedTransaction[] = [];
+  readonly rows: RowDescription[] = [];
+  readonly problems: WorkItemProblem[] = [];
+  readonly #rejectedItems = new Set<string>();
+
+  constructor(zone: SimulatedZone) {
+    this.zone = zone;
+  }
+
+  omitRejected(planned: readonly PlannedTransaction[]): PlannedTransaction[] {
+    if (this.#rejectedItems.size === 0) return [...planned];
+    return planned.flatMap(({ database, parts }) => {
+      const left = parts.filter(
+        ({ item }) => !this.#rejectedItems.has(`${item.reconciler.name} ${item.key}`),
+      );
+      return left.length === 0 ? [] : [{ database, parts: left }];
+    });
+  }
+
+  /** Writes what some units ask for; what a server would refuse is left out, for good. */
+  async write(database: PlannedTransaction["database"], parts: readonly WorkItemOperations[]): Promise<void> {
+    const result = await this.zone.write(database, parts);
+    if (result.status === "committed") this.#record({ database, parts });
+    if (result.status !== "error") return;
+    const [first] = parts;
+    if (parts.length === 1 && first !== undefined) {
+      const { item } = first;
+      this.#rejectedItems.add(`${item.reconciler.name} ${item.key}`);
+      this.problems.push({
+        item,
+        name: formatWorkItemName(item, this.zone.view),
+        text: result.error.message,
+      });
+      return;
+    }
+    const half = parts.length >> 1;
+    await this.write(database, parts.slice(0, half));
+    await this.write(database, parts.slice(half));
+  }
+
+  #record(transaction: PlannedTransaction): void {
+    this.transactions.push(transaction);
+    for (const row of describeRows([transaction], this.zone.newRows)) this.rows.push(row);
+  }
+}

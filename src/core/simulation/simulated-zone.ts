@@ -1,0 +1,69 @@
+/** Copies of the four databases: what is written there no server hears of, but planners see it. */
+import type { ChangeSet, CommitResult, OvsSchema, Transaction } from "ovsdb-client-ts";
+import { MemoryDatabase } from "ovsdb-client-ts";
+import type { DatabaseName, Schemas, ZoneSources } from "../model/index.ts";
+import { DATABASE_NAMES, SCHEMAS, ZoneView } from "../model/index.ts";
+import type { NewRow, WorkItemOperations } from "../reconcile/index.ts";
+import { applyOperations, getRowName } from "../reconcile/index.ts";
+
+type MemoryDatabases = { readonly [D in DatabaseName]: MemoryDatabase<Schemas[D]> };
+
+export class SimulatedZone {
+  readonly databases: MemoryDatabases;
+  readonly view: ZoneView;
+  /** Rows that are only here. */
+  readonly newRows = new Map<string, NewRow>();
+  /** Those that somebody else has to make, and after what they are there. */
+  readonly preconditions = new Map<string, string>();
+
+  /** @param databases are written to */
+  constructor(databases: MemoryDatabases) {
+    this.databases = databases;
+    const { icNb } = databases;
+    this.view = new ZoneView(this.databases, {
+      leader: true,
+      incompleteTables: new Set(),
+      // What is written here is known here.
+      get confirmedNbIcCfg() {
+        for (const row of icNb.table("IC_NB_Global")) return row.nb_ic_cfg;
+        return null;
+      },
+    });
+    for (const name of DATABASE_NAMES) {
+      // Only tables and uuids are looked at.
+      const database = this.databases[name] as unknown as MemoryDatabase<OvsSchema>;
+      database.subscribe((changes: ChangeSet) => {
+        this.view.reassignedRows.handleChanges(name, changes, this.view.zone);
+        for (const { table, uuid, old, new: row } of changes)
+          if (old === null && row !== null)
+            this.newRows.set(uuid, { table, name: getRowName(row), after: this.preconditions.get(uuid) });
+      });
+    }
+    this.view.refreshIdentity();
+  }
+
+  /** Does what planners ask for, all or nothing. */
+  write(database: DatabaseName, parts: readonly WorkItemOperations[]): Promise<CommitResult> {
+    // Planners' operations were typed where they were made.
+    const transaction = this.databases[database].transaction() as unknown as Transaction<OvsSchema>;
+    applyOperations(transaction, parts);
+    return transaction.commit();
+  }
+}
+
+/** @param sources must not change while the copies are in use */
+export function copyDatabases(sources: ZoneSources): MemoryDatabases {
+  return {
+    nb: copyDatabase("nb", sources.nb),
+    sb: copyDatabase("sb", sources.sb),
+    icNb: copyDatabase("icNb", sources.icNb),
+    icSb: copyDatabase("icSb", sources.icSb),
+  };
+}
+
+export function copyDatabase<D extends DatabaseName>(
+  name: D,
+  source: ZoneSources[D],
+): MemoryDatabase<Schemas[D]> {
+  return new MemoryDatabase<Schemas[D]>(SCHEMAS[name], source.serverSchema ?? undefined, source);
+}

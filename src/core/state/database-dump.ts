@@ -1,0 +1,249 @@
+/** What one database holds at one time: read at once, by one transaction. */
+import type { JsonObject, JsonValue, OvsSchema, TlsOptions } from "ovsdb-client-ts";
+import {
+  isJsonObject,
+  MemoryDatabase,
+  OvsdbError,
+  ProtocolError,
+  parseConstantSchema,
+  Session,
+} from "ovsdb-client-ts";
+import type { DatabaseName } from "../model/index.ts";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
+import type { ProbeReport, ServerState } from "./probe-servers.ts";
+import { probeServers } from "./probe-servers.ts";
+
+export interface DatabaseDump {
+  readonly database: DatabaseName;
+  /** Where it was read. */
+  readonly remote: string;
+  /** When: ISO 8601, UTC. */
+  readonly taken: string;
+  /** The server's schema (RFC 7047 §3.2). */
+  readonly schema: JsonObject;
+  /** null if nobody asked, or the server has nothing to say. */
+  readonly server: ServerState | null;
+  /** What is to be said of all its servers, if somebody has asked. */
+  readonly survey?: ProbeReport;
+  /** Rows as `select` gives them, by table; those that this program knows and the server has. */
+  readonly tables: Readonly<Record<string, readonly JsonValue[]>>;
+}
+
+/** Why a database could not be read. */
+export interface UnreachableDatabase {
+  readonly database: DatabaseName;
+  /** Where it should be; null if nobody said. */
+  readonly remote: string | null;
+  readonly reason: string;
+  readonly survey?: ProbeReport;
+}
+
+export type DumpResult = DatabaseDump | UnreachableDatabase;
+
+export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDump {
+  return "tables" in dumpResult;
+}
+
+/** For people: which database, where, and why not. */
+export function describeUnreachable({ database, remote, reason }: UnreachableDatabase): string {
+  const name = { nb: "NB", sb: "SB", icNb: "IC NB", icSb: "IC SB" }[database];
+  return remote === null || reason.startsWith(remote)
+    ? `${name}: ${reason}`
+    : `${name}: ${remote}: ${reason}`;
+}
+
+/** A part of a table that is long. */
+export interface RowSelection {
+  readonly columns: readonly string[] | true;
+  /** Only rows that have one of these values in a column. */
+  readonly where?: { readonly column: string; readonly values: readonly (string | boolean)[] };
+  /** Only which values the columns have, each once: not in which rows, and not in how many. */
+  readonly distinct?: true;
+}
+
+/** What is read, by table: all, some columns, or less. Tables that are not named are not read. */
+export type DatabaseSelection = Readonly<Record<string, true | readonly string[] | RowSelection>>;
+
+/** What is read of each database. */
+export type TableSelection = Readonly<Record<DatabaseName, DatabaseSelection>>;
+
+export interface DumpOptions {
+  readonly tls?: TlsOptions;
+  /** Milliseconds that a server may take for each answer; default 30,000: 100,000 routes take some. */
+  readonly timeout?: number;
+  /**
+   * What is needed: tables, and columns of each. Default: all that this program knows, and what each server
+   * has to say.
+   */
+  readonly needs?: DatabaseSelection;
+  readonly maxMessageSize?: number;
+}
+
+const REQUEST_TIMEOUT_MS = 30_000;
+/**
+ * Milliseconds to connect, and for what each server says of itself: one that hangs must not hold up what the
+ * others know. TLS on a busy server takes more than the second that a client gives it that has others to try.
+ */
+const PROBE_TIMEOUT_MS = 5000;
+/** Bytes: a table of 400,000 routes. */
+const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
+
+/** Reads a database; never rejects for what a server does or doesn't do. */
+export async function dumpDatabase(
+  database: DatabaseName,
+  remotes: string,
+  options: DumpOptions = {},
+): Promise<DumpResult> {
+  const { tls = {}, timeout = REQUEST_TIMEOUT_MS, needs: selection } = options;
+  const probeOptions = { tls, timeout: Math.min(timeout, PROBE_TIMEOUT_MS) };
+  const isFullDump = selection === undefined;
+  const hasSeveral = remotes.includes(",");
+  const pendingProbe =
+    isFullDump || hasSeveral ? probeServers(SCHEMAS[database].name, remotes, probeOptions) : undefined;
+  // Of several servers the first to be tried may be one that says nothing for half a minute.
+  const reachable = hasSeveral
+    ? (await pendingProbe)?.servers.flatMap(({ remote, reason }) => (reason === null ? remote : []))
+    : undefined;
+  const [dumpResult, probe] = await Promise.all([
+    fetchTables(database, reachable?.join(",") || remotes, options),
+    pendingProbe,
+  ]);
+  if (probe === undefined || !isFullDump) return dumpResult;
+  if (!isDatabaseDump(dumpResult)) return { ...dumpResult, survey: probe };
+  const server = probe.servers.find(({ remote }) => remote === dumpResult.remote)?.state ?? null;
+  return { ...dumpResult, server, survey: probe };
+}
+
+async function fetchTables(
+  database: DatabaseName,
+  remotes: string,
+  options: DumpOptions,
+): Promise<DumpResult> {
+  const { tls, timeout = REQUEST_TIMEOUT_MS, needs: selection, maxMessageSize = MAX_MESSAGE_BYTES } = options;
+  const description: OvsSchema = SCHEMAS[database];
+  const session = new Session({
+    remotes,
+    database: description.name,
+    // Everybody may be asked who has the rows: a follower, and a relay too.
+    leaderOnly: false,
+    retry: false,
+    connectTimeout: Math.min(timeout, PROBE_TIMEOUT_MS),
+    maxMessageSize,
+    ...(tls === undefined ? {} : { tls }),
+  });
+  try {
+    session.start();
+    await session.whenUp({ timeout });
+    const taken = new Date().toISOString();
+    const schema = await session.request("get_schema", [description.name], { timeout });
+    if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is no schema");
+    const served = parseConstantSchema(schema).tables;
+    const names = Object.keys(description.tables).filter(
+      (name) =>
+        served.has(name) &&
+        !SERVER_CONFIG_TABLES.has(name) &&
+        (selection === undefined || Object.hasOwn(selection, name)),
+    );
+    const selects = names.flatMap((name) =>
+      buildSelects(name, description, served.get(name)?.columns, selection?.[name]),
+    );
+    const reply = await session.request("transact", [description.name, ...selects], { timeout });
+    const tables: Record<string, readonly JsonValue[]> = Object.fromEntries(names.map((name) => [name, []]));
+    for (const [i, { table }] of selects.entries())
+      tables[table] = [...(tables[table] ?? []), ...extractRows(reply, i, table)];
+    return { database, remote: session.remote ?? remotes, taken, schema, server: null, tables };
+  } catch (error) {
+    if (!(error instanceof OvsdbError)) throw error;
+    return { database, remote: remotes, reason: error.message };
+  } finally {
+    await session.close();
+  }
+}
+
+interface SelectOperation extends JsonObject {
+  readonly table: string;
+}
+
+function toRowSelection(wanted: DatabaseSelection[string]): RowSelection {
+  return wanted !== true && "columns" in wanted ? wanted : { columns: wanted };
+}
+
+/** A server takes one value for each condition: as many selects as there are values. */
+function buildSelects(
+  table: string,
+  schema: OvsSchema,
+  has: ReadonlyMap<string, unknown> | undefined,
+  wanted: DatabaseSelection[string] = true,
+): SelectOperation[] {
+  const { columns, where, distinct } = toRowSelection(wanted);
+  const described = Object.keys(schema.tables[table]?.columns ?? {});
+  const known = described.filter((name) => has?.has(name) && (columns === true || columns.includes(name)));
+  const select = { op: "select", table, columns: distinct === true ? known : ["_uuid", ...known] };
+  if (where === undefined) return [{ ...select, where: [] }];
+  return where.values.map((value) => ({ ...select, where: [[where.column, "==", value]] }));
+}
+
+function extractRows(reply: JsonValue, index: number, table: string): readonly JsonValue[] {
+  const result = Array.isArray(reply) ? reply[index] : undefined;
+  if (isJsonObject(result) && Array.isArray(result.rows)) return result.rows;
+  const details = isJsonObject(result) ? `: ${String(result.error)} ${String(result.details ?? "")}` : "";
+  throw new ProtocolError(`table ${table} could not be read${details}`);
+}
+
+/** Distinct values are no rows, but are read as if they were: each gets a uuid that no row has. */
+function withSyntheticUuid(row: JsonValue, index: number): JsonValue {
+  if (!isJsonObject(row) || Object.hasOwn(row, "_uuid")) return row;
+  return { _uuid: ["uuid", `00000000-0000-0000-0000-${String(index).padStart(12, "0")}`], ...row };
+}
+
+/** Of a capture only what is needed: what the server would have answered, had it been asked for less. */
+export function filterDump(dump: DumpResult, selection: DatabaseSelection): DumpResult {
+  if (!isDatabaseDump(dump)) return dump;
+  const kept = Object.entries(dump.tables).flatMap(([table, rows]) => {
+    const wanted = selection[table];
+    return wanted === undefined
+      ? []
+      : [[table, wanted === true ? rows : applyRowSelection(rows, wanted)] as const];
+  });
+  return { ...dump, tables: Object.fromEntries(kept) };
+}
+
+function applyRowSelection(
+  rows: readonly JsonValue[],
+  wanted: Exclude<DatabaseSelection[string], true>,
+): JsonValue[] {
+  const { columns, where, distinct } = toRowSelection(wanted);
+  const values = new Set<unknown>(where?.values);
+  const found = rows
+    .filter(isJsonObject)
+    .filter((row) => where === undefined || values.has(row[where.column]));
+  if (columns === true) return found;
+  const names = distinct === true ? columns : ["_uuid", ...columns];
+  const chosen = found.map(
+    (row): JsonObject =>
+      Object.fromEntries(names.flatMap((name) => (row[name] === undefined ? [] : [[name, row[name]]]))),
+  );
+  return distinct === true ? [...new Map(chosen.map((row) => [JSON.stringify(row), row])).values()] : chosen;
+}
+
+/** What a column of texts has, in the rows as they were read. */
+export function listColumnStrings({ tables }: DatabaseDump, table: string, column: string): string[] {
+  return (tables[table] ?? []).flatMap((row) => {
+    const text = isJsonObject(row) ? row[column] : undefined;
+    return typeof text === "string" ? [text] : [];
+  });
+}
+
+/**
+ * The rows of a capture, as planners read them. @throws ProtocolError, SchemaError for what is no capture of
+ * that database.
+ */
+export function loadDump<S extends OvsSchema>(
+  description: S,
+  { schema, tables }: DatabaseDump,
+): MemoryDatabase<S> {
+  const database = new MemoryDatabase(description, parseConstantSchema(schema));
+  for (const [table, rows] of Object.entries(tables))
+    if (Object.hasOwn(description.tables, table)) database.load(table, rows.map(withSyntheticUuid));
+  return database;
+}

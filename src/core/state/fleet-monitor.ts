@@ -1,0 +1,225 @@
+/**
+ * All databases, followed: a world that stays current, and which rows were touched. A database that goes away
+ * keeps its last rows, and comes back with what has changed meanwhile.
+ */
+import type {
+  JsonObject,
+  OvsdbClient,
+  OvsSchema,
+  Replica,
+  TableRequest,
+  TableRequests,
+  Uuid,
+} from "ovsdb-client-ts";
+import { isJsonObject, ProtocolError } from "ovsdb-client-ts";
+import type { DatabaseId } from "../events/index.ts";
+import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
+import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
+import type { DatabaseSelection, DumpResult, TableSelection } from "./database-dump.ts";
+import { isDatabaseDump } from "./database-dump.ts";
+import type { FleetDumps, FleetRows } from "./fleet-state.ts";
+import { createEmptyRowSource, FleetState } from "./fleet-state.ts";
+import type { ProbeOptions, ProbeReport } from "./probe-servers.ts";
+import { probeServers } from "./probe-servers.ts";
+
+type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;
+
+/** Who follows them connects, and closes. */
+export interface FleetClients {
+  readonly icNb: Client<"icNb">;
+  readonly icSb: Client<"icSb">;
+  /** null: nobody said where it is. */
+  readonly zones: readonly {
+    readonly name: string | null;
+    readonly nb: Client<"nb"> | null;
+    readonly sb: Client<"sb"> | null;
+  }[];
+}
+
+export interface FleetMonitorListener {
+  /** A row has come, gone or changed. */
+  rowChanged(database: MonitoredDatabase, table: string, uuid: Uuid): void;
+  /** A database could be read for the first time: all that it has is new. */
+  loaded(database: MonitoredDatabase): void;
+  /** A database went away, or came back. */
+  stateChanged(database: MonitoredDatabase): void;
+}
+
+export class FleetMonitor {
+  readonly databases: readonly MonitoredDatabase[];
+  /** As whoever follows them calls them; null: as they call themselves. */
+  readonly zones: readonly (string | null)[];
+
+  /** @param selection what is followed; default: all that this program knows */
+  constructor(
+    { icNb, icSb, zones }: FleetClients,
+    listener: FleetMonitorListener,
+    selection?: TableSelection,
+  ) {
+    const monitor = <D extends DatabaseName>(
+      database: D,
+      client: Client<D> | null,
+      zone: number | null = null,
+    ) =>
+      new MonitoredDatabase(
+        { database, zone },
+        client as OvsdbClient | null,
+        listener,
+        selection?.[database],
+      );
+    this.zones = zones.map(({ name }) => name);
+    this.databases = [
+      monitor("icNb", icNb),
+      monitor("icSb", icSb),
+      ...zones.flatMap(({ nb, sb }, i) => [monitor("nb", nb, i), monitor("sb", sb, i)]),
+    ];
+  }
+
+  /** What there is now. It is to be looked at before the next batch of changes. */
+  fleet(): FleetState {
+    const find = (database: DatabaseName, zone: number | null = null): MonitoredDatabase => {
+      const found = this.databases.find((one) => one.database === database && one.zone === zone);
+      if (found === undefined) throw new Error(`no ${database} is followed`);
+      return found;
+    };
+    const dumps: FleetDumps = {
+      icNb: find("icNb").dumpResult,
+      icSb: find("icSb").dumpResult,
+      zones: this.zones.map((name, i) => ({
+        name,
+        nb: find("nb", i).dumpResult,
+        sb: find("sb", i).dumpResult,
+      })),
+    };
+    const rows: FleetRows = {
+      icNb: find("icNb").rows("icNb"),
+      icSb: find("icSb").rows("icSb"),
+      zones: this.zones.map((_, i) => ({ nb: find("nb", i).rows("nb"), sb: find("sb", i).rows("sb") })),
+    };
+    return new FleetState(dumps, rows);
+  }
+}
+
+export class MonitoredDatabase implements DatabaseId {
+  readonly database: DatabaseName;
+  readonly zone: number | null;
+  readonly #client: OvsdbClient | null;
+  readonly #replica: Replica | null;
+  #wasLoaded = false;
+  #schema: JsonObject | null = null;
+  #probe: ProbeReport | null = null;
+
+  constructor(
+    where: DatabaseId,
+    client: OvsdbClient | null,
+    listener: FleetMonitorListener,
+    selection?: DatabaseSelection,
+  ) {
+    this.database = where.database;
+    this.zone = where.zone;
+    this.#client = client;
+    this.#replica = client?.replica(buildTableRequests(SCHEMAS[where.database], selection)) ?? null;
+    this.#replica?.subscribe((changes) => {
+      if (changes.initial) listener.loaded(this);
+      else for (const { table, uuid } of changes) listener.rowChanged(this, table, uuid);
+    });
+    this.#replica?.onStateChange((complete) => {
+      this.#wasLoaded ||= complete;
+      listener.stateChanged(this);
+    });
+  }
+
+  /** Whether somebody said where it is. */
+  get isConfigured(): boolean {
+    return this.#client !== null;
+  }
+
+  /** Why it can't be read now; null if it can. */
+  get unavailableReason(): string | null {
+    if (this.#replica === null) return "nobody said where it is";
+    if (this.#replica.complete) return null;
+    return this.#client?.session.lastError?.message ?? "no answer yet";
+  }
+
+  /** The rows are not in it: they are in `rows`. */
+  get dumpResult(): DumpResult {
+    const { database, unavailableReason: trouble } = this;
+    const remote = this.#client?.session.remote ?? null;
+    const probeField = this.#probe === null ? {} : { survey: this.#probe };
+    if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no answer yet", ...probeField };
+    return {
+      database,
+      remote: remote ?? "",
+      taken: new Date().toISOString(),
+      schema: this.#schema ?? {},
+      server: this.#probe?.servers.find((server) => server.remote === remote)?.state ?? null,
+      ...probeField,
+      tables: {},
+    };
+  }
+
+  /** Asks all its servers about themselves: some findings are about these. */
+  async refreshProbe(remotes: string, options: ProbeOptions): Promise<void> {
+    this.#probe = await probeServers(SCHEMAS[this.database].name, remotes, options);
+  }
+
+  rows<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
+    const [client, replica] = [this.#client, this.#replica];
+    if (client === null || replica === null || !this.#wasLoaded) return createEmptyRowSource(database);
+    return {
+      // The replica was made of the tables of that database's description.
+      table: (name) => (replica as unknown as RowSource<Schemas[D]>).table(name),
+      get serverSchema() {
+        return client.serverSchema;
+      },
+    };
+  }
+
+  /** Asks for the schema, without which rows can't be kept or diagnosed. @throws OvsdbError */
+  async readSchema(): Promise<void> {
+    if (this.#client === null || !this.#wasLoaded) return;
+    const schema = await this.#client.session.request("get_schema", [this.#client.database]);
+    if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is no schema");
+    this.#schema = schema;
+  }
+
+  /** Its rows, as if somebody had read them at once. The schema must have been read. */
+  dump(): DumpResult {
+    const [{ dumpResult: reading }, replica, schema] = [this, this.#replica, this.#schema];
+    if (!isDatabaseDump(reading) || replica === null || schema === null) return reading;
+    const tables = listDataTables(SCHEMAS[this.database]).flatMap((name) => {
+      const table = replica.table(name);
+      return table.exists ? [[name, [...table].map((row) => table.encode(row))] as const] : [];
+    });
+    return { ...reading, schema, tables: Object.fromEntries(tables) };
+  }
+
+  /** A row as `select` gives it; null if it is gone. */
+  encode(table: string, uuid: Uuid): JsonObject | null {
+    const rows = this.#replica?.table(table);
+    const row = rows?.get(uuid);
+    return rows === undefined || row === undefined ? null : rows.encode(row);
+  }
+}
+
+function listDataTables(schema: OvsSchema): string[] {
+  return Object.keys(schema.tables).filter((name) => !SERVER_CONFIG_TABLES.has(name));
+}
+
+/** What nobody needs is there, too, and empty: planners ask for every table. */
+export function buildTableRequests<S extends OvsSchema>(
+  schema: S,
+  selection: DatabaseSelection | undefined,
+): TableRequests<S> {
+  const requests = Object.keys(schema.tables).map((name): [string, TableRequest] => {
+    if (SERVER_CONFIG_TABLES.has(name)) return [name, EMPTY_TABLE_REQUEST];
+    const wanted = selection === undefined ? true : selection[name];
+    if (wanted === undefined) return [name, EMPTY_TABLE_REQUEST];
+    const columns = wanted === true || !("columns" in wanted) ? wanted : wanted.columns;
+    return [name, columns === true ? {} : { columns }];
+  });
+  // By the names of the description, and with its columns.
+  return Object.fromEntries(requests) as TableRequests<S>;
+}
+
+const EMPTY_TABLE_REQUEST: TableRequest = { columns: [], where: false };

@@ -1,0 +1,177 @@
+/**
+ * All that could be read: the global databases, and those of the zones that somebody said where to find. Live
+ * or from a file, it is the same.
+ *
+ * What could not be read is known to be unknown: a zone without its own databases has no view, and whoever
+ * asks says so.
+ */
+import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
+import { MemoryDatabase } from "ovsdb-client-ts";
+import type { DatabaseName, RowSource, Schemas, ZoneSources } from "../model/index.ts";
+import { SCHEMAS, ZoneView } from "../model/index.ts";
+import type { AvailabilityZone } from "../schema/ic-sb.ts";
+import type { DatabaseDump, DumpResult, TableSelection } from "./database-dump.ts";
+import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
+
+/** A zone's own databases. */
+export interface ZoneDumps {
+  /** As whoever asks calls it; null: as it calls itself. */
+  readonly name: string | null;
+  readonly nb: DumpResult;
+  readonly sb: DumpResult;
+}
+
+export interface FleetDumps {
+  readonly icNb: DumpResult;
+  readonly icSb: DumpResult;
+  readonly zones: readonly ZoneDumps[];
+}
+
+/** What is known of one zone. */
+export interface ZoneState {
+  readonly name: string;
+  /** Its row in the global southbound database; undefined if it has none there. */
+  readonly row: AvailabilityZone | undefined;
+  /** Its own databases; null if nobody said where they are. */
+  readonly dumps: ZoneDumps | null;
+  /** The rows of these. */
+  readonly rows: FleetRows["zones"][number] | null;
+  /** What its controller knows; null unless all four databases could be read. */
+  readonly view: ZoneView | null;
+}
+
+/** The rows of what was read, database by database; those of zones in the order of the readings. */
+export interface FleetRows extends Pick<ZoneSources, "icNb" | "icSb"> {
+  readonly zones: readonly Pick<ZoneSources, "nb" | "sb">[];
+}
+
+/** The rows of any of these databases. */
+export type AnyRowSource = FleetRows["icNb" | "icSb"] | FleetRows["zones"][number]["nb" | "sb"];
+
+/** A table by a name that the description of its database has. */
+export function getTable(rows: AnyRowSource, name: string): ReplicaTable {
+  return (rows as RowSource<OvsSchema>).table(name);
+}
+
+/** A database that could not be read, to those who only look at rows: it has none. */
+const EMPTY_SCHEMA: DatabaseSchema = { name: "", version: "", tables: new Map() };
+
+export class FleetState {
+  /** What was read, without the rows: those are in `rows`, and where there are many, once is enough. */
+  readonly dumps: FleetDumps;
+  readonly rows: FleetRows;
+  /** The global databases, as seen from no zone: without those of which `isAvailable` says no, they are empty. */
+  readonly ic: ZoneView;
+  /** By name. Those of the global database, and those that somebody named. */
+  readonly zones: ReadonlyMap<string, ZoneState>;
+
+  /**
+   * @param rows others than those that were read
+   * @param excludedZones names of zones that get no view, though their databases were read
+   * @throws ProtocolError, SchemaError for captures that are none of these databases.
+   */
+  constructor(
+    readings: FleetDumps,
+    rows: FleetRows = loadFleetRows(readings),
+    excludedZones: ReadonlySet<string> = new Set(),
+  ) {
+    this.dumps = filterFleetDumps(readings, NO_TABLES);
+    this.rows = rows;
+    this.ic = new ZoneView({
+      icNb: rows.icNb,
+      icSb: rows.icSb,
+      nb: createEmptyRowSource("nb"),
+      sb: createEmptyRowSource("sb"),
+    });
+    this.zones = this.#findZones(excludedZones);
+  }
+
+  /** Whether a global database could be read. */
+  isAvailable(database: "icNb" | "icSb"): boolean {
+    return isDatabaseDump(this.dumps[database]);
+  }
+
+  #findZones(excludedZones: ReadonlySet<string>): Map<string, ZoneState> {
+    const { icNb, icSb, zones } = this.rows;
+    const found = new Map<string, ZoneState>();
+    for (const [i, { nb, sb }] of zones.entries()) {
+      const dumps = this.dumps.zones[i];
+      if (dumps === undefined) continue;
+      const own = nb.table("NB_Global")[Symbol.iterator]().next().value?.name;
+      // Two deployments may call themselves the same: the second one goes by what it is called here.
+      const name = pickUniqueName([own, dumps.name], found);
+      const all = [dumps.nb, dumps.sb, this.dumps.icNb, this.dumps.icSb].every(isDatabaseDump);
+      const view = all && !excludedZones.has(name) ? new ZoneView({ nb, sb, icNb, icSb }) : null;
+      view?.refreshIdentity();
+      found.set(name, {
+        name,
+        row: this.ic.icSbIndexes.zoneByName.get(name),
+        dumps,
+        rows: { nb, sb },
+        view,
+      });
+    }
+    for (const row of this.ic.icSb.Availability_Zone)
+      if (!found.has(row.name))
+        found.set(row.name, { name: row.name, row, dumps: null, rows: null, view: null });
+    return new Map([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
+  }
+}
+
+/** What a zone is called that has no name, and that nobody has given one. */
+export const UNNAMED_ZONE = "(no name)";
+
+/** The first name that there is, and nobody has yet. */
+function pickUniqueName(
+  names: readonly (string | null | undefined)[],
+  taken: ReadonlyMap<string, unknown>,
+): string {
+  const name = names.find((one) => one && !taken.has(one)) || names.find((one) => one) || UNNAMED_ZONE;
+  for (let n = 2; taken.has(name); n++) if (!taken.has(`${name} (${n})`)) return `${name} (${n})`;
+  return name;
+}
+
+function loadFleetRows({ icNb, icSb, zones }: FleetDumps): FleetRows {
+  return {
+    icNb: loadRowSource("icNb", icNb),
+    icSb: loadRowSource("icSb", icSb),
+    zones: zones.map(({ nb, sb }) => ({ nb: loadRowSource("nb", nb), sb: loadRowSource("sb", sb) })),
+  };
+}
+
+function loadRowSource<D extends DatabaseName>(database: D, dumpResult: DumpResult): RowSource<Schemas[D]> {
+  return isDatabaseDump(dumpResult)
+    ? loadDump<Schemas[D]>(SCHEMAS[database], dumpResult)
+    : createEmptyRowSource(database);
+}
+
+/** Of a database that could not be read. */
+export function createEmptyRowSource<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
+  return new MemoryDatabase<Schemas[D]>(SCHEMAS[database], EMPTY_SCHEMA);
+}
+
+const NO_TABLES: TableSelection = { icNb: {}, icSb: {}, nb: {}, sb: {} };
+
+/** What would have been read, had less been asked for. */
+export function filterFleetDumps({ icNb, icSb, zones }: FleetDumps, selection: TableSelection): FleetDumps {
+  return {
+    icNb: filterDump(icNb, selection.icNb),
+    icSb: filterDump(icSb, selection.icSb),
+    zones: zones.map(({ name, nb, sb }) => ({
+      name,
+      nb: filterDump(nb, selection.nb),
+      sb: filterDump(sb, selection.sb),
+    })),
+  };
+}
+
+/** The captures of a world, with the zone that each is of; null for global ones. */
+export function* iterateDumps({
+  icNb,
+  icSb,
+  zones,
+}: FleetDumps): Generator<readonly [string | null, DatabaseDump]> {
+  for (const dumpResult of [icNb, icSb]) if (isDatabaseDump(dumpResult)) yield [null, dumpResult];
+  for (const { name, nb, sb } of zones)
+    for (const dumpResult of [nb, sb]) if (isDatabaseDump(dumpResult)) yield [name, dumpResult];
+}

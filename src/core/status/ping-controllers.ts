@@ -1,0 +1,46 @@
+/**
+ * Asks all zones for a sign of life: the sequence number of the global northbound database goes up by one, as
+ * after `ovn-ic-nbctl --wait=sb`, and each zone's controller acknowledges it once it has done all up to
+ * there.
+ */
+import { TimeoutError } from "ovsdb-client-ts";
+import type { IcClients } from "./wait-conditions.ts";
+
+/** Milliseconds until each registered zone has answered; null: not in time. */
+export type PingResults = ReadonlyMap<string, number | null>;
+
+/**
+ * @param timeout milliseconds that zones have to answer.
+ * @throws SchemaError if the databases have no sequence numbers; ConnectionError; TimeoutError if the global
+ *   databases don't answer.
+ */
+export async function pingControllers({ icNb, icSb }: IcClients, timeout: number): Promise<PingResults> {
+  const [north, south] = await Promise.all([
+    icNb.replica({ IC_NB_Global: {} }).synced({ timeout }),
+    icSb.replica({ Availability_Zone: { columns: ["name", "nb_ic_cfg"] } }).synced({ timeout }),
+  ]);
+  const names = [...south.table("Availability_Zone")].map(({ name }) => name).sort();
+  const [icNbGlobal] = north.table("IC_NB_Global");
+  if (icNbGlobal === undefined || names.length === 0) return new Map();
+  const transaction = north.transaction();
+  transaction.increment("IC_NB_Global", icNbGlobal._uuid, "nb_ic_cfg");
+  const began = performance.now();
+  const result = await transaction.commit({ timeout });
+  if (result.status === "error") throw result.error;
+  const requested = result.status === "committed" ? result.newValue : undefined;
+  if (requested === undefined) throw new TimeoutError("the sequence number could not be raised");
+  const hasAcknowledged = (zone: string) =>
+    [...south.table("Availability_Zone")].some(
+      ({ name, nb_ic_cfg }) => name === zone && nb_ic_cfg >= requested,
+    );
+  const pings = names.map(async (name): Promise<[string, number | null]> => {
+    try {
+      await south.when(() => hasAcknowledged(name), { timeout });
+      return [name, performance.now() - began];
+    } catch (error) {
+      if (error instanceof TimeoutError) return [name, null];
+      throw error;
+    }
+  });
+  return new Map(await Promise.all(pings));
+}

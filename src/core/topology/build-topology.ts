@@ -1,0 +1,102 @@
+/** The topology of a world, live or from a file. */
+
+import type { DoctorReport } from "../doctor/index.ts";
+import { listUnreadDatabases } from "../explain/index.ts";
+import type { FleetState } from "../state/fleet-state.ts";
+import { iterateDumps } from "../state/fleet-state.ts";
+import type { ZoneStatus } from "../status/status.ts";
+import { computeStatus } from "../status/status.ts";
+import { compareNatural } from "../util/natural-order.ts";
+import { orderMatrix } from "./matrix-order.ts";
+import type { Topology, TopologyGateway, TopologyZone, TransitDatapath, TransitRoute } from "./model.ts";
+import { ProblemIndex } from "./problem-index.ts";
+import { buildTransitRoutes } from "./routes.ts";
+import { buildTransits } from "./transits.ts";
+
+/** @param diagnosis what `examine` says of the same world */
+export function buildTopology(fleet: FleetState, { problems }: Pick<DoctorReport, "problems">): Topology {
+  const problemIndex = new ProblemIndex(problems);
+  const zones = computeStatus(fleet).zones.map((status) => buildZone(fleet, status, problemIndex));
+  const transits = buildTransits(fleet, problemIndex);
+  const { routes, ladders } = buildTransitRoutes(fleet, transits);
+  const taken = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.taken).sort();
+  return {
+    taken: taken.at(-1) ?? null,
+    ...arrangeTopology(zones, transits),
+    ladders,
+    routes: routes.toSorted(byPrefix),
+    problems,
+    unread: listUnreadDatabases(fleet),
+  };
+}
+
+function buildZone(
+  fleet: FleetState,
+  { zone: name, state, steps }: ZoneStatus,
+  problemIndex: ProblemIndex,
+): TopologyZone {
+  const { icSb, icSbIndexes } = fleet.ic;
+  const { row, view } = fleet.zones.get(name) ?? {};
+  const rows = row === undefined ? [] : [...icSbIndexes.gatewayByZone.find(row._uuid)];
+  const gateways = rows.map(({ name, hostname, encaps }): TopologyGateway => {
+    const tunnels = encaps.flatMap((uuid) => icSb.Encap.get(uuid) ?? []);
+    return { name, hostname, tunnels: tunnels.map(({ type, ip }) => `${type} ${ip}`).sort() };
+  });
+  return {
+    name,
+    read: view != null,
+    state,
+    steps,
+    gateways: gateways.sort((a, b) => byName(a, b)),
+    problems: problemIndex.forZone(name, row?._uuid, ...rows.map(({ _uuid }) => _uuid)),
+  };
+}
+
+function byName(a: { readonly name: string }, b: { readonly name: string }): number {
+  return compareNatural(a.name, b.name);
+}
+
+/** Rows come in the order of their uuids, which says nothing, and is another one in each database. */
+function byPrefix(a: TransitRoute, b: TransitRoute): number {
+  return (
+    compareNatural(a.prefix, b.prefix) ||
+    compareNatural(a.zone, b.zone) ||
+    compareNatural(a.transitSwitch, b.transitSwitch)
+  );
+}
+
+/** By name, and then so that what is joined lies together. */
+function arrangeTopology(
+  zones: readonly TopologyZone[],
+  transits: readonly TransitDatapath[],
+): Pick<Topology, "zones" | "transits"> {
+  const columns = zones.toSorted(byName);
+  const rows = transits.toSorted(byName);
+  const positions = new Map(columns.map(({ name }, position) => [name, position]));
+  const marks = rows.flatMap(({ ports }, row) =>
+    [...new Set(ports.map(({ zone }) => positions.get(zone)))].flatMap((column) =>
+      column === undefined ? [] : [[row, column] as const],
+    ),
+  );
+  const order = orderMatrix(rows.length, columns.length, marks);
+  return {
+    zones: order.columns.flatMap((position) => columns[position] ?? []),
+    transits: order.rows.flatMap((position) => {
+      const transit = rows[position];
+      return transit === undefined
+        ? []
+        : [{ ...transit, ports: sortPortsByZone(transit, order.columns, positions) }];
+    }),
+  };
+}
+
+/** Ports in the order of their zones. */
+function sortPortsByZone(
+  { ports }: TransitDatapath,
+  order: readonly number[],
+  positions: ReadonlyMap<string, number>,
+): TransitDatapath["ports"] {
+  const ranks = new Map(order.map((column, rank) => [column, rank]));
+  const rankOf = (zone: string) => ranks.get(positions.get(zone) ?? -1) ?? order.length;
+  return ports.toSorted((a, b) => rankOf(a.zone) - rankOf(b.zone) || byName(a, b));
+}

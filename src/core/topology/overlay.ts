@@ -1,0 +1,92 @@
+/** Two topologies laid over each other: what has come, and what has gone and is shown all the same. */
+import type { FleetComparison } from "../events/index.ts";
+import type {
+  RuleChain,
+  Topology,
+  TopologyChangeKind,
+  TopologyPort,
+  TransitDatapath,
+  TransitRoute,
+} from "./model.ts";
+
+/** @param comparison what `compare` says of the same two worlds */
+export function overlayTopologies(before: Topology, now: Topology, comparison: FleetComparison): Topology {
+  const shift = now.ladders.length;
+  return {
+    ...now,
+    zones: mergeElements(before.zones, now.zones, ({ name }) => name, zoneSignature),
+    transits: mergeTransits(before.transits, now.transits),
+    routes: mergeElements(
+      before.routes.map((route) => shiftRuleChainIndexes(route, shift)),
+      now.routes,
+      ({ zone, router, transitSwitch, prefix, origin, port }) =>
+        JSON.stringify([zone, router, transitSwitch, prefix, origin, port]),
+      routeSignature,
+    ),
+    ladders: [...now.ladders, ...before.ladders] satisfies RuleChain[],
+    changes: { since: before.taken, ...comparison },
+  };
+}
+
+interface HasChange {
+  readonly change?: TopologyChangeKind;
+}
+
+/** Those of now, then those that are gone. */
+function mergeElements<T extends HasChange>(
+  before: readonly T[],
+  now: readonly T[],
+  keyOf: (element: T) => string,
+  getSignature: (element: T) => unknown,
+): T[] {
+  const old = new Map(before.map((element) => [keyOf(element), element]));
+  const current = now.map((element): T => {
+    const key = keyOf(element);
+    const former = old.get(key);
+    old.delete(key);
+    if (former === undefined) return { ...element, change: "added" };
+    const isSame = JSON.stringify(getSignature(former)) === JSON.stringify(getSignature(element));
+    return isSame ? element : { ...element, change: "changed" };
+  });
+  // Problems are those of now.
+  return [...current, ...[...old.values()].map((element): T => markRemoved(element))];
+}
+
+function markRemoved<T extends HasChange>(element: T): T {
+  const without = "problems" in element ? { ...element, problems: [] } : element;
+  return { ...without, change: "removed" };
+}
+
+function mergeTransits(
+  before: readonly TransitDatapath[],
+  now: readonly TransitDatapath[],
+): TransitDatapath[] {
+  const keyOf = ({ kind, name }: TransitDatapath) => `${kind} ${name}`;
+  const old = new Map(before.map((transit) => [keyOf(transit), transit]));
+  return mergeElements(before, now, keyOf, ({ key }) => key).map((transit) => {
+    const { ports } = old.get(keyOf(transit)) ?? { ports: [] };
+    const current = transit.change === "removed" ? [] : transit.ports;
+    return { ...transit, ports: mergeElements(ports, current, ({ name }) => name, portSignature) };
+  });
+}
+
+const zoneSignature = ({ gateways }: Topology["zones"][number]) => gateways;
+const portSignature = ({ zone, router, addresses, gateway }: TopologyPort) => [
+  zone,
+  router,
+  addresses,
+  gateway,
+];
+const routeSignature = ({ state, outcomes }: TransitRoute) => [
+  state,
+  outcomes.map((outcome) => [outcome.state, outcome.ports]),
+];
+
+/** The ladders of before come after those of now. */
+function shiftRuleChainIndexes(route: TransitRoute, shift: number): TransitRoute {
+  return {
+    ...route,
+    ladder: route.ladder === null ? null : route.ladder + shift,
+    outcomes: route.outcomes.map((outcome) => ({ ...outcome, ladder: outcome.ladder + shift })),
+  };
+}

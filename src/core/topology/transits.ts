@@ -1,0 +1,105 @@
+/** Transit switches and transit routers, with the ports that zones have on them. */
+import type { ZoneView } from "../model/index.ts";
+import { resolveTransitPort } from "../model/index.ts";
+import type { PortBinding } from "../schema/ic-sb.ts";
+import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import type { TopologyPort, TransitDatapath } from "./model.ts";
+import type { ProblemIndex } from "./problem-index.ts";
+
+/** Also those of which only leftovers are there, and those of a global database that could not be read. */
+export function buildTransits(fleet: FleetState, problemIndex: ProblemIndex): TransitDatapath[] {
+  const { icNb, icSb, icNbIndexes, icSbIndexes } = fleet.ic;
+  const owners = indexZonesByUuid(fleet);
+  const ports = new Map<string, TopologyPort[]>();
+  for (const binding of icSb.Port_Binding) {
+    const key = transitKey(getTransitKind(binding), binding.transit_switch);
+    const port = buildPort(fleet, owners.get(binding.availability_zone), binding, problemIndex);
+    const known = ports.get(key);
+    if (known === undefined) ports.set(key, [port]);
+    else known.push(port);
+  }
+  const views = [...fleet.zones.values()].flatMap(({ view }) => view ?? []);
+  const make = (kind: TransitDatapath["kind"], name: string): TransitDatapath => {
+    const row = (kind === "switch" ? icNbIndexes.transitSwitchByName : icNbIndexes.transitRouterByName).get(
+      name,
+    );
+    const [datapath] =
+      kind === "switch"
+        ? icSbIndexes.datapathBySwitch.find(name)
+        : icSbIndexes.datapathByTransitRouter.find(row?._uuid ?? "");
+    const own = views.flatMap((view) => findLocalDatapathUuids(view, kind, name));
+    return {
+      kind,
+      name,
+      key: datapath === undefined ? null : Number(datapath.tunnel_key),
+      ports: ports.get(transitKey(kind, name)) ?? [],
+      problems: problemIndex.forRows(row?._uuid, datapath?._uuid, ...own),
+    };
+  };
+  const keys = new Set([
+    ...[...icNb.Transit_Switch].map(({ name }) => transitKey("switch", name)),
+    ...[...icNb.Transit_Router].map(({ name }) => transitKey("router", name)),
+    ...ports.keys(),
+  ]);
+  return [...keys].map((key) => make(key.startsWith("s") ? "switch" : "router", key.slice(1)));
+}
+
+/** A transit switch and a transit router may have the same name. */
+function transitKey(kind: TransitDatapath["kind"], name: string): string {
+  return `${kind === "switch" ? "s" : "r"}${name}`;
+}
+
+function getTransitKind({ type }: PortBinding): TransitDatapath["kind"] {
+  return type === "transit-router-port" ? "router" : "switch";
+}
+
+/** What stands for a transit switch or router in a zone's own database. */
+function findLocalDatapathUuids(
+  { nbIndexes }: ZoneView,
+  kind: TransitDatapath["kind"],
+  name: string,
+): string[] {
+  const rows = kind === "switch" ? nbIndexes.switchByTransitSwitch : nbIndexes.routerByTransitRouter;
+  return [...rows.find(name)].map(({ _uuid }) => _uuid);
+}
+
+/** Zones by the rows that hold what is theirs: that of their name, and that of a former one. */
+function indexZonesByUuid({ zones }: FleetState): Map<string, ZoneState> {
+  const owners = new Map<string, ZoneState>();
+  for (const zone of zones.values())
+    for (const uuid of [zone.view?.zone, zone.row?._uuid])
+      if (uuid != null && !owners.has(uuid)) owners.set(uuid, zone);
+  return owners;
+}
+
+function buildPort(
+  fleet: FleetState,
+  zone: ZoneState | undefined,
+  binding: PortBinding,
+  problemIndex: ProblemIndex,
+): TopologyPort {
+  const { logical_port: name, external_ids, gateway } = binding;
+  const { transitSwitchPortByName, transitRouterPortByName } = fleet.ic.icNbIndexes;
+  const view = zone?.view ?? null;
+  const behind = view === null ? undefined : resolveTransitPort(view, binding);
+  const ofRouter = transitRouterPortByName.get(name);
+  const [mac = "", ...addresses] = binding.address.split(" ").filter((word) => word !== "");
+  return {
+    name,
+    zone: zone?.name ?? "",
+    router: behind?.router.name ?? external_ids.get("router-id") ?? null,
+    routerPort: behind?.routerPort.name ?? null,
+    mac: mac.includes(":") ? mac : null,
+    addresses: addresses.length === 0 ? [...(ofRouter?.networks ?? [])] : addresses,
+    key: Number(binding.tunnel_key),
+    gateway: gateway === "" ? null : gateway,
+    problems: problemIndex.forRows(
+      binding._uuid,
+      transitSwitchPortByName.get(name)?._uuid,
+      ofRouter?._uuid,
+      view?.nbIndexes.switchPortByName.get(name)?._uuid,
+      behind?.routerPort._uuid,
+      behind?.router._uuid,
+    ),
+  };
+}

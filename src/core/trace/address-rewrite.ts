@@ -1,0 +1,65 @@
+/** Addresses that are put in the place of others on the way, and back on the way back. */
+import type { RowRef } from "../model/index.ts";
+import { formatAddress, isSameAddress } from "../net/prefix.ts";
+import type { LoadBalancer } from "../schema/nb.ts";
+import { findMatchingVip } from "./load-balancers.ts";
+import type { AddressRewrite, TraceState } from "./trace-state.ts";
+import { addObstacle, addSteps } from "./trace-state.ts";
+
+/** Puts another address into the packet, and remembers that for the answer. */
+export function rewriteAddress(trail: TraceState, change: Omit<AddressRewrite, "from">): TraceState {
+  const { packet, zone } = trail;
+  const { row, side, to } = change;
+  const from = packet[side];
+  if (isSameAddress(from, to)) return trail;
+  const texts = { from: formatAddress(from), to: formatAddress(to) };
+  const step =
+    row.table === "Load_Balancer"
+      ? ({ kind: "load-balancer", zone: zone.name, row, ...texts } as const)
+      : ({ kind: "nat", zone: zone.name, row, side, ...texts } as const);
+  return {
+    ...addSteps(trail, step),
+    packet: { ...packet, [side]: to },
+    rewritten: [...trail.rewritten, { ...change, from }],
+  };
+}
+
+/** Gives an answer the addresses that the question had before it came here. */
+export function reverseRewrites(trail: TraceState, place: string): TraceState {
+  let now = trail;
+  for (const { row, side, from, to } of trail.requestRewrites
+    .filter((one) => one.place === place)
+    .reverse()) {
+    const other = side === "source" ? "destination" : "source";
+    if (isSameAddress(now.packet[other], to))
+      now = rewriteAddress(now, { place, row, side: other, to: from });
+  }
+  return now;
+}
+
+/** One trail for each backend that could get the packet, or the trail itself if no balancer is meant. */
+export function applyLoadBalancers(
+  trail: TraceState,
+  place: string,
+  loadBalancers: readonly LoadBalancer[],
+): TraceState[] {
+  const found = trail.packet.isReply ? null : findMatchingVip(loadBalancers, trail.packet);
+  if (found === null) return [trail];
+  const { loadBalancer, backends } = found;
+  const row: RowRef = {
+    database: "nb",
+    table: "Load_Balancer",
+    uuid: loadBalancer._uuid,
+    name: loadBalancer.name,
+  };
+  if (backends.length === 0)
+    return [
+      addObstacle(trail, { cause: "no-backend", text: `load balancer ${row.name} has no backend`, row }),
+    ];
+  return backends.map(({ address, port }) => {
+    const sent = rewriteAddress(trail, { place, row, side: "destination", to: address });
+    const { service } = sent.packet;
+    if (service === null || port === null) return sent;
+    return { ...sent, packet: { ...sent.packet, service: { ...service, port } } };
+  });
+}

@@ -1,0 +1,85 @@
+/** What somebody means who names a port, a router or an address. */
+import type { RowRef, ZoneView } from "../model/index.ts";
+import { isTransitPort, routerPortRef, routerRef, switchPortRef } from "../model/index.ts";
+import { hostKeys } from "../net/port-addresses.ts";
+import type { Address } from "../net/prefix.ts";
+import { formatAddress, parseAddress } from "../net/prefix.ts";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "../schema/nb.ts";
+import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "./port-lookup.ts";
+
+/** One end of the way. */
+export interface TraceEndpoint {
+  /** null: no port that is known has this address. */
+  readonly at: { readonly zone: string; readonly row: RowRef } | null;
+  /** Those that it could be reached by, the best one first. */
+  readonly addresses: readonly Address[];
+}
+
+/**
+ * All that a text can mean: `ZONE/NAME`, `ZONE/ADDRESS`, or either without its zone. An address that nobody
+ * has is itself.
+ */
+export function findTraceEndpoints(fleet: FleetState, text: string): TraceEndpoint[] {
+  const zones = [...fleet.zones.values()];
+  const named = zones.filter(({ name }) => text.startsWith(`${name}/`));
+  const found = [
+    ...named.flatMap((zone) => findEndpointsInZone(zone, text.slice(zone.name.length + 1))),
+    ...zones.flatMap((zone) => findEndpointsInZone(zone, text)),
+  ];
+  const address = parseAddress(text);
+  return found.length > 0 || address === null ? found : [{ at: null, addresses: [address] }];
+}
+
+function findEndpointsInZone({ name: zone, view }: ZoneState, text: string): TraceEndpoint[] {
+  if (view === null) return [];
+  const address = parseAddress(text);
+  const endpoint = (row: RowRef, addresses: readonly Address[]): TraceEndpoint => ({
+    at: { zone, row },
+    addresses,
+  });
+  if (address !== null) {
+    const key = formatAddress(address);
+    return [
+      ...findVmPorts(view, key).map((port) => endpoint(switchPortRef(port), [address])),
+      ...view.nbIndexes.routerPortByAddress.find(key).map((port) => endpoint(routerPortRef(port), [address])),
+    ];
+  }
+  const routers = [...view.nb.Logical_Router].filter((router) => router.name === text);
+  const routerPort = view.nbIndexes.routerPortByName.get(text);
+  const switchPort = view.nbIndexes.switchPortByName.get(text);
+  const behind = switchPort && findPeerRouterPort(view, switchPort);
+  return [
+    ...routers.map((router) => endpoint(routerRef(router), listRouterAddresses(view, router))),
+    ...(routerPort === undefined
+      ? []
+      : [endpoint(routerPortRef(routerPort), listRouterPortAddresses(routerPort))]),
+    // A switch's port that leads to a router stands for the router's.
+    ...(behind === undefined || behind === routerPort
+      ? []
+      : [endpoint(routerPortRef(behind), listRouterPortAddresses(behind))]),
+    ...(switchPort === undefined || behind !== undefined || switchPort.type === "remote"
+      ? []
+      : [endpoint(switchPortRef(switchPort), toAddresses(listPortAddresses(switchPort)))]),
+  ];
+}
+
+function findVmPorts(view: ZoneView, key: string): readonly LogicalSwitchPort[] {
+  return findPortsByAddressKey(view, key).filter(({ type }) => type !== "remote" && type !== "router");
+}
+
+/** What other zones know of a router are its own networks, rather than those between routers. */
+function listRouterAddresses(view: ZoneView, router: LogicalRouter): Address[] {
+  const ports = router.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
+  const isBetween = (port: LogicalRouterPort) => Number(isTransitPort(view, router, port));
+  return ports.sort((a, b) => isBetween(a) - isBetween(b)).flatMap(listRouterPortAddresses);
+}
+
+function listRouterPortAddresses({ networks }: LogicalRouterPort): Address[] {
+  return toAddresses(hostKeys(networks));
+}
+
+/** Those that are no MAC. */
+function toAddresses(keys: readonly string[]): Address[] {
+  return keys.flatMap((key) => parseAddress(key) ?? []);
+}

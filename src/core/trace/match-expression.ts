@@ -1,0 +1,189 @@
+/**
+ * Whether a match, in the language of logical flows (ovn-sb(5), Logical_Flow.match), holds for a packet of
+ * which not all is known. So there are three answers: yes, no, and null for "it can't be told".
+ */
+import type { Address } from "../net/prefix.ts";
+import { parsePrefix, prefixContains } from "../net/prefix.ts";
+
+export type FieldValue = boolean | number | string | Address;
+
+export interface MatchContext {
+  /** By the names of fields. Of a field that isn't here nothing is known. */
+  readonly fields: ReadonlyMap<string, FieldValue>;
+  /** The elements of `$SET` and `@GROUP`. */
+  readonly resolveSet: (name: string) => readonly string[] | undefined;
+}
+
+type Tristate = boolean | null;
+
+/** @example matches("ip4.dst == 10.0.0.0/8 && tcp", facts) */
+export function evaluateMatch(text: string, context: MatchContext): Tristate {
+  const tokens = text.match(TOKEN_PATTERN) ?? [];
+  // What is left out are blanks, or else it is another language.
+  if (text.replace(TOKEN_PATTERN, "").trim() !== "") return null;
+  const evaluator = new MatchEvaluator(tokens, context);
+  const truth = evaluator.parseOr();
+  if (!evaluator.isAtEnd) return null;
+  return evaluator.isInvalid ? false : truth;
+}
+
+const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|[!<>(){},]|[$@]?[\w.:/[\]-]+/g;
+const RELATION_PATTERN = /^(?:[=!<>]=|[<>])$/;
+
+/**
+ * What OVN can only ask to be equal to something, or to hold (ovn-sb(5), "Level of Measurement"): a match
+ * that asks anything else of them, such as `!icmp4`, is no flow on any chassis, and the rule does nothing.
+ */
+const NOMINAL_FIELDS = new Set([
+  ...["eth.type", "ip.proto", "ip.ttl", "ip.dscp", "ip.ecn", "arp.op", "inport", "outport"],
+  ...["icmp4.type", "icmp4.code", "icmp6.type", "icmp6.code"],
+]);
+const NOMINAL_PREDICATES = new Set([
+  ...["ip", "ip4", "ip6", "arp", "rarp", "tcp", "udp", "sctp", "icmp", "icmp4", "icmp6"],
+  ...["igmp", "mldv1", "mldv2", "nd", "nd_na", "nd_ns", "nd_ra", "nd_rs"],
+]);
+
+function not(truth: Tristate): Tristate {
+  return truth === null ? null : !truth;
+}
+
+/** Three-valued: one that holds is enough. */
+function anyTrue(truths: readonly Tristate[]): Tristate {
+  return truths.includes(true) ? true : truths.includes(null) ? null : false;
+}
+
+class MatchEvaluator {
+  readonly #tokens: readonly string[];
+  readonly #context: MatchContext;
+  #position = 0;
+  /** Whether what is read stands behind an odd number of `!`. */
+  #isNegated = false;
+  #isInvalid = false;
+
+  constructor(tokens: readonly string[], context: MatchContext) {
+    this.#tokens = tokens;
+    this.#context = context;
+  }
+
+  get isAtEnd(): boolean {
+    return this.#position === this.#tokens.length;
+  }
+
+  /** Whether OVN refuses it. */
+  get isInvalid(): boolean {
+    return this.#isInvalid;
+  }
+
+  parseOr(): Tristate {
+    const truths = [this.#parseAnd()];
+    while (this.#accept("||")) truths.push(this.#parseAnd());
+    return anyTrue(truths);
+  }
+
+  #parseAnd(): Tristate {
+    const truths = [this.#parseTerm()];
+    while (this.#accept("&&")) truths.push(this.#parseTerm());
+    return not(anyTrue(truths.map(not)));
+  }
+
+  #parseTerm(): Tristate {
+    if (this.#accept("!")) {
+      this.#isNegated = !this.#isNegated;
+      const truth = not(this.#parseTerm());
+      this.#isNegated = !this.#isNegated;
+      return truth;
+    }
+    if (this.#accept("(")) {
+      const truth = this.parseOr();
+      // Without its end it is another language: nothing that is read from here on gets to the end.
+      if (!this.#accept(")")) this.#position = Number.POSITIVE_INFINITY;
+      return truth;
+    }
+    const [left = "", ...others] = this.#parseOperand();
+    const relation = this.#tokens[this.#position] ?? "";
+    if (!RELATION_PATTERN.test(relation)) {
+      if (NOMINAL_PREDICATES.has(left) && this.#isNegated) this.#isInvalid = true;
+      return others.length > 0 ? null : this.#evaluatePredicate(left);
+    }
+    this.#position++;
+    const right = this.#parseOperand();
+    if (!this.#isValidRelation(left, relation, right)) this.#isInvalid = true;
+    // `0 < ip.ttl < 9` and `{1, 2} == ip.ttl` are rare.
+    if (!RELATION_PATTERN.test(this.#tokens[this.#position] ?? "") && others.length === 0)
+      return this.#compare(left, relation, right);
+    while (RELATION_PATTERN.test(this.#tokens[this.#position] ?? "")) {
+      this.#position++;
+      this.#parseOperand();
+    }
+    return null;
+  }
+
+  #isValidRelation(left: string, relation: string, [constant]: readonly string[]): boolean {
+    const isPositive = (relation === "==") !== this.#isNegated;
+    if (NOMINAL_PREDICATES.has(left)) return isPositive === (constant !== "0");
+    return !NOMINAL_FIELDS.has(left) || (isPositive && /^[!=]=$/.test(relation));
+  }
+
+  /** A word, or the words of a set in braces. */
+  #parseOperand(): string[] {
+    if (!this.#accept("{")) return [this.#tokens[this.#position++] ?? ""];
+    const tokens: string[] = [];
+    while (!this.isAtEnd && !this.#accept("}")) {
+      const token = this.#tokens[this.#position++] ?? "";
+      if (token !== ",") tokens.push(token);
+    }
+    return tokens;
+  }
+
+  #accept(token: string): boolean {
+    if (this.#tokens[this.#position] !== token) return false;
+    this.#position++;
+    return true;
+  }
+
+  /** A field by itself, as `ip4`, or a constant. */
+  #evaluatePredicate(token: string): Tristate {
+    if (token === "1" || token === "0") return token === "1";
+    const value = this.#context.fields.get(token);
+    return typeof value === "boolean" ? value : this.#lacksField(token) ? false : null;
+  }
+
+  /** Whether the packet has no such field, since it is of another protocol. */
+  #lacksField(field: string): boolean {
+    return this.#context.fields.get(field.split(".")[0] ?? "") === false;
+  }
+
+  #compare(field: string, relation: string, constants: readonly string[]): Tristate {
+    if (this.#lacksField(field)) return false;
+    const value = this.#context.fields.get(field);
+    if (value === undefined) return null;
+    const truths = constants.flatMap((constant): Tristate[] => {
+      if (!/^[$@]/.test(constant)) return [this.#compareConstant(value, relation, constant)];
+      return (
+        this.#context.resolveSet(constant)?.map((one) => this.#compareConstant(value, relation, one)) ?? [
+          null,
+        ]
+      );
+    });
+    // It is not equal to a set if it is equal to none of its elements.
+    return relation === "!=" ? not(anyTrue(truths.map(not))) : anyTrue(truths);
+  }
+
+  #compareConstant(value: FieldValue, relation: string, constant: string): Tristate {
+    if (relation === "!=") return not(this.#compareConstant(value, "==", constant));
+    if (typeof value === "number") {
+      const number = Number(constant);
+      if (Number.isNaN(number)) return null;
+      const order = Math.sign(value - number);
+      return (
+        { "==": [0], "<": [-1], ">": [1], "<=": [-1, 0], ">=": [0, 1] }[relation]?.includes(order) ?? null
+      );
+    }
+    if (relation !== "==") return null;
+    if (typeof value === "string")
+      return value === constant.replace(/^"(.*)"$/, "$1").replace(/\\(.)/g, "$1");
+    if (typeof value === "boolean") return null;
+    const prefix = parsePrefix(constant);
+    return prefix === null ? null : prefixContains(prefix, value);
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * Rules of which the first that matches decides: of switches, and of routers. Among those of one place any
+ * may be the one that does (ovn-nb(5), `priority` of ACL and Logical_Router_Policy).
+ */
+import type { DecidingRow } from "../model/index.ts";
+import type { MatchContext } from "./match-expression.ts";
+import { evaluateMatch } from "./match-expression.ts";
+
+export interface MatchRule {
+  readonly match: string;
+  readonly action: string;
+  /** Those with a lower one count first. */
+  readonly place: number;
+  /** Where it is written. */
+  readonly row: DecidingRow;
+}
+
+export interface MatchRuleOutcome<R extends MatchRule> {
+  /** The first that matches, or one of several; null: none does. */
+  readonly matched: R | null;
+  /** The one that keeps the packet from going on, or may do so. */
+  readonly blocker: { readonly rule: R; readonly certain: boolean } | null;
+}
+
+const DROP_ACTIONS: readonly string[] = ["drop", "reject"];
+const isDropRule = ({ action }: MatchRule) => DROP_ACTIONS.includes(action);
+const isAllowRule = ({ action }: MatchRule) => action.startsWith("allow") || action === "pass";
+
+export function evaluateMatchRules<R extends MatchRule>(
+  rules: readonly R[],
+  context: MatchContext,
+): MatchRuleOutcome<R> {
+  /** What may decide, or may not. */
+  const uncertain: R[] = [];
+  let matched: R | null = null;
+  for (const rule of rules.toSorted((a, b) => a.place - b.place)) {
+    if (matched !== null && rule.place > matched.place) break;
+    const truth = evaluateMatch(rule.match, context);
+    if (truth === true && matched === null) matched = rule;
+    else if (truth !== false) uncertain.push(rule);
+  }
+  if (matched === null || !isDropRule(matched)) return { matched, blocker: findPossibleBlocker(uncertain) };
+  return { matched, blocker: { rule: matched, certain: uncertain.every(isDropRule) } };
+}
+
+function findPossibleBlocker<R extends MatchRule>(uncertain: readonly R[]): MatchRuleOutcome<R>["blocker"] {
+  const rule = uncertain.find((one) => !isAllowRule(one));
+  return rule === undefined ? null : { rule, certain: false };
+}

@@ -1,0 +1,96 @@
+/** Which addresses a router puts in the place of others. */
+
+import { isOnPortNetwork } from "../explain/output-port.ts";
+import type { ZoneView } from "../model/index.ts";
+import type { Address } from "../net/prefix.ts";
+import { isSameAddress, parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
+import type { LogicalRouter, LogicalRouterPort, NAT } from "../schema/nb.ts";
+import { evaluateMatch } from "./match-expression.ts";
+import type { TracePacket } from "./packet.ts";
+import { buildMatchContext } from "./packet.ts";
+
+export interface NatMatch {
+  readonly rule: NAT;
+  readonly address: Address;
+}
+
+/** Of a packet that leaves by a port: another source. */
+export function findSnat(
+  view: ZoneView,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+  packet: TracePacket,
+): NatMatch | null {
+  const found = listNatRulesAtPort(view, router, port, "snat", packet).flatMap((rule) => {
+    const [from, address] = [parsePrefix(rule.logical_ip), parseAddress(rule.external_ip)];
+    const isMeant = from !== null && address !== null && prefixContains(from, packet.source);
+    return isMeant ? [{ rule, address, length: from.length }] : [];
+  });
+  // The rule that says more goes first.
+  const [best] = found.sort((a, b) => b.length - a.length);
+  return best === undefined ? null : { rule: best.rule, address: best.address };
+}
+
+/** Of a packet that comes by a port: another destination. */
+export function findDnat(
+  view: ZoneView,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+  packet: TracePacket,
+): NatMatch | null {
+  for (const rule of listNatRulesAtPort(view, router, port, "dnat", packet)) {
+    const [from, address] = [parseAddress(rule.external_ip), parseAddress(rule.logical_ip)];
+    if (from !== null && address !== null && isSameAddress(from, packet.destination))
+      return { rule, address };
+  }
+  return null;
+}
+
+/** The addresses for which a router answers besides those of its ports. */
+export function listNatAddresses({ nb }: ZoneView, router: LogicalRouter): string[] {
+  return router.nat.flatMap((uuid) => nb.NAT.get(uuid)?.external_ip ?? []);
+}
+
+function listNatRulesAtPort(
+  view: ZoneView,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+  type: "snat" | "dnat",
+  packet: TracePacket,
+): NAT[] {
+  const context = buildMatchContext(view, packet, { [type === "snat" ? "outport" : "inport"]: port.name });
+  return router.nat
+    .flatMap((uuid) => view.nb.NAT.get(uuid) ?? [])
+    .filter(
+      (rule) =>
+        rule.type.split("_and_").includes(type) &&
+        appliesAtPort(view, router, port, rule) &&
+        (rule.match === "" || evaluateMatch(rule.match, context) !== false),
+    );
+}
+
+/**
+ * A gateway router does it at all ports. Others do it where a chassis has the port for all of them; of
+ * several such ports, at the one that the rule names, or else that has the network of the address
+ * (ovn-nb(5), NAT.gateway_port).
+ */
+function appliesAtPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort, rule: NAT): boolean {
+  if (!isCentralized(view, router, port)) return false;
+  if (router.options.has("chassis")) return true;
+  if (rule.gateway_port !== null) return rule.gateway_port === port._uuid;
+  const gateways = router.ports
+    .flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? [])
+    .filter((one) => hasChassisRedirect(view, one));
+  const address = parseAddress(rule.external_ip);
+  return gateways.length === 1 || (address !== null && isOnPortNetwork(port, address));
+}
+
+/** Whether all packets of a router's port pass one chassis: only there connections can be followed. */
+export function isCentralized(view: ZoneView, { options }: LogicalRouter, port: LogicalRouterPort): boolean {
+  return options.has("chassis") || hasChassisRedirect(view, port);
+}
+
+/** Whether a router's port is at one chassis for all others. */
+function hasChassisRedirect({ sbIndexes }: ZoneView, { name }: LogicalRouterPort): boolean {
+  return sbIndexes.portByName.has(`cr-${name}`);
+}

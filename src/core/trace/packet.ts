@@ -1,0 +1,96 @@
+/** The packet that is followed, and what the rules of switches and routers can say of it. */
+import type { ZoneView } from "../model/index.ts";
+import type { Address } from "../net/prefix.ts";
+import type { FieldValue, MatchContext } from "./match-expression.ts";
+
+export interface TraceService {
+  readonly protocol: "tcp" | "udp";
+  readonly port: number;
+}
+
+export interface TracePacket {
+  readonly source: Address;
+  readonly destination: Address;
+  /** What it is for; null: an echo, as ping(8) sends it. */
+  readonly service: TraceService | null;
+  /** Whether it asks, by ARP, who has the destination, rather than going there. */
+  readonly isArp?: boolean;
+  /** Whether it answers one that went the other way. */
+  readonly isReply: boolean;
+}
+
+/** Where it comes in and goes out, by names of ports; what is left out isn't known. */
+export interface LogicalPorts {
+  readonly inport?: string;
+  readonly outport?: string;
+}
+
+/** Types of ICMP messages: a question, and its answer. */
+export const ICMP_ECHO_TYPES = { 4: [8, 0], 6: [128, 129] } as const;
+
+/** Protocol numbers of IP. */
+const IP_PROTOCOL_NUMBERS = { tcp: 6, udp: 17 } as const;
+
+/** The packet that goes the other way: an answer, or what was answered. */
+export function reversePacket(packet: TracePacket): TracePacket {
+  const { source, destination, isReply } = packet;
+  return { ...packet, source: destination, destination: source, isReply: !isReply };
+}
+
+export function buildMatchContext(view: ZoneView, packet: TracePacket, ports: LogicalPorts): MatchContext {
+  const fields = packet.isArp === true ? ARP_FIELDS : buildIpFields(packet);
+  return {
+    fields: new Map([...fields, ...Object.entries(ports)]),
+    resolveSet: (name) => resolveNamedSet(view, name),
+  };
+}
+
+const ARP_FIELDS: readonly (readonly [string, FieldValue])[] = [
+  ["arp", true],
+  ...["ip", "ip4", "ip6", "nd", "icmp", "icmp4", "icmp6", "tcp", "udp", "sctp"].map(
+    (name) => [name, false] as const,
+  ),
+];
+
+function buildIpFields(packet: TracePacket): readonly (readonly [string, FieldValue])[] {
+  const { source, destination, service, isReply } = packet;
+  const { family } = source;
+  const protocol = service?.protocol;
+  const echo = ICMP_ECHO_TYPES[family][isReply ? 1 : 0];
+  return [
+    ["ip", true],
+    ["ip4", family === 4],
+    ["ip6", family === 6],
+    ["arp", false],
+    ["nd", false],
+    [`ip${family}.src`, source],
+    [`ip${family}.dst`, destination],
+    ["ip.proto", protocol === undefined ? (family === 4 ? 1 : 58) : IP_PROTOCOL_NUMBERS[protocol]],
+    ["icmp", protocol === undefined],
+    ["icmp4", protocol === undefined && family === 4],
+    ["icmp6", protocol === undefined && family === 6],
+    [`icmp${family}.type`, echo],
+    [`icmp${family}.code`, 0],
+    ["tcp", protocol === "tcp"],
+    ["udp", protocol === "udp"],
+    ["sctp", false],
+    // It goes to one host.
+    ["ip4.mcast", false],
+    ["eth.mcast", false],
+    ["eth.bcast", false],
+    ...(service === null ? [] : [[`${service.protocol}.${isReply ? "src" : "dst"}`, service.port] as const]),
+  ];
+}
+
+/** What a set stands for: `$NAME` for addresses, `@NAME` for ports; undefined if there is none. */
+function resolveNamedSet(
+  { nb, nbIndexes, sbIndexes }: ZoneView,
+  name: string,
+): readonly string[] | undefined {
+  const own = name.slice(1);
+  // northd makes sets of port groups too, and those are in the southbound database only.
+  if (name.startsWith("$")) return sbIndexes.addressSetByName.get(own)?.addresses;
+  return nbIndexes.portGroupByName
+    .get(own)
+    ?.ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid)?.name ?? []);
+}

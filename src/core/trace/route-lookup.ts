@@ -1,0 +1,66 @@
+/** Where a router sends a packet: by northd's order of routes. */
+
+import type { CompetingRoute } from "../explain/best-route.ts";
+import { selectBestRoute } from "../explain/best-route.ts";
+import { findOutputPort } from "../explain/output-port.ts";
+import type { ZoneView } from "../model/index.ts";
+import { networkKey, STATIC_ROUTES_BY_NETWORK } from "../model/index.ts";
+import type { Address } from "../net/prefix.ts";
+import { clearHostBits, formatPrefix, parseNexthop } from "../net/prefix.ts";
+import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
+import type { TracePacket } from "./packet.ts";
+
+/** One of the ways that a packet can take from a router. */
+export interface ForwardingChoice {
+  /** null: it is dropped on purpose. */
+  readonly port: LogicalRouterPort | null;
+  readonly nexthop: Address;
+  /** The route; null if a policy sends it there. */
+  readonly route: (Pick<CompetingRoute, "kind" | "row"> & { readonly network: string }) | null;
+}
+
+/** @returns several if it is left to chance, or to what else is in the packet; none without a route. */
+export function lookupRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  { source, destination }: TracePacket,
+  table: string,
+): ForwardingChoice[] {
+  for (let length = destination.family === 4 ? 32 : 128; length >= 0; length--) {
+    const network = formatPrefix(clearHostBits({ ...destination, length }));
+    const { contenders } = selectBestRoute(view, router, network, table);
+    const chosen = contenders.filter(({ wins }) => wins);
+    if (chosen.length > 0)
+      return chosen.map(({ kind, row, nexthop, port }) => ({
+        port: port === null ? null : (view.nbIndexes.routerPortByName.get(port) ?? null),
+        nexthop: (nexthop === null ? null : parseNexthop(nexthop)) ?? destination,
+        route: { kind, row, network },
+      }));
+    // Of the same length, a route by source comes last.
+    const bySource = lookupSourceRoutes(
+      view,
+      router,
+      formatPrefix(clearHostBits({ ...source, length })),
+      table,
+    );
+    if (bySource.length > 0) return bySource;
+  }
+  return [];
+}
+
+function lookupSourceRoutes(
+  view: ZoneView,
+  router: LogicalRouter,
+  network: string,
+  table: string,
+): ForwardingChoice[] {
+  return STATIC_ROUTES_BY_NETWORK.find(view, router, network)
+    .filter((route) => route.policy === "src-ip" && route.route_table === table)
+    .flatMap((route) => {
+      const [port, nexthop] = [findOutputPort(view, router, route), parseNexthop(route.nexthop)];
+      if (port === undefined || nexthop === null) return [];
+      const { _uuid: uuid, ip_prefix: name } = route;
+      const row = { database: "nb", table: "Logical_Router_Static_Route", uuid, name } as const;
+      return [{ port, nexthop, route: { kind: "static", row, network: networkKey(name) } }];
+    });
+}

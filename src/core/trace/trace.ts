@@ -1,0 +1,210 @@
+/**
+ * Whether packets get from one place to another, and the answers back: told from the rows of all zones,
+ * without sending any.
+ */
+import type { RowRef } from "../model/index.ts";
+import type { Address } from "../net/prefix.ts";
+import { formatAddress } from "../net/prefix.ts";
+import type { FleetState } from "../state/fleet-state.ts";
+import type { UnreadDatabase } from "../state/unread-databases.ts";
+import { listUnreadDatabases } from "../state/unread-databases.ts";
+import type { TraceEndpoint } from "./endpoints.ts";
+import type { TracePacket, TraceService } from "./packet.ts";
+import { reversePacket } from "./packet.ts";
+import type { TraceObstacle, TraceStep } from "./steps.ts";
+import type { AddressRewrite, TraceState } from "./trace-state.ts";
+import { walkPaths } from "./walk.ts";
+import type { ZoneSegment } from "./zone-segments.ts";
+
+/**
+ * `ambiguous`: some of the ways that it can take lead there, and others don't. `undetermined`: what it takes
+ * to tell could not be read, or isn't in the databases.
+ */
+export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "undetermined"] as const;
+export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
+
+/** One of the ways that a packet can take: several routes may be as good as one another. */
+export interface PacketPath {
+  readonly verdict: Exclude<TraceVerdict, "ambiguous">;
+  readonly steps: readonly TraceStep[];
+  /** In the order in which it meets them: what is behind the first one counts once that is out of the way. */
+  readonly obstacles: readonly TraceObstacle[];
+  /** What becomes of it in each zone, to be compared with what ovn-trace(8) says. */
+  readonly passages: readonly ZoneSegment[];
+}
+
+export interface TraceDirection {
+  readonly verdict: TraceVerdict;
+  readonly source: string;
+  readonly destination: string;
+  readonly ways: readonly PacketPath[];
+}
+
+export interface TraceResult {
+  /** Of both directions together. */
+  readonly verdict: TraceVerdict;
+  readonly from: RowRef | null;
+  readonly to: RowRef | null;
+  readonly forward: TraceDirection;
+  /** Of the answer; it is followed even if nothing arrives that could be answered. */
+  readonly return: TraceDirection;
+  readonly unread: readonly UnreadDatabase[];
+}
+
+/** @returns null if there is no family of addresses that both have. */
+export function tracePacket(
+  fleet: FleetState,
+  from: TraceEndpoint,
+  to: TraceEndpoint,
+  service: TraceService | null,
+): TraceResult | null {
+  const pair = pickAddressPair(from.addresses, to.addresses);
+  if (pair === null) return null;
+  const [source, destination] = pair;
+  const packet: TracePacket = { source, destination, service, isReply: false };
+  const there = traceFrom(fleet, from, packet, []);
+  const deliveries = listDistinctDeliveries(there);
+  const replies = deliveries.map((trail) => reversePacket(trail.packet));
+  const back =
+    deliveries.length === 0
+      ? traceFrom(fleet, to, reversePacket(packet), [])
+      : deliveries.flatMap(({ zone, deliveredTo: row, rewritten }, i) =>
+          traceFrom(fleet, row && { at: { zone: zone.name, row } }, replies[i] ?? packet, rewritten),
+        );
+  const forward = summarizeDirection(packet, buildPacketPaths(there, from, to));
+  const backward = summarizeDirection(
+    replies[0] ?? reversePacket(packet),
+    buildPacketPaths(back, deliveries.length > 0 ? null : to, from),
+  );
+  return {
+    verdict: worstVerdict(forward.verdict, backward.verdict),
+    from: from.at?.row ?? null,
+    to: to.at?.row ?? null,
+    forward,
+    return: backward,
+    unread: listUnreadDatabases(fleet),
+  };
+}
+
+/** The first addresses of one family. */
+function pickAddressPair(from: readonly Address[], to: readonly Address[]): [Address, Address] | null {
+  for (const source of from) {
+    const destination = to.find(({ family }) => family === source.family);
+    if (destination !== undefined) return [source, destination];
+  }
+  return null;
+}
+
+function traceFrom(
+  fleet: FleetState,
+  from: Pick<TraceEndpoint, "at"> | null,
+  packet: TracePacket,
+  requestRewrites: readonly AddressRewrite[],
+): TraceState[] {
+  const zone = fleet.zones.get(from?.at?.zone ?? "");
+  if (from === null || from.at === null || zone === undefined || zone.view === null) return [];
+  const trail: TraceState = {
+    zone: { ...zone, view: zone.view },
+    packet,
+    chassis: null,
+    steps: [],
+    obstacles: [],
+    rewritten: [],
+    requestRewrites,
+    passages: [],
+    passage: null,
+    visited: [],
+    deliveredTo: null,
+  };
+  return walkPaths(fleet, trail, from.at.row);
+}
+
+/** Of the ways that lead somewhere, those whose answers differ. */
+function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
+  const found = new Map<string, TraceState>();
+  for (const trail of trails) {
+    const { deliveredTo: arrival, packet, rewritten } = trail;
+    if (arrival === null) continue;
+    const changes = rewritten.map(({ place, side }) => `${place} ${side}`);
+    const key = [
+      arrival.uuid,
+      formatAddress(packet.source),
+      formatAddress(packet.destination),
+      ...changes,
+    ].join();
+    if (!found.has(key)) found.set(key, trail);
+  }
+  return [...found.values()];
+}
+
+/** @param from where they begin, if that may be unknown */
+function buildPacketPaths(
+  trails: readonly TraceState[],
+  from: TraceEndpoint | null,
+  to: TraceEndpoint,
+): PacketPath[] {
+  if (from !== null && from.at === null) {
+    const text = "nobody is known to have the address that it comes from";
+    return [
+      toPacketPath({ steps: [], passages: [] }, [
+        { cause: "address-unknown", certain: false, zone: null, after: 0, text },
+      ]),
+    ];
+  }
+  return trails.map((trail) => {
+    const { steps, obstacles, deliveredTo: arrival } = trail;
+    if (arrival === null || isDeliveredTo(trail, to)) return toPacketPath(trail, obstacles);
+    const text = `${arrival.name} in zone ${trail.zone.name} gets it: it has the same address`;
+    const other = {
+      cause: "other-host",
+      certain: true,
+      zone: trail.zone.name,
+      after: steps.length,
+      text,
+      row: arrival,
+    } as const;
+    return toPacketPath(trail, [...obstacles, other]);
+  });
+}
+
+/** A router is meant by each of its ports, too. */
+function isDeliveredTo({ zone, deliveredTo: arrival }: TraceState, { at }: TraceEndpoint): boolean {
+  if (at === null || arrival === null) return true;
+  const ports: readonly string[] = zone.view.nb.Logical_Router.get(arrival.uuid)?.ports ?? [];
+  return at.zone === zone.name && [arrival.uuid, ...ports].includes(at.row.uuid);
+}
+
+function toPacketPath(
+  { steps, passages }: Pick<PacketPath, "steps" | "passages">,
+  obstacles: readonly TraceObstacle[],
+): PacketPath {
+  const isCertain = obstacles.some(({ certain }) => certain);
+  const verdict = isCertain ? "unreachable" : obstacles.length > 0 ? "undetermined" : "reachable";
+  return { verdict, steps, obstacles, passages };
+}
+
+function summarizeDirection(
+  { source, destination }: TracePacket,
+  ways: readonly PacketPath[],
+): TraceDirection {
+  const verdicts = new Set(ways.map(({ verdict }) => verdict));
+  const [only = "undetermined"] = verdicts;
+  const verdict =
+    verdicts.size <= 1
+      ? only
+      : verdicts.has("reachable") && verdicts.has("unreachable")
+        ? "ambiguous"
+        : "undetermined";
+  return { verdict, source: formatAddress(source), destination: formatAddress(destination), ways };
+}
+
+const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = [
+  "unreachable",
+  "ambiguous",
+  "undetermined",
+  "reachable",
+];
+
+function worstVerdict(...verdicts: readonly TraceVerdict[]): TraceVerdict {
+  return VERDICTS_WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? "undetermined";
+}

@@ -1,0 +1,59 @@
+/** Tunnels between chassis: of one zone, and of two. */
+import type { ZoneView } from "../model/index.ts";
+import { isTrue } from "../model/index.ts";
+import { parseAddress } from "../net/prefix.ts";
+import type { Chassis, Encap, PortBinding } from "../schema/sb.ts";
+
+/** Of several types that both ends know, the first is taken. */
+const TUNNEL_TYPE_PREFERENCE = ["geneve", "stt", "vxlan"];
+
+/** Bytes of the headers that come around a packet with its own: Ethernet, UDP or TCP, the type's own. */
+const TUNNEL_HEADER_BYTES: Readonly<Record<string, number>> = {
+  geneve: 14 + 8 + 16,
+  stt: 14 + 20 + 18,
+  vxlan: 14 + 8 + 8,
+};
+/** And that of IP, by how the chassis reach each other. */
+const IP_HEADER_BYTES = { 4: 20, 6: 40 } as const;
+
+export interface ChassisTunnel {
+  readonly type: string;
+  readonly from: string;
+  readonly to: string;
+  readonly overhead: number;
+}
+
+/** null: there is none, for they have no type in common. */
+export function findTunnel(view: ZoneView, from: Chassis, to: Chassis): ChassisTunnel | null {
+  const [near, far] = [listEncaps(view, from), listEncaps(view, to)];
+  for (const type of TUNNEL_TYPE_PREFERENCE) {
+    const [a, b] = [near, far].map((encaps) => encaps.find((encap) => encap.type === type));
+    if (a !== undefined && b !== undefined) {
+      const overhead = (TUNNEL_HEADER_BYTES[type] ?? 0) + IP_HEADER_BYTES[parseAddress(b.ip)?.family ?? 4];
+      return { type, from: a.ip, to: b.ip, overhead };
+    }
+  }
+  return null;
+}
+
+function listEncaps({ sb }: ZoneView, { encaps }: Chassis): Encap[] {
+  return encaps.flatMap((uuid) => sb.Encap.get(uuid) ?? []).sort((a, b) => (a.ip < b.ip ? -1 : 1));
+}
+
+/** Whether a chassis has tunnels to other zones. */
+export function isIcGateway({ other_config: config }: Chassis): boolean {
+  return isTrue(config.get("is-interconn"));
+}
+
+export function findBoundChassis({ sb }: ZoneView, binding: PortBinding | undefined): Chassis | undefined {
+  return typeof binding?.chassis === "string" ? sb.Chassis.get(binding.chassis) : undefined;
+}
+
+/** The keys by which a port is known on the other side of a tunnel. */
+export function getTunnelKeys({ sb }: ZoneView, binding: PortBinding | undefined) {
+  const datapath = binding && sb.Datapath_Binding.get(binding.datapath);
+  return {
+    datapathKey: datapath === undefined ? null : Number(datapath.tunnel_key),
+    portKey: binding === undefined ? null : Number(binding.tunnel_key),
+  };
+}

@@ -1,0 +1,216 @@
+/** From one zone to another, over a transit switch or inside of a transit router. */
+
+import type { Fix, LoadedZone } from "../diagnostics/check.ts";
+import { listUnreadDatabases } from "../explain/index.ts";
+import type { RowRef } from "../model/index.ts";
+import { icPortRef, routerRef, switchPortRef, switchRef } from "../model/index.ts";
+import { hostKey, hostKeys, isMacKey } from "../net/port-addresses.ts";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
+import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import { findPeerRouterPort, findPortOwner } from "./port-lookup.ts";
+import type { TraceState } from "./trace-state.ts";
+import {
+  addObstacle,
+  addSteps,
+  checkPortGateway,
+  enterZone,
+  findGatewayChassis,
+  leaveZone,
+  moveToChassis,
+} from "./trace-state.ts";
+import { findBoundChassis, getTunnelKeys, isIcGateway } from "./tunnels.ts";
+import { getPortMac } from "./zone-segments.ts";
+
+/** A packet that has come to another zone, and the port of that zone by which it comes; null: it got lost. */
+export interface ZoneCrossing {
+  readonly trail: TraceState;
+  readonly port: LogicalSwitchPort | null;
+}
+
+/** @param port the other zone's, as this zone sees it */
+export function crossTransitSwitch(
+  fleet: FleetState,
+  before: TraceState,
+  ls: LogicalSwitch,
+  from: LogicalSwitchPort,
+  port: LogicalSwitchPort,
+): ZoneCrossing {
+  const trail = leaveZone(checkDuplicateMac(before, from, port), port.name);
+  const { name: zone, view } = trail.zone;
+  const { name } = port;
+  const owner = findPortOwner(fleet, name);
+  const lost = (now: TraceState): ZoneCrossing => ({ trail: now, port: null });
+  if (owner === undefined)
+    return lost(
+      addObstacle(trail, {
+        cause: "remote-port-missing",
+        text: `port ${name} on ${ls.name} belongs to no zone any more`,
+        row: switchPortRef(port),
+        remedy: showStatusFix(zone),
+      }),
+    );
+  const row = switchRef(ls);
+  const entered = addSteps(trail, {
+    kind: "transit",
+    zone,
+    row,
+    from: from.name,
+    port: name,
+    to: owner.name,
+  });
+  const routerPort = findPeerRouterPort(view, from);
+  const ready =
+    routerPort === undefined || (trail.chassis !== null && isIcGateway(trail.chassis))
+      ? entered
+      : checkPortGateway(entered, trail.zone, routerPort);
+  const binding = view.sbIndexes.portByName.get(name);
+  const gateway = findBoundChassis(view, binding);
+  const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding);
+  if (!isLoaded(owner)) {
+    const known = gateway === undefined ? reportUnboundRemotePort(fleet, sent, owner, port) : sent;
+    const reason = listUnreadDatabases(fleet).find((one) => one.zone === owner.name)?.reason ?? "";
+    const text = `the databases of zone ${owner.name} were not read: ${reason}`;
+    return lost(addObstacle(known, { cause: "zone-unread", text, certain: false }, owner.name));
+  }
+  const there = owner.view.nbIndexes.switchPortByName.get(name);
+  if (there === undefined || there.type === "remote")
+    return lost(
+      addObstacle(sent, {
+        cause: "remote-port-missing",
+        text: `zone ${owner.name} has no port ${name}, and zone ${zone} still sends there`,
+        row: switchPortRef(port),
+        remedy: showStatusFix(zone),
+      }),
+    );
+  const arrived =
+    gateway === undefined
+      ? reportUnboundRemotePort(fleet, sent, owner, port, there)
+      : checkRemoteBinding(sent, owner, port, there, gateway.name);
+  const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
+  const moved = { ...arrived, zone: owner, chassis: chassis ?? null };
+  const come = enterZone(moved, from.name, getPortMac(view, from), getPortMac(view, port));
+  return { trail: checkDestinationMac(come, zone, port, there), port: there };
+}
+
+/**
+ * A transit router is in several zones, and each of its ports leads to a switch of one of them: the packet
+ * goes there.
+ *
+ * @returns null if the port is no other zone's, as far as that is known.
+ */
+export function crossTransitRouter(
+  fleet: FleetState,
+  trail: TraceState,
+  router: LogicalRouter,
+  { name, options }: LogicalRouterPort,
+): { readonly trail: TraceState; readonly port: LogicalRouterPort } | null {
+  const { name: zone, view } = trail.zone;
+  const owner = options.has("interconn-tr") ? findPortOwner(fleet, name) : undefined;
+  if (owner === undefined || !isLoaded(owner) || owner.name === zone) return null;
+  const port = owner.view.nbIndexes.routerPortByName.get(name);
+  if (port === undefined) return null;
+  const row = routerRef(router);
+  const entered = addSteps(trail, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
+  const binding = view.sbIndexes.portByName.get(name);
+  const gateway = findBoundChassis(view, binding);
+  const text = `zone ${zone} knows no chassis for port ${name} of zone ${owner.name}`;
+  const sent =
+    gateway === undefined
+      ? addObstacle(entered, { cause: "port-not-bound", text, row, certain: false })
+      : moveToChassis(entered, gateway, binding);
+  const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
+  // ovn-trace(8) can't begin inside of a router.
+  return { trail: { ...sent, zone: owner, chassis: chassis ?? null, passage: null }, port };
+}
+
+/** Rows that are not as another zone has them are up to a zone's controller. */
+function showStatusFix(zone: string): Fix {
+  return { zone: null, argv: ["ovn-ic", "status", zone] };
+}
+
+function isLoaded(zone: ZoneState): zone is LoadedZone {
+  return zone.view !== null;
+}
+
+/** No chassis is known behind the other zone's port: that zone may know why. */
+function reportUnboundRemotePort(
+  fleet: FleetState,
+  trail: TraceState,
+  owner: ZoneState,
+  port: LogicalSwitchPort,
+  there?: LogicalSwitchPort,
+): TraceState {
+  const routerPort = there && owner.view ? findPeerRouterPort(owner.view, there) : undefined;
+  const checked =
+    routerPort === undefined || !isLoaded(owner)
+      ? trail
+      : checkPortGateway(trail, owner, routerPort, owner.view.sbIndexes.portByName.has(port.name));
+  if (checked !== trail) return checked;
+  const known = fleet.ic.icSbIndexes.portByName.get(port.name);
+  const row: RowRef = known === undefined ? switchPortRef(port) : icPortRef(known);
+  const text = `zone ${trail.zone.name} knows no gateway for port ${port.name} of zone ${owner.name}`;
+  return addObstacle(trail, { cause: "port-not-bound", text, row });
+}
+
+/** Both zones have to mean the same by what is in the tunnel, and the port has to be where it leads. */
+function checkRemoteBinding(
+  trail: TraceState,
+  owner: LoadedZone,
+  port: LogicalSwitchPort,
+  there: LogicalSwitchPort,
+  gateway: string,
+): TraceState {
+  const { name, view } = trail.zone;
+  const row = switchPortRef(port);
+  let agreed = trail;
+  const [localKeys, remoteKeys] = [view, owner.view].map((one) =>
+    getTunnelKeys(one, one.sbIndexes.portByName.get(port.name)),
+  );
+  if (localKeys?.datapathKey !== remoteKeys?.datapathKey || localKeys?.portKey !== remoteKeys?.portKey) {
+    const text =
+      `zone ${name} sends to port ${port.name} with tunnel keys ${localKeys?.datapathKey} and ${localKeys?.portKey}, ` +
+      `and zone ${owner.name} knows it by ${remoteKeys?.datapathKey} and ${remoteKeys?.portKey}`;
+    agreed = addObstacle(agreed, { cause: "keys-differ", text, row, remedy: showStatusFix(name) });
+  }
+  const routerPort = findPeerRouterPort(owner.view, there);
+  if (routerPort === undefined) return agreed;
+  const actual = findGatewayChassis(owner.view, routerPort);
+  if (actual === undefined || actual.name === gateway) return agreed;
+  const text = `zone ${name} sends to gateway ${gateway}, and port ${port.name} of zone ${owner.name} is at ${actual.name}`;
+  return addObstacle(agreed, { cause: "gateway-elsewhere", text, row });
+}
+
+/** Of two ports with one MAC, a switch sends to whichever northd's flows name: it may be the sender. */
+function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: LogicalSwitchPort): TraceState {
+  const { view } = trail.zone;
+  const mac = getPortMac(view, from);
+  if (mac === undefined || mac !== getPortMac(view, port)) return trail;
+  return addObstacle(trail, {
+    cause: "mac-shared",
+    text: `ports ${from.name} and ${port.name} both have MAC ${mac}: it may get to either`,
+    row: switchPortRef(port),
+    certain: false,
+    remedy: { zone: null, argv: ["ovn-ic", "doctor"] },
+  });
+}
+
+/**
+ * A router takes only what is sent to its port's MAC.
+ *
+ * @param from the zone that sends
+ * @param port the other zone's, as that one sees it
+ */
+function checkDestinationMac(
+  trail: TraceState,
+  from: string,
+  port: LogicalSwitchPort,
+  there: LogicalSwitchPort,
+): TraceState {
+  const { name, view } = trail.zone;
+  const routerPort = findPeerRouterPort(view, there);
+  const mac = hostKeys(port.addresses).find(isMacKey);
+  if (routerPort === undefined || mac === undefined || mac === hostKey(routerPort.mac)) return trail;
+  const text = `zone ${from} sends to MAC ${mac}, and port ${routerPort.name} of zone ${name} has ${routerPort.mac}`;
+  const row = switchPortRef(port);
+  return addObstacle(trail, { cause: "mac-differs", text, row, remedy: showStatusFix(from) }, from);
+}

@@ -1,0 +1,260 @@
+/**
+ * The page: a head that stays, and below it what there is to see at the place that the address names.
+ *
+ * It draws what it is given, and can be given something newer at any time.
+ */
+
+import type { ActivityEntry } from "#core/topology/activity";
+import type { Topology } from "#core/topology/model";
+import { EventLog } from "./components/event-log.ts";
+import { formatUtcDate } from "./components/format-date.ts";
+import { renderLink } from "./components/link.ts";
+import { SearchBox } from "./components/search-box.ts";
+import { initTheme, toggleTheme } from "./components/theme.ts";
+import { h, icon } from "./dom.ts";
+import type { Diagram } from "./draw/diagram.ts";
+import { NARROW_SCREEN } from "./draw/diagram.ts";
+import type { ViewLocation } from "./model/location.ts";
+import {
+  formatLocationHash,
+  getParentLocation,
+  OVERVIEW_LOCATION,
+  parseLocationHash,
+} from "./model/location.ts";
+import { TopologySearch } from "./model/search.ts";
+import { TopologyIndex } from "./model/topology-index.ts";
+import { buildView } from "./views/registry.ts";
+import type { WebView } from "./views/view.ts";
+
+export class WebApp {
+  readonly #search = new SearchBox();
+  readonly #main = h("main", { id: "main" });
+  readonly #footer = h("footer");
+  readonly #eventLog = new EventLog();
+  readonly #saveButton = this.#createButton("save", "Save the picture as SVG", () => this.#saveDiagram());
+  #topologyIndex: TopologyIndex | null = null;
+  #view: WebView | null = null;
+  #sections: readonly RenderedSection[] = [];
+
+  readonly #isLive: boolean;
+
+  /** @param isLive whether there will be newer topologies */
+  constructor(root: HTMLElement, isLive: boolean) {
+    this.#isLive = isLive;
+    const theme = this.#createButton("theme", "Light or dark", () => {
+      toggleTheme();
+      this.#render();
+    });
+    const home = h(
+      "a",
+      { class: "home", href: formatLocationHash(OVERVIEW_LOCATION) },
+      icon("zones"),
+      "Interconnection",
+    );
+    root.append(
+      h("a", { class: "skip", href: "#main" }, "To the content"),
+      h("header", {}, home, this.#search.element, h("div", { class: "buttons" }, this.#saveButton, theme)),
+      this.#main,
+      this.#footer,
+    );
+    initTheme(() => this.#render());
+    NARROW_SCREEN.addEventListener("change", () => this.#render());
+    this.#watchWindowWidth();
+    addEventListener("hashchange", () => {
+      this.#render();
+      scrollTo(0, 0);
+      this.#main.querySelector<HTMLElement>("h1")?.focus({ preventScroll: true });
+    });
+    addEventListener("keydown", (event) => this.#onKey(event));
+    // A canvas is coarse on paper.
+    addEventListener("beforeprint", () => this.#diagram?.element.append(this.#renderPrintDiagram()));
+    addEventListener("afterprint", () => this.#diagram?.element.querySelector(".print")?.remove());
+  }
+
+  /**
+   * Pictures are as wide as there is room for. A phone that hides its address bar changes the height only.
+   */
+  #watchWindowWidth(): void {
+    let width = innerWidth;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    addEventListener("resize", () => {
+      clearTimeout(timer);
+      timer = setTimeout(() => {
+        if (innerWidth === width) return;
+        width = innerWidth;
+        this.#diagram?.unmount();
+        this.#diagram?.mount();
+      }, 100);
+    });
+  }
+
+  /** Draws a topology. */
+  show(topology: Topology): void {
+    this.#setTopology(topology);
+    this.#render();
+  }
+
+  /**
+   * Draws what a newer topology has changed of what there is to see. All else stays as somebody has opened
+   * and moved it.
+   */
+  update(topology: Topology): void {
+    this.#setTopology(topology);
+    if (this.#topologyIndex === null) return;
+    const view = buildView(this.#topologyIndex, this.#location);
+    const sections = this.#buildSections(view);
+    if (sections.length !== this.#sections.length) {
+      const top = scrollY;
+      this.#render();
+      scrollTo(0, top);
+      return;
+    }
+    document.title = formatDocumentTitle(view);
+    const { diagram } = view;
+    this.#sections = this.#sections.map((old, i) => {
+      const section = sections[i];
+      if (section === undefined || section.markup === old.markup) return old;
+      const isDiagram = section.element === diagram?.element;
+      if (isDiagram) this.#diagram?.unmount();
+      const focused = old.element.contains(document.activeElement)
+        ? getFocusKey(document.activeElement)
+        : null;
+      old.element.replaceWith(section.element);
+      if (isDiagram) {
+        diagram?.mount();
+        this.#view = view;
+      }
+      const next = [...section.element.querySelectorAll<HTMLElement>("*")].find(
+        (one) => getFocusKey(one) === focused,
+      );
+      next?.focus({ preventScroll: true });
+      return section;
+    });
+  }
+
+  /** Something has happened: the last of it is told first. */
+  appendEvents(events: readonly ActivityEntry[]): void {
+    this.#eventLog.add(events);
+  }
+
+  /** Whether what is shown is what there is. */
+  set connected(isConnected: boolean) {
+    this.#eventLog.connected = isConnected;
+  }
+
+  #setTopology(topology: Topology): void {
+    this.#topologyIndex = new TopologyIndex(topology);
+    this.#search.search = new TopologySearch(this.#topologyIndex);
+    const { taken, changes } = topology;
+    this.#footer.replaceChildren(
+      ...(taken === null ? [] : [h("span", {}, `Read ${formatUtcDate(taken)}`)]),
+      ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "What has changed")]),
+      renderLink({ view: "findings", code: null }, "Findings"),
+      h(
+        "span",
+        { class: "keys" },
+        h("kbd", {}, "/"),
+        " finds, ",
+        h("kbd", {}, "Esc"),
+        " leads up, arrow keys move",
+      ),
+    );
+  }
+
+  get #diagram(): Diagram | null {
+    return this.#view?.diagram ?? null;
+  }
+
+  get #location(): ViewLocation {
+    return parseLocationHash(location.hash);
+  }
+
+  #render(): void {
+    if (this.#topologyIndex === null) return;
+    this.#diagram?.unmount();
+    const view = buildView(this.#topologyIndex, this.#location);
+    const { diagram } = view;
+    this.#view = view;
+    this.#saveButton.hidden = diagram === null;
+    document.title = formatDocumentTitle(view);
+    this.#sections = this.#buildSections(view);
+    const elements = this.#sections.map(({ element }) => element);
+    const above = elements.splice(0, diagram === null ? 1 : 2);
+    const events = this.#location.view === "overview" ? [this.#eventLog.element] : [];
+    this.#main.replaceChildren(...above, ...events, h("div", { class: "details" }, ...elements));
+    diagram?.mount();
+  }
+
+  /** The head, the picture if there is one, and the parts. */
+  #buildSections({ kind, title, facts, diagram, sections: parts }: WebView): RenderedSection[] {
+    const head = h(
+      "div",
+      { class: "title" },
+      renderBreadcrumbs(this.#location, kind),
+      h("h1", { tabindex: -1 }, title),
+      facts.length === 0 ? null : h("ul", { class: "facts" }, ...facts.map((fact) => h("li", {}, fact))),
+    );
+    const toSection = (element: Element, also?: () => Element): RenderedSection => {
+      const all = this.#isLive ? [element, ...(also === undefined ? [] : [also()])] : [];
+      return { element, markup: all.map((one) => new XMLSerializer().serializeToString(one)).join("") };
+    };
+    return [
+      toSection(head),
+      // What is on a canvas is not in the element.
+      ...(diagram === null ? [] : [toSection(diagram.element, () => diagram.toSvg())]),
+      ...parts.flatMap((part) => (part instanceof Element ? [toSection(part)] : [])),
+    ];
+  }
+
+  #createButton(name: "save" | "theme", title: string, onClick: () => void): HTMLElement {
+    const button = h("button", { type: "button", title }, icon(name, title));
+    button.addEventListener("click", onClick);
+    return button;
+  }
+
+  #saveDiagram(): void {
+    const diagram = this.#diagram?.toSvg();
+    if (diagram === undefined) return;
+    const file = new Blob([new XMLSerializer().serializeToString(diagram)], { type: "image/svg+xml" });
+    const href = URL.createObjectURL(file);
+    const name = (this.#view?.title ?? "").replace(/[^\w.-]+/g, "-");
+    h("a", { href, download: `${name}.svg` }).click();
+    URL.revokeObjectURL(href);
+  }
+
+  #renderPrintDiagram(): HTMLElement {
+    return h("div", { class: "print" }, this.#diagram?.toSvg() ?? null);
+  }
+
+  #onKey(event: KeyboardEvent): void {
+    if (event.ctrlKey || event.metaKey || event.altKey || event.target instanceof HTMLInputElement) return;
+    if (event.key === "/") {
+      event.preventDefault();
+      this.#search.focus();
+    } else if (event.key === "Escape") location.hash = formatLocationHash(getParentLocation(this.#location));
+  }
+}
+
+/** What is drawn anew as one. */
+interface RenderedSection {
+  readonly element: Element;
+  /** As it was before anybody touched it: by this a live page knows whether it has changed. */
+  readonly markup: string;
+}
+
+function formatDocumentTitle({ title }: WebView): string {
+  return `${title} – OVN Interconnection`;
+}
+
+/** By which an element is found in a newer version of the same piece. */
+function getFocusKey(element: Element | null): string {
+  return [element?.tagName, element?.getAttribute("href"), element?.textContent].join(" ");
+}
+
+/** What leads here, and what kind of thing this is. */
+function renderBreadcrumbs(target: ViewLocation, kind: string): HTMLElement {
+  const parent = getParentLocation(target);
+  const above = parent.view === "zone" ? [renderLink(parent, parent.zone)] : [];
+  const links = target.view === "overview" ? [] : [renderLink(OVERVIEW_LOCATION, "All zones"), ...above];
+  return h("nav", { class: "trail", "aria-label": "Where this is" }, ...links, h("span", {}, kind));
+}

@@ -1,0 +1,51 @@
+/** What happens, as it happens: on a page that a running controller serves. */
+import type { ActivityEntry } from "#core/topology/activity";
+import { h } from "../dom.ts";
+
+/** So many are shown, and so many more if somebody asks. */
+const INITIAL_VISIBLE_EVENTS = 6;
+const MAX_EVENTS = 200;
+
+export class EventLog {
+  readonly #list = h("ol");
+  readonly #state = h("span", { class: "state", role: "status" });
+  readonly #moreButton = h("button", { type: "button", class: "more" }, "Show earlier ones");
+  /** Not there unless the page is a live one. */
+  readonly element = h(
+    "section",
+    { class: "news", hidden: true },
+    h("h2", {}, "Live", this.#state),
+    h("div", { role: "log", "aria-label": "What happens" }, this.#list),
+    this.#moreButton,
+  );
+
+  constructor() {
+    this.#moreButton.addEventListener("click", () => {
+      this.#list.classList.add("all");
+      this.#moreButton.hidden = true;
+    });
+    this.#updateMoreButton();
+  }
+
+  set connected(isConnected: boolean) {
+    this.element.hidden = false;
+    this.element.classList.toggle("away", !isConnected);
+    const time = new Date().toLocaleTimeString("en-GB");
+    this.#state.textContent = isConnected ? "" : `no connection since ${time}: this is how it was then`;
+  }
+
+  add(events: readonly ActivityEntry[]): void {
+    for (const { at, kind, text, why } of events) {
+      const time = h("time", { datetime: at }, new Date(at).toLocaleTimeString("en-GB"));
+      const words = h("span", {}, text, why === "" ? null : h("small", {}, why));
+      this.#list.prepend(h("li", { class: kind }, time, words));
+    }
+    while (this.#list.children.length > MAX_EVENTS) this.#list.lastElementChild?.remove();
+    this.#updateMoreButton();
+  }
+
+  #updateMoreButton(): void {
+    this.#moreButton.hidden =
+      this.#list.classList.contains("all") || this.#list.children.length <= INITIAL_VISIBLE_EVENTS;
+  }
+}

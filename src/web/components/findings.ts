@@ -1,0 +1,85 @@
+/** What doctor has found, why it matters, and what mends it. */
+import type { DoctorProblem } from "#core/topology/model";
+import { shellQuote } from "#core/util/printable";
+import { formatQuantity, h, icon } from "../dom.ts";
+import { renderMarkdown } from "./markdown.ts";
+
+/** Findings of one kind that are shown at once. */
+const MAX_VISIBLE_FINDINGS = 10;
+
+/** null if there are none. */
+export function renderFindings(
+  problems: readonly DoctorProblem[],
+  title: string,
+  open = false,
+): HTMLElement | null {
+  if (problems.length === 0) return null;
+  const codes = [...new Set(problems.map(({ code }) => code))];
+  const kinds = codes.map((code) =>
+    renderFindingGroup(
+      problems.filter((problem) => problem.code === code),
+      open,
+    ),
+  );
+  return h("section", { class: "findings" }, h("h2", {}, title), ...kinds);
+}
+
+function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): HTMLElement | null {
+  const [first] = problems;
+  if (first === undefined) return null;
+  const { code, name, severity } = first;
+  const items = problems.map(({ text, remedy: fixes }) =>
+    h(
+      "li",
+      {},
+      h("p", {}, text),
+      ...fixes.map(({ argv, zone, host, when }) => {
+        const where = [
+          ...(host === undefined ? [] : [`on ${host}`]),
+          ...(zone === null ? [] : [`in ${zone}`]),
+          ...(when === undefined ? [] : [`if ${when}`]),
+        ].join(", ");
+        return h(
+          "p",
+          { class: "command" },
+          h("code", {}, new Text(shellQuote(argv))),
+          where === "" ? null : h("small", {}, where),
+        );
+      }),
+    ),
+  );
+  const more = items.splice(MAX_VISIBLE_FINDINGS);
+  return h(
+    "article",
+    { class: `finding ${severity}` },
+    h(
+      "h3",
+      {},
+      icon(severity === "info" ? "off" : "warning", severity),
+      h("span", {}, name.replaceAll("-", " ")),
+      h("small", {}, code),
+    ),
+    h("ul", {}, ...items),
+    more.length === 0
+      ? null
+      : h(
+          "details",
+          {},
+          h("summary", {}, `${formatQuantity(more.length, "more", "more")} of the kind`),
+          h("ul", {}, ...more),
+        ),
+    h(
+      "details",
+      { open },
+      h("summary", {}, "Why it matters, and what to do"),
+      renderMarkdown(getCheckDocumentation(code), 4),
+    ),
+  );
+}
+
+/** The page's title says what stands above it already. */
+function getCheckDocumentation(code: string): string {
+  const pages: unknown = JSON.parse(__OVN_IC_DOCTOR_PAGES__);
+  const page = new Map(Object.entries(pages ?? {})).get(code);
+  return typeof page === "string" ? page.replace(/^# .*\n+/, "") : "";
+}

@@ -1,0 +1,37 @@
+/** Links to places in the page. */
+import type { TopologyChangeKind, TopologyElement } from "#core/topology/model";
+import { formatQuantity, h, icon } from "../dom.ts";
+import type { ViewLocation } from "../model/location.ts";
+import { formatLocationHash } from "../model/location.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+
+export function renderLink(
+  target: ViewLocation,
+  text: string,
+  attributes: Readonly<Record<string, string>> = {},
+): HTMLElement {
+  return h("a", { href: formatLocationHash(target), ...attributes }, text);
+}
+
+const CHANGE_LABELS: Readonly<Record<TopologyChangeKind, string>> = {
+  added: "new",
+  removed: "gone",
+  changed: "changed",
+};
+
+/** What has become of something since the snapshot that is compared with. */
+export function renderChangeBadge(change: TopologyChangeKind | undefined): HTMLElement | null {
+  return change === undefined ? null : h("span", { class: `change ${change}` }, CHANGE_LABELS[change]);
+}
+
+/** How many findings there are about something, in the colour of the worst. */
+export function renderFindingsBadge(
+  index: TopologyIndex,
+  resource: Pick<TopologyElement, "problems">,
+): HTMLElement | null {
+  const found = index.getErrorsAndWarnings(resource);
+  const [worst] = found;
+  if (worst === undefined) return null;
+  const label = `${formatQuantity(found.length, "finding")}, ${found.length === 1 ? "" : "the first: "}${worst.text}`;
+  return h("span", { class: `badge ${worst.severity}`, title: label }, icon("warning", label), found.length);
+}

@@ -1,0 +1,26 @@
+/** What the marks of the matrix mean. */
+import { h } from "../dom.ts";
+import type { MarkerState } from "../draw/markers.ts";
+import { renderMarkerIcon } from "../draw/markers.ts";
+import type { Palette } from "../draw/palette.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+
+const STATE_LEGEND: readonly (readonly [text: string, looks: MarkerState])[] = [
+  ["advertises routes", { state: "advertising", found: false, change: undefined }],
+  ["bound, advertises nothing", { state: "bound", found: false, change: undefined }],
+  ["bound to no gateway", { state: "idle", found: false, change: undefined }],
+  ["doctor has findings", { state: "bound", found: true, change: undefined }],
+];
+const CHANGE_LEGEND: typeof STATE_LEGEND = [
+  ["new", { state: "bound", found: false, change: "added" }],
+  ["gone", { state: "bound", found: false, change: "removed" }],
+];
+
+export function renderMatrixLegend({ topology }: TopologyIndex, palette: Palette): HTMLElement {
+  const items = [...STATE_LEGEND, ...(topology.changes === undefined ? [] : CHANGE_LEGEND)];
+  return h(
+    "ul",
+    { class: "legend" },
+    ...items.map(([text, marker]) => h("li", {}, renderMarkerIcon(marker, palette), text)),
+  );
+}

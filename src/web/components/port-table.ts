@@ -1,0 +1,42 @@
+/** Ports on transit switches and routers, with all that the picture says of them. */
+
+import { h } from "../dom.ts";
+import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
+import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
+import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
+import type { HtmlTableColumn } from "./table.ts";
+import { renderHtmlTable } from "./table.ts";
+
+/** @param left out what all rows have in common */
+export function renderPortTable(
+  index: TopologyIndex,
+  caption: string,
+  ports: readonly AttachedPort[],
+  common: "transit" | "zone",
+): HTMLElement {
+  const scopeColumn: HtmlTableColumn<AttachedPort> =
+    common === "transit"
+      ? { title: "Zone", cell: ({ port: { zone } }) => renderLink({ view: "zone", zone }, zone) }
+      : { title: "On", cell: ({ transit }) => renderLink(getTransitLocation(transit), transit.name) };
+  const columns: HtmlTableColumn<AttachedPort>[] = [
+    scopeColumn,
+    {
+      title: "Router",
+      cell: (attached) => [
+        attached.port.router === null
+          ? attached.port.name
+          : renderLink(getPortLocation(attached), formatRouterName(attached)),
+        renderFindingsBadge(index, attached.port),
+        renderChangeBadge(attached.port.change),
+      ],
+    },
+    { title: "Address", cell: ({ port }) => port.addresses.join(" ") },
+    { title: "Key", kind: "number", cell: ({ port }) => port.key },
+    {
+      title: "Gateway",
+      cell: ({ port }) => port.gateway ?? h("span", { class: "none" }, "none: no packets"),
+    },
+    { title: "Routes", kind: "number", cell: ({ port }) => index.countAdvertisedRoutes(port.name) },
+  ];
+  return renderHtmlTable(caption, ports, columns, ({ port }) => port.change);
+}

@@ -1,0 +1,96 @@
+/** Routes that leave a router or come to it. */
+import type { RouteState, TransitRoute } from "#core/topology/model";
+import type { Child, IconName } from "../dom.ts";
+import { h, icon } from "../dom.ts";
+import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
+import { normalizePrefix } from "../model/topology-index.ts";
+import { renderChangeBadge, renderLink } from "./link.ts";
+import type { HtmlTableColumn } from "./table.ts";
+import { renderHtmlTable } from "./table.ts";
+
+const STATE_ICONS: Readonly<Record<RouteState, IconName>> = {
+  advertised: "ok",
+  learned: "ok",
+  filtered: "failed",
+  pending: "undetermined",
+};
+const STATE_LABELS: Readonly<Record<RouteState, string>> = {
+  advertised: "advertised",
+  learned: "learned",
+  filtered: "kept back",
+  pending: "not done yet",
+};
+
+/** @param evaluationIndex the ladder that says why */
+export function renderRouteState(
+  index: TopologyIndex,
+  state: RouteState,
+  evaluationIndex: number | null,
+): Child[] {
+  const results = evaluationIndex === null ? undefined : index.topology.ladders[evaluationIndex]?.rungs;
+  const stop = results?.find((result) => result.state === "stopped");
+  const why =
+    state === "filtered" && stop?.reason !== undefined ? `: ${stop.reason.replaceAll("-", " ")}` : "";
+  return [h("span", { class: `state ${state}` }, icon(STATE_ICONS[state]), `${STATE_LABELS[state]}${why}`)];
+}
+
+function renderPrefixLink({ prefix }: TransitRoute): HTMLElement {
+  return renderLink({ view: "route", prefix: normalizePrefix(prefix) }, prefix);
+}
+
+/** @param common what all routes have in common, and so needs no column */
+export function renderOutgoingRoutes(
+  index: TopologyIndex,
+  routes: readonly TransitRoute[],
+  common: "transit" | "zone" | "router",
+): HTMLElement | null {
+  if (routes.length === 0) return null;
+  const scopeColumns: Readonly<Record<typeof common, readonly HtmlTableColumn<TransitRoute>[]>> = {
+    transit: [{ title: "From", cell: ({ zone, router }) => `${zone} / ${router ?? "?"}` }],
+    zone: [{ title: "Router", cell: ({ router }) => router ?? "" }, TRANSIT_SWITCH_COLUMN],
+    router: [TRANSIT_SWITCH_COLUMN],
+  };
+  return renderHtmlTable(
+    "Routes out",
+    routes,
+    [
+      { title: "Prefix", cell: (route) => [renderPrefixLink(route), renderChangeBadge(route.change)] },
+      ...scopeColumns[common],
+      {
+        title: "State",
+        cell: ({ state, ladder: evaluationIndex }) => renderRouteState(index, state, evaluationIndex),
+      },
+      { title: "Origin", cell: ({ origin }) => origin ?? "" },
+    ],
+    ({ change }) => change,
+  );
+}
+
+const TRANSIT_SWITCH_COLUMN: HtmlTableColumn<TransitRoute> = {
+  title: "On",
+  cell: ({ transitSwitch: name }) => renderLink({ view: "switch", name }, name),
+};
+
+export function renderIncomingRoutes(
+  index: TopologyIndex,
+  routes: readonly IncomingRoute[],
+  common: "zone" | "router",
+): HTMLElement | null {
+  if (routes.length === 0) return null;
+  const into: HtmlTableColumn<IncomingRoute> = {
+    title: "Into",
+    cell: ({ port }) => index.ports.get(port)?.port.router ?? port,
+  };
+  return renderHtmlTable(
+    "Routes in",
+    routes,
+    [
+      { title: "Prefix", cell: ({ route }) => [renderPrefixLink(route), renderChangeBadge(route.change)] },
+      { title: "From", cell: ({ route: { zone } }) => renderLink({ view: "zone", zone }, zone) },
+      { title: "Over", cell: ({ route }) => TRANSIT_SWITCH_COLUMN.cell(route) },
+      ...(common === "zone" ? [into] : []),
+      { title: "State", cell: ({ outcome }) => renderRouteState(index, outcome.state, outcome.ladder) },
+    ],
+    ({ route }) => route.change,
+  );
+}

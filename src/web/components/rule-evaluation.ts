@@ -1,0 +1,58 @@
+/** The rules that a route has to pass, and where it stops. */
+
+import type { RuleResult } from "#core/topology/model";
+import { shellQuote } from "#core/util/printable";
+import { h, icon } from "../dom.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+
+const STATE_ICONS = { passed: "ok", stopped: "failed", "not-reached": "off" } as const;
+const STATE_LABELS = { passed: "passed", stopped: "stopped here", "not-reached": "not reached" } as const;
+
+/** @param evaluationIndex that of the ladder in the topology */
+export function renderRuleEvaluation(
+  index: TopologyIndex,
+  evaluationIndex: number | null,
+): HTMLElement | null {
+  const found = evaluationIndex === null ? undefined : index.topology.ladders[evaluationIndex];
+  if (found === undefined) return null;
+  const { rungs: results, next } = found;
+  const stops = results.some(({ reason }) => reason !== undefined);
+  const after =
+    next === undefined
+      ? "After this is mended nothing else stops it."
+      : `After this is mended the next stop would be: ${humanizeCode(next)}.`;
+  return h(
+    "div",
+    { class: "ladder" },
+    h("ol", {}, ...results.map(renderRuleResult)),
+    stops ? h("p", { class: "next" }, after) : null,
+  );
+}
+
+function renderRuleResult({ rule, state, reason, decidedBy, near, mend: fix }: RuleResult): HTMLElement {
+  const { table, name, uuid, option, value } = decidedBy ?? {};
+  const row = decidedBy === undefined ? null : `${table} ${name || uuid}`;
+  const set =
+    option === undefined ? null : h("code", {}, value === undefined ? `no ${option}` : `${option}=${value}`);
+  return h(
+    "li",
+    { class: state },
+    icon(STATE_ICONS[state], STATE_LABELS[state]),
+    h(
+      "div",
+      {},
+      h("strong", {}, humanizeCode(rule)),
+      reason === undefined || reason === rule ? null : h("span", { class: "reason" }, humanizeCode(reason)),
+      row === null ? null : h("span", { class: "row" }, row, set === null ? null : " ", set),
+      near === undefined ? null : h("span", { class: "row" }, `it allows only ${near.join(", ")} of it`),
+      fix === undefined || state !== "stopped"
+        ? null
+        : h("p", { class: "command" }, h("code", {}, new Text(shellQuote(fix.command)))),
+    ),
+  );
+}
+
+/** `deny-list` is `deny list` to people. */
+function humanizeCode(code: string): string {
+  return code.replaceAll("-", " ");
+}

@@ -1,0 +1,113 @@
+/** A box that looks while somebody types: names, addresses, and prefixes of which the way is shown then. */
+
+import { h, icon } from "../dom.ts";
+import { formatLocationHash } from "../model/location.ts";
+import type { SearchResult, TopologySearch } from "../model/search.ts";
+
+export class SearchBox {
+  readonly element: HTMLElement;
+  readonly #input = h("input", {
+    type: "search",
+    role: "combobox",
+    placeholder: "Find a zone, switch, router, or prefix",
+    "aria-label": "Find a zone, switch, router, address or prefix",
+    "aria-expanded": "false",
+    "aria-controls": "hits",
+    "aria-autocomplete": "list",
+    autocomplete: "off",
+    spellcheck: "false",
+  });
+  readonly #list = h("ul", { id: "hits", role: "listbox", "aria-label": "Found" });
+  #search: TopologySearch | null = null;
+  #results: readonly SearchResult[] = [];
+  #selectedIndex = 0;
+
+  constructor() {
+    this.#list.hidden = true;
+    this.#input.addEventListener("input", () => this.#updateResults());
+    this.#input.addEventListener("focus", () => {
+      this.#search?.ensureIndex();
+      this.#updateResults();
+    });
+    this.#input.addEventListener("blur", () => this.#close());
+    this.#input.addEventListener("keydown", (event) => this.#onKey(event));
+    // Before the box loses the focus, and the list its rows.
+    this.#list.addEventListener("pointerdown", (event) => {
+      event.preventDefault();
+      const row = event.target instanceof Element ? event.target.closest("li") : null;
+      if (row !== null) this.#openResult([...this.#list.children].indexOf(row));
+    });
+    this.element = h("div", { class: "search", role: "search" }, icon("search"), this.#input, this.#list);
+  }
+
+  /** What is looked through from now on. */
+  set search(search: TopologySearch) {
+    this.#search = search;
+    if (document.activeElement === this.#input) this.#updateResults();
+  }
+
+  focus(): void {
+    this.#input.select();
+  }
+
+  #updateResults(): void {
+    this.#results = this.#search?.find(this.#input.value) ?? [];
+    this.#selectedIndex = 0;
+    const hasQuery = this.#input.value.trim() !== "";
+    const rows = this.#results.map(({ kind, name, detail }, i) =>
+      h(
+        "li",
+        { role: "option", id: `hit${i}` },
+        h("small", {}, kind),
+        h("span", {}, name),
+        h("small", {}, detail),
+      ),
+    );
+    const nothing = h(
+      "li",
+      { role: "option", "aria-disabled": "true", class: "none" },
+      "Nothing of that name, and no prefix that covers it",
+    );
+    this.#list.replaceChildren(...(rows.length > 0 ? rows : [nothing]));
+    this.#list.hidden = !hasQuery;
+    this.#input.setAttribute("aria-expanded", String(hasQuery));
+    this.#highlightSelection();
+  }
+
+  #highlightSelection(): void {
+    for (const [i, row] of [...this.#list.children].entries())
+      row.setAttribute("aria-selected", String(i === this.#selectedIndex && this.#results.length > 0));
+    if (this.#results.length > 0)
+      this.#input.setAttribute("aria-activedescendant", `hit${this.#selectedIndex}`);
+    else this.#input.removeAttribute("aria-activedescendant");
+  }
+
+  #close(): void {
+    this.#list.hidden = true;
+    this.#input.setAttribute("aria-expanded", "false");
+  }
+
+  #openResult(resultIndex: number): void {
+    const hit = this.#results[resultIndex];
+    if (hit === undefined) return;
+    this.#input.value = "";
+    this.#input.blur();
+    location.hash = formatLocationHash(hit.target);
+  }
+
+  #onKey(event: KeyboardEvent): void {
+    const steps: Readonly<Record<string, number>> = { ArrowDown: 1, ArrowUp: -1 };
+    const step = steps[event.key];
+    if (step !== undefined) {
+      event.preventDefault();
+      const number = this.#results.length;
+      this.#selectedIndex = number === 0 ? 0 : (this.#selectedIndex + step + number) % number;
+      this.#highlightSelection();
+    } else if (event.key === "Enter") this.#openResult(this.#selectedIndex);
+    else if (event.key === "Escape") {
+      event.stopPropagation();
+      this.#input.value = "";
+      this.#input.blur();
+    }
+  }
+}

@@ -1,0 +1,109 @@
+/**
+ * Few zones and their transit switches: a line for each switch, and on it the zones, each with what it has
+ * there. It is a table, so it needs no other one beside it.
+ */
+import type { TopologyZone, TransitDatapath } from "#core/topology/model";
+import { formatQuantity, h, icon } from "../dom.ts";
+import type { Diagram } from "../draw/diagram.ts";
+import { renderMarkerIcon } from "../draw/markers.ts";
+import { renderMatrixSvg } from "../draw/matrix-svg.ts";
+import type { Palette } from "../draw/palette.ts";
+import { readPalette } from "../draw/palette.ts";
+import { formatLocationHash } from "../model/location.ts";
+import type { MatrixCell } from "../model/matrix-cells.ts";
+import { buildMatrixRow, getCellLocation } from "../model/matrix-cells.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+import { formatRouterName, getTransitLocation } from "../model/topology-index.ts";
+import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
+import { renderMatrixLegend } from "./matrix-legend.ts";
+
+export class TableMatrix implements Diagram {
+  readonly element: HTMLElement;
+  readonly #topologyIndex: TopologyIndex;
+
+  constructor(index: TopologyIndex) {
+    const { zones, transits } = index.topology;
+    const palette = readPalette();
+    const content = h(
+      "table",
+      { class: "matrix" },
+      h("caption", {}, "Zones, and the transit switches and routers that they are on"),
+      h("thead", {}, h("tr", {}, h("td"), ...zones.map((zone) => renderZoneHeader(index, zone)))),
+      h("tbody", {}, ...transits.map((transit) => renderTransitRow(index, transit, palette))),
+    );
+    const label = "Zones and transit switches";
+    this.#topologyIndex = index;
+    this.element = h(
+      "figure",
+      { class: "overview" },
+      h("div", { class: "scroll", role: "region", tabindex: 0, "aria-label": label }, content),
+      h("figcaption", {}, renderMatrixLegend(index, palette)),
+    );
+  }
+
+  mount(): void {}
+
+  unmount(): void {}
+
+  toSvg(): SVGSVGElement {
+    return renderMatrixSvg(this.#topologyIndex, readPalette());
+  }
+}
+
+function renderZoneHeader(index: TopologyIndex, zone: TopologyZone): HTMLElement {
+  const { name, state, change } = zone;
+  const found = renderFindingsBadge(index, zone);
+  const content = h(
+    "div",
+    {},
+    renderLink({ view: "zone", zone: name }, name),
+    found ?? (state === "failed" ? icon("failed", "not in order") : null),
+    renderChangeBadge(change),
+  );
+  return h("th", { scope: "col" }, content);
+}
+
+function renderTransitRow(index: TopologyIndex, transit: TransitDatapath, palette: Palette): HTMLElement {
+  const { name, kind, key, change } = transit;
+  const matrixCells = buildMatrixRow(index, transit);
+  const [first, last] = [matrixCells[0]?.column ?? -1, matrixCells.at(-1)?.column ?? -1];
+  const cells = index.topology.zones.map(() => h("td"));
+  for (const cell of cells.slice(Math.max(first, 0), last + 1)) cell.className = "line";
+  cells[first]?.classList.add("first");
+  cells[last]?.classList.add("last");
+  for (const matrixCell of matrixCells)
+    cells[matrixCell.column]?.append(renderCell(index, matrixCell, palette));
+  const about = `${kind === "router" ? "transit router, " : ""}${key === null ? "no key yet" : `key ${key}`}`;
+  const head = h(
+    "th",
+    { scope: "row" },
+    renderLink(getTransitLocation(transit), name),
+    renderFindingsBadge(index, transit),
+    renderChangeBadge(change),
+    h("small", {}, about),
+  );
+  return h("tr", {}, head, ...cells);
+}
+
+function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palette): HTMLElement {
+  const { transit, ports, routes, state, change } = matrixCell;
+  const [port] = ports;
+  const single = ports.length === 1 ? port : undefined;
+  const facts =
+    change === "removed" ? "gone" : state === "idle" ? "no gateway" : formatQuantity(routes, "route");
+  return h(
+    "a",
+    { class: "port", href: formatLocationHash(getCellLocation(matrixCell)) },
+    renderMarkerIcon(matrixCell, palette),
+    h(
+      "strong",
+      {},
+      single === undefined
+        ? formatQuantity(ports.length, "port")
+        : formatRouterName({ port: single, transit }),
+      port === undefined ? null : renderFindingsBadge(index, port),
+    ),
+    h("span", {}, single?.addresses[0] ?? ""),
+    h("small", {}, facts),
+  );
+}

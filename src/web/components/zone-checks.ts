@@ -1,0 +1,19 @@
+/** How far a zone has come. */
+import type { TopologyZone } from "#core/topology/model";
+import { shellQuote } from "#core/util/printable";
+import { h, icon } from "../dom.ts";
+
+const STATE_LABELS = { ok: "in order", failed: "failed", off: "off", undetermined: "can't be told" } as const;
+
+export function renderZoneChecks({ steps: all }: Pick<TopologyZone, "steps">): HTMLElement {
+  const items = all.map(({ rung: check, state, text, remedy: fix }) =>
+    h(
+      "li",
+      { class: state },
+      h("strong", {}, icon(state, STATE_LABELS[state]), h("b", {}, check.replaceAll("-", " "))),
+      h("span", {}, text),
+      fix === undefined ? null : h("code", {}, new Text(shellQuote(fix))),
+    ),
+  );
+  return h("ol", { class: "steps", "aria-label": "How far it has come" }, ...items);
+}

@@ -1,0 +1,146 @@
+/** A picture in a view: drawn when there is room for it, and ready to be saved and printed. */
+import type { Core } from "cytoscape";
+import { formatQuantity, h, icon, s } from "../dom.ts";
+import type { LinkStatus } from "../model/reachability.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+import { drawGraph } from "./graph-canvas.ts";
+import type { GraphSides, Scene } from "./graph-layout.ts";
+import { layoutScene, NARROW_DIMENSIONS, WIDE_DIMENSIONS } from "./graph-layout.ts";
+import { getLineStyle } from "./graph-style.ts";
+import { renderSceneSvg } from "./graph-svg.ts";
+import { readPalette } from "./palette.ts";
+
+export interface Diagram {
+  readonly element: HTMLElement;
+  /** To be called once the element is in the page. */
+  mount(): void;
+  unmount(): void;
+  /** As it is now, for paper and files. */
+  toSvg(): SVGSVGElement;
+}
+
+/** Of a phone, say; the style sheet uses the same width. */
+export const NARROW_SCREEN = matchMedia("(max-width: 45rem)");
+
+const MARGIN_PX = 18;
+/** Pixels that an arrow key moves it by. */
+const PAN_STEP_PX = 60;
+
+export class GraphDiagram implements Diagram {
+  readonly element: HTMLElement;
+  readonly #frame = h("div", { class: "canvas" });
+  readonly #scene: Scene;
+  #canvas: Core | null = null;
+
+  /** @param label what it shows, for who can't see it */
+  constructor(index: TopologyIndex, sides: GraphSides, label: string) {
+    this.#scene = layoutScene(index, sides, NARROW_SCREEN.matches ? NARROW_DIMENSIONS : WIDE_DIMENSIONS);
+    const button = (name: "plus" | "minus" | "fit", title: string, onClick: () => void) => {
+      const made = h("button", { type: "button", title }, icon(name, title));
+      made.addEventListener("click", onClick);
+      return made;
+    };
+    const tools = h(
+      "div",
+      { class: "tools" },
+      button("minus", "Smaller", () => this.#zoom(0.8)),
+      button("plus", "Larger", () => this.#zoom(1.25)),
+      button("fit", "All of it", () => this.#canvas?.fit(undefined, MARGIN_PX)),
+    );
+    const about = `${label}. The tables on this page say the same. Arrow keys move it, + and - zoom.`;
+    const group = h("div", { role: "group", tabindex: 0, "aria-label": about, class: "frame" }, this.#frame);
+    group.addEventListener("keydown", (event) => this.#onKey(event));
+    group.addEventListener("wheel", (event) => this.#onWheel(event), { passive: false });
+    this.element = h(
+      "figure",
+      { class: "picture" },
+      group,
+      h("figcaption", {}, renderLegend(this.#scene), tools),
+    );
+  }
+
+  mount(): void {
+    const scene = this.#scene;
+    const largest = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 15;
+    const availableWidth = this.#frame.clientWidth - 2 * MARGIN_PX;
+    const zoom = Math.max(Math.min(availableWidth / scene.width, largest), 0.5);
+    const height = scene.height * zoom + 2 * MARGIN_PX;
+    this.#frame.style.height = `min(${Math.ceil(height)}px, 68vh)`;
+    const canvas = drawGraph(this.#frame, scene, readPalette());
+    canvas.zoom(zoom);
+    canvas.pan({ x: Math.max(MARGIN_PX, (this.#frame.clientWidth - scene.width * zoom) / 2), y: MARGIN_PX });
+    // What is there whole doesn't keep a finger from scrolling the page.
+    canvas.userPanningEnabled(
+      scene.width * zoom > availableWidth + 1 || height > this.#frame.clientHeight + 1,
+    );
+    this.#canvas = canvas;
+  }
+
+  unmount(): void {
+    this.#canvas?.destroy();
+    this.#canvas = null;
+  }
+
+  toSvg(): SVGSVGElement {
+    return renderSceneSvg(this.#scene, readPalette());
+  }
+
+  #zoom(factor: number, at = { x: this.#frame.clientWidth / 2, y: this.#frame.clientHeight / 2 }): void {
+    const canvas = this.#canvas;
+    canvas?.zoom({ level: canvas.zoom() * factor, renderedPosition: at });
+    canvas?.userPanningEnabled(true);
+  }
+
+  #onKey(event: KeyboardEvent): void {
+    const moves: Readonly<Record<string, () => unknown>> = {
+      ArrowLeft: () => this.#canvas?.panBy({ x: PAN_STEP_PX, y: 0 }),
+      ArrowRight: () => this.#canvas?.panBy({ x: -PAN_STEP_PX, y: 0 }),
+      ArrowUp: () => this.#canvas?.panBy({ x: 0, y: PAN_STEP_PX }),
+      ArrowDown: () => this.#canvas?.panBy({ x: 0, y: -PAN_STEP_PX }),
+      "+": () => this.#zoom(1.25),
+      "-": () => this.#zoom(0.8),
+    };
+    const move = event.ctrlKey || event.metaKey || event.altKey ? undefined : moves[event.key];
+    if (move === undefined) return;
+    event.preventDefault();
+    move();
+  }
+
+  #onWheel(event: WheelEvent): void {
+    if (!event.ctrlKey) return;
+    event.preventDefault();
+    const { left, top } = this.#frame.getBoundingClientRect();
+    this.#zoom(Math.exp(-event.deltaY / 300), { x: event.clientX - left, y: event.clientY - top });
+  }
+}
+
+/** `plain` lines need no word. */
+const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
+  open: "has a route, the way the arrow points",
+  stopped: "has no route",
+  unknown: "not read",
+  idle: "bound to no gateway",
+  added: "new",
+  removed: "gone",
+};
+
+/** What the lines mean that there are. */
+function renderLegend({ lines, omitted }: Scene): HTMLElement {
+  const palette = readPalette();
+  const items = Object.entries(LEGEND_LABELS).flatMap(([state, words]) => {
+    const line = lines.find((one) => one.state === state);
+    if (line === undefined) return [];
+    const { colour, width, dashes } = getLineStyle(line.state, palette);
+    const path = s("path", {
+      d: "M1 5H29",
+      stroke: colour,
+      "stroke-width": width,
+      "stroke-dasharray": dashes.join(" "),
+    });
+    const sample = s("svg", { width: 30, height: 10, "aria-hidden": "true" }, path);
+    return [h("li", {}, sample, words)];
+  });
+  const more =
+    omitted === 0 ? [] : [h("li", {}, `${formatQuantity(omitted, "port")} more: the table has all`)];
+  return h("ul", { class: "legend" }, ...items, ...more);
+}

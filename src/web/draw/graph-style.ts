@@ -1,0 +1,114 @@
+/** How boxes and lines look, on the canvas and in what is saved. */
+
+import type { BoxKind, SceneBox, SceneEdge } from "./graph-layout.ts";
+import type { Palette } from "./palette.ts";
+import { measureTextWidth, truncateToWidth } from "./palette.ts";
+
+export interface BoxStyle {
+  /** null: a text on something else. */
+  readonly fill: string | null;
+  readonly border: string | null;
+  readonly ink: string;
+  readonly radius: number;
+  readonly weight: number;
+  readonly size: number;
+  readonly align: "start" | "middle" | "end";
+}
+
+const BASE_BOX_STYLE = {
+  fill: null,
+  border: null,
+  radius: 0,
+  weight: 400,
+  size: 12,
+  align: "start",
+} as const;
+
+export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
+  const { surface, line, soft, ink, accent, ground, bad } = palette;
+  const styles: Readonly<Record<BoxKind, BoxStyle>> = {
+    card: { ...BASE_BOX_STYLE, fill: surface, border: line, ink, radius: 9 },
+    zone: { ...BASE_BOX_STYLE, ink, weight: 600, size: 13.5 },
+    router: { ...BASE_BOX_STYLE, ink: soft, align: "end" },
+    port: { ...BASE_BOX_STYLE, ink },
+    key: { ...BASE_BOX_STYLE, ink: soft, align: "end" },
+    badge: { fill: bad, border: ground, ink: ground, radius: 9, weight: 700, size: 10, align: "middle" },
+    transit: {
+      fill: accent,
+      border: accent,
+      ink: palette["on-accent"],
+      radius: 19,
+      weight: 600,
+      size: 13.5,
+      align: "middle",
+    },
+  };
+  return styles[kind];
+}
+
+export interface LineStyle {
+  readonly colour: string;
+  readonly width: number;
+  readonly dashes: readonly number[];
+}
+
+/** Each state has its own dashes: colours only help. */
+export function getLineStyle(state: SceneEdge["state"], { faint, soft, accent, bad }: Palette): LineStyle {
+  const styles: Readonly<Record<SceneEdge["state"], LineStyle>> = {
+    plain: { colour: faint, width: 1.5, dashes: [] },
+    idle: { colour: bad, width: 1.5, dashes: [2, 4] },
+    open: { colour: accent, width: 2.2, dashes: [] },
+    stopped: { colour: bad, width: 1.8, dashes: [7, 5] },
+    unknown: { colour: soft, width: 1.5, dashes: [1, 5] },
+    added: { colour: accent, width: 2.5, dashes: [] },
+    removed: { colour: soft, width: 1.5, dashes: [7, 5] },
+  };
+  return styles[state];
+}
+
+/** Between the side of a card and its texts. */
+const TEXT_INSET_PX = 11;
+
+export interface BoxLabel {
+  readonly text: string;
+  readonly width: number;
+  /** Of the text's own middle, from that of its box. */
+  readonly shift: number;
+}
+
+/** What fits into a box, and where in it. */
+export function layoutLabel(box: SceneBox, palette: Palette): BoxLabel {
+  const { weight, size, align } = getBoxStyle(box.kind, palette);
+  const font = `${weight} ${size}px ${palette.font}`;
+  const text = truncateToWidth(box.label, font, box.width - TEXT_INSET_PX);
+  const width = measureTextWidth(text, font);
+  const maxShift = box.width / 2 - TEXT_INSET_PX - width / 2;
+  return { text, width, shift: align === "middle" ? 0 : align === "start" ? -maxShift : maxShift };
+}
+
+interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+/** A line leaves and arrives level: two arcs, that meet in the middle. */
+export interface Curve {
+  readonly start: Point;
+  readonly end: Point;
+  readonly controls: readonly [Point, Point];
+}
+
+export function computeCurve({ port, transit }: SceneEdge): Curve {
+  const side = Math.sign(transit.x - port.x);
+  const start = { x: port.x + (side * port.width) / 2, y: port.y };
+  const end = { x: transit.x - (side * transit.width) / 2, y: transit.y };
+  const third = (end.x - start.x) / 3;
+  return {
+    start,
+    end,
+    controls: [
+      { x: start.x + third, y: start.y },
+      { x: end.x - third, y: end.y },
+    ],
+  };
+}

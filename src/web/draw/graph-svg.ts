@@ -1,0 +1,72 @@
+/** A scene as SVG: what is saved, and what is printed. */
+import { s } from "../dom.ts";
+import type { Scene, SceneBox, SceneEdge } from "./graph-layout.ts";
+import { computeCurve, getBoxStyle, getLineStyle, layoutLabel } from "./graph-style.ts";
+import type { Palette } from "./palette.ts";
+
+const MARGIN_PX = 16;
+
+export function renderSceneSvg({ boxes, lines, width, height }: Scene, palette: Palette): SVGSVGElement {
+  return createSvgDocument(width, height, palette, [
+    ...lines.map((line) => renderLine(line, palette)),
+    ...boxes.map((box) => renderBox(box, palette)),
+  ]);
+}
+
+/** A sheet of paper, with a margin around what is drawn. */
+export function createSvgDocument(
+  width: number,
+  height: number,
+  { ground, font }: Palette,
+  parts: readonly Node[],
+): SVGSVGElement {
+  const [w, h] = [width + 2 * MARGIN_PX, height + 2 * MARGIN_PX];
+  const box = `${-MARGIN_PX} ${-MARGIN_PX} ${w} ${h}`;
+  const back = s("rect", { x: -MARGIN_PX, y: -MARGIN_PX, width: w, height: h, fill: ground });
+  return s(
+    "svg",
+    { xmlns: "http://www.w3.org/2000/svg", viewBox: box, width: w, height: h, "font-family": font },
+    back,
+    ...parts,
+  );
+}
+
+function renderBox(box: SceneBox, palette: Palette): SVGElement {
+  const { x, y, width, height } = box;
+  const { fill, border, ink, radius, weight, size, align } = getBoxStyle(box.kind, palette);
+  const { text, width: wide, shift } = layoutLabel(box, palette);
+  // Anchored where it is aligned, so that other letters keep it in its box.
+  const anchor = align === "middle" ? 0 : ((align === "start" ? -1 : 1) * wide) / 2;
+  const at = { x: x + shift + anchor, y: y + size * 0.35, "text-anchor": align };
+  const frame = { x: x - width / 2, y: y - height / 2, width, height, rx: radius, fill, stroke: border };
+  return s(
+    "g",
+    {},
+    box.label === text ? null : s("title", {}, box.label),
+    fill === null ? null : s("rect", frame),
+    text === "" ? null : s("text", { ...at, fill: ink, "font-size": size, "font-weight": weight }, text),
+  );
+}
+
+function renderLine(line: SceneEdge, palette: Palette): SVGElement {
+  const { start, end, controls } = computeCurve(line);
+  const { colour, width, dashes } = getLineStyle(line.state, palette);
+  const [first, second] = controls;
+  const middle = { x: (first.x + second.x) / 2, y: (first.y + second.y) / 2 };
+  const d = `M${start.x} ${start.y}Q${first.x} ${first.y} ${middle.x} ${middle.y}Q${second.x} ${second.y} ${end.x} ${end.y}`;
+  const dash = dashes.join(" ") || null;
+  const side = Math.sign(end.x - start.x);
+  return s(
+    "g",
+    {},
+    s("path", { d, fill: "none", stroke: colour, "stroke-width": width, "stroke-dasharray": dash }),
+    line.toRouter ? renderArrowhead(start.x, start.y, -side, colour) : null,
+    line.toTransit ? renderArrowhead(end.x, end.y, side, colour) : null,
+  );
+}
+
+/** @param side 1: it points to the right */
+function renderArrowhead(x: number, y: number, side: number, fill: string): SVGElement {
+  const back = x - side * 9;
+  return s("path", { d: `M${x} ${y}L${back} ${y - 5}L${back} ${y + 5}Z`, fill });
+}

@@ -1,0 +1,64 @@
+/** The marks of the matrix, wherever it is drawn: shapes first, for colours only help. */
+import { s } from "../dom.ts";
+import type { MatrixCell } from "../model/matrix-cells.ts";
+import type { Palette } from "./palette.ts";
+
+export type MarkerState = Pick<MatrixCell, "state" | "found" | "change">;
+
+/** A shape around 0, 0. */
+export interface MarkerShape {
+  /** As in SVG. */
+  readonly d: string;
+  readonly fill: string;
+  readonly stroke: string;
+  readonly width: number;
+  readonly dashes: readonly number[];
+}
+
+/** From the middle of a mark to the end of all that may be around it. */
+export const MARKER_RADIUS_PX = 11;
+
+const DISC = circlePath(6);
+const RING = circlePath(9.5);
+const DIAMOND = "M0 -6.8L6.8 0L0 6.8L-6.8 0Z";
+
+function circlePath(r: number): string {
+  return `M${r} 0A${r} ${r} 0 1 1 ${-r} 0A${r} ${r} 0 1 1 ${r} 0Z`;
+}
+
+export function getMarkerShapes({ state, found, change }: MarkerState, palette: Palette): MarkerShape[] {
+  const { accent, bad, soft, ground } = palette;
+  const plain = { fill: ground, width: 2, dashes: [] };
+  if (change === "removed") return [{ ...plain, d: DISC, stroke: soft, dashes: [2.5, 2.5] }];
+  const ring = { d: RING, fill: "none", width: 1.6, dashes: [] };
+  return [
+    state === "idle"
+      ? { ...plain, d: DIAMOND, stroke: bad }
+      : { ...plain, d: DISC, stroke: accent, fill: state === "advertising" ? accent : ground },
+    ...(found ? [{ ...ring, stroke: bad }] : []),
+    ...(change === "added" && !found ? [{ ...ring, stroke: accent, dashes: [2, 3] }] : []),
+  ];
+}
+
+/** The marks at a place in a picture. */
+export function renderMarkerAt(marker: MarkerState, x: number, y: number, palette: Palette): SVGElement[] {
+  return getMarkerShapes(marker, palette).map(({ d, fill, stroke, width, dashes }) =>
+    s("path", {
+      d,
+      fill,
+      stroke,
+      "stroke-width": width,
+      "stroke-dasharray": dashes.join(" ") || null,
+      transform: x === 0 && y === 0 ? null : `translate(${x} ${y})`,
+    }),
+  );
+}
+
+/** The marks as a picture of their own, beside a text that says the same. */
+export function renderMarkerIcon(marker: MarkerState, palette: Palette): SVGElement {
+  const attributes = {
+    class: "mark",
+    viewBox: `${-MARKER_RADIUS_PX} ${-MARKER_RADIUS_PX} ${2 * MARKER_RADIUS_PX} ${2 * MARKER_RADIUS_PX}`,
+  };
+  return s("svg", { ...attributes, "aria-hidden": "true" }, ...renderMarkerAt(marker, 0, 0, palette));
+}

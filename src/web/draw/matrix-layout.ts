@@ -1,0 +1,82 @@
+/** Where in a matrix what is: names at the left and at the top, which stay in sight, and cells. */
+import type { TopologyElement } from "#core/topology/model";
+import type { TopologyIndex } from "../model/topology-index.ts";
+import { isPresent } from "../model/topology-index.ts";
+import { MARKER_RADIUS_PX } from "./markers.ts";
+import type { Palette } from "./palette.ts";
+import { measureTextWidth, truncateToWidth } from "./palette.ts";
+
+/** A cell; without a row the name of a column, and the other way round. */
+export interface MatrixPosition {
+  readonly row: number | null;
+  readonly column: number | null;
+}
+
+/** A name as there is room for it. */
+export interface MatrixLabel {
+  readonly text: string;
+  /** Whether doctor has found something. */
+  readonly hasFindings: boolean;
+  readonly isPresent: boolean;
+}
+
+/** Sizes in pixels. */
+export interface MatrixLayout {
+  readonly rows: readonly MatrixLabel[];
+  readonly columns: readonly MatrixLabel[];
+  /** How wide a cell is, and how high. */
+  readonly cellWidth: number;
+  readonly rowHeight: number;
+  /** How wide names of rows are, and how high those of columns. */
+  readonly rowHeaderWidth: number;
+  readonly columnHeaderHeight: number;
+  /** Whether names of columns stand on end, since they are wider than a cell. */
+  readonly rotateColumnLabels: boolean;
+  readonly width: number;
+  readonly height: number;
+  /** Of its letters. */
+  readonly fontSize: number;
+}
+
+/** Between a name and the cells, with room for what marks findings. */
+export const LABEL_MARGIN_PX = 18;
+
+/** @param availableWidth how wide it may be without having to be moved */
+export function computeMatrixLayout(
+  index: TopologyIndex,
+  { font: family }: Palette,
+  availableWidth: number,
+): MatrixLayout {
+  const { zones, transits } = index.topology;
+  const scale = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 15;
+  const size = 13 * scale;
+  // They are heavier when they are pointed at.
+  const font = `600 ${size}px ${family}`;
+  const widest = (all: readonly { readonly name: string }[]) =>
+    Math.max(0, ...all.map(({ name }) => measureTextWidth(name, font)));
+  const wide = Math.min(widest(transits), availableWidth * 0.3, 200 * scale);
+  const names = wide + LABEL_MARGIN_PX;
+  const minCellSize = 2 * MARKER_RADIUS_PX + 2;
+  const cell = Math.min(Math.max((availableWidth - names) / zones.length, minCellSize), 44 * scale);
+  const high = Math.min(widest(zones), 130 * scale);
+  const upright = high > cell - 2;
+  const head = (upright ? high : size) + LABEL_MARGIN_PX;
+  const line = Math.max(24 * scale, minCellSize);
+  const toLabel = (resource: TopologyElement & { readonly name: string }, maxWidth: number): MatrixLabel => ({
+    text: truncateToWidth(resource.name, font, maxWidth),
+    hasFindings: index.getErrorsAndWarnings(resource).length > 0,
+    isPresent: isPresent(resource),
+  });
+  return {
+    rows: transits.map((transit) => toLabel(transit, wide)),
+    columns: zones.map((zone) => toLabel(zone, high)),
+    cellWidth: cell,
+    rowHeight: line,
+    rowHeaderWidth: names,
+    columnHeaderHeight: head,
+    rotateColumnLabels: upright,
+    width: names + zones.length * cell,
+    height: head + transits.length * line,
+    fontSize: size,
+  };
+}

@@ -1,0 +1,200 @@
+/** Paints what is in sight of a matrix. */
+import type { MatrixCell } from "../model/matrix-cells.ts";
+import type { MarkerState } from "./markers.ts";
+import { getMarkerShapes, MARKER_RADIUS_PX } from "./markers.ts";
+import type { MatrixLabel, MatrixLayout, MatrixPosition } from "./matrix-layout.ts";
+import { LABEL_MARGIN_PX } from "./matrix-layout.ts";
+import type { Palette } from "./palette.ts";
+
+/** What of it is seen. */
+export interface Viewport {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+  readonly height: number;
+}
+
+/** What there is to be seen. */
+export interface MatrixPaintContext {
+  readonly grid: MatrixLayout;
+  readonly palette: Palette;
+  readonly sprites: MarkerSpriteCache;
+  /** Those of a row. */
+  readonly getRowCells: (row: number) => readonly MatrixCell[];
+}
+
+/** @param cursor what is pointed at: its row and its column stand out */
+export function paintMatrix(
+  canvas: HTMLCanvasElement,
+  { grid, palette, sprites, getRowCells }: MatrixPaintContext,
+  viewport: Viewport,
+  cursor: MatrixPosition | null,
+): void {
+  const context = canvas.getContext("2d");
+  if (context === null) return;
+  resetCanvas(canvas, context, viewport);
+  const {
+    rowHeaderWidth: names,
+    columnHeaderHeight: head,
+    cellWidth: cell,
+    rowHeight: line,
+    rows,
+    columns,
+  } = grid;
+  const x = (column: number) => names + (column + 0.5) * cell - viewport.x;
+  const y = (row: number) => head + (row + 0.5) * line - viewport.y;
+  const visibleRows = visibleIndexes(
+    viewport.y / line,
+    (viewport.y + viewport.height - head) / line,
+    rows.length,
+  );
+  const visibleColumns = visibleIndexes(
+    viewport.x / cell,
+    (viewport.x + viewport.width - names) / cell,
+    columns.length,
+  );
+  const [firstColumn = 0, lastColumn = -1] = [visibleColumns[0], visibleColumns.at(-1)];
+
+  const [row, column] = [cursor?.row ?? null, cursor?.column ?? null];
+  context.fillStyle = palette.tint;
+  if (row !== null) context.fillRect(0, y(row) - line / 2, Math.min(viewport.width, grid.width), line);
+  if (column !== null)
+    context.fillRect(x(column) - cell / 2, 0, cell, Math.min(viewport.height, grid.height));
+
+  for (const one of visibleRows) {
+    const matrixCells = getRowCells(one);
+    const [first, last] = [matrixCells[0], matrixCells.at(-1)];
+    if (first === undefined || last === undefined) continue;
+    context.fillStyle = palette.line;
+    context.fillRect(x(first.column), y(one) - 1, x(last.column) - x(first.column), 2);
+    for (const matrixCell of matrixCells)
+      if (matrixCell.column >= firstColumn && matrixCell.column <= lastColumn)
+        sprites.draw(context, matrixCell, x(matrixCell.column), y(one));
+  }
+
+  // Names lie on what has moved below them.
+  const pen = { context, grid, palette };
+  for (const one of visibleRows) {
+    context.fillStyle = one === row ? palette.tint : palette.ground;
+    context.fillRect(0, y(one) - line / 2, names - 4, line);
+    paintLabel(pen, rows[one], 0, y(one), "row", one === row);
+  }
+  context.fillStyle = palette.ground;
+  context.fillRect(0, 0, viewport.width, head - 4);
+  for (const one of visibleColumns)
+    paintLabel(
+      pen,
+      columns[one],
+      x(one),
+      head,
+      grid.rotateColumnLabels ? "upright" : "column",
+      one === column,
+    );
+  context.fillStyle = palette.ground;
+  context.fillRect(0, 0, names - 4, head - 4);
+}
+
+function resetCanvas(
+  canvas: HTMLCanvasElement,
+  context: CanvasRenderingContext2D,
+  { width, height }: Viewport,
+): void {
+  const density = devicePixelRatio;
+  const [w, h] = [Math.round(width * density), Math.round(height * density)];
+  if (canvas.width !== w || canvas.height !== h) {
+    canvas.width = w;
+    canvas.height = h;
+    canvas.style.width = `${width}px`;
+    canvas.style.height = `${height}px`;
+  }
+  context.setTransform(density, 0, 0, density, 0, 0);
+  context.clearRect(0, 0, width, height);
+}
+
+/** Numbers of what is at least partly between two places. */
+function visibleIndexes(start: number, end: number, count: number): number[] {
+  const first = Math.max(Math.floor(start), 0);
+  return Array.from({ length: Math.max(Math.min(Math.ceil(end), count) - first, 0) }, (_, i) => first + i);
+}
+
+/** Each mark is drawn once, and copied to wherever it is: a thousand of them in a few milliseconds. */
+export class MarkerSpriteCache {
+  readonly #palette: Palette;
+  readonly #sprites = new Map<string, HTMLCanvasElement>();
+
+  constructor(palette: Palette) {
+    this.#palette = palette;
+  }
+
+  draw(context: CanvasRenderingContext2D, marker: MarkerState, x: number, y: number): void {
+    const key = `${marker.state} ${marker.found} ${marker.change} ${devicePixelRatio}`;
+    const sprite = this.#sprites.get(key) ?? this.#renderSprite(marker);
+    this.#sprites.set(key, sprite);
+    context.drawImage(
+      sprite,
+      x - MARKER_RADIUS_PX,
+      y - MARKER_RADIUS_PX,
+      2 * MARKER_RADIUS_PX,
+      2 * MARKER_RADIUS_PX,
+    );
+  }
+
+  #renderSprite(marker: MarkerState): HTMLCanvasElement {
+    const canvas = document.createElement("canvas");
+    canvas.width = 2 * MARKER_RADIUS_PX * devicePixelRatio;
+    canvas.height = canvas.width;
+    const context = canvas.getContext("2d");
+    if (context === null) return canvas;
+    context.scale(devicePixelRatio, devicePixelRatio);
+    context.translate(MARKER_RADIUS_PX, MARKER_RADIUS_PX);
+    for (const { d, fill, stroke, width, dashes } of getMarkerShapes(marker, this.#palette)) {
+      const path = new Path2D(d);
+      context.fillStyle = fill;
+      if (fill !== "none") context.fill(path);
+      context.strokeStyle = stroke;
+      context.lineWidth = width;
+      context.setLineDash([...dashes]);
+      context.stroke(path);
+    }
+    return canvas;
+  }
+}
+
+interface LabelPaintContext {
+  readonly context: CanvasRenderingContext2D;
+  readonly grid: MatrixLayout;
+  readonly palette: Palette;
+}
+
+/** A name, with a dot between it and the cells if something is wrong with what it names. */
+function paintLabel(
+  {
+    context,
+    grid: { columnHeaderHeight: head, rowHeaderWidth: names, fontSize: size },
+    palette,
+  }: LabelPaintContext,
+  name: MatrixLabel | undefined,
+  x: number,
+  y: number,
+  orientation: "row" | "column" | "upright",
+  isHighlighted: boolean,
+): void {
+  if (name === undefined) return;
+  context.save();
+  context.translate(x, y);
+  if (orientation === "upright") context.rotate(-Math.PI / 2);
+  context.font = `${isHighlighted ? 600 : 400} ${size}px ${palette.font}`;
+  context.fillStyle = name.isPresent ? palette.ink : palette.soft;
+  context.textAlign = orientation === "column" ? "center" : "left";
+  const below = orientation === "column" ? size - head : size * 0.35;
+  context.fillText(name.text, orientation === "upright" ? LABEL_MARGIN_PX - 4 : 0, below);
+  if (name.hasFindings) {
+    const places = { row: [names - 11, 0], column: [0, -9], upright: [6, 0] };
+    const [at = 0, up = 0] = places[orientation];
+    context.beginPath();
+    context.arc(at, up, 3, 0, 2 * Math.PI);
+    context.fillStyle = palette.bad;
+    context.fill();
+  }
+  context.restore();
+}

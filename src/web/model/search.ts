@@ -1,0 +1,125 @@
+/** Finds what somebody types: names, addresses and prefixes. */
+import type { Address, Prefix } from "#core/net/prefix";
+import { formatPrefix, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
+import type { ViewLocation } from "./location.ts";
+import type { TopologyIndex } from "./topology-index.ts";
+import { getPortLocation, getTransitLocation } from "./topology-index.ts";
+
+export interface SearchResult {
+  readonly kind: string;
+  readonly name: string;
+  /** Where it is, or what it has to do with the question. */
+  readonly detail: string;
+  readonly target: ViewLocation;
+}
+
+interface SearchEntry extends SearchResult {
+  /** What is looked through, in small letters. */
+  readonly text: string;
+}
+
+interface SearchIndex {
+  readonly entries: readonly SearchEntry[];
+  readonly networks: readonly Prefix[];
+}
+
+const MAX_RESULTS = 12;
+
+export class TopologySearch {
+  readonly #topologyIndex: TopologyIndex;
+  #index: SearchIndex | null = null;
+
+  constructor(index: TopologyIndex) {
+    this.#topologyIndex = index;
+  }
+
+  /** Makes what is looked through, unless it is there: best while nobody waits for it. */
+  ensureIndex(): SearchIndex {
+    this.#index ??= {
+      entries: [...generateEntries(this.#topologyIndex)],
+      networks: [...this.#topologyIndex.networks].flatMap((network) => parsePrefix(network) ?? []),
+    };
+    return this.#index;
+  }
+
+  /** The best first; of an address, the longest prefix that covers it. */
+  find(text: string): SearchResult[] {
+    const query = text.trim().toLowerCase();
+    if (query === "") return [];
+    const covering = this.#findCoveringPrefixes(parsePrefix(query) ?? parseAddress(query));
+    const named = this.ensureIndex().entries.flatMap((entry) => {
+      const rank = rankMatch(entry, query);
+      return rank === null ? [] : [{ entry, rank }];
+    });
+    const best = named.sort((a, b) => a.rank - b.rank).map(({ entry }) => entry);
+    const shown = new Set(covering.map(({ name }) => name));
+    return [...covering, ...best.filter(({ name }) => !shown.has(name))].slice(0, MAX_RESULTS);
+  }
+
+  #findCoveringPrefixes(query: Address | Prefix | null): SearchResult[] {
+    if (query === null) return [];
+    return this.ensureIndex()
+      .networks.filter((network) => prefixContains(network, query))
+      .sort((a, b) => b.length - a.length)
+      .slice(0, MAX_RESULTS / 2)
+      .map((network, i) => {
+        const prefix = formatPrefix(network);
+        const detail = i === 0 ? "the longest prefix that covers it" : "covers it, too";
+        return { kind: "route", name: prefix, detail, place: { view: "route", prefix } };
+      });
+  }
+}
+
+/** The whole name, its beginning, a part of it; null: none of it. */
+function rankMatch({ text }: SearchEntry, query: string): number | null {
+  const at = text.indexOf(query);
+  if (at < 0) return null;
+  return at > 0 ? 2 : text.length === query.length || text[query.length] === " " ? 0 : 1;
+}
+
+function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {
+  const { zones, transits } = index.topology;
+  for (const { name } of zones) {
+    yield createEntry({ kind: "zone", name, detail: "", target: { view: "zone", zone: name } });
+    for (const { name: router } of index.getRouters(name))
+      yield createEntry({
+        kind: "router",
+        name: router,
+        detail: name,
+        target: { view: "router", zone: name, router },
+      });
+  }
+  for (const transit of transits) {
+    const kind = transit.kind === "switch" ? "switch" : "transit router";
+    yield createEntry({ kind, name: transit.name, detail: "", target: getTransitLocation(transit) });
+  }
+  for (const prefix of index.networks)
+    yield createEntry({
+      kind: "route",
+      name: prefix,
+      detail: formatOriginZones(index, prefix),
+      target: { view: "route", prefix },
+    });
+  for (const attached of index.ports.values()) {
+    const { name, zone, addresses } = attached.port;
+    const detail = `${zone}, on ${attached.transit.name}`;
+    yield {
+      ...createEntry({ kind: "port", name, detail, target: getPortLocation(attached) }),
+      ...buildPortSearchText(name, addresses),
+    };
+  }
+}
+
+/** Where a network is. */
+function formatOriginZones(index: TopologyIndex, network: string): string {
+  return [...new Set(index.getRoutesToNetwork(network).map(({ zone }) => zone))].join(", ");
+}
+
+function createEntry(hit: SearchResult): SearchEntry {
+  return { ...hit, text: hit.name.toLowerCase() };
+}
+
+/** A port is found by its addresses, too. */
+function buildPortSearchText(name: string, addresses: readonly string[]): Pick<SearchEntry, "text"> {
+  return { text: [name, ...addresses].join(" ").toLowerCase() };
+}

@@ -1,0 +1,16 @@
+import { renderFindings } from "../components/findings.ts";
+import { formatQuantity } from "../dom.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+import type { WebView } from "./view.ts";
+
+/** @param code of one check; null: of all */
+export function buildFindingsView({ topology }: TopologyIndex, code: string | null): WebView {
+  const all = topology.problems.filter((problem) => code === null || problem.code === code);
+  return {
+    kind: "Doctor",
+    title: all.length === 0 ? "Nothing found" : formatQuantity(all.length, "finding"),
+    facts: code === null ? [] : [code],
+    diagram: null,
+    sections: [renderFindings(all, "By kind", code !== null)],
+  };
+}

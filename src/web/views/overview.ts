@@ -1,0 +1,76 @@
+import { renderFindings } from "../components/findings.ts";
+import { renderLink } from "../components/link.ts";
+import { renderMatrixLegend } from "../components/matrix-legend.ts";
+import { renderTransitTable, renderZoneTable } from "../components/overview-tables.ts";
+import { TableMatrix } from "../components/table-matrix.ts";
+import { formatQuantity, h } from "../dom.ts";
+import { CanvasMatrix } from "../draw/canvas-matrix.ts";
+import type { Diagram } from "../draw/diagram.ts";
+import { NARROW_SCREEN } from "../draw/diagram.ts";
+import { readPalette } from "../draw/palette.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+import { isAdvertised, isPresent } from "../model/topology-index.ts";
+import type { WebView } from "./view.ts";
+
+/** Findings that are told here; all others are a step away. */
+const MAX_OVERVIEW_FINDINGS = 3;
+
+/** Up to there a table has room for what there is to say. */
+const TABLE_MATRIX_LIMITS = { zones: 8, ports: 150 };
+
+function createMatrixDiagram(index: TopologyIndex): Diagram {
+  const few =
+    index.topology.zones.length <= TABLE_MATRIX_LIMITS.zones && index.ports.size <= TABLE_MATRIX_LIMITS.ports;
+  if (few && !NARROW_SCREEN.matches) return new TableMatrix(index);
+  return new CanvasMatrix(index, renderMatrixLegend(index, readPalette()));
+}
+
+export function buildOverview(index: TopologyIndex): WebView {
+  const { transits, routes, problems, unread, changes } = index.topology;
+  const zones = index.topology.zones.filter(isPresent);
+  const switches = transits.filter((transit) => transit.kind === "switch" && isPresent(transit)).length;
+  const routers = transits.filter((transit) => transit.kind === "router" && isPresent(transit)).length;
+  const ports = [...index.ports.values()].filter(({ port }) => isPresent(port)).length;
+  const errorsAndWarnings = problems.filter(({ severity }) => severity !== "info");
+  const more = errorsAndWarnings.length - MAX_OVERVIEW_FINDINGS;
+  const unreadZones = [...new Set(unread.flatMap(({ zone }) => zone ?? []))];
+  const diagram = transits.length === 0 ? null : createMatrixDiagram(index);
+  return {
+    kind: "OVN Interconnection",
+    title: `${formatQuantity(zones.length, "zone")} on ${formatQuantity(switches, "transit switch", "transit switches")}`,
+    facts: [
+      ...(routers === 0 ? [] : [formatQuantity(routers, "transit router")]),
+      formatQuantity(ports, "port"),
+      formatQuantity(routes.filter(isAdvertised).length, "advertised route"),
+      ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "What has changed")]),
+    ],
+    diagram,
+    sections: [
+      ...unread.flatMap(({ zone, reason }) =>
+        zone === null
+          ? [h("p", { class: "none" }, `A database of all zones could not be read: ${reason}`)]
+          : [],
+      ),
+      transits.length === 0 && unread.every(({ zone }) => zone !== null)
+        ? h(
+            "p",
+            {},
+            "There is no transit switch yet. The next command: ",
+            h("code", {}, "ovn-ic-nbctl ts-add ts1"),
+          )
+        : null,
+      renderFindings(errorsAndWarnings.slice(0, MAX_OVERVIEW_FINDINGS), "What doctor has found"),
+      more > 0
+        ? h("p", {}, renderLink({ view: "findings", code: null }, `All ${errorsAndWarnings.length} findings`))
+        : null,
+      // The matrix of few zones is a table itself.
+      ...(diagram instanceof CanvasMatrix ? [renderZoneTable(index), renderTransitTable(index)] : []),
+      unreadZones.length === 0 ? null : h("p", { class: "note" }, describeUnreadZones(unreadZones)),
+    ],
+  };
+}
+
+function describeUnreadZones(zones: readonly string[]): string {
+  const whose = zones.length === 1 ? zones[0] : formatQuantity(zones.length, "zone");
+  return `The databases of ${whose} were not read: what is learned there is not known.`;
+}

@@ -1,0 +1,32 @@
+import type { ViewLocation } from "../model/location.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+import { buildChangesView } from "./changes.ts";
+import { buildFindingsView } from "./findings.ts";
+import { buildOverview } from "./overview.ts";
+import { buildRouteView } from "./route.ts";
+import { buildRouterView } from "./router.ts";
+import { buildTransitView } from "./transit.ts";
+import type { WebView } from "./view.ts";
+import { buildZoneView } from "./zone.ts";
+
+/** What there is to see at a place. */
+export function buildView(index: TopologyIndex, target: ViewLocation): WebView {
+  switch (target.view) {
+    case "overview":
+      return buildOverview(index);
+    case "zone":
+      return buildZoneView(index, target.zone);
+    case "switch":
+      return buildTransitView(index, "switch", target.name);
+    case "transit-router":
+      return buildTransitView(index, "router", target.name);
+    case "router":
+      return buildRouterView(index, target.zone, target.router);
+    case "route":
+      return buildRouteView(index, target.prefix);
+    case "findings":
+      return buildFindingsView(index, target.code);
+    case "changes":
+      return buildChangesView(index);
+  }
+}

@@ -1,0 +1,134 @@
+import type { TransitRoute } from "#core/topology/model";
+import { renderChangeBadge, renderLink } from "../components/link.ts";
+import { renderRouteState } from "../components/route-table.ts";
+import { renderRuleEvaluation } from "../components/rule-evaluation.ts";
+import { renderHtmlTable } from "../components/table.ts";
+import { formatQuantity, h, icon } from "../dom.ts";
+import { GraphDiagram } from "../draw/diagram.ts";
+import type { NetworkReachability, PeerReachability } from "../model/reachability.ts";
+import { computeReachability, createLinkStatusLookup } from "../model/reachability.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+import { formatRouterName, getPortLocation, normalizePrefix } from "../model/topology-index.ts";
+import type { WebView } from "./view.ts";
+import { buildNotFoundView } from "./view.ts";
+
+export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
+  const network = normalizePrefix(prefix);
+  const routes = index.getRoutesToNetwork(network);
+  if (routes.length === 0) return buildNotFoundView(`route to ${prefix}`);
+  const reachability = computeReachability(index, routes);
+  const sides = {
+    left: reachability.sources,
+    right: reachability.peers.map(({ attached }) => attached),
+    flowOf: createLinkStatusLookup(reachability),
+  };
+  const label = `The way of packets to ${network}, and back`;
+  return {
+    kind: "Route",
+    title: network,
+    facts: summarizeReachability(reachability),
+    diagram: reachability.sources.length === 0 ? null : new GraphDiagram(index, sides, label),
+    sections: [
+      reachability.peers.length === 0 ? null : renderReachabilityTable(network, reachability.peers),
+      h(
+        "section",
+        {},
+        h("h2", {}, "Rule by rule"),
+        ...routes.map((route) => renderRouteExplanation(index, route)),
+      ),
+    ],
+  };
+}
+
+function summarizeReachability({ sources, peers }: NetworkReachability): string[] {
+  const zones = [
+    ...new Set(sources.map((attached) => `${attached.port.zone} / ${formatRouterName(attached)}`)),
+  ];
+  const has = (forwardRoute: PeerReachability["forwardRoute"]) =>
+    peers.filter((peer) => peer.forwardRoute === forwardRoute).length;
+  return [
+    `behind ${zones.slice(0, 3).join(", ") || "a router on no transit switch"}`,
+    `${formatQuantity(has("yes"), "other port")} can send there`,
+    ...(has("no") === 0 ? [] : [`${has("no")} can't`]),
+    ...(has("unknown") === 0 ? [] : [`of ${has("unknown")} it isn't known`]),
+  ];
+}
+
+const ROUTE_STATUS_CELLS = {
+  yes: () => [icon("ok"), "has a route"],
+  no: () => [icon("failed"), "no route"],
+  unknown: () => [icon("undetermined"), "not read"],
+} as const;
+
+function renderReachabilityTable(network: string, peers: readonly PeerReachability[]): HTMLElement {
+  const state = (name: string, parts: readonly (Node | string)[]) =>
+    h("span", { class: `state ${name}` }, ...parts);
+  return renderHtmlTable(`From and to ${network}`, peers, [
+    {
+      title: "Router",
+      cell: ({ attached }) =>
+        renderLink(getPortLocation(attached), `${attached.port.zone} / ${formatRouterName(attached)}`),
+    },
+    {
+      title: "Over",
+      cell: ({ attached: { transit } }) => renderLink({ view: "switch", name: transit.name }, transit.name),
+    },
+    {
+      title: "There",
+      cell: ({ forwardRoute }) =>
+        state(forwardRoute === "no" ? "filtered" : forwardRoute, ROUTE_STATUS_CELLS[forwardRoute]()),
+    },
+    {
+      title: "Back",
+      cell: ({ returnRoutes }) =>
+        returnRoutes === null
+          ? state("unknown", ROUTE_STATUS_CELLS.unknown())
+          : returnRoutes === 0
+            ? state("filtered", ROUTE_STATUS_CELLS.no())
+            : state("yes", [icon("ok"), formatQuantity(returnRoutes, "route")]),
+    },
+  ]);
+}
+
+/** A route's way out of its zone, and into others: closed where all is well. */
+function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTMLElement {
+  const { zone, router, transitSwitch, state, prefix, outcomes, change } = route;
+  const step = (
+    title: string,
+    evaluationIndex: number | null,
+    isOpen: boolean,
+    mark: readonly (Node | string | number | null)[],
+  ) => {
+    const rules = renderRuleEvaluation(index, evaluationIndex);
+    const head = [h("span", {}, title), ...mark];
+    if (rules === null) return h("p", { class: "step" }, ...head);
+    return h("details", { open: isOpen }, h("summary", {}, ...head), rules);
+  };
+  const formatRouters = (ports: readonly string[]) =>
+    ports.slice(0, 3).map((name) => {
+      const attached = index.ports.get(name);
+      return attached === undefined ? name : `${attached.port.zone} / ${formatRouterName(attached)}`;
+    });
+  return h(
+    "article",
+    { class: "route" },
+    h(
+      "h3",
+      {},
+      h("span", { class: "prefix" }, prefix),
+      ` of ${zone}${router === null ? "" : ` / ${router}`} on ${transitSwitch}`,
+      renderChangeBadge(change),
+    ),
+    step("Out", route.ladder, state !== "advertised", renderRouteState(index, state, route.ladder)),
+    ...outcomes.map((outcome) => {
+      const more = outcome.ports.length - 3;
+      const title = `Into ${formatRouters(outcome.ports).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+      return step(
+        title,
+        outcome.ladder,
+        outcome.state !== "learned",
+        renderRouteState(index, outcome.state, outcome.ladder),
+      );
+    }),
+  );
+}

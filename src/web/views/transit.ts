@@ -1,0 +1,44 @@
+import type { TransitDatapath } from "#core/topology/model";
+import { renderFindings } from "../components/findings.ts";
+import { renderChangeBadge } from "../components/link.ts";
+import { renderPortTable } from "../components/port-table.ts";
+import { renderOutgoingRoutes } from "../components/route-table.ts";
+import { formatQuantity } from "../dom.ts";
+import { GraphDiagram } from "../draw/diagram.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+import type { WebView } from "./view.ts";
+import { buildNotFoundView } from "./view.ts";
+
+export function buildTransitView(index: TopologyIndex, kind: TransitDatapath["kind"], name: string): WebView {
+  const transit = index.findTransit(kind, name);
+  if (transit === undefined) return buildNotFoundView(`transit ${kind} ${name}`);
+  const { key, change } = transit;
+  const ports = transit.ports.map((port) => ({ port, transit }));
+  // Zones at both sides: half as high, and the lines are shorter.
+  const half = Math.ceil(ports.length / 2);
+  const sides = { left: ports.slice(0, half), right: ports.slice(half) };
+  const zones = new Set(transit.ports.map(({ zone }) => zone)).size;
+  return {
+    kind: `Transit ${kind}`,
+    title: name,
+    facts: [
+      formatQuantity(zones, "zone"),
+      formatQuantity(ports.length, "port"),
+      key === null ? "no key yet" : `key ${key}`,
+      ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
+    ],
+    diagram:
+      ports.length === 0
+        ? null
+        : new GraphDiagram(index, sides, `Transit ${kind} ${name}, and the routers on it`),
+    sections: [
+      renderFindings(index.getFindings(transit, ...transit.ports), "Findings"),
+      ports.length === 0 ? null : renderPortTable(index, "Ports", ports, "transit"),
+      renderOutgoingRoutes(
+        index,
+        ports.flatMap(({ port }) => index.getRoutesFromPort(port.name)),
+        "transit",
+      ),
+    ],
+  };
+}

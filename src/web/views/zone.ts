@@ -1,0 +1,69 @@
+import { renderFindings } from "../components/findings.ts";
+import { renderChangeBadge } from "../components/link.ts";
+import { renderPortTable } from "../components/port-table.ts";
+import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
+import { renderHtmlTable } from "../components/table.ts";
+import { renderZoneChecks } from "../components/zone-checks.ts";
+import { formatQuantity, h } from "../dom.ts";
+import { GraphDiagram } from "../draw/diagram.ts";
+import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
+import type { WebView } from "./view.ts";
+import { buildNotFoundView } from "./view.ts";
+
+/** With more ports of others, a picture of one zone would be one of all. */
+const MAX_PEER_PORTS = 60;
+
+export function buildZoneView(index: TopologyIndex, name: string): WebView {
+  const zone = index.zones.get(name);
+  if (zone === undefined) return buildNotFoundView(`zone ${name}`);
+  const { gateways, change } = zone;
+  const ports = index.getPorts(name);
+  return {
+    kind: "Availability zone",
+    title: name,
+    facts: [
+      formatQuantity(gateways.length, "gateway"),
+      formatQuantity(ports.length, "port"),
+      ...(zone.read ? [] : ["its own databases were not read"]),
+      ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
+    ],
+    diagram: createPortDiagram(index, ports, name),
+    sections: [
+      renderZoneChecks(zone),
+      renderFindings(index.getFindings(zone), "Findings"),
+      ports.length === 0 ? null : renderPortTable(index, "Ports", ports, "zone"),
+      gateways.length === 0
+        ? null
+        : renderHtmlTable("Gateways", gateways, [
+            { title: "Chassis", cell: (gateway) => gateway.name },
+            { title: "Host", cell: ({ hostname }) => hostname },
+            {
+              title: "Tunnels",
+              cell: ({ tunnels }) => tunnels.join(", ") || h("span", { class: "none" }, "none"),
+            },
+          ]),
+      renderOutgoingRoutes(
+        index,
+        ports.flatMap(({ port }) => index.getRoutesFromPort(port.name)),
+        "zone",
+      ),
+      renderIncomingRoutes(index, index.getIncomingRoutes(ports), "zone"),
+    ],
+  };
+}
+
+/** Some ports, and who is at the other end, if these are few enough to be told from each other. */
+export function createPortDiagram(
+  index: TopologyIndex,
+  ports: readonly AttachedPort[],
+  name: string,
+): GraphDiagram | null {
+  if (ports.length === 0) return null;
+  const others = index.getPeerPorts(ports);
+  const right = others.length > MAX_PEER_PORTS ? [] : others;
+  return new GraphDiagram(
+    index,
+    { left: ports, right },
+    `${name}, the transit switches that it is on, and who else is there`,
+  );
+}

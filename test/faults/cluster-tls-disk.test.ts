@@ -1,0 +1,189 @@
+/** Faults of a database that is a cluster, is reached over TLS, or has a small disk. */
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { Certificates, Cluster, Server } from "#client/test/fixtures/index";
+import {
+  makeCertificates,
+  makeTempDirectory,
+  ovsdbClient,
+  runProgram,
+  startCluster,
+  startStandalone,
+} from "#client/test/fixtures/index";
+import { getSchemaPath } from "../harness/faults/controller-under-test.ts";
+import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
+import { FaultTestbed, IS_FULL_RUN, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import { SEED } from "../harness/random.ts";
+import { HOUR_MS } from "../harness/wait.ts";
+
+const DATABASES = ["ic.sb", "ic.nb", "az1.nb", "az1.sb"] as const;
+
+/** All databases in the long run; else one by chance, another one for each kind of store. */
+function selectDatabases(kind: number): FaultDatabaseId[] {
+  const chosen = (SEED + kind) % DATABASES.length;
+  return DATABASES.filter((_, i) => IS_FULL_RUN || i === chosen);
+}
+
+describe.each(selectDatabases(0))("%s as a cluster", (database) => {
+  let cluster: Cluster;
+  let testbed: FaultTestbed;
+  beforeAll(async () => {
+    cluster = await startCluster({ schema: getSchemaPath(database), electionTimer: 200 });
+    const remotes = new Map([[database, cluster.remotes]]);
+    testbed = await FaultTestbed.open({ externalDatabases: remotes, directRemotes: remotes });
+  });
+  afterAll(async () => {
+    await testbed?.close();
+    await cluster?.stop();
+  });
+
+  const follower = async (): Promise<Server> => {
+    const leader = await cluster.leader();
+    return testbed.pick(cluster.members.filter((one) => one !== leader));
+  };
+
+  /** Who leads may be about to lose that, and refuses then. */
+  const kick = async (id: string) => {
+    const attempt = async () => (await cluster.leader()).appctl("cluster/kick", cluster.database, id);
+    await expect.poll(() => attempt().then(() => "", String), { timeout: 20_000 }).toBe("");
+  };
+
+  it("loses its leader", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault(`RAFT leader killed: ${database}`, scaleRounds(2, 30), async () => {
+      const leader = await cluster.leader();
+      await leader.kill("SIGKILL");
+      await testbed.sleepRandom(1000);
+      await leader.restart();
+      await testbed.deployment.restartNorthd(database);
+    });
+  });
+
+  it("has a follower that lags", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault(`RAFT follower stopped: ${database}`, scaleRounds(1, 20), async () => {
+      const one = await follower();
+      await one.kill("SIGSTOP");
+      await testbed.sleepRandom(IS_FULL_RUN ? 5000 : 1000);
+      await one.kill("SIGCONT");
+    });
+  });
+
+  it("has no quorum for a while", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault(`RAFT without quorum: ${database}`, scaleRounds(1, 20), async () => {
+      const leader = await cluster.leader();
+      const one = await follower();
+      await Promise.all([one.kill("SIGKILL"), leader.kill("SIGKILL")]);
+      await testbed.sleepRandom(IS_FULL_RUN ? 10_000 : 1500);
+      await Promise.all([one.restart(), leader.restart()]);
+      await testbed.deployment.restartNorthd(database);
+    });
+  });
+
+  it("has a member replaced", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault(`RAFT member replaced: ${database}`, scaleRounds(1, 20), async () => {
+      const member = testbed.pick(cluster.members);
+      const number = cluster.members.indexOf(member);
+      const others = cluster.members.filter((one) => one !== member);
+      const id = await member.appctl("cluster/sid", cluster.database);
+      await member.kill("SIGKILL");
+      await kick(id.trim().slice(0, 4));
+      const file = join(member.dir, `m${number}.db`);
+      rmSync(file);
+      const addresses = [member, ...others].map(({ dir }) => `unix:${join(dir, "raft")}`);
+      await runProgram("ovsdb-tool", ["join-cluster", file, cluster.database, ...addresses]);
+      await member.restart();
+      await ovsdbClient("wait", member.remote, cluster.database, "connected");
+      await testbed.deployment.restartNorthd(database);
+    });
+  });
+});
+
+describe.each(selectDatabases(1))("%s over TLS", (database) => {
+  let directory: string;
+  let tls: Certificates;
+  let server: Server;
+  let testbed: FaultTestbed;
+  beforeAll(async () => {
+    directory = makeTempDirectory();
+    tls = await makeCertificates(directory);
+    server = await startStandalone({ schema: getSchemaPath(database), tls });
+    testbed = await FaultTestbed.open({
+      externalDatabases: new Map([[database, server.remote]]),
+      directRemotes: new Map([[database, server.remotes.ssl ?? ""]]),
+      tls: tls.client,
+    });
+  });
+  afterAll(async () => {
+    await testbed?.close();
+    await server?.stop();
+    rmSync(directory, { recursive: true });
+  });
+
+  it("has a certificate that has expired", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault(`TLS certificate expired: ${database}`, scaleRounds(1, 20), async () => {
+      copyFileSync(tls.serverCert, `${tls.serverCert}.good`);
+      await tls.expire();
+      await server.restart();
+      await testbed.sleepRandom(1500);
+      copyFileSync(`${tls.serverCert}.good`, tls.serverCert);
+      // What a server has read of its files it reads again when they change, but not in the same second.
+      await server.restart();
+      await testbed.deployment.restartNorthd(database);
+    });
+  });
+
+  it("gets new keys, certificates and authorities", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault(`TLS certificates rotated: ${database}`, scaleRounds(2, 20), async () => {
+      const fresh = makeTempDirectory();
+      const next = await makeCertificates(fresh);
+      for (const name of ["ca", "serverKey", "serverCert", "clientKey", "clientCert"] as const) {
+        copyFileSync(next[name], tls[name]);
+        await testbed.sleepRandom(20);
+      }
+      rmSync(fresh, { recursive: true });
+      // Connections of before would live on; all have to use what is new.
+      await server.restart();
+      await testbed.deployment.restartNorthd(database);
+    });
+  });
+});
+
+describe.each(selectDatabases(2))("%s on a small disk", (database) => {
+  let disk: string;
+  let server: Server;
+  let testbed: FaultTestbed;
+  beforeAll(async () => {
+    disk = makeTempDirectory();
+    await runProgram("mount", ["-t", "tmpfs", "-o", "size=4m", "tmpfs", disk]);
+    const dbFile = join(disk, "s.db");
+    await runProgram("ovsdb-tool", ["create", dbFile, getSchemaPath(database)]);
+    server = await startStandalone({ schema: getSchemaPath(database), dbFile });
+    testbed = await FaultTestbed.open({ externalDatabases: new Map([[database, server.remote]]) });
+  });
+  afterAll(async () => {
+    await testbed?.close();
+    await server?.stop();
+    await runProgram("umount", [disk]);
+    rmSync(disk, { recursive: true });
+  });
+
+  it("finds it full for a while", { timeout: HOUR_MS }, async () => {
+    await testbed.injectFault(`disk full: ${database}`, scaleRounds(2, 20), async () => {
+      fillDisk(join(disk, "filler"));
+      await testbed.sleepRandom(IS_FULL_RUN ? 10_000 : 1500);
+      rmSync(join(disk, "filler"));
+      await server.appctl("ovsdb-server/compact");
+      await testbed.deployment.restartNorthd(database);
+    });
+    expect(readFileSync(server.log, "utf8")).toContain("No space left on device");
+  });
+});
+
+/** Writes until nothing more fits. */
+function fillDisk(file: string): void {
+  try {
+    for (;;) writeFileSync(file, Buffer.alloc(4096), { flag: "a" });
+  } catch {
+    // Full.
+  }
+}

@@ -1,0 +1,35 @@
+/** The controller is killed at any point of what it does, as by a power cut, and started again. */
+import { afterAll, beforeAll, it } from "vitest";
+import { DATABASE_NAMES } from "#core/model/databases";
+import { DaemonInstance } from "../harness/faults/daemon-instance.ts";
+import { ZONES } from "../harness/faults/fault-deployment.ts";
+import { FaultTestbed, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import { HOUR_MS } from "../harness/wait.ts";
+
+let testbed: FaultTestbed;
+beforeAll(async () => {
+  testbed = await FaultTestbed.open({ daemons: true });
+});
+afterAll(() => testbed?.close());
+
+it("a controller is killed after any message, and started again", { timeout: HOUR_MS }, async () => {
+  await testbed.injectFault("controller killed", scaleRounds(8, 500), async () => {
+    const zone = testbed.pick(ZONES);
+    const { proxies } = testbed.getProxies(zone);
+    const victim = testbed.instances.get(zone);
+    if (!(victim instanceof DaemonInstance)) throw new Error("not a process");
+    let left = Math.floor(testbed.random() * 40);
+    const kill = () => void victim.kill();
+    for (const name of DATABASE_NAMES)
+      void proxies[name].cutWhen(() => {
+        if (--left === 0) kill();
+        return left <= 0;
+      });
+    await Promise.race([victim.exited, testbed.sleepRandom(500)]);
+    await victim.kill();
+    const next = testbed.start(zone);
+    // Sometimes the next one is killed before it has begun.
+    if (testbed.random() < 0.3) await Promise.race([next.active, testbed.sleepRandom(300)]);
+    else await next.active;
+  });
+});

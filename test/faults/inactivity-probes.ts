@@ -1,0 +1,48 @@
+/**
+ * Servers that listen on TCP and ask silent clients whether they are still there; over unix sockets servers
+ * don't ask.
+ */
+import { runProgram } from "#client/src/testing/programs";
+import { GLOBAL_TABLES, getSchemaName, toDatabaseName } from "../harness/databases/names.ts";
+import type { FaultDatabaseId, FaultDeployment } from "../harness/faults/fault-deployment.ts";
+
+/**
+ * Milliseconds after which a server asks when nothing is said to it about that: it waits for an answer as
+ * long.
+ */
+export const DEFAULT_PROBE_MS = 5000;
+
+/** Lets the server of a database listen so, and ask every second. Returns where. */
+export async function addProbedRemote(
+  deployment: FaultDeployment,
+  database: FaultDatabaseId,
+): Promise<string> {
+  const table = GLOBAL_TABLES[toDatabaseName(database)];
+  const row = { target: "ptcp:0:127.0.0.1", inactivity_probe: 1000 };
+  const connections = ["set", [["named-uuid", "c"]]];
+  await deployment.transact(database, [
+    { op: "insert", table: "Connection", row, "uuid-name": "c" },
+    { op: "update", table, where: [], row: { connections } },
+  ]);
+  const control = deployment.file(database).replace(/db$/, "ctl");
+  const remote = `db:${getSchemaName(database)},${table},connections`;
+  await runProgram("ovs-appctl", ["-t", control, "ovsdb-server/add-remote", remote]);
+  for (;;) {
+    const select = { op: "select", table: "Connection", where: [], columns: ["status"] };
+    const [result] = await deployment.transact(database, [select]);
+    const port = /"bound_port","(\d+)"/.exec(JSON.stringify(result))?.[1];
+    if (port !== undefined) return `tcp:127.0.0.1:${port}`;
+  }
+}
+
+/** Changes how often the servers that listen so ask. */
+export async function setProbeInterval(
+  deployment: FaultDeployment,
+  databases: readonly FaultDatabaseId[],
+  probe: number,
+): Promise<void> {
+  for (const database of databases)
+    await deployment.transact(database, [
+      { op: "update", table: "Connection", where: [], row: { inactivity_probe: probe } },
+    ]);
+}

@@ -1,0 +1,231 @@
+/**
+ * Absurd values in real databases, written by somebody who may write there. All that is in order has to be
+ * kept in order beside them, nothing may be written that isn't asked for, and whoever reads what is said
+ * about them must not have his terminal obey it.
+ */
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, it } from "vitest";
+import { insert, namedUuid, ovsdbMap, ovsdbSet } from "../harness/databases/transact.ts";
+import { SyncWatchInstance, toDatabaseEnv } from "../harness/faults/controller-instances.ts";
+import type { FaultDeployment } from "../harness/faults/fault-deployment.ts";
+import { FaultTestbed, IS_FULL_RUN } from "../harness/faults/fault-testbed.ts";
+import { programShellCommand } from "../harness/programs/built-programs.ts";
+
+const TERMINAL_ESCAPES = "\u001b]0;owned\u0007\u001b[2J\u009b31m\n\r\u202e";
+const LONG_STRING = "x".repeat(IS_FULL_RUN ? 10_000_000 : 1_000_000);
+/** Milliseconds: northd and the servers have to get over it too. */
+const CONVERGENCE_TIMEOUT_MS = IS_FULL_RUN ? 120_000 : 30_000;
+const LARGE_COUNT = IS_FULL_RUN ? 100_000 : 10_000;
+const INVALID_PREFIXES = [
+  "1.2.3.4/33",
+  "::1/129",
+  "",
+  "10.0.0.0/8 ",
+  `10.0.0.0/8${TERMINAL_ESCAPES}`,
+  LONG_STRING,
+];
+
+let testbed: FaultTestbed;
+let directory: string;
+beforeAll(async () => {
+  directory = mkdtempSync(join(tmpdir(), "ovn-ic-absurd-"));
+  testbed = await FaultTestbed.open({
+    start: (remotes, zone) => new SyncWatchInstance(remotes, join(directory, zone)),
+  });
+});
+afterAll(async () => {
+  await testbed?.close();
+  rmSync(directory, { recursive: true });
+});
+
+/** What another zone has written to IC-SB. */
+async function fillIcDatabases(deployment: FaultDeployment): Promise<void> {
+  const zone = { availability_zone: namedUuid("z"), transit_switch: "ts1" };
+  await deployment.transact("ic.sb", [
+    insert("Availability_Zone", "z", { name: `az9${TERMINAL_ESCAPES}` }),
+    insert("Encap", "e", {
+      type: "geneve",
+      ip: `no address${TERMINAL_ESCAPES}`,
+      gateway_name: `gw9${TERMINAL_ESCAPES}`,
+    }),
+    insert("Gateway", "g", {
+      name: `gw9${TERMINAL_ESCAPES}`,
+      hostname: LONG_STRING,
+      availability_zone: namedUuid("z"),
+      encaps: ovsdbSet(namedUuid("e")),
+    }),
+    insert("Port_Binding", "p", {
+      ...zone,
+      logical_port: `p${TERMINAL_ESCAPES}`,
+      tunnel_key: 901,
+      address: "zz:zz 1.2.3.4/33",
+    }),
+    insert("Port_Binding", "q", { ...zone, logical_port: "", tunnel_key: 902, address: "unknown" }),
+    ...INVALID_PREFIXES.map((ip_prefix, i) =>
+      insert("Route", `r${i}`, { ...zone, ip_prefix, nexthop: "169.254.100.9", origin: "static" }),
+    ),
+    ...["", "nowhere", TERMINAL_ESCAPES, "999.1.1.1", LONG_STRING].map((nexthop, i) =>
+      insert("Route", `n${i}`, { ...zone, ip_prefix: "172.29.0.0/24", nexthop, origin: "static" }),
+    ),
+    insert("Route", "s", {
+      ...zone,
+      transit_switch: TERMINAL_ESCAPES,
+      ip_prefix: "172.29.1.0/24",
+      nexthop: "1.1.1.1",
+      origin: "static",
+    }),
+  ]);
+  const many = Object.fromEntries(
+    Array.from({ length: LARGE_COUNT }, (_, i) => [`key${i}`, TERMINAL_ESCAPES]),
+  );
+  await deployment.transact("ic.nb", [
+    insert("Transit_Switch", "a", { name: "" }),
+    insert("Transit_Switch", "b", { name: TERMINAL_ESCAPES, other_config: ovsdbMap(many) }),
+    insert("Transit_Switch", "c", { name: "x".repeat(1000), other_config: ovsdbMap({ long: LONG_STRING }) }),
+  ]);
+}
+
+/** What somebody in the zone has written to NB. */
+async function fillZone(deployment: FaultDeployment): Promise<void> {
+  const entries = Array.from({ length: LONG_STRING.length / 14 }, (_, i) => `1.2.${i}.4/33`);
+  const options = ovsdbMap({ "ic-route-denylist": entries.join() });
+  await deployment.transact("az1.nb", [
+    { op: "mutate", table: "NB_Global", where: [], mutations: [["options", "insert", options]] },
+    insert("Logical_Router_Port", "t", {
+      name: "bad-ts1",
+      mac: "aa:aa:aa:aa:aa:77",
+      networks: ovsdbSet("169.254.100.77/24"),
+    }),
+    insert("Logical_Router_Port", "n", {
+      name: `bad-net${TERMINAL_ESCAPES}`,
+      mac: TERMINAL_ESCAPES,
+      networks: ovsdbSet("1.2.3.4/33", TERMINAL_ESCAPES),
+    }),
+    ...INVALID_PREFIXES.map((ip_prefix, i) =>
+      insert("Logical_Router_Static_Route", `s${i}`, { ip_prefix, nexthop: "169.254.100.1" }),
+    ),
+    insert("Logical_Router_Static_Route", "x", { ip_prefix: "172.28.0.0/24", nexthop: TERMINAL_ESCAPES }),
+    insert("Logical_Router", "r", {
+      name: `bad${TERMINAL_ESCAPES}`,
+      ports: ovsdbSet(namedUuid("t"), namedUuid("n")),
+      static_routes: ovsdbSet(...INVALID_PREFIXES.map((_, i) => namedUuid(`s${i}`)), namedUuid("x")),
+    }),
+    insert("Logical_Switch_Port", "p", {
+      name: "ts1-bad",
+      type: "router",
+      addresses: ovsdbSet("router"),
+      options: ovsdbMap({ "router-port": "bad-ts1" }),
+    }),
+    {
+      op: "mutate",
+      table: "Logical_Switch",
+      where: [["name", "==", "ts1"]],
+      mutations: [["ports", "insert", ovsdbSet(namedUuid("p"))]],
+    },
+  ]);
+}
+
+/** Takes it all away again; what followed from it has to go by itself. */
+async function removeMalformedRows(deployment: FaultDeployment): Promise<void> {
+  const [zones] = await deployment.transact("ic.sb", [
+    { op: "select", table: "Availability_Zone", where: [] },
+  ]);
+  const uuid =
+    /"uuid","([-0-9a-f]+)"\],"name":"az9/.exec(JSON.stringify(zones))?.[1] ??
+    /"name":"az9[^}]*"uuid","([-0-9a-f]+)"/.exec(JSON.stringify(zones))?.[1];
+  const where = [["availability_zone", "==", ["uuid", uuid ?? ""]]];
+  await deployment.transact("ic.sb", [
+    ...["Route", "Port_Binding", "Gateway"].map((table) => ({ op: "delete", table, where })),
+    { op: "delete", table: "Availability_Zone", where: [["_uuid", "==", ["uuid", uuid ?? ""]]] },
+  ]);
+  const names = ["", TERMINAL_ESCAPES, "x".repeat(1000)];
+  await deployment.transact(
+    "ic.nb",
+    names.map((name) => ({ op: "delete", table: "Transit_Switch", where: [["name", "==", name]] })),
+  );
+  const [ports] = await deployment.transact("az1.nb", [
+    { op: "select", table: "Logical_Switch_Port", where: [["name", "==", "ts1-bad"]], columns: ["_uuid"] },
+  ]);
+  const port = /"uuid","([-0-9a-f]+)"/.exec(JSON.stringify(ports))?.[1] ?? "";
+  const mutations = [["options", "delete", ovsdbSet("ic-route-denylist")]];
+  await deployment.transact("az1.nb", [
+    { op: "mutate", table: "NB_Global", where: [], mutations },
+    { op: "delete", table: "Logical_Router", where: [["name", "==", `bad${TERMINAL_ESCAPES}`]] },
+    {
+      op: "mutate",
+      table: "Logical_Switch",
+      where: [["name", "==", "ts1"]],
+      mutations: [["ports", "delete", ovsdbSet(["uuid", port])]],
+    },
+  ]);
+}
+
+/** A new route is advertised by az1, and learned by az2. */
+async function expectStillReconciles(): Promise<void> {
+  const prefix = "172.27.1.0/24";
+  testbed.model.zone("az1").routes.add(prefix);
+  testbed.model.mutate(() => 0.01);
+  const rows = [{ ip_prefix: prefix }];
+  const where = [["ip_prefix", "==", prefix]];
+  const wait = {
+    op: "wait",
+    where,
+    columns: ["ip_prefix"],
+    until: "==",
+    rows,
+    timeout: CONVERGENCE_TIMEOUT_MS,
+  };
+  await testbed.deployment.transact("ic.sb", [{ ...wait, table: "Route" }]);
+  await testbed.deployment.transact("az2.nb", [{ ...wait, table: "Logical_Router_Static_Route" }]);
+}
+
+it("absurd rows are left alone and named, and everything else goes on", {
+  timeout: 10 * CONVERGENCE_TIMEOUT_MS,
+}, async () => {
+  await testbed.injectFault("absurd rows", 1, async () => {
+    await fillIcDatabases(testbed.deployment);
+    await fillZone(testbed.deployment);
+    await expectStillReconciles();
+    for (const args of [["--dry-run"], ["--dry-run", "--json"]]) {
+      // Less what a terminal makes of the ends of lines, and the line that shows progress.
+      const output = (await runOnTerminal(args)).replaceAll("\r\n", "\n").replaceAll("\r\u001b[K", "");
+      expect(output).not.toMatch(/[^\n\P{Cc}]|\u202e/u);
+      expect(output).toContain("1.2.3.4/33");
+    }
+    await removeMalformedRows(testbed.deployment);
+  });
+  for (const instance of testbed.instances.values()) expect(instance).toMatchObject({ running: true });
+  const printed = readFileSync(join(directory, "az1"), "utf8");
+  expect(printed).not.toMatch(/[^\n\P{Cc}]|\u202e/u);
+  // Which of so many are named is a matter of the limit, and of their uuids.
+  expect(printed).toMatch(/Logical_Router_Static_Route [-0-9a-f]{36} of router bad\\x1b.* is no prefix/);
+  expect(printed).toMatch(/ISB Route .* via 169\.254\.100\.9 on ts1 is not learned: invalid-prefix/);
+  // Of a list of nonsense the first few are named.
+  const named = printed.matchAll(/ic-route-denylist: "(\S+)" is not a prefix/g);
+  expect(new Set([...named].map(([, entry]) => entry))).toEqual(
+    new Set(["1.2.0.4/33", "1.2.1.4/33", "1.2.2.4/33"]),
+  );
+  const lines = printed.split("\n");
+  expect(Math.max(...lines.map((line) => line.length))).toBeLessThan(4000);
+  expect(lines.length).toBeLessThan(200);
+});
+
+/** Not over the gates, which take longer to look at such rows than a dry run likes to wait. */
+function runOnTerminal(args: readonly string[]): Promise<string> {
+  const { deployment } = testbed;
+  const remotes = {
+    nb: deployment.remote("az1.nb"),
+    sb: deployment.remote("az1.sb"),
+    icNb: deployment.remote("ic.nb"),
+    icSb: deployment.remote("ic.sb"),
+  };
+  const env = { ...toDatabaseEnv(remotes), TERM: "xterm", NO_COLOR: "1" };
+  const line = `${programShellCommand("ovn-ic")} sync --timeout=${CONVERGENCE_TIMEOUT_MS / 1000} ${args.join(" ")}`;
+  return new Promise((resolve) => {
+    const options = { env, encoding: "utf8", maxBuffer: 1 << 28 } as const;
+    execFile("script", ["-qec", line, "/dev/null"], options, (_error, stdout) => resolve(stdout));
+  });
+}

@@ -1,0 +1,55 @@
+/** Databases are converted to the schemas of other releases while controllers run. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, it } from "vitest";
+import { runProgram } from "#client/src/testing/programs";
+import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
+import { FaultTestbed, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import { writeNewestSchemas } from "../harness/schemas/newest.ts";
+import { HOUR_MS } from "../harness/wait.ts";
+
+const SCHEMA_DIRECTORY = join(import.meta.dirname, "../harness/schemas");
+const RELEASES = readdirSync(SCHEMA_DIRECTORY).filter((file) => file.endsWith(".json"));
+
+let testbed: FaultTestbed;
+let directory: string;
+beforeAll(async () => {
+  directory = mkdtempSync(join(tmpdir(), "ovn-ic-schemas-"));
+  for (const release of RELEASES) {
+    const { icNb, icSb }: { icNb: object; icSb: object } = JSON.parse(
+      readFileSync(join(SCHEMA_DIRECTORY, release), "utf8"),
+    );
+    writeFileSync(join(directory, `ic.nb-${release}`), JSON.stringify(icNb));
+    writeFileSync(join(directory, `ic.sb-${release}`), JSON.stringify(icSb));
+  }
+  testbed = await FaultTestbed.open();
+});
+afterAll(async () => {
+  await testbed?.close();
+  rmSync(directory, { recursive: true });
+});
+
+it("the global databases are converted to other releases and back", { timeout: HOUR_MS }, async () => {
+  await testbed.injectFault("database converted", scaleRounds(6, 60), async (round) => {
+    const database = round % 2 === 0 ? "ic.sb" : "ic.nb";
+    // The newest one comes often: to it features are added, and from it they are taken away.
+    const release = round % 4 < 2 ? "26.09-dev.json" : testbed.pick(RELEASES);
+    await convertDatabase(database, join(directory, `${database}-${release}`));
+  });
+});
+
+it("a zone's databases are converted to a newer release and back", { timeout: HOUR_MS }, async () => {
+  const newest = writeNewestSchemas();
+  await testbed.injectFault("zone's database converted", scaleRounds(4, 40), async (round) => {
+    const database = round % 2 === 0 ? "az1.nb" : "az1.sb";
+    const file = `ovn-${database.slice(-2)}.ovsschema`;
+    await convertDatabase(database, join(round % 4 < 2 ? newest : "/usr/share/ovn", file));
+  });
+});
+
+function convertDatabase(database: FaultDatabaseId, schema: string): Promise<void> {
+  return testbed.applyToBoth(async (deployment) => {
+    await runProgram("ovsdb-client", ["convert", deployment.remote(database), schema]);
+  });
+}

@@ -1,0 +1,34 @@
+/**
+ * Whose faults are tried: ours; or with OVSDB_TEST_CONTROLLER=c, to compare, the C controller of Debian sid,
+ * with the schemas that it comes with. What goes wrong with that is counted instead of refused.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { findInstallation, linkPrograms } from "#sandbox/installation";
+import type { DatabaseId } from "../databases/names.ts";
+import { SCHEMA_FILES, toDatabaseName } from "../databases/names.ts";
+import { programCommand } from "../programs/built-programs.ts";
+import { ensureSidOvn } from "../programs/ovn-sid.ts";
+
+export const IS_UPSTREAM = process.env.OVSDB_TEST_CONTROLLER === "c";
+
+const sid = IS_UPSTREAM ? await ensureSidOvn() : undefined;
+
+/** What is tried, in words. */
+export const CONTROLLER_LABEL = sid === undefined ? "ours" : `C ${sid.version}`;
+
+/** The directory of the schemas. */
+export const SCHEMA_DIRECTORY = join(sid?.root ?? "/", "usr/share/ovn");
+
+/** The controller in the daemon form, to be run in a sandbox. */
+export function getControllerCommand(sandbox: string): readonly string[] {
+  if (sid === undefined) return programCommand("ovn-ic");
+  const path = join(sandbox, "c-bin/ovn-ic");
+  if (!existsSync(path)) linkPrograms(findInstallation(sid.root), sandbox);
+  return [path];
+}
+
+/** The schema of a database. */
+export function getSchemaPath(database: DatabaseId): string {
+  return join(SCHEMA_DIRECTORY, `${SCHEMA_FILES[toDatabaseName(database)]}.ovsschema`);
+}

@@ -1,0 +1,206 @@
+/**
+ * Zones that faults strike: real databases and northd, reached directly by those who judge, and what they
+ * hold.
+ */
+import type { JsonValue } from "ovsdb-client-ts";
+import { Controller } from "#core/controller/controller";
+import { CONTROLLER_RULES } from "#core/reconcilers/registry";
+import type { Sandbox, SandboxProcess } from "#sandbox/index";
+import { startSandbox } from "#sandbox/index";
+import { listPendingWrites } from "../controllers.ts";
+import { DatabaseClients } from "../databases/database-clients.ts";
+import { getSandboxRemotes, getZoneRemotes, toDatabaseName } from "../databases/names.ts";
+import { diffRows, normalizeContents } from "../databases/normalize.ts";
+import type { JsonRow } from "../databases/transact.ts";
+import { SCHEMA_DIRECTORY } from "./controller-under-test.ts";
+import type { Northd } from "./northd.ts";
+import { startNorthd } from "./northd.ts";
+
+export const ZONES = ["az1", "az2"] as const;
+export const DATABASES = ["ic.nb", "ic.sb", "az1.nb", "az1.sb", "az2.nb", "az2.sb"] as const;
+
+/** Of the global databases, or of a zone's. */
+export type FaultDatabaseId = (typeof DATABASES)[number];
+export type FaultZoneName = (typeof ZONES)[number];
+
+/** Milliseconds in which everything has to be in order again. */
+const CONVERGENCE_TIMEOUT_MS = 40_000;
+/** Milliseconds between two looks at what several servers hold. */
+const POLL_INTERVAL_MS = 10;
+
+export class FaultDeployment {
+  readonly sandbox: Sandbox;
+  readonly #databases: DatabaseClients;
+  readonly #northds = new Map<string, Northd>();
+  #lastMissing: string[] = [];
+
+  private constructor(sandbox: Sandbox, externalDatabases: ReadonlyMap<FaultDatabaseId, string>) {
+    this.sandbox = sandbox;
+    this.#databases = new DatabaseClients(new Map([...getSandboxRemotes(sandbox), ...externalDatabases]));
+  }
+
+  /** `externalDatabases` are databases that take the place of the sandbox's own. */
+  static async start(
+    externalDatabases: ReadonlyMap<FaultDatabaseId, string> = new Map(),
+  ): Promise<FaultDeployment> {
+    const sandbox = await startSandbox({
+      azs: ZONES,
+      routes: true,
+      northd: false,
+      schemas: SCHEMA_DIRECTORY,
+    });
+    const deployment = new FaultDeployment(sandbox, externalDatabases);
+    try {
+      await Promise.all(
+        [...externalDatabases].map(([database, remote]) => initializeDatabase(sandbox, database, remote)),
+      );
+      for (const zone of ZONES) {
+        const { nb, sb } = deployment.remotes(zone);
+        deployment.#northds.set(zone, await startNorthd(zone, sandbox.dir, nb, sb));
+      }
+      return deployment;
+    } catch (error) {
+      await deployment.stop();
+      throw error;
+    }
+  }
+
+  async stop(): Promise<void> {
+    await this.#databases.close();
+    await Promise.all([...this.#northds.values()].map((northd) => northd.stop()));
+    await this.sandbox.stop();
+  }
+
+  remote(database: FaultDatabaseId): string {
+    return this.#databases.remote(database);
+  }
+
+  /** What a zone's controller connects to where nothing stands between. */
+  remotes(zone: FaultZoneName) {
+    return getZoneRemotes(zone, (database) => this.remote(database));
+  }
+
+  /** The server of a database of the sandbox. */
+  server(database: FaultDatabaseId): SandboxProcess {
+    const name = database.startsWith("ic.") ? database.replace(".", "-") : database.replace(".", "/");
+    const process = this.sandbox.processes.get(name);
+    if (process === undefined) throw new Error(`no server of ${database}`);
+    return process;
+  }
+
+  /**
+   * Starts northd of a zone anew: a C program waits for up to 8 s before it connects again, and how long is
+   * not what is measured here.
+   */
+  async restartNorthd(database: FaultDatabaseId): Promise<void> {
+    await this.#northds.get(database.slice(0, -3))?.restart();
+  }
+
+  /** The file of a database of the sandbox. */
+  file(database: FaultDatabaseId): string {
+    return this.#databases.file(database);
+  }
+
+  /** Sends operations of RFC 7047, once there is a connection; again when it is lost. */
+  transact(database: FaultDatabaseId, operations: readonly JsonValue[]): Promise<JsonRow[]> {
+    return this.#databases.transact(database, operations);
+  }
+
+  /** All rows of a table. */
+  select(database: FaultDatabaseId, table: string): Promise<JsonRow[]> {
+    return this.#databases.select(database, table);
+  }
+
+  /** What is compared of all databases: see `normalizeContents`. */
+  async rows(): Promise<string[]> {
+    return normalizeContents(await this.#databases.dumpContents());
+  }
+
+  /** Waits until every northd has done what NB asks for. */
+  waitForNorthd(): Promise<void> {
+    return this.#databases.waitForNorthd(ZONES);
+  }
+
+  /**
+   * Waits until the databases hold what is expected, and a full pass of each zone's controller, from scratch,
+   * would write nothing.
+   *
+   * @returns the milliseconds that it took.
+   * @throws Error that says what is not as it should be.
+   */
+  async waitForConvergence(
+    expected: () => Promise<readonly string[]>,
+    timeoutMs = CONVERGENCE_TIMEOUT_MS,
+  ): Promise<number> {
+    const startedAt = performance.now();
+    const observers = ZONES.map((zone) => this.#startObserver(zone));
+    try {
+      for (let missing: string[] = []; performance.now() - startedAt < timeoutMs; ) {
+        missing = await this.#listPendingWrites(observers);
+        if (missing.length === 0) missing = await this.#diffWithExpected(expected);
+        if (missing.length === 0) {
+          await this.waitForNorthd();
+          const all = [
+            ...(await this.#listPendingWrites(observers)),
+            ...(await this.#diffWithExpected(expected)),
+          ];
+          if (all.length === 0) return performance.now() - startedAt;
+        }
+        this.#lastMissing = missing;
+        await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+      }
+      throw new Error(`not in order after ${timeoutMs} ms:\n${this.#lastMissing.slice(0, 20).join("\n")}`);
+    } finally {
+      await Promise.all(observers.map((one) => one.close()));
+    }
+  }
+
+  async #diffWithExpected(expected: () => Promise<readonly string[]>): Promise<string[]> {
+    return diffRows(await this.rows(), await expected(), ["too much", "missing"]);
+  }
+
+  #startObserver(zone: FaultZoneName): Controller {
+    const observer = new Controller({ remotes: this.remotes(zone), rules: CONTROLLER_RULES, readOnly: true });
+    observer.start();
+    return observer;
+  }
+
+  async #listPendingWrites(observers: readonly Controller[]): Promise<string[]> {
+    await Promise.all(
+      observers.map((one) =>
+        one.waitUntil(() => one.state !== "connecting", AbortSignal.timeout(CONVERGENCE_TIMEOUT_MS)),
+      ),
+    );
+    return observers.flatMap((one) => listPendingWrites(one, { leader: true }));
+  }
+}
+
+/** What a sandbox does to databases of its own. */
+async function initializeDatabase(
+  sandbox: Sandbox,
+  database: FaultDatabaseId,
+  remote: string,
+): Promise<void> {
+  const db = `--db=${remote}`;
+  const routes = ["options:ic-route-adv=true", "options:ic-route-learn=true"];
+  switch (toDatabaseName(database)) {
+    case "nb":
+      await sandbox.run("ovn-nbctl", [
+        db,
+        "set",
+        "NB_Global",
+        ".",
+        `name=${database.slice(0, -3)}`,
+        ...routes,
+      ]);
+      break;
+    case "sb":
+      await sandbox.run("ovn-sbctl", [db, "init"]);
+      break;
+    case "icNb":
+      await sandbox.run("ovn-ic-nbctl", [db, "init"]);
+      break;
+    case "icSb":
+      await sandbox.run("ovn-ic-sbctl", [db, "init"]);
+  }
+}

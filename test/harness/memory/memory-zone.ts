@@ -1,0 +1,168 @@
+/**
+ * Rows as fixtures: what planners know, written down as plain rows, typed by the descriptions of the schemas.
+ */
+import type { ChangeSet, ColumnName, Insert, OvsSchema, Uuid } from "ovsdb-client-ts";
+import type { DatabaseName, Schemas, TableKey, TableOf } from "#core/model/index";
+import { isSameIdentity, SCHEMAS, ZoneView } from "#core/model/index";
+import type { ZoneSources } from "#core/model/zone-view";
+import type { AnyColumns, AnyEdit } from "./fixture-database.ts";
+import { FixtureDatabase, labelToUuid } from "./fixture-database.ts";
+
+/**
+ * A row. `_uuid` is what others call it in their references, `name` or `logical_port` unless it is said:
+ * `ports: ["lrp1"]`. A real uuid stays what it is, where the order of uuids matters.
+ */
+export type FixtureRow<D extends DatabaseName, T extends TableOf<D>> = Insert<Schemas[D], T> & {
+  readonly _uuid?: string;
+};
+
+/** Rows by database and table. What is left out of a row has its default. */
+export type FixtureRows = {
+  readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: readonly FixtureRow<D, T>[] };
+};
+
+type ColumnKey<D extends DatabaseName, T extends TableOf<D>> = `${D}.${T}.${ColumnName<Schemas[D], T>}`;
+type AnyColumnKey = {
+  [D in DatabaseName]: { [T in TableOf<D>]: ColumnKey<D, T> }[TableOf<D>];
+}[DatabaseName];
+type AnyTableKey = { [D in DatabaseName]: `${D}.${TableOf<D>}` }[DatabaseName];
+
+export interface MemoryZoneOptions {
+  readonly leader?: boolean;
+  readonly confirmed?: number | null;
+  readonly incomplete?: readonly TableKey[];
+  /** Tables and columns that the servers lack, being of an older release. */
+  readonly without?: readonly (AnyTableKey | AnyColumnKey)[];
+  /** What is allowed in columns with an enum, where a server has less than the description. */
+  readonly enums?: { readonly [C in AnyColumnKey]?: readonly string[] };
+}
+
+/** One row's change. */
+export type FixtureEdit<D extends DatabaseName> = {
+  [T in TableOf<D>]:
+    | { readonly insert: T; readonly row: FixtureRow<D, T> }
+    | { readonly update: T; readonly uuid: string; readonly row: Insert<Schemas[D], T> }
+    | { readonly delete: T; readonly uuid: string };
+}[TableOf<D>];
+
+/** The uuid of a row by what tests call it: for the places that refer to rows in text. */
+export function fixtureUuid<D extends DatabaseName, T extends TableOf<D>>(
+  database: D,
+  table: T,
+  label: string,
+): Uuid<T> {
+  // The tag says into which table it points, and that is the table that it was made for.
+  return labelToUuid(database, table, label) as Uuid<T>;
+}
+
+export type FixtureDatabases = { readonly [D in DatabaseName]: FixtureDatabase<Schemas[D]> };
+
+/** Four databases, and what planners see of them. */
+export class MemoryZone {
+  readonly databases: FixtureDatabases;
+  readonly view: ZoneView;
+
+  constructor(
+    given: FixtureRows,
+    options: MemoryZoneOptions = {},
+    watch: (databases: FixtureDatabases) => ZoneSources = (all) => all,
+  ) {
+    this.databases = {
+      nb: new FixtureDatabase("nb", SCHEMAS.nb, buildServerSchema("nb", options)),
+      sb: new FixtureDatabase("sb", SCHEMAS.sb, buildServerSchema("sb", options)),
+      icNb: new FixtureDatabase("icNb", SCHEMAS.icNb, buildServerSchema("icNb", options)),
+      icSb: new FixtureDatabase("icSb", SCHEMAS.icSb, buildServerSchema("icSb", options)),
+    };
+    const { leader = true, confirmed = null, incomplete = [] } = options;
+    this.view = new ZoneView(watch(this.databases), {
+      leader,
+      confirmedNbIcCfg: confirmed,
+      incompleteTables: new Set(incomplete),
+    });
+    for (const [database, tables] of Object.entries(given)) {
+      const edits = Object.entries(tables).flatMap(([table, rows]) =>
+        rows.map((row: AnyColumns) => ({ insert: table, row })),
+      );
+      this.#database(database).edit(edits);
+    }
+    this.view.refreshIdentity();
+  }
+
+  #database(name: string): FixtureDatabase<OvsSchema> {
+    const found = Object.values(this.databases).find((database) => database.name === name);
+    if (found === undefined) throw new Error(`there is no database ${name}`);
+    // What is done with it is checked when it is done.
+    return found as unknown as FixtureDatabase<OvsSchema>;
+  }
+
+  /** Changes rows of one database, as one transaction of a server does. */
+  change<D extends DatabaseName>(database: D, ...edits: readonly FixtureEdit<D>[]): AppliedChanges {
+    return this.edit(database, edits);
+  }
+
+  /** The same, of rows whose types are not known. */
+  edit(database: DatabaseName, edits: readonly AnyEdit[]): AppliedChanges {
+    const changes = this.#database(database).edit(edits);
+    // As the engine does when it hears of changes.
+    this.view.reassignedRows.handleChanges(database, changes, this.view.zone);
+    const before = this.view.identity;
+    const identityChanged =
+      affectsZoneIdentity(this.view, database, changes) &&
+      !isSameIdentity(before, this.view.refreshIdentity());
+    return { database, changes, identityChanged };
+  }
+}
+
+/** What a replica announces. */
+export interface AppliedChanges {
+  readonly database: DatabaseName;
+  readonly changes: ChangeSet<OvsSchema>;
+  /** Whether this zone is another one now, whereupon everything is planned anew. */
+  readonly identityChanged: boolean;
+}
+
+const IDENTITY_TABLES: readonly string[] = ["nb.NB_Global", "icSb.Availability_Zone"];
+const UNCERTAIN_IDENTITY_TABLES: readonly string[] = [
+  ...IDENTITY_TABLES,
+  "sb.Chassis",
+  "icSb.Gateway",
+  "icSb.Port_Binding",
+];
+
+function affectsZoneIdentity(view: ZoneView, database: DatabaseName, changes: ChangeSet<OvsSchema>): boolean {
+  const tables = view.isIdentityAmbiguous ? UNCERTAIN_IDENTITY_TABLES : IDENTITY_TABLES;
+  return changes.some(({ table }) => tables.includes(`${database}.${table}`));
+}
+
+/** What planners see of some rows. */
+export function createZoneView(given: FixtureRows, options: MemoryZoneOptions = {}): ZoneView {
+  return new MemoryZone(given, options).view;
+}
+
+/** The schema of a server, which may be older than the description. */
+function buildServerSchema(
+  database: DatabaseName,
+  { without = [], enums = {} }: MemoryZoneOptions,
+): OvsSchema {
+  if (without.length === 0 && Object.keys(enums).length === 0) return SCHEMAS[database];
+  const lacks = (key: string) => without.some((one) => one === key);
+  const described: OvsSchema = SCHEMAS[database];
+  const tables = Object.entries(described.tables).flatMap(([table, { columns, ...rest }]) => {
+    if (lacks(`${database}.${table}`)) return [];
+    const left = Object.entries(columns).flatMap(([name, column]) => {
+      const key = `${database}.${table}.${name}`;
+      if (lacks(key)) return [];
+      const [, allowed] = Object.entries(enums).find(([one]) => one === key) ?? [];
+      if (allowed === undefined || typeof column.type === "string" || typeof column.type.key === "string")
+        return [[name, column] as const];
+      const narrowed = { ...column.type, key: { ...column.type.key, enum: ["set", allowed] as const } };
+      return [[name, { ...column, type: narrowed }] as const];
+    });
+    // An index on a column that isn't there is none.
+    const indexes = (rest.indexes ?? []).filter((index) =>
+      index.every((column) => left.some(([name]) => name === column)),
+    );
+    return [[table, { ...rest, columns: Object.fromEntries(left), indexes }] as const];
+  });
+  return { ...described, tables: Object.fromEntries(tables) };
+}

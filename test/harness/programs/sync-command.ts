@@ -1,0 +1,32 @@
+/** The built program `ovn-ic sync`, run in zone az1 of a sandbox. */
+import type { ChildProcess } from "node:child_process";
+import { spawn } from "node:child_process";
+import { onTestFinished } from "vitest";
+import type { Sandbox } from "#sandbox/index";
+import { programCommand } from "./built-programs.ts";
+
+export function startSyncCommand(sandbox: Sandbox, args: readonly string[]): ChildProcess {
+  const zone = sandbox.azs.get("az1");
+  const env = { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
+  const [file, ...words] = programCommand("ovn-ic");
+  const child = spawn(file, [...words, "sync", ...args], {
+    env,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  return child;
+}
+
+export async function runSyncCommand(sandbox: Sandbox, ...args: string[]) {
+  return collectOutput(startSyncCommand(sandbox, args));
+}
+
+export async function collectOutput(
+  child: ChildProcess,
+): Promise<{ status: number | null; stdout: string; stderr: string }> {
+  const output = { stdout: "", stderr: "" };
+  child.stdout?.on("data", (data) => (output.stdout += data));
+  child.stderr?.on("data", (data) => (output.stderr += data));
+  const status = await new Promise<number | null>((resolve) => child.once("close", resolve));
+  return { status, ...output };
+}

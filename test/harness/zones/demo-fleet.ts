@@ -1,0 +1,106 @@
+/**
+ * An interconnection as one may find it: six zones on five transit switches, with some things that are wrong.
+ * Tests of the topology look at it, and so do the pictures in docs/.
+ */
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import type { Sandbox } from "#sandbox/index";
+import { startSandbox } from "#sandbox/index";
+import { joinCtlCommands } from "../command-line.ts";
+
+const execute = promisify(execFile);
+
+/** Transit switches, each with the zones on it; zones are numbered in the order of CITIES. */
+const ZONES_BY_SWITCH = {
+  backbone: ["ams1", "fra1", "lon1", "mad1", "par1", "sto1"],
+  storage: ["ams1", "fra1", "sto1"],
+  payments: ["fra1", "lon1"],
+  voice: ["lon1", "mad1", "par1"],
+  backup: ["ams1", "sto1"],
+} as const;
+
+export const DEMO_ZONES = ZONES_BY_SWITCH.backbone;
+type DemoZone = (typeof DEMO_ZONES)[number];
+
+/** @param root of the repository, built */
+export async function startDemoFleet(root: string): Promise<Sandbox> {
+  const sandbox = await startSandbox({ azs: DEMO_ZONES, routes: true });
+  try {
+    await sandbox.run(
+      "ovn-ic-nbctl",
+      joinCtlCommands(...Object.keys(ZONES_BY_SWITCH).map((name) => `ts-add ${name}`)),
+    );
+    await Promise.all(DEMO_ZONES.map((zone) => addRouter(sandbox, zone)));
+    await syncAllZones(sandbox, root);
+    await Promise.all(DEMO_ZONES.map((zone) => attachToSwitches(sandbox, zone)));
+    // Madrid learns nothing of Stockholm, and on one transit switch it has lost its gateway.
+    const deny = "options:ic-route-denylist=10.6.0.0/16";
+    await sandbox.run("ovn-nbctl", ["--wait=sb", "set", "NB_Global", ".", deny], "mad1");
+    for (let round = 0; round < 3; round++) await syncAllZones(sandbox, root);
+    return sandbox;
+  } catch (error) {
+    await sandbox.stop();
+    throw error;
+  }
+}
+
+/** Each zone's controller does once what it can. */
+export async function syncAllZones(sandbox: Sandbox, root: string): Promise<void> {
+  for (const zone of DEMO_ZONES) {
+    const env = { ...process.env, ...sandbox.env, ...getZoneEnv(sandbox, zone) };
+    await execute(process.execPath, [join(root, "bin/ovn-ic"), "sync"], { env });
+  }
+}
+
+function getZoneEnv(sandbox: Sandbox, zone: DemoZone): NodeJS.ProcessEnv {
+  const { nb, sb } = sandbox.azs.get(zone) ?? {};
+  return { OVN_NB_DB: nb, OVN_SB_DB: sb };
+}
+
+const getZoneNumber = (zone: DemoZone) => DEMO_ZONES.indexOf(zone) + 1;
+
+/** A gateway, and a router with two networks of the zone and a route to a third one. */
+async function addRouter(sandbox: Sandbox, zone: DemoZone): Promise<void> {
+  const n = getZoneNumber(zone);
+  await sandbox.run(
+    "ovn-sbctl",
+    joinCtlCommands(
+      `chassis-add gw-${zone} geneve 192.0.2.${n}`,
+      `set Chassis gw-${zone} hostname=gw-${zone}.example.net other_config:is-interconn=true`,
+    ),
+    zone,
+  );
+  await sandbox.run(
+    "ovn-nbctl",
+    joinCtlCommands(
+      "lr-add edge",
+      `lrp-add edge edge-web 0a:00:00:0${n}:01:01 10.${n}.0.1/22`,
+      `lrp-add edge edge-data 0a:00:00:0${n}:02:01 10.${n}.16.1/24 2001:db8:${n}::1/64`,
+      `lr-route-add edge 172.16.${n}.0/24 10.${n}.0.254`,
+    ),
+    zone,
+  );
+}
+
+async function attachToSwitches(sandbox: Sandbox, zone: DemoZone): Promise<void> {
+  const n = getZoneNumber(zone);
+  for (const [i, [name, zones]] of Object.entries(ZONES_BY_SWITCH).entries()) {
+    if (!(zones as readonly string[]).includes(zone)) continue;
+    const [routerPort, switchPort] = [`edge-${name}`, `${name}-${zone}`];
+    const isBound = !(zone === "mad1" && name === "voice");
+    await sandbox.run(
+      "ovn-nbctl",
+      joinCtlCommands(
+        `--wait=sb lrp-add edge ${routerPort} aa:00:00:00:0${i}:0${n} 169.254.${100 + i}.${n}/24 fd00:${100 + i}::${n}/64`,
+        ...(isBound ? [`lrp-set-gateway-chassis ${routerPort} gw-${zone}`] : []),
+        `lsp-add ${name} ${switchPort}`,
+        `lsp-set-type ${switchPort} router`,
+        `lsp-set-addresses ${switchPort} router`,
+        `lsp-set-options ${switchPort} router-port=${routerPort}`,
+      ),
+      zone,
+    );
+    if (isBound) await sandbox.run("ovn-sbctl", ["lsp-bind", `cr-${routerPort}`, `gw-${zone}`], zone);
+  }
+}

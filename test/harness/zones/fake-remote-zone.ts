@@ -1,0 +1,84 @@
+/**
+ * Another zone, as rows of the global database: what it asks for is written by hand, so that it can be
+ * anything.
+ */
+import { expect } from "vitest";
+import type { Diagnostic } from "#core/model/diagnostic";
+import { planFullPass } from "#core/reconcile/full-pass";
+import { RECONCILERS } from "#core/reconcilers/registry";
+import type { Sandbox } from "#sandbox/index";
+import { joinCtlCommands } from "../command-line.ts";
+import type { TestController } from "./zones.ts";
+import { selectRows } from "./zones.ts";
+
+const REMOTE_ZONE_NAME = "az9";
+
+/** Makes rows of a zone named az9 and tells how to make and take away more of them. */
+export async function createFakeRemoteZone(sandbox: Sandbox) {
+  const sbctl = (...args: string[]) => sandbox.run("ovn-ic-sbctl", args);
+  await sbctl("create", "Availability_Zone", `name=${REMOTE_ZONE_NAME}`);
+  const zone = String(
+    (await selectRows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid")).find(
+      ([name]) => name === REMOTE_ZONE_NAME,
+    )?.[1],
+  );
+  return {
+    zone,
+    sbctl,
+    /** @param encaps pairs of an encapsulation's type and its address: no two gateways may have the same */
+    gateway: (name: string, ...encaps: (readonly [type: string, ip: string])[]) =>
+      sbctl(
+        ...joinCtlCommands(
+          ...encaps.map(
+            ([type, ip], i) => `--id=@e${i} create Encap type=${type} ip="${ip}" gateway_name=${name}`,
+          ),
+          `create Gateway name=${name} availability_zone=${zone} encaps=${encaps.map((_end, i) => `@e${i}`).join()}`,
+        ),
+      ),
+    port: (name: string, n: number, columns: Record<string, string> = {}) =>
+      sbctl(
+        "create",
+        "Port_Binding",
+        `logical_port=${name}`,
+        "transit_switch=ts1",
+        `availability_zone=${zone}`,
+        `tunnel_key=${n}`,
+        `address="aa:aa:aa:aa:aa:${n.toString(16)} 169.254.100.${n}/24"`,
+        ...Object.entries(columns).map(([column, value]) => `${column}=${value}`),
+      ),
+    route: (prefix: string, nexthop = "169.254.100.9") =>
+      sbctl(
+        "create",
+        "Route",
+        `availability_zone=${zone}`,
+        "transit_switch=ts1",
+        `ip_prefix="${prefix}"`,
+        `nexthop="${nexthop}"`,
+        "origin=static",
+      ),
+    /** Deletes the row of a table that has a value in a column. */
+    deleteRow: async (table: string, column: string, value: string) => {
+      const found = await selectRows(sandbox, "ic.sb", table, `_uuid,${column}`);
+      const uuid = found.find(([, one]) => one === value)?.[0];
+      expect(uuid, `${table} with ${column}=${value}`).toBeDefined();
+      await sbctl("destroy", table, String(uuid));
+    },
+  };
+}
+
+/** Reasons that a zone's planners have now for leaving things out, without those that every zone has. */
+export function listRejectionReasons(zone: TestController): string[] {
+  const diagnostics: Diagnostic[] = [];
+  planFullPass(zone.view, RECONCILERS, { explain: (diagnostic) => diagnostics.push(diagnostic) });
+  return diagnostics
+    .map(({ reason, decidedBy }) => [reason, decidedBy?.option].filter(Boolean).join(" "))
+    .filter((reason) => reason !== "own-route")
+    .sort();
+}
+
+/** What a zone's planners warn of now. */
+export function listWarnings(zone: TestController): string[] {
+  const diagnostics = new Set<string>();
+  planFullPass(zone.view, RECONCILERS, { warn: (diagnostic) => diagnostics.add(diagnostic.text) });
+  return [...diagnostics];
+}

@@ -1,0 +1,323 @@
+// `ovn-ic attach`, `detach` and `ipam`, as somebody types them, on real servers.
+import { execFileSync } from "node:child_process";
+import { expect, test } from "vitest";
+import { SCHEMAS } from "#core/model/index";
+import type { Sandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { parseJsonOutput } from "#test/harness/json-output";
+import type { ProgramResult } from "#test/harness/programs/ic-daemon";
+import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import {
+  addRouter,
+  createTestController,
+  selectRows,
+  settle,
+  startTestSandbox,
+  startTwoZones,
+  syncOnce,
+  writeDatabase,
+} from "#test/harness/zones/zones";
+
+const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
+
+const NO_CHANGES = { stdout: "Nothing is left to be done.\n", stderr: "", status: 0 };
+
+/** What a plan says to type. */
+const getPlanCommands = (plan: string): string => plan.split("\n").slice(1).join("\n");
+
+test("a database that isn't there is said at once", { timeout: 20_000 }, async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const nowhere = ["--ic-nb-db=unix:/nowhere.sock", "--timeout=60"];
+  expect(await ovnIc(sandbox, "attach", "az1/lr1", "ts1", ...nowhere)).toEqual({
+    stdout: "",
+    stderr: "ovn-ic attach: unix:/nowhere.sock: No such file or directory\n",
+    status: 1,
+  });
+});
+
+test("two routers are attached: each learns the other's routes; again there is nothing to be done", async () => {
+  const { sandbox } = await startTwoZones();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  const args = ["az1/lr1", "ts2"];
+  const planned = await ovnIc(sandbox, "attach", ...args, "--dry-run");
+  expect(planned).toMatchObject({ stderr: "", status: 2 });
+  expect(planned.stdout).toContain("--id=@new1 create Logical_Router_Port name=lrp-lr1-ts2");
+  expect(await ovnIc(sandbox, "attach", ...args)).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("see --yes"),
+  });
+  expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toMatchObject({ stderr: "", status: 0 });
+  expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
+  const alone = await ovnIc(sandbox, "attach", ...args, "--yes", "--wait");
+  expect(alone.stdout).toMatch(
+    /\n10\.0\.1\.0\/24 is advertised by az1\/lr1, and there is no other router that could learn it\.\n$/,
+  );
+  expect(alone.status).toBe(0);
+  const second = await ovnIc(sandbox, "attach", "az2/lr1", "ts2", "--yes", "--wait");
+  expect(second.stdout).toMatch(/Done\.\n10\.0\.2\.0\/24 is learned by az1\/lr1\.\n$/);
+  expect(second.status).toBe(0);
+  const json = parseJsonOutput(
+    (await ovnIc(sandbox, "attach", ...args, "--mac=0a:00:00:00:00:99", "--dry-run", "--json")).stdout,
+  );
+  expect(json).toEqual({
+    version: 1,
+    command: "attach",
+    done: false,
+    commands: [
+      {
+        zone: "az1",
+        argv: ["ovn-nbctl", "set", "Logical_Router_Port", "lrp-lr1-ts2", 'mac="0a:00:00:00:00:99"'],
+      },
+    ],
+  });
+  expect(await ovnIc(sandbox, "detach", ...args, "--yes")).toMatchObject({ stderr: "", status: 0 });
+  expect(await ovnIc(sandbox, "detach", ...args, "--yes")).toEqual(NO_CHANGES);
+});
+
+test("what goes without saying can be said; another address takes the place of the one that was reserved", async () => {
+  const { sandbox } = await startTwoZones();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  const attach = (...options: string[]) => ovnIc(sandbox, "attach", "az1/lr1", "ts2", "--yes", ...options);
+  const port = async () =>
+    (await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name,networks,mac,options")).find(
+      ([name]) => name === "lrp-lr1-ts2",
+    );
+  const auto = ["--address=auto", "--mac=auto", "--gateway=auto", "--advertise=all", "--learn=all"];
+  expect(await attach(...auto)).toMatchObject({ status: 0, stderr: "" });
+  const made = ["lrp-lr1-ts2", "169.254.101.1/24", "0a:00:a9:fe:65:01", {}];
+  expect(await port()).toEqual(made);
+  expect(await attach(...auto)).toEqual(NO_CHANGES);
+  const address = "--address=169.254.101.9/24";
+  expect(await attach(address, "--advertise=10.0.0.0/8")).toMatchObject({ status: 0 });
+  expect(await attach(address, "--advertise=all")).toMatchObject({ status: 0 });
+  expect(await port()).toEqual(made.with(1, "169.254.101.9/24"));
+  const [ids] = await selectRows(sandbox, "ic.nb", "Transit_Switch", "external_ids,name").then((all) =>
+    all.filter(([, name]) => name === "ts2"),
+  );
+  expect(ids?.[0]).toEqual({ "ovn-ic-address:169.254.101.9/24": "az1/lr1" });
+});
+
+test("what is shown can be typed, and does the same", async () => {
+  const { sandbox } = await startTwoZones();
+  await sandbox.run("ovn-ic-nbctl", [
+    "ts-add",
+    "ts2",
+    "--",
+    "set",
+    "Transit_Switch",
+    "ts2",
+    "other_config:subnet=169.254.7.0/24,fd00:7::/64",
+  ]);
+  const args = ["az1/lr1", "ts2", "--gateway=gw1:7", "--advertise=10.0.0.0/8", "--tag=a b"];
+  const { stdout } = await ovnIc(sandbox, "attach", ...args, "--dry-run");
+  const type = (script: string) =>
+    execFileSync("in_az1", ["bash", "-ec", script], { env: { ...process.env, ...sandbox.env } });
+  type(getPlanCommands(stdout));
+  expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
+  const away = await ovnIc(sandbox, "detach", "az1/lr1", "ts2", "--dry-run");
+  expect(away.stdout).toContain("--id=@old1 get Logical_Router_Port lrp-lr1-ts2 \\\n");
+  type(getPlanCommands(away.stdout));
+  expect(await ovnIc(sandbox, "detach", "az1/lr1", "ts2", "--yes")).toEqual(NO_CHANGES);
+});
+
+test("20 callers at once get 20 addresses, and each its own again", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await sandbox.run("ovn-ic-nbctl", [
+    "ts-add",
+    "ts1",
+    "--",
+    "set",
+    "Transit_Switch",
+    "ts1",
+    "other_config:subnet=169.254.1.0/27",
+  ]);
+  const callers = Array.from({ length: 20 }, (_, i) => `caller ${i}`);
+  const ask = () =>
+    Promise.all(callers.map((caller) => ovnIc(sandbox, "ipam", "next", "ts1", "--for", caller)));
+  const answers = await ask();
+  expect(new Set(answers.map(({ stdout }) => stdout)).size).toBe(20);
+  expect(answers.every(({ status }) => status === 0)).toBe(true);
+  expect(await ask()).toEqual(answers);
+  const full = Array.from({ length: 10 }, () => ovnIc(sandbox, "ipam", "next", "ts1"));
+  expect(await Promise.all(full)).toHaveLength(10);
+  expect(await ovnIc(sandbox, "ipam", "next", "ts1")).toEqual({
+    stdout: "",
+    stderr: "ovn-ic ipam next: 169.254.1.0/27 has no free address\n",
+    status: 1,
+  });
+});
+
+test("what can't be done is said in one line, and nothing is written", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1", "az2"] });
+  const az1 = createTestController(sandbox, "az1");
+  az1.start();
+  await addRouter(sandbox, "az1", 1);
+  await settle(sandbox, az1);
+  const output = async (...args: string[]) => (await ovnIc(sandbox, ...args)).stderr;
+  // Which zone is meant follows from the router, if only one has it.
+  for (const router of ["lr1", "az1/lr1"])
+    expect(await output("attach", router, "ts1", "--yes")).toMatch(
+      /^ovn-ic attach: there is no transit switch ts1: .*\n$/,
+    );
+  expect(await output("attach", "lr9", "ts1")).toBe(
+    "ovn-ic attach: no zone has a router lr9: there are az1, az2\n",
+  );
+  await sandbox.run("ovn-nbctl", ["lr-add", "lr1"], "az2");
+  expect(await output("attach", "lr1", "ts1")).toBe(
+    "ovn-ic attach: in which zone? lr1 is in az1, az2: write ZONE/ROUTER\n",
+  );
+  expect(await output("attach", "az1/lr9", "ts1", "--yes")).toMatch(/^ovn-ic attach: there is no .*\n$/);
+  expect(await output("attach", "az9/lr1", "ts1", "--yes")).toMatch(
+    /^ovn-ic attach: nobody said where the databases of zone az9 are: .*\n$/,
+  );
+  expect(await output("attach", "az1/lr1", "ts1", "--address=10.0.0.1")).toContain(
+    "10.0.0.1 is no address with a length",
+  );
+});
+
+test("it makes the same rows as the commands of OVN's tutorial", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], routes: false });
+  await addRouter(sandbox, "az1", 1);
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  await syncOnce(sandbox, "az1");
+  const columns = {
+    NB_Global: "name,options",
+    Logical_Router: "name,options,static_routes",
+    Logical_Router_Port: "name,mac,networks,options,peer,enabled,external_ids",
+    Gateway_Chassis: "name,chassis_name,priority,options,external_ids",
+    Logical_Switch: "name,other_config",
+    Logical_Switch_Port: "name,type,addresses,options,external_ids,port_security",
+  };
+  const all = () =>
+    Promise.all(Object.entries(columns).map(([table, names]) => selectRows(sandbox, "az1.nb", table, names)));
+  const before = await all();
+  const nbctl = (...lines: string[]) => sandbox.run("ovn-nbctl", joinCtlCommands(...lines), "az1");
+  const tutorial = [
+    "lrp-add lr1 lrp-lr1-ts1 aa:aa:aa:aa:aa:01 169.254.100.1/24",
+    "lsp-add ts1 lsp-ts1-lr1",
+    "lsp-set-addresses lsp-ts1-lr1 router",
+    "lsp-set-type lsp-ts1-lr1 router",
+    "lsp-set-options lsp-ts1-lr1 router-port=lrp-lr1-ts1",
+    "lrp-set-gateway-chassis lrp-lr1-ts1 gw1 20",
+    "set NB_Global . options:ic-route-adv=true",
+    "set NB_Global . options:ic-route-learn=true",
+  ];
+  for (const line of tutorial) await nbctl(line);
+  const byHand = await all();
+  await nbctl(
+    "lrp-del lrp-lr1-ts1",
+    "lsp-del lsp-ts1-lr1",
+    "remove NB_Global . options ic-route-adv ic-route-learn",
+  );
+  expect(await all()).toEqual(before);
+  expect(await ovnIc(sandbox, "attach", "lr1", "ts1", "--mac=aa:aa:aa:aa:aa:01", "--yes")).toMatchObject({
+    status: 0,
+    stderr: "",
+  });
+  expect(await all()).toEqual(byHand);
+});
+
+test("routers that are attached at once get an address each; other switches have other networks", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const routers = ["r1", "r2", "r3", "r 4"];
+  for (const router of routers) await sandbox.run("ovn-nbctl", ["lr-add", router], "az1");
+  for (const ts of ["ts1", "ts2"]) await sandbox.run("ovn-ic-nbctl", ["ts-add", ts]);
+  await syncOnce(sandbox, "az1");
+  const all = await Promise.all(routers.map((router) => ovnIc(sandbox, "attach", router, "ts1", "--yes")));
+  expect(all.map(({ status }) => status)).toEqual([0, 0, 0, 0]);
+  expect(await ovnIc(sandbox, "attach", "r1", "ts2", "--yes")).toMatchObject({ status: 0 });
+  const networks = await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "networks");
+  const expected = [100, 100, 100, 100, 101].map((third, i) => [`169.254.${third}.${(i % 4) + 1}/24`]);
+  expect(networks).toEqual(expected);
+});
+
+test("what a router can't have is refused before anything is written", async () => {
+  const { sandbox } = await startTwoZones();
+  const output = async (option: string) =>
+    (await ovnIc(sandbox, "attach", "az1/lr1", "ts1", option, "--dry-run")).stderr;
+  expect(await output("--mac=nonsense")).toContain("it is no Ethernet address");
+  expect(await output("--gateway=gw1:99999")).toContain("up to 32767");
+  expect(await output("--gateway=gw9")).toContain("zone az1 has no chassis gw9");
+  expect(await output("--advertise=all,10.0.0.0/8")).toContain("it is no list of prefixes");
+  expect(await output("--address=169.254.100.2/24")).toContain("169.254.100.2/24 is taken by ts1-az2");
+  expect(await output("--address=10.0.1.7/24")).toContain("lr1 has the network of 10.0.1.7/24 at lr1-ls1");
+  expect(await output("--router-port=other")).toContain("its port is called lr1-ts1 already");
+});
+
+test("switches are attached to a transit router: each zone has the ports of all, and the way to them", async () => {
+  const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (txn) => {
+    txn.insert("Transit_Router", { name: "tr1" });
+  });
+  const attach = (zone: string, ...options: string[]) =>
+    ovnIc(sandbox, "attach", `${zone}/ls1`, "tr1", "--yes", ...options);
+  expect((await attach("az1")).stderr).toContain("tr1 needs an address in the switch's network");
+  for (const n of [1, 2])
+    expect(await attach(`az${n}`, `--address=10.0.${n}.254/24`)).toMatchObject({ status: 0, stderr: "" });
+  expect(await attach("az1")).toEqual(NO_CHANGES);
+  await settled();
+  for (const zone of ["az1", "az2"]) {
+    const ports = await selectRows(sandbox, `${zone}.nb`, "Logical_Router_Port", "name,networks");
+    expect(ports).toContainEqual(["trp-tr1-az1-ls1", "10.0.1.254/24"]);
+    expect(ports).toContainEqual(["trp-tr1-az2-ls1", "10.0.2.254/24"]);
+  }
+  const trace = await sandbox.run(
+    "ovn-trace",
+    [
+      "--minimal",
+      "ls1",
+      'inport=="ls1-lr1" && eth.src==aa:aa:aa:aa:01:01 && eth.dst==0a:00:0a:00:01:fe && ip4.src==10.0.1.1 && ip4.dst==10.0.2.254 && ip.ttl==64 && icmp4.type==8',
+    ],
+    "az1",
+  );
+  expect(trace).toContain("icmp4.type = 0");
+  expect(await ovnIc(sandbox, "detach", "az1/ls1", "tr1", "--yes")).toMatchObject({ status: 0, stderr: "" });
+  expect(await ovnIc(sandbox, "detach", "az1/ls1", "tr1", "--yes")).toEqual(NO_CHANGES);
+  await settled();
+  const left = await selectRows(sandbox, "az2.nb", "Logical_Router_Port", "name");
+  expect(left.flat().filter((name) => String(name).startsWith("trp-"))).toEqual(["trp-tr1-az2-ls1"]);
+});
+
+test("what others don't take is said, with what keeps it away", async () => {
+  const { sandbox, nbctl } = await startTwoZones();
+  await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-filter-learn=192.0.2.0/24");
+  const { stdout, status } = await ovnIc(sandbox, "attach", "az2/lr1", "ts1", "--yes", "--wait");
+  expect(stdout).toContain("\n10.0.2.0/24 of az2/lr1 is not learned by az1/lr1: allow-list (");
+  expect(status).toBe(5);
+});
+
+test("routers are attached to a transit router: their ports are peers, and controllers leave them so", async () => {
+  const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (txn) => {
+    txn.insert("Transit_Router", { name: "tr1" });
+  });
+  const run = (command: string, zone: string, ...options: string[]) =>
+    ovnIc(sandbox, command, `${zone}/lr1`, "tr1", "--yes", ...options);
+  expect((await run("attach", "az1", "--wait")).stderr).toContain("nobody advertises or learns routes over");
+  expect((await run("attach", "az1", "--address=10.9.9.9/32")).stderr).toContain("has no second address");
+  const both = await Promise.all(["az1", "az2"].map((zone) => run("attach", zone)));
+  expect(both.map(({ status }) => status)).toEqual([0, 0]);
+  await settled();
+  const networks: unknown[] = [];
+  for (const zone of ["az1", "az2"]) {
+    expect(await run("attach", zone)).toEqual(NO_CHANGES);
+    const ports = await selectRows(sandbox, `${zone}.nb`, "Logical_Router_Port", "name,peer,networks");
+    const own = ports.find(([name]) => name === "lrp-lr1-tr1");
+    expect(own?.[1]).toBe(`trp-tr1-${zone}-lr1`);
+    expect(ports.find(([name]) => name === own?.[1])?.[1]).toBe("lrp-lr1-tr1");
+    networks.push(own?.[2]);
+    const bindings = await selectRows(sandbox, `${zone}.sb`, "Port_Binding", "logical_port,type,options");
+    expect(bindings).toContainEqual([own?.[1], "patch", { peer: "lrp-lr1-tr1" }]);
+  }
+  expect(networks[0]).not.toEqual(networks[1]);
+  const [, others] = /(169\.254\.\d+)\./.exec(String(networks[0])) ?? [];
+  expect((await run("attach", "az2", `--address=${others}.9/24`)).stderr).toMatch(/has the network of/);
+  for (const zone of ["az1", "az2"])
+    expect(await run("detach", zone)).toMatchObject({ status: 0, stderr: "" });
+  expect(await run("detach", "az1")).toEqual(NO_CHANGES);
+  await settled();
+  const left = await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name");
+  expect(left).toEqual([["lr1-ls1"], ["lr1-ts1"]]);
+});

@@ -1,0 +1,112 @@
+// What `ovn-ic doctor` says of servers: each that is named is asked by itself, its certificate too.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import {
+  makeCertificates,
+  NO_ELECTIONS,
+  ovsdbClient,
+  startCluster,
+  startSlowLink,
+  startStandalone,
+} from "#client/test/fixtures/index";
+import { dumpDatabase } from "#core/insight";
+import { icNb } from "#core/schema/ic-nb";
+import { icSb } from "#core/schema/ic-sb";
+import { parseJsonOutput } from "#test/harness/json-output";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { waitUntil } from "#test/harness/wait";
+
+/** Codes and texts of what is found about servers. */
+async function listServerFindings(...args: string[]): Promise<string[]> {
+  const command = [...OVN_IC_COMMAND, "doctor", "--check=servers", "--skip=IC0901", "--json", ...args];
+  const { stdout, stderr } = await runProgram(command, { PATH: process.env["PATH"], HOME: "/nonexistent" });
+  expect(stderr).toBe("");
+  const output = parseJsonOutput(stdout);
+  if (typeof output !== "object" || output === null || !("problems" in output)) throw new Error(stdout);
+  const { problems } = output;
+  if (!Array.isArray(problems)) throw new Error(stdout);
+  return problems.map(({ code, text }: { code: string; text: string }) => `${code} ${text}`);
+}
+
+test("a cluster that loses one server after the other, and certificates that end", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "pki-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const tls = await makeCertificates(directory);
+  const [cluster, north] = await Promise.all([
+    startCluster({ schema: icSb, tls }),
+    startStandalone({ schema: icNb }),
+  ]);
+  onTestFinished(() => cluster.stop());
+  onTestFinished(() => north.stop());
+  const own = ["--private-key", tls.clientKey, "--certificate", tls.clientCert];
+  const ask = (ca: string) =>
+    listServerFindings("--ic-nb-db", north.remote, "--ic-sb-db", cluster.ssl, "--ca-cert", ca, ...own);
+  const remotes = cluster.members.map(({ remotes: { ssl = "" } }) => ssl);
+
+  // They are made for 30 days.
+  expect(await ask("none")).toEqual([
+    expect.stringMatching(/^IC0905 \S+: our own certificate CN=client expires on /),
+    expect.stringMatching(/^IC0905 \S+: the authority's certificate CN=ca expires on /),
+    expect.stringMatching(/^IC0905 \S+: the server's certificate CN=server expires on /),
+    `IC0906 ${remotes.join(", ")}: --ca-cert is none, so whoever answers there is believed, and could be anybody`,
+  ]);
+
+  const leader = await cluster.leader();
+  const [first, second] = cluster.members.filter((member) => member !== leader);
+  await first?.kill("SIGKILL");
+  expect(await ask(tls.ca)).toContain(
+    `IC0907 OVN_IC_Southbound: ${first?.remotes.ssl} does not answer (Connection refused): 2 are left`,
+  );
+  await second?.kill("SIGKILL");
+  const lost = `IC0903 OVN_IC_Southbound: ${leader.remotes.ssl} has lost its cluster, or its source: no change is taken`;
+  await waitUntil(async () => (await ask(tls.ca)).includes(lost), "it has lost the others");
+
+  await tls.expire();
+  await leader.restart();
+  // Nobody can read the database any more, and this is why.
+  expect(await ask(tls.ca)).toContainEqual(
+    expect.stringMatching(/^IC0904 \S+: the server's certificate CN=server has expired on /),
+  );
+});
+
+test("a server that hangs holds up nobody who can ask another one", async () => {
+  const cluster = await startCluster({ schema: icSb, electionTimer: NO_ELECTIONS });
+  onTestFinished(() => cluster.stop());
+  const leader = await cluster.leader();
+  const follower = cluster.members.find((member) => member !== leader);
+  await follower?.kill("SIGSTOP");
+  const began = performance.now();
+  for (const remotes of [cluster.remotes, cluster.remotes.split(",").reverse().join(",")])
+    expect(await dumpDatabase("icSb", remotes, { needs: {} })).toMatchObject({ tables: {} });
+  expect(performance.now() - began).toBeLessThan(20_000);
+  await follower?.kill("SIGCONT");
+}, 30_000);
+
+test("a server that takes longer than a second to answer is there all the same", async () => {
+  const tls = await makeCertificates(createTempDirectory());
+  const server = await startStandalone({ schema: icNb, tls });
+  onTestFinished(() => server.stop());
+  const remote = await startSlowLink(server.remotes.ssl ?? "", { start: 1200 });
+  const own = { privateKey: tls.clientKey, certificate: tls.clientCert, caCert: tls.ca };
+  expect(await dumpDatabase("icNb", remote, { tls: own })).toMatchObject({
+    remote,
+    survey: { servers: [{ remote, reason: null, state: { model: "standalone" } }] },
+  });
+});
+
+test("a server that was converted while it ran tells C programs so only when it is started again", async () => {
+  const server = await startStandalone({ schema: { ...icNb, version: "1.3.0" } });
+  onTestFinished(() => server.stop());
+  const ask = () => listServerFindings("--ic-nb-db", server.remote, "--ic-sb-db", server.remote);
+  expect(await ask()).toEqual([]);
+  const schema = join(createTempDirectory(), "new.ovsschema");
+  writeFileSync(schema, JSON.stringify(icNb));
+  await ovsdbClient("convert", server.remote, schema);
+  expect(await ask()).toEqual([
+    `IC0910 OVN_IC_Northbound: ${server.remote} has schema 1.4.0, and tells C programs that it is 1.3.0: they leave out what is new until it is restarted`,
+  ]);
+  await server.restart();
+  expect(await ask()).toEqual([]);
+});

@@ -1,0 +1,278 @@
+// `ovn-ic doctor` on real servers: what it proposes is run as it is printed, and then it has nothing to say.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { getZoneEnv } from "#sandbox/environment";
+import type { Sandbox } from "#sandbox/index";
+import { parseJsonOutput } from "#test/harness/json-output";
+import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
+import type { ProgramResult } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { startTestSandbox, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
+
+/** Without the notes on what these servers are too old for. */
+const doctor = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, "doctor", "--skip=IC0901", ...args], { ...process.env, ...sandbox.env });
+
+/** Runs commands as they are printed, each where the comment behind it says. Returns how many. */
+async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<number> {
+  const lines = text.split("\n").filter((line) => /^ {4,}ov[ns]/.test(line));
+  const zoneOf = (line: string) => / {2}# .*in (\w+)/.exec(line)?.[1] ?? "";
+  for (let done = 0; done < lines.length; ) {
+    const zone = zoneOf(lines[done] ?? "");
+    // What stands together for one zone is pasted together.
+    const next = lines.findIndex((line, i) => i > done && zoneOf(line) !== zone);
+    const pasted = lines.slice(done, next < 0 ? undefined : next);
+    const place = sandbox.azs.get(zone);
+    const { stderr, status } = await runProgram(["bash", "-ec", pasted.join("\n")], {
+      ...process.env,
+      ...sandbox.env,
+      ...(place === undefined ? {} : getZoneEnv(place)),
+      PATH: `${BIN_DIRECTORY}:${sandbox.env["PATH"]}`,
+    });
+    expect(status, `${pasted.join("\n")}\n${stderr}`).toBe(0);
+    done += pasted.length;
+  }
+  await syncAndClaimPorts(sandbox);
+  return lines.length;
+}
+
+/** Has northd answer, and each gateway's ovn-controller take its port: there is none in a sandbox. */
+async function syncAndClaimPorts(sandbox: Sandbox): Promise<void> {
+  for (const [i, zone] of [...sandbox.azs.keys()].entries()) {
+    await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], zone);
+    const columns = ["--bare", "--columns=logical_port", "find", "Port_Binding", "type=chassisredirect"];
+    const port = (await sandbox.run("ovn-sbctl", columns, zone)).trim();
+    if (port !== "") await sandbox.run("ovn-sbctl", ["--may-exist", "lsp-bind", port, `gw${i + 1}`], zone);
+  }
+}
+
+/** Follows the advice until there is none, as one thing may be hidden behind another. */
+async function applyFixes(sandbox: Sandbox): Promise<string> {
+  for (let round = 1; ; round++) {
+    const { stdout } = await doctor(sandbox);
+    if ((await runSuggestedCommands(sandbox, stdout)) === 0 || round === 5) return stdout;
+  }
+}
+
+test("two empty zones join by the steps that are printed", async () => {
+  const sandbox = await startTestSandbox({ routes: false });
+  for (const [i, zone] of ["az1", "az2"].entries()) {
+    const gateway = ["chassis-add", `gw${i + 1}`, "geneve", `10.255.0.${i + 1}`];
+    const isGateway = ["--", "set", "Chassis", `gw${i + 1}`, "other_config:is-interconn=true"];
+    await sandbox.run("ovn-sbctl", [...gateway, ...isGateway], zone);
+    const { stdout, status } = await doctor(sandbox, "--join", zone);
+    expect([stdout.split("\n")[0], status]).toEqual([expect.stringContaining("more steps"), 2]);
+    await runSuggestedCommands(sandbox, stdout);
+    const joined = await doctor(sandbox, "--join", zone);
+    expect([joined.stdout.split("\n")[0], joined.status]).toEqual([`Zone ${zone} has all that it takes.`, 0]);
+  }
+  parseJsonOutput((await doctor(sandbox, "--join=az1", "--json")).stdout);
+  expect(await applyFixes(sandbox)).toMatch(/^Nothing found, but not everything could be told\.\n/);
+});
+
+test("a zone that has no name yet joins under the one that it is to have", async () => {
+  const sandbox = await startTestSandbox({ routes: false });
+  const place = sandbox.azs.get("az1");
+  if (place === undefined) throw new Error("there is no az1");
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", 'name=""'], "az1");
+  const named = async (zone: string) => {
+    // Without the sandbox's configuration nobody knows how the zone is called.
+    const env = { ...process.env, ...sandbox.env, ...getZoneEnv(place), HOME: createTempDirectory() };
+    const { stdout } = await runProgram([...OVN_IC_COMMAND, "doctor", "--join", zone], {
+      ...env,
+      OVN_IC_CONFIG: "",
+    });
+    return /ovn-nbctl set NB_Global \. .*name=.*/.exec(stdout)?.[0];
+  };
+  expect(await named("az1")).toBe("ovn-nbctl set NB_Global . name=az1  # in az1");
+  expect(await named("(no name)")).toBe("ovn-nbctl set NB_Global . name=NAME  # in (no name)");
+});
+
+/** What is broken, and the check that sees it. */
+type Misconfiguration = readonly [
+  code: string,
+  zone: string,
+  program: "ovn-nbctl" | "ovn-sbctl" | "ovn-ic-sbctl",
+  args: string,
+];
+
+async function misconfigure(sandbox: Sandbox, misconfigurations: readonly Misconfiguration[]): Promise<void> {
+  for (const [, zone, program, args] of misconfigurations)
+    await sandbox.run(
+      program,
+      args.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", "")) ?? [],
+      zone,
+    );
+}
+
+const MISCONFIGURATIONS: readonly Misconfiguration[] = [
+  ["IC0301", "az1", "ovn-nbctl", "create Logical_Switch name=ts1"],
+  ["IC0403", "az1", "ovn-nbctl", "lrp-del-gateway-chassis lr1-ts1 gw1"],
+  ["IC0409", "az1", "ovn-nbctl", "lsp-set-addresses ts1-az1 aa:aa:aa:aa:aa:77"],
+  ["IC0410", "az2", "ovn-nbctl", "set Logical_Router_Port lr1-ts1 networks=192.168.9.2/24"],
+  [
+    "IC0505",
+    "az1",
+    "ovn-nbctl",
+    "set NB_Global . options:ic-route-denylist=172.16.0.0/12 options:ic-route-blacklist=192.168.0.0/16",
+  ],
+  [
+    "IC0701",
+    "az2",
+    "ovn-nbctl",
+    '-- --id=@r create Logical_Router_Static_Route ip_prefix=10.9.0.0/24 nexthop=192.168.9.1 external_ids:ic-learned-route="00000000-0000-4000-8000-000000000000" -- add Logical_Router lr1 static_routes @r',
+  ],
+  [
+    "IC0702",
+    "az2",
+    "ovn-sbctl",
+    "chassis-add gone geneve 10.255.0.9 -- set Chassis gone other_config:is-remote=true",
+  ],
+  ["IC0706", "az2", "ovn-nbctl", "-- --id=@s create Logical_Switch name=ts9 other_config:interconn-ts=ts9"],
+];
+
+test("a sandbox that is broken in eight ways: each is found, and the printed commands mend all", async () => {
+  const sandbox = await startTwoSyncedZones();
+  for (const [i, zone] of ["az1", "az2"].entries())
+    await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
+  await syncAndClaimPorts(sandbox);
+  expect(await applyFixes(sandbox)).toMatch(/^Nothing found, but not everything could be told\.\n/);
+
+  await misconfigure(sandbox, MISCONFIGURATIONS);
+  await syncAndClaimPorts(sandbox);
+  const { stdout, stderr, status } = await doctor(sandbox);
+  expect([stderr, status]).toEqual(["", 2]);
+  for (const [code] of MISCONFIGURATIONS) expect(stdout, code).toContain(` ${code} `);
+
+  const file = join(createTempDirectory(), "a.snap");
+  await runProgram([...OVN_IC_COMMAND, "snapshot", "save", file], { ...process.env, ...sandbox.env });
+  for (const args of [[], ["--json"]])
+    expect(await doctor(sandbox, "--from", file, ...args), args.join()).toEqual(
+      await doctor(sandbox, ...args),
+    );
+
+  expect(await applyFixes(sandbox)).toMatch(/^Nothing found|^Nothing wrong/);
+});
+
+test("a zone whose databases don't answer is the first that is said, and never that nothing is wrong", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const { stdout, status } = await doctor(sandbox, "--az=az9,nb=unix:/none/nb,sb=unix:/none/sb");
+  expect(status).not.toBe(0);
+  expect(stdout).toMatch(/^Not everything could be read\. In the rest: /);
+  expect(stdout).toContain(" in az9: NB: unix:/none/nb: No such file or directory\n");
+});
+
+/** Those that controllers pass on. */
+const ROUTING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
+  [
+    "IC0411",
+    "az1",
+    "ovn-nbctl",
+    "lrp-add lr1 lr1-ts1b aa:aa:aa:aa:ab:01 169.254.100.9/24 -- lsp-add ts1 ts1-az1b -- lsp-set-type ts1-az1b router -- lsp-set-addresses ts1-az1b router -- lsp-set-options ts1-az1b router-port=lr1-ts1b",
+  ],
+  ["IC0507", "az2", "ovn-nbctl", "set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=172.16.1.0/3"],
+  ["IC0612", "az1", "ovn-nbctl", "lr-route-add lr1 0.0.0.0/0 10.0.1.9"],
+  ["IC0612", "az2", "ovn-nbctl", "set NB_Global . options:ic-route-learn-default=true"],
+  ["IC0616", "az1", "ovn-nbctl", "lr-policy-add lr1 100 'ip4.src == 10.0.1.0/24' reroute 10.0.1.9"],
+  ["IC0617", "az2", "ovn-nbctl", "set Logical_Router_Port lr1-ls1 options:route_table=blue"],
+  ["IC0619", "az1", "ovn-nbctl", "lr-route-add lr1 10.9.0.0/16 169.254.100.2"],
+];
+
+/** Those that they would take away. */
+const LEFTOVER_MISCONFIGURATIONS: readonly Misconfiguration[] = [
+  ["IC0707", "az2", "ovn-nbctl", "create Logical_Router name=tr9 options:interconn-tr=tr9"],
+  ["IC0708", "az2", "ovn-ic-sbctl", "create Datapath_Binding transit_switch=ts9 tunnel_key=16711999"],
+];
+
+/** Nothing gets into the southbound database any more. */
+const BLOCKING_MISCONFIGURATIONS: readonly Misconfiguration[] = [
+  ["IC0806", "az1", "ovn-nbctl", "set Logical_Switch ls1 other_config:requested-tnl-key=99999999"],
+];
+
+test("routes that go astray, and leftovers: the printed commands mend these, too", async () => {
+  const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
+  for (const [i, zone] of ["az1", "az2"].entries())
+    await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
+  await syncAndClaimPorts(sandbox);
+  await applyFixes(sandbox);
+  const see = async (misconfigurations: readonly Misconfiguration[]) => {
+    const { stdout } = await doctor(sandbox, "-v");
+    for (const [code] of misconfigurations) expect(stdout, code).toContain(` ${code} `);
+    const left = await applyFixes(sandbox);
+    for (const [code] of misconfigurations) expect(left, code).not.toContain(` ${code} `);
+  };
+  await misconfigure(sandbox, ROUTING_MISCONFIGURATIONS);
+  await syncAndClaimPorts(sandbox);
+  for (const zone of ["az1", "az2", "az1"]) await syncOnce(sandbox, zone);
+  await misconfigure(sandbox, LEFTOVER_MISCONFIGURATIONS);
+  await see([...ROUTING_MISCONFIGURATIONS, ...LEFTOVER_MISCONFIGURATIONS]);
+  await misconfigure(sandbox, BLOCKING_MISCONFIGURATIONS);
+  await see(BLOCKING_MISCONFIGURATIONS);
+});
+
+test("--fix, after asking; what is muted or in a baseline is not told again", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  const options = ["options:ic-route-denylist=10.0.0.0/8", "options:ic-route-blacklist=11.0.0.0/8"];
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", ...options], "az1");
+  const problems = async (...args: string[]) => {
+    const output = parseJsonOutput((await doctor(sandbox, "--json", ...args)).stdout);
+    if (typeof output !== "object" || output === null || !("problems" in output))
+      throw new Error("no output");
+    return JSON.stringify(output.problems).match(/IC0\d+(?=","name")/g) ?? [];
+  };
+  expect(await problems()).toEqual(["IC0204", "IC0505", "IC0303"]);
+
+  const unasked = await doctor(sandbox, "--fix", "--check=IC0505");
+  expect(unasked).toMatchObject({ status: 1, stderr: expect.stringContaining("see --yes") });
+  expect(await problems()).toContain("IC0505");
+  const fixed = await doctor(sandbox, "--fix", "--yes", "--check=IC0505");
+  expect([fixed.stderr, fixed.status]).toEqual(["", 0]);
+  expect(fixed.stdout).toContain("$ ovn-nbctl remove NB_Global . options ic-route-blacklist\n");
+  expect(fixed.stdout).toContain("Nothing found.");
+
+  const baseline = join(createTempDirectory(), "before.json");
+  writeFileSync(baseline, (await doctor(sandbox, "--json")).stdout);
+  const mute = (...args: string[]) =>
+    runProgram([...OVN_IC_COMMAND, "doctor", ...args], { ...process.env, ...sandbox.env });
+  expect(await mute("mute", "switch-unused=ts1", "--for=2h")).toMatchObject({ status: 0, stderr: "" });
+  expect(await problems()).toEqual(["IC0204"]);
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  expect(await problems()).toEqual(["IC0204", "IC0303"]);
+  expect(await problems("--baseline", baseline)).toEqual(["IC0303"]);
+  expect(await mute("unmute", "IC0303=ts1")).toMatchObject({ status: 0, stderr: "" });
+  expect(await problems()).toEqual(["IC0204", "IC0303", "IC0303"]);
+  expect(await mute("mute", "IC0801")).toMatchObject({
+    status: 1,
+    stderr: "ovn-ic doctor mute: there is nothing to mute: IC0801 is not found now\n",
+  });
+});
+
+test("a check's page needs no database; a check that there isn't is an error", async () => {
+  const run = (...args: string[]) =>
+    runProgram([...OVN_IC_COMMAND, "doctor", ...args], { PATH: process.env["PATH"] });
+  const page = await run("--explain", "gateway-missing");
+  expect(page).toMatchObject({ status: 0, stderr: "" });
+  expect(page.stdout).toMatch(/^# IC0101 gateway-missing\n\nA zone has no interconnection gateway/);
+  const none = await run("--check", "IC9999");
+  expect(none).toMatchObject({ status: 1, stdout: "" });
+  expect(none.stderr).toMatch(/there is no check IC9999: name a code \(IC0101\), a name/);
+});
+
+test("--if tells what a command would cause, and runs nothing", async () => {
+  const sandbox = await startTwoSyncedZones();
+  await sandbox.run("ovn-nbctl", ["ls-add", "vpc1"], "az1");
+  const judge = (...args: string[]) =>
+    runProgram([...OVN_IC_COMMAND, "doctor", "--fail-on=warning", ...args], {
+      ...process.env,
+      ...sandbox.env,
+    });
+  const clash = await judge("--check=switch-name-taken", "--if", "ts-add ts2 -- ts-add vpc1");
+  expect(clash).toMatchObject({ status: 2, stderr: "" });
+  expect(clash.stdout).toContain("two logical switches are called vpc1");
+  expect(await judge("--check=switch-name-taken", "--if", "ts-add ts2")).toMatchObject({ status: 0 });
+  expect(await judge("--if", "ts-add")).toMatchObject({ status: 1, stdout: "" });
+  expect(await sandbox.run("ovn-ic-nbctl", ["ts-list"])).toMatch(/^\S+ \(ts1\)\n$/);
+});

@@ -1,0 +1,229 @@
+// Commands that are killed at any time, and then run again: all ends as if nobody had killed them.
+//
+// OVSDB_TEST_KILLS says how often each is killed; with more than a few, a table at the end tells how it went.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import { afterAll, expect, test } from "vitest";
+import type { Sandbox } from "#sandbox/index";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { DatabaseClients } from "#test/harness/databases/database-clients";
+import { getSandboxRemotes } from "#test/harness/databases/names";
+import { normalizeContents } from "#test/harness/databases/normalize";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { createRandom, SEED } from "#test/harness/random";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { HOUR_MS } from "#test/harness/wait";
+import { settle, startTwoSyncedZones, startTwoZones, syncOnce } from "#test/harness/zones/zones";
+
+const KILLS = Number(process.env.OVSDB_TEST_KILLS ?? 2);
+const random = createRandom(SEED);
+
+const table: {
+  readonly command: string;
+  /** Times that it was killed before it ended by itself. */
+  killed: number;
+  /** Times that it had written something by then, and was run again. */
+  halfway: number;
+  /** Times that the end was another one than if nobody had killed it. */
+  lost: number;
+}[] = [];
+afterAll(() => {
+  if (KILLS > 2) console.table(table);
+});
+
+interface InterruptionCase {
+  readonly sandbox: Sandbox;
+  readonly args: readonly string[];
+  /** Makes all as it was before. */
+  readonly undo: () => Promise<unknown>;
+  /** Waits until controllers have done what there was for them. */
+  readonly settled?: () => Promise<void>;
+}
+
+/** Kills a command at some time of its run, again and again, and compares the ends. */
+async function killAndRerun({
+  sandbox,
+  args,
+  undo,
+  settled = async () => {},
+}: InterruptionCase): Promise<void> {
+  const env = { ...process.env, ...sandbox.env };
+  const databases = new DatabaseClients(getSandboxRemotes(sandbox));
+  const rows = async () => normalizeContents(await databases.dumpContents());
+  const finish = async () => {
+    expect(await runProgram([...OVN_IC_COMMAND, ...args], env)).toMatchObject({ status: 0 });
+    await settled();
+    return rows();
+  };
+  const row = { command: args.slice(0, 2).join(" "), killed: 0, halfway: 0, lost: 0 };
+  table.push(row);
+  const before = await rows();
+  const began = performance.now();
+  const undisturbed = await finish();
+  const duration = performance.now() - began;
+  expect(undisturbed).not.toEqual(before);
+  const finishAgain = async () => {
+    const end = await finish();
+    if (!isDeepStrictEqual(end, undisturbed)) row.lost++;
+    expect(end).toEqual(undisturbed);
+  };
+  await undo();
+  await settled();
+  while (row.killed < KILLS) {
+    const [program = "", ...words] = [...OVN_IC_COMMAND, ...args];
+    const child = spawn(program, words, { env, stdio: "ignore" });
+    const ended = once(child, "exit");
+    // Not a wait for something: this is when the fault strikes.
+    await delay(random() * duration);
+    child.kill("SIGKILL");
+    const [, signal] = await ended;
+    if (signal === "SIGKILL") row.killed++;
+    await settled();
+    // Where nothing was written, all is as before.
+    if (isDeepStrictEqual(await rows(), before)) continue;
+    row.halfway++;
+    await finishAgain();
+    await undo();
+    await settled();
+  }
+  await finishAgain();
+  await databases.close();
+}
+
+test(
+  "az drain",
+  async () => {
+    const { sandbox, settled, nbctl } = await startTwoZones();
+    const undo = () =>
+      nbctl(
+        "az2",
+        ...joinCtlCommands(
+          "remove NB_Global . options ovn-ic-drained",
+          "set NB_Global . options:ic-route-adv=true",
+        ),
+      );
+    await killAndRerun({ sandbox, settled, undo, args: ["az", "drain", "az2", "--yes"] });
+  },
+  HOUR_MS,
+);
+
+test(
+  "az rename",
+  async () => {
+    const { sandbox, settled, nbctl } = await startTwoZones();
+    const undo = () => nbctl("az2", "set", "NB_Global", ".", "name=az2");
+    await killAndRerun({ sandbox, settled, undo, args: ["az", "rename", "az2", "new name", "--yes"] });
+  },
+  HOUR_MS,
+);
+
+test(
+  "az decommission",
+  async () => {
+    const { sandbox, az1, az2 } = await startTwoZones();
+    await az2.close();
+    const settled = () => settle(sandbox, az1);
+    const undo = () => syncOnce(sandbox, "az2");
+    await killAndRerun({ sandbox, settled, undo, args: ["az", "decommission", "az2", "--force", "--yes"] });
+  },
+  HOUR_MS,
+);
+
+test(
+  "az adopt",
+  async () => {
+    const { sandbox, az1, az2, nbctl } = await startTwoZones();
+    await az2.close();
+    await nbctl("az2", "set", "NB_Global", ".", "name=rome");
+    const sbctl = (...lines: string[]) => sandbox.run("ovn-ic-sbctl", joinCtlCommands(...lines));
+    // It has registered anew already, beside what it had before.
+    const register = "create Availability_Zone name=rome";
+    await sbctl(register);
+    const settled = () => settle(sandbox, az1);
+    const undo = () => sbctl("set Availability_Zone rome name=az2", register);
+    await killAndRerun({ sandbox, settled, undo, args: ["az", "adopt", "az2", "rome", "--force", "--yes"] });
+  },
+  HOUR_MS,
+);
+
+test(
+  "attach",
+  async () => {
+    const { sandbox, settled, nbctl } = await startTwoZones();
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+    await settled();
+    const undo = async () => {
+      await nbctl(
+        "az1",
+        ...joinCtlCommands("--if-exists lrp-del lrp-lr1-ts2", "--if-exists lsp-del lsp-ts2-lr1"),
+      );
+      await sandbox.run("ovn-ic-nbctl", ["clear", "Transit_Switch", "ts2", "external_ids"]);
+    };
+    await killAndRerun({ sandbox, settled, undo, args: ["attach", "az1/lr1", "ts2", "--yes"] });
+  },
+  HOUR_MS,
+);
+
+test(
+  "detach",
+  async () => {
+    const { sandbox, settled } = await startTwoZones();
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+    const env = { ...process.env, ...sandbox.env };
+    const undo = () => runProgram([...OVN_IC_COMMAND, "attach", "az1/lr1", "ts2", "--yes"], env);
+    await undo();
+    await settled();
+    await killAndRerun({ sandbox, settled, undo, args: ["detach", "az1/lr1", "ts2", "--yes"] });
+  },
+  HOUR_MS,
+);
+
+const MANIFEST = `version: 1
+transit_switches: { ts2: , ts3: { other_config: { subnet: 169.254.3.0/24 } } }
+zones:
+  az1: { routers: { lr1: { transit_switches: { ts2: { networks: [169.254.2.1/24] } } } } }
+  az2: { routers: { lr1: { transit_switches: { ts2: { networks: [169.254.2.2/24], switch_port: two } } } } }
+`;
+
+test(
+  "apply",
+  async () => {
+    const { sandbox, settled, nbctl } = await startTwoZones();
+    const file = join(createTempDirectory(), "ic.yaml");
+    writeFileSync(file, MANIFEST);
+    const undo = async () => {
+      await nbctl("az1", "--if-exists", "lrp-del", "lrp-lr1-ts2");
+      await nbctl("az2", "--if-exists", "lrp-del", "lrp-lr1-ts2");
+      await sandbox.run("ovn-ic-nbctl", joinCtlCommands("--if-exists ts-del ts2", "--if-exists ts-del ts3"));
+    };
+    await killAndRerun({ sandbox, settled, undo, args: ["apply", file, "--yes"] });
+  },
+  HOUR_MS,
+);
+
+test(
+  "snapshot restore",
+  async () => {
+    const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
+    const file = join(createTempDirectory(), "a.snap");
+    const env = { ...process.env, ...sandbox.env };
+    expect(await runProgram([...OVN_IC_COMMAND, "snapshot", "save", file], env)).toMatchObject({ status: 0 });
+    const databases = new DatabaseClients(getSandboxRemotes(sandbox));
+    const undo = async () => {
+      const empty = (table: string) => ({ op: "delete", table, where: [] });
+      await databases.transact("ic.nb", [empty("Transit_Switch")]);
+      const tables = ["Gateway", "Port_Binding", "Route", "Datapath_Binding", "Availability_Zone"];
+      await databases.transact("ic.sb", tables.map(empty));
+    };
+    const whole = normalizeContents(await databases.dumpContents());
+    await undo();
+    await killAndRerun({ sandbox, undo, args: ["snapshot", "restore", file, "--yes"] });
+    expect(normalizeContents(await databases.dumpContents())).toEqual(whole);
+    await databases.close();
+  },
+  HOUR_MS,
+);

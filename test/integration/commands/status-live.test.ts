@@ -1,0 +1,103 @@
+// What `ovn-ic status` asks and shows while things go on: --probe, --watch, a terminal.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { openSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as delay } from "node:timers/promises";
+import { expect, onTestFinished, test } from "vitest";
+import { programShellCommand } from "#test/harness/programs/built-programs";
+import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { waitUntil } from "#test/harness/wait";
+import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
+
+test("--probe asks each controller: one that runs answers, one that doesn't is named", async () => {
+  const { sandbox, az2 } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  await az2.close();
+  const args = ["status", "--probe", "--timeout=1", "-v"];
+  const { stdout, stderr, status } = await runProgram([...OVN_IC_COMMAND, ...args], {
+    ...process.env,
+    ...sandbox.env,
+  });
+  expect([stderr, status]).toEqual(["", 2]);
+  expect(stdout).toMatch(/^az1 .*\n.*\n {6}controller +ok +answered within \d+ ms$/m);
+  expect(stdout).toMatch(/^az2 .*\n.*\n {6}controller +FAILED +its controller did not answer in time/m);
+});
+
+test("whether a controller runs can't be told without sequence numbers, and that is what is said", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const controller = await sandbox.startController("az1", "c");
+  const run = async (...args: string[]) => {
+    const { stdout, stderr } = await runProgram([...OVN_IC_COMMAND, ...args], {
+      ...process.env,
+      ...sandbox.env,
+    });
+    expect(stderr).toBe("");
+    return stdout;
+  };
+  const before = await run("status", "-v");
+  expect(before).toContain(
+    "Whether controllers run can't be told: databases of OVN before 24.03 don't show it.",
+  );
+  await controller.stop();
+  expect(await run("status", "-v")).toBe(before);
+  const found = await run("doctor", "--check=IC0205");
+  expect(found).toMatch(/^Nothing found, but not everything could be told\.\n/);
+  expect(found).toContain("IC0205: whether controllers run can't be told");
+});
+
+test("--watch prints again what has changed, until it is told to end", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const env = { ...process.env, ...sandbox.env };
+  const [file = "", ...args] = [...OVN_IC_COMMAND, "status", "--watch"];
+  const watching = spawn(file, args, { env, stdio: ["ignore", "pipe", "inherit"] });
+  onTestFinished(() => void watching.kill("SIGKILL"));
+  const ended = once(watching, "exit");
+  const lines = createInterface(watching.stdout);
+  for await (const line of lines) {
+    if (line === "0 transit switches, 0 transit routers.")
+      await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+    if (line === "1 transit switch, 0 transit routers.") break;
+  }
+  watching.kill("SIGINT");
+  expect(await ended).toEqual([0, null]);
+});
+
+test("--watch goes on into a file, and ends at once though a server doesn't answer", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const env = { ...process.env, ...sandbox.env };
+  const file = join(sandbox.dir, "watched");
+  const [program = "", ...args] = [...OVN_IC_COMMAND, "status", "--watch"];
+  const watching = spawn(program, args, { env, stdio: ["ignore", openSync(file, "w"), "inherit"] });
+  onTestFinished(() => void watching.kill("SIGKILL"));
+  const ended = once(watching, "exit");
+  const says = (text: string) => waitUntil(async () => readFileSync(file, "utf8").includes(text), text);
+  await says("0 transit switches");
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  await says("1 transit switch,");
+  const server = sandbox.processes.get("ic-sb");
+  server?.kill("SIGSTOP");
+  onTestFinished(() => void server?.kill("SIGCONT"));
+  // Now it looks again, and waits for an answer.
+  await delay(2500);
+  watching.kill("SIGINT");
+  expect(await ended).toEqual([0, null]);
+}, 20_000);
+
+test("a terminal gets colours, and nothing of what somebody has put into a name", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", 'name="a\\u001b[2Jz"']);
+  const { stdout } = await runProgram(
+    ["script", "-qec", `${programShellCommand("ovn-ic")} status`, "/dev/null"],
+    {
+      ...process.env,
+      ...sandbox.env,
+      TERM: "xterm",
+      NO_COLOR: "",
+    },
+  );
+  expect(stdout).toContain("\u001b[1mNext, in a\\x1b[2Jz: ovs-vsctl set");
+  expect(stdout).toContain("a\\x1b[2Jz");
+  expect(stdout).not.toContain("\u001b[2J");
+});

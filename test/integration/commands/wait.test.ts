@@ -1,0 +1,138 @@
+// `ovn-ic wait`: it ends when what is waited for is there, and says what is missing until then.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { expect, onTestFinished, test } from "vitest";
+import type { Sandbox } from "#sandbox/index";
+import { parseJsonOutput } from "#test/harness/json-output";
+import type { ProgramResult } from "#test/harness/programs/ic-daemon";
+import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
+
+const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
+
+test("what is there already: at once; what is not: named, status 4", async () => {
+  const sandbox = await startTwoSyncedZones();
+  await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az1", "gateway=gw1"]);
+  const there = await ovnIc(
+    sandbox,
+    ...["wait", "--all", "az1", "--route", "10.0.2.0/24@az1/lr1", "--port", "ts1-az1", "--gone=az9"],
+  );
+  expect(there).toMatchObject({ status: 0, stderr: "" });
+  expect(there.stdout).toMatch(/^Reached after \d\.\d s:\n {2}zone az1 is registered, .*\n {2}zone az2 /);
+  const [json, late] = await Promise.all([
+    ovnIc(sandbox, "wait", "az1", "--gone=az2", "--timeout=0.5", "--json"),
+    ovnIc(sandbox, "wait", "az9", "--gone=az2", "--route=10.9.9.0/24@az2", "--timeout=0.5"),
+  ]);
+  expect(parseJsonOutput(json.stdout)).toMatchObject({
+    met: false,
+    goals: [{ state: "reached" }, { name: "az2 gone", state: "missing" }],
+  });
+  expect(late.status).toBe(4);
+  expect(late.stdout).toMatch(/^Not reached after \d\.\d s\.\n$/);
+  // Once each.
+  expect(late.stderr.trimEnd().split("\n").sort()).toEqual([
+    "ovn-ic wait: no route to 10.9.9.0/24 in zone az2",
+    "ovn-ic wait: zone az2 is still there",
+    "ovn-ic wait: zone az9 is not registered",
+  ]);
+  expect(await ovnIc(sandbox, "wait", "--any", "az9", "az1")).toMatchObject({ status: 0 });
+});
+
+test("a port of a transit router never has a gateway in the interconnection database: its zone has made it", async () => {
+  const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
+  const wait = () => ovnIc(sandbox, "wait", "--port=ts1-az1", "--timeout=1");
+  expect(await wait()).toMatchObject({ status: 4 });
+  await ovnIc(sandbox, "sbctl", "set", "Port_Binding", "ts1-az1", "type=transit-router-port");
+  expect(await wait()).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining("port ts1-az1 of a transit router"),
+  });
+});
+
+test("it ends as soon as the route comes, which is said to be missing until then", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const waiting = ovnIc(sandbox, "wait", "--route=172.16.0.0/16@az2/lr1", "--timeout=60");
+  await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"], "az2");
+  expect(await waiting).toMatchObject({
+    status: 0,
+    stdout: expect.stringMatching(/^Reached after .*\n {2}router lr1 of zone az2 has 172\.16\.0\.0\/16\n$/),
+  });
+});
+
+test("a route that a filter keeps back is not waited for: status 5, and the option is named", async () => {
+  const sandbox = await startTwoSyncedZones();
+  await sandbox.run(
+    "ovn-nbctl",
+    ["set", "Logical_Router", "lr1", "options:ic-route-deny-learn=10.0.0.0/8"],
+    "az1",
+  );
+  await sandbox.run("ovn-nbctl", ["lr-route-del", "lr1"], "az1");
+  const { status, stderr } = await ovnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", "--timeout=60");
+  expect(status).toBe(5);
+  expect(stderr).toContain(
+    "10.0.2.0/24@az1 will not come, as it is set: deny-list (Logical_Router lr1 ic-route-deny-learn=10.0.0.0/8)\n",
+  );
+});
+
+test("nor one that is kept back only after a while", async () => {
+  const sandbox = await startTwoSyncedZones();
+  await sandbox.run("ovn-nbctl", ["lr-route-del", "lr1"], "az1");
+  const wait = (seconds: number) => ovnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", `--timeout=${seconds}`);
+  const waiting = wait(0);
+  expect(await wait(2)).toMatchObject({ status: 4 });
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-route-denylist=10.0.0.0/8"], "az1");
+  expect(await waiting).toMatchObject({ status: 5, stderr: expect.stringContaining("ic-route-denylist") });
+});
+
+test("a database that can't be read is named, and no verdict", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await sandbox.processes.get("ic-sb")?.stop();
+  const result = await ovnIc(sandbox, "wait", "az1", "--timeout=1.5");
+  expect(result.status).toBe(1);
+  expect(result.stderr).toMatch(/^ovn-ic wait: OVN_IC_Southbound: .*\n/m);
+  const soon = await ovnIc(sandbox, "wait", "az1", "--timeout=0.3");
+  expect(soon.stderr).toMatch(/^ovn-ic wait: OVN_IC_Southbound: .*\n$/);
+  const all = await ovnIc(sandbox, "wait", "--all", "--timeout=0.5");
+  expect(all).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^ovn-ic wait: --all: OVN_IC_South/),
+  });
+});
+
+test.each<[what: string, args: string[], said: RegExp]>([
+  ["nothing", [], /nothing to wait for: name a zone, or use --all/],
+  ["a route of no zone", ["--route=10.0.0.0/8"], /--route 10\.0\.0\.0\/8: it is PREFIX@ZONE/],
+  [
+    "a route of a zone that nobody knows",
+    ["--route=10.0.0.0/8@az9"],
+    /nobody said where .* zone az9 are: --az az9,nb=/,
+  ],
+  ["a route to what is no network", ["--route=ten@az1"], /--route ten@az1: ten is no address or prefix/],
+  ["--except a zone that there isn't", ["--all", "--except=az9"], /--except az9: there is no such zone/],
+  ["--except without --all", ["--except=az1"], /--except leaves a zone out of --all/],
+])("%s: an error, status 1", async (_, args, output) => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const result = await ovnIc(sandbox, "wait", ...args);
+  expect(result).toMatchObject({ status: 1, stdout: "" });
+  expect(result.stderr).toMatch(output);
+});
+
+test("reached is the end, also while it still asks a server that doesn't answer why a route didn't come", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const [nb, sb] = [sandbox.processes.get("az2/nb"), sandbox.processes.get("az2/sb")];
+  for (const server of [nb, sb]) server?.kill("SIGSTOP");
+  const [file = "", ...args] = [...OVN_IC_COMMAND, "wait", "--route=10.0.1.0/24@az2", "--timeout=600"];
+  const env = { ...process.env, ...sandbox.env };
+  const waiting = spawn(file, args, { env, stdio: ["ignore", "ignore", "pipe"] });
+  onTestFinished(() => {
+    waiting.kill("SIGKILL");
+    sb?.kill("SIGCONT");
+  });
+  const ended = once(waiting, "exit");
+  // It is said when that question has begun.
+  await once(waiting.stderr, "data");
+  nb?.kill("SIGCONT");
+  expect(await ended).toEqual([0, null]);
+});

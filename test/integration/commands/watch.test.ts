@@ -1,0 +1,118 @@
+// `ovn-ic watch`, and what it has recorded, on real servers: what changes is told with its cause.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { expect, onTestFinished, test } from "vitest";
+import type { Sandbox } from "#sandbox/index";
+import { parseJsonOutput } from "#test/harness/json-output";
+import type { ProgramResult } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { waitUntil } from "#test/harness/wait";
+import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
+
+/** `ovn-ic watch` in the background, and its lines without the time. */
+async function startWatch(sandbox: Sandbox, ...args: string[]) {
+  const [program = "", ...words] = [...OVN_IC_COMMAND, "watch", ...args];
+  const env = { ...process.env, ...sandbox.env };
+  const child = spawn(program, words, { env, stdio: ["ignore", "pipe", "pipe"] });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const lines: string[] = [];
+  createInterface(child.stdout).on("line", (line) => lines.push(line.replace(/^\d\d:\d\d:\d\d /, "")));
+  const ended = once(child, "exit");
+  const [first] = await once(createInterface(child.stderr), "line");
+  expect(first).toMatch(/^ovn-ic watch: following \d databases$/);
+  const says = (...texts: string[]) =>
+    waitUntil(
+      () => texts.every((text) => lines.includes(text)),
+      `${texts.join("\n")}\nin ${lines.join("\n")}`,
+    );
+  const end = async () => {
+    child.kill("SIGINT");
+    expect(await ended).toEqual([0, null]);
+  };
+  return { lines, says, end };
+}
+
+const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
+  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
+
+const WITHDRAWN = [
+  "az2: option lr1 ic-route-deny-adv (10.0.0.0/8) is set",
+  "az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 is withdrawn: deny-list (Logical_Router lr1 ic-route-deny-adv=10.0.0.0/8)",
+  "az1: route 10.0.2.1/24 via 169.254.100.2 in lr1 is learned no more: withdrawn",
+];
+
+test("a filter is set: what follows is told with its cause, and again from the recording", async () => {
+  const { sandbox, nbctl, settled } = await startTwoZones();
+  const file = join(createTempDirectory(), "rec");
+  writeFileSync(file, "what was there before");
+  const { lines, says, end } = await startWatch(sandbox, "--record", file);
+  expect(readFileSync(`${file}.1`, "utf8")).toBe("what was there before");
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+  await nbctl("az2", "set", "Logical_Router", "lr1", "options:ic-route-deny-adv=10.0.0.0/8");
+  await says(...WITHDRAWN);
+  await settled();
+  const live = await ovnIc(sandbox, "route", "list", "--json");
+  await end();
+  const replayed = await ovnIc(sandbox, "replay", file);
+  expect(replayed).toMatchObject({ stderr: "", status: 0 });
+  expect(replayed.stdout.replaceAll(/^\d\d:\d\d:\d\d /gm, "").split("\n")).toEqual([...lines, ""]);
+  // What was recorded is what there is.
+  expect(await ovnIc(sandbox, "route", "list", "--json", "--from", file)).toEqual(live);
+  const events = (await ovnIc(sandbox, "replay", file, "--json", "--kind=advertised-route")).stdout;
+  expect(events.trimEnd().split("\n").map(parseJsonOutput)).toMatchObject([
+    { kind: "advertised route", zone: "az2", change: "removed", cause: { reason: "deny-list" } },
+  ]);
+  const at = JSON.parse(events).at;
+  const before = new Date(Date.parse(at) - 1).toISOString();
+  const diff = await ovnIc(sandbox, "snapshot", "diff", `${file}@${before}`, `${file}@${at}`);
+  expect(diff.stdout).toContain("az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 is withdrawn\n");
+});
+
+test("a recording that was cut off tells what was written whole; at any place", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  const file = join(createTempDirectory(), "rec");
+  const { says, end } = await startWatch(sandbox, "--record", file);
+  const sizes = [statSync(file).size];
+  for (const name of ["ts1", "ts2"]) {
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", name]);
+    await says(`transit switch ${name} was added`);
+    await waitUntil(() => statSync(file).size > (sizes.at(-1) ?? 0), "it is written");
+    sizes.push(statSync(file).size);
+  }
+  await end();
+  const whole = readFileSync(file);
+  const cut = join(createTempDirectory(), "cut");
+  for (const [i, size] of sizes.entries()) {
+    for (const [length, count] of [
+      [size, i],
+      [size + 5, i],
+    ] as const) {
+      writeFileSync(cut, whole.subarray(0, length));
+      const { stdout, stderr, status } = await ovnIc(sandbox, "replay", cut);
+      expect([stdout.split("\n").length - 1, stderr, status], `${length} bytes`).toEqual([count, "", 0]);
+    }
+  }
+});
+
+test("a database goes away and comes back: that is told, and only what has changed meanwhile", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  const { lines, says, end } = await startWatch(sandbox, "--zone=!az7");
+  const server = sandbox.processes.get("ic-nb");
+  if (server === undefined) throw new Error("no such server");
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await says("transit switch ts2 was added");
+  await server.stop();
+  await waitUntil(
+    () => lines.some((line) => line.startsWith("database OVN_IC_Northbound can't be read: ")),
+    "away",
+  );
+  await server.start();
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts3"]);
+  await says("database OVN_IC_Northbound can be read again", "transit switch ts3 was added");
+  expect(lines).toHaveLength(4);
+  await end();
+});

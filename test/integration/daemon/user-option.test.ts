@@ -1,0 +1,164 @@
+// `--user`, and files in directories of that user, who may put there whatever leads elsewhere: root follows
+// nothing and gives nothing away.
+
+import { execFileSync } from "node:child_process";
+import {
+  chmodSync,
+  chownSync,
+  lchownSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import {
+  buildDaemonEnv,
+  createTempDirectory,
+  DetachedDaemon,
+  OVN_IC_COMMAND,
+  runProgram,
+} from "#test/harness/programs/ic-daemon";
+import { isAlive } from "#test/harness/programs/process";
+import { waitUntil } from "#test/harness/wait";
+
+const NOBODY_UID = 65_534;
+
+/** A directory of another user, and beside it a file and a directory of root's. */
+function makeDirectories() {
+  const whole = createTempDirectory();
+  chmodSync(whole, 0o755);
+  const theirs = join(whole, "theirs");
+  mkdirSync(theirs);
+  chownSync(theirs, NOBODY_UID, NOBODY_UID);
+  const roots = join(whole, "roots");
+  mkdirSync(roots);
+  const file = join(roots, "file");
+  writeFileSync(file, "root's\n", { mode: 0o600 });
+  return { theirs, roots, file };
+}
+
+const UNSAFE_FILE_CASES: readonly [
+  what: string,
+  make: (path: string, of: ReturnType<typeof makeDirectories>) => void,
+  why: string,
+][] = [
+  [
+    "a link",
+    (path, { file }) => {
+      symlinkSync(file, path);
+      lchownSync(path, NOBODY_UID, NOBODY_UID);
+    },
+    "it is a link: with --user, name the file itself",
+  ],
+  [
+    "a second name",
+    (path, { file }) => linkSync(file, path),
+    "with --user, it must be a regular file without other names",
+  ],
+  [
+    "a FIFO",
+    (path) => {
+      execFileSync("mkfifo", [path]);
+      chownSync(path, NOBODY_UID, NOBODY_UID);
+    },
+    "with --user, it must be a regular file without other names",
+  ],
+];
+
+test.each(UNSAFE_FILE_CASES)(
+  "--log-file that is %s: neither written nor given away",
+  async (_, make, why) => {
+    const of = makeDirectories();
+    const log = join(of.theirs, "x.log");
+    make(log, of);
+    for (const form of [[], ["--detach"]]) {
+      const words = [...OVN_IC_COMMAND, ...form, "--user=nobody", `--log-file=${log}`];
+      const { stderr, status } = await runProgram(words, buildDaemonEnv(of.theirs));
+      expect(status).toBe(1);
+      expect(stderr).toContain(`vlog|WARN|failed to open ${log} for logging: ${why}\n`);
+    }
+    expect(readFileSync(of.file, "utf8")).toBe("root's\n");
+    expect(statSync(of.file).uid).toBe(0);
+  },
+);
+
+test("--log-file below a link to a directory: only one that root made is followed", async () => {
+  const { theirs, roots } = makeDirectories();
+  const link = join(theirs, "logs");
+  symlinkSync(roots, link);
+  lchownSync(link, NOBODY_UID, NOBODY_UID);
+  const log = join(link, "x.log");
+  const words = [...OVN_IC_COMMAND, "--detach", "--user=nobody", `--log-file=${log}`];
+  expect(await runProgram(words, buildDaemonEnv(theirs))).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining(
+      `failed to open ${log} for logging: logs on the way there is a link of another user: with --user, name the directory itself`,
+    ),
+  });
+  expect(lstatSync(join(roots, "x.log"), { throwIfNoEntry: false })).toBeUndefined();
+
+  // As /var/log may be one.
+  lchownSync(link, 0, 0);
+  const under = [...OVN_IC_COMMAND, "--user=nobody", `--log-file=${log}`, "--unixctl=/nix/x.ctl"];
+  expect(await runProgram(under, buildDaemonEnv(theirs))).toMatchObject({ status: 1 });
+  expect(statSync(join(roots, "x.log"))).toMatchObject({ uid: NOBODY_UID, nlink: 1 });
+});
+
+test("a monitor, which stays root, doesn't follow a link either that comes in the log's place", async () => {
+  const { theirs, file } = makeDirectories();
+  const args = ["-vconsole:off", "--user=nobody", "--monitor"];
+  const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args, directory: theirs });
+  const { pid } = daemon;
+  const monitor = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
+  const log = join(theirs, "ovn-ic.log");
+  execFileSync("ln", ["-sfn", file, log]);
+  lchownSync(log, NOBODY_UID, NOBODY_UID);
+  process.kill(pid, "SIGSEGV");
+  // The default log file is a convenience, without which it runs.
+  await waitUntil(() => daemon.pid !== pid && isAlive(daemon.pid), "there is another");
+  await waitUntil(async () => (await daemon.appctl("status")).status === 0, "it answers");
+  expect(readFileSync(file, "utf8")).toBe("root's\n");
+  expect(statSync(file).uid).toBe(0);
+  await daemon.stop();
+  await waitUntil(() => !isAlive(monitor), "the monitor has ended too");
+});
+
+test("a pidfile's place that holds a link or a FIFO is left as it is", async () => {
+  const { theirs, file } = makeDirectories();
+  const pidfile = join(theirs, "x.pid");
+  for (const make of [() => symlinkSync(file, pidfile), () => execFileSync("mkfifo", [pidfile])]) {
+    make();
+    const { ino } = lstatSync(pidfile);
+    const words = [...OVN_IC_COMMAND, "--detach", `--pidfile=${pidfile}`, "-vconsole:off"];
+    expect(await runProgram(words, buildDaemonEnv(theirs))).toEqual({
+      stdout: "",
+      status: 1,
+      stderr: `ovn-ic: ${pidfile}: what is there is no pidfile, but a link or the like: remove it, or name another\n`,
+    });
+    expect(lstatSync(pidfile).ino).toBe(ino);
+    execFileSync("rm", [pidfile]);
+  }
+  expect(readFileSync(file, "utf8")).toBe("root's\n");
+});
+
+test("a control socket's place that holds something else is left as it is", async () => {
+  const { theirs, file } = makeDirectories();
+  const socket = join(theirs, "x.ctl");
+  for (const target of [file, join(theirs, "nothing")]) {
+    symlinkSync(target, socket);
+    const words = [...OVN_IC_COMMAND, "--detach", `--unixctl=${socket}`, "-vconsole:off"];
+    expect(await runProgram(words, buildDaemonEnv(theirs))).toEqual({
+      stdout: "",
+      status: 1,
+      stderr: `ovn-ic: ${socket}: could not initialize control socket (what is there is no socket: remove it, or name another)\n`,
+    });
+    expect(lstatSync(socket).isSymbolicLink()).toBe(true);
+    execFileSync("rm", [socket]);
+  }
+  expect(readFileSync(file, "utf8")).toBe("root's\n");
+});

@@ -1,0 +1,55 @@
+/** A reader takes longer from one block of a page to the next than controllers do. A test has to wait. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { DatabaseEndpoint } from "#commands/shared/databases/config-file";
+import { resolveFleetEndpoints } from "#commands/shared/databases/endpoints";
+import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
+import { dumpDatabase, FleetState } from "#core/insight";
+import type { DatabaseName } from "#core/model/index";
+import { readSandboxLayout } from "#sandbox/directory";
+import { DatabaseClients } from "#test/harness/databases/database-clients";
+import { expectEventually } from "#test/harness/wait";
+
+/** What `doctor` says of a controller that is yet to write or to delete something. */
+const PENDING_WORK_CHECKS = DOCTOR_CHECKS.filter(({ name }) =>
+  /-(out-of-date|not-registered|stale)$/.test(name),
+);
+
+/**
+ * Waits until each northd of a sandbox, and each controller that runs, has nothing left to do.
+ *
+ * @param config says where the shared databases are: a page may have moved them.
+ * @throws AssertionError with what stays undone
+ */
+export async function waitForControllers(sandbox: string, config: string): Promise<void> {
+  const { azs } = readSandboxLayout(sandbox);
+  const { icNb, icSb } = resolveFleetEndpoints({ config }, {});
+  const read = (database: DatabaseName, { remotes, tls }: DatabaseEndpoint) =>
+    dumpDatabase(database, remotes, { tls });
+  const undone = async (): Promise<string[]> => {
+    const controlled = azs.filter(({ dir }) => existsSync(join(dir, "ovn-ic.pid")));
+    const zones = await Promise.all(
+      controlled.map(async ({ name, nb, sb }) => ({
+        name,
+        nb: await dumpDatabase("nb", nb),
+        sb: await dumpDatabase("sb", sb),
+      })),
+    );
+    const deployment = new FleetState({
+      icNb: await read("icNb", icNb),
+      icSb: await read("icSb", icSb),
+      zones,
+    });
+    return runChecks(deployment, PENDING_WORK_CHECKS).problems.map(({ text }) => text);
+  };
+  const databases = new DatabaseClients(new Map(azs.map(({ name, nb }) => [`${name}.nb`, nb])));
+  try {
+    // What is typed goes through the northd of its own zone, and then through those of the others.
+    for (let round = 0; round < 2; round++) {
+      await databases.waitForNorthd(azs.map(({ name }) => name));
+      await expectEventually(undone, []);
+    }
+  } finally {
+    await databases.close();
+  }
+}

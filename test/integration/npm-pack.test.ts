@@ -1,0 +1,191 @@
+// The tarballs that `npm pack` makes of a fresh checkout, installed elsewhere without a registry.
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { startSandbox } from "#sandbox/index";
+import { copyCheckout } from "../harness/programs/checkout.ts";
+
+const run = promisify(execFile);
+const repository = join(import.meta.dirname, "../..");
+const manifest: { version: string; bin: Record<string, string> } = JSON.parse(
+  readFileSync(join(repository, "package.json"), "utf8"),
+);
+const PACK_TIMEOUT_MS = 120_000;
+
+let directory = "";
+let checkout = "";
+beforeAll(() => {
+  directory = mkdtempSync(join(tmpdir(), "pack-"));
+  checkout = join(directory, "checkout");
+  copyCheckout(checkout);
+});
+afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+interface PackedTarball {
+  readonly tarball: string;
+  readonly files: string[];
+  /** Bytes of the tarball. */
+  readonly size: number;
+}
+
+const packages = new Map<string, Promise<PackedTarball>>();
+
+/** Packs one package of the checkout as its author would: the path of the tarball, and the files in it. */
+function pack(path: string): Promise<PackedTarball> {
+  const before = packages.get(path) ?? packUncached(path);
+  packages.set(path, before);
+  return before;
+}
+
+async function packUncached(path: string): Promise<PackedTarball> {
+  const { stdout } = await run("npm", ["pack", "--json", "--pack-destination", directory], {
+    cwd: join(checkout, path),
+  });
+  // npm prints what the prepack script prints, too, before its JSON.
+  const [packed]: { filename: string; size: number; files: { path: string }[] }[] = JSON.parse(
+    stdout.slice(stdout.search(/^\[$/m)),
+  );
+  if (packed === undefined) throw new Error(`npm pack printed no package: ${stdout}`);
+  const { filename, size, files } = packed;
+  return { tarball: join(directory, filename), size, files: files.map((file) => file.path) };
+}
+
+/** As a strict project would, with the declarations of what is installed checked, too. */
+async function compile(project: string): Promise<void> {
+  const compilerOptions = {
+    strict: true,
+    module: "nodenext",
+    target: "es2022",
+    lib: ["es2023", "esnext.disposable"],
+    skipLibCheck: false,
+    types: ["node"],
+    typeRoots: [join(repository, "node_modules/@types")],
+  };
+  writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions }));
+  await run(join(repository, "node_modules/.bin/tsc"), ["-p", project, "--checkers", "1"]);
+}
+
+describe("ovn-ic-tools", () => {
+  test(
+    "installs globally, offline, and every program says its version",
+    async () => {
+      const { tarball, size, files } = await pack(".");
+      // What is larger than this was put in by mistake, or is worth a thought.
+      expect(size).toBeLessThan(3_200_000);
+      const prefix = join(directory, "prefix");
+      await run("npm", ["install", "--global", "--offline", "--prefix", prefix, tarball], { cwd: directory });
+
+      for (const program of Object.keys(manifest.bin)) {
+        const { stdout } = await run(join(prefix, "bin", program), ["--version"], { cwd: directory });
+        expect(stdout).toContain(`${program} `);
+        expect(stdout).toContain(manifest.version);
+      }
+      // man(1) looks in PREFIX/share/man if PREFIX/bin is on PATH.
+      for (const program of Object.keys(manifest.bin)) {
+        const page = readFileSync(join(prefix, "share/man/man8", `${program}.8`), "utf8");
+        expect(page).toContain(`.Dt ${program.toUpperCase()} 8`);
+      }
+      expect(files).toContain("dist/THIRD-PARTY-LICENSES.txt");
+      // Each program is one file beside its loader; stacks name the sources by its map.
+      const code = files.filter((path) => /^dist\/[^/]*\.js$/.test(path));
+      const names = code.map((path) => path.replace(/^dist\/|-[0-9a-f]+\.js$/g, ""));
+      expect(names.sort()).toEqual(Object.keys(manifest.bin).sort());
+      expect(files).toEqual(expect.arrayContaining(code.map((path) => `${path}.map`)));
+      expect(files).toContain("LICENSE");
+      const readme = readFileSync(join(repository, "README.md"), "utf8");
+      for (const [, link = ""] of readme.matchAll(/\]\((?!https?:)([^)#]+)/g))
+        expect(
+          files.some((path) => `${path}/`.startsWith(`${link}/`)),
+          link,
+        ).toBe(true);
+      const sources = /^(src|test|scripts)\/|^(packages|bench)\/.*\.m?[jt]s$/;
+      expect(files.filter((path) => sources.test(path))).toEqual([]);
+    },
+    PACK_TIMEOUT_MS,
+  );
+});
+
+/** A program of somebody who has the package only: with generated types, on a server for tests. */
+const CONSUMER_SOURCE = `
+import { OvsdbClient } from "ovsdb-client-ts";
+import { startStandalone } from "ovsdb-client-ts/testing";
+import type { TransitSwitch } from "./ic-nb.js";
+import { icNb } from "./ic-nb.js";
+
+const describe = ({ name, other_config }: TransitSwitch) => name + " " + other_config.has("subnet");
+await using server = await startStandalone<typeof icNb>({
+  schema: process.argv[2] ?? "",
+  seed: (txn) => txn.insert("Transit_Switch", { name: "ts1", other_config: { subnet: "10.0.0.0/16" } }),
+});
+await using client = await OvsdbClient.connect({ remotes: server.remote, schema: icNb });
+// @ts-expect-error: there is no such table
+const wrong = () => client.select("Transit_Swich");
+for (const ts of await client.select("Transit_Switch")) console.log(describe(ts));
+`;
+
+describe("ovsdb-client-ts", () => {
+  test(
+    "installs offline, and does what its README says in an empty, strict project",
+    async () => {
+      const { tarball, size, files } = await pack("packages/ovsdb-client-ts");
+      expect(size).toBeLessThan(400_000);
+      const project = join(directory, "project");
+      mkdirSync(project);
+      writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
+      await run("npm", ["install", "--offline", tarball], { cwd: project });
+
+      writeFileSync(
+        join(project, "names.js"),
+        `import * as client from "ovsdb-client-ts";\nconsole.log(JSON.stringify(Object.keys(client)));\n`,
+      );
+      const { stdout } = await run(process.execPath, ["names.js"], { cwd: project });
+      const sources = await import("ovsdb-client-ts");
+      expect(JSON.parse(stdout).sort()).toEqual(Object.keys(sources).sort());
+
+      const schema = "/usr/share/ovn/ovn-ic-nb.ovsschema";
+      const words = ["generate", schema, "--name", "icNb", "--output", "ic-nb.ts"];
+      await run(join(project, "node_modules/.bin/ovsdb-client-ts"), words, { cwd: project });
+      writeFileSync(join(project, "use.ts"), CONSUMER_SOURCE);
+      await compile(project);
+      expect((await run(process.execPath, ["use.js", schema], { cwd: project })).stdout).toBe("ts1 true\n");
+      expect(files).toContain("LICENSE");
+      expect(files).toContain("README.md");
+    },
+    PACK_TIMEOUT_MS,
+  );
+});
+
+const EXAMPLE_PATTERN = /^```ts\n(?<code>.*?)^```\n\n```text\n(?<output>.*?)^```\n/gms;
+
+test(
+  "ovn-ic-tools/core: the examples of docs/library.md compile, and print what is said there",
+  async () => {
+    const page = join(repository, "docs/library.md");
+    const text = readFileSync(page, "utf8");
+    const codes = [...text.matchAll(EXAMPLE_PATTERN)].map(({ groups }) => groups?.["code"] ?? "");
+    const project = join(directory, "core");
+    mkdirSync(project);
+    writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
+    const both = [(await pack(".")).tarball, (await pack("packages/ovsdb-client-ts")).tarball];
+    await run("npm", ["install", "--offline", ...both], { cwd: project });
+    for (const [i, code] of codes.entries()) writeFileSync(join(project, `example${i}.ts`), code);
+    await compile(project);
+
+    const sandbox = await startSandbox({ azs: ["az1"] });
+    onTestFinished(() => sandbox.stop());
+    const zone = sandbox.azs.get("az1");
+    const env = { ...process.env, ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb };
+    const outputs: string[] = [];
+    for (const i of codes.keys())
+      outputs.push((await run(process.execPath, [`example${i}.js`], { cwd: project, env })).stdout);
+    const printed = text.replace(
+      EXAMPLE_PATTERN,
+      (_whole, code: string) => `\`\`\`ts\n${code}\`\`\`\n\n\`\`\`text\n${outputs.shift()}\`\`\`\n`,
+    );
+    await expect(printed).toMatchFileSnapshot(page);
+  },
+  PACK_TIMEOUT_MS,
+);

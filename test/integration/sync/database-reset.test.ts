@@ -1,0 +1,146 @@
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { runProgram } from "#client/test/fixtures/index";
+import type { Controller } from "#core/controller/controller";
+import type { Diagnostic } from "#core/model/diagnostic";
+import { IC_NB_RESET_REASON } from "#core/model/ic-database-reset";
+import { icNb } from "#core/schema/ic-nb";
+import type { Sandbox } from "#sandbox/index";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import {
+  createTestController,
+  listLearnedRoutes,
+  selectRows,
+  settle,
+  startTwoZones,
+  writeDatabase,
+} from "#test/harness/zones/zones";
+
+/** What happens to a server whose disk is lost: it is back, and its database is empty. */
+async function resetDatabase(sandbox: Sandbox, which: "nb" | "sb"): Promise<void> {
+  const server = sandbox.processes.get(`ic-${which}`);
+  const remote = which === "nb" ? sandbox.icNb : sandbox.icSb;
+  const file = join(sandbox.dir, "ic", `ovn_ic_${which}_db.db`);
+  const schema = `${file}.ovsschema`;
+  writeFileSync(schema, await runProgram("ovsdb-client", ["get-schema", remote]));
+  await server?.stop();
+  rmSync(file);
+  await runProgram("ovsdb-tool", ["create", file, schema]);
+  await server?.start();
+  await sandbox.run(`ovn-ic-${which}ctl`, ["init"]);
+}
+
+/** What a zone has of its interconnection, and what others can't make again. */
+async function readZoneState(sandbox: Sandbox, zone: string) {
+  return {
+    switches: (await selectRows(sandbox, `${zone}.nb`, "Logical_Switch", "name")).flat(),
+    ports: (await selectRows(sandbox, `${zone}.nb`, "Logical_Switch_Port", "name,options")).sort(),
+    routes: await listLearnedRoutes(sandbox, zone),
+  };
+}
+
+/** What is deleted in a zone from now on. */
+function recordDeletions(one: Controller): string[] {
+  const lost: string[] = [];
+  for (const name of ["nb", "sb"] as const)
+    one.connections[name].replica.subscribe((changes) => {
+      for (const { table, new: now } of changes) if (now === null) lost.push(`${name} ${table}`);
+    });
+  return lost;
+}
+
+describe("a northbound interconnection database that was made anew", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
+  const held = (one: Controller) =>
+    one.waitUntil(() => one.scheduler.isBlocked && one.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
+
+  it("is no reason to delete transit switches; once they are there again, all goes on as before", async () => {
+    const warned: string[] = [];
+    const warn = ({ reason, text }: Diagnostic) => reason === IC_NB_RESET_REASON && warned.push(text);
+    const { sandbox, az1, az2 } = await startTwoZones({ warn });
+    const before = [await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")];
+    const lost = recordDeletions(az2);
+    await Promise.all([resetDatabase(sandbox, "nb"), resetDatabase(sandbox, "sb")]);
+    await Promise.all([held(az1), held(az2)]);
+    expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
+    expect(warned[0]).toMatch(/lacks its transit switch ts1: nothing is deleted.*ovn-ic-nbctl ts-add ts1\./);
+
+    // Whoever starts now is as careful.
+    await az1.close();
+    const restarted = createTestController(sandbox, "az1");
+    restarted.start();
+    await held(restarted);
+    expect(restarted.written).toEqual([]);
+
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+    await settle(sandbox, restarted, az2);
+    expect([await readZoneState(sandbox, "az1"), await readZoneState(sandbox, "az2")]).toEqual(before);
+    expect(lost).toEqual([]);
+
+    // It is the one that they belong to now.
+    await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
+    await settle(sandbox, restarted, az2);
+    expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1"]);
+  });
+
+  it("is no reason to delete ports of transit routers either, while these are made again", async () => {
+    const { sandbox, az1, az2, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+    const addRouter = () =>
+      writeDatabase(icNb, sandbox.icNb, (transaction) =>
+        transaction.insert("Transit_Router", { name: "tr1" }),
+      );
+    const addPort = () =>
+      writeDatabase(icNb, sandbox.icNb, (transaction, replica) => {
+        for (const { _uuid: router } of replica.table("Transit_Router")) {
+          const port = transaction.insert("Transit_Router_Port", {
+            name: "trp1",
+            mac: "aa:aa:aa:00:00:01",
+            networks: ["10.99.0.1/24"],
+            chassis: "gw1",
+            tr_uuid: router,
+          });
+          transaction.mutate("Transit_Router", router, "ports", "insert", [port]);
+        }
+      });
+    const ports = () => selectRows(sandbox, "az2.nb", "Logical_Router_Port", "_uuid,name,options");
+    await addRouter();
+    await addPort();
+    await settled();
+    const before = await ports();
+    expect(before.map(([, name]) => name)).toContain("trp1");
+    await resetDatabase(sandbox, "nb");
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+    await addRouter();
+    const all = (one: Controller) => one.view.icNb.Transit_Router.size === 1 && (one.settled || one.stuck);
+    await Promise.all(
+      [az1, az2].map((one) => one.waitUntil(() => all(one), AbortSignal.timeout(WAIT_TIMEOUT_MS))),
+    );
+    expect(await ports()).toEqual(before);
+    await addPort();
+    await settled();
+    expect(await ports()).toEqual(before);
+  });
+
+  it("lets go of them when it is told to", async () => {
+    const { sandbox, az1, az2, nbctl } = await startTwoZones();
+    await resetDatabase(sandbox, "nb");
+    await Promise.all([held(az1), held(az2)]);
+    await nbctl("az1", "remove", "NB_Global", ".", "external_ids", "interconn-nb");
+    await settle(sandbox, az1);
+    expect((await readZoneState(sandbox, "az1")).switches).toEqual(["ls1"]);
+    expect((await readZoneState(sandbox, "az2")).switches).toEqual(["ls1", "ts1"]);
+  });
+});
+
+describe("a southbound interconnection database that was made anew", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
+  it("takes no packet from its way: what zones know of each other stays while they register again", async () => {
+    const { sandbox, az1, settled } = await startTwoZones();
+    const before = await readZoneState(sandbox, "az1");
+    const lost = recordDeletions(az1);
+    await resetDatabase(sandbox, "sb");
+    await settled();
+    expect(await readZoneState(sandbox, "az1")).toEqual(before);
+    expect(lost).toEqual([]);
+  });
+});

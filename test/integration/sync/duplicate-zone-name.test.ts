@@ -1,0 +1,273 @@
+/**
+ * Two deployments with the name of one availability zone: nothing tells whose the row is, so that each takes
+ * what the other writes for its own.
+ */
+import { describe, expect, it } from "vitest";
+import { CONTROLLER_RULES, RECONCILERS } from "#core/reconcilers/registry";
+import type { Sandbox } from "#sandbox/index";
+import { DetachedDaemon } from "#test/harness/programs/ic-daemon";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import type { TestController } from "#test/harness/zones/zones";
+import {
+  addRouter,
+  attachToSwitch,
+  createTestController,
+  listLearnedRoutes,
+  selectRows,
+  settle,
+  startTestSandbox,
+} from "#test/harness/zones/zones";
+
+const ZONES = ["az1", "az2", "az3"] as const;
+const CONFLICT =
+  /^two deployments use the name az1: this one has gateway (\S+) \((\S+)\), the other one gateway (\S+) \((\S+)\)/;
+
+interface ObservedController extends TestController {
+  readonly messages: string[];
+  /** When it wrote to the global southbound database. */
+  readonly times: number[];
+}
+
+function createObservedController(sandbox: Sandbox, zone: string): ObservedController {
+  const messages: string[] = [];
+  const times: number[] = [];
+  const answered = ({ database }: { readonly database: string }) => {
+    if (database === "icSb") times.push(performance.now());
+  };
+  const problem = ({ text }: { readonly text: string }) => messages.push(text);
+  // The daemon's planners are copies that count.
+  const planners = RECONCILERS.map((planner) => ({ ...planner }));
+  return Object.assign(
+    createTestController(sandbox, zone, {
+      problem,
+      onOutcome: answered,
+      rules: { ...CONTROLLER_RULES, reconcilers: planners },
+    }),
+    {
+      said: messages,
+      times,
+    },
+  );
+}
+
+const timeoutSignal = () => AbortSignal.timeout(WAIT_TIMEOUT_MS);
+
+/** Three zones on ts1, of which the second one has the name of the first. No controller runs. */
+async function startWithClonedZone(): Promise<Sandbox> {
+  const sandbox = await startTestSandbox({ azs: [...ZONES] });
+  await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az1"], "az2");
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  for (const [i, zone] of ZONES.entries()) await addRouter(sandbox, zone, i + 1);
+  return sandbox;
+}
+
+async function attachZone(
+  sandbox: Sandbox,
+  zone: (typeof ZONES)[number],
+  one?: TestController,
+): Promise<void> {
+  await one?.waitUntil(() => one.view.nbIndexes.switchByTransitSwitch.has("ts1"), timeoutSignal());
+  await attachToSwitch(sandbox, zone, ZONES.indexOf(zone) + 1);
+}
+
+/** Waits until the pauses between its writes have grown to so many milliseconds. */
+async function waitForPause(one: ObservedController, milliseconds: number): Promise<void> {
+  const longest = () => Math.max(...one.times.slice(1).map((time, i) => time - (one.times[i] ?? 0)));
+  await one.waitUntil(() => longest() >= milliseconds, timeoutSignal());
+}
+
+/** Zones with their rows, and gateways and ports with the names of their zones. */
+async function readRegistrations(sandbox: Sandbox) {
+  const list = await selectRows(sandbox, "ic.sb", "Availability_Zone", "name,_uuid");
+  const names = new Map(list.map(([name, uuid]) => [uuid, name]));
+  const named = async (table: string, column: string) =>
+    (await selectRows(sandbox, "ic.sb", table, `${column},availability_zone`)).map(([name, uuid]) => [
+      name,
+      names.get(uuid ?? null),
+    ]);
+  return {
+    zones: list,
+    gateways: await named("Gateway", "name"),
+    ports: await named("Port_Binding", "logical_port"),
+  };
+}
+
+describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
+  it("are told so, write ever less, don't hold up others, and are two zones again when one is renamed", async () => {
+    const sandbox = await startWithClonedZone();
+    const [az1, az2, az3] = ZONES.map((zone) => createObservedController(sandbox, zone)) as [
+      ObservedController,
+      ObservedController,
+      ObservedController,
+    ];
+    for (const one of [az1, az2, az3]) one.start();
+    await Promise.all([
+      attachZone(sandbox, "az1", az1),
+      attachZone(sandbox, "az2", az2),
+      attachZone(sandbox, "az3", az3),
+    ]);
+    for (const one of [az1, az2])
+      await one.waitUntil(() => one.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
+    const told = az1.messages.find((text) => CONFLICT.test(text))?.match(CONFLICT) ?? [];
+    expect(told.slice(1)).toEqual(["gw1", "10.255.0.1", "gw2", "10.255.0.2"]);
+    expect(az2.messages.find((text) => CONFLICT.test(text))).toMatch(/this one has gateway gw2/);
+
+    await waitForPause(az1, 3000);
+
+    // Zone 3 goes on, and so does what is not contested in the zones that are.
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+    for (const one of [az1, az2, az3])
+      await one.waitUntil(
+        () =>
+          [...one.view.nbIndexes.switchByTransitSwitch.find("ts2")].some((row) =>
+            row.other_config.has("requested-tnl-key"),
+          ),
+        timeoutSignal(),
+      );
+    // It may have lost a race for a tunnel key meanwhile.
+    expect(az3.messages.filter((text) => !/^icSb: transaction refused at commit/.test(text))).toEqual([]);
+    expect((await selectRows(sandbox, "ic.sb", "Availability_Zone", "name")).flat()).toEqual(["az1", "az3"]);
+
+    // What the warning says helps.
+    await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az2"], "az2");
+    const three = () => [...az3.view.icSb.Gateway].length === 3;
+    await az3.waitUntil(three, AbortSignal.timeout(2 * WAIT_TIMEOUT_MS));
+    await settle(sandbox, az1, az2, az3);
+    expect((await readRegistrations(sandbox)).gateways).toEqual([
+      ["gw1", "az1"],
+      ["gw2", "az2"],
+      ["gw3", "az3"],
+    ]);
+    expect(await listLearnedRoutes(sandbox, "az3")).toEqual([
+      "10.0.1.1/24 169.254.100.1",
+      "10.0.2.1/24 169.254.100.2",
+    ]);
+  });
+
+  it("are two zones for whoever takes over afterwards, and for whoever is renamed later", async () => {
+    const sandbox = await startWithClonedZone();
+    const [az1, az2, standby] = (["az1", "az2", "az2"] as const).map((zone) =>
+      createObservedController(sandbox, zone),
+    ) as [ObservedController, ObservedController, ObservedController];
+    az1.start();
+    az2.start();
+    await Promise.all([attachZone(sandbox, "az1", az1), attachZone(sandbox, "az2", az2)]);
+    await az2.waitUntil(() => az2.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
+    standby.start();
+    await standby.waitUntil(() => standby.state === "standby", timeoutSignal());
+    await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az2"], "az2");
+    await az1.waitUntil(
+      () => [...az1.view.icSb.Gateway].length === 2,
+      AbortSignal.timeout(2 * WAIT_TIMEOUT_MS),
+    );
+    await settle(sandbox, az1, az2);
+    const before = await readRegistrations(sandbox);
+    expect(before.gateways).toEqual([
+      ["gw1", "az1"],
+      ["gw2", "az2"],
+    ]);
+
+    await az2.close();
+    await standby.waitUntil(() => standby.state === "active", timeoutSignal());
+    await settle(sandbox, az1, standby);
+    expect(await readRegistrations(sandbox)).toEqual(before);
+    expect(standby.written).toEqual([]);
+
+    // That something else is contested doesn't bring the quarrel back.
+    const isContested = () =>
+      az1.messages.some((text) => text.startsWith("somebody else keeps changing back"));
+    while (!isContested()) {
+      const writes = az1.written.length;
+      await sandbox.run("ovn-ic-sbctl", ["--if-exists", "destroy", "Gateway", "gw1"]);
+      await az1.waitUntil(() => az1.written.length > writes || isContested(), timeoutSignal());
+    }
+    // It is over: a rename keeps the row.
+    await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az9"], "az1");
+    await settle(sandbox, az1, standby);
+    const after = await readRegistrations(sandbox);
+    expect(after.zones).toEqual([
+      ["az2", before.zones[1]?.[1]],
+      ["az9", before.zones[0]?.[1]],
+    ]);
+    expect(after.ports.map(([name]) => name)).toEqual(before.ports.map(([name]) => name));
+  });
+
+  it("are told so, too, when even their gateways have one name", async () => {
+    const sandbox = await startTestSandbox({ azs: ["az1", "az2"] });
+    await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az1"], "az2");
+    for (const [zone, ip] of [
+      ["az1", "10.255.0.1"],
+      ["az2", "10.255.0.2"],
+    ] as const) {
+      const chassis = [
+        "chassis-add",
+        "gw1",
+        "geneve",
+        ip,
+        "--",
+        "set",
+        "Chassis",
+        "gw1",
+        "other_config:is-interconn=true",
+      ];
+      await sandbox.run("ovn-sbctl", chassis, zone);
+    }
+    const [az1, az2] = [createObservedController(sandbox, "az1"), createObservedController(sandbox, "az2")];
+    az1.start();
+    az2.start();
+    const told = /this one has gateway gw1 \(10\.255\.0\.1\), the other one gateway gw1 \(10\.255\.0\.2\)/;
+    await az1.waitUntil(() => az1.messages.some((text) => told.test(text)), timeoutSignal());
+    // Renamed, the second one gets a row of its own, and only the name of the gateway is left to be mended.
+    await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az2"], "az2");
+    await az2.waitUntil(
+      () => az2.view.zoneName === "az2" && az2.view.zone !== az1.view.zone,
+      timeoutSignal(),
+    );
+    await az1.waitUntil(() => az1.view.zoneName === "az1", timeoutSignal());
+    await settle(sandbox, az1, az2);
+    expect((await readRegistrations(sandbox)).zones.map(([name]) => name)).toEqual(["az1", "az2"]);
+  });
+
+  it("get a row each when one is renamed before either has a gateway", async () => {
+    const sandbox = await startTestSandbox({ azs: ["az1", "az2"] });
+    await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az1"], "az2");
+    const [az1, az2] = [createObservedController(sandbox, "az1"), createObservedController(sandbox, "az2")];
+    az1.start();
+    az2.start();
+    await settle(sandbox, az1, az2);
+    await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "name=az2"], "az2");
+    await Promise.all([addRouter(sandbox, "az1", 1), addRouter(sandbox, "az2", 2)]);
+    await az1.waitUntil(
+      () => [...az1.view.icSb.Gateway].length === 2,
+      AbortSignal.timeout(2 * WAIT_TIMEOUT_MS),
+    );
+    await settle(sandbox, az1, az2);
+    expect((await readRegistrations(sandbox)).gateways).toEqual([
+      ["gw1", "az1"],
+      ["gw2", "az2"],
+    ]);
+  });
+
+  it("are told so, too, when the other one is run by the C controller", async () => {
+    const sandbox = await startWithClonedZone();
+    const az1 = createObservedController(sandbox, "az1");
+    az1.start();
+    await attachZone(sandbox, "az1", az1);
+    await settle(sandbox, az1);
+    const { nb, sb } = sandbox.azs.get("az2") ?? { nb: "", sb: "" };
+    const remotes = [
+      `--ovnnb-db=${nb}`,
+      `--ovnsb-db=${sb}`,
+      `--ic-nb-db=${sandbox.icNb}`,
+      `--ic-sb-db=${sandbox.icSb}`,
+    ];
+    const c = await DetachedDaemon.start(["ovn-ic", ...remotes]);
+    await az1.waitUntil(() => az1.messages.some((text) => CONFLICT.test(text)), timeoutSignal());
+    await waitForPause(az1, 3000);
+    await c.stop();
+    // The other one is gone, and so is what it left.
+    await az1.waitUntil(() => az1.settled && az1.view.icSbIndexes.gatewayByName.has("gw1"), timeoutSignal());
+    await settle(sandbox, az1);
+    expect((await selectRows(sandbox, "ic.sb", "Gateway", "name")).flat()).toEqual(["gw1"]);
+  });
+});

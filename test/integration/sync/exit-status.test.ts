@@ -1,0 +1,144 @@
+/** What `ovn-ic sync` says, and ends with, where it does all it can and yet nothing works. */
+import { describe, expect, it } from "vitest";
+import type { Sandbox } from "#sandbox/index";
+import { countTransactions } from "#test/harness/databases/transaction-log";
+import { parseJsonOutput } from "#test/harness/json-output";
+import { runSyncCommand } from "#test/harness/programs/sync-command";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import {
+  listLearnedRoutes,
+  selectRows,
+  startTestSandbox,
+  startTwoSyncedZones,
+} from "#test/harness/zones/zones";
+
+function renameZone(sandbox: Sandbox, name: string): Promise<string> {
+  return sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", `name="${name}"`], "az1");
+}
+
+describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
+  it("without a name of the zone it writes nothing and is not in sync", async () => {
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
+    await renameZone(sandbox, "");
+    const before = countTransactions(sandbox);
+    const stderr =
+      "ovn-ic sync: NB_Global.name is empty: this availability zone takes no part; give it a name: ovn-nbctl set NB_Global . name=NAME\n";
+    for (const options of [[], ["--quiet"], ["--dry-run"]])
+      expect(await runSyncCommand(sandbox, ...options)).toEqual({ status: 1, stdout: "", stderr });
+    const json = await runSyncCommand(sandbox, "--json");
+    expect(json).toMatchObject({ status: 1, stderr });
+    expect(parseJsonOutput(json.stdout)).toMatchObject({ zone: "", status: "error" });
+    expect(countTransactions(sandbox)).toEqual(before);
+  });
+
+  it("with a server that is a backup it names one unit for all, and ends", async () => {
+    const sandbox = await startTwoSyncedZones();
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2", "--", "ts-add", "ts3"]);
+    const control = sandbox.azs.get("az1")?.nb.replace(/^unix:(.*)\.sock$/, "$1.ctl") ?? "";
+    const tell = (...words: string[]) => sandbox.run("ovs-appctl", ["-t", control, ...words]);
+    await tell("ovsdb-server/set-active-ovsdb-server", "unix:nobody");
+    await tell("ovsdb-server/connect-active-ovsdb-server");
+    const { status, stderr } = await runSyncCommand(sandbox);
+    expect(status).toBe(1);
+    // When it happens, and in its last words.
+    expect(stderr.match(/read only mode/g)).toHaveLength(2);
+    await tell("ovsdb-server/disconnect-active-ovsdb-server");
+    expect(await runSyncCommand(sandbox)).toMatchObject({ status: 0 });
+  });
+
+  it("renamed while no controller ran, says which row holds its gateways and ports, and keeps what it learned", async () => {
+    const sandbox = await startTwoSyncedZones();
+    expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
+    await renameZone(sandbox, "north");
+    const held =
+      "this zone is called north now, and the Availability_Zone row of az1 still holds its gateway gw1 and port ts1-az1: ";
+    const plan = await runSyncCommand(sandbox, "--dry-run");
+    expect(plan).toMatchObject({ status: 1 });
+    expect(plan.stderr).toContain(held);
+    const done = await runSyncCommand(sandbox);
+    expect(done.status).toBe(1);
+    expect(done.stdout).toContain("OVN_IC_Southbound Availability_Zone: 1 inserted");
+    expect(done.stderr.split("\n").filter((line) => line.includes(held))).toHaveLength(1);
+    expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
+    const json = await runSyncCommand(sandbox, "--json");
+    expect(json.status).toBe(1);
+    expect(parseJsonOutput(json.stdout)).toMatchObject({
+      status: "error",
+      transactions: 0,
+      notes: expect.arrayContaining([
+        expect.objectContaining({
+          reason: "former-zone-holds-rows",
+          subject: expect.objectContaining({ database: "icSb", table: "Availability_Zone", name: "az1" }),
+        }),
+      ]),
+    });
+
+    const [, way = ""] = /new one: ovn-ic-sbctl (.*)$/m.exec(done.stderr) ?? [];
+    await sandbox.run("ovn-ic-sbctl", way.split(" "));
+    const mended = await runSyncCommand(sandbox);
+    expect(mended.status).toBe(0);
+    expect(mended.stderr).not.toContain("still holds");
+    expect(await selectRows(sandbox, "ic.sb", "Availability_Zone", "name")).toEqual([["az2"], ["north"]]);
+    expect((await selectRows(sandbox, "ic.sb", "Gateway", "name")).flat()).toEqual(["gw1", "gw2"]);
+    expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
+  });
+
+  it("given another zone's name while no controller ran, touches nothing of that zone's", async () => {
+    const sandbox = await startTwoSyncedZones();
+    const before = countTransactions(sandbox);
+    await renameZone(sandbox, "az2");
+    for (let runs = 0; runs < 3; runs++) {
+      const done = await runSyncCommand(sandbox);
+      expect(done).toMatchObject({ status: 1, stdout: "" });
+      expect(done.stderr).toContain(
+        "the Availability_Zone row of az1 still holds its gateway gw1 and port ts1-az1: ",
+      );
+      expect(done.stderr).toMatch(/az2 is another zone's name \(Availability_Zone [0-9a-f-]{36}\)/);
+    }
+    // Nothing but the new name itself was written, by us or anybody.
+    const after = countTransactions(sandbox);
+    const changed = Object.keys(after).filter(
+      (file) => after[file] !== before[file] && !/^az1.*(nb|sb)/.test(file),
+    );
+    expect(changed).toEqual([]);
+    expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
+    await renameZone(sandbox, "az1");
+    const mended = await runSyncCommand(sandbox);
+    expect(mended.status).toBe(0);
+    expect(mended.stderr).not.toContain("still holds");
+  });
+
+  it("--timeout with a database away is not an error but not in sync", async () => {
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
+    const away = await runSyncCommand(sandbox, "--timeout=1", "--json", "--ic-nb-db=unix:/nonexistent");
+    expect(away.status).toBe(4);
+    expect(parseJsonOutput(away.stdout)).toMatchObject({ status: "not-converged", transactions: 0 });
+    const plan = await runSyncCommand(sandbox, "--timeout=1", "--dry-run", "--ic-nb-db=unix:/nonexistent");
+    expect(plan).toMatchObject({ status: 4, stdout: "" });
+  });
+
+  it("--timeout has no meaning with --watch", async () => {
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
+    const refused = await runSyncCommand(sandbox, "--watch", "--timeout=5");
+    expect(refused).toMatchObject({ status: 1, stdout: "" });
+    expect(refused.stderr).toContain("'--timeout <SECONDS>' cannot be used with option '--watch'");
+  });
+
+  it("--quiet --dry-run tells by its exit status alone", async () => {
+    const sandbox = await startTestSandbox({ azs: ["az1"] });
+    expect(await runSyncCommand(sandbox, "--quiet", "--dry-run")).toEqual({
+      status: 2,
+      stdout: "",
+      stderr: "",
+    });
+    expect((await runSyncCommand(sandbox, "--quiet", "--dry-run", "--json")).stdout).toContain(
+      '"status":"changes"',
+    );
+    await runSyncCommand(sandbox);
+    expect(await runSyncCommand(sandbox, "--quiet", "--dry-run")).toEqual({
+      status: 0,
+      stdout: "",
+      stderr: "",
+    });
+  });
+});

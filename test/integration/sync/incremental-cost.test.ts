@@ -1,0 +1,245 @@
+/**
+ * What a change costs is counted in units planned and rows read, feeds included: it must not grow with the
+ * databases.
+ *
+ * `OVSDB_TEST_ROUTES` says how many routes there are, as numbers with commas between; the figures are printed
+ * then.
+ */
+import { describe, expect, it } from "vitest";
+import { icNb } from "#core/schema/ic-nb";
+import { nb } from "#core/schema/nb";
+import { sb } from "#core/schema/sb";
+import { joinCtlCommands } from "#test/harness/command-line";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import type { TestController } from "#test/harness/zones/zones";
+import { startTwoZones, writeDatabase } from "#test/harness/zones/zones";
+
+const ROUTE_COUNTS = (process.env.OVSDB_TEST_ROUTES ?? "100,2000").split(",").map(Number);
+/** For what hangs only; the largest sizes are for whoever asks for them. */
+const TEST_TIMEOUT_MS = Math.max(4 * WAIT_TIMEOUT_MS, Math.max(...ROUTE_COUNTS) * 50);
+
+interface Cost {
+  planned: number;
+  rows: number;
+}
+
+type TwoZones = Awaited<ReturnType<typeof startTwoZones>>;
+
+interface ChangeKind {
+  readonly name: string;
+  readonly change: (deployment: TwoZones, round: number) => Promise<unknown>;
+  /** What becomes of all routes: they are planned, or their prefixes are read. */
+  readonly all?: "planned" | "read";
+}
+
+/** Writes for whoever it is that changes something. */
+function remote(deployment: TwoZones, zone: string, database: "nb" | "sb"): string {
+  return deployment.sandbox.azs.get(zone)?.[database] ?? "";
+}
+
+/**
+ * Routes of a third zone on ts1: adds those from one number up to another, or deletes them; some thousands at
+ * a time.
+ */
+async function writeRemoteRoutes({ az1 }: TwoZones, from: number, to: number, add = true): Promise<void> {
+  const { replica } = az1.connections.icSb;
+  const routes = replica.table("Route").index(["ip_prefix"]);
+  const zoneRow = () => [...replica.table("Availability_Zone")].find(({ name }) => name === "az3");
+  for (let start = from; start < to; start += 5000) {
+    const transaction = replica.transaction();
+    const availability_zone = zoneRow()?._uuid ?? transaction.insert("Availability_Zone", { name: "az3" });
+    const route = { transit_switch: "ts1", availability_zone, nexthop: "169.254.100.3" };
+    for (let i = start; i < Math.min(start + 5000, to); i++) {
+      const ip_prefix = `${20 + (i >> 16)}.${(i >> 8) & 255}.${i & 255}.0/24`;
+      const existing = routes.get(ip_prefix);
+      if (add) transaction.insert("Route", { ...route, origin: "static", ip_prefix });
+      else if (existing !== undefined) transaction.delete("Route", existing._uuid);
+    }
+    expect(await transaction.commit({ timeout: TEST_TIMEOUT_MS })).toMatchObject({ status: "committed" });
+    await az1.waitUntil(() => zoneRow() !== undefined);
+  }
+}
+
+/**
+ * What northd makes of a router port and its peer on ts2: it is stopped, since so many routes take it
+ * minutes.
+ */
+function bindPort(deployment: TwoZones, round: number): Promise<void> {
+  const { router } = names(round);
+  return writeDatabase(sb, remote(deployment, "az1", "sb"), (transaction) => {
+    const datapath = transaction.insert("Datapath_Binding", { tunnel_key: 9000 + round });
+    const common = { datapath, type: "patch" };
+    transaction.insert("Port_Binding", {
+      ...common,
+      logical_port: `ts2-${router}`,
+      tunnel_key: 1,
+      options: { peer: `${router}-ts2` },
+    });
+    transaction.insert("Port_Binding", {
+      ...common,
+      logical_port: `${router}-ts2`,
+      tunnel_key: 2,
+      options: { peer: `ts2-${router}` },
+      mac: ["aa:aa:aa:aa:bb:01 169.254.101.9/24"],
+    });
+  });
+}
+
+function names(round: number) {
+  return { router: `r${round}`, network: `10.77.${round}.1/24`, static: `172.16.${round}.0/24` };
+}
+
+const CHANGE_KINDS: readonly ChangeKind[] = [
+  {
+    name: "a route in ISB",
+    change: (deployment, round) => writeRemoteRoutes(deployment, 200_000 + round, 200_001 + round),
+  },
+  {
+    name: "a route in ISB removed",
+    change: (deployment, round) => writeRemoteRoutes(deployment, 200_000 + round, 200_001 + round, false),
+  },
+  {
+    name: "a static route",
+    change: ({ nbctl }, round) => nbctl("az1", "lr-route-add", "lr1", names(round).static, "10.0.1.9"),
+  },
+  {
+    name: "a static route removed",
+    change: ({ nbctl }, round) => nbctl("az1", "lr-route-del", "lr1", names(round).static),
+  },
+  {
+    name: "a learned route deleted",
+    change: (deployment, round) =>
+      writeDatabase(nb, remote(deployment, "az2", "nb"), (transaction, replica) => {
+        const learned = [...replica.table("Logical_Router_Static_Route")];
+        const victim = learned.filter((row) => row.external_ids.has("ic-learned-route"))[round];
+        const [router] = replica.table("Logical_Router");
+        if (victim === undefined || router === undefined) throw new Error("no learned route");
+        transaction.mutate("Logical_Router", router._uuid, "static_routes", "delete", [victim._uuid]);
+      }),
+  },
+  {
+    name: "a connected network",
+    change: ({ nbctl }, round) =>
+      nbctl("az1", "lrp-add", "lr1", `lrp${round}`, "aa:aa:aa:aa:cc:01", names(round).network),
+  },
+  {
+    name: "a gateway down",
+    change: ({ sbctl }) => sbctl("az1", "set", "Chassis", "gw1", "other_config:is-interconn=false"),
+  },
+  {
+    name: "a gateway up",
+    change: ({ sbctl }) => sbctl("az1", "set", "Chassis", "gw1", "other_config:is-interconn=true"),
+  },
+  {
+    name: "a transit switch",
+    change: ({ sandbox }, round) =>
+      writeDatabase(icNb, sandbox.icNb, (transaction) => {
+        transaction.insert("Transit_Switch", { name: `other${round}` });
+      }),
+  },
+  {
+    name: "a port on another transit switch",
+    change: async (deployment, round) => {
+      const { router } = names(round);
+      await deployment.nbctl(
+        "az1",
+        ...joinCtlCommands(
+          `lr-add ${router}`,
+          `lrp-add ${router} ${router}-ts2 aa:aa:aa:aa:bb:01 169.254.101.9/24`,
+          `lsp-add ts2 ts2-${router}`,
+          `lsp-set-type ts2-${router} router`,
+          `lsp-set-options ts2-${router} router-port=${router}-ts2`,
+        ),
+      );
+      await bindPort(deployment, round);
+    },
+  },
+  {
+    name: "a port that is on no transit switch",
+    change: ({ nbctl }, round) => nbctl("az1", "lsp-add", "ls1", `vm${round}`),
+  },
+  {
+    name: "an option that is northd's",
+    change: ({ nbctl }, round) => nbctl("az2", "set", "NB_Global", ".", `options:northd-backoff=${round}`),
+  },
+  {
+    name: "a prefix denied",
+    all: "read",
+    change: ({ nbctl }, round) =>
+      nbctl("az2", "set", "NB_Global", ".", `options:ic-route-denylist=9.${round}.0.0/16`),
+  },
+  {
+    name: "a filter set",
+    all: "planned",
+    change: ({ nbctl }) =>
+      nbctl("az2", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-deny-learn=9.0.0.0/8"),
+  },
+  {
+    name: "a filter removed",
+    all: "planned",
+    change: ({ nbctl }) => nbctl("az2", "clear", "Logical_Router_Port", "lr1-ts1", "options"),
+  },
+];
+
+async function measureCost(deployment: TwoZones, change: () => Promise<unknown>): Promise<Cost[]> {
+  const zones = [deployment.az1, deployment.az2];
+  const read = () =>
+    zones.map((one) => ({ planned: one.scheduler.counters.planned, rows: one.view.reads.rows }));
+  const before = read();
+  await change();
+  // The full pass that ends `settled` reads everything, so the counters are read before it.
+  await settleWithoutFullPass(zones);
+  return read().map(({ planned, rows }, i) => ({
+    planned: planned - (before[i]?.planned ?? 0),
+    rows: rows - (before[i]?.rows ?? 0),
+  }));
+}
+
+async function settleWithoutFullPass(zones: readonly TestController[]): Promise<void> {
+  for (let same = 0, before = ""; same < 3; ) {
+    for (const zone of zones) {
+      const names = ["nb", "sb", "icNb", "icSb"] as const;
+      await Promise.all(
+        names.map((name) => zone.connections[name].client.session.request("echo", [], { wait: true })),
+      );
+      await zone.waitUntil(() => zone.settled, AbortSignal.timeout(TEST_TIMEOUT_MS));
+    }
+    const now = zones.map((zone) => `${zone.scheduler.counters.planned} ${zone.written.length}`).join();
+    same = now === before && zones.every((zone) => zone.settled) ? same + 1 : 0;
+    before = now;
+  }
+}
+
+describe("the cost of a change", () => {
+  it("in a controller is that of the change, whatever there is already", {
+    timeout: TEST_TIMEOUT_MS,
+  }, async () => {
+    const deployment = await startTwoZones();
+    await deployment.sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+    await deployment.settled();
+    for (const zone of ["az1", "az2"]) await deployment.sandbox.processes.get(`${zone}/northd`)?.stop();
+    const costs = new Map<string, Cost[][]>(CHANGE_KINDS.map(({ name }) => [name, []]));
+    for (const [round, size] of ROUTE_COUNTS.entries()) {
+      await writeRemoteRoutes(deployment, ROUTE_COUNTS[round - 1] ?? 0, size);
+      await settleWithoutFullPass([deployment.az1, deployment.az2]);
+      for (const { name, change } of CHANGE_KINDS)
+        costs.get(name)?.push(await measureCost(deployment, () => change(deployment, round)));
+      await deployment.settled();
+    }
+    const table = CHANGE_KINDS.map(({ name }) => `${name}: ${JSON.stringify(costs.get(name))}`).join("\n");
+    if (process.env.OVSDB_TEST_ROUTES !== undefined) console.log(table);
+    for (const { name, all } of CHANGE_KINDS) {
+      const [small = []] = costs.get(name) ?? [];
+      for (const [round, list] of (costs.get(name) ?? []).entries()) {
+        for (const [i, cost] of list.entries()) {
+          // A filter is about all routes of its port, but about these once.
+          const routes = all !== undefined && i === 1 ? (ROUTE_COUNTS[round] ?? 0) : 0;
+          const text = `${name}, az${i + 1}, ${ROUTE_COUNTS[round]} routes\n${table}`;
+          expect(cost.planned, text).toBeLessThanOrEqual(12 + (all === "planned" ? routes : 0));
+          expect(cost.rows, text).toBeLessThanOrEqual(230 + 25 * routes);
+          if (all === undefined) expect(cost.rows, text).toBeLessThanOrEqual((small[i]?.rows ?? 0) + 40);
+        }
+      }
+    }
+  });
+});

@@ -1,0 +1,76 @@
+// Several pairs of contenders, so that cases run at the same time and each from untouched contents.
+
+import { makeTempDirectory } from "#client/test/fixtures/index";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import type { IcDatabaseKind } from "./fixture.ts";
+import type { CtlRunner } from "./implementation.ts";
+import { CtlImplementation, createUpstreamRunner } from "./implementation.ts";
+import { findRelease } from "./release.ts";
+import type { CtlResult } from "./result.ts";
+
+/** What both sides did. */
+export interface ResultPair {
+  readonly expected: CtlResult;
+  readonly actual: CtlResult;
+}
+
+interface ImplementationPair {
+  readonly oracle: CtlImplementation;
+  readonly ours: CtlImplementation;
+}
+
+export class ComparisonPool {
+  readonly #all: readonly ImplementationPair[];
+  readonly #free: ImplementationPair[];
+  readonly #waiting: ((pair: ImplementationPair) => void)[] = [];
+
+  private constructor(pool: readonly ImplementationPair[]) {
+    this.#all = pool;
+    this.#free = [...pool];
+  }
+
+  /** Starts `count` pairs of servers of a release. */
+  static async start(release: OvnRelease, ourRunner: CtlRunner, count: number): Promise<ComparisonPool> {
+    const files = await findRelease(release, makeTempDirectory());
+    const pool = Array.from({ length: count }, () => ({
+      oracle: new CtlImplementation(release, files, createUpstreamRunner(files)),
+      ours: new CtlImplementation(release, files, ourRunner),
+    }));
+    await Promise.all(pool.flatMap(({ oracle, ours }) => [oracle.start(files), ours.start(files)]));
+    return new ComparisonPool(pool);
+  }
+
+  /** Runs a line on both sides. */
+  async answers(
+    which: IcDatabaseKind,
+    args: readonly string[],
+    environment: Readonly<Record<string, string>> = {},
+  ): Promise<ResultPair> {
+    const pair = await this.#acquire();
+    try {
+      const [expected, actual] = await Promise.all([
+        pair.oracle.answer(which, args, environment),
+        pair.ours.answer(which, args, environment),
+      ]);
+      return { expected, actual };
+    } finally {
+      this.#release(pair);
+    }
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.#all.flatMap(({ oracle, ours }) => [oracle.stop(), ours.stop()]));
+  }
+
+  #acquire(): Promise<ImplementationPair> {
+    const pair = this.#free.pop();
+    if (pair !== undefined) return Promise.resolve(pair);
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  #release(pair: ImplementationPair): void {
+    const next = this.#waiting.shift();
+    if (next === undefined) this.#free.push(pair);
+    else next(pair);
+  }
+}

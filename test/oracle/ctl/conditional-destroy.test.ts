@@ -1,0 +1,108 @@
+// Rows that are destroyed only in the state that the line has printed, beside a writer that keeps changing
+// them: `get … -- wait-until … -- destroy …`, as platforms guard a deletion. OVSDB_TEST_ROWS says how many
+// rows (by default 20).
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { makeTempDirectory, runProgram, startStandalone } from "#client/test/fixtures/index";
+import type { OvnRelease } from "#test/harness/programs/ovn-sid";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import type { IcDatabaseKind } from "./fixture.ts";
+import { databases } from "./fixture.ts";
+import type { CtlOutput } from "./implementation.ts";
+import { builtProgramRunner, createUpstreamRunner } from "./implementation.ts";
+import { findRelease } from "./release.ts";
+import { RpcConnection } from "./rpc.ts";
+
+const ROWS = Number(process.env.OVSDB_TEST_ROWS ?? 20);
+
+/** A table of each database whose rows have external_ids, and the column that names them. */
+const tables = {
+  nb: { table: "Transit_Switch", name: "name", more: {} },
+  sb: { table: "Datapath_Binding", name: "transit_switch", more: { tunnel_key: 1 } },
+} as const;
+
+type Run = (words: readonly string[]) => Promise<CtlOutput>;
+type RunnerFactory = (which: IcDatabaseKind, environment: Readonly<Record<string, string>>) => Promise<Run>;
+
+const upstream =
+  (release: OvnRelease): RunnerFactory =>
+  async (which, environment) => {
+    const run = createUpstreamRunner(await findRelease(release, makeTempDirectory()));
+    return (words) => run(which, words, environment);
+  };
+
+const direct: RunnerFactory = async (which, environment) => (words) =>
+  builtProgramRunner(which, words, environment);
+
+const batch: RunnerFactory = async (which, environment) => {
+  const file = join(makeTempDirectory(), "lines");
+  return (words) => {
+    writeFileSync(file, words.join(" "));
+    return builtProgramRunner(which, ["--batch", file], environment);
+  };
+};
+
+const daemon: RunnerFactory = async (which, environment) => {
+  const { stdout } = await builtProgramRunner(which, ["--detach"], environment);
+  const socket = stdout.trim();
+  onTestFinished(async () => {
+    await runProgram("ovs-appctl", ["-t", socket, "exit"]);
+  });
+  return (words) => builtProgramRunner(which, ["-u", socket, ...words], environment);
+};
+
+test.each([
+  { who: "C 23.03.1", which: "nb", release: "23.03.1", contender: upstream("23.03.1") },
+  { who: "C 26.03.1", which: "nb", release: "26.03.1", contender: upstream("26.03.1") },
+  { who: "our ovn-ic-nbctl", which: "nb", release: "23.03.1", contender: direct },
+  { who: "our ovn-ic-sbctl", which: "sb", release: "23.03.1", contender: direct },
+  { who: "ours, --batch", which: "nb", release: "23.03.1", contender: batch },
+  { who: "ours, through a daemon", which: "nb", release: "23.03.1", contender: daemon },
+] as const)(
+  "$who: no row is destroyed in another state than printed",
+  async ({ which, release, contender: implementation }) => {
+    const { database, schema, variable } = databases[which];
+    const directory = makeTempDirectory();
+    const files = await findRelease(release, directory);
+    const server = await startStandalone({ schema: files.schema(schema) });
+    onTestFinished(() => server.stop());
+    const environment = { PATH: process.env.PATH ?? "", OVN_RUNDIR: directory, [variable]: server.remote };
+    const run = await implementation(which, environment);
+    const { table, name, more } = tables[which];
+    const words = `get ${table} U ${name} external_ids -- wait-until ${table} U external_ids:o=A -- destroy ${table} U`;
+    const rpc = new RpcConnection(server.remote);
+    onTestFinished(() => rpc.close());
+    const wrong: string[] = [];
+    for (let row = 0; row < ROWS; row++) {
+      const insert = { op: "insert", table, row: { [name]: "U", external_ids: owner("B"), ...more } };
+      await rpc.transact(database, [insert]);
+      // The writer would go on for ever after a line that has failed.
+      const printed = run(words.split(" ")).then(({ stdout, stderr, status }) => {
+        expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
+        return stdout;
+      });
+      const [stdout, last] = await Promise.all([printed, flipOwner(rpc, database, table, name)]);
+      if (stdout !== `U\n{o=${last}}\n`)
+        wrong.push(`printed ${JSON.stringify(stdout)}, destroyed with o=${last}`);
+    }
+    expect(wrong, `${wrong.length} of ${ROWS}`).toEqual([]);
+  },
+  INSTALL_TIMEOUT_MS,
+);
+
+function owner(value: string) {
+  return ["map", [["o", value]]];
+}
+
+/** Changes `o` to and fro until the row is gone. @returns what it was last */
+async function flipOwner(rpc: RpcConnection, database: string, table: string, name: string): Promise<string> {
+  for (let last = "B"; ; ) {
+    const next = last === "A" ? "B" : "A";
+    const row = { external_ids: owner(next) };
+    const [result] = await rpc.transact(database, [{ op: "update", table, where: [[name, "==", "U"]], row }]);
+    if (JSON.stringify(result) === '{"count":0}') return last;
+    last = next;
+  }
+}

@@ -1,0 +1,560 @@
+/**
+ * Random walks: from a seed, topologies of some zones and changes to them, as commands for a lab. What exists
+ * is kept track of, so that every command can be carried out; all else is chance.
+ */
+
+import {
+  attachCommands,
+  dynamicRouteCommands,
+  gatewayCommands,
+  routerCommands,
+} from "#test/harness/lab/topology";
+import { createRandom, pickRandom } from "#test/harness/random";
+
+export interface RandomWalk {
+  readonly seed: number;
+  /** Commands that are done together; everything settles after each of these. */
+  readonly rounds: readonly (readonly string[])[];
+}
+
+/** What a router has. */
+interface Router {
+  readonly zone: string;
+  readonly n: number;
+  /** Numbers of the transit switches that it has joined. */
+  readonly switches: Set<number>;
+  /** Those of them whose port has a gateway, so that northd makes a port to be bound. */
+  readonly bindable: Set<number>;
+  readonly networks: Set<number>;
+  readonly routes: Set<string>;
+}
+
+interface LoadBalancer {
+  readonly zone: string;
+  readonly name: string;
+}
+
+const PREFIXES = [
+  "172.16.0.0/16",
+  "172.16.1.0/24",
+  "192.168.5.5/32",
+  "10.128.0.0/9",
+  "0.0.0.0/0",
+  "::/0",
+  "fd02::/32",
+  "fd02:1::/48",
+];
+const PREFIX_LISTS = ["", "172.16.0.0/12", "10.0.0.0/8,fd01::/16", "172.16.1.0/24", "bad,fd02::/16"];
+const ROUTE_TABLES = ["", "blue", "red"];
+const TAGS = ["", "t1", "t2"];
+const SWITCH_COUNT = 3;
+
+/** A walk through zones, the same for the same seed. */
+export function generateRandomWalk(seed: number, zones: readonly string[], rounds: number): RandomWalk {
+  const walker = new RandomWalkGenerator(createRandom(seed), zones);
+  return { seed, rounds: [walker.generateSetup(), ...Array.from({ length: rounds }, () => walker.round())] };
+}
+
+class RandomWalkGenerator {
+  readonly #random: () => number;
+  readonly #zones: readonly string[];
+  readonly #switches = new Set<number>();
+  /** Those that were there before this round, hence in every NB. */
+  #joinable = new Set<number>();
+  readonly #routers: Router[] = [];
+  readonly #loadBalancers: LoadBalancer[] = [];
+  readonly #gateways = new Map<string, string>();
+  /** Chassis that ports of transit routers have asked for. */
+  readonly #needed = new Set<string>();
+  readonly #transitRouters = new Map<string, Set<string>>();
+  /** Routers that are, or were at some time. */
+  readonly #disabled = new Set<Router>();
+  /** Routers with dynamic routing. */
+  readonly #dynamic = new Set<Router>();
+  /** Zones whose machine is not bound yet. */
+  readonly #stopped = new Set<string>();
+  /** Zones with a machine that load balancers of others may have as a backend. */
+  readonly #backends = new Set<string>();
+  /** Zones that have, or had, such load balancers. */
+  readonly #watching = new Set<string>();
+  /** Groups of load balancers, one for a zone. */
+  readonly #groups = new Set<string>();
+  #commands: string[] = [];
+  #made = 0;
+
+  constructor(random: () => number, zones: readonly string[]) {
+    this.#random = random;
+    this.#zones = zones;
+  }
+
+  generateSetup(): string[] {
+    this.#commands = [];
+    this.#addSwitch();
+    for (const zone of this.#zones) {
+      this.#addGateway(zone);
+      this.#addRouter(zone);
+    }
+    if (this.#random() < 0.3) for (const zone of this.#zones) this.#addVm(zone);
+    return this.#commands;
+  }
+
+  round(): string[] {
+    this.#commands = [];
+    this.#joinable = new Set(this.#switches);
+    if (this.#random() < 0.08) {
+      this.#rename();
+      return this.#commands;
+    }
+    const count = 1 + Math.floor(this.#random() * 6);
+    this.#startVms();
+    // Everybody joins something in the beginning, or nothing would ever happen.
+    for (const one of this.#routers) if (one.switches.size === 0 && this.#random() < 0.6) this.#join(one);
+    for (let i = 0; i < count; i++) this.#pick(this.#actions)();
+    if (this.#random() < 0.15) this.#deleteExternally();
+    return sortByDatabase(this.#commands);
+  }
+
+  readonly #actions: readonly (() => void)[] = [
+    () => this.#toggleSwitch(),
+    () => this.#addRouter(this.#pick(this.#zones)),
+    () => this.#removeRouter(),
+    () => this.#withRouter((one) => this.#join(one)),
+    () => this.#withRouter((one) => this.#join(one)),
+    () => this.#withRouter((one) => this.#leave(one)),
+    () => this.#withRouter((one) => this.#toggleRoute(one)),
+    () => this.#withRouter((one) => this.#toggleRoute(one)),
+    () => this.#withRouter((one) => this.#toggleRoute(one)),
+    () => this.#withRouter((one) => this.#toggleNetwork(one)),
+    () => this.#withRouter((one) => this.#setPortOption(one)),
+    () => this.#withRouter((one) => this.#setPortOption(one)),
+    () => this.#withRouter((one) => this.#setRouterOption(one)),
+    () => this.#setZoneOption(),
+    () => this.#setZoneOption(),
+    () => this.#toggleLoadBalancer(),
+    () => this.#toggleLoadBalancer(),
+    () => this.#toggleGroup(),
+    () => this.#monitor(),
+    () => this.#monitor(),
+    () => this.#withRouter((one) => this.#enable(one)),
+    () => this.#withRouter((one) => this.#setNetworks(one)),
+    () => this.#withRouter((one) => this.#toggleDynamic(one)),
+    () => this.#withRouter((one) => this.#changeRemotePort(one)),
+    () => this.#changeEncapsulation(),
+    () => this.#do(`ic set IC_NB_Global . options:vxlan_mode=${this.#random() < 0.5}`),
+    () => this.#toggleGateway(),
+    () => this.#moveGateway(),
+    () => this.#toggleTransitRouter(),
+  ];
+
+  #pick<T>(list: readonly T[]): T {
+    return pickRandom(this.#random, list);
+  }
+
+  #do(...commands: string[]): void {
+    this.#commands.push(...commands);
+  }
+
+  #withRouter(act: (one: Router) => void): void {
+    if (this.#routers.length > 0) act(this.#pick(this.#routers));
+  }
+
+  #addSwitch(): void {
+    const free = Array.from({ length: SWITCH_COUNT }, (_, i) => i + 1).find((k) => !this.#switches.has(k));
+    if (free === undefined) return;
+    this.#switches.add(free);
+    this.#do(`ic ts-add ts${free}`);
+  }
+
+  #toggleSwitch(): void {
+    const [victim] = this.#switches;
+    if (victim === undefined || this.#random() < 0.6) {
+      this.#addSwitch();
+      return;
+    }
+    // The switches of the zones go with it; a name that is used again in the same round would race with that.
+    if (!this.#joinable.has(victim) || this.#commands.length > 0) return;
+    this.#switches.delete(victim);
+    this.#joinable.clear();
+    this.#do(`ic ts-del ts${victim}`);
+    for (const one of this.#routers) {
+      if (one.switches.delete(victim)) this.#do(`${one.zone} lrp-del lr${one.n}-ts${victim}`);
+    }
+  }
+
+  #addRouter(zone: string): void {
+    if (this.#routers.filter((one) => one.zone === zone).length >= 2) return;
+    const n = ++this.#made;
+    this.#routers.push({
+      zone,
+      n,
+      switches: new Set(),
+      bindable: new Set(),
+      networks: new Set(),
+      routes: new Set(),
+    });
+    this.#do(...routerCommands(zone, n));
+  }
+
+  #removeRouter(): void {
+    if (this.#routers.length < 3) return;
+    const one = this.#pick(this.#routers);
+    this.#routers.splice(this.#routers.indexOf(one), 1);
+    // Ports of the switches are left behind by some CMS, and removed by others.
+    if (this.#random() < 0.5) for (const k of one.switches) this.#do(`${one.zone} lsp-del ts${k}-lr${one.n}`);
+    this.#do(`${one.zone} lr-del lr${one.n}`);
+  }
+
+  #join(one: Router): void {
+    const free = [...this.#joinable].filter((k) => !one.switches.has(k));
+    if (free.length === 0) return;
+    const k = this.#pick(free);
+    one.switches.add(k);
+    this.#do(`${one.zone} --if-exists lsp-del ts${k}-lr${one.n}`, ...attachCommands(one.zone, one.n, k));
+    const chassis = this.#gateways.get(one.zone);
+    one.bindable.delete(k);
+    if (chassis === undefined) return;
+    if (!this.#disabled.has(one)) one.bindable.add(k);
+    this.#do(`${one.zone} lrp-set-gateway-chassis lr${one.n}-ts${k} ${chassis} 10`);
+  }
+
+  #leave(one: Router): void {
+    if (one.switches.size === 0) return;
+    const k = this.#pick([...one.switches]);
+    one.switches.delete(k);
+    if (this.#random() < 0.7 && this.#joinable.has(k))
+      this.#do(`${one.zone} --if-exists lsp-del ts${k}-lr${one.n}`);
+    this.#do(`${one.zone} lrp-del lr${one.n}-ts${k}`);
+  }
+
+  #toggleRoute(one: Router): void {
+    const prefix = this.#pick(PREFIXES);
+    const table = this.#pick(ROUTE_TABLES);
+    const key = `${table} ${prefix}`;
+    // In one transaction ovn-nbctl doesn't see what it has just added or deleted.
+    const route = ` lr${one.n} ${prefix} `;
+    if (this.#commands.some((line) => line.includes("lr-route-") && line.includes(route))) return;
+    const option = table === "" ? "" : ` --route-table=${table}`;
+    const nexthop = prefix.includes(":") ? `fd01:${one.n}::9` : `10.0.${one.n}.9`;
+    // With --ecmp a learned route of the same prefix is no obstacle.
+    if (one.routes.delete(key)) {
+      this.#do(`${one.zone} --if-exists${option} lr-route-del lr${one.n} ${prefix} ${nexthop}`);
+    } else {
+      one.routes.add(key);
+      this.#do(`${one.zone} --ecmp${option} lr-route-add lr${one.n} ${prefix} ${nexthop}`);
+    }
+  }
+
+  #toggleNetwork(one: Router): void {
+    const i = 1 + Math.floor(this.#random() * 2);
+    const port = `lr${one.n}-net${i}`;
+    if (one.networks.delete(i)) {
+      this.#do(`${one.zone} lrp-del ${port}`);
+      return;
+    }
+    one.networks.add(i);
+    this.#do(
+      `${one.zone} lrp-add lr${one.n} ${port} aa:aa:aa:ab:0${i}:${hex(one.n)} 10.${100 + i}.${one.n}.1/24`,
+    );
+  }
+
+  #setPortOption(one: Router): void {
+    if (one.switches.size === 0) return;
+    const port = `lr${one.n}-ts${this.#pick([...one.switches])}`;
+    const [option = "", values = [""]] = this.#pick([
+      ["route_table", ROUTE_TABLES],
+      ["ic-route-tag", TAGS],
+      ["ic-route-filter-tag", TAGS],
+      ["ic-route-deny-adv", PREFIX_LISTS],
+      ["ic-route-deny-learn", PREFIX_LISTS],
+      ["ic-route-filter-adv", PREFIX_LISTS],
+      ["ic-route-filter-learn", PREFIX_LISTS],
+    ] as const);
+    this.#setOption(one.zone, "Logical_Router_Port", port, option, this.#pick(values));
+  }
+
+  #setRouterOption(one: Router): void {
+    const option = this.#pick(["deny-adv", "deny-learn", "filter-adv", "filter-learn"]);
+    this.#setOption(one.zone, "Logical_Router", `lr${one.n}`, `ic-route-${option}`, this.#pick(PREFIX_LISTS));
+  }
+
+  #setZoneOption(): void {
+    const zone = this.#pick(this.#zones);
+    if (this.#random() < 0.2) {
+      this.#setOption(
+        zone,
+        "NB_Global",
+        ".",
+        this.#pick(["ic-route-denylist", "ic-route-blacklist"]),
+        this.#pick(PREFIX_LISTS),
+      );
+      return;
+    }
+    const option = this.#pick(["adv", "learn", "adv-default", "learn-default", "adv-lb", "learn-lb"]);
+    this.#setOption(zone, "NB_Global", ".", `ic-route-${option}`, this.#random() < 0.8 ? "true" : "false");
+  }
+
+  #setOption(zone: string, table: string, record: string, option: string, value: string): void {
+    if (value === "") this.#do(`${zone} remove ${table} ${record} options ${option}`);
+    else this.#do(`${zone} set ${table} ${record} options:${option}="${value}"`);
+  }
+
+  #toggleLoadBalancer(): void {
+    if (this.#loadBalancers.length > 0 && this.#random() < 0.4) {
+      const one = this.#pick(this.#loadBalancers);
+      this.#loadBalancers.splice(this.#loadBalancers.indexOf(one), 1);
+      this.#do(`${one.zone} lb-del ${one.name}`);
+      return;
+    }
+    this.#withRouter(({ zone, n }) => {
+      const name = `lb${++this.#made}`;
+      this.#loadBalancers.push({ zone, name });
+      const [vip, backend] = this.#pick([
+        ["172.16.1.7:80", `10.0.${n}.5:80`],
+        [`172.30.0.${this.#made % 250}:80`, `10.0.${n}.5:80`],
+        [`172.30.0.${this.#made % 250}`, `10.0.${n}.5`],
+        [`[fd30::${this.#made}]:80`, `[fd01:${n}::5]:80`],
+      ] as const);
+      this.#do(`${zone} lb-add ${name} ${vip} ${backend}`);
+      // Others wait for a group.
+      if (this.#random() < 0.8) this.#do(`${zone} lr-lb-add lr${n} ${name}`);
+    });
+  }
+
+  /** A zone's group gets a load balancer, or a router gets the group or loses it. */
+  #toggleGroup(): void {
+    this.#withRouter(({ zone, n }) => {
+      const isNew = (text: string) => this.#commands.some((line) => line.includes(text));
+      const group = `{${zone} Load_Balancer_Group name=group}`;
+      const known = this.#loadBalancers.filter((one) => one.zone === zone && !isNew(one.name));
+      const choice = this.#random();
+      if (!this.#groups.has(zone)) {
+        this.#groups.add(zone);
+        this.#do(`${zone} create Load_Balancer_Group name=group`);
+      } else if (isNew(`${zone} create Load_Balancer_Group`)) return;
+      else if (known.length > 0 && choice < 0.5) {
+        const loadBalancer = `{${zone} Load_Balancer name=${this.#pick(known).name}}`;
+        const verb = choice < 0.4 ? "add" : "remove";
+        this.#do(`${zone} ${verb} Load_Balancer_Group group load_balancer ${loadBalancer}`);
+      } else if (choice < 0.6) this.#do(`${zone} clear Logical_Router lr${n} load_balancer_group`);
+      else this.#do(`${zone} add Logical_Router lr${n} load_balancer_group ${group}`);
+    });
+  }
+
+  #addVm(zone: string): void {
+    this.#do(
+      `${zone} ls-add machines`,
+      `${zone} lsp-add machines vm-${zone}`,
+      `${zone}.sb chassis-add hv-${zone} geneve 10.254.0.${1 + this.#zones.indexOf(zone)}`,
+    );
+    this.#stopped.add(zone);
+  }
+
+  #startVms(): void {
+    for (const zone of this.#stopped) {
+      const machine = `vm-${zone}`;
+      this.#do(`${zone}.sb lsp-bind ${machine} hv-${zone}`, `${zone}.sb set Port_Binding ${machine} up=true`);
+      this.#backends.add(zone);
+    }
+    this.#stopped.clear();
+  }
+
+  /**
+   * A load balancer that has the machine of the next zone watched, or its own. Of two zones that have the
+   * same one watched, C lets only the first know.
+   */
+  #monitor(): void {
+    if (this.#backends.size === 0) return;
+    const zone = this.#pick(this.#zones);
+    const next = this.#zones[(this.#zones.indexOf(zone) + 1) % this.#zones.length] ?? "";
+    const other = this.#random() < 0.2 ? zone : next;
+    const n = ++this.#made;
+    const name = `lb${n}`;
+    const vip = `172.31.0.${n % 250}:80`;
+    const backend = `10.9.${this.#zones.indexOf(other)}.5`;
+    this.#loadBalancers.push({ zone, name });
+    this.#watching.add(zone);
+    this.#do(
+      `${zone} lb-add ${name} ${vip} ${backend}:80 ${this.#pick(["tcp", "udp"])}`,
+      `${zone} ls-lb-add machines ${name}`,
+      `${zone} set Load_Balancer ${name} 'ip_port_mappings:${backend}="vm-${other}:10.9.9.1${other === zone ? "" : `:${other}`}"'`,
+      `${zone} --id=@h${n} create Load_Balancer_Health_Check 'vip="${vip}"' options:interval=5`,
+      `${zone} add Load_Balancer ${name} health_check @h${n}`,
+    );
+  }
+
+  #enable(one: Router): void {
+    const { zone, n, switches, bindable } = one;
+    const value = this.#random() < 0.5;
+    // northd takes the ports away, which can't be bound then.
+    if (this.#commands.some((line) => line.includes(`cr-lr${n}-`))) return;
+    bindable.clear();
+    const k = this.#random() < 0.5 ? [...switches][0] : undefined;
+    if (k !== undefined) this.#do(`${zone} set Logical_Router_Port lr${n}-ts${k} enabled=${value}`);
+    else {
+      this.#disabled.add(one);
+      this.#do(`${zone} set Logical_Router lr${n} enabled=${value}`);
+    }
+  }
+
+  /** The port to a transit switch gets other addresses. */
+  #setNetworks({ zone, n, switches }: Router): void {
+    if (switches.size === 0) return;
+    const k = this.#pick([...switches]);
+    const [four, six] = [`169.254.${99 + k}`, `fd00:${k}::`];
+    const networks = this.#pick([
+      `"${four}.${n}/24"`,
+      `"${six}${n}/64"`,
+      `"${four}.${100 + n}/24","${six}${n}/64"`,
+      `"${four}.${n}/24","${six}${n}/64"`,
+      `"${four}.${n}/24","10.200.${k}.${n}/24"`,
+    ]);
+    this.#do(`${zone} set Logical_Router_Port lr${n}-ts${k} networks=${networks}`);
+  }
+
+  /** Routes that the chassis learned: of routers that were there before this round. */
+  #toggleDynamic(one: Router): void {
+    const { zone, n } = one;
+    if (this.#disabled.has(one)) return;
+    if (this.#commands.some((line) => line.includes("dynamic") || line.includes("Learned_Route"))) return;
+    // northd deletes such routes until it knows of the option.
+    if (!this.#dynamic.has(one)) {
+      this.#dynamic.add(one);
+      this.#do(`${zone} set Logical_Router lr${n} options:dynamic-routing=true`);
+    } else if (this.#random() < 0.3) this.#do(`${zone}.sb --all destroy Learned_Route`);
+    else {
+      const columns = `ip_prefix=10.77.${++this.#made % 250}.0/24 nexthop=10.0.${n}.77`;
+      this.#do(...dynamicRouteCommands(zone, n, columns));
+    }
+  }
+
+  /** Somebody changes or deletes what stands in a zone for another one's port. */
+  #changeRemotePort(one: Router): void {
+    const others = this.#zones.filter((zone) => zone !== one.zone);
+    // One that is made in this round may be there, or not yet.
+    if (one.switches.size === 0 || this.#commands.some((line) => line.includes(`-lr${one.n}`))) return;
+    const port = `ts${this.#pick([...one.switches])}-lr${one.n}`;
+    const set = `--if-exists set Logical_Switch_Port ${port}`;
+    const command = this.#pick([
+      `--if-exists lsp-del ${port}`,
+      `${set} options:requested-chassis=gw1`,
+      `${set} options:requested-tnl-key=77`,
+      `${set} external_ids:mine=${++this.#made}`,
+      `${set} addresses=unknown`,
+    ]);
+    this.#do(`${this.#pick(others)} ${command}`);
+  }
+
+  #changeEncapsulation(): void {
+    const zone = this.#pick(this.#zones);
+    const name = this.#gateways.get(zone);
+    if (name === undefined || this.#commands.some((line) => line.includes(name))) return;
+    const columns = this.#pick([
+      "options:csum=false",
+      "options:dst_port=6082",
+      `ip=10.255.9.${++this.#made % 250}`,
+    ]);
+    this.#do(`${zone}.sb set Encap {${zone}.sb Encap chassis_name=${name}} ${columns}`);
+  }
+
+  #addGateway(zone: string): void {
+    const name = `gw${++this.#made}`;
+    this.#gateways.set(zone, name);
+    const type = this.#random() < 0.1 ? "vxlan" : "geneve";
+    this.#do(...gatewayCommands(zone, name, `10.255.${this.#zones.indexOf(zone)}.${this.#made % 250}`, type));
+  }
+
+  #toggleGateway(): void {
+    const zone = this.#pick(this.#zones);
+    const name = this.#gateways.get(zone);
+    const choice = this.#random();
+    if (name === undefined) this.#addGateway(zone);
+    else if (choice < 0.3 && !this.#needed.has(name)) {
+      this.#gateways.delete(zone);
+      this.#do(`${zone}.sb chassis-del ${name}`);
+    } else if (choice < 0.6) this.#do(`${zone}.sb set Chassis ${name} hostname=host${++this.#made}`);
+    else this.#do(`${zone}.sb set Chassis ${name} other_config:is-interconn=${this.#random() < 0.7}`);
+  }
+
+  /** A gateway takes a port, or lets it go. It does so one round after northd made what it binds. */
+  #moveGateway(): void {
+    const settled = this.#routers.filter((one) =>
+      this.#commands.every((line) => !line.includes(`lr${one.n}-ts`)),
+    );
+    if (settled.length === 0) return;
+    const one = this.#pick(settled);
+    const chassis = this.#gateways.get(one.zone);
+    if (chassis === undefined || this.#commands.some((line) => line.includes("chassis"))) return;
+    for (const k of one.switches) {
+      if (!this.#joinable.has(k) || !one.bindable.has(k)) continue;
+      const port = `cr-lr${one.n}-ts${k}`;
+      this.#do(
+        `${one.zone}.sb ${this.#random() < 0.7 ? `--may-exist lsp-bind ${port} ${chassis}` : `lsp-unbind ${port}`}`,
+      );
+    }
+  }
+
+  /**
+   * When a port's key is contended at the same time, C tries to register the new name for ever, so this is
+   * done alone; and its service monitors keep the old one.
+   */
+  #rename(): void {
+    const free = this.#zones.filter((zone) => !this.#watching.has(zone));
+    if (free.length > 0) this.#do(`${this.#pick(free)} set NB_Global . name=zone${++this.#made}`);
+  }
+
+  #toggleTransitRouter(): void {
+    const [name] = this.#transitRouters.keys();
+    const ports = name === undefined ? undefined : this.#transitRouters.get(name);
+    // One that goes in this round would decide by chance whether the port is ever made.
+    const chassis = [...this.#gateways.values()].filter(
+      (one) => !this.#commands.some((line) => line.includes(one)),
+    );
+    const choice = this.#random();
+    if (name === undefined || ports === undefined) {
+      const made = `tr${++this.#made}`;
+      this.#transitRouters.set(made, new Set());
+      this.#do(`ic tr-add ${made}`);
+    } else if (choice < 0.3) {
+      this.#transitRouters.delete(name);
+      this.#do(`ic tr-del ${name}`);
+    } else if (ports.size > 0 && choice < 0.5) {
+      const port = this.#pick([...ports]);
+      ports.delete(port);
+      this.#do(`ic trp-del ${port}`);
+    } else if (chassis.length > 0) {
+      const port = `trp${++this.#made}`;
+      ports.add(port);
+      const n = this.#made % 250;
+      const home = this.#pick(chassis);
+      this.#needed.add(home);
+      this.#do(`ic trp-add ${name} ${port} 00:00:00:00:00:${hex(n)} 192.168.${n}.1/24 chassis=${home}`);
+    }
+  }
+
+  /** Somebody deletes what controllers made. */
+  #deleteExternally(): void {
+    // What somebody writes into rows that go because of it would stay or not, by chance.
+    if (this.#commands.some((line) => line.includes("--if-exists set"))) return;
+    const table = this.#pick(["Route", "Port_Binding", "Gateway", "Datapath_Binding"]);
+    this.#do(`ic.sb --all destroy ${table}`);
+  }
+}
+
+/**
+ * Commands for one database stand together: the fewer programs are run. What is done to SB comes first, since
+ * ports that it speaks of may go with what is done to NB.
+ */
+function sortByDatabase(commands: readonly string[]): string[] {
+  const target = (command: string) => command.slice(0, command.indexOf(" "));
+  const targets = [...new Set(commands.map(target))];
+  const ordered = [
+    ...targets.filter((one) => one.endsWith(".sb") && one !== "ic.sb"),
+    ...targets.filter((one) => !one.endsWith(".sb")),
+    ...targets.filter((one) => one === "ic.sb"),
+  ];
+  return ordered.flatMap((one) => commands.filter((command) => target(command) === one));
+}
+
+function hex(n: number): string {
+  return (n % 256).toString(16).padStart(2, "0");
+}

@@ -1,0 +1,78 @@
+/**
+ * Random walks through the configurations of two to four zones. After each round ours has nothing left to do,
+ * not even by a full pass, and holds the same rows as C `ovn-ic` 26.03 in databases with the same history; at
+ * the end a fresh controller finds nothing to write. What `ovn-ic route` says of all routes is so then, and a
+ * command that it proposes takes a route as far as it says.
+ *
+ * `OVSDB_TEST_SEED` chooses the walks, `OVSDB_TEST_WALKS` how many there are, `OVSDB_TEST_ROUNDS` how long
+ * they are. A walk takes a second, most of it in the programs of OVN: many short ones find more than few long
+ * ones. Of what 300 run of src/core, by V8's coverage, 60 run 97 %: more are for who looks for something new.
+ */
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { shellQuote } from "#core/util/printable";
+import type { Lab } from "#test/harness/lab/lab";
+import { startLab } from "#test/harness/lab/releases";
+import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
+import { createRandom, pickRandom, SEED } from "#test/harness/random";
+import {
+  collectRouteEvaluations,
+  findFixableEvaluations,
+  findInconsistentEvaluations,
+  getCurrentStops,
+  predictStopsAfterFix,
+} from "#test/harness/route-evaluations";
+import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import type { LabPair } from "./compare.ts";
+import { applyToBothLabs, diffWithUpstream, expectNothingToWrite, resetLabs } from "./compare.ts";
+import { generateRandomWalk } from "./random-walk.ts";
+
+const ZONES = ["az1", "az2", "az3", "az4"];
+/** How many zones take part in walks one after the other: what happens between two costs least. */
+const ZONE_COUNTS = [2, 2, 3, 2, 2, 4, 2, 3];
+const ROUNDS = Number(process.env.OVSDB_TEST_ROUNDS ?? 2);
+const firstSeed = SEED * 100_000;
+const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 60) }, (_, i) => firstSeed + i);
+
+async function expectAccurateExplanations(lab: Lab, seed: number): Promise<void> {
+  const evaluations = collectRouteEvaluations(await lab.readFleetState());
+  expect(findInconsistentEvaluations(evaluations)).toEqual([]);
+  // A walk may have renamed a zone, and then its commands can't be typed by that name.
+  const choices = findFixableEvaluations(evaluations).filter(({ evaluation }) =>
+    ZONES.includes(evaluation.zone),
+  );
+  if (choices.length === 0) return;
+  const { evaluation, stop } = pickRandom(createRandom(seed), choices);
+  const [, ...words] = stop.mend?.command ?? [];
+  await lab.run([`${evaluation.zone} ${shellQuote(words)}`]);
+  await lab.settle();
+  const expected = predictStopsAfterFix(evaluations, evaluation, stop);
+  const found = getCurrentStops(collectRouteEvaluations(await lab.readFleetState()), expected.keys());
+  expect(found, `${evaluation.zone}: ${shellQuote(words)}`).toEqual(expected);
+}
+
+describe("random walks", () => {
+  let labs: LabPair;
+
+  beforeAll(async () => {
+    const [ours, theirs] = await Promise.all([startLab("26.03.1", ZONES), startLab("26.03.1", ZONES)]);
+    labs = { ours, upstream: theirs };
+  }, INSTALL_TIMEOUT_MS);
+
+  afterAll(() => Promise.all([labs?.ours.stop(), labs?.upstream.stop()]));
+
+  it.each(seeds)("walk %i", { timeout: 2 * WAIT_TIMEOUT_MS }, async (seed) => {
+    const zones = ZONES.slice(0, ZONE_COUNTS[seed % ZONE_COUNTS.length]);
+    const walk = generateRandomWalk(seed, zones, ROUNDS);
+    await resetLabs(labs, zones);
+    for (const [i, commands] of walk.rounds.entries()) {
+      const { ours, forgiven } = await applyToBothLabs(labs, commands);
+      const history = `seed ${seed}, after\n${walk.rounds
+        .slice(0, i + 1)
+        .map((round) => round.join("\n"))
+        .join("\n--\n")}\n`;
+      expect(diffWithUpstream(ours, forgiven), history).toEqual([]);
+    }
+    await expectAccurateExplanations(labs.ours, seed);
+    await expectNothingToWrite(labs.ours);
+  });
+});

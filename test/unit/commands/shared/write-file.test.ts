@@ -1,0 +1,37 @@
+// Writing over what is there: never over what is no file.
+import { execFileSync, spawn } from "node:child_process";
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { writeFileAtomically } from "#commands/shared/write-file";
+
+test("a link leads on, a pipe stays one, and nothing is left of what fails", () => {
+  const directory = mkdtempSync(join(tmpdir(), "ovn-ic-write-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const at = (name: string) => join(directory, name);
+  writeFileSync(at("file"), "old");
+  symlinkSync("file", at("link"));
+  writeFileAtomically(at("link"), "new");
+  expect(readFileSync(at("file"), "utf8")).toBe("new");
+  expect(lstatSync(at("link")).isSymbolicLink()).toBe(true);
+  // As /dev/null, which root could replace.
+  execFileSync("mkfifo", [at("pipe")]);
+  const reader = spawn("cat", [at("pipe")], { stdio: "ignore" });
+  onTestFinished(() => void reader.kill());
+  writeFileAtomically(at("pipe"), "through");
+  expect(lstatSync(at("pipe")).isFIFO()).toBe(true);
+  mkdirSync(at("directory"));
+  expect(() => writeFileAtomically(at("directory"), "no")).toThrow("could not be written");
+  expect(() => writeFileAtomically("", "no")).toThrow("could not be written");
+  expect(readdirSync(directory).sort()).toEqual(["directory", "file", "link", "pipe"]);
+});

@@ -1,0 +1,232 @@
+/** Transit switches and ports on them. */
+
+import type { FleetFixture } from "../fleet-fixture.ts";
+import type { CheckCase } from "./mutations.ts";
+import { nbUuid, noChange } from "./mutations.ts";
+
+/** Connects az1's router to a transit switch once more. */
+function addSecondPort(fixture: FleetFixture, on: string): void {
+  const name = `${on}-az1b`;
+  if (on !== "ts1")
+    fixture
+      .add("ic.nb", "Transit_Switch", { name: on })
+      .add("az1.nb", "Logical_Switch", { name: on, other_config: { "interconn-ts": on }, ports: [name] });
+  else fixture.set("az1.nb", "Logical_Switch", on, { ports: ["ts1-az1", "ts1-az2", name] });
+  fixture
+    .add("az1.nb", "Logical_Switch_Port", {
+      name,
+      type: "router",
+      addresses: ["router"],
+      options: { "router-port": `lr1-${on}b` },
+    })
+    .add("az1.nb", "Logical_Router_Port", {
+      name: `lr1-${on}b`,
+      mac: "aa:aa:aa:aa:aa:0b",
+      networks: ["169.254.100.11/24"],
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ts1", "lr1-ls1", `lr1-${on}b`] })
+    .add("ic.sb", "Port_Binding", {
+      logical_port: name,
+      transit_switch: on,
+      availability_zone: "az1",
+      tunnel_key: 11,
+      address: "aa:aa:aa:aa:aa:0b 169.254.100.11/24",
+      external_ids: { "router-id": nbUuid("Logical_Router", "lr1") },
+    });
+}
+
+const addTransitRouterPort = (fixture: FleetFixture) =>
+  fixture
+    .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["trp1"] })
+    .add("ic.nb", "Transit_Router_Port", { name: "trp1", mac: "aa:aa:aa:aa:aa:77", chassis: "gw9" });
+
+/** az1's port on the transit switch was deleted. */
+const detachZone = (fixture: FleetFixture) =>
+  fixture
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
+    .drop("ic.sb", "Port_Binding", "ts1-az1");
+
+export const PORT_CASES: readonly CheckCase[] = [
+  [
+    "IC0301",
+    (fixture) => fixture.add("az1.nb", "Logical_Switch", { _uuid: "mine", name: "ts1" }),
+    [`az1: ovn-nbctl set Logical_Switch ${nbUuid("Logical_Switch", "mine")} name=az1-ts1`],
+    (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ts2" }),
+  ],
+  [
+    "IC0302",
+    (fixture) =>
+      fixture.add("az1.nb", "Logical_Switch_Port", { name: "vm1" }).add("az1.nb", "Logical_Switch", {
+        name: "mine",
+        other_config: { "interconn-ts": "ts1" },
+        ports: ["vm1"],
+      }),
+    [`az1: ovn-nbctl remove Logical_Switch ${nbUuid("Logical_Switch", "mine")} other_config interconn-ts`],
+    (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "mine", other_config: {} }),
+  ],
+  [
+    "IC0303",
+    (fixture) => fixture.add("ic.nb", "Transit_Switch", { name: "ts2" }),
+    ["ic: ovn-ic-nbctl ts-del ts2 ?"],
+    noChange,
+  ],
+  [
+    "IC0304",
+    (fixture) =>
+      fixture.set("az1.nb", "Logical_Switch", "ts1", { other_config: { "dynamic-routing-vni": "7" } }),
+    [`az1: ovn-nbctl remove Logical_Switch ts1 other_config dynamic-routing-vni`],
+    (fixture) =>
+      fixture.add("az1.nb", "Logical_Switch", { name: "ls1", other_config: { "dynamic-routing-vni": "7" } }),
+  ],
+  [
+    "IC0401",
+    (fixture) =>
+      fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options: { "router-port": "lr1-ts9" } }),
+    ["az1: ovn-nbctl lsp-set-options ts1-az1 router-port=ROUTER_PORT ?"],
+    (fixture) =>
+      fixture.add("az1.nb", "Logical_Router_Port").add("az1.nb", "Logical_Router", { name: "lr9" }),
+  ],
+  [
+    "IC0402",
+    (fixture) => fixture.drop("az1.sb", "Port_Binding", "ts1-az1"),
+    ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
+    noChange,
+  ],
+  [
+    "IC0403",
+    (fixture) => fixture.drop("az1.sb", "Port_Binding", "cr-lr1-ts1"),
+    ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1"],
+    noChange,
+  ],
+  [
+    "IC0404",
+    (fixture) => fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: null }),
+    ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 ?"],
+    noChange,
+  ],
+  [
+    "IC0405",
+    (fixture) =>
+      fixture
+        .add("az1.sb", "Encap", { _uuid: "hv", type: "geneve", ip: "10.255.0.8", chassis_name: "hv" })
+        .add("az1.sb", "Chassis", { name: "hv", encaps: ["hv"] })
+        .set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: "hv" }),
+    ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
+    noChange,
+  ],
+  [
+    "IC0406",
+    (fixture) =>
+      fixture
+        .set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } })
+        .drop("az1.sb", "Port_Binding", "cr-lr1-ts1"),
+    [
+      `az1: ovn-nbctl remove Logical_Router lr1 options chassis`,
+      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1",
+    ],
+    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "edge", options: { chassis: "gw1" } }),
+  ],
+  [
+    "IC0407",
+    (fixture) =>
+      fixture.set("ic.sb", "Port_Binding", "ts1-az1", {
+        availability_zone: "az2",
+        external_ids: { "router-id": undefined },
+      }),
+    [`az1: ovn-nbctl set Logical_Switch_Port ${nbUuid("Logical_Switch_Port", "ts1-az1")} name=az1-ts1-az1`],
+    noChange,
+  ],
+  [
+    "IC0408",
+    (fixture) =>
+      fixture.set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:01 169.254.100.1/24" }),
+    ['az2: ovn-nbctl set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:02" networks=169.254.100.2/24'],
+    // On another switch it is another address.
+    (fixture) =>
+      fixture.add("ic.sb", "Port_Binding", {
+        logical_port: "ts2-az2",
+        transit_switch: "ts2",
+        availability_zone: "az2",
+        tunnel_key: 1,
+        address: "aa:aa:aa:aa:aa:01 169.254.100.1/24",
+      }),
+  ],
+  [
+    // Who has reserved the address keeps it.
+    "IC0408",
+    (fixture) =>
+      fixture
+        .set("ic.nb", "Transit_Switch", "ts1", {
+          external_ids: { "ovn-ic-address:169.254.100.1/24": "az2/lr2" },
+        })
+        .set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:02 169.254.100.1/24" }),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 networks=169.254.100.2/24"],
+    noChange,
+  ],
+  [
+    "IC0409",
+    (fixture) =>
+      fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", {
+        addresses: ["aa:aa:aa:aa:aa:09 169.254.100.9"],
+      }),
+    ["az1: ovn-nbctl lsp-set-addresses ts1-az1 router"],
+    (fixture) =>
+      fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", {
+        addresses: ["AA:aa:aa:aa:aa:1 169.254.100.1"],
+      }),
+  ],
+  [
+    "IC0410",
+    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] }),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 networks=169.254.100.1/24"],
+    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.100.1/16"] }),
+  ],
+  [
+    "IC0411",
+    (fixture) => addSecondPort(fixture, "ts1"),
+    ["az1: ovn-nbctl lsp-del ts1-az1b -- lrp-del lr1-ts1b ?"],
+    (fixture) => addSecondPort(fixture, "ts2"),
+  ],
+  [
+    "IC0412",
+    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
+    ["az1: ovn-nbctl lrp-set-enabled lr1-ts1 enabled ?"],
+    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { enabled: false }),
+  ],
+  [
+    "IC0412",
+    (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: false }),
+    ["az1: ovn-nbctl lsp-set-enabled ts1-az1 enabled ?"],
+    (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: true }),
+  ],
+  [
+    "IC0412",
+    (fixture) => fixture.set("az1.nb", "Logical_Router", "lr1", { enabled: false }),
+    ["az1: ovn-nbctl set Logical_Router lr1 enabled=true ?"],
+    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr9", enabled: false }),
+  ],
+  [
+    "IC0413",
+    addTransitRouterPort,
+    ["ic: ovn-ic-nbctl set Transit_Router_Port trp1 chassis=CHASSIS ?"],
+    (fixture) =>
+      addTransitRouterPort(fixture).add("ic.sb", "Port_Binding", {
+        logical_port: "trp1",
+        transit_switch: "tr1",
+        availability_zone: "az2",
+        tunnel_key: 1,
+        type: "transit-router-port",
+      }),
+  ],
+  [
+    "IC0414",
+    (fixture) =>
+      detachZone(fixture)
+        .add("az1.nb", "Gateway_Chassis", { name: "lr1-ts1-gw1", chassis_name: "gw1" })
+        .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1"] }),
+    ["az1: ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1 ?"],
+    // It has asked for none.
+    detachZone,
+  ],
+];

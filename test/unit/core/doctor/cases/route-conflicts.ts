@@ -1,0 +1,183 @@
+/** Routes that one side keeps back, and what gets in the way of learned ones. */
+
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import type { FleetFixture } from "../fleet-fixture.ts";
+import type { CheckCase, FixtureMutation } from "./mutations.ts";
+import { nbUuid, setZoneOptions } from "./mutations.ts";
+
+const combine =
+  (...changes: readonly FixtureMutation[]): FixtureMutation =>
+  (fixture) => {
+    for (const change of changes) change(fixture);
+  };
+
+const setNorthdRelease = (release: string) =>
+  setZoneOptions({ northd_internal_version: `${release}-21.7.0-82.0` });
+
+const setPeerOptions = (more: object) => (fixture: FleetFixture) =>
+  fixture.set("az2.nb", "NB_Global", "az2", { options: more });
+
+/** A static route of az1's router, besides the learned one. */
+const addStaticRoute = (prefix: string, nexthop: string) => (fixture: FleetFixture) =>
+  fixture
+    .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "own", ip_prefix: prefix, nexthop })
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] });
+
+const addLoadBalancer = (fixture: FleetFixture) =>
+  fixture
+    .add("az1.nb", "Load_Balancer", { name: "web", vips: { "10.0.1.100:80": "10.0.1.5:80" } })
+    .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
+
+/** Something that az1's router has learned by BGP. */
+const addBgpRoute = (prefix: string) => (fixture: FleetFixture) =>
+  fixture.add("az1.sb", "Learned_Route", {
+    datapath: "lr1",
+    logical_port: "lr1-ts1",
+    ip_prefix: prefix,
+    nexthop: "10.0.1.9",
+  });
+
+const setLearnedOrigin = (origin: string) => (fixture: FleetFixture) =>
+  fixture
+    .set("ic.sb", "Route", "az2", { origin })
+    .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { options: { origin } });
+
+const setRouteTable = (fixture: FleetFixture) =>
+  fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { options: { route_table: "blue" } });
+
+const addPolicies =
+  (...rows: readonly (readonly [priority: number, match: string, action: string])[]) =>
+  (fixture: FleetFixture) =>
+    fixture
+      .add(
+        "az1.nb",
+        "Logical_Router_Policy",
+        ...rows.map(([priority, match, action]) => ({
+          _uuid: String(priority),
+          priority,
+          match,
+          action,
+          nexthops: action === "reroute" ? ["10.0.1.9"] : [],
+        })),
+      )
+      .set("az1.nb", "Logical_Router", "lr1", { policies: rows.map(([priority]) => String(priority)) });
+
+/** A static route of az1 that it advertises, and that az2 has learned. */
+const addReturnRoute = (nexthop: string) =>
+  combine(addStaticRoute("10.9.0.0/16", nexthop), (fixture) =>
+    fixture
+      .add("ic.sb", "Route", {
+        _uuid: "more",
+        transit_switch: "ts1",
+        availability_zone: "az1",
+        ip_prefix: "10.9.0.0/16",
+        nexthop: "169.254.100.1",
+        origin: "static",
+        external_ids: {
+          "lr-id": nbUuid("Logical_Router", "lr1"),
+          "nb-id": nbUuid("Logical_Router_Static_Route", "own"),
+        },
+      })
+      .add("az2.nb", "Logical_Router_Static_Route", {
+        _uuid: "back",
+        ip_prefix: "10.9.0.0/16",
+        nexthop: "169.254.100.1",
+        external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", "more") },
+        options: { origin: "static" },
+      })
+      .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "back"] }),
+  );
+
+const addNat = (database: "az1.nb" | "az2.nb", router: string, address: string) => (fixture: FleetFixture) =>
+  fixture
+    .add(database, "NAT", { _uuid: "nat", type: "snat", external_ip: address, logical_ip: "10.0.0.0/8" })
+    .set(database, "Logical_Router", router, { nat: ["nat"] });
+
+const addVip = (vip: string) => (fixture: FleetFixture) =>
+  fixture
+    .add("az1.nb", "Load_Balancer", { name: "web", vips: { [vip]: "10.0.1.4:80" } })
+    .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
+
+export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
+  [
+    "IC0612",
+    combine(addStaticRoute("0.0.0.0/0", "10.0.1.9"), setPeerOptions({ "ic-route-learn-default": "true" })),
+    ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-default=true ?"],
+    addStaticRoute("0.0.0.0/0", "10.0.1.9"),
+  ],
+  [
+    "IC0613",
+    combine(addLoadBalancer, setPeerOptions({ "ic-route-learn-lb": "true" })),
+    ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-lb=true ?"],
+    addLoadBalancer,
+  ],
+  [
+    "IC0614",
+    addBgpRoute("10.0.2.0/24"),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
+    addBgpRoute("10.0.2.0/25"),
+  ],
+  [
+    "IC0614",
+    combine(setZoneOptions({ "ic-strict": "true" }), addBgpRoute("10.0.2.0/24")),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24 ?"],
+    combine(setZoneOptions({ "ic-strict": "true" }), addBgpRoute("10.0.2.0/25")),
+  ],
+  [
+    "IC0615",
+    combine(setNorthdRelease("26.03.1"), setLearnedOrigin("connected-dynamic")),
+    [],
+    combine(setNorthdRelease("26.09.0"), setLearnedOrigin("connected-dynamic")),
+  ],
+  [
+    "IC0616",
+    // Blanks are nothing that matters.
+    addPolicies([100, "ip4.src==10.0.1.0/24", "reroute"], [90, "ip4.dst == 10.0.2.0/24", "allow"]),
+    ["az1: ovn-nbctl lr-policy-add lr1 101 ip4.dst == 10.0.2.0/24 allow ?"],
+    addPolicies(
+      [100, "ip4.src == 10.0.1.0/24", "reroute"],
+      [110, "ip4.dst == {10.0.0.0/8, 11.0.0.0/8}", "allow"],
+      [120, 'inport == "lr1-ls1" || ip4', "drop"],
+      [130, "ip4 && ip4.dst == 10.0.2.128/25", "drop"],
+    ),
+  ],
+  [
+    "IC0617",
+    combine(setNorthdRelease("23.03.1"), setLearnedOrigin("static"), setRouteTable),
+    ["az1: ovn-nbctl remove Logical_Router_Port lr1-ls1 options route_table ?"],
+    // What is connected elsewhere is in all tables.
+    combine(setNorthdRelease("23.03.1"), setRouteTable),
+  ],
+  [
+    "IC0618",
+    combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.2.0/24"],
+    combine(setNorthdRelease("24.09.1"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
+  ],
+  [
+    "IC0619",
+    addReturnRoute("169.254.100.2"),
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-adv=10.9.0.0/16"],
+    addReturnRoute("10.0.1.9"),
+  ],
+  [
+    "IC0620",
+    addStaticRoute("10.9.0.0/16", "169.254.100.9"),
+    [
+      `az1: ovn-nbctl set Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")} nexthop=ADDRESS ?`,
+    ],
+    // Another zone's router answers for its load balancer.
+    combine(addStaticRoute("10.9.0.0/16", "169.254.100.9"), (fixture) =>
+      fixture
+        .add("az2.nb", "Load_Balancer", { name: "web", vips: { "169.254.100.9:80": "10.0.2.5:80" } })
+        .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["web"] }),
+    ),
+  ],
+  [
+    "IC0621",
+    (fixture) => addNat("az2.nb", "lr2", "203.0.113.5")(addNat("az1.nb", "lr1", "203.0.113.5")(fixture)),
+    [],
+    (fixture) => addNat("az2.nb", "lr2", "203.0.113.6")(addNat("az1.nb", "lr1", "203.0.113.5")(fixture)),
+  ],
+  ["IC0622", addVip("10.0.2.50:80"), [], addVip("10.0.3.50:80")],
+];

@@ -1,0 +1,178 @@
+/** What is left over, and tunnel keys. */
+
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import type { FleetFixture } from "../fleet-fixture.ts";
+import type { CheckCase } from "./mutations.ts";
+import { nbUuid, noChange, setZoneOptions } from "./mutations.ts";
+
+/** What a controller writes to transit switches, and how many keys northd has then. */
+const vxlanMode = (keys: string) => (fixture: FleetFixture) =>
+  setZoneOptions({ max_tunid: keys })(
+    fixture.set("az1.nb", "Logical_Switch", "ts1", { other_config: { "ic-vxlan_mode": "false" } }),
+  );
+
+/** Tunnels are VXLAN, some switches have a key, and another one needs one. */
+const vxlanSwitches = (others: number) => (fixture: FleetFixture) =>
+  fixture
+    .set("ic.nb", "IC_NB_Global", "", { options: { vxlan_mode: "true" } })
+    .set("ic.sb", "Encap", "gw1", { type: "vxlan" })
+    .set("ic.sb", "Encap", "gw2", { type: "vxlan" })
+    .drop("ic.sb", "Datapath_Binding")
+    .add(
+      "ic.sb",
+      "Datapath_Binding",
+      ...Array.from({ length: others }, (_, i) => ({ transit_switch: `ts${i + 2}`, tunnel_key: 1024 + i })),
+    );
+
+export const STALE_ROW_CASES: readonly CheckCase[] = [
+  [
+    "IC0701",
+    (fixture) =>
+      fixture
+        .drop("ic.sb", "Route", "az2")
+        .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.9.1/24"] }),
+    [
+      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")}`,
+    ],
+    (fixture) =>
+      fixture
+        .drop("ic.sb", "Route", "az1")
+        .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] })
+        .drop("az2.nb", "Logical_Router_Static_Route"),
+  ],
+  [
+    // az2 has switched it off, and so wants it gone.
+    "IC0701",
+    (fixture) =>
+      fixture
+        .drop("ic.sb", "Route", "az2")
+        .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv": "false" } }),
+    [
+      `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")}`,
+    ],
+    // az2 has it, and its controller has withdrawn it by mistake: packets still get there.
+    (fixture) =>
+      fixture.drop("ic.sb", "Route", "az2").drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
+  ],
+  [
+    "IC0702",
+    (fixture) =>
+      fixture
+        .add("az1.sb", "Encap", { _uuid: "old", type: "geneve", ip: "10.255.0.8", chassis_name: "old" })
+        .add("az1.sb", "Chassis", { name: "old", encaps: ["old"], other_config: { "is-remote": "true" } }),
+    ["az1: ovn-sbctl --if-exists chassis-del old"],
+    (fixture) =>
+      fixture
+        .add("az1.sb", "Encap", { _uuid: "old", type: "geneve", ip: "10.255.0.8", chassis_name: "old" })
+        .add("az1.sb", "Chassis", { name: "old", encaps: ["old"] }),
+  ],
+  [
+    // az2 has no gateway any more.
+    "IC0702",
+    (fixture) =>
+      fixture
+        .drop("ic.sb", "Gateway", "gw2")
+        .drop("ic.sb", "Encap", "gw2")
+        .set("az2.sb", "Chassis", "gw2", { other_config: { "is-interconn": undefined } }),
+    ["az1: ovn-sbctl --if-exists chassis-del gw2"],
+    // It has, and nobody has registered it: packets still get there.
+    (fixture) => fixture.drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
+  ],
+  [
+    "IC0703",
+    (fixture) =>
+      fixture
+        .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ts1"] })
+        .drop("az1.nb", "Logical_Router_Port", "lr1-ls1"),
+    [`ic: ovn-ic-sbctl --if-exists destroy Route ${labelToUuid("icSb", "Route", "az1")}`],
+    noChange,
+  ],
+  [
+    "IC0704",
+    (fixture) => fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } }),
+    [`ic: ovn-ic-sbctl --if-exists destroy Gateway ${labelToUuid("icSb", "Gateway", "gw1")}`],
+    (fixture) => fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "TRUE" } }),
+  ],
+  [
+    "IC0705",
+    (fixture) =>
+      fixture
+        .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
+        .drop("az1.nb", "Logical_Switch_Port", "ts1-az1"),
+    [`ic: ovn-ic-sbctl --if-exists destroy Port_Binding ${labelToUuid("icSb", "Port_Binding", "ts1-az1")}`],
+    noChange,
+  ],
+  [
+    "IC0706",
+    (fixture) =>
+      fixture.add("az1.nb", "Logical_Switch", { name: "ts9", other_config: { "interconn-ts": "ts9" } }),
+    [`az1: ovn-nbctl --if-exists ls-del ${nbUuid("Logical_Switch", "ts9")}`],
+    (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ts9" }),
+  ],
+  [
+    "IC0707",
+    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "tr9", options: { "interconn-tr": "tr9" } }),
+    [`az1: ovn-nbctl --if-exists lr-del ${nbUuid("Logical_Router", "tr9")}`],
+    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "tr9" }),
+  ],
+  [
+    "IC0708",
+    (fixture) =>
+      fixture.add("ic.sb", "Datapath_Binding", {
+        _uuid: "old",
+        transit_switch: "ts9",
+        type: "transit-switch",
+        nb_ic_uuid: labelToUuid("icNb", "Transit_Switch", "ts9"),
+        tunnel_key: 16711690,
+      }),
+    [
+      `ic: ovn-ic-sbctl --if-exists destroy Datapath_Binding ${labelToUuid("icSb", "Datapath_Binding", "old")}`,
+    ],
+    noChange,
+  ],
+  [
+    "IC0801",
+    vxlanMode("1023"),
+    [`az1: ovn-nbctl remove Logical_Switch ts1 other_config ic-vxlan_mode`],
+    vxlanMode("16711680"),
+  ],
+  ["IC0803", vxlanSwitches(3072), [], vxlanSwitches(3071)],
+  ["IC0802", setZoneOptions({ max_tunid: "2" }), [], setZoneOptions({ max_tunid: "3" })],
+  [
+    "IC0804",
+    (fixture) =>
+      fixture
+        .set("az1.sb", "Datapath_Binding", "ts1", { tunnel_key: 9 })
+        .add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16711682" } }),
+    [`az1: ovn-nbctl remove Logical_Router ${nbUuid("Logical_Router", "lr9")} options requested-tnl-key`],
+    (fixture) =>
+      fixture.add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16711683" } }),
+  ],
+  [
+    "IC0805",
+    (fixture) => fixture.set("az1.sb", "Port_Binding", "ts1-az2", { tunnel_key: 9 }),
+    ["az1: ovn-appctl -t ovn-northd inc-engine/recompute"],
+    (fixture) => fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { tunnel_key: 9 }),
+  ],
+  [
+    "IC0806",
+    (fixture) =>
+      fixture.add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16777216" } }),
+    [`az1: ovn-nbctl remove Logical_Router ${nbUuid("Logical_Router", "lr9")} options requested-tnl-key`],
+    (fixture) =>
+      fixture.add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16777215" } }),
+  ],
+  ["IC0807", vxlanSwitches(2765), [], vxlanSwitches(2764)],
+  [
+    "IC0912",
+    setZoneOptions({
+      northd_internal_version: "23.03.1-20.27.0-70.6",
+      "ic-route-denylist": "192.168.0.0/16",
+    }),
+    [],
+    setZoneOptions({
+      northd_internal_version: "24.09.0-20.27.0-70.6",
+      "ic-route-denylist": "192.168.0.0/16",
+    }),
+  ],
+];

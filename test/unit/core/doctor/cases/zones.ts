@@ -1,0 +1,286 @@
+/** Gateways and zones. */
+
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import type { FleetFixture } from "../fleet-fixture.ts";
+import type { CheckCase } from "./mutations.ts";
+import { nbUuid, noChange, setZoneOptions } from "./mutations.ts";
+
+/** A load balancer's backend that is watched in another zone. */
+const addServiceMonitor = (zone: string) => (fixture: FleetFixture) =>
+  fixture
+    .add("az1.nb", "Load_Balancer", { name: "web", vips: { "10.0.1.100:80": "10.0.2.4:80,10.0.2.5:80" } })
+    .add("az1.sb", "Service_Monitor", {
+      ip: "10.0.2.5",
+      port: 80,
+      protocol: "tcp",
+      logical_port: "vm5",
+      src_ip: "10.0.1.254",
+      remote: true,
+      options: { "az-name": zone },
+    });
+
+/** All in az1's southbound database is of a router that az1 doesn't have. */
+const addSbDatapath = (router: string) => (fixture: FleetFixture) =>
+  fixture
+    .set("az1.sb", "Datapath_Binding", "ts1", { nb_uuid: [] })
+    .set("az1.sb", "Datapath_Binding", "lr1", { nb_uuid: nbUuid("Logical_Router", router) });
+
+/** The controllers have noted which interconnection their zones belong to. */
+const recordIcIdentity = (global: string) => (fixture: FleetFixture) => {
+  const external_ids = { "interconn-nb": labelToUuid("icNb", "IC_NB_Global", global) };
+  return fixture
+    .set("az1.nb", "NB_Global", "az1", { external_ids })
+    .set("az2.nb", "NB_Global", "az2", { external_ids });
+};
+
+export const ZONE_CASES: readonly CheckCase[] = [
+  [
+    "IC0101",
+    (fixture) =>
+      fixture
+        .drop("ic.sb", "Gateway", "gw1")
+        .drop("ic.sb", "Encap", "gw1")
+        .set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } }),
+    ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
+    // It is one, and has not been made known yet.
+    (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
+  ],
+  [
+    "IC0102",
+    (fixture) => fixture.set("ic.sb", "Encap", "gw1", { ip: "nowhere" }),
+    ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-ip=ADDRESS ?"],
+    (fixture) => fixture.set("ic.sb", "Encap", "gw1", { ip: "10.255.0.9" }),
+  ],
+  [
+    "IC0103",
+    (fixture) => fixture.set("ic.sb", "Encap", "gw2", { ip: "10.255.0.1", type: "vxlan" }),
+    ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-ip=ADDRESS ?"],
+    (fixture) => fixture.set("ic.sb", "Encap", "gw2", { ip: "10.255.0.9", type: "vxlan" }),
+  ],
+  [
+    "IC0104",
+    (fixture) =>
+      fixture
+        .set("az1.sb", "Chassis", "gw2", {
+          other_config: { "is-remote": undefined, "is-interconn": "true" },
+          encaps: ["gw2"],
+        })
+        .set("az1.sb", "Encap", "gw2", { ip: "10.255.0.7" }),
+    [
+      "az1: ovs-vsctl set Open_vSwitch . external_ids:system-id=NAME ?",
+      "az1: ovn-sbctl --if-exists chassis-del gw2",
+    ],
+    (fixture) => fixture.set("az1.sb", "Chassis", "gw2", { hostname: "other" }),
+  ],
+  [
+    "IC0105",
+    (fixture) => fixture.set("ic.sb", "Encap", "gw2", { type: "vxlan" }),
+    ["az2: ovs-vsctl set Open_vSwitch . external_ids:ovn-encap-type=geneve"],
+    (fixture) =>
+      fixture
+        .set("ic.sb", "Encap", "gw2", { type: "vxlan" })
+        .add("ic.sb", "Encap", { _uuid: "too", type: "geneve", ip: "10.255.0.2", gateway_name: "gw2" })
+        .set("ic.sb", "Gateway", "gw2", { encaps: ["gw2", "too"] }),
+  ],
+  [
+    "IC0106",
+    setZoneOptions({ "ic-encap-filter": "10.1.0.0/16" }),
+    ["az1: ovn-nbctl remove NB_Global . options ic-encap-filter"],
+    setZoneOptions({ "ic-encap-filter": "10.255.0.0/16" }),
+  ],
+  [
+    "IC0107",
+    (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
+    ["az1: ovn-ic sync --once"],
+    (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
+  ],
+  [
+    // What a controller leaves behind that works with another zone's southbound database.
+    "IC0107",
+    (fixture) =>
+      fixture
+        .drop("ic.sb", "Gateway", "gw1")
+        .drop("ic.sb", "Encap", "gw1")
+        .set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
+    ["az1: /usr/share/ovn/scripts/ovn-ctl restart_ic ?"],
+    noChange,
+  ],
+  [
+    "IC0201",
+    (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "" }),
+    ["az1: ovn-nbctl set NB_Global . name=az1"],
+    noChange,
+  ],
+  [
+    "IC0202",
+    (fixture) =>
+      fixture
+        .set("az2.nb", "NB_Global", "az2", { _uuid: "another", name: "az1" })
+        .drop("az2.sb", "Port_Binding", "cr-lr2-ts1", "ts1-az1")
+        .drop("az2.sb", "Chassis")
+        .drop("az2.sb", "Encap")
+        .drop("ic.sb", "Route", "az2")
+        .drop("ic.sb", "Port_Binding", "ts1-az2")
+        .drop("ic.sb", "Gateway", "gw2")
+        .drop("ic.sb", "Encap", "gw2")
+        .drop("ic.sb", "Availability_Zone", "az2"),
+    ["az2: ovn-nbctl set NB_Global . name=az2"],
+    (fixture) => fixture.set("az2.nb", "NB_Global", "az2", { name: "az3" }),
+  ],
+  [
+    "IC0203",
+    (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "paris" }),
+    ["ic: ovn-ic-sbctl set Availability_Zone az1 name=paris ?"],
+    noChange,
+  ],
+  [
+    "IC0204",
+    (fixture) =>
+      fixture
+        .drop("ic.sb", "Route", "az1")
+        .drop("ic.sb", "Port_Binding", "ts1-az1")
+        .drop("ic.sb", "Gateway", "gw1")
+        .drop("ic.sb", "Encap", "gw1")
+        .drop("ic.sb", "Availability_Zone", "az1"),
+    ["az1: ovn-ic sync --once"],
+    (fixture) => fixture.drop("ic.sb", "Route", "az1"),
+  ],
+  [
+    "IC0205",
+    (fixture) => fixture.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
+    ["az1: ovn-ic sync --once"],
+    // One that has joined since all had acknowledged it is asked nothing.
+    (fixture) => fixture.set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 0 }),
+  ],
+  [
+    "IC0206",
+    (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
+    ["az1: ovn-ic sync --once"],
+    // The same of a zone that doesn't answer at all.
+    (fixture) =>
+      fixture
+        .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] })
+        .set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
+  ],
+  [
+    "IC0207",
+    (fixture) => fixture.add("ic.sb", "Availability_Zone", { name: "az9", nb_ic_cfg: 1 }),
+    [
+      `ic: ovn-ic-sbctl --if-exists destroy Availability_Zone ${labelToUuid("icSb", "Availability_Zone", "az9")} ?`,
+    ],
+    (fixture) =>
+      fixture
+        .add("ic.sb", "Availability_Zone", { name: "az9", nb_ic_cfg: 1 })
+        .add("ic.sb", "Encap", { _uuid: "gw9", type: "geneve", ip: "10.255.0.9", gateway_name: "gw9" })
+        .add("ic.sb", "Gateway", { name: "gw9", availability_zone: "az9", encaps: ["gw9"] }),
+  ],
+  [
+    "IC0208",
+    addServiceMonitor("az9"),
+    [
+      `az1: ovn-nbctl set Load_Balancer ${nbUuid("Load_Balancer", "web")} ip_port_mappings:10.0.2.5="vm5:10.0.1.254:ZONE" ?`,
+    ],
+    addServiceMonitor("az2"),
+  ],
+  [
+    "IC0209",
+    (fixture) => fixture.add("az1.nb", "Logical_Switch", { name: "ls8" }),
+    ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd"],
+    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8", enabled: false }),
+  ],
+  [
+    "IC0210",
+    addSbDatapath("lr2"),
+    [],
+    // Just one that ovn-northd hasn't come to.
+    (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8" }),
+  ],
+  [
+    "IC0210",
+    addSbDatapath("lr8"),
+    ["az1: /usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd ?"],
+    noChange,
+  ],
+  [
+    "IC0211",
+    (fixture) => fixture.drop("ic.nb", "Transit_Switch"),
+    ["ic: ovn-ic-nbctl ts-add ts1 ?"],
+    // One of several was deleted.
+    (fixture) =>
+      fixture.add("az1.nb", "Logical_Switch", { name: "ts9", other_config: { "interconn-ts": "ts9" } }),
+  ],
+  [
+    "IC0211",
+    (fixture) =>
+      recordIcIdentity("another")(fixture).add("az1.nb", "Logical_Switch", {
+        name: "ts9",
+        other_config: { "interconn-ts": "ts9" },
+      }),
+    ["ic: ovn-ic-nbctl ts-add ts9 ?", "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?"],
+    // All were deleted, in the same database.
+    (fixture) => recordIcIdentity("IC_NB_Global")(fixture).drop("ic.nb", "Transit_Switch"),
+  ],
+  [
+    "IC0211",
+    (fixture) =>
+      recordIcIdentity("another")(fixture)
+        .add("ic.nb", "Transit_Router", { name: "tr1" })
+        .add("az1.nb", "Logical_Router_Port", {
+          name: "trp1",
+          mac: "aa:aa:aa:00:00:01",
+          networks: ["10.99.0.1/24"],
+          options: { "interconn-tr": "trp1", "requested-chassis": "gw1" },
+        })
+        .add("az1.nb", "Logical_Router", {
+          name: "tr1",
+          options: { "interconn-tr": "tr1" },
+          ports: ["trp1"],
+        }),
+    [
+      "ic: ovn-ic-nbctl trp-add tr1 trp1 aa:aa:aa:00:00:01 10.99.0.1/24 chassis=gw1 ?",
+      "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?",
+    ],
+    // Its ports are the operator's own.
+    (fixture) =>
+      recordIcIdentity("another")(fixture)
+        .add("ic.nb", "Transit_Router", { name: "tr1" })
+        .add("az1.nb", "Logical_Router_Port", { name: "own", mac: "aa:aa:aa:00:00:01" })
+        .add("az1.nb", "Logical_Router", {
+          name: "tr1",
+          options: { "interconn-tr": "tr1" },
+          ports: ["own"],
+        }),
+  ],
+  [
+    "IC0211",
+    (fixture) =>
+      fixture
+        .drop("ic.sb", "Route")
+        .drop("ic.sb", "Port_Binding")
+        .drop("ic.sb", "Gateway")
+        .drop("ic.sb", "Encap")
+        .drop("ic.sb", "Availability_Zone"),
+    ["az1: ovn-ic sync --once ?"],
+    noChange,
+  ],
+  [
+    "IC0212",
+    (fixture) => fixture.drop("az1.nb", "Logical_Switch").drop("az1.nb", "Logical_Switch_Port"),
+    ["az1: ovn-ic sync --once", "az1: ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1"],
+    // Its port there was deleted, and no more.
+    (fixture) =>
+      fixture
+        .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
+        .drop("az1.nb", "Logical_Switch_Port", "ts1-az1"),
+  ],
+  [
+    "IC0213",
+    (fixture) => fixture.set("ic.sb", "Gateway", "gw1", { availability_zone: "az2" }),
+    ["az1", "az2"].map((zone) => `${zone}: /usr/share/ovn/scripts/ovn-ctl restart_ic ?`),
+    // It was called az3 before.
+    (fixture) =>
+      fixture
+        .add("ic.sb", "Availability_Zone", { name: "az3" })
+        .set("ic.sb", "Gateway", "gw1", { availability_zone: "az3" }),
+  ],
+];

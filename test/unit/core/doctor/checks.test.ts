@@ -1,0 +1,87 @@
+// Each check: rows that make it speak, what it proposes, and rows that almost make it speak.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import type { DoctorProblem, Fix } from "#core/doctor/index";
+import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
+import { FleetState } from "#core/insight";
+import { ROOT } from "#test/harness/programs/ic-daemon";
+import { PORT_CASES } from "./cases/ports.ts";
+import { ROUTE_CONFLICT_CASES } from "./cases/route-conflicts.ts";
+import { ROUTE_CASES } from "./cases/routes.ts";
+import { STALE_ROW_CASES } from "./cases/stale-rows.ts";
+import { ZONE_CASES } from "./cases/zones.ts";
+import { FleetFixture } from "./fleet-fixture.ts";
+
+const CASES = [...ZONE_CASES, ...PORT_CASES, ...ROUTE_CASES, ...ROUTE_CONFLICT_CASES, ...STALE_ROW_CASES];
+
+const findProblems = (fixture: FleetFixture): readonly DoctorProblem[] =>
+  runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS).problems;
+
+/** `az1: ovn-nbctl …`, with `?` behind what only somebody else can complete or decide. */
+function formatFix({ zone, argv, fill, when }: Fix): string {
+  return `${zone ?? "ic"}: ${argv.join(" ")}${fill === undefined && when === undefined ? "" : " ?"}`;
+}
+
+test("two zones in order: nothing is found", () => {
+  expect(findProblems(new FleetFixture())).toEqual([]);
+});
+
+test.each(CASES)("%s", (code, wrong, remedy, almost) => {
+  const [bad, good] = [new FleetFixture(), new FleetFixture()];
+  wrong(bad);
+  almost(good);
+  const problems = findProblems(bad).filter((problem) => problem.code === code);
+  expect(problems[0]?.remedy.map(formatFix)).toEqual(remedy);
+  expect(findProblems(good).filter((problem) => problem.code === code)).toEqual([]);
+});
+
+test("two ports in two networks: one is told to move, and not both", () => {
+  const fixture = new FleetFixture();
+  fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] });
+  fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:01 169.254.101.1/24" });
+  fixture.set("ic.sb", "Route", "az1", { nexthop: "169.254.101.1" });
+  const problems = findProblems(fixture).filter(({ code }) => code === "IC0410");
+  expect(problems.map(({ remedy }) => remedy.map(formatFix))).toEqual([
+    ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 networks=169.254.100.1/24"],
+    [],
+  ]);
+});
+
+test("a router that is switched off has no ports, and is not told to get a gateway", () => {
+  const fixture = new FleetFixture();
+  fixture.set("az1.nb", "Logical_Router", "lr1", { enabled: false });
+  fixture.drop("az1.sb", "Port_Binding", "lr1-ts1", "cr-lr1-ts1");
+  fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+  const ofPorts = findProblems(fixture).filter(({ group }) => group === "ports");
+  expect(ofPorts.map(({ code }) => code)).toEqual(["IC0412"]);
+});
+
+test("a list that denies 0.0.0.0/0 denies all: that entry is told to go, and the others stay", () => {
+  const fixture = new FleetFixture();
+  fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "0.0.0.0/0, 172.16.0.0/12" } });
+  fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-deny-learn": "::/0" } });
+  const problems = findProblems(fixture).filter(({ code }) => code === "IC0507");
+  expect(problems.map(({ remedy }) => remedy.map(formatFix))).toEqual([
+    ["az1: ovn-nbctl set NB_Global . options:ic-route-denylist=172.16.0.0/12 ?"],
+    ["az2: ovn-nbctl remove Logical_Router_Port lr2-ts1 options ic-route-deny-learn ?"],
+  ]);
+});
+
+test("options about routes that the manual knows are known", () => {
+  const page = readFileSync(join(ROOT, "src/commands/daemon/manual.mdoc"), "utf8");
+  const options = [...new Set(page.match(/\bic-route-[a-z0-9-]+/g))];
+  expect(options.length).toBeGreaterThan(10);
+  const fixture = new FleetFixture();
+  fixture.set("az1.nb", "Logical_Router", "lr1", {
+    options: Object.fromEntries(options.map((option) => [option, ""])),
+  });
+  expect(findProblems(fixture).filter(({ code }) => code === "IC0509")).toEqual([]);
+});
+
+test("each check has its case; those of servers are in servers.test.ts", () => {
+  const codes = DOCTOR_CHECKS.map(({ code }) => code).filter(
+    (code) => !code.startsWith("IC09") || code === "IC0912",
+  );
+  expect([...new Set(CASES.map(([code]) => code))].sort()).toEqual(codes);
+});

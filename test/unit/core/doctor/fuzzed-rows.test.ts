@@ -1,0 +1,141 @@
+/**
+ * Rows are other people's: whatever they say, each question about them is answered, and rows that no server
+ * could have are refused as such.
+ *
+ * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
+ */
+import type { JsonObject, JsonValue } from "ovsdb-client-ts";
+import { isJsonObject, ProtocolError } from "ovsdb-client-ts";
+import { expect, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
+import type { FleetDumps } from "#core/insight";
+import { compareFleets, computeStatus, explainRoute, FleetState as Insight, listRoutes } from "#core/insight";
+import { DATABASE_NAMES } from "#core/model/index";
+import type { DatabaseDump } from "#core/state/database-dump";
+import { buildTopology } from "#core/topology/index";
+import { findTraceEndpoints, tracePacket } from "#core/trace/index";
+import { toDatabaseDump } from "#test/harness/memory/dumps";
+import { MemoryZone } from "#test/harness/memory/memory-zone";
+import { SEED } from "#test/harness/random";
+import { generateInitialRows } from "../reconcilers/random/initial-state.ts";
+import { RandomSource } from "../reconcilers/random/random-source.ts";
+
+const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+/** Values that are changed in each world. */
+const CHANGES = 25;
+
+const TEXTS = [
+  "",
+  " ",
+  "__proto__",
+  "constructor",
+  "\u001b[31m\u0000\n",
+  "\ud800",
+  "10.0.0.0/33",
+  "0.0.0.0/0",
+  "::/0",
+  "::ffff:10.0.0.1/120",
+  "fe80::1%eth0/64",
+  "02:00:00:00:00:01 10.0.0.1/24 10.0.0.1/24",
+  "999999999999999999999",
+  "-1",
+  "true,false,",
+  "x".repeat(5000),
+];
+const NUMBERS: readonly JsonValue[] = [0, -1, 65_536, 16_777_216, 9_223_372_036_854_775_807n];
+const DANGLING_UUID = ["uuid", "00000000-0000-4000-8000-00000000dead"];
+/** What no column can have, or few. */
+const MALFORMED_VALUES: readonly JsonValue[] = [
+  null,
+  {},
+  [],
+  ["set"],
+  ["map", [["a"]]],
+  ["uuid", "x"],
+  true,
+  1.5,
+];
+
+/** Another value of the same kind, as a server would send it. */
+function mutateValue(chance: RandomSource, value: JsonValue | undefined): JsonValue {
+  if (typeof value === "string") return chance.pickOne(TEXTS);
+  if (typeof value === "number" || typeof value === "bigint") return chance.pickOne(NUMBERS);
+  if (typeof value === "boolean") return !value;
+  if (!Array.isArray(value)) return value ?? null;
+  const [kind, members] = value;
+  if (kind === "uuid") return DANGLING_UUID;
+  if (!Array.isArray(members)) return value;
+  if (kind === "set") return ["set", members.length === 0 ? [] : members.slice(1)];
+  const pairs = members.flatMap((pair) => (Array.isArray(pair) ? [pair] : []));
+  return ["map", [...pairs.map(([key]) => [key ?? "", chance.pickOne(TEXTS)]), ["__proto__", "x"]]];
+}
+
+function mutateDump(chance: RandomSource, dump: DatabaseDump, malformed: boolean): DatabaseDump {
+  const [table, rows] = chance.pickOne(Object.entries(dump.tables));
+  const at = rows.length === 0 ? -1 : chance.below(rows.length);
+  const row = rows[at];
+  if (!isJsonObject(row)) return dump;
+  const column = chance.pickOne(Object.keys(row).filter((name) => name !== "_uuid"));
+  const value = malformed ? chance.pickOne(MALFORMED_VALUES) : mutateValue(chance, row[column]);
+  const now: JsonObject = { ...row, [column]: value };
+  return { ...dump, tables: { ...dump.tables, [table]: rows.with(at, now) } };
+}
+
+function randomDumps(chance: RandomSource, malformed: boolean): FleetDumps {
+  const { nb, sb, icNb, icSb } = new MemoryZone(generateInitialRows(chance)).databases;
+  const captures = {
+    nb: toDatabaseDump(nb),
+    sb: toDatabaseDump(sb),
+    icNb: toDatabaseDump(icNb),
+    icSb: toDatabaseDump(icSb),
+  };
+  for (let i = 0; i < CHANGES; i++) {
+    const database = chance.pickOne(DATABASE_NAMES);
+    captures[database] = mutateDump(chance, captures[database], malformed && i === 0);
+  }
+  const { nb: ownNb, sb: ownSb, ...ic } = captures;
+  return { ...ic, zones: [{ name: "az1", nb: ownNb, sb: ownSb }] };
+}
+
+/** Asks all that can be asked. */
+function runAllDiagnostics(world: Insight): void {
+  expect(computeStatus(world).zones.length).toBeGreaterThan(0);
+  for (const text of ["10.2.0.0/24", "10.2.0.9", "::/0", "nonsense"])
+    expect(explainRoute(world, { text, from: null, to: null }).asked).toBe(text);
+  expect(listRoutes(world)).toBeInstanceOf(Array);
+  expect(runChecks(world, DOCTOR_CHECKS).checks.length).toBe(DOCTOR_CHECKS.length);
+  expect(compareFleets(world, world).differences).toEqual([]);
+  expect(buildTopology(world, runChecks(world, DOCTOR_CHECKS)).zones.length).toBe(
+    computeStatus(world).zones.length,
+  );
+  const ends = [...listRouters(world), "10.2.0.9", "nonsense"].flatMap((text) =>
+    findTraceEndpoints(world, text),
+  );
+  for (const from of ends)
+    for (const to of ends) {
+      const found = tracePacket(world, from, to, null);
+      if (found !== null) expect(found.forward.ways.length + found.return.ways.length).toBeGreaterThan(0);
+    }
+}
+
+function* listRouters({ zones }: Insight): Generator<string> {
+  for (const { view } of zones.values()) for (const { name } of view?.nb.Logical_Router ?? []) yield name;
+}
+
+const seeds = Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i);
+
+test.each(seeds)("any text, number and reference has an answer: world %i", (seed) => {
+  runAllDiagnostics(new Insight(randomDumps(new RandomSource(seed), false)));
+});
+
+test.each(seeds)("a value that no server can have is refused, or does no harm: world %i", (seed) => {
+  const dumps = randomDumps(new RandomSource(seed), true);
+  let world: Insight;
+  try {
+    world = new Insight(dumps);
+  } catch (error) {
+    expect(error).toBeInstanceOf(ProtocolError);
+    return;
+  }
+  runAllDiagnostics(world);
+});

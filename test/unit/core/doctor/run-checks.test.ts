@@ -1,0 +1,230 @@
+// What is told of findings: each once, what could not be read, what is known already.
+import { describe, expect, test } from "vitest";
+import type { DoctorReport } from "#core/doctor/index";
+import {
+  applyMutes,
+  buildJoinChecklist,
+  DOCTOR_CHECKS,
+  excludeBaseline,
+  runChecks,
+} from "#core/doctor/index";
+import type { FleetDumps } from "#core/insight";
+import { FleetState } from "#core/insight";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import { buildUnreachable } from "../state/dump-fixtures.ts";
+import { FleetFixture } from "./fleet-fixture.ts";
+
+const diagnose = (dumps: FleetDumps): DoctorReport => runChecks(new FleetState(dumps), DOCTOR_CHECKS);
+const codes = ({ problems }: DoctorReport) => problems.map(({ code }) => code);
+
+describe("what could not be read is never a finding", () => {
+  test("of a zone that nobody named, the global checks tell; the others are undetermined", () => {
+    const { zones, ...ic } = new FleetFixture().dumps;
+    const { problems, undetermined } = diagnose({ ...ic, zones: zones.slice(0, 1) });
+    expect(problems).toEqual([]);
+    const inZones = DOCTOR_CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
+    expect(undetermined).toEqual([
+      { zone: "az2", reason: "nobody said where its databases are", failed: false, checks: inZones },
+    ]);
+  });
+
+  test("of two deployments with one name none is advised to delete what the other has", () => {
+    const fixture = new FleetFixture()
+      .set("az2.nb", "NB_Global", "az2", { _uuid: "another", name: "az1" })
+      .drop("ic.sb", "Route", "az2")
+      .drop("ic.sb", "Port_Binding", "ts1-az2")
+      .drop("ic.sb", "Gateway", "gw2")
+      .drop("ic.sb", "Encap", "gw2")
+      .drop("ic.sb", "Availability_Zone", "az2");
+    const fleet = new FleetState(fixture.dumps);
+    const { problems, undetermined } = runChecks(fleet, DOCTOR_CHECKS);
+    const inZones = DOCTOR_CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
+    expect(problems.map(({ code }) => code)).toContain("IC0202");
+    expect(problems.filter(({ code }) => inZones.includes(code))).toEqual([]);
+    expect(undetermined.map(({ zone, failed }) => [zone, failed])).toEqual([
+      ["az1", true],
+      ["az2", true],
+    ]);
+    const second = fleet.zones.get("az2");
+    const [, named] = second === undefined ? [] : buildJoinChecklist(fleet, second);
+    expect(named).toMatchObject({ name: "name", state: "todo" });
+  });
+
+  test("of a zone with another one's southbound database nothing is said but that", () => {
+    const { zones, ...ic } = new FleetFixture().set("az2.sb", "Datapath_Binding", "ts1", {
+      nb_uuid: [],
+    }).dumps;
+    const [az1, az2] = zones;
+    if (az1 === undefined || az2 === undefined) throw new Error("two zones are expected");
+    const { problems, undetermined } = diagnose({ ...ic, zones: [{ ...az1, sb: az2.sb }, az2] });
+    expect(problems.filter(({ zone }) => zone === "az1").map(({ code, text }) => [code, text])).toEqual([
+      [
+        "IC0210",
+        "the southbound database that was named for zone az1 (unix:sb.sock) has nothing of its northbound one: it is zone az2's",
+      ],
+    ]);
+    expect(undetermined.map(({ zone, failed }) => [zone, failed])).toEqual([["az1", true]]);
+  });
+
+  test("where the interconnection databases are others than a zone's, nothing is advised to be deleted", () => {
+    const fleet = new FleetState(new FleetFixture().drop("ic.nb", "Transit_Switch").dumps);
+    const { problems } = runChecks(fleet, DOCTOR_CHECKS);
+    expect(problems.map(({ code, zone }) => [code, zone])).toEqual([
+      ["IC0211", "az1"],
+      ["IC0211", "az2"],
+    ]);
+    const zone = fleet.zones.get("az1");
+    const steps = zone === undefined ? [] : buildJoinChecklist(fleet, zone);
+    expect(steps.flatMap(({ remedy }) => remedy)).toEqual([]);
+  });
+
+  test("without a global database nothing is told of zones either", () => {
+    const dumps = { ...new FleetFixture().dumps, icSb: buildUnreachable("icSb", "Connection refused") };
+    const { problems, undetermined } = diagnose(dumps);
+    expect(problems).toEqual([]);
+    const without = DOCTOR_CHECKS.filter((check) => "needs" in check && check.requires.length === 0).map(
+      ({ code }) => code,
+    );
+    expect(undetermined).toEqual([
+      {
+        zone: null,
+        reason: "IC SB: unix:icSb.sock: Connection refused",
+        failed: true,
+        checks: DOCTOR_CHECKS.map(({ code }) => code).filter((code) => !without.includes(code)),
+      },
+    ]);
+  });
+});
+
+test("the worst comes first, and what both zones see is told once", () => {
+  const fixture = new FleetFixture()
+    .set("ic.sb", "Encap", "gw2", { ip: "10.255.0.1", type: "vxlan" })
+    .set("ic.sb", "Encap", "gw1", { ip: "10.255.0.2", type: "vxlan" })
+    .add("ic.nb", "Transit_Switch", { name: "ts2" });
+  const { problems } = diagnose(fixture.dumps);
+  const order = ["error", "warning", "info"];
+  const severities = problems.map(({ severity }) => order.indexOf(severity));
+  expect(severities).toEqual([...severities].sort());
+  expect(new Set(problems.map(({ id }) => id)).size).toBe(problems.length);
+  expect(problems.filter(({ code }) => code === "IC0103")).toHaveLength(1);
+});
+
+test("of errors the cause comes first: mending what follows from it mends nothing", () => {
+  const fixture = new FleetFixture()
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] })
+    .add("az1.nb", "Logical_Router_Static_Route", {
+      _uuid: "own",
+      ip_prefix: "10.0.2.128/25",
+      nexthop: "169.254.100.9",
+    })
+    .add("ic.sb", "Route", {
+      _uuid: "more",
+      transit_switch: "ts1",
+      availability_zone: "az1",
+      ip_prefix: "10.0.2.128/25",
+      nexthop: "169.254.100.1",
+      origin: "static",
+    })
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "got"] })
+    .add("az2.nb", "Logical_Router_Static_Route", {
+      _uuid: "got",
+      ip_prefix: "10.0.2.128/25",
+      nexthop: "169.254.100.1",
+      external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", "more") },
+      options: { origin: "static" },
+    })
+    .add("az1.nb", "Logical_Router", { name: "lr9", options: { "requested-tnl-key": "16777216" } });
+  const errors = diagnose(fixture.dumps).problems.filter(({ severity }) => severity === "error");
+  expect(errors.map(({ code }) => code)).toEqual(["IC0806", "IC0209", "IC0620", "IC0610"]);
+});
+
+describe("what is known already is not told", () => {
+  const fixture = new FleetFixture().add("ic.nb", "Transit_Switch", { name: "ts2" }, { name: "ts3" });
+  const report = diagnose(fixture.dumps);
+  const now = new Date("2026-12-18T00:00:00Z");
+  const mute = { code: "IC0303", row: null, until: null, problems: 2 };
+  const state = (change: object) => {
+    const { diagnosis: told, mutes } = applyMutes(report, [{ ...mute, ...change }], now);
+    return [mutes[0]?.state, codes(told).filter((code) => code === mute.code).length];
+  };
+
+  test.each([
+    ["as many as there were", {}, ["active", 0]],
+    ["of one row", { row: "ts2", problems: 1 }, ["active", 1]],
+    ["of a row that is in order", { row: "ts1" }, ["idle", 2]],
+    ["there are more now", { problems: 1 }, ["ended", 2]],
+    ["its time is over", { until: "2026-12-17T23:59:59Z" }, [undefined, 2]],
+    ["its time is not over", { until: "2026-12-18T00:00:01Z" }, ["active", 0]],
+  ])("muted: %s", (_, change, expected) => {
+    expect(state(change)).toEqual(expected);
+  });
+
+  test("in an earlier diagnosis", () => {
+    const [first, ...others] = report.problems;
+    expect(excludeBaseline(report, new Set([first?.id ?? ""])).problems).toEqual(others);
+  });
+});
+
+test("a zone that is to join: what is done, and what is left, in order", () => {
+  const fixture = new FleetFixture()
+    .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-learn": "false" } })
+    .drop("az1.sb", "Port_Binding", "cr-lr1-ts1");
+  const fleet = new FleetState(fixture.dumps);
+  const zone = fleet.zones.get("az1");
+  const steps = zone === undefined ? [] : buildJoinChecklist(fleet, zone);
+  const left = steps.filter(({ state }) => state !== "done");
+  expect(left.map(({ name, remedy }) => [name, remedy.map(({ argv }) => argv.join(" "))])).toEqual([
+    ["routes", ["ovn-nbctl set NB_Global . options:ic-route-learn=true"]],
+    ["port", ["ovn-ic attach --yes lr1 ts1"]],
+  ]);
+});
+
+describe("ovn-northd has ended after a router's port was given its gateway", () => {
+  const fixture = new FleetFixture()
+    .add("az1.nb", "Gateway_Chassis", { name: "lr1-ts1-gw1", chassis_name: "gw1" })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1"] })
+    .drop("az1.sb", "Port_Binding", "cr-lr1-ts1")
+    .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+  const restart = "/usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd";
+
+  test("a zone that is to join is told to start it, and not to attach the router again", () => {
+    const fleet = new FleetState(fixture.dumps);
+    const zone = fleet.zones.get("az1");
+    const left =
+      zone === undefined ? [] : buildJoinChecklist(fleet, zone).filter(({ state }) => state !== "done");
+    expect(left.map(({ name, remedy }) => [name, remedy[0]?.argv.join(" ")])).toEqual([["northd", restart]]);
+  });
+
+  test("the port is not said to have none", () => {
+    const errors = diagnose(fixture.dumps).problems.filter(({ severity }) => severity === "error");
+    const found = errors.map(({ code, text }) => [code, text]);
+    expect(found).toEqual([
+      [
+        "IC0209",
+        "ovn-northd has not made the gateway of port lr1-ts1: it doesn't run, hangs, or is far behind",
+      ],
+    ]);
+  });
+});
+
+test("what must be typed on a chassis names a host, also where there is none yet: --fix runs what has none", () => {
+  const fixture = new FleetFixture()
+    .drop("ic.sb", "Gateway", "gw1")
+    .drop("ic.sb", "Encap", "gw1")
+    .drop("az1.sb", "Chassis", "gw1")
+    .drop("az1.sb", "Encap", "gw1");
+  const remedies = diagnose(fixture.dumps).problems.flatMap(({ remedy }) => remedy);
+  const onChassis = remedies.filter(({ argv }) => argv[0] === "ovs-vsctl");
+  expect(onChassis.map(({ zone, host }) => [zone, host])).toContainEqual(["az1", "the gateway"]);
+});
+
+test("a router's port that was left when its transit switch was removed is not made again", () => {
+  const fixture = new FleetFixture()
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-az1");
+  const fleet = new FleetState(fixture.dumps);
+  const zone = fleet.zones.get("az1");
+  const port =
+    zone === undefined ? undefined : buildJoinChecklist(fleet, zone).find(({ name }) => name === "port");
+  expect(port?.remedy[0]?.argv.join(" ")).toBe("ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1");
+});

@@ -1,0 +1,51 @@
+/**
+ * What is told from touched rows alone is what a comparison of all rows says: in random worlds, after random
+ * changes.
+ *
+ * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
+ */
+import { expect, test } from "vitest";
+import { ChangeTracker, compareFleets } from "#core/insight";
+import type { DatabaseName } from "#core/model/index";
+import { toFleetState } from "#test/harness/memory/dumps";
+import type { AnyEdit } from "#test/harness/memory/fixture-database";
+import { FixtureError } from "#test/harness/memory/fixture-database";
+import { MemoryZone } from "#test/harness/memory/memory-zone";
+import { SEED } from "#test/harness/random";
+import { ChangeGenerator } from "../reconcilers/random/change-generator.ts";
+import { generateInitialRows } from "../reconcilers/random/initial-state.ts";
+import { RandomSource } from "../reconcilers/random/random-source.ts";
+
+const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+const ROUNDS = 20;
+
+test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
+  const chance = new RandomSource(seed);
+  const world = new MemoryZone(generateInitialRows(chance));
+  const changes = new ChangeGenerator(chance, world);
+  let before = toFleetState(world);
+  const tracker = new ChangeTracker(before);
+  for (let round = 0; round < ROUNDS; round++) {
+    for (let i = chance.below(5); i >= 0; i--) {
+      const { database, edits } = changes.next();
+      // No program has routes move from one router to another.
+      const holders = edits.filter((edit) => "update" in edit && "static_routes" in edit.row);
+      if (holders.length > 1) continue;
+      const zone = database === "nb" || database === "sb" ? 0 : null;
+      for (const { table, uuid } of applyEdits(world, database, edits))
+        tracker.markChanged({ database, zone }, new Map([[table, new Set([uuid])]]));
+    }
+    const now = toFleetState(world);
+    expect(tracker.takeDifferences(now)).toEqual(compareFleets(before, now).differences);
+    before = now;
+  }
+});
+
+function applyEdits({ databases }: MemoryZone, database: DatabaseName, edits: readonly AnyEdit[]) {
+  try {
+    return databases[database].edit(edits);
+  } catch (error) {
+    if (error instanceof FixtureError) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * What is said of routes agrees with what planners do, in random worlds: once these are in order, each route
+ * is where its ladder says; and each mend takes a route just as far as was foretold.
+ *
+ * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
+ */
+import { expect, test } from "vitest";
+import type { FleetState as Insight, RuleResult } from "#core/insight";
+import type { Reconciler } from "#core/reconcile/index";
+import { planFullPass } from "#core/reconcile/index";
+import { RECONCILERS } from "#core/reconcilers/index";
+import { advertisedRouteReconciler } from "#core/reconcilers/routes/advertised-routes";
+import { learnedRouteReconciler } from "#core/reconcilers/routes/learned-routes";
+import { toFleetState } from "#test/harness/memory/dumps";
+import { FixtureError } from "#test/harness/memory/fixture-database";
+import { MemoryZone } from "#test/harness/memory/memory-zone";
+import { SEED } from "#test/harness/random";
+import {
+  collectRouteEvaluations,
+  findFixableEvaluations,
+  findInconsistentEvaluations,
+  getCurrentStops,
+  predictStopsAfterFix,
+} from "#test/harness/route-evaluations";
+import { ChangeGenerator } from "../reconcilers/random/change-generator.ts";
+import { generateInitialRows } from "../reconcilers/random/initial-state.ts";
+import { OperationConverter } from "../reconcilers/random/operation-converter.ts";
+import { RandomSource } from "../reconcilers/random/random-source.ts";
+
+const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+const CHANGES = 15;
+/** Mends that are tried in each world. */
+const MAX_FIXES = 4;
+
+class RandomFleet {
+  readonly chance: RandomSource;
+  readonly #world: MemoryZone;
+  readonly #writer: OperationConverter;
+
+  constructor(seed: number) {
+    this.chance = new RandomSource(seed);
+    this.#world = new MemoryZone(generateInitialRows(this.chance));
+    this.chance.memoryZone = this.#world;
+    this.#writer = new OperationConverter(this.#world.databases);
+    this.settle(RECONCILERS);
+    const changes = new ChangeGenerator(this.chance, this.#world);
+    for (let i = 0; i < CHANGES; i++) {
+      const { database, edits } = changes.next();
+      try {
+        this.#world.edit(database, edits);
+      } catch (error) {
+        if (!(error instanceof FixtureError)) throw error;
+      }
+    }
+  }
+
+  /** Has the zone's controller do all that there is to do; about routes, unless it is said. */
+  settle(planners: readonly Reconciler[] = [advertisedRouteReconciler, learnedRouteReconciler]): Insight {
+    for (let i = 0; i < 10; i++) {
+      const insight = toFleetState(this.#world);
+      const view = [...insight.zones.values()].find((zone) => zone.view !== null)?.view;
+      const transactions = view ? planFullPass(view, planners, { leader: true }) : [];
+      if (transactions.length === 0) return insight;
+      for (const { database, parts } of transactions)
+        for (const { operations } of parts)
+          this.#world.edit(database, this.#writer.toEdits(database, operations));
+    }
+    throw new Error("it comes to no end");
+  }
+
+  /** Returns what takes it back. */
+  mend({ table, uuid, column, key, value }: NonNullable<RuleResult["mend"]>): () => void {
+    const now = this.#world.databases.nb.store(table).get(uuid)?.[column];
+    const map = new Map<unknown, unknown>(now instanceof Map ? now : []);
+    if (value === null) map.delete(key);
+    else map.set(key, value);
+    const write = (datum: unknown) =>
+      this.#world.edit("nb", [{ update: table, uuid, row: { [column]: datum } }]);
+    write(key === null ? value === "true" : map);
+    return () => void write(now);
+  }
+}
+
+test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
+  const world = new RandomFleet(seed);
+  const ladders = collectRouteEvaluations(world.settle());
+  expect(findInconsistentEvaluations(ladders)).toEqual([]);
+  const choices = findFixableEvaluations(ladders);
+  for (let i = 0; i < MAX_FIXES && choices.length > 0; i++) {
+    const { evaluation: ladder, stop } = world.chance.pickOne(choices);
+    if (stop.mend === undefined) continue;
+    const takeBack = world.mend(stop.mend);
+    const after = collectRouteEvaluations(world.settle());
+    const expected = predictStopsAfterFix(ladders, ladder, stop);
+    expect([stop.reason, getCurrentStops(after, expected.keys())]).toEqual([stop.reason, expected]);
+    takeBack();
+    world.settle();
+  }
+});

@@ -1,0 +1,22 @@
+import { expect, test } from "vitest";
+import { findLowestFreeAddress } from "#core/net/address-allocation";
+import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
+
+test.each([
+  ["10.0.0.1/24", "10.0.0.2/24"],
+  ["10.0.0.7/24", "10.0.0.1/24"],
+  ["10.0.0.2/30", "10.0.0.1/30"],
+  ["10.0.0.4/31", "10.0.0.5/31"],
+  ["10.0.0.5/31", "10.0.0.4/31"],
+  ["10.0.0.5/32", null],
+  ["fd00::1/64", "fd00::2/64"],
+  ["fd00::1/127", "fd00::/127"],
+])("beside %s the lowest free address is %s", (text, expected) => {
+  const taken = parsePrefix(text);
+  if (taken === null) throw new Error(text);
+  const free = findLowestFreeAddress(
+    clearHostBits(taken),
+    (one) => formatPrefix(one) === formatPrefix(taken),
+  );
+  expect(free && formatPrefix(free)).toBe(expected);
+});

@@ -1,0 +1,163 @@
+/**
+ * Random changes: rows that come, go, move, or get another value in a column; one of them, or several at
+ * once.
+ */
+import type { DatabaseName } from "#core/model/index";
+import { DATABASE_NAMES } from "#core/model/index";
+import type { AnyEdit } from "#test/harness/memory/fixture-database";
+import { uuidToLabel } from "#test/harness/memory/fixture-database";
+import type { MemoryZone } from "#test/harness/memory/memory-zone";
+import type { RandomSource } from "./random-source.ts";
+import { VALUE_GENERATORS } from "./value-generators.ts";
+
+export interface RandomChange {
+  readonly database: DatabaseName;
+  readonly edits: readonly AnyEdit[];
+}
+
+type AnyValueGenerator = (rng: RandomSource, now: unknown) => unknown;
+
+/** The rows that hold others, which are there only as long as they are held. */
+const PARENT_COLUMNS: Readonly<Record<string, { readonly table: string; readonly column: string }>> = {
+  "nb.Logical_Switch_Port": { table: "Logical_Switch", column: "ports" },
+  "nb.Logical_Router_Port": { table: "Logical_Router", column: "ports" },
+  "nb.Logical_Router_Static_Route": { table: "Logical_Router", column: "static_routes" },
+  "sb.Encap": { table: "Chassis", column: "encaps" },
+  "icNb.Transit_Switch_Port": { table: "Transit_Switch", column: "ports" },
+  "icNb.Transit_Router_Port": { table: "Transit_Router", column: "ports" },
+  "icSb.Encap": { table: "Gateway", column: "encaps" },
+};
+
+/** Tables that have one row, always. */
+const SINGLETON_TABLES = ["NB_Global", "SB_Global", "IC_NB_Global", "IC_SB_Global", "Availability_Zone"];
+
+/** Tables of few rows that concern many units. */
+const HIGH_FANOUT_TABLES = ["NB_Global", "Chassis", "Transit_Switch", "Transit_Switch_Port", "Gateway"];
+
+export class ChangeGenerator {
+  readonly #rng: RandomSource;
+  readonly #memoryZone: MemoryZone;
+  #insertCount = 0;
+
+  constructor(rng: RandomSource, memoryZone: MemoryZone) {
+    this.#rng = rng;
+    this.#memoryZone = memoryZone;
+  }
+
+  /** Some change, which a server may refuse. */
+  next(): RandomChange {
+    const rng = this.#rng;
+    if (rng.withProbability(0.01)) return { database: "icSb", edits: this.#takeName() };
+    const database = rng.pickOne(DATABASE_NAMES);
+    const count = rng.withProbability(0.7) ? 1 : 2 + rng.below(3);
+    return { database, edits: Array.from({ length: count }, () => this.#edits(database)).flat() };
+  }
+
+  /** Has another zone's row take the name of this one's. */
+  #takeName(): readonly AnyEdit[] {
+    const table = "Availability_Zone";
+    return [
+      { update: table, uuid: "az1", row: { name: "rome" } },
+      { update: table, uuid: this.#rng.pickOne(["az2", "az3"]), row: { name: "az1" } },
+    ];
+  }
+
+  #edits(database: DatabaseName): readonly AnyEdit[] {
+    const rng = this.#rng;
+    // What a column may be is looked up by the names that it is listed under.
+    const tables = Object.entries(VALUE_GENERATORS[database]) as [
+      string,
+      Readonly<Record<string, AnyValueGenerator>>,
+    ][];
+    const [table, columns] = rng.pickOne(
+      rng.withProbability(0.2) ? tables.filter(([name]) => HIGH_FANOUT_TABLES.includes(name)) : tables,
+    );
+    const what = SINGLETON_TABLES.includes(table) ? 0 : rng.below(10);
+    const uuid = this.#row(database, table);
+    if (uuid === null || what === 9) return this.#insert(database, table, columns);
+    if (what === 8) return this.#delete(database, table, uuid);
+    if (what === 7) return this.#move(database, table, uuid);
+    const column = rng.pickOne(Object.keys(columns));
+    const now: unknown = this.#memoryZone.databases[database].store(table).get(uuid)?.[column];
+    return [{ update: table, uuid, row: { [column]: columns[column]?.(rng, now) } }];
+  }
+
+  /** Some row, rather one that came late: those are what others stumble over. */
+  #row(database: DatabaseName, table: string): string | null {
+    const all = [...this.#memoryZone.databases[database].store(table)];
+    if (all.length === 0) return null;
+    return this.#rng.pickOne(this.#rng.withProbability(0.3) ? all.slice(-2) : all)._uuid;
+  }
+
+  #insert(
+    database: DatabaseName,
+    table: string,
+    columns: Readonly<Record<string, AnyValueGenerator>>,
+  ): readonly AnyEdit[] {
+    const uuid = `made ${++this.#insertCount}`;
+    const values = Object.entries(columns).map(([column, value]) => [column, value(this.#rng, undefined)]);
+    const row = { ...Object.fromEntries(values), _uuid: uuid };
+    return [{ insert: table, row }, ...this.#attach(database, table, uuid)];
+  }
+
+  /** Has some row hold another one. */
+  #attach(database: DatabaseName, table: string, uuid: string): readonly AnyEdit[] {
+    const parentColumn = PARENT_COLUMNS[`${database}.${table}`];
+    const parent = parentColumn === undefined ? null : this.#row(database, parentColumn.table);
+    if (parentColumn === undefined || parent === null) return [];
+    const held = this.#listChildren(database, parentColumn.table, parentColumn.column, parent);
+    return [{ update: parentColumn.table, uuid: parent, row: { [parentColumn.column]: [...held, uuid] } }];
+  }
+
+  #listChildren(database: DatabaseName, table: string, column: string, uuid: string): readonly string[] {
+    const held = this.#memoryZone.databases[database].store(table).get(uuid)?.[column];
+    return Array.isArray(held) ? held.map(String) : [];
+  }
+
+  #delete(database: DatabaseName, table: string, uuid: string): readonly AnyEdit[] {
+    return PARENT_COLUMNS[`${database}.${table}`] === undefined
+      ? [{ delete: table, uuid }]
+      : this.#detach(database, table, uuid);
+  }
+
+  #detach(database: DatabaseName, table: string, uuid: string): readonly AnyEdit[] {
+    const parentColumn = PARENT_COLUMNS[`${database}.${table}`];
+    if (parentColumn === undefined) return [];
+    return [...this.#memoryZone.databases[database].store(parentColumn.table)].flatMap((row) => {
+      const held = this.#listChildren(database, parentColumn.table, parentColumn.column, row._uuid);
+      const left = held.filter((one) => one !== uuid);
+      // A chassis or a gateway without a tunnel is none.
+      if (left.length === held.length || (left.length === 0 && parentColumn.column === "encaps")) return [];
+      return [{ update: parentColumn.table, uuid: row._uuid, row: { [parentColumn.column]: left } }];
+    });
+  }
+
+  /** Has another row hold what one held; a static route perhaps both. */
+  #move(database: DatabaseName, table: string, uuid: string): readonly AnyEdit[] {
+    const released = this.#detach(database, table, uuid);
+    const held = this.#attach(database, table, uuid);
+    const [from, to] = [released[0], held[0]];
+    if (from === undefined || to === undefined || !("update" in from && "update" in to)) return [];
+    if (released.some((edit) => "update" in edit && edit.uuid === to.uuid)) return [];
+    const isShared = table === "Logical_Router_Static_Route" && this.#rng.withProbability(0.5);
+    return isShared ? held : [...released, ...held];
+  }
+}
+
+export function describeChange({ database, edits }: RandomChange): string {
+  const lines = edits.map((edit) => {
+    const { row } = "row" in edit ? edit : { row: {} };
+    const values = Object.entries(row).map(([column, value]) => `${column}=${formatValue(value)}`);
+    if ("insert" in edit) return `+ ${edit.insert} ${values.join(" ")}`;
+    const uuid = uuidToLabel(edit.uuid);
+    return "update" in edit ? `~ ${edit.update} ${uuid}: ${values.join(" ")}` : `- ${edit.delete} ${uuid}`;
+  });
+  return `${database} ${lines.join("; ")}`;
+}
+
+function formatValue(value: unknown): string {
+  if (value instanceof Map)
+    return `{${[...value].map(([key, one]) => `${key}=${uuidToLabel(String(one))}`).join(" ")}}`;
+  if (Array.isArray(value)) return `[${value.map((one) => uuidToLabel(String(one))).join(" ")}]`;
+  return typeof value === "string" ? uuidToLabel(value) : String(value);
+}

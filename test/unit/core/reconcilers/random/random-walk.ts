@@ -1,0 +1,118 @@
+/** A walk: a random world, in which rows change by chance, and in between by what planners ask for. */
+import type { DatabaseName, ZoneView } from "#core/model/index";
+import { DATABASE_NAMES } from "#core/model/index";
+import type { Reconciler } from "#core/reconcile/index";
+import type { AnyEdit } from "#test/harness/memory/fixture-database";
+import { FixtureError } from "#test/harness/memory/fixture-database";
+import type { AppliedChanges } from "#test/harness/memory/memory-zone";
+import { MemoryZone } from "#test/harness/memory/memory-zone";
+import type { MissedItem } from "../support/dependency-tracker.ts";
+import { DependencyTracker } from "../support/dependency-tracker.ts";
+import { planItem } from "../support/plan-summary.ts";
+import { ReadRecorder } from "../support/read-recorder.ts";
+import { ChangeGenerator, describeChange } from "./change-generator.ts";
+import { generateInitialRows } from "./initial-state.ts";
+import { OperationConverter } from "./operation-converter.ts";
+import { RandomSource } from "./random-source.ts";
+
+/** A change after which units were forgotten. */
+export interface MissedUpdate extends MissedItem {
+  readonly seed: number;
+  readonly change: string;
+}
+
+export interface WalkResult {
+  readonly missedUpdates: readonly MissedUpdate[];
+  readonly steps: number;
+  readonly tracker: DependencyTracker;
+  readonly view: ZoneView;
+}
+
+/** Rounds in which the world is brought into order before anything changes. */
+const MAX_SETTLE_ROUNDS = 6;
+
+export function runRandomWalk(seed: number, steps: number, reconcilers: readonly Reconciler[]): WalkResult {
+  const walker = new RandomWalker(seed, reconcilers);
+  walker.settle();
+  for (let i = 0; i < steps; i++) walker.step();
+  return walker;
+}
+
+class RandomWalker implements WalkResult {
+  readonly missedUpdates: MissedUpdate[] = [];
+  readonly tracker: DependencyTracker;
+  readonly view: ZoneView;
+  steps = 0;
+  readonly #seed: number;
+  readonly #rng: RandomSource;
+  readonly #memoryZone: MemoryZone;
+  readonly #changes: ChangeGenerator;
+  readonly #writer: OperationConverter;
+
+  constructor(seed: number, reconcilers: readonly Reconciler[]) {
+    this.#seed = seed;
+    this.#rng = new RandomSource(seed);
+    const recorder = new ReadRecorder();
+    const given = generateInitialRows(this.#rng);
+    this.#memoryZone = new MemoryZone(
+      given,
+      { leader: this.#rng.withProbability(0.7), confirmed: this.#rng.below(3) },
+      recorder.wrapSources,
+    );
+    this.#rng.memoryZone = this.#memoryZone;
+    this.#writer = new OperationConverter(this.#memoryZone.databases);
+    this.view = this.#memoryZone.view;
+    this.#changes = new ChangeGenerator(this.#rng, this.#memoryZone);
+    this.tracker = new DependencyTracker(this.#memoryZone.view, recorder, reconcilers);
+  }
+
+  /** Carries out what planners ask for, until nothing is left. */
+  settle(): void {
+    for (let i = 0; i < MAX_SETTLE_ROUNDS; i++) {
+      const pending = [...this.tracker.items].filter(({ hasOperations }) => hasOperations);
+      if (pending.length === 0) return;
+      for (const { reconciler, key } of pending) this.#applyPlan(reconciler, key);
+    }
+  }
+
+  step(): void {
+    const pending = [...this.tracker.items].filter(({ hasOperations }) => hasOperations);
+    if (pending.length > 0 && this.#rng.withProbability(0.5)) {
+      const { reconciler, key } = this.#rng.pickOne(pending);
+      this.#applyPlan(reconciler, key);
+      return;
+    }
+    const change = this.#changes.next();
+    this.#change(change.database, change.edits, describeChange(change));
+  }
+
+  #change(database: DatabaseName, edits: readonly AnyEdit[], description: string): void {
+    const update = this.#edit(database, edits);
+    if (update === null || update.changes.length === 0) return;
+    this.steps++;
+    for (const missed of this.tracker.handleChanges(update))
+      this.missedUpdates.push({
+        ...missed,
+        seed: this.#seed,
+        change: description,
+      });
+  }
+
+  /** null if a server would refuse it. */
+  #edit(database: DatabaseName, edits: readonly AnyEdit[]): AppliedChanges | null {
+    try {
+      return this.#memoryZone.edit(database, edits);
+    } catch (error) {
+      if (error instanceof FixtureError) return null;
+      throw error;
+    }
+  }
+
+  #applyPlan(reconciler: Reconciler, key: string): void {
+    const { plan } = planItem(reconciler, key, this.#memoryZone.view, false);
+    for (const database of DATABASE_NAMES) {
+      const edits = this.#writer.toEdits(database, plan.operations[database]);
+      if (edits.length > 0) this.#change(database, edits, `what ${reconciler.name} asks for`);
+    }
+  }
+}

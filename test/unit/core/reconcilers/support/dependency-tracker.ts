@@ -1,0 +1,220 @@
+/**
+ * What each unit of all planners has read, and what it made of it. When rows change, it tells which units
+ * make something else of it now, and which of these no feed has named.
+ *
+ * A unit's plan follows from what it reads and nothing else, so that only those units are planned again which
+ * have read something that is not the same any more.
+ */
+import type { ZoneView } from "#core/model/index";
+import type { Reconciler } from "#core/reconcile/index";
+import { ALL_KEYS, ChangeBatch, collectAffectedKeys, formatWorkItemName } from "#core/reconcile/index";
+import { listAllKeys } from "#core/reconcile/reconciler";
+import type { AppliedChanges } from "#test/harness/memory/memory-zone";
+import { formatDiagnostic, formatPlan, planItem } from "./plan-summary.ts";
+import type { ReadRecorder } from "./read-recorder.ts";
+
+export interface TrackedItem {
+  readonly reconciler: Reconciler;
+  readonly key: string;
+  readonly reads: ReadonlySet<string>;
+  /** What it asks for, and what it warns of. */
+  readonly outcome: readonly string[];
+  /** Whether it asks for anything. */
+  readonly hasOperations: boolean;
+}
+
+/**
+ * A unit that no feed has named, though it makes something else of what is there now; or that full passes
+ * would not find.
+ */
+export interface MissedItem {
+  readonly item: string;
+  readonly before: readonly string[];
+  readonly after: readonly string[];
+}
+
+export class DependencyTracker {
+  readonly #view: ZoneView;
+  readonly #recorder: ReadRecorder;
+  readonly #reconcilers: readonly Reconciler[];
+  readonly #items = new Map<string, TrackedItem>();
+  readonly #readers = new Map<string, Set<string>>();
+  /** How often a feed alone has named a unit that had to be: `advertised-routes icSb.Route`. */
+  readonly soleTriggerCounts = new Map<string, number>();
+  /** How often units have made something else of what had changed. */
+  differences = 0;
+  /** The tables that units of each planner have read: `advertised-routes icSb.Route`. */
+  readonly tables = new Set<string>();
+
+  constructor(view: ZoneView, recorder: ReadRecorder, reconcilers: readonly Reconciler[]) {
+    this.#view = view;
+    this.#recorder = recorder;
+    this.#reconcilers = reconcilers;
+    this.planAll();
+  }
+
+  get items(): Iterable<TrackedItem> {
+    return this.#items.values();
+  }
+
+  /**
+   * Plans everything: after changes of what is no row. Returns the planners of units that make something else
+   * of it.
+   */
+  planAll(): string[] {
+    for (const reconciler of this.#reconcilers)
+      for (const key of listAllKeys(reconciler, this.#view))
+        if (!this.#items.has(getItemId(reconciler, key))) this.#plan(reconciler, key);
+    return [...this.#items.values()].flatMap((before) => {
+      const after = this.#plan(before.reconciler, before.key);
+      return isSameOutcome(before, after) ? [] : [before.reconciler.name];
+    });
+  }
+
+  /** Takes in what has changed. */
+  handleChanges(announced: AppliedChanges): MissedItem[] {
+    if (announced.identityChanged) {
+      this.planAll();
+      return [];
+    }
+    const watchResults = this.#collectWatchResults(announced);
+    const changed = this.#recorder.listChangedPaths(announced);
+    const affected = new Set<string>();
+    for (const what of changed) for (const id of this.#readers.get(what) ?? []) affected.add(id);
+    const missed: MissedItem[] = [];
+    for (const id of affected) {
+      const before = this.#items.get(id);
+      if (before === undefined) continue;
+      const after = this.#plan(before.reconciler, before.key);
+      const by =
+        watchResults
+          .get(before.reconciler)
+          ?.filter((one) => one.keys === ALL_KEYS || one.keys.has(before.key)) ?? [];
+      // What asks for anything is planned again as soon as that is answered, fed or not.
+      if (before.hasOperations) continue;
+      if (isSameOutcome(before, after)) continue;
+      this.differences++;
+      const [first, ...rest] = by;
+      if (first === undefined) missed.push(this.#describeMissed(before, after));
+      else if (rest.length === 0)
+        increment(this.soleTriggerCounts, `${before.reconciler.name} ${first.table}`);
+    }
+    missed.push(...this.#checkNewItems(watchResults));
+    return missed;
+  }
+
+  /**
+   * Units that are there now: those with something to do have to be fed. And those that aren't there have
+   * nothing to do.
+   */
+  #checkNewItems(watchResults: ReadonlyMap<Reconciler, readonly WatchResult[]>): MissedItem[] {
+    const missed: MissedItem[] = [];
+    const listed = new Set<string>();
+    for (const reconciler of this.#reconcilers) {
+      for (const key of listAllKeys(reconciler, this.#view)) {
+        const id = getItemId(reconciler, key);
+        listed.add(id);
+        if (this.#items.has(id)) continue;
+        const after = this.#plan(reconciler, key);
+        if (after.outcome.length === 0) continue;
+        this.differences++;
+        const by =
+          watchResults.get(reconciler)?.filter((one) => one.keys === ALL_KEYS || one.keys.has(key)) ?? [];
+        const [first, ...rest] = by;
+        if (first === undefined) missed.push(this.#describeMissed(null, after));
+        else if (rest.length === 0) increment(this.soleTriggerCounts, `${reconciler.name} ${first.table}`);
+      }
+    }
+    for (const [id, tracked] of this.#items) {
+      if (listed.has(id)) continue;
+      if (tracked.hasOperations)
+        missed.push({ ...this.#describeMissed(null, tracked), before: ["(is not in the list of units)"] });
+      this.#untrack(id, tracked);
+    }
+    return missed;
+  }
+
+  #describeMissed(before: TrackedItem | null, after: TrackedItem): MissedItem {
+    const { reconciler, key } = after;
+    return {
+      item: `${reconciler.name}: ${formatWorkItemName({ reconciler, key }, this.#view)}`,
+      before: before?.outcome ?? ["(was not there)"],
+      after: after.outcome,
+    };
+  }
+
+  /** The units that each feed names. */
+  #collectWatchResults({
+    database,
+    changes,
+  }: AppliedChanges): ReadonlyMap<Reconciler, readonly WatchResult[]> {
+    const batch = new ChangeBatch(database, changes);
+    return this.#view.passCache.run(() => {
+      const pairs = this.#reconcilers.map((reconciler) => {
+        const watches = Object.entries(reconciler.watches[database] ?? {}).map(
+          ([table, watch]): WatchResult => {
+            const only = { ...reconciler, feeds: { [database]: { [table]: watch } } };
+            const keys = collectAffectedKeys(only, this.#view, batch);
+            return { table: `${database}.${table}`, keys: keys === ALL_KEYS ? ALL_KEYS : new Set(keys) };
+          },
+        );
+        return [reconciler, watches] as const;
+      });
+      return new Map(pairs);
+    });
+  }
+
+  #plan(reconciler: Reconciler, key: string): TrackedItem {
+    const id = getItemId(reconciler, key);
+    const known = this.#items.get(id);
+    if (known !== undefined) this.#untrack(id, known);
+    let hasOperations = false;
+    let outcome: readonly string[] = [];
+    const reads = this.#recorder.record(() => {
+      const { plan, diagnostics } = planItem(reconciler, key, this.#view, false);
+      hasOperations = !plan.isEmpty;
+      // Any free key is as good as another one, and which are free is nobody's to be told.
+      const lines = formatPlan(plan).map((line) => line.replaceAll(/\btunnel_key=\d+/g, "tunnel_key=free"));
+      outcome = [...lines, ...new Set(diagnostics.map(formatDiagnostic))];
+    });
+    const tracked = { planner: reconciler, key, reads, outcome, asks: hasOperations };
+    this.#items.set(id, tracked);
+    for (const what of reads) {
+      this.tables.add(`${reconciler.name} ${what.slice(0, what.search(/[:[]/))}`);
+      const readers = this.#readers.get(what);
+      if (readers === undefined) this.#readers.set(what, new Set([id]));
+      else readers.add(id);
+    }
+    return tracked;
+  }
+
+  #untrack(id: string, { reads }: TrackedItem): void {
+    this.#items.delete(id);
+    for (const what of reads) {
+      const readers = this.#readers.get(what);
+      readers?.delete(id);
+      if (readers?.size === 0) this.#readers.delete(what);
+    }
+  }
+}
+
+interface WatchResult {
+  readonly table: string;
+  readonly keys: ReadonlySet<string> | typeof ALL_KEYS;
+}
+
+function getItemId(reconciler: Reconciler, key: string): string {
+  return `${reconciler.name} ${key}`;
+}
+
+/** Whether something is asked for, or said, that was not before. What isn't said any more nobody has kept. */
+function isSameOutcome(before: TrackedItem, after: TrackedItem): boolean {
+  return (
+    after.hasOperations === before.hasOperations &&
+    after.outcome.every((line) => before.outcome.includes(line))
+  );
+}
+
+function increment(counts: Map<string, number>, what: string): void {
+  counts.set(what, (counts.get(what) ?? 0) + 1);
+}

@@ -1,0 +1,34 @@
+/** That `ovn-ic route explain` gives the reasons by which planners leave routes out. */
+import { expect } from "vitest";
+import type { RuleResult } from "#core/insight";
+import { explainRoute, listRoutes } from "#core/insight";
+import type { RowRef } from "#core/model/index";
+import { toFleetState } from "#test/harness/memory/dumps";
+import type { MemoryZone } from "#test/harness/memory/memory-zone";
+import { formatDiagnostic } from "./plan-summary.ts";
+
+/** For `itPlans`: each reason that a planner gave is where the route stopped. */
+export function expectExplained(memoryZone: MemoryZone, messages: readonly string[]): void {
+  const given = messages.filter((line) => line.startsWith("explain: "));
+  if (given.length === 0) return;
+  const insight = toFleetState(memoryZone);
+  const prefixes = new Set(listRoutes(insight).map(({ prefix }) => prefix));
+  const explained = [...prefixes].flatMap((text) =>
+    explainRoute(insight, { text, from: null, to: { zone: "az1", router: "lr1" } }).paths.flatMap((path) => [
+      ...formatRejections(path.source, path.ladder),
+      ...path.arrivals.flatMap(({ ladder: checks }) =>
+        formatRejections(path.advertised ?? path.source, checks),
+      ),
+    ]),
+  );
+  expect(explained).toEqual(expect.arrayContaining(given));
+}
+
+function formatRejections(subject: RowRef, checks: readonly RuleResult[]): string[] {
+  const text = "";
+  return checks.flatMap(({ state, reason, decidedBy = subject }) =>
+    state === "stopped" && reason !== undefined
+      ? [formatDiagnostic({ level: "explain", diagnostic: { reason, text, subject, decidedBy } })]
+      : [],
+  );
+}

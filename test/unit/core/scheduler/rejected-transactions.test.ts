@@ -1,0 +1,222 @@
+import { beforeEach, describe, expect, it } from "vitest";
+import type { Reconciler } from "#core/reconcile/reconciler";
+import {
+  completeOldest,
+  emitGatewayChange,
+  listKeys,
+  planNext,
+  reported,
+  resetScheduler,
+  runUntilIdle,
+  ScriptedReconciler,
+  scheduler,
+  script,
+  start,
+  useScheduler,
+} from "./scripted-scheduler.ts";
+
+beforeEach(() => resetScheduler());
+
+describe("a lock that the server denies, though it granted it", () => {
+  it("has what needs it wait longer and longer, with one report, and the rest go on", () => {
+    script.leader.add("a");
+    start("a", "b");
+    const refused: number[] = [];
+    for (let now = 0; now < 100_000; now += 10) {
+      for (const transaction of scheduler.planNext(now)) {
+        const names = transaction.parts.map(({ item }) => item.key);
+        if (names.includes("a")) {
+          refused.push(now);
+          scheduler.handleOutcome(transaction, { status: "notLocked", text: "not owner" }, now);
+          continue;
+        }
+        for (const name of names) script.wanted.delete(name);
+        scheduler.handleOutcome(transaction, { status: "committed" }, now);
+      }
+    }
+    expect([...script.wanted]).toEqual(["a"]);
+    expect(refused.length).toBeLessThan(13);
+    expect(reported).toHaveLength(1);
+    expect(reported[0]).toMatch(/^a: icSb: not owner, though this server granted the lock/);
+    expect(scheduler.stuck).toBe(true);
+  });
+});
+
+it("a server that can write nothing is asked again every second, and no unit is to blame", () => {
+  start("a", "b", "c");
+  let now = 0;
+  for (let asked = 0; asked < 10; asked++) {
+    expect(listKeys(planNext(now))).toEqual([["a", "b", "c"]]);
+    completeOldest({ status: "unavailable", text: "I/O error" }, now);
+    expect(planNext(now)).toEqual([]);
+    expect((scheduler.deadline ?? 0) - now).toBe(1000);
+    now = scheduler.deadline ?? 0;
+  }
+  expect(reported).toEqual(["a: icSb: I/O error"]);
+  expect(runUntilIdle(new Set(), now)).toEqual(["a", "b", "c"]);
+  expect(scheduler.problems).toEqual([]);
+});
+
+it("a read-only server is asked once a second, however many units there are", () => {
+  const many = Array.from({ length: 2500 }, (_, n) => `unit${n}`);
+  start(...many);
+  for (const now of [0, 1000, 2000]) {
+    expect(planNext(now)).toHaveLength(1);
+    completeOldest({ status: "unavailable", text: "not allowed", persistent: true }, now);
+    for (const key of many) emitGatewayChange(key);
+    expect(planNext(now)).toEqual([]);
+    expect(scheduler).toMatchObject({ stuck: true, deadline: now + 1000 });
+  }
+  expect(reported).toEqual(["unit0: icSb: not allowed"]);
+  expect(runUntilIdle(new Set(), 3000)).toEqual(many);
+  expect(scheduler.counters.committed).toBe(3);
+});
+
+it("one unit is named for a read-only server, whichever comes first, and another one when that is done", () => {
+  start("a", "b", "c");
+  const refuse = (now: number) => {
+    planNext(now);
+    completeOldest({ status: "unavailable", text: "not allowed", persistent: true }, now);
+    return scheduler.problems.map(({ item }) => item.key);
+  };
+  expect(refuse(0)).toEqual(["a"]);
+  emitGatewayChange("c");
+  expect(refuse(1000)).toEqual(["a"]);
+  script.wanted.delete("a");
+  expect(refuse(2000)).toEqual(["c"]);
+});
+
+it("nobody is told that all is in place while a server is read-only", () => {
+  const told: string[] = [];
+  const plan = (key: string) => told.push(key);
+  useScheduler([
+    script.reconciler,
+    {
+      name: "last",
+      writes: ["icNb"],
+      dependsOnLeader: false,
+      runsLast: true,
+      watches: {},
+      keys: () => ["all"],
+      plan,
+    },
+  ]);
+  start("a");
+  for (const now of [0, 1000]) {
+    planNext(now);
+    completeOldest({ status: "unavailable", text: "not allowed", persistent: true }, now);
+    planNext(now);
+    expect({ told, stuck: scheduler.stuck }).toEqual({ told: [], stuck: true });
+  }
+  runUntilIdle(new Set(), 2000);
+  expect(told).toEqual(["all"]);
+});
+
+describe("who was refused again and again keeps nobody from the server while it waits", () => {
+  it.each(["for all others", "for rows"])("%s", (what) => {
+    const other = new ScriptedReconciler();
+    const watches = { icSb: { Route: () => [] } };
+    useScheduler([script.reconciler, { ...other.reconciler, watches, runsLast: what === "for all others" }]);
+    other.wanted.add("refused");
+    start();
+    expect(runUntilIdle(new Set(["refused"]))).toEqual([]);
+    if (what === "for rows") scheduler.setIncomplete(new Set(["icSb.Route"]));
+    script.wanted.add("gateway");
+    emitGatewayChange("gateway");
+    expect(listKeys(planNext(1000))).toEqual([["gateway"]]);
+    script.wanted.clear();
+    completeOldest({ status: "committed" }, 1000);
+    scheduler.setIncomplete(new Set());
+    expect(listKeys(planNext(1000))).toEqual([["refused"]]);
+  });
+});
+
+it("a race that is lost at two servers is one race", () => {
+  const plan: Reconciler["plan"] = (name, view, plan) => {
+    script.reconciler.plan(name, view, plan);
+    plan.insert("icNb", "Transit_Switch", { name }, { why: name });
+  };
+  useScheduler([{ ...script.reconciler, writes: ["icNb", "icSb"], plan }]);
+  start("a");
+  for (const problems of [0, 2]) {
+    expect(planNext(0)).toHaveLength(2);
+    completeOldest({ status: "tryAgain" }, 0);
+    completeOldest({ status: "tryAgain" }, 0);
+    expect(reported).toHaveLength(problems);
+  }
+});
+
+describe("a refused transaction", () => {
+  it("is tried once more without a word: somebody was faster", () => {
+    start("a", "b");
+    planNext(0);
+    completeOldest({ status: "tryAgain" }, 0);
+    expect(listKeys(planNext(0))).toEqual([["a", "b"]]);
+    expect(reported).toEqual([]);
+  });
+
+  it.each([[["m"]], [["a"]], [["z"]], [["c", "q", "r"]]])("with %j in it commits all others", (bad) => {
+    const all = [..."abcdefghijklmnopqrstuvwxyz"];
+    start(...all);
+    const committed = runUntilIdle(new Set(bad));
+    expect(committed.sort()).toEqual(all.filter((key) => !bad.includes(key)));
+    expect(reported.sort()).toEqual(bad.map((key) => `${key}: icSb: constraint violation`));
+    expect(scheduler.problems.map(({ item }) => item.key).sort()).toEqual(bad);
+    expect(scheduler.settled).toBe(false);
+  });
+
+  it("costs no more than halving does", () => {
+    const all = Array.from({ length: 1000 }, (_, i) => `unit${i}`);
+    start(...all);
+    runUntilIdle(new Set(["unit500"]));
+    expect(scheduler.counters.refused).toBeLessThanOrEqual(2 + 10);
+    expect(scheduler.counters.committed).toBeLessThanOrEqual(10);
+  });
+
+  it("leaves the offender to be tried again alone, later and later", () => {
+    start("a", "bad");
+    runUntilIdle(new Set(["bad"]));
+    const delays: number[] = [];
+    let now = 0;
+    for (let i = 0; i < 12; i++) {
+      const deadline = scheduler.deadline ?? Number.NaN;
+      delays.push(deadline - now);
+      now = deadline;
+      script.wanted.add(`other${i}`);
+      emitGatewayChange(`other${i}`);
+      expect(runUntilIdle(new Set(["bad"]), now)).toEqual([`other${i}`]);
+    }
+    expect(delays.slice(0, 4)).toEqual([100, 200, 400, 800]);
+    expect(Math.max(...delays)).toBe(30_000);
+    expect(reported).toEqual(["bad: icSb: constraint violation"]);
+  });
+
+  it("is forgotten when the offender is mended", () => {
+    start("a", "bad");
+    runUntilIdle(new Set(["bad"]));
+    emitGatewayChange("bad");
+    expect(runUntilIdle(new Set())).toEqual(["bad"]);
+    expect(scheduler.problems).toEqual([]);
+    expect(scheduler.settled).toBe(true);
+  });
+});
+
+it("goes on without a unit that can't be planned, until what feeds it changes", () => {
+  const { plan } = script.reconciler;
+  let broken = true;
+  Object.assign(script.reconciler, {
+    plan: (...args: Parameters<Reconciler["plan"]>) => {
+      if (args[0] === "bad" && broken) throw new Error("nonsense");
+      plan(...args);
+    },
+  });
+  start("a", "bad", "c");
+  expect(runUntilIdle(new Set()).sort()).toEqual(["a", "c"]);
+  expect(reported).toEqual(["bad: can't be planned: nonsense"]);
+  expect(scheduler.settled).toBe(false);
+  expect(scheduler.deadline).toBeNull();
+  broken = false;
+  emitGatewayChange("bad");
+  expect(runUntilIdle(new Set())).toEqual(["bad"]);
+  expect(scheduler.settled).toBe(true);
+});

@@ -1,0 +1,87 @@
+// One unit's life: from which phase what leads to which, and what fits none.
+import { expect, test } from "vitest";
+import type { PlannedTransaction, Reconciler } from "#core/reconcile/index";
+import type { QuarantineGroup, WorkItemState } from "#core/scheduler/work-item-state";
+import {
+  createItemState,
+  deferUntil,
+  getQuarantineGroup,
+  isDue,
+  markCompleted,
+  markPlanning,
+  markQuarantined,
+  markSent,
+} from "#core/scheduler/work-item-state";
+
+const reconciler: Reconciler = {
+  name: "gateways",
+  writes: ["icSb"],
+  dependsOnLeader: false,
+  watches: {},
+  keys: () => [],
+  plan: () => undefined,
+};
+const first: PlannedTransaction = { database: "icSb", parts: [] };
+const second: PlannedTransaction = { database: "nb", parts: [] };
+const group: QuarantineGroup = { database: "icSb", items: [] };
+
+type Step = (item: WorkItemState) => void;
+const steps = {
+  planning: markPlanning,
+  sent: (item) => markSent(item, first),
+  "sent to another, too": (item) => markSent(item, second),
+  landed: (item) => markCompleted(item, first),
+  "landed from the other": (item) => markCompleted(item, second),
+  quarantined: (item) => markQuarantined(item, group),
+  "deferred until 7": (item) => deferUntil(item, 7),
+  fed: (item) => deferUntil(item, 0),
+} as const satisfies Record<string, Step>;
+
+const stateAfter = (...names: readonly (keyof typeof steps)[]) => {
+  const item = createItemState({ reconciler, key: "gw1" });
+  for (const name of names) steps[name](item);
+  return item;
+};
+
+test.each<[names: (keyof typeof steps)[], phase: string, from: number, quarantine: boolean]>([
+  [[], "due", 0, false],
+  [["deferred until 7"], "due", 7, false],
+  [["deferred until 7", "fed"], "due", 0, false],
+  [["deferred until 7", "planning"], "due", 0, false],
+  [["planning", "sent"], "in flight", 0, false],
+  [["sent", "landed"], "due", 0, false],
+  [["sent", "sent to another, too", "landed"], "in flight", 0, false],
+  [["sent", "sent to another, too", "landed", "landed from the other"], "due", 0, false],
+  [["sent", "deferred until 7", "landed"], "due", 7, false],
+  [["sent", "deferred until 7", "fed", "landed"], "due", 0, false],
+  [["sent", "quarantined"], "in flight", 0, true],
+  [["sent", "quarantined", "landed"], "quarantined", 0, true],
+  [["sent", "quarantined", "deferred until 7", "landed"], "quarantined", 7, true],
+  [["quarantined", "deferred until 7", "fed"], "quarantined", 0, true],
+  [["quarantined", "planning"], "due", 0, false],
+  [["quarantined", "planning", "sent", "landed"], "due", 0, false],
+])("%j: %s from %d on", (names, phase, from, quarantine) => {
+  const item = stateAfter(...names);
+  expect(item.phase).toMatchObject({ name: phase, from });
+  expect(getQuarantineGroup(item)).toBe(quarantine ? group : null);
+});
+
+test("it is due when its time has come, and in no other phase", () => {
+  const item = stateAfter("deferred until 7");
+  expect([6, 7, 8].map((now) => isDue(item, now))).toEqual([false, true, true]);
+  expect([stateAfter("sent"), stateAfter("quarantined")].map((one) => isDue(one, 9))).toEqual([false, false]);
+});
+
+test.each<[names: (keyof typeof steps)[], step: keyof typeof steps, said: string]>([
+  [["sent"], "planning", "unit gateways gw1 is planned while it is in flight"],
+  [["quarantined"], "sent", "unit gateways gw1 is sent while it is quarantined"],
+  [[], "landed", "unit gateways gw1 is answered while it is due"],
+  [["quarantined"], "landed", "unit gateways gw1 is answered while it is quarantined"],
+  [["sent"], "landed from the other", "unit gateways gw1 is answered while it is in flight"],
+  [["sent", "landed"], "landed", "unit gateways gw1 is answered while it is due"],
+])("after %j, %s is wrong", (names, step, messages) => {
+  const item = stateAfter(...names);
+  const { phase } = item;
+  expect(() => steps[step](item)).toThrow(messages);
+  expect(item.phase).toBe(phase);
+});

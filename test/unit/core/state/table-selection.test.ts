@@ -1,0 +1,57 @@
+/**
+ * Of long tables only what a question is about is read: of random worlds, that says the same as all rows do.
+ *
+ * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
+ */
+import { expect, test } from "vitest";
+import type { FleetDumps, TableSelection } from "#core/insight";
+import {
+  collectStoredPrefixes,
+  computeStatus,
+  explainRoute,
+  filterFleetDumps,
+  hasRouteLimit,
+  FleetState as Insight,
+  listRoutes,
+  PREFIX_TABLES,
+  ROUTE_TABLES,
+  requiresPortDetails,
+  STATUS_TABLES,
+  selectTablesForNetwork,
+  withPortDetailTables,
+} from "#core/insight";
+import { toDatabaseDump } from "#test/harness/memory/dumps";
+import { MemoryZone } from "#test/harness/memory/memory-zone";
+import { SEED } from "#test/harness/random";
+import { generateInitialRows } from "../reconcilers/random/initial-state.ts";
+import { RandomSource } from "../reconcilers/random/random-source.ts";
+
+const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+
+test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
+  const { nb, sb, icNb, icSb } = new MemoryZone(generateInitialRows(new RandomSource(seed))).databases;
+  const captures = {
+    nb: toDatabaseDump(nb),
+    sb: toDatabaseDump(sb),
+    icNb: toDatabaseDump(icNb),
+    icSb: toDatabaseDump(icSb),
+  };
+  const dumps: FleetDumps = {
+    icNb: captures.icNb,
+    icSb: captures.icSb,
+    zones: [{ name: null, nb: captures.nb, sb: captures.sb }],
+  };
+  const read = (selection: TableSelection) => filterFleetDumps(dumps, selection);
+  const whole = new Insight(dumps);
+  const first = new Insight(read(STATUS_TABLES));
+  const enough = requiresPortDetails(first) ? new Insight(read(withPortDetailTables(STATUS_TABLES))) : first;
+  expect(computeStatus(enough, { counted: false })).toEqual(computeStatus(whole, { counted: false }));
+  const prefixes = new Set(listRoutes(whole).map(({ prefix }) => prefix));
+  const written = collectStoredPrefixes(read(PREFIX_TABLES));
+  for (const text of [...prefixes, "10.2.0.77", "10.9.9.0/24", "fd02::5"]) {
+    const some = new Insight(read(selectTablesForNetwork(written, text)));
+    const world = hasRouteLimit(some) ? new Insight(read(ROUTE_TABLES)) : some;
+    const question = { text, from: null, to: null };
+    expect(explainRoute(world, question, written)).toEqual(explainRoute(whole, question));
+  }
+});

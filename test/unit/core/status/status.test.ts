@@ -1,0 +1,360 @@
+// How far a zone has come, from rows alone.
+import { describe, expect, test } from "vitest";
+import type { FleetDumps, StageResult } from "#core/insight";
+import {
+  computeStatus,
+  FleetState,
+  filterFleetDumps,
+  findDecisiveStage,
+  requiresPortDetails,
+  STATUS_TABLES,
+  withPortDetailTables,
+} from "#core/insight";
+import { SCHEMAS } from "#core/model/index";
+import { FleetFixture } from "../doctor/fleet-fixture.ts";
+import type { Rows } from "../state/dump-fixtures.ts";
+import { buildDump, buildFleetDumps, buildUnreachable, nextUuid } from "../state/dump-fixtures.ts";
+
+function getStages(
+  dumps: FleetDumps,
+  zone = "az1",
+): Readonly<Record<string, Pick<StageResult, "state" | "text">>> {
+  const found = computeStatus(new FleetState(dumps)).zones.find((one) => one.zone === zone);
+  return Object.fromEntries((found?.steps ?? []).map(({ rung, state, text }) => [rung, { state, text }]));
+}
+
+const getStageStates = (dumps: FleetDumps, zone = "az1") =>
+  Object.values(getStages(dumps, zone)).map(({ state }) => state);
+
+test("a zone in order: each step says what there is", () => {
+  expect(getStages(buildFleetDumps())).toEqual({
+    registered: { state: "ok", text: "registered" },
+    databases: { state: "ok", text: "NB and SB read" },
+    controller: { state: "ok", text: "acknowledged 4" },
+    gateways: { state: "ok", text: "1 gateway" },
+    ports: { state: "ok", text: "1 port bound" },
+    "routes-out": { state: "ok", text: "1 route advertised" },
+    "routes-in": { state: "ok", text: "1 route learned" },
+  });
+  expect(computeStatus(new FleetState(buildFleetDumps())).zones[0]?.state).toBe("ok");
+});
+
+test("of a zone whose databases nobody named, what the global ones have is told, and the rest is undetermined", () => {
+  expect(getStageStates(buildFleetDumps(), "az2")).toEqual([
+    "ok",
+    "undetermined",
+    "ok",
+    "failed",
+    "undetermined",
+    "ok",
+    "undetermined",
+  ]);
+  expect(getStages(buildFleetDumps(), "az2")["databases"]?.text).toBe("nobody said where its databases are");
+});
+
+const option = (...pairs: readonly (readonly [string, string])[]): Rows => ({
+  NB_Global: [{ name: "az1", options: ["map", pairs.map(([key, value]) => [key, value])] }],
+});
+
+/** A port of some type on the logical switch that stands for ts1. */
+function portOnSwitch(type: string): Rows {
+  const port = ["uuid", nextUuid()];
+  return {
+    Logical_Switch: [{ name: "ts1", other_config: ["map", [["interconn-ts", "ts1"]]], ports: port }],
+    Logical_Switch_Port: [{ _uuid: port, name: "ts1-lr1", type }],
+  };
+}
+
+describe("what is missing is named", () => {
+  test.each<[rung: string, state: string, text: string, change: Parameters<typeof buildFleetDumps>[0]]>([
+    [
+      "gateways",
+      "failed",
+      "no gateway: no chassis of it is an interconnection gateway",
+      { icSb: { Gateway: [] } },
+    ],
+    [
+      "ports",
+      "off",
+      "no port on a transit switch or router, and none is asked for",
+      { icSb: { Port_Binding: [] } },
+    ],
+    [
+      "ports",
+      "failed",
+      "port ts1-lr1 on ts1 is not known to other zones",
+      { icSb: { Port_Binding: [] }, nb: portOnSwitch("router") },
+    ],
+    [
+      "ports",
+      "off",
+      "no port on a transit switch or router, and none is asked for",
+      { icSb: { Port_Binding: [] }, nb: portOnSwitch("remote") },
+    ],
+    [
+      "ports",
+      "failed",
+      "port lr1-ts1 of a router, which leads to no switch, is not known to other zones",
+      { icSb: { Port_Binding: [] }, nb: { ...portOnSwitch(""), Logical_Router_Port: [{ name: "lr1-ts1" }] } },
+    ],
+    ["routes-out", "off", "without a port it advertises no route", { icSb: { Port_Binding: [], Route: [] } }],
+    ["routes-out", "failed", "it advertises no route", { icSb: { Route: [] } }],
+    [
+      "routes-out",
+      "off",
+      "ic-route-adv is not true",
+      { icSb: { Route: [] }, nb: option(["ic-route-learn", "true"]) },
+    ],
+    [
+      "routes-out",
+      "off",
+      "drained: its routes are withdrawn",
+      { icSb: { Route: [] }, nb: option(["ic-route-adv", "false"], ["ovn-ic-drained", "true"]) },
+    ],
+    [
+      "routes-in",
+      "off",
+      "ic-route-learn is not true",
+      { nb: { ...option(["ic-route-adv", "true"]), Logical_Router_Static_Route: [] } },
+    ],
+    [
+      "routes-in",
+      "failed",
+      "it has learned none of the 1 route of other zones",
+      { nb: { Logical_Router_Static_Route: [] } },
+    ],
+    [
+      "routes-in",
+      "ok",
+      "no other zone advertises a route",
+      { icSb: { Route: [] }, nb: { Logical_Router_Static_Route: [] } },
+    ],
+    [
+      "controller",
+      "failed",
+      "3 behind: asked for 7, it has acknowledged 4",
+      { icNb: { IC_NB_Global: [{ nb_ic_cfg: 7 }] } },
+    ],
+    // It has joined after all others had acknowledged that.
+    [
+      "controller",
+      "ok",
+      "nothing was asked yet",
+      { icNb: { IC_NB_Global: [{ nb_ic_cfg: 7 }] }, icSb: { IC_SB_Global: [{ nb_ic_cfg: 7 }] } },
+    ],
+  ])("%s is %s: %s", (rung, state, text, change) => {
+    expect(getStages(buildFleetDumps(change))[rung]).toEqual({ state, text });
+  });
+
+  test("a port that no gateway has, and how many more there are", () => {
+    const [zone] = new FleetState(buildFleetDumps()).ic.icSb.Availability_Zone;
+    const port = (name: string, key: number) => ({
+      logical_port: name,
+      transit_switch: "ts1",
+      availability_zone: ["uuid", zone?._uuid ?? ""],
+      tunnel_key: key,
+    });
+    const dumps = buildFleetDumps();
+    const icSb = { ...dumps.icSb };
+    if (!("tables" in icSb)) throw new Error("not captured");
+    const row = icSb.tables["Availability_Zone"]?.[0];
+    const own = typeof row === "object" && row !== null && "_uuid" in row ? row["_uuid"] : null;
+    const bindings = [port("a", 2), port("b", 3)].map((one, i) => ({
+      ...one,
+      _uuid: ["uuid", `00000000-0000-4000-9000-00000000000${i}`],
+      availability_zone: own ?? null,
+    }));
+    const changed = { ...dumps, icSb: { ...icSb, tables: { ...icSb.tables, Port_Binding: bindings } } };
+    expect(getStages(changed)["ports"]).toEqual({
+      state: "failed",
+      text: "port a on ts1 is bound to no gateway, and 1 more",
+    });
+  });
+
+  test("a zone that has not registered, with a name or without", () => {
+    const alone = { icSb: { Availability_Zone: [], Gateway: [], Port_Binding: [], Route: [] } };
+    expect(getStages(buildFleetDumps(alone))["registered"]).toEqual({
+      state: "failed",
+      text: "no Availability_Zone of that name: no controller has run there",
+    });
+    const nameless = buildFleetDumps({ ...alone, nb: { NB_Global: [{ name: "" }] } });
+    expect(getStages(nameless)["registered"]).toEqual({ state: "failed", text: "NB_Global has no name" });
+    const fresh = buildFleetDumps({ ...alone, nb: { NB_Global: [] } });
+    expect(getStages(fresh)["registered"]).toEqual({ state: "failed", text: "NB_Global has no name" });
+  });
+});
+
+test("a zone that has another one's name is not in order, though its former row is", () => {
+  const fixture = new FleetFixture();
+  expect(getStages(filterFleetDumps(fixture.dumps, STATUS_TABLES), "az2")["registered"]?.state).toBe("ok");
+  fixture.set("az2.nb", "NB_Global", "az2", { name: "az1" });
+  expect(getStages(filterFleetDumps(fixture.dumps, STATUS_TABLES), "az2")["registered"]).toEqual({
+    state: "failed",
+    text: "its name is az1 now, and what is its own is still registered as az2's",
+  });
+});
+
+test("a zone whose interconnection database was made anew is not in order, whatever the schemas", () => {
+  const fixture = new FleetFixture().set("az1.nb", "NB_Global", "az1", {
+    external_ids: { "interconn-nb": nextUuid() },
+  });
+  expect(requiresPortDetails(new FleetState(filterFleetDumps(fixture.dumps, STATUS_TABLES)))).toBe(true);
+  const found = () =>
+    getStages(filterFleetDumps(fixture.dumps, withPortDetailTables(STATUS_TABLES)))["databases"];
+  expect(found()).toEqual({ state: "ok", text: "NB and SB read" });
+  fixture.drop("ic.nb", "Transit_Switch");
+  expect(found()).toEqual({
+    state: "failed",
+    text: "nothing is written: the northbound interconnection database is another one than before",
+  });
+});
+
+describe("a port through which nothing gets, though all steps are done", () => {
+  test.each<[text: string, state: string, change: (fixture: FleetFixture) => unknown]>([
+    [
+      "port ts1-az1 on ts1 is switched off",
+      "off",
+      (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: false }),
+    ],
+    [
+      "router port lr1-ts1 behind ts1-az1 on ts1 is switched off",
+      "off",
+      (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
+    ],
+    [
+      "router lr1 behind ts1-az1 on ts1 is switched off",
+      "off",
+      (fixture) =>
+        fixture
+          .set("az1.nb", "Logical_Router", "lr1", { enabled: false })
+          .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" }),
+    ],
+    [
+      "port ts1-az1 on ts1 has aa:aa:aa:aa:aa:02, as port ts1-az2 of zone az2 has",
+      "failed",
+      (fixture) =>
+        fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:02 169.254.100.1/24" }),
+    ],
+    [
+      "1 port bound",
+      "ok",
+      (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { enabled: false }),
+    ],
+  ])("%s", (text, state, change) => {
+    const fixture = new FleetFixture();
+    change(fixture);
+    expect(getStages(filterFleetDumps(fixture.dumps, STATUS_TABLES))["ports"]).toEqual({ state, text });
+  });
+});
+
+test("a tunnel address that can be no host's, a switch that is misspelt, and zones that keep their routes", () => {
+  const fixture = new FleetFixture()
+    .set("ic.sb", "Encap", "gw1", { ip: "127.0.0.1" })
+    .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-learn": "true", "ic-strict": "true" } })
+    .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-adv": "ture" } })
+    .drop("ic.sb", "Route")
+    .drop("az2.nb", "Logical_Router_Static_Route")
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
+  const read = filterFleetDumps(fixture.dumps, STATUS_TABLES);
+  expect(getStages(read)["gateways"]).toEqual({
+    state: "failed",
+    text: "gateway gw1 has tunnel address 127.0.0.1, which can be no host's",
+  });
+  expect(getStages(read)["routes-out"]).toEqual({ state: "off", text: 'ic-route-adv is "ture", not true' });
+  expect(getStages(read, "az2")["routes-in"]).toEqual({
+    state: "failed",
+    text: "no other zone advertises a route",
+  });
+});
+
+test("a loopback encap IP is healthy if no other zone sets ic-strict", () => {
+  const { dumps } = new FleetFixture().set("ic.sb", "Encap", "gw1", { ip: "127.0.0.1" });
+  expect(getStages(filterFleetDumps(dumps, STATUS_TABLES))["gateways"]).toMatchObject({ text: "1 gateway" });
+});
+
+test("a gateway that nobody has registered is not said to be none", () => {
+  const dumps = buildFleetDumps({ icSb: { Gateway: [] } });
+  const zones = dumps.zones.map((zone) => ({
+    ...zone,
+    sb: buildDump("sb", {
+      SB_Global: [{}],
+      Chassis: [{ name: "gw1", other_config: ["map", [["is-interconn", "true"]]] }],
+    }),
+  }));
+  expect(getStages({ ...dumps, zones })["gateways"]).toEqual({
+    state: "failed",
+    text: "chassis gw1 is a gateway, and no controller has told other zones of it",
+  });
+});
+
+test("a port of a transit router is bound to no gateway, and nothing is wrong with that", () => {
+  const port = (transit: string) => {
+    const dumps = buildFleetDumps({ icNb: { Transit_Router: [{ name: "tr1" }] } });
+    if (!("tables" in dumps.icSb)) throw new Error("not captured");
+    const { tables } = dumps.icSb;
+    const ports = (tables["Port_Binding"] ?? []).map((row) => ({
+      ...Object(row),
+      transit_switch: transit,
+      gateway: "",
+    }));
+    return { ...dumps, icSb: { ...dumps.icSb, tables: { ...tables, Port_Binding: ports } } };
+  };
+  expect(getStages(port("tr1"))["ports"]).toEqual({ state: "ok", text: "1 port bound" });
+  expect(getStages(port("ts1"))["ports"]?.state).toBe("failed");
+});
+
+test("without sequence numbers nobody can tell whether a controller runs, and no step speaks of it", () => {
+  const { icNb, ...others } = buildFleetDumps();
+  if (!("tables" in icNb)) throw new Error("not captured");
+  const { IC_NB_Global: _, ...tables } = SCHEMAS.icNb.tables;
+  const schema = JSON.parse(JSON.stringify({ ...SCHEMAS.icNb, tables }));
+  const old = { ...others, icNb: { ...icNb, schema } };
+  const { zones, global: ic } = computeStatus(new FleetState(old));
+  expect(zones[0]?.steps.map(({ rung }) => rung)).not.toContain("controller");
+  expect([zones[0]?.state, ic.asked]).toEqual(["ok", null]);
+});
+
+describe("what could not be read is never a verdict", () => {
+  test("the global southbound database", () => {
+    const dumps = { ...buildFleetDumps(), icSb: buildUnreachable("icSb", "Connection refused") };
+    expect(new Set(getStageStates(dumps))).toEqual(new Set(["undetermined", "ok"]));
+    expect(computeStatus(new FleetState(dumps)).unreachable).toEqual([
+      buildUnreachable("icSb", "Connection refused"),
+    ]);
+  });
+
+  test("the global northbound database", () => {
+    const dumps = { ...buildFleetDumps(), icNb: buildUnreachable("icNb") };
+    expect(getStages(dumps)["controller"]?.state).toBe("undetermined");
+    expect(getStages(dumps)["gateways"]?.state).toBe("ok");
+  });
+
+  test("a zone's own", () => {
+    const { zones, ...ic } = buildFleetDumps();
+    const dumps = {
+      ...ic,
+      zones: zones.map((zone) => ({ ...zone, sb: buildUnreachable("sb", "no answer") })),
+    };
+    expect(getStages(dumps)["databases"]).toEqual({
+      state: "failed",
+      text: "SB: unix:sb.sock: no answer",
+    });
+    expect(getStages(dumps)["routes-in"]?.state).toBe("undetermined");
+  });
+});
+
+test("a zone is judged by what failed; then by what nobody can tell, and then by what is off", () => {
+  const step = (rung: StageResult["rung"], state: StageResult["state"]): StageResult => ({
+    rung,
+    state,
+    text: "",
+  });
+  const [off, unclear, failed] = [
+    step("routes-in", "off"),
+    step("controller", "undetermined"),
+    step("ports", "failed"),
+  ];
+  expect(findDecisiveStage([step("registered", "ok"), off, unclear, failed])).toBe(failed);
+  expect(findDecisiveStage([off, unclear])).toBe(unclear);
+  expect(findDecisiveStage([off])).toBe(off);
+});

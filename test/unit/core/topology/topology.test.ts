@@ -1,0 +1,166 @@
+// The topology of two zones: who is on what, what becomes of routes, and what is other than before.
+import { describe, expect, it, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
+import { compareFleets, FleetState, listRoutes } from "#core/insight";
+import type { Topology } from "#core/topology/index";
+import { buildTopology, filterTopology, overlayTopologies } from "#core/topology/index";
+import { orderMatrix } from "#core/topology/matrix-order";
+import { FleetFixture } from "../doctor/fleet-fixture.ts";
+
+const buildFleetTopology = (fleet: FleetState) => buildTopology(fleet, runChecks(fleet, DOCTOR_CHECKS));
+const buildFixtureTopology = (fixture: FleetFixture) => buildFleetTopology(new FleetState(fixture.dumps));
+
+describe("two zones that are in order", () => {
+  const fleet = new FleetState(new FleetFixture().dumps);
+  const topology = buildFleetTopology(fleet);
+
+  it("have a port each on the transit switch, with the router behind it", () => {
+    expect(topology.problems).toEqual([]);
+    expect(topology.transits).toMatchObject([
+      {
+        kind: "switch",
+        name: "ts1",
+        key: 16711682,
+        ports: [
+          {
+            name: "ts1-az1",
+            zone: "az1",
+            router: "lr1",
+            routerPort: "lr1-ts1",
+            addresses: ["169.254.100.1/24"],
+            gateway: "gw1",
+          },
+          { name: "ts1-az2", zone: "az2", router: "lr2", gateway: "gw2" },
+        ],
+      },
+    ]);
+    expect(topology.zones.map(({ gateways }) => gateways)).toEqual([
+      [{ name: "gw1", hostname: "host1", tunnels: ["geneve 10.255.0.1"] }],
+      [{ name: "gw2", hostname: "host2", tunnels: ["geneve 10.255.0.2"] }],
+    ]);
+  });
+
+  it("have learned each other's route, as `route list` says", () => {
+    expect(topology.routes.map(({ port, outcomes }) => [port, outcomes])).toEqual([
+      ["ts1-az1", [{ state: "learned", ladder: expect.any(Number), ports: ["ts1-az2"] }]],
+      ["ts1-az2", [{ state: "learned", ladder: expect.any(Number), ports: ["ts1-az1"] }]],
+    ]);
+    const told = topology.routes.flatMap(({ prefix, state, outcomes }) => [
+      `${prefix} ${state}`,
+      ...outcomes.flatMap((outcome) => outcome.ports.map(() => `${prefix} ${outcome.state}`)),
+    ]);
+    expect(told.sort()).toEqual(
+      listRoutes(fleet)
+        .map(({ prefix, state }) => `${prefix} ${state}`)
+        .sort(),
+    );
+  });
+});
+
+test("a route that is kept back leads to the ladder that says why", () => {
+  const fixture = new FleetFixture()
+    .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-denylist": "10.0.1.0/24" } })
+    .drop("az2.nb", "Logical_Router_Static_Route");
+  fixture.set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
+  const { routes, ladders } = buildFixtureTopology(fixture);
+  const [outcome] = routes.find(({ prefix }) => prefix === "10.0.1.1/24")?.outcomes ?? [];
+  expect(outcome).toMatchObject({ state: "filtered", ports: ["ts1-az2"] });
+  expect(ladders[outcome?.ladder ?? -1]?.rungs.find(({ state }) => state === "stopped")).toMatchObject({
+    rule: "deny-list",
+    decidedBy: { option: "ic-route-denylist" },
+  });
+});
+
+test("findings are at what they are about, the worst first", () => {
+  const options = { "router-port": "lr1-ts9" };
+  const fixture = new FleetFixture().set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options });
+  const { transits, problems } = buildFixtureTopology(fixture);
+  const [port] = transits[0]?.ports ?? [];
+  expect(port?.problems.length).toBeGreaterThan(0);
+  for (const place of port?.problems ?? [])
+    expect(problems[place]?.rows.map(({ name }) => name).join()).toMatch(/az1|lr1/);
+});
+
+test("databases that could not be read are named, and nothing is said of what they hold", () => {
+  const { dumps } = new FleetFixture();
+  const [az1, az2] = dumps.zones;
+  if (az1 === undefined || az2 === undefined) throw new Error("two zones");
+  const away = { database: "nb", remote: null, reason: "no server" } as const;
+  const { zones, routes, unread } = buildFleetTopology(
+    new FleetState({ ...dumps, zones: [az1, { ...az2, nb: away }] }),
+  );
+  expect(zones.map(({ name, read }) => [name, read])).toEqual([
+    ["az1", true],
+    ["az2", false],
+  ]);
+  expect(unread).toEqual([{ zone: "az2", reason: expect.stringContaining("no server") }]);
+  expect(routes.map(({ ladder, outcomes }) => [ladder === null, outcomes.length])).toEqual([
+    [false, 0],
+    [true, 1],
+  ]);
+});
+
+describe("laid over an earlier look", () => {
+  const before = new FleetState(new FleetFixture().dumps);
+  const compared = (fixture: FleetFixture): Topology => {
+    const now = new FleetState(fixture.dumps);
+    return overlayTopologies(buildFleetTopology(before), buildFleetTopology(now), compareFleets(before, now));
+  };
+  const marksOf = ({ zones, transits, routes }: Topology) =>
+    [
+      ...zones.map((zone) => [zone.name, zone.change]),
+      ...transits.flatMap(({ name, change, ports }) => [
+        [name, change],
+        ...ports.map((port) => [port.name, port.change]),
+      ]),
+      ...routes.map((route) => [route.prefix, route.change]),
+    ].filter(([, change]) => change !== undefined);
+
+  it("what is as it was bears no mark", () => {
+    const same = compared(new FleetFixture());
+    expect(marksOf(same)).toEqual([]);
+    expect(same.changes).toMatchObject({ differences: [] });
+  });
+
+  it("what has come, gone or changed does; what is gone is still there to be seen", () => {
+    const fixture = new FleetFixture()
+      .add("ic.nb", "Transit_Switch", { name: "ts2" })
+      .drop("ic.sb", "Port_Binding", "ts1-az2")
+      .drop("ic.sb", "Route", "az2")
+      .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+    const now = compared(fixture);
+    expect(marksOf(now)).toEqual(
+      expect.arrayContaining([
+        ["ts2", "added"],
+        ["ts1-az1", "changed"],
+        ["ts1-az2", "removed"],
+      ]),
+    );
+    for (const { ladder, outcomes } of now.routes)
+      for (const place of [ladder, ...outcomes.map((outcome) => outcome.ladder)])
+        if (place !== null) expect(now.ladders[place]).toBeDefined();
+  });
+});
+
+test("a part has the transits of a zone, and all who are on them", () => {
+  const fixture = new FleetFixture().add("ic.nb", "Transit_Switch", { name: "ts2" });
+  const all = buildFixtureTopology(fixture);
+  expect(filterTopology(all, { zones: ["az1"] }).transits.map(({ name }) => name)).toEqual(["ts1"]);
+  expect(filterTopology(all, { zones: ["az1"] }).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
+  // A zone without a port is a part of the whole only.
+  const lonely = { ...all, transits: [] };
+  expect(filterTopology(lonely, {}).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
+  expect(filterTopology(all, { transits: ["ts2"] })).toMatchObject({ zones: [], routes: [] });
+});
+
+test("what is marked alike lies together; what is not marked comes last, in its order", () => {
+  // Two groups, dealt out in turns.
+  const marks = [0, 1, 2, 3].flatMap((row) =>
+    [0, 1, 2, 3].filter((column) => column % 2 === row % 2).map((column) => [row, column] as const),
+  );
+  const { rows, columns } = orderMatrix(6, 4, marks);
+  expect(rows.slice(0, 4).map((row) => row % 2)).toEqual([0, 0, 1, 1]);
+  expect(columns.map((column) => column % 2)).toEqual([0, 0, 1, 1]);
+  expect(rows.slice(4)).toEqual([4, 5]);
+  expect(orderMatrix(2, 2, [])).toEqual({ rows: [0, 1], columns: [0, 1] });
+});

@@ -1,0 +1,16 @@
+/** Each cause is in the manual page and in the JSON Schema, and these know no others. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { OBSTACLE_CAUSES } from "#core/trace/steps";
+import { ROOT } from "#test/harness/programs/ic-daemon";
+
+const read = (path: string) => readFileSync(join(ROOT, path), "utf8");
+
+test("causes are documented", () => {
+  const schema = JSON.parse(read("json-schema/trace.json"));
+  expect(schema.$defs.obstacle.properties.cause.enum).toEqual(OBSTACLE_CAUSES);
+  const [, section = ""] = /^\.Sh CAUSES$(.*?)^\.Sh /ms.exec(read("src/commands/trace/manual.mdoc")) ?? [];
+  const named = [...section.matchAll(/^\.It Cm (.*)$/gm)].flatMap(([, words = ""]) => words.split(" , "));
+  expect(named.sort()).toEqual([...OBSTACLE_CAUSES].sort());
+});

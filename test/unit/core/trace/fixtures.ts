@@ -1,0 +1,61 @@
+/** The two zones of doctor's tests, each with a network of its own, and a machine at its gateway. */
+
+import type { FleetDumps } from "#core/insight";
+import { FleetState } from "#core/insight";
+import type { TraceDirection, TraceEndpoint, TraceResult, TraceService } from "#core/trace/index";
+import { findTraceEndpoints, tracePacket } from "#core/trace/index";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import { FleetFixture } from "../doctor/fleet-fixture.ts";
+
+/** `vm1` (10.0.1.10) on `ls1` behind `lr1` in az1, and the same with 2. */
+export function createFleetWithVms(): FleetFixture {
+  const fixture = new FleetFixture();
+  for (const n of [1, 2] as const) {
+    const [nb, sb, ls, lr] = [`az${n}.nb`, `az${n}.sb`, `ls${n}`, `lr${n}`] as const;
+    fixture
+      .add(nb, "Logical_Switch", { name: ls, ports: [`${ls}-${lr}`, `vm${n}`] })
+      .add(
+        nb,
+        "Logical_Switch_Port",
+        {
+          name: `${ls}-${lr}`,
+          type: "router",
+          addresses: ["router"],
+          options: { "router-port": `${lr}-ls1` },
+        },
+        { name: `vm${n}`, addresses: [`aa:aa:aa:aa:0${n}:10 10.0.${n}.10`] },
+      )
+      .add(sb, "Datapath_Binding", {
+        _uuid: ls,
+        tunnel_key: 9,
+        nb_uuid: labelToUuid("nb", "Logical_Switch", ls),
+      })
+      .add(sb, "Port_Binding", { logical_port: `vm${n}`, datapath: ls, tunnel_key: 1, chassis: `gw${n}` });
+  }
+  return fixture;
+}
+
+export function runTrace(
+  dumps: FleetDumps,
+  from = "vm1",
+  to = "vm2",
+  service: TraceService | null = null,
+): TraceResult {
+  const fleet = new FleetState(dumps);
+  const [source, target] = [from, to].map((text): TraceEndpoint => {
+    const [end, ...others] = findTraceEndpoints(fleet, text);
+    if (end === undefined || others.length > 0) throw new Error(`${text} is ${others.length + 1} places`);
+    return end;
+  });
+  const found = source && target && tracePacket(fleet, source, target, service);
+  if (!found) throw new Error(`${from} and ${to} have no addresses of one family`);
+  return found;
+}
+
+/** The verdict, and what is in the way of each way: `-` if nothing is, and `?` if it may be. */
+export function summarizeVerdict({ verdict, ways }: TraceDirection): string {
+  const causes = ways.map(({ obstacles }) =>
+    obstacles.map(({ cause, certain }) => `${cause}${certain ? "" : "?"}`).join("+"),
+  );
+  return [verdict, ...causes.map((text) => text || "-")].join(" ");
+}
