@@ -58,7 +58,7 @@ export class MdocTemplate {
   /** The page, whole. */
   format(directives: Directives, words: Readonly<Record<string, string>>): string {
     const text = `${this.#expand(this.get("page").lines, directives).flatMap(wrapLine).join("\n")}\n`;
-    const notice = `.\\" Made by \`npm run man\` from the command table and scripts/man/*.mdoc.\n`;
+    const notice = `.\\" Made by \`npm run man\` from the command table and manual.mdoc.\n`;
     return notice + text.replace(/@([A-Z]+)@/g, (whole, word: string) => words[word] ?? whole);
   }
 

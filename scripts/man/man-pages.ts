@@ -28,14 +28,17 @@ const PROGRAM_VARIABLES = {
 /**
  * The pages by file name.
  *
- * @param directory where the sources lie.
+ * @param root the repository's root directory
  * @throws RangeError when sources and tables don't fit each other.
- * @example (await formatManPages("scripts/man")).get("ovn-ic-nbctl.8");
+ * @example (await formatManPages(".")).get("ovn-ic-nbctl.8");
  */
-export async function formatManPages(directory: string): Promise<ReadonlyMap<string, string>> {
-  const path = (name: string) => join(directory, `${name}.mdoc`);
+export async function formatManPages(root: string): Promise<ReadonlyMap<string, string>> {
+  const path = (name: string) => {
+    const command = name === "ovn-ic" ? "daemon" : name.replace("ovn-ic-", "");
+    return join(root, "src/commands", command, "manual.mdoc");
+  };
   const read = (name: string) => readBlocks(path(name));
-  const shared = read("shared");
+  const shared = readBlocks(join(root, "scripts/man/shared.mdoc"));
   const used = new Set<string>();
   const make = (name: string, format: (blocks: MdocTemplate) => string): readonly [string, string] => {
     const own = read(name);

@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { formatManPages } from "./man-pages.ts";
 
-for (const [name, text] of await formatManPages("scripts/man")) {
+for (const [name, text] of await formatManPages(".")) {
   writeFileSync(`man/${name}`, text);
   console.log(`man/${name}`);
 }

@@ -25,18 +25,24 @@ export function collectRouteEvaluations(fleet: FleetState): RouteEvaluation[] {
     paths.flatMap((path) => {
       const name = [path.source.uuid, path.prefix, path.router, path.transitSwitch, path.origin].join(" ");
       return [
-        { name, zone: path.zone, rungs: path.ladder, done: path.advertised !== null, begun: true },
+        {
+          name,
+          zone: path.zone,
+          results: path.ladder,
+          isInstalled: path.advertised !== null,
+          isReached: true,
+        },
         ...path.arrivals.map((arrival) => ({
           name: `${name} to ${arrival.router} ${arrival.port}`,
           zone: arrival.zone,
-          rungs: arrival.ladder,
-          done: arrival.learned !== null,
-          begun: arrival.state !== "not-reached",
+          results: arrival.ladder,
+          isInstalled: arrival.learned !== null,
+          isReached: arrival.state !== "not-reached",
         })),
       ];
     }),
   );
-  return evaluations.filter(({ rungs: results }) => results.length > 0);
+  return evaluations.filter(({ results }) => results.length > 0);
 }
 
 /** Of controllers that have nothing left to do: the ladders that lead elsewhere than the route is. */
@@ -58,7 +64,7 @@ export function findFixableEvaluations(
 ): { readonly evaluation: RouteEvaluation; readonly stop: FailedRule }[] {
   return evaluations.flatMap((evaluation) => {
     const [stop] = listFailedRules(evaluation.results);
-    return evaluation.isReached && stop?.mend !== undefined ? [{ ladder: evaluation, stop }] : [];
+    return evaluation.isReached && stop?.mend !== undefined ? [{ evaluation, stop }] : [];
   });
 }
 

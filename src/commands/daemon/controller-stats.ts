@@ -45,10 +45,10 @@ export class ControllerStats implements PlanObserver {
   constructor(reconcilers: readonly Reconciler[]) {
     this.stages = reconcilers.map(({ name }) => ({
       name,
-      units: 0,
+      items: 0,
       recomputed: 0,
       computed: 0,
-      turn: { units: 0, milliseconds: 0 },
+      iteration: { items: 0, milliseconds: 0 },
     }));
     for (const [index, planner] of reconcilers.entries()) {
       const stage = this.stages[index];

@@ -34,7 +34,7 @@ const LOCK_MESSAGES = {
 export type LoggingCallbacks = Required<
   Pick<
     ControllerOptions,
-    "warn" | "problem" | "committed" | "refused" | "lockChanged" | "featuresOff" | "log"
+    "warn" | "problem" | "onCommitted" | "onRejected" | "onLockChange" | "onFeaturesDisabled" | "log"
   >
 >;
 

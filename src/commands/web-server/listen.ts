@@ -20,7 +20,7 @@ export interface WebUiListener {
  */
 export async function listenWebUi(
   listenAddress: string,
-  { names, ...options }: Omit<WebServerOptions, "where"> & { readonly names: readonly string[] },
+  { names, ...options }: Omit<WebServerOptions, "listenAddress"> & { readonly names: readonly string[] },
 ): Promise<WebUiListener> {
   try {
     const webServer = new WebServerProcess({ ...options, listenAddress });

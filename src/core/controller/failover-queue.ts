@@ -202,7 +202,7 @@ export class FailoverQueue {
       const batch = plans.filter(({ operations }) => operations[database].length > 0);
       if (batch.length === 0) return;
       const parts = batch.map(({ item, operations }) => ({
-        unit: { planner: reconciler, key: item.key },
+        item: { reconciler, key: item.key },
         operations: operations[database],
       }));
       const { status } = await this.#host.commit({ database, parts }, role);

@@ -138,7 +138,7 @@ function createCandidateResult(
   { candidate, evaluations, route, written }: EvaluatedCandidate,
 ): AdvertisedCandidate {
   const { source, origin, port } = candidate;
-  const all = [evaluateRegistration(view), { rule: "transit-port", drop: null }, ...evaluations];
+  const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...evaluations];
   const last = evaluateControllerRule(all, written, "not-advertised-yet", view);
   const ladder = buildRuleResults(view, [...all, last], { prefix });
   const advertisement: AdvertiseResult = {

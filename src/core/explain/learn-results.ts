@@ -100,7 +100,7 @@ function evaluateLearningAtRouter(
       ? null
       : { database: "nb", table: "Logical_Router_Static_Route", uuid: row._uuid, name: row.ip_prefix };
   return evaluateOffers(view, router, route).map(({ port, evaluations }) => {
-    const all = [evaluateRegistration(view), { rule: "transit-port", drop: null }, ...evaluations];
+    const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...evaluations];
     const last = evaluateControllerRule(all, !written || learned !== null, "not-learned-yet", view);
     const ladder = buildRuleResults(view, [...all, last], toRejectedRoute(view, route), written);
     const state = !written ? "not-reached" : listFailedRules(ladder).length === 0 ? "learned" : "stopped";

@@ -81,7 +81,7 @@ class TransactionBuilder {
     const known = this.#referenceChanges.get(parent.uuid) ?? [];
     const found = known.find((one) => one.parent.column === parent.column);
     if (found !== undefined) return found;
-    const references = { holder: parent, gained: [], lost: [] };
+    const references = { parent, added: [], removed: [] };
     this.#referenceChanges.set(parent.uuid, [...known, references]);
     return references;
   }

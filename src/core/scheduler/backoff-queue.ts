@@ -146,7 +146,7 @@ export class BackoffQueue {
   }
 
   #quarantine(database: DatabaseName, items: readonly WorkItemState[]): void {
-    const group = { database, units: items };
+    const group = { database, items };
     for (const item of items) markQuarantined(item, group);
     this.#groups.push(group);
   }

@@ -140,30 +140,30 @@ export function markQuarantined(item: WorkItemState, group: QuarantineGroup): vo
 export function recordAccepted(item: WorkItemState, database: DatabaseName): void {
   const record = asMutable(item);
   record.commits++;
-  record.lasting = false;
+  record.persistent = false;
   // What another one has refused is refused still.
   if (item.lastRejectedBy !== null && item.lastRejectedBy !== database) return;
-  record.refusers = NO_DATABASES;
-  record.alone = 0;
-  record.refusedBy = null;
+  record.rejectedBy = NO_DATABASES;
+  record.soloFailures = 0;
+  record.lastRejectedBy = null;
   record.problem = null;
 }
 
 /** A database has refused a transaction in which it was, alone or with others. */
 export function recordRejected(item: WorkItemState, database: DatabaseName): void {
-  if (!item.rejectedBy.includes(database)) asMutable(item).refusers = [...item.rejectedBy, database];
-  asMutable(item).refusedBy = database;
+  if (!item.rejectedBy.includes(database)) asMutable(item).rejectedBy = [...item.rejectedBy, database];
+  asMutable(item).lastRejectedBy = database;
 }
 
 /** A database could write nothing, whoever asked: that doesn't count against it. */
 export function recordUnavailable(item: WorkItemState, database: DatabaseName, persistent: boolean): void {
-  asMutable(item).refusedBy ??= database;
-  asMutable(item).lasting = persistent;
+  asMutable(item).lastRejectedBy ??= database;
+  asMutable(item).persistent = persistent;
 }
 
 /** It was the only one there, and not for the first time. */
 export function recordSoloFailure(item: WorkItemState): void {
-  asMutable(item).alone++;
+  asMutable(item).soloFailures++;
 }
 
 /** Something is wrong with it. */
@@ -173,7 +173,7 @@ export function setProblem(item: WorkItemState, problem: WorkItemProblem): void 
 
 /** Whether more attempts would solve nothing, as long as nothing changes. */
 export function setPersistent(item: WorkItemState, persistent: boolean): void {
-  asMutable(item).lasting = persistent;
+  asMutable(item).persistent = persistent;
 }
 
 /** Whether it waits with a problem that more attempts don't solve, unless something changes. */

@@ -188,7 +188,7 @@ class RouterColumn {
         ...head,
       });
     for (const [i, attached] of own.entries()) {
-      const row = { y: top + CARD_HEADER_PX + (i + 0.5) * PORT_ROW_PX, height: PORT_ROW_PX, place: target };
+      const row = { y: top + CARD_HEADER_PX + (i + 0.5) * PORT_ROW_PX, height: PORT_ROW_PX, target };
       const label = getPortLabel(attached);
       ports.set(attached, add({ kind: "port", label, x: centre, width: card, ...row }));
       const about = getPortAnnotation(attached);

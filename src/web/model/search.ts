@@ -65,7 +65,7 @@ export class TopologySearch {
       .map((network, i) => {
         const prefix = formatPrefix(network);
         const detail = i === 0 ? "the longest prefix that covers it" : "covers it, too";
-        return { kind: "route", name: prefix, detail, place: { view: "route", prefix } };
+        return { kind: "route", name: prefix, detail, target: { view: "route", prefix } };
       });
   }
 }

@@ -20,7 +20,7 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
   const sides = {
     left: reachability.sources,
     right: reachability.peers.map(({ attached }) => attached),
-    flowOf: createLinkStatusLookup(reachability),
+    getLinkStatus: createLinkStatusLookup(reachability),
   };
   const label = `The way of packets to ${network}, and back`;
   return {

@@ -24,7 +24,7 @@ export class DesiredState {
         const n = i + 1;
         const core = {
           gateways: new Set([`gw${n}`]),
-          joined: new Set([1]),
+          attachedSwitches: new Set([1]),
           routes: new Set([`172.16.${n}.0/24`]),
         };
         return [name, { n, ...core }];

@@ -9,7 +9,7 @@ import { formatArguments } from "#scripts/man/synopsis";
 import { programCommand } from "#test/harness/programs/built-programs";
 
 const root = join(import.meta.dirname, "../../..");
-const pages = await formatManPages(join(root, "scripts/man"));
+const pages = await formatManPages(root);
 
 function output(program: string, ...args: string[]): string {
   const { stdout, status, stderr } = spawnSync(program, args, { encoding: "utf8" });

@@ -27,7 +27,7 @@ beforeAll(async () => {
 
 test("the pages of ovn-ic are as `npm run man` writes them, correct, and in the package", async () => {
   const written = FORMATS.map((name) => [name, readFileSync(join(ROOT, "man", name), "utf8")] as const);
-  const pages = [...(await formatManPages(join(ROOT, "scripts/man"))), ...written];
+  const pages = [...(await formatManPages(ROOT)), ...written];
   const { man } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   expect([...man].sort()).toEqual(pages.map(([name]) => `./man/${name}`).sort());
   for (const [name, expected] of pages) {

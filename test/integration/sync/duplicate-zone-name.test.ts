@@ -44,7 +44,7 @@ function createObservedController(sandbox: Sandbox, zone: string): ObservedContr
       rules: { ...CONTROLLER_RULES, reconcilers: planners },
     }),
     {
-      said: messages,
+      messages,
       times,
     },
   );

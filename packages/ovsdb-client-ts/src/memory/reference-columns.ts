@@ -32,15 +32,18 @@ export function getReferenceColumns(clientSchema: DatabaseSchema): ReferenceColu
 }
 
 function findReferenceColumns(clientSchema: DatabaseSchema): ReferenceColumns {
-  const found = { in: new Map<string, ReferenceColumn[]>(), to: new Map<string, ReferenceColumn[]>() };
+  const found = {
+    byTable: new Map<string, ReferenceColumn[]>(),
+    byTarget: new Map<string, ReferenceColumn[]>(),
+  };
   for (const table of clientSchema.tables.values()) {
     for (const column of table.columns.values()) {
       const to = getReferencedTable(column);
       if (to === null || !clientSchema.tables.has(to)) continue;
       const side = column.value?.refTable == null ? column.key : column.value;
       const reference = { table: table.name, column, to, strong: side.refType !== "weak" };
-      found.in.set(table.name, [...(found.in.get(table.name) ?? []), reference]);
-      found.to.set(to, [...(found.to.get(to) ?? []), reference]);
+      found.byTable.set(table.name, [...(found.byTable.get(table.name) ?? []), reference]);
+      found.byTarget.set(to, [...(found.byTarget.get(to) ?? []), reference]);
     }
   }
   return found;

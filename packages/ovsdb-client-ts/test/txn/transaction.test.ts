@@ -74,7 +74,7 @@ describe("writing", () => {
     expect(getCommittedUuid(await insert(), chosen)).toBe(chosen);
     expect(replica.table("Animal").get(chosen)?.name).toBe("gull");
     const again = await insert();
-    if (again.status !== "error" || !("answer" in again.error))
+    if (again.status !== "error" || !("rawError" in again.error))
       throw new Error(`the result is ${again.status}`);
     expect(again.error.error).toBe("duplicate uuid");
     expect(again.error.rawError).toMatchObject({ error: "duplicate uuid", syntax: `"${chosen}"` });

@@ -57,7 +57,7 @@ function isConflict({ error }: TransactionError | RequestError): boolean {
 /** What the server said, with its members in the order of their names. */
 function getServerErrorDetails(failure: TransactionError | RequestError): Readonly<Record<string, unknown>> {
   const { error, details } = failure;
-  const answer = "answer" in failure ? failure.rawError : null;
+  const answer = "rawError" in failure ? failure.rawError : null;
   const whole = typeof answer === "object" && answer !== null ? answer : { error, details };
   const members = Object.entries(whole).filter(([, value]) => value !== null);
   return Object.fromEntries(members.sort(([a], [b]) => (a < b ? -1 : 1)));

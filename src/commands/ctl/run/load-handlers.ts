@@ -31,7 +31,7 @@ export async function loadHandlers(parsed: ParsedCommandLine): Promise<LoadedCom
   const handlers = new Map<Command, Behaviour>();
   for (const { command } of commands)
     if (!handlers.has(command)) handlers.set(command, await loadHandler(program, command));
-  const loaded = commands.map((line) => ({ ...line, behaviour: handlers.get(line.command) ?? {} }));
+  const loaded = commands.map((line) => ({ ...line, handler: handlers.get(line.command) ?? {} }));
   return { ...parsed, commands: loaded };
 }
 

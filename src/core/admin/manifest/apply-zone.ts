@@ -23,7 +23,7 @@ export interface DesiredAttachment {
 export function listDesiredAttachments(manifest: ZoneManifest | null): DesiredAttachment[] {
   return Object.entries(manifest?.routers ?? {}).flatMap(([router, declared]) =>
     Object.entries(declared?.transit_switches ?? {}).flatMap(([transitSwitch, specs]) =>
-      [specs].flat().map((spec) => ({ router, transitSwitch, wish: spec ?? {} })),
+      [specs].flat().map((spec) => ({ router, transitSwitch, spec: spec ?? {} })),
     ),
   );
 }

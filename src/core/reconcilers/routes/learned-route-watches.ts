@@ -36,7 +36,7 @@ import { createKeyListMapper } from "../shared/quota.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
 import { hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
 
-export const LEARNED_ROUTE_WATCHES: Reconciler["feeds"] = {
+export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   nb: {
     NB_Global: (change, view) =>
       keysForChangedOptions(change, (isAffected) => {

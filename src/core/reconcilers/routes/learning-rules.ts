@@ -105,7 +105,7 @@ export function evaluateOffer(offer: RouteOffer): RuleEvaluation[] {
     // Nothing can be said of what can't be read.
     ...(isParsed
       ? evaluateRules(LEARNING_RULES, parsed)
-      : LEARNING_RULES.map(({ name }) => ({ rule: name, drop: null }))),
+      : LEARNING_RULES.map(({ name }) => ({ rule: name, rejection: null }))),
   ];
 }
 

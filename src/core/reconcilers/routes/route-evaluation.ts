@@ -53,18 +53,18 @@ export function evaluateCandidates(
       prefix,
     });
     const nexthop = prefix === null ? null : selectNexthop(port, prefix);
-    if (nexthop === null) return { candidate, rulings: evaluations, route: null, written: false };
+    if (nexthop === null) return { candidate, evaluations, route: null, written: false };
     const competitor = {
       candidate,
-      place: getIcRouteKey(candidate, nexthop),
-      obstacles: collectRejectionKeys(evaluations),
+      icRouteKey: getIcRouteKey(candidate, nexthop),
+      rejectionKeys: collectRejectionKeys(evaluations),
     };
     const winner = earlier.find((one) => takesPrecedence(one, competitor));
     earlier.push(competitor);
     const rejection: Rejection | null =
       winner === undefined ? null : { reason: "duplicate-route", decidedBy: winner.candidate.source };
     const route = findOrBuildIcRoute(view, candidate, text, nexthop);
-    return { candidate, rulings: [...evaluations, { rule: "place", rejection }], ...route };
+    return { candidate, evaluations: [...evaluations, { rule: "place", rejection }], ...route };
   });
 }
 
@@ -132,6 +132,6 @@ export function evaluateOffers(view: ZoneView, router: LogicalRouter, route: Rou
   const { own } = findStaticRoutesTo(view, router, networkKey(route.ip_prefix));
   return listLearningPorts(view, router, route).map((port) => ({
     port,
-    rulings: evaluateOffer({ view, plan: DISCARD_WARNINGS, port, route, own }),
+    evaluations: evaluateOffer({ view, plan: DISCARD_WARNINGS, port, route, own }),
   }));
 }

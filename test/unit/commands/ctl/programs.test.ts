@@ -12,7 +12,7 @@ import { sbctl } from "#commands/sbctl/program";
 import { Logger } from "#daemon/logger";
 
 describe.each([nbctl, sbctl])("$name", (program: Program) => {
-  test("every behaviour belongs to a command, and only what does nothing has none", async () => {
+  test("every handler belongs to a command, and only what does nothing has none", async () => {
     for (const group of program.groups) {
       const behaviours = await group.load();
       const names = group.commands.map(({ name }) => name);
@@ -66,10 +66,10 @@ test("lines of --help stand as in the C programs", () => {
 test("show of the southbound database doesn't ask for routes", async () => {
   const commands = new Map(sbctl.groups.flatMap((group) => group.commands).map((one) => [one.name, one]));
   const parsed = parseCommands(["show"], commands, new Map());
-  const behaviour = (await sbctl.groups[0]?.load())?.show ?? {};
+  const handler = (await sbctl.groups[0]?.load())?.show ?? {};
   const { settings } = parseGlobalOptions([], "icSb", commands.values(), {});
   const log = new Logger({ program: "test", levels: settings.logLevels });
-  const line = { program: sbctl, log, settings, commands: parsed.map((one) => ({ ...one, behaviour })) };
+  const line = { program: sbctl, log, settings, commands: parsed.map((one) => ({ ...one, handler })) };
   const needs = collectPrerequisites(line, parseSchema(await sbctl.loadSchema()));
   expect([...needs.keys()].sort()).toEqual(
     ["IC_SB_Global", "Availability_Zone", "Gateway", "Encap", "Port_Binding"].sort(),

@@ -16,7 +16,7 @@ const stubReconciler: Reconciler = {
 
 /** Plans a unit, of which all that is in `found` is found. */
 function runPass(): void {
-  const unit = { planner: stubReconciler, key: "unit" };
+  const unit = { reconciler: stubReconciler, key: "unit" };
   findings.beforePlan(unit);
   for (const text of found)
     findings.finding({

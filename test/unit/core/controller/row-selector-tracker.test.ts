@@ -8,7 +8,7 @@ it("a port's rows are there with the first request that had it, whatever was ask
   rows.update(ports("a"));
   rows.update(ports("a", "b"));
   rows.acknowledge(1);
-  expect(rows).toMatchObject({ awaited: ["b"], isIncomplete: false });
+  expect(rows).toMatchObject({ pendingPorts: ["b"], isIncomplete: false });
 });
 
 it("but not if a request in between has left it out", () => {

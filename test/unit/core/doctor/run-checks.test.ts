@@ -82,7 +82,7 @@ describe("what could not be read is never a finding", () => {
     const dumps = { ...new FleetFixture().dumps, icSb: buildUnreachable("icSb", "Connection refused") };
     const { problems, undetermined } = diagnose(dumps);
     expect(problems).toEqual([]);
-    const without = DOCTOR_CHECKS.filter((check) => "needs" in check && check.requires.length === 0).map(
+    const without = DOCTOR_CHECKS.filter((check) => "requires" in check && check.requires.length === 0).map(
       ({ code }) => code,
     );
     expect(undetermined).toEqual([

@@ -12,9 +12,9 @@ function createZoneLookup(...names: string[]) {
   const rows = names.map((name) => ({ _uuid: `uuid of ${name}`, name }) as unknown as AvailabilityZone);
   return {
     get: (uuid: string) => rows.find((row) => row._uuid === uuid),
-    named: (name: string) => rows.find((row) => row.name === name),
-    isOthers: (row: AvailabilityZone) => row.name === foreignZone,
-    isOurs: (row: AvailabilityZone) => row.name === ownZone,
+    findByName: (name: string) => rows.find((row) => row.name === name),
+    isForeign: (row: AvailabilityZone) => row.name === foreignZone,
+    hasOwnGateways: (row: AvailabilityZone) => row.name === ownZone,
   };
 }
 
@@ -49,7 +49,7 @@ describe("a zone's row", () => {
   it("has been named by us until we want another name, whatever others call it", () => {
     const before = resolveIdentity(NO_IDENTITY, "az1", createZoneLookup("az1"));
     expect(before.nameConfirmed).toBe(true);
-    const ownZone = { ...createZoneLookup("az9"), get: () => createZoneLookup("az9").named("az9") };
+    const ownZone = { ...createZoneLookup("az9"), get: () => createZoneLookup("az9").findByName("az9") };
     const renamed = resolveIdentity(before, "az1", ownZone);
     expect(
       [renamed, resolveIdentity(renamed, "az1", ownZone)].map(({ nameConfirmed: named }) => named),

@@ -316,8 +316,8 @@ it("a router with many load balancers learns no network that has an address of o
     nb: { Load_Balancer: loadBalancers },
   });
   expect(summarizePlans(learnedRouteReconciler, new MemoryZone(given).view)).toMatchObject({
-    does: [],
-    says: ["explain: own-load-balancer-wins of Route r0, by Load_Balancer lb2"],
+    operations: [],
+    messages: ["explain: own-load-balancer-wins of Route r0, by Load_Balancer lb2"],
   });
 });
 

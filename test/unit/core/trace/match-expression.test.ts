@@ -20,7 +20,7 @@ const CONTEXT = {
     ["ip4.src", address("10.0.1.10")],
     ["inport", "vm1"],
   ]),
-  setOf: (name: string) =>
+  resolveSet: (name: string) =>
     new Map([
       ["$as", ["10.0.1.0/24", "10.9.9.9"]],
       ["@pg", ["vm1", "vm2"]],

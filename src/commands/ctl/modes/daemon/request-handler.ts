@@ -106,7 +106,13 @@ export class DaemonRequestHandler {
     };
     try {
       await this.#syncReplica(signal);
-      const host = { client: this.#client, retry: true, use: this.#replica.acquire, pause, signal };
+      const host = {
+        client: this.#client,
+        retry: true,
+        acquireReplica: this.#replica.acquire,
+        pause,
+        signal,
+      };
       await executeCommandLine(host, line, (printed) => {
         text += printed;
       });

@@ -121,7 +121,7 @@ describe("a static route", () => {
             })),
           },
         }),
-        does: ["icSb - Route r0"],
+        operations: ["icSb - Route r0"],
       })),
       {
         name: "that was learned is not advertised",

@@ -153,7 +153,7 @@ export class DependencyTracker {
       const pairs = this.#reconcilers.map((reconciler) => {
         const watches = Object.entries(reconciler.watches[database] ?? {}).map(
           ([table, watch]): WatchResult => {
-            const only = { ...reconciler, feeds: { [database]: { [table]: watch } } };
+            const only = { ...reconciler, watches: { [database]: { [table]: watch } } };
             const keys = collectAffectedKeys(only, this.#view, batch);
             return { table: `${database}.${table}`, keys: keys === ALL_KEYS ? ALL_KEYS : new Set(keys) };
           },
@@ -177,7 +177,7 @@ export class DependencyTracker {
       const lines = formatPlan(plan).map((line) => line.replaceAll(/\btunnel_key=\d+/g, "tunnel_key=free"));
       outcome = [...lines, ...new Set(diagnostics.map(formatDiagnostic))];
     });
-    const tracked = { planner: reconciler, key, reads, outcome, asks: hasOperations };
+    const tracked = { reconciler, key, reads, outcome, hasOperations };
     this.#items.set(id, tracked);
     for (const what of reads) {
       this.tables.add(`${reconciler.name} ${what.slice(0, what.search(/[:[]/))}`);

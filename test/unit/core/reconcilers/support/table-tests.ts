@@ -30,8 +30,8 @@ export function itPlans(
       const memoryZone = new MemoryZone(given, context);
       after?.(memoryZone);
       expect(summarizePlans(reconciler, memoryZone.view)).toEqual({
-        does: operations,
-        says: messages,
+        operations,
+        messages,
         waits,
       });
       check(memoryZone, messages);
