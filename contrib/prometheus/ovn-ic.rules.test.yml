@@ -117,7 +117,7 @@ tests:
   - name: an interconnection database was made anew
     interval: 1m
     input_series:
-      - { series: 'ovn_ic_findings{zone="az1", instance="a", reason="interconnection-made-anew"}', values: "1x20" }
+      - { series: 'ovn_ic_findings{zone="az1", instance="a", reason="ic-nb-recreated"}', values: "1x20" }
     alert_rule_test:
       - eval_time: 2m
         alertname: OvnIcInterconnectionLost

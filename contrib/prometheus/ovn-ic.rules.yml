@@ -48,7 +48,7 @@ groups:
 
       # Packets go on as before, but nothing new gets through.
       - alert: OvnIcInterconnectionLost
-        expr: max by (zone) (ovn_ic_findings{reason="interconnection-made-anew"}) > 0
+        expr: max by (zone) (ovn_ic_findings{reason="ic-nb-recreated"}) > 0
         for: 1m
         labels:
           severity: critical
@@ -98,7 +98,7 @@ groups:
           summary: "servers refuse transactions of ovn-ic on {{ $labels.instance }}"
 
       - alert: OvnIcMistakes
-        expr: max by (zone, reason) (ovn_ic_findings{reason!="interconnection-made-anew"}) > 0
+        expr: max by (zone, reason) (ovn_ic_findings{reason!="ic-nb-recreated"}) > 0
         for: 15m
         labels:
           severity: info

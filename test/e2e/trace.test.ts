@@ -189,7 +189,7 @@ const TRACE_CASES: Readonly<Record<string, TraceCase>> = {
     asleep: "az1",
     breakCommands: [["az2", 'set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:22"']],
     fixCommands: [["az2", 'set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:02"']],
-    causes: ["mac-differs", undefined],
+    causes: ["mac-mismatch", undefined],
   },
 };
 

@@ -11,10 +11,10 @@ import { TLS_OPTIONS, writeEscaped } from "../shared/index.ts";
 import { shellQuote } from "../shared/output.ts";
 
 /** Whether a problem can be mended from here, and without knowing more than is in the databases. */
-export function isFixable({ remedy }: DoctorProblem): boolean {
+export function isFixable({ fix }: DoctorProblem): boolean {
   const isSure = ({ fill, when, host }: Fix) =>
     fill === undefined && when === undefined && host === undefined;
-  return remedy.length > 0 && remedy.every(isSure);
+  return fix.length > 0 && fix.every(isSure);
 }
 
 /**
@@ -23,8 +23,8 @@ export function isFixable({ remedy }: DoctorProblem): boolean {
  * @throws CommandError if there is nobody to answer
  */
 export async function confirmFixes(problems: readonly DoctorProblem[], yes: boolean): Promise<boolean> {
-  const lines = problems.flatMap(({ code, remedy }) =>
-    remedy.map(
+  const lines = problems.flatMap(({ code, fix }) =>
+    fix.map(
       ({ zone, argv }) =>
         `  ${shellQuote(argv)}  # ${code}${zone === null ? "" : `, in ${toPrintable(zone)}`}\n`,
     ),
@@ -34,8 +34,8 @@ export async function confirmFixes(problems: readonly DoctorProblem[], yes: bool
 }
 
 /** Runs a problem's commands up to the first that fails. Returns whether all went well. */
-export function runFixCommands({ remedy }: DoctorProblem, endpoints: FleetEndpoints): boolean {
-  for (const { zone, argv } of remedy) {
+export function runFixCommands({ fix }: DoctorProblem, endpoints: FleetEndpoints): boolean {
+  for (const { zone, argv } of fix) {
     writeEscaped(1, `$ ${shellQuote(argv)}\n`);
     const [program = "", ...words] = argv;
     const { tls, environment } = buildConnectionSettings(endpoints, zone, program);

@@ -83,9 +83,9 @@ function formatProblems(
   if (brief !== undefined) return `${head}: ${brief} (-v tells which)\n`;
   const lines = problems
     .slice(0, most)
-    .flatMap(({ text, remedy }) => [
+    .flatMap(({ text, fix }) => [
       `  ${toPrintable(text)}`,
-      ...remedy.map((one) => `    ${formatFix(one, palette)}`),
+      ...fix.map((one) => `    ${formatFix(one, palette)}`),
     ]);
   const left = problems.length - most;
   if (left > 0) lines.push(`  and ${left} more, which -v shows`);

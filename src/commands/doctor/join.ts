@@ -37,9 +37,9 @@ export async function runJoinChecklist(
       : left === 0
         ? `Zone ${shown} has all that it takes.`
         : `Zone ${shown} needs ${formatCountedNoun(left, "more step")}, in this order.`;
-    const lines = steps.flatMap(({ state, text, remedy }) => [
+    const lines = steps.flatMap(({ state, text, fix }) => [
       `${STEP_LABELS[state]}  ${toPrintable(text)}`,
-      ...remedy.map((one) => `        ${formatFix(one, palette)}`),
+      ...fix.map((one) => `        ${formatFix(one, palette)}`),
     ]);
     const next =
       left === 0

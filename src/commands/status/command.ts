@@ -215,7 +215,7 @@ function formatOverviewTable(zones: readonly ZoneStatus[]): string {
 /** What of a zone in order is worth a line. */
 function summarizeZone({ steps }: ZoneStatus): string {
   const summarySteps = steps.filter(({ rung }) =>
-    ["gateways", "ports", "routes-out", "routes-in"].includes(rung),
+    ["gateways", "ports", "advertised-routes", "learned-routes"].includes(rung),
   );
   return summarySteps.map(({ text }) => text).join(", ");
 }
@@ -262,7 +262,7 @@ function suggestCommands({ zones, global, unreachable }: FleetStatus, live: bool
       "Next: name a zone (ovn-nbctl set NB_Global . name=az1), and run its controller (ovn-ic sync, or ovn-ic).",
     ];
   const fixes = zones.flatMap((zone) => {
-    const fix = findDecisiveStage(zone.steps)?.remedy;
+    const fix = findDecisiveStage(zone.steps)?.fix;
     return fix === undefined ? [] : [`Next, in ${toPrintable(zone.zone)}: ${shellQuote(fix)}`];
   });
   if (fixes.length > 0) return fixes;

@@ -179,8 +179,8 @@ function suggestCommands({ ways }: TraceDirection): string[] {
     const first = findDecisiveObstacle(obstacles);
     if (first?.explanation !== undefined)
       return [`Route: ${formatRouteVerdict(first.explanation)}`, ...suggestRouteCommands(first.explanation)];
-    if (first?.remedy === undefined) return [];
-    const { zone, argv, host } = first.remedy;
+    if (first?.fix === undefined) return [];
+    const { zone, argv, host } = first.fix;
     const where = host === undefined ? (zone === null ? "" : `, in ${zone}`) : `, on ${host}`;
     return [`Next${toPrintable(where)}: ${shellQuote(argv)}`];
   });

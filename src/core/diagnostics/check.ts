@@ -52,7 +52,7 @@ export interface Finding {
   /** What it is about, the row to blame first. */
   readonly rows: readonly RowRef[];
   /** In order. */
-  readonly remedy: readonly Fix[];
+  readonly fix: readonly Fix[];
   /** By what it is known to be the same as what another zone shows of it; default: its first row. */
   readonly key?: string;
 }

@@ -48,7 +48,7 @@ export function* findDuplicateExternalAddresses({ zones }: FleetState): Generato
         `where both are on one network, what is sent there ends in either`,
       rows: answers.map(({ row }) => row),
       key,
-      remedy: [],
+      fix: [],
     };
   }
 }
@@ -91,7 +91,7 @@ export function* findVipsInLearnedNetworks({ name: zone, view }: LoadedZone): Ge
           text: `load balancer ${loadBalancer.name} of router ${router.name} takes packets for ${key}, which is in ${learned} of another zone: they never get there`,
           rows: [loadBalancerRef(loadBalancer)],
           key: `${loadBalancer._uuid} ${router._uuid}`,
-          remedy: [],
+          fix: [],
         };
       }
 }

@@ -93,7 +93,7 @@ function* findCertificateProblems(
         text: `${source}: ${whose} certificate ${subject} ${problem}`,
         rows: [],
         key: `${subject} ${until}`,
-        remedy: whose === "the authority's" ? [] : [renewCertificateFix()],
+        fix: whose === "the authority's" ? [] : [renewCertificateFix()],
       };
     }
   }
@@ -119,7 +119,7 @@ function* findUnverifiedServers(fleet: FleetState): Generator<Finding> {
       text: `${remotes.join(", ")}: --ca-cert is none, so whoever answers there is believed, and could be anybody`,
       rows: [],
       key: remotes.join(),
-      remedy: [],
+      fix: [],
     };
   }
 }

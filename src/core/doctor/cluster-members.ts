@@ -10,7 +10,7 @@ import { createServerFinding, listProbedDatabases, listServerStates, skipUnlessP
 export const CLUSTER_MEMBER_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0907",
-    name: "server-missing",
+    name: "server-unreachable",
     severity: "warning",
     title: "some of a database's servers don't answer",
     requires: [],
@@ -28,7 +28,7 @@ export const CLUSTER_MEMBER_CHECKS: readonly DoctorCheck[] = [
   },
   {
     code: "IC0909",
-    name: "servers-not-one",
+    name: "cluster-id-mismatch",
     severity: "error",
     title: "servers that are named together have different databases",
     requires: [],

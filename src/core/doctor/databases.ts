@@ -55,7 +55,7 @@ export function createServerFinding(
   { zone, reading: { database } }: Pick<ConfiguredDatabase, "zone" | "reading">,
   remotes: readonly string[],
   text: string,
-  remedy: readonly Fix[] = [],
+  fix: readonly Fix[] = [],
 ): Finding {
   const { name } = SCHEMAS[database];
   return {
@@ -63,6 +63,6 @@ export function createServerFinding(
     text: `${name}: ${remotes.join(", ")} ${text}`,
     rows: [],
     key: `${zone ?? ""} ${name}`,
-    remedy,
+    fix,
   };
 }

@@ -30,7 +30,7 @@ export function* findLostTransitSwitches({ name: zone, view }: LoadedZone): Gene
       zone,
       text: `zone ${zone} has lost transit switch ${transitSwitch}, on which it had port ${name}: somebody has deleted it, or its controller works with other interconnection databases`,
       rows: [icPortRef(port)],
-      remedy: [syncOnceFix(zone), ...reattachFixes(zone, view, port)],
+      fix: [syncOnceFix(zone), ...reattachFixes(zone, view, port)],
     };
   }
 }
@@ -77,6 +77,6 @@ export function* findUnattachedZone({ name: zone, row, view }: LoadedZone): Gene
     zone,
     text: `zone ${zone} has no port on any transit switch, and port ${left.name} of router ${router.name} leads nowhere`,
     rows: [nbGlobalRef(view)],
-    remedy: [{ zone, argv, when: "it led there" }],
+    fix: [{ zone, argv, when: "it led there" }],
   };
 }

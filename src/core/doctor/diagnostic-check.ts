@@ -7,7 +7,7 @@ import type { FleetState } from "../state/fleet-state.ts";
 interface DiagnosticCheckSpec extends CheckMetadata {
   /** The planners' reasons that it is about. */
   readonly reasons: readonly ReasonCode[];
-  readonly remedy: (diagnostic: Diagnostic, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
+  readonly fix: (diagnostic: Diagnostic, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
   /** Whether a note says what is not so, or follows from something else; default: never. */
   readonly shouldIgnore?: (diagnostic: Diagnostic, zone: LoadedZone) => boolean;
   /** What is said instead of the fact, which a zone's controller says to its own people. */
@@ -18,7 +18,7 @@ interface DiagnosticCheckSpec extends CheckMetadata {
 
 export function defineDiagnosticCheck({
   reasons,
-  remedy,
+  fix,
   shouldIgnore,
   formatMessage,
   getKey: keyOf,
@@ -34,7 +34,7 @@ export function defineDiagnosticCheck({
           zone: zone.name,
           text: formatMessage?.(fact, diagnostic, zone) ?? fact,
           rows: decidedBy === undefined ? [subject] : [subject, toRowRef(decidedBy)],
-          remedy: remedy(diagnostic, zone, fleet),
+          fix: fix(diagnostic, zone, fleet),
           ...(keyOf === undefined ? {} : { key: keyOf(diagnostic) }),
         };
       }

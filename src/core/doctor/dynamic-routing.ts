@@ -18,13 +18,12 @@ import { defineRejectedRouteCheck } from "./rejected-route-check.ts";
 
 const SUPPRESSED_DUPLICATES = defineRejectedRouteCheck({
   code: "IC0614",
-  name: "route-by-two-protocols",
+  name: "dynamic-route-conflict",
   severity: "warning",
   title: "a prefix comes by interconnection and by a routing protocol, as BGP",
   reasons: ["dynamic-route-wins"],
   because: () => "the router has it by a routing protocol already",
-  remedy: ({ example, decidedBy }, zone) =>
-    preferDynamicRouteFixes(zone, example.subject.uuid, decidedBy?.uuid),
+  fix: ({ example, decidedBy }, zone) => preferDynamicRouteFixes(zone, example.subject.uuid, decidedBy?.uuid),
 });
 
 export const DYNAMIC_ROUTING_CHECKS: readonly DoctorCheck[] = [
@@ -60,7 +59,7 @@ function* findLearnedDuplicates(zone: LoadedZone): Generator<Finding> {
         zone: name,
         text: `router ${router.name} has learned ${learned.ip_prefix} from another zone and ${prefix} from a routing protocol`,
         rows: [{ database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: prefix }],
-        remedy: preferDynamicRouteFixes(zone, getLearnedRouteSource(learned), dynamic._uuid),
+        fix: preferDynamicRouteFixes(zone, getLearnedRouteSource(learned), dynamic._uuid),
       };
     }
   }
@@ -100,7 +99,7 @@ function* findUnknownRouteOrigins({ name, view }: LoadedZone): Generator<Finding
         `router ${router.name} has learned ${formatCountedNoun(found.length, "route")} that another zone has by a routing protocol, ${first.ip_prefix} ` +
         `for example: ovn-northd ${release} takes ${found.length === 1 ? "it" : "them"} for static`,
       rows: [routerRef(router)],
-      remedy: [],
+      fix: [],
     };
   }
 }

@@ -21,7 +21,7 @@ interface ForeignIcDatabase {
   readonly zone: LoadedZone;
   readonly database: "icNb" | "icSb";
   readonly text: string;
-  readonly remedy: readonly Fix[];
+  readonly fix: readonly Fix[];
 }
 
 export function detectForeignIcDatabases({ zones }: FleetState): ForeignIcDatabase[] {
@@ -47,7 +47,7 @@ function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
     zone,
     database: "icNb",
     text: `it lacks ${formatOrphans(lacks)} of zone ${name}`,
-    remedy: [
+    fix: [
       ...switches.map((one) => ({ ...icNbctlFix("ts-add", one), when })),
       ...routers.map((one) => ({ ...icNbctlFix("tr-add", one), when })),
       ...ports.flatMap((one) => addRouterPortFixes(view, one)).map((fix) => ({ ...fix, when })),
@@ -81,7 +81,7 @@ function detectForeignIcSb(zone: LoadedZone): ForeignIcDatabase | null {
     zone,
     database: "icSb",
     text: `zone ${name} has learned of other zones, and none is there`,
-    remedy: [{ ...syncOnceFix(name), when: "it is the right one, and was made anew" }],
+    fix: [{ ...syncOnceFix(name), when: "it is the right one, and was made anew" }],
   };
 }
 
@@ -91,14 +91,14 @@ function hasRemoteState(view: ZoneView): boolean {
 }
 
 export function* findForeignIcDatabases(_fleet: FleetState, rawFleet: FleetState): Generator<Finding> {
-  for (const { zone, database, text, remedy } of detectForeignIcDatabases(rawFleet)) {
+  for (const { zone, database, text, fix } of detectForeignIcDatabases(rawFleet)) {
     const { remote } = rawFleet.dumps[database];
     const which = database === "icNb" ? "OVN_IC_Northbound" : "OVN_IC_Southbound";
     yield {
       zone: zone.name,
       text: `${which} (${remote ?? "?"}) is another interconnection's, or was made anew: ${text}`,
       rows: [nbGlobalRef(zone.view)],
-      remedy,
+      fix,
     };
   }
 }

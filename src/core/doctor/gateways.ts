@@ -34,33 +34,33 @@ export const GATEWAY_CHECKS: readonly DoctorCheck[] = [
     reasons: ["no-encap", "encap-type-unknown", "encap-ip-invalid"],
     formatMessage: insertZoneName,
     getKey: ({ reason, subject }) => `${reason} ${subject.name}`,
-    remedy: ({ subject }, zone, fleet) => [changeEncapIpFix(fleet, zone, subject)],
+    fix: ({ subject }, zone, fleet) => [changeEncapIpFix(fleet, zone, subject)],
   }),
   defineDiagnosticCheck({
     code: "IC0103",
-    name: "tunnel-address-shared",
+    name: "duplicate-encap-ip",
     severity: "error",
     title: "gateways of two zones have one tunnel address",
     reasons: ["encap-ip-taken"],
     formatMessage: insertZoneName,
     getKey: ({ subject, decidedBy = subject }) => [subject.name, decidedBy.name].sort().join(" "),
-    remedy: ({ subject, decidedBy = subject }, zone, fleet) => [changeEncapIpFix(fleet, zone, decidedBy)],
+    fix: ({ subject, decidedBy = subject }, zone, fleet) => [changeEncapIpFix(fleet, zone, decidedBy)],
   }),
   defineDiagnosticCheck({
     code: "IC0104",
-    name: "gateway-name-shared",
+    name: "duplicate-gateway-name",
     severity: "error",
     title: "gateways of two zones have one name",
     reasons: ["gateway-name-taken"],
     getKey: ({ subject }) => subject.name,
-    remedy: ({ subject: { name } }, zone) => [
+    fix: ({ subject: { name } }, zone) => [
       chassisSettingFix(zone.name, getChassisHost(zone, name), "system-id=NAME", { fill: ["NAME"] }),
       sbctlFix(zone.name, "--if-exists", "chassis-del", name),
     ],
   }),
   {
     code: "IC0105",
-    name: "tunnel-types-differ",
+    name: "encap-type-mismatch",
     severity: "error",
     title: "gateways of two zones have no type of tunnel in common",
     requires: ["icSb"],
@@ -68,12 +68,12 @@ export const GATEWAY_CHECKS: readonly DoctorCheck[] = [
   },
   defineDiagnosticCheck({
     code: "IC0106",
-    name: "gateway-kept-out",
+    name: "gateway-filtered",
     severity: "info",
     title: "a zone's own limits keep another zone's gateway out",
     reasons: ["encap-filter", "too-many-gateways"],
     formatMessage: insertZoneName,
-    remedy: ({ decidedBy }, zone) =>
+    fix: ({ decidedBy }, zone) =>
       decidedBy?.option === undefined ? [] : [removeOptionFix(zone, decidedBy, decidedBy.option)],
   }),
   {
@@ -113,7 +113,7 @@ function* findUnregisteredGateways(zone: LoadedZone): Generator<Finding> {
         ? `${start}no controller has registered its gateway ${first.name}${more}. It has ended, or works with another zone's databases`
         : `${start}its controller has registered port ${port.logical_port} and not its gateway ${first.name}${more}, as if it had been told another zone's southbound database`,
     rows: [{ database: "sb", table: "Chassis", uuid: first._uuid, name: first.name }, nbGlobalRef(view)],
-    remedy:
+    fix:
       port === undefined
         ? [syncOnceFix(name)]
         : [{ ...restartControllerFix(name), when: "--ovnnb-db and --ovnsb-db are those of this zone" }],
@@ -145,7 +145,7 @@ function* findZonesWithoutGateway({ ic, zones }: FleetState): Generator<Finding>
       zone: name,
       text: `no other zone can reach zone ${name}: it has ${view === null ? "registered no gateway" : `no interconnection gateway (${known})`}`,
       rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
-      remedy: [view === null ? { ...fix, when: "none of its chassis is one, and its controller runs" } : fix],
+      fix: [view === null ? { ...fix, when: "none of its chassis is one, and its controller runs" } : fix],
     };
   }
 }
@@ -172,7 +172,7 @@ function* findTunnelTypeMismatches({ ic }: FleetState): Generator<Finding> {
           `there is no tunnel between zones ${one.name} and ${other.name}: ` +
           `gateways of the former have ${[...one.types].join(", ")} only, those of the latter ${[...other.types].join(", ")}`,
         rows: [one.first, other.first].map(icGatewayRef),
-        remedy: [chassisSettingFix(other.name, other.first, `ovn-encap-type=${wanted}`)],
+        fix: [chassisSettingFix(other.name, other.first, `ovn-encap-type=${wanted}`)],
       };
     }
   }

@@ -25,13 +25,13 @@ export interface JoinStep {
   /** For people. */
   readonly text: string;
   /** What does it; empty if it is done. */
-  readonly remedy: readonly Fix[];
+  readonly fix: readonly Fix[];
 }
 
 /** What of a step can be told of a zone whose databases are known. */
 interface JoinStepResult {
   readonly done: boolean;
-  readonly remedy: readonly Fix[];
+  readonly fix: readonly Fix[];
 }
 
 interface JoinStepDefinition {
@@ -54,7 +54,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
     evaluate: (zone) => ({
       // One that calls itself as another one does goes by another name here.
       done: zone.view.identity.name === zone.name,
-      remedy: [renameZoneFix(zone, zone.name === UNNAMED_ZONE ? null : zone.name)],
+      fix: [renameZoneFix(zone, zone.name === UNNAMED_ZONE ? null : zone.name)],
     }),
   },
   {
@@ -64,7 +64,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
       const hasRun = view.options.has("northd_internal_version") || view.sb.Datapath_Binding.size > 0;
       return {
         done: hasRun && listPendingNorthdRows(view).length === 0,
-        remedy: [hasRun ? restartNorthdFix(name) : startNorthdFix(name)],
+        fix: [hasRun ? restartNorthdFix(name) : startNorthdFix(name)],
       };
     },
   },
@@ -73,7 +73,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
     text: "a chassis is an interconnection gateway",
     evaluate: (zone) => ({
       done: listGatewayChassis(zone).length > 0,
-      remedy: [
+      fix: [
         chassisSettingFix(
           zone.name,
           [...zone.view.sb.Chassis][0] ?? { name: "", hostname: "" },
@@ -89,7 +89,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
       const off = ["ic-route-adv", "ic-route-learn"].filter((option) => !isTrue(view.options.get(option)));
       return {
         done: off.length === 0,
-        remedy: off.map((option) => setOptionFix({ name, view }, nbGlobalRef(view), option, "true")),
+        fix: off.map((option) => setOptionFix({ name, view }, nbGlobalRef(view), option, "true")),
       };
     },
   },
@@ -98,7 +98,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
     text: "there is a transit switch",
     evaluate: ({ view }, { transitSwitch }) => ({
       done: view.icNb.Transit_Switch.size > 0,
-      remedy: [icNbctlFix("ts-add", transitSwitch)],
+      fix: [icNbctlFix("ts-add", transitSwitch)],
     }),
   },
   {
@@ -106,7 +106,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
     text: "the zone's controller has registered it, and made its end of the transit switch",
     evaluate: ({ name, row, view }, { transitSwitch }) => ({
       done: row !== undefined && view.nbIndexes.switchByTransitSwitch.has(transitSwitch),
-      remedy: [runControllerFix(name)],
+      fix: [runControllerFix(name)],
     }),
   },
   {
@@ -114,7 +114,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
     text: "there is a router",
     evaluate: ({ name, view }, { router }) => ({
       done: view.nb.Logical_Router.size > 0,
-      remedy: [nbctlFix(name, ["lr-add", router])],
+      fix: [nbctlFix(name, ["lr-add", router])],
     }),
   },
   {
@@ -132,7 +132,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
           ports !== null &&
           (view.sbIndexes.portByName.has(`cr-${ports.router}`) ||
             (own !== undefined && hasGatewayChassis(own))),
-        remedy: [{ zone: name, argv: ["ovn-ic", "attach", "--yes", ...options, router, transitSwitch] }],
+        fix: [{ zone: name, argv: ["ovn-ic", "attach", "--yes", ...options, router, transitSwitch] }],
       };
     },
   },
@@ -143,7 +143,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
       done:
         view.zone !== null &&
         view.icSbIndexes.portByName.get(ports?.switch ?? "")?.availability_zone === view.zone,
-      remedy: [runControllerFix(name)],
+      fix: [runControllerFix(name)],
     }),
   },
 ];
@@ -169,18 +169,18 @@ export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): JoinStep
       : away === undefined || isDatabaseDump(away)
         ? "the interconnection databases and the zone's own can be reached"
         : `a database can't be reached: ${describeUnreachable(away)}`,
-    remedy: [],
+    fix: [],
   };
   if (view === null || isInconsistent)
     return [
       reached,
-      ...JOIN_STEPS.map(({ name, text }) => ({ name, text, state: "undetermined" as const, remedy: [] })),
+      ...JOIN_STEPS.map(({ name, text }) => ({ name, text, state: "undetermined" as const, fix: [] })),
     ];
   const known = { ...zone, view };
   const target = findJoinTarget(known);
   const steps = JOIN_STEPS.map(({ name, text, evaluate: judge }): JoinStep => {
-    const { done, remedy } = judge(known, target);
-    return { name, text, state: done ? "done" : "todo", remedy: done ? [] : remedy };
+    const { done, fix } = judge(known, target);
+    return { name, text, state: done ? "done" : "todo", fix: done ? [] : fix };
   });
   return [reached, ...steps];
 }

@@ -42,7 +42,7 @@ export function* findMiswiredControllers(_fleet: FleetState, rawFleet: FleetStat
         `gateway ${gateway} of zone ${zone.name} is registered as zone ${other.name}'s: ` +
         `a controller (ovn-ic) works with the northbound database of ${other.name} and the southbound one of ${zone.name}`,
       rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
-      remedy: [zone, other].map(({ name }) => ({
+      fix: [zone, other].map(({ name }) => ({
         ...restartControllerFix(name),
         when: "its --ovnnb-db and --ovnsb-db are this zone's",
       })),

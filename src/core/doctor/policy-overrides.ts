@@ -40,7 +40,7 @@ export function* findOverridingPolicies({ name: zone, view }: LoadedZone): Gener
           { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` },
           routerRef(router),
         ],
-        remedy: allowPolicyFixes(zone, view, router, priority, [first, ...others]),
+        fix: allowPolicyFixes(zone, view, router, priority, [first, ...others]),
       };
     }
   }

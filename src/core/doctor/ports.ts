@@ -37,15 +37,15 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
     severity: "error",
     title: "a port on a transit switch leads to no router",
     reasons: ["no-router-port", "router-port-missing"],
-    remedy: setRouterPortFixes,
+    fix: setRouterPortFixes,
   }),
   defineDiagnosticCheck({
     code: "IC0402",
-    name: "port-without-northd",
+    name: "port-binding-missing",
     severity: "error",
     title: "ovn-northd has not made a port on a transit switch",
     reasons: ["no-southbound-port-binding"],
-    remedy: (_diagnostic, { name }) => [restartNorthdFix(name)],
+    fix: (_diagnostic, { name }) => [restartNorthdFix(name)],
   }),
   defineDiagnosticCheck({
     code: "IC0403",
@@ -58,7 +58,7 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
       const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
       return port !== undefined && isGatewayBindingPending(view, port);
     },
-    remedy: ({ decidedBy }, zone) => [setGatewayFix(zone, decidedBy)],
+    fix: ({ decidedBy }, zone) => [setGatewayFix(zone, decidedBy)],
   }),
   defineDiagnosticCheck({
     code: "IC0404",
@@ -66,7 +66,7 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
     severity: "error",
     title: "no gateway chassis has taken a port on a transit switch",
     reasons: ["gateway-not-bound"],
-    remedy: ({ decidedBy }, zone) => [
+    fix: ({ decidedBy }, zone) => [
       {
         ...setGatewayFix(zone, decidedBy),
         when: "that is not its gateway chassis yet; if it is, start ovn-controller there",
@@ -75,11 +75,11 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
   }),
   defineDiagnosticCheck({
     code: "IC0405",
-    name: "port-on-other-chassis",
+    name: "port-on-non-ic-gateway",
     severity: "error",
     title: "a port's gateway chassis is no interconnection gateway",
     reasons: ["gateway-not-interconn"],
-    remedy: ({ decidedBy }, zone) => {
+    fix: ({ decidedBy }, zone) => {
       const bound = zone.view.sbIndexes.portByName.get(`cr-${decidedBy?.name}`)?.chassis ?? null;
       const chassis = bound === null ? undefined : zone.view.sb.Chassis.get(bound);
       return chassis === undefined ? [] : [chassisSettingFix(zone.name, chassis, "ovn-is-interconn=true")];
@@ -91,7 +91,7 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
     severity: "error",
     title: "a gateway router is on a transit switch",
     reasons: ["gateway-router"],
-    remedy: ({ decidedBy }, zone) => {
+    fix: ({ decidedBy }, zone) => {
       const router = zone.view.nbIndexes.routerByPort.get(decidedBy?.uuid ?? "");
       const free =
         router === undefined
@@ -110,19 +110,19 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
   }),
   defineDiagnosticCheck({
     code: "IC0407",
-    name: "port-name-shared",
+    name: "duplicate-port-name",
     severity: "error",
     title: "a port's name is in use elsewhere",
     reasons: ["port-name-taken"],
     getKey: ({ subject }) => subject.name,
-    remedy: ({ subject: { database, table, uuid, name } }, zone) =>
+    fix: ({ subject: { database, table, uuid, name } }, zone) =>
       database === "nb" && uuid !== ""
         ? [nbctlFix(zone.name, ["set", table, uuid, `name=${quoteCtlValue(`${zone.name}-${name}`)}`])]
         : [],
   }),
   {
     code: "IC0408",
-    name: "transit-address-shared",
+    name: "duplicate-transit-address",
     severity: "error",
     title: "two ports on a transit switch have one address",
     requires: ["icSb"],
@@ -130,7 +130,7 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
   },
   {
     code: "IC0409",
-    name: "port-address-other",
+    name: "port-address-mismatch",
     severity: "warning",
     title: "a switch port has not the address of its router port",
     findIn: findPortAddressMismatches,
@@ -143,7 +143,7 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
     reasons: ["nexthop-not-on-network"],
     // There may be thousands of routes for which it is so.
     getKey: ({ decidedBy }) => decidedBy?.uuid ?? "",
-    remedy: ({ decidedBy }, { name, view }) => {
+    fix: ({ decidedBy }, { name, view }) => {
       const port = decidedBy?.name ?? "";
       const [switchPort] = view.nbIndexes.switchPortByRouterPort.find(port);
       const binding = view.icSbIndexes.portByName.get(switchPort?.name ?? "");
@@ -158,21 +158,21 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
   }),
   {
     code: "IC0411",
-    name: "ports-of-one-router",
+    name: "duplicate-router-port",
     severity: "warning",
     title: "a router has two ports on one transit switch",
     findIn: findDuplicateRouterPorts,
   },
   {
     code: "IC0412",
-    name: "port-switched-off",
+    name: "port-disabled",
     severity: "error",
     title: "a port on a transit switch, or its router, is switched off",
     findIn: findDisabledPorts,
   },
   {
     code: "IC0413",
-    name: "router-port-nowhere",
+    name: "transit-router-port-unbound",
     severity: "error",
     title: "a port of a transit router is in no zone",
     requires: ["icNb", "icSb"],
@@ -226,7 +226,7 @@ function* findDuplicateTransitAddresses(fleet: FleetState): Generator<Finding> {
         `ports ${first.logical_port} of zone ${nameOf(first)} and ${second.logical_port} of zone ${nameOf(second)} ` +
         `on ${second.transit_switch} both have ${addresses.join(" and ")}`,
       rows: [first, second].map(icPortRef),
-      remedy: [changeAddressFix(fleet, second, nameOf(second), addresses)],
+      fix: [changeAddressFix(fleet, second, nameOf(second), addresses)],
     };
 }
 
@@ -287,7 +287,7 @@ function* findPortAddressMismatches({ name, view }: LoadedZone): Generator<Findi
       zone: name,
       text: `port ${port.name} says that its address is ${configured}, and router port ${routerPort.name} behind it has ${routerPort.mac}`,
       rows: [switchPortRef(port), routerPortRef(routerPort)],
-      remedy: [nbctlFix(name, ["lsp-set-addresses", port.name, "router"])],
+      fix: [nbctlFix(name, ["lsp-set-addresses", port.name, "router"])],
     };
   }
 }
@@ -303,7 +303,7 @@ function* findDuplicateRouterPorts({ name: zone, view }: LoadedZone): Generator<
         zone,
         text: `router ${router.name} has ${all.length} ports on ${transitSwitch}: ${all.map(({ name }) => name).join(", ")}`,
         rows: all.map(routerPortRef),
-        remedy: others.map(({ binding, routerPort }) => ({
+        fix: others.map(({ binding, routerPort }) => ({
           ...nbctlFix(zone, ["lsp-del", binding.logical_port, "--", "lrp-del", routerPort.name]),
           when: "one is enough",
         })),
@@ -324,7 +324,7 @@ function* findDisabledPorts({ name: zone, view }: LoadedZone): Generator<Finding
       text: `${what} is switched off: nothing gets through`,
       rows: [row],
       // Somebody may have done so on purpose.
-      remedy: [{ ...nbctlFix(zone, argv), when: "it is to be used again" }],
+      fix: [{ ...nbctlFix(zone, argv), when: "it is to be used again" }],
     });
     if (port.enabled === false)
       yield off(`port ${port.name} on ${transitSwitch}`, switchPortRef(port), [
@@ -358,7 +358,7 @@ function* findUnboundTransitRouterPorts({ ic }: FleetState): Generator<Finding> 
       zone: null,
       text: `port ${name} of transit router ${router} is in no zone: ${why}`,
       rows: [{ database: "icNb", table: "Transit_Router_Port", uuid, name }],
-      remedy: [{ ...icNbctlFix("set", "Transit_Router_Port", name, "chassis=CHASSIS"), fill: ["CHASSIS"] }],
+      fix: [{ ...icNbctlFix("set", "Transit_Router_Port", name, "chassis=CHASSIS"), fill: ["CHASSIS"] }],
     };
   }
 }

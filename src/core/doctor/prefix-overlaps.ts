@@ -62,7 +62,7 @@ export function* findDuplicatePrefixes(fleet: FleetState): Generator<Finding> {
       text: `zones ${zones.join(" and ")} both advertise ${network}: what is sent there ends in either`,
       rows: [first, ...others].map(icRouteRef),
       key: network,
-      remedy: [],
+      fix: [],
     };
   }
 }
@@ -90,7 +90,7 @@ export function* findOverlappingPrefixes(fleet: FleetState): Generator<Finding> 
       text: `zone ${getZoneName(fleet, small)} advertises ${network}, which is a part of ${outer[0]} of zone ${getZoneName(fleet, large)}`,
       rows: [small, large].map(icRouteRef),
       key: `${network} ${outer[0]}`,
-      remedy: [],
+      fix: [],
     };
   }
 }

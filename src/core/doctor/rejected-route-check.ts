@@ -18,7 +18,7 @@ interface RejectedRouteCheckSpec extends CheckMetadata {
   readonly isPersistent?: (dropped: RejectionGroup, zone: LoadedZone) => boolean;
   /** Why, as the end of a sentence. */
   readonly because: (dropped: RejectionGroup) => string;
-  readonly remedy: (dropped: RejectionGroup, zone: LoadedZone) => readonly Fix[];
+  readonly fix: (dropped: RejectionGroup, zone: LoadedZone) => readonly Fix[];
 }
 
 export function defineRejectedRouteCheck({
@@ -27,7 +27,7 @@ export function defineRejectedRouteCheck({
   appliesTo,
   isPersistent,
   because,
-  remedy,
+  fix,
   ...about
 }: RejectedRouteCheckSpec): ZoneCheck {
   return {
@@ -44,7 +44,7 @@ export function defineRejectedRouteCheck({
           zone: zone.name,
           text: `${example.text}${more}: ${because(one)}`,
           rows: [row],
-          remedy: remedy(one, zone),
+          fix: fix(one, zone),
         };
       }
     },

@@ -11,7 +11,7 @@ import { compareNatural } from "../util/natural-order.ts";
 export const RELEASE_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0912",
-    name: "release-with-fault",
+    name: "known-release-bug",
     severity: "warning",
     title: "a release of OVN has a fault that matters here",
     findIn: findKnownBugs,
@@ -71,7 +71,7 @@ function* findKnownBugs(zone: LoadedZone): Generator<Finding> {
       text: `ovn-northd is of OVN ${release}; the ovn-ic that came with it, if that is what runs, ${text} (${names}): mended in ${fixedIn.join(" and ")}`,
       rows: found,
       key: `${zone.name} ${i}`,
-      remedy: [],
+      fix: [],
     };
   }
 }

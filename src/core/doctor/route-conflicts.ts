@@ -34,7 +34,7 @@ import { findOverridingPolicies } from "./policy-overrides.ts";
 export const ROUTE_CONFLICT_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0616",
-    name: "policy-before-route",
+    name: "policy-overrides-route",
     severity: "warning",
     title: "a router's policy decides about packets that a learned route is for",
     findIn: findOverridingPolicies,
@@ -48,7 +48,7 @@ export const ROUTE_CONFLICT_CHECKS: readonly DoctorCheck[] = [
   },
   {
     code: "IC0618",
-    name: "learned-before-own",
+    name: "static-route-shadowed",
     severity: "warning",
     title: "a learned route goes before a static one that somebody wrote",
     findIn: findShadowedStaticRoutes,
@@ -65,14 +65,14 @@ export const ROUTE_CONFLICT_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0620",
     leadsTo: "IC0610",
-    name: "nexthop-nobody",
+    name: "nexthop-unreachable",
     severity: "error",
     title: "a static route leads to an address that nobody has on a transit switch",
     findIn: findUnreachableNexthops,
   },
   {
     code: "IC0621",
-    name: "address-answered-twice",
+    name: "duplicate-external-address",
     severity: "info",
     title: "two zones have one address for NAT, or for a load balancer",
     requires: [],
@@ -80,7 +80,7 @@ export const ROUTE_CONFLICT_CHECKS: readonly DoctorCheck[] = [
   },
   {
     code: "IC0622",
-    name: "balancer-before-learned",
+    name: "vip-shadows-learned-route",
     severity: "warning",
     title: "a load balancer takes packets for an address that is in another zone's network",
     findIn: findVipsInLearnedNetworks,
@@ -121,7 +121,7 @@ function* findRouteTablesWithoutLearned({ name: zone, view }: LoadedZone): Gener
           `what comes in by port ${port.name} goes by route table ${table}, and what router ${router.name} has learned is not in it, ` +
           `${example.ip_prefix} for example`,
         rows: [subject, routerRef(router)],
-        remedy: [
+        fix: [
           {
             ...removeOptionFix({ name: zone, view }, subject, "route_table"),
             when: "its hosts are to reach other zones",
@@ -164,14 +164,7 @@ function* findShadowedStaticRoutes({ name: zone, view }: LoadedZone): Generator<
           `router ${router.name} has a static route to ${own.ip_prefix} via ${own.nexthop}, ` +
           `and sends by ${learned.nexthop}, as it has learned ${learned.ip_prefix} from another zone`,
         rows: [row, routerRef(router)],
-        remedy: denyRouteFixes(
-          "learn",
-          zone,
-          view,
-          router,
-          getLearnedRouteSource(learned),
-          learned.ip_prefix,
-        ),
+        fix: denyRouteFixes("learn", zone, view, router, getLearnedRouteSource(learned), learned.ip_prefix),
       };
     }
   }
@@ -203,7 +196,7 @@ function* findRoutingLoops({ ic, zones }: FleetState): Generator<Finding> {
         `zone ${advertiser.name} sends packets for ${route.ip_prefix} to zone ${other.name} (via ${source.nexthop}), ` +
         `and advertises it: zone ${other.name} has learned it, and sends them back`,
       rows: [icRouteRef(route)],
-      remedy: denyRouteFixes("adv", advertiser.name, view, router, route._uuid, route.ip_prefix),
+      fix: denyRouteFixes("adv", advertiser.name, view, router, route._uuid, route.ip_prefix),
     };
   }
 }
@@ -239,7 +232,7 @@ function* findUnreachableNexthops(
           uuid,
           name,
         })),
-        remedy: [first, ...others].map(({ _uuid: uuid }) => changeNexthopFix(zone, uuid)),
+        fix: [first, ...others].map(({ _uuid: uuid }) => changeNexthopFix(zone, uuid)),
       };
     }
   }

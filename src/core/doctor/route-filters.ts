@@ -65,26 +65,26 @@ export const FILTER_CHECKS: readonly DoctorCheck[] = [
     title: "an option's value is no good, and is ignored",
     reasons: ["invalid-option"],
     getKey: ({ subject, decidedBy }) => `${subject.uuid} ${decidedBy?.option}`,
-    remedy: ({ subject, decidedBy }, zone) =>
+    fix: ({ subject, decidedBy }, zone) =>
       decidedBy?.option === undefined ? [] : [removeOptionFix(zone, subject, decidedBy.option)],
   }),
   {
     code: "IC0507",
-    name: "filter-entry-wide",
+    name: "filter-entry-too-broad",
     severity: "warning",
     title: "an entry of a list of prefixes stands for much more than is written",
     findIn: findOverbroadEntries,
   },
   defineRejectedRouteCheck({
     code: "IC0508",
-    name: "filter-leaves-none",
+    name: "all-routes-filtered",
     severity: "warning",
     title: "a zone exchanges no routes at all, as a filter keeps them back",
     reasons: ["deny-list", "allow-list", "tag"],
     isPersistent: blocksAllRoutes,
     because: ({ decidedBy, example }) =>
       `${decidedBy?.option}=${decidedBy?.value} keeps that back, and the zone ${isRemoteRoute(example) ? "learns" : "advertises"} nothing else`,
-    remedy: ({ reason, decidedBy, example }, { name: zone, view }) => {
+    fix: ({ reason, decidedBy, example }, { name: zone, view }) => {
       const [prefix = ""] = example.text.split(" ");
       const fix = decidedBy === undefined ? null : suggestRouteFix(view, { reason, decidedBy }, { prefix });
       return fix === null ? [] : [{ zone, argv: fix.command, when: "it is wanted" }];
@@ -164,14 +164,9 @@ function describeFilter({ subject, option, value }: PrefixFilter): string {
   return `${where} ${option} (${value})`;
 }
 
-function createFilterFinding(
-  zone: string,
-  filter: PrefixFilter,
-  text: string,
-  remedy: readonly Fix[],
-): Finding {
+function createFilterFinding(zone: string, filter: PrefixFilter, text: string, fix: readonly Fix[]): Finding {
   const { subject, option } = filter;
-  return { zone, text, rows: [toRowRef(subject)], key: `${subject.uuid} ${option}`, remedy };
+  return { zone, text, rows: [toRowRef(subject)], key: `${subject.uuid} ${option}`, fix };
 }
 
 function* findInvalidFilterEntries({ name, view }: LoadedZone): Generator<Finding> {
@@ -278,7 +273,7 @@ function* findIgnoredBlacklist({ name, view }: LoadedZone): Generator<Finding> {
     zone: name,
     text: `ic-route-blacklist (${old}) is ignored, since there is ic-route-denylist (${current})`,
     rows: [subject],
-    remedy: [
+    fix: [
       setOptionFix({ name, view }, subject, "ic-route-denylist", both.join(",")),
       removeOptionFix({ name, view }, subject, "ic-route-blacklist"),
     ],
@@ -298,12 +293,12 @@ function* findDenyAllEntries({ name, view }: LoadedZone): Generator<Finding> {
     const others = entries.filter((entry) => parsePrefix(entry)?.length !== 0);
     const [all] = entries.filter((entry) => !others.includes(entry));
     if (all === undefined) continue;
-    const remedy =
+    const fix =
       others.length === 0
         ? removeOptionFix({ name, view }, subject, option)
         : setOptionFix({ name, view }, subject, option, others.join(","));
     const text = `${describeFilter(filter)}: ${all} keeps out all IPv${all.includes(":") ? 6 : 4} routes, and not the default route alone`;
-    yield createFilterFinding(name, filter, text, [{ ...remedy, when: "the others are wanted" }]);
+    yield createFilterFinding(name, filter, text, [{ ...fix, when: "the others are wanted" }]);
   }
 }
 

@@ -49,7 +49,7 @@ export function* findUnknownOptions({ name: zone, view }: LoadedZone): Generator
         text: `${subject.table} ${subject.name} has ${option}=${value}, and there is no such option`,
         rows: [subject],
         key: `${subject.uuid} ${option}`,
-        remedy: [
+        fix: [
           ...(meant === undefined
             ? []
             : [{ ...setOptionFix({ name: zone, view }, subject, meant, value), when: `${meant} was meant` }]),
@@ -78,7 +78,7 @@ export function* findNonBooleanOptions({ name, view }: LoadedZone): Generator<Fi
       text: `the zone's ${option} is ${JSON.stringify(value)}, and not "true": so it is off`,
       rows: [subject],
       key: `${subject.uuid} ${option}`,
-      remedy: [{ ...setOptionFix({ name, view }, subject, option, "true"), when: "it is to be on" }],
+      fix: [{ ...setOptionFix({ name, view }, subject, option, "true"), when: "it is to be on" }],
     };
   }
 }

@@ -39,7 +39,7 @@ import { defineRejectedRouteCheck } from "./rejected-route-check.ts";
 /** An option that is off by default, and lets some routes pass. */
 const enableOptionSpec = (option: string) => ({
   because: () => `${option} is not true`,
-  remedy: (_dropped: unknown, zone: LoadedZone): Fix[] => {
+  fix: (_dropped: unknown, zone: LoadedZone): Fix[] => {
     const fix =
       option === "ic-route-adv" && isDrained(zone.view.options)
         ? undrainFix(zone.name)
@@ -98,7 +98,7 @@ export const ROUTE_CHECKS: readonly DoctorCheck[] = [
     },
     because: ({ reason, decidedBy }) =>
       `port ${decidedBy?.name} has no ${reason.includes("4") ? "IPv4" : "IPv6"} address to be reached by`,
-    remedy: ({ decidedBy }, { name }) => [
+    fix: ({ decidedBy }, { name }) => [
       nbctlFix(name, ["add", "Logical_Router_Port", decidedBy?.name ?? "", "networks", "ADDRESS"], {
         fill: ["ADDRESS"],
       }),
@@ -106,26 +106,26 @@ export const ROUTE_CHECKS: readonly DoctorCheck[] = [
   }),
   defineRejectedRouteCheck({
     code: "IC0606",
-    name: "own-route-wins",
+    name: "local-route-preferred",
     severity: "info",
     title: "a route is not learned, since the router has one of its own",
     reasons: ["own-static-route-wins", "own-load-balancer-wins"],
     because: ({ decidedBy }) => `the router's own ${decidedBy?.table} ${decidedBy?.name} comes first`,
-    remedy: ({ decidedBy }, { name, view }) =>
+    fix: ({ decidedBy }, { name, view }) =>
       removeRouteFixes(name, view, decidedBy?.uuid ?? "", { when: "the other zone's is wanted" }),
   }),
   defineDiagnosticCheck({
     code: "IC0607",
-    name: "route-unreadable",
+    name: "route-invalid",
     severity: "warning",
     title: "a route's prefix or next hop is none, or leads nowhere",
     reasons: ["invalid-prefix", "invalid-nexthop", "link-local-nexthop"],
     getKey: ({ subject }) => subject.uuid,
-    remedy: ({ subject }, { name, view }) => removeRouteFixes(name, view, subject.uuid),
+    fix: ({ subject }, { name, view }) => removeRouteFixes(name, view, subject.uuid),
   }),
   {
     code: "IC0608",
-    name: "prefix-shared",
+    name: "duplicate-prefix",
     severity: "warning",
     title: "two zones advertise one prefix",
     requires: ["icSb"],
@@ -148,7 +148,7 @@ export const ROUTE_CHECKS: readonly DoctorCheck[] = [
   },
   {
     code: "IC0611",
-    name: "routes-not-balanced",
+    name: "ecmp-not-used",
     severity: "info",
     title: "a prefix is learned over several transit switches, and only one of them is used",
     findIn: findRoutesWithoutEcmp,
@@ -213,7 +213,7 @@ function* findHijackedConnectedNetworks({ name, view }: LoadedZone): Generator<F
         zone: name,
         text: `router ${router.name} has learned ${route.ip_prefix} via ${route.nexthop}, and port ${hit.port.name} is connected to ${hit.port.networks.join(" ")}`,
         rows: [subject, routerPortRef(hit.port)],
-        remedy: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(route), route.ip_prefix),
+        fix: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(route), route.ip_prefix),
       };
     }
   }
@@ -253,7 +253,7 @@ function* findRoutesWithoutEcmp({ name, view }: LoadedZone): Generator<Finding> 
       zone: name,
       text: `router ${router.name} has several ways to ${formatCountedNoun(several.length, "learned prefix", "learned prefixes")}, ${first} for example: this ovn-northd uses one of them`,
       rows: [routerRef(router)],
-      remedy: [],
+      fix: [],
     };
   }
 }

@@ -14,7 +14,7 @@ import { createServerFinding, listDatabases, listServerStates } from "./database
 export const CONVERSION_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0910",
-    name: "conversion-not-seen",
+    name: "stale-reported-schema",
     severity: "warning",
     title: "a server was converted, and tells C programs its old schema",
     requires: [],
@@ -66,7 +66,7 @@ function* findConversionBlockers(fleet: FleetState): Generator<Finding> {
       const old = served.get(table.name);
       if (old === undefined) continue;
       const found = getTable(rows, table.name);
-      for (const { text, remedy } of [
+      for (const { text, fix } of [
         ...findRemovedEnumValues(found, old, table),
         ...findIndexViolations(database, found, old, table),
       ])
@@ -75,7 +75,7 @@ function* findConversionBlockers(fleet: FleetState): Generator<Finding> {
           text: `${description.name}: ${text}: ovsdb-client convert to a newer schema will be refused`,
           rows: [],
           key: `${zone ?? ""} ${text}`,
-          remedy: remedy.map((one) => ({ ...one, zone: one.zone ?? zone })),
+          fix: fix.map((one) => ({ ...one, zone: one.zone ?? zone })),
         };
     }
   }
@@ -83,7 +83,7 @@ function* findConversionBlockers(fleet: FleetState): Generator<Finding> {
 
 interface ConversionBlocker {
   readonly text: string;
-  readonly remedy: readonly Fix[];
+  readonly fix: readonly Fix[];
 }
 
 /** Values that were allowed once. */
@@ -101,7 +101,7 @@ function* findRemovedEnumValues(
       if (rows.length === 0) continue;
       yield {
         text: `${formatCountedNoun(rows.length, "row")} of ${table.name} ${rows.length === 1 ? "has" : "have"} ${name} ${value}`,
-        remedy: table.name === "Encap" ? rows.map(useGeneveFix) : [],
+        fix: table.name === "Encap" ? rows.map(useGeneveFix) : [],
       };
     }
   }
@@ -132,7 +132,7 @@ function* findIndexViolations(
     if (again.length === 0) continue;
     yield {
       text: `${formatCountedNoun(again.length, "row")} of ${table.name} ${again.length === 1 ? "is" : "are"} there twice`,
-      remedy:
+      fix:
         database === "icSb"
           ? again.map(({ _uuid: uuid }) => icSbctlFix("--if-exists", "destroy", table.name, uuid))
           : [],

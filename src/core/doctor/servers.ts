@@ -69,7 +69,7 @@ function* findOutdatedSchemas(
       text: features.map(({ text }) => text).join("; "),
       rows: [],
       key: isIc ? database : `${name} ${database}`,
-      remedy: [
+      fix: [
         {
           zone: isIc ? null : name,
           argv: ["ovsdb-client", "convert", remote, `/usr/share/ovn/${SCHEMA_FILES[database]}`],

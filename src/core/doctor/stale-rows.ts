@@ -214,7 +214,7 @@ function defineStaleRowCheck(spec: StaleRowCheckSpec): ZoneCheck {
         text: `${isShared ? "there is" : `zone ${zone.name} has`} ${formatCountedNoun(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
         rows: rows.slice(0, MAX_LISTED_ROWS),
         key: isShared ? "" : zone.name,
-        remedy:
+        fix:
           rows.length > MAX_LISTED_ROWS
             ? [syncOnceFix(zone.name)]
             : rows.flatMap((row) => remove(row, zone, fleet)),

@@ -10,7 +10,7 @@ import { detectForeignIcDatabases } from "./foreign-ic-database.ts";
 export const SWITCH_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0301",
-    name: "switch-name-taken",
+    name: "switch-name-conflict",
     severity: "warning",
     title: "another logical switch has a transit switch's name",
     findIn: findSwitchNameConflicts,
@@ -20,8 +20,8 @@ export const SWITCH_CHECKS: readonly DoctorCheck[] = [
     name: "switch-claimed-twice",
     severity: "warning",
     title: "two switches or routers are marked as one transit switch or router",
-    reasons: ["doubly-claimed"],
-    remedy: ({ subject: { table, uuid } }, { name }) => [
+    reasons: ["duplicate-transit-marker"],
+    fix: ({ subject: { table, uuid } }, { name }) => [
       table === "Logical_Switch"
         ? nbctlFix(name, ["remove", table, uuid, "other_config", "interconn-ts"])
         : nbctlFix(name, ["remove", table, uuid, "options", "interconn-tr"]),
@@ -54,7 +54,7 @@ function* findSwitchNameConflicts({ name: zone, view }: LoadedZone): Generator<F
       zone,
       text: `two logical switches are called ${name}: the transit switch, and one that has nothing to do with it`,
       rows: [row, ...(transit === undefined ? [] : [transit])].map(switchRef),
-      remedy: [nbctlFix(zone, ["set", "Logical_Switch", uuid, `name=${quoteCtlValue(`${zone}-${name}`)}`])],
+      fix: [nbctlFix(zone, ["set", "Logical_Switch", uuid, `name=${quoteCtlValue(`${zone}-${name}`)}`])],
     };
   }
 }
@@ -75,8 +75,7 @@ function* findUnusedTransitSwitches({ ic }: FleetState, rawFleet: FleetState): G
       zone: null,
       text: `transit switch ${name} joins nothing: ${what} on it`,
       rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
-      remedy:
-        ports.length === 0 ? [{ ...icNbctlFix("ts-del", name), when: "nobody is going to use it" }] : [],
+      fix: ports.length === 0 ? [{ ...icNbctlFix("ts-del", name), when: "nobody is going to use it" }] : [],
     };
   }
 }
@@ -91,7 +90,7 @@ function* findEvpnTransitSwitches({ name: zone, view }: LoadedZone): Generator<F
       zone,
       text: `transit switch ${row.name} has other_config:${option}=${vni}: zones are joined by it once more`,
       rows: [switchRef(row)],
-      remedy: [
+      fix: [
         nbctlFix(zone, [
           "remove",
           "Logical_Switch",

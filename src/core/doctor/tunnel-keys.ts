@@ -39,18 +39,18 @@ export const TUNNEL_KEY_CHECKS: readonly DoctorCheck[] = [
     title: "there is no key left for a transit switch, a transit router or a port",
     reasons: ["no-free-tunnel-key"],
     getKey: ({ subject }) => subject.name,
-    remedy: () => [],
+    fix: () => [],
   }),
   {
     code: "IC0804",
-    name: "datapath-key-differs",
+    name: "datapath-key-mismatch",
     severity: "error",
     title: "a zone knows a transit switch by another key than the others",
     findIn: findDatapathKeyMismatches,
   },
   {
     code: "IC0805",
-    name: "port-key-differs",
+    name: "port-key-mismatch",
     severity: "error",
     title: "a zone knows a port on a transit switch by another key than the others",
     findIn: findPortKeyMismatches,
@@ -65,7 +65,7 @@ export const TUNNEL_KEY_CHECKS: readonly DoctorCheck[] = [
   },
   {
     code: "IC0807",
-    name: "transit-keys-scarce",
+    name: "transit-keys-low",
     severity: "warning",
     title: "few keys are left for transit switches",
     requires: ["icNb", "icSb"],
@@ -97,7 +97,7 @@ function* findLimitedDatapathKeys({ name, view }: LoadedZone): Generator<Finding
       `other_config:${VXLAN_MODE_KEY}, whatever its value is`,
     rows: marked.map(switchRef),
     key: name,
-    remedy: [
+    fix: [
       ...marked.map((row) => {
         const record = uniqueNameOrUuid(row, view.nb.Logical_Switch);
         return nbctlFix(name, ["remove", "Logical_Switch", record, "other_config", VXLAN_MODE_KEY]);
@@ -117,7 +117,7 @@ function* findExhaustedDatapathKeys({ name, view }: LoadedZone): Generator<Findi
     zone: name,
     text: `zone ${name} has ${formatCountedNoun(used, "switch or router", "switches and routers")} with a key, of ${keys} that there can be${without}`,
     rows: [nbGlobalRef(view)],
-    remedy: [],
+    fix: [],
   };
 }
 
@@ -140,7 +140,7 @@ function* findDatapathKeyMismatches({ name: zone, view }: LoadedZone): Generator
         `transit switch ${name} has key ${key} in zone ${zone}, and ${wanted} elsewhere: packets of other zones are lost` +
         (holder === null ? "" : ` (${holder.subject.table} ${holder.subject.name} asks for the same key)`),
       rows: [switchRef(row), ...(holder === null ? [] : [holder.subject])],
-      remedy: [
+      fix: [
         holder === null
           ? recomputeNorthdFix(zone)
           : nbctlFix(zone, [
@@ -186,7 +186,7 @@ function* findPortKeyMismatches({ name: zone, view }: LoadedZone): Generator<Fin
       zone,
       text: `port ${name} on ${on} has key ${bound.tunnel_key} in zone ${zone}, and ${wanted} elsewhere: what is sent to it is lost`,
       rows: [switchPortRef(port)],
-      remedy: [recomputeNorthdFix(zone)],
+      fix: [recomputeNorthdFix(zone)],
     };
   }
 }
@@ -224,7 +224,7 @@ function* findOutOfRangeKeys({ name: zone, view }: LoadedZone): Generator<Findin
       zone,
       text: `${table} ${name} asks for key ${key}, and ${max} is the greatest: ovn-northd can write nothing at all until that is gone`,
       rows: [subject],
-      remedy: [nbctlFix(zone, ["remove", table, uuid, column, "requested-tnl-key"])],
+      fix: [nbctlFix(zone, ["remove", table, uuid, column, "requested-tnl-key"])],
     };
   }
 }
@@ -237,6 +237,6 @@ function* findLowTransitKeys({ ic }: FleetState): Generator<Finding> {
     text: `${used} of ${size} keys for transit switches and routers are in use`,
     rows: [],
     key: "",
-    remedy: [],
+    fix: [],
   };
 }

@@ -25,15 +25,15 @@ import { isStaleRowDeletion } from "./stale-rows.ts";
 export const ZONE_CHECKS: readonly DoctorCheck[] = [
   defineDiagnosticCheck({
     code: "IC0201",
-    name: "zone-nameless",
+    name: "zone-name-missing",
     severity: "error",
     title: "a zone has no name, and so takes no part",
     reasons: [UNNAMED_ZONE_REASON],
-    remedy: (_diagnostic, zone) => [renameZoneFix(zone, zone.dumps?.name ?? null)],
+    fix: (_diagnostic, zone) => [renameZoneFix(zone, zone.dumps?.name ?? null)],
   }),
   {
     code: "IC0202",
-    name: "zone-name-shared",
+    name: "duplicate-zone-name",
     severity: "error",
     title: "two deployments have one name",
     requires: [],
@@ -45,7 +45,7 @@ export const ZONE_CHECKS: readonly DoctorCheck[] = [
     severity: "error",
     title: "a zone was renamed, and its former name's row has what is its own",
     reasons: [FORMER_ZONE_REASON],
-    remedy: (_diagnostic, { name, view }) => {
+    fix: (_diagnostic, { name, view }) => {
       const former = findFormerZone(view);
       if (former === null) return [];
       const { command } = suggestFormerZoneFix(view, former.row);
@@ -65,13 +65,13 @@ export const ZONE_CHECKS: readonly DoctorCheck[] = [
         zone: name,
         text: `zone ${name} is in no interconnection database: no controller (ovn-ic) has run for it`,
         rows: global === undefined ? [] : [{ database: "nb", table: "NB_Global", uuid: global._uuid, name }],
-        remedy: [syncOnceFix(name)],
+        fix: [syncOnceFix(name)],
       };
     },
   },
   {
     code: "IC0205",
-    name: "controller-behind",
+    name: "controller-not-responding",
     severity: "error",
     title: "a zone's controller does not answer",
     requires: ["icNb", "icSb"],
@@ -111,7 +111,7 @@ export const ZONE_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0210",
     leadsTo: "IC0101",
-    name: "databases-of-two-zones",
+    name: "nb-sb-mismatch",
     severity: "error",
     title: "a northbound and a southbound database are named for one zone, and are not of one",
     requires: [],
@@ -120,7 +120,7 @@ export const ZONE_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0211",
     leadsTo: "IC0101",
-    name: "interconnection-unknown",
+    name: "foreign-ic-database",
     severity: "error",
     title: "the interconnection databases know nothing of what a zone has from them",
     requires: ["icNb", "icSb"],
@@ -128,7 +128,7 @@ export const ZONE_CHECKS: readonly DoctorCheck[] = [
   },
   {
     code: "IC0212",
-    name: "switch-lost",
+    name: "transit-switch-missing",
     severity: "error",
     title: "a zone has no end of a transit switch on which it had a port",
     findIn: findLostTransitSwitches,
@@ -136,7 +136,7 @@ export const ZONE_CHECKS: readonly DoctorCheck[] = [
   {
     code: "IC0213",
     leadsTo: "IC0101",
-    name: "controller-of-two-zones",
+    name: "controller-miswired",
     severity: "error",
     title: "a controller works with the northbound database of one zone, and the southbound one of another",
     requires: ["icSb"],
@@ -169,7 +169,7 @@ function* findDuplicateZoneNames(fleet: FleetState): Generator<Finding> {
         uuid,
         name,
       })),
-      remedy: [renameZoneFix(zone, zone.dumps?.name ?? null)],
+      fix: [renameZoneFix(zone, zone.dumps?.name ?? null)],
     };
   }
 }
@@ -211,7 +211,7 @@ function* findLaggingControllers(fleet: FleetState): Generator<Finding> {
       zone: name,
       text: `the controller of zone ${name} has not acknowledged what was asked: it is at ${seen}, ${backlog} behind`,
       rows: [{ database: "icSb", table: "Availability_Zone", uuid, name }],
-      remedy: [syncOnceFix(name)],
+      fix: [syncOnceFix(name)],
     };
   }
 }
@@ -239,7 +239,7 @@ function* findPendingChanges(
     zone: name,
     text: `the controller of zone ${name} has ${formatCountedNoun(pending.length, "row")} to write: ${what}${more}`,
     rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
-    remedy: [syncOnceFix(name)],
+    fix: [syncOnceFix(name)],
   };
 }
 
@@ -257,7 +257,7 @@ function* findEmptyZones({ ic, zones }: FleetState): Generator<Finding> {
       zone: null,
       text: `zone ${name} is registered, and has no gateway, port or route: is it gone, or was it renamed?`,
       rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
-      remedy: [
+      fix: [
         {
           ...icSbctlFix("--if-exists", "destroy", "Availability_Zone", row._uuid),
           when: "it is gone for good",
@@ -278,7 +278,7 @@ function* findUnknownBackendZones({ name, view }: LoadedZone): Generator<Finding
       zone: name,
       text: `backend ${ip} port ${port} is said to be in zone ${zone}, which there isn't: nobody checks whether it answers`,
       rows: [{ database: "sb", table: "Service_Monitor", uuid, name: logicalPort }],
-      remedy: argv === null ? [] : [nbctlFix(name, argv, { fill: ["ZONE"] })],
+      fix: argv === null ? [] : [nbctlFix(name, argv, { fill: ["ZONE"] })],
     };
   }
 }
@@ -294,7 +294,7 @@ function* findNorthdBacklog({ name: zone, view }: LoadedZone): Generator<Finding
     zone,
     text: `ovn-northd has not made ${what} ${first.name}${more}: it doesn't run, hangs, or is far behind`,
     rows: [first],
-    remedy: [restartNorthdFix(zone)],
+    fix: [restartNorthdFix(zone)],
     key: zone,
   };
 }

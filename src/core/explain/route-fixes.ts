@@ -43,7 +43,7 @@ const FIXES_BY_REASON: Readonly<
   "default-route-not-allowed": enableOption,
   "load-balancer-not-allowed": enableOption,
   "overlaps-connected-network": disableOption,
-  "nexthop-not-of-zone": disableOption,
+  "nexthop-zone-mismatch": disableOption,
   tag: disableOption,
   "deny-list": ({ option: name, value }, prefix) => {
     const entries = splitEntries(value).filter((entry) => !prefixListMatches(parsePrefixList(entry), prefix));

@@ -53,7 +53,7 @@ function checkTransitLink(
     return { reason: "transit-switch-missing", decidedBy: switchRef(ls) };
   if (listTransitPorts(view, router, transitSwitch).length > 0) return null;
   const binding = view.icSbIndexes.portByName.get(port.name);
-  if (binding !== undefined) return { reason: "port-of-no-router", decidedBy: icPortRef(binding) };
+  if (binding !== undefined) return { reason: "port-without-router", decidedBy: icPortRef(binding) };
   // northd makes its row first, and the zone's controller reads that.
   const isBound = view.sbIndexes.portByName.has(port.name);
   return {

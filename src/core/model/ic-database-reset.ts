@@ -74,7 +74,7 @@ function findMissingNames(
     .sort();
 }
 
-export const IC_NB_RESET_REASON = "interconnection-made-anew";
+export const IC_NB_RESET_REASON = "ic-nb-recreated";
 
 /** What is lacking, for a sentence. */
 export function formatOrphans({ switches, routers, ports }: OrphanedResources): string {
@@ -115,7 +115,7 @@ export function describeOrphans(view: ZoneView): Diagnostic | null {
 /** Why what others have made known stays here for a while, though it is missing. */
 export function describeIcSbReset(view: ZoneView, seconds: number): Diagnostic {
   return {
-    reason: "others-not-registered",
+    reason: "ic-sb-recreated",
     text:
       `the southbound interconnection database was made anew: what is known of other zones is not deleted for ${seconds} seconds, ` +
       "so that they can register again",

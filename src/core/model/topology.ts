@@ -382,7 +382,7 @@ export function describeDuplicateClaim(mark: string, row: RowRef, chosen: RowRef
     `${row.table} ${row.name} (${row.uuid}) has ${mark}, as ${chosen.name} (${chosen.uuid}) has: the latter is used, and the former left ` +
     `alone, since it has ports of its own`;
   return {
-    reason: "doubly-claimed",
+    reason: "duplicate-transit-marker",
     text: `${summary}. Remove the mark, or move the ports`,
     summary,
     subject: row,

@@ -176,7 +176,7 @@ export class Plan {
     if (found.text === null) return false;
     const name = getRowName(old ?? columns);
     this.reject({
-      reason: "impossible-value",
+      reason: "schema-violation",
       text:
         `${SCHEMAS[database].name} ${table} ${name} is not written (${why}): the server's schema forbids it, ` +
         `${found.column}: ${found.text}`,

@@ -12,7 +12,7 @@ export interface PortIssue {
   readonly text: string;
   readonly subject: RowRef;
   /** What to do about it, as words of a command line. */
-  readonly remedy?: readonly string[];
+  readonly fix?: readonly string[];
 }
 
 /** The first of a zone's ports that somebody has switched off, or its router. */
@@ -23,7 +23,7 @@ export function findDisabledPortIssue({ nb }: ZoneView, ports: readonly PortBind
   const off = (text: string, subject: RowRef, fix: readonly string[]): PortIssue => ({
     text: `${text} is switched off`,
     subject,
-    remedy: ["ovn-nbctl", ...fix],
+    fix: ["ovn-nbctl", ...fix],
   });
   for (const { logical_port: name, transit_switch: on, address, external_ids: ids } of ports) {
     const port = switchPorts.find((one) => one.name === name);

@@ -33,8 +33,8 @@ export const STATUS_STAGES = [
   "controller",
   "gateways",
   "ports",
-  "routes-out",
-  "routes-in",
+  "advertised-routes",
+  "learned-routes",
 ] as const;
 export type StatusStage = (typeof STATUS_STAGES)[number];
 
@@ -49,7 +49,7 @@ export interface StageResult {
   /** The row that is to blame, or the option. */
   readonly subject?: RowRef;
   /** What to do about it, as words of a command line. */
-  readonly remedy?: readonly string[];
+  readonly fix?: readonly string[];
 }
 
 export interface ZoneStatus {
@@ -217,8 +217,8 @@ const STAGE_CHECKS: Readonly<Record<StatusStage, StageCheck<ZoneState>>> = {
   controller: requireRegistered(checkController),
   gateways: requireRegistered(checkGateways),
   ports: requireRegistered(checkPorts),
-  "routes-out": requireRegistered(checkAdvertisedRoutes),
-  "routes-in": requireRegistered(checkLearnedRoutes),
+  "advertised-routes": requireRegistered(checkAdvertisedRoutes),
+  "learned-routes": requireRegistered(checkLearnedRoutes),
 };
 
 const ok = (text: string): StageOutcome => ({ state: "ok", text });
@@ -254,14 +254,14 @@ function checkRegistered(fleet: FleetState, zone: ZoneState): StageOutcome {
   // In a database that is new there is not even the row.
   if (zone.view !== null && !zone.view.nb.NB_Global.first()?.name)
     return failed("NB_Global has no name", {
-      remedy: ["ovn-nbctl", "set", "NB_Global", ".", "name=NAME"],
+      fix: ["ovn-nbctl", "set", "NB_Global", ".", "name=NAME"],
     });
   if (zone.view !== null && hasRemoteChassis(zone.view) && fleet.ic.icSb.Availability_Zone.size === 0)
     return failed("it knows other zones, and these interconnection databases none: they are others, or new", {
-      remedy: ["ovn-ic", "doctor"],
+      fix: ["ovn-ic", "doctor"],
     });
   return failed("no Availability_Zone of that name: no controller has run there", {
-    remedy: ["ovn-ic", "doctor", "--join", zone.name],
+    fix: ["ovn-ic", "doctor", "--join", zone.name],
   });
 }
 
@@ -271,7 +271,7 @@ function checkDatabases(fleet: FleetState, { dumps, view }: ZoneState): StageOut
   if (away.length > 0) return failed(away.map(describeUnreachable).join("; "));
   if (isDatabaseDump(fleet.dumps.icNb) && view !== null && findOrphans(view) !== null)
     return failed("nothing is written: the northbound interconnection database is another one than before", {
-      remedy: ["ovn-ic", "doctor"],
+      fix: ["ovn-ic", "doctor"],
     });
   return ok("NB and SB read");
 }
@@ -303,7 +303,7 @@ function checkGateways(fleet: FleetState, { row, view }: RegisteredZone): StageO
     return failed(`chassis ${own.name} is a gateway, and no controller has told other zones of it`);
   if (rows.length === 0)
     return failed("no gateway: no chassis of it is an interconnection gateway", {
-      remedy: ["ovs-vsctl", "set", "open_vswitch", ".", "external_ids:ovn-is-interconn=true"],
+      fix: ["ovs-vsctl", "set", "open_vswitch", ".", "external_ids:ovn-is-interconn=true"],
     });
   const addressesOf = ({ encaps }: Gateway) => encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.ip ?? []);
   // Only a zone in strict mode rejects the loopback addresses of other zones' gateways.
@@ -355,7 +355,7 @@ function checkPorts(fleet: FleetState, zone: RegisteredZone): StageOutcome {
 function checkZoneWithoutPort({ ic }: FleetState, { row, view }: RegisteredZone): StageOutcome {
   const text = "no port on a transit switch or router";
   if (view === null) return undetermined(`${text}, and whether it asks for one can't be told`);
-  const fix = ic.icNb.Transit_Switch.size === 0 ? {} : { remedy: ["ovn-ic", "doctor", "--join", row.name] };
+  const fix = ic.icNb.Transit_Switch.size === 0 ? {} : { fix: ["ovn-ic", "doctor", "--join", row.name] };
   const port = findRequestedPort(view);
   if (port === null) return { state: "off", text: `${text}, and none is asked for`, ...fix };
   return failed(`${port} is not known to other zones`, fix);
@@ -450,13 +450,13 @@ function checkRouteOptionOff(
       state: "off",
       text: "drained: its routes are withdrawn",
       subject: nbGlobalRef(view),
-      remedy: ["ovn-ic", "az", "drain", name, "--undo"],
+      fix: ["ovn-ic", "az", "drain", name, "--undo"],
     };
   return {
     state: "off",
     text: `${option} is ${value === undefined ? "" : `${JSON.stringify(value)}, `}not true`,
     subject: nbGlobalRef(view),
-    remedy: ["ovn-nbctl", "set", "NB_Global", ".", `options:${option}=true`],
+    fix: ["ovn-nbctl", "set", "NB_Global", ".", `options:${option}=true`],
   };
 }
 

@@ -94,7 +94,7 @@ export function routePacket(
           cause: "no-route",
           text: `router ${router.name} has no route to ${destination} in route table ${table}, by which port ${port?.name} goes`,
           row,
-          remedy: { zone: null, argv: ["ovn-ic", "doctor"] },
+          fix: { zone: null, argv: ["ovn-ic", "doctor"] },
         }),
       );
     const explanation = explainMissingRoute(fleet, name, router.name, destination);
@@ -128,7 +128,7 @@ function createBfdDownObstacle(
     cause: "no-route",
     text: `router ${router.name} does not use its route to ${name}, as ${nexthop} does not answer by BFD`,
     row: { database: "nb", table: "Logical_Router_Static_Route", uuid, name },
-    remedy: {
+    fix: {
       ...nbctlFix(zone, ["clear", "Logical_Router_Static_Route", uuid, "bfd"]),
       when: "it speaks no BFD",
     },
@@ -237,7 +237,7 @@ function checkRouterEnabled(trail: TraceState, router: LogicalRouter): TraceStat
     cause: "router-disabled",
     text: `router ${router.name} is switched off`,
     row: routerRef(router),
-    remedy: nbctlFix(name, ["set", "Logical_Router", record, "enabled=true"]),
+    fix: nbctlFix(name, ["set", "Logical_Router", record, "enabled=true"]),
   });
 }
 
@@ -247,6 +247,6 @@ function checkRouterPortEnabled(trail: TraceState, port: LogicalRouterPort): Tra
     cause: "router-port-disabled",
     text: `port ${port.name} of a router is switched off`,
     row: routerPortRef(port),
-    remedy: nbctlFix(trail.zone.name, ["lrp-set-enabled", port.name, "enabled"]),
+    fix: nbctlFix(trail.zone.name, ["lrp-set-enabled", port.name, "enabled"]),
   });
 }

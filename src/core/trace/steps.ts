@@ -80,21 +80,21 @@ export const OBSTACLE_CAUSES = [
   "policy",
   "loop",
   "hop-limit",
-  "too-many-ways",
+  "too-many-paths",
   "no-southbound-port-binding",
   "gateway-router",
   "no-gateway-chassis",
   "gateway-not-bound",
   "gateway-not-interconn",
-  "gateway-elsewhere",
+  "gateway-mismatch",
   "no-tunnel",
-  "keys-differ",
-  "mac-differs",
-  "mac-shared",
+  "tunnel-key-mismatch",
+  "mac-mismatch",
+  "duplicate-mac",
   "remote-port-missing",
-  "zone-unread",
+  "zone-unavailable",
   "outside",
-  "other-host",
+  "duplicate-address",
   "address-unknown",
 ] as const;
 export type ObstacleCause = (typeof OBSTACLE_CAUSES)[number];
@@ -111,7 +111,7 @@ export interface TraceObstacle {
   readonly text: string;
   /** The row that decides. */
   readonly row?: DecidingRow;
-  readonly remedy?: Fix;
+  readonly fix?: Fix;
   /** Of a route that is missing: where it stops. */
   readonly explanation?: RouteExplanation;
 }

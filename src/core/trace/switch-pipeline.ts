@@ -101,7 +101,7 @@ export function reportUnboundPort(trail: TraceState, port: LogicalSwitchPort): T
       cause: "no-southbound-port-binding",
       text: `ovn-northd has not made port ${port.name}: does it run?`,
       row: switchPortRef(port),
-      remedy: restartNorthdFix(zone),
+      fix: restartNorthdFix(zone),
     });
   const text = `port ${port.name} is bound to no chassis: nobody is behind it`;
   return addObstacle(trail, { cause: "port-not-bound", text, row: switchPortRef(port) });
@@ -113,7 +113,7 @@ function checkSwitchPortEnabled(trail: TraceState, port: LogicalSwitchPort): Tra
     cause: "port-disabled",
     text: `port ${port.name} is switched off`,
     row: switchPortRef(port),
-    remedy: nbctlFix(trail.zone.name, ["lsp-set-enabled", port.name, "enabled"]),
+    fix: nbctlFix(trail.zone.name, ["lsp-set-enabled", port.name, "enabled"]),
   });
 }
 
@@ -163,8 +163,8 @@ function reportUnknownNeighbor(
   const fact = `nobody on switch ${ls.name} is known to have address ${formatAddress(nexthop)}`;
   const row = switchRef(ls);
   if (open === undefined) {
-    const remedy = suggestNexthopFix(trail, nexthop);
-    return addObstacle(trail, { cause: "no-neighbour", text: fact, row, ...(remedy && { remedy }) });
+    const fix = suggestNexthopFix(trail, nexthop);
+    return addObstacle(trail, { cause: "no-neighbour", text: fact, row, ...(fix && { fix }) });
   }
   const text = `${fact}, but somebody behind port ${open.name} may have it`;
   return addObstacle(trail, { cause: "neighbour-unknown", text, row, certain: false });

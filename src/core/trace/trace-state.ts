@@ -152,11 +152,11 @@ export function checkPortGateway(
   const chassis = findGatewayChassis(view, port);
   const fix =
     mistake.reason === "gateway-not-interconn" && chassis !== undefined
-      ? { remedy: chassisSettingFix(name, chassis, "ovn-is-interconn=true") }
+      ? { fix: chassisSettingFix(name, chassis, "ovn-is-interconn=true") }
       : mistake.reason === "no-gateway-chassis"
-        ? { remedy: setGatewayFix(zone, row) }
+        ? { fix: setGatewayFix(zone, row) }
         : mistake.reason === "gateway-not-bound"
-          ? { remedy: { zone: null, argv: ["ovn-ic", "doctor", "--explain", "IC0404"] } }
+          ? { fix: { zone: null, argv: ["ovn-ic", "doctor", "--explain", "IC0404"] } }
           : {};
   const text = `port ${port.name} of a router: ${mistake.text}`;
   return addObstacle(trail, { cause: mistake.reason, text, row, ...fix }, name);

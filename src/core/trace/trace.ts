@@ -156,7 +156,7 @@ function buildPacketPaths(
     if (arrival === null || isDeliveredTo(trail, to)) return toPacketPath(trail, obstacles);
     const text = `${arrival.name} in zone ${trail.zone.name} gets it: it has the same address`;
     const other = {
-      cause: "other-host",
+      cause: "duplicate-address",
       certain: true,
       zone: trail.zone.name,
       after: steps.length,

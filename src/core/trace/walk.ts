@@ -27,7 +27,7 @@ export function walkPaths(fleet: FleetState, trail: TraceState, row: RowRef): Tr
     if (one.to === "end") ended.push(leaveZone(one.trail, getDeliveryPort(one.trail)));
     else if (ended.length === MAX_PATHS) {
       const text = `there are more than ${MAX_PATHS} ways: the others were not followed`;
-      return [...ended, addObstacle(one.trail, { cause: "too-many-ways", text, certain: false })];
+      return [...ended, addObstacle(one.trail, { cause: "too-many-paths", text, certain: false })];
     } else {
       const stages = one.to === "switch" ? traverseSwitch(fleet, one) : traverseRouter(fleet, one);
       for (const stage of stages.reverse()) open.push(stage);

@@ -46,7 +46,7 @@ export function crossTransitSwitch(
         cause: "remote-port-missing",
         text: `port ${name} on ${ls.name} belongs to no zone any more`,
         row: switchPortRef(port),
-        remedy: showStatusFix(zone),
+        fix: showStatusFix(zone),
       }),
     );
   const row = switchRef(ls);
@@ -70,7 +70,7 @@ export function crossTransitSwitch(
     const known = gateway === undefined ? reportUnboundRemotePort(fleet, sent, owner, port) : sent;
     const reason = listUnreadDatabases(fleet).find((one) => one.zone === owner.name)?.reason ?? "";
     const text = `the databases of zone ${owner.name} were not read: ${reason}`;
-    return lost(addObstacle(known, { cause: "zone-unread", text, certain: false }, owner.name));
+    return lost(addObstacle(known, { cause: "zone-unavailable", text, certain: false }, owner.name));
   }
   const there = owner.view.nbIndexes.switchPortByName.get(name);
   if (there === undefined || there.type === "remote")
@@ -79,7 +79,7 @@ export function crossTransitSwitch(
         cause: "remote-port-missing",
         text: `zone ${owner.name} has no port ${name}, and zone ${zone} still sends there`,
         row: switchPortRef(port),
-        remedy: showStatusFix(zone),
+        fix: showStatusFix(zone),
       }),
     );
   const arrived =
@@ -170,14 +170,14 @@ function checkRemoteBinding(
     const text =
       `zone ${name} sends to port ${port.name} with tunnel keys ${localKeys?.datapathKey} and ${localKeys?.portKey}, ` +
       `and zone ${owner.name} knows it by ${remoteKeys?.datapathKey} and ${remoteKeys?.portKey}`;
-    agreed = addObstacle(agreed, { cause: "keys-differ", text, row, remedy: showStatusFix(name) });
+    agreed = addObstacle(agreed, { cause: "tunnel-key-mismatch", text, row, fix: showStatusFix(name) });
   }
   const routerPort = findPeerRouterPort(owner.view, there);
   if (routerPort === undefined) return agreed;
   const actual = findGatewayChassis(owner.view, routerPort);
   if (actual === undefined || actual.name === gateway) return agreed;
   const text = `zone ${name} sends to gateway ${gateway}, and port ${port.name} of zone ${owner.name} is at ${actual.name}`;
-  return addObstacle(agreed, { cause: "gateway-elsewhere", text, row });
+  return addObstacle(agreed, { cause: "gateway-mismatch", text, row });
 }
 
 /** Of two ports with one MAC, a switch sends to whichever northd's flows name: it may be the sender. */
@@ -186,11 +186,11 @@ function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: Log
   const mac = getPortMac(view, from);
   if (mac === undefined || mac !== getPortMac(view, port)) return trail;
   return addObstacle(trail, {
-    cause: "mac-shared",
+    cause: "duplicate-mac",
     text: `ports ${from.name} and ${port.name} both have MAC ${mac}: it may get to either`,
     row: switchPortRef(port),
     certain: false,
-    remedy: { zone: null, argv: ["ovn-ic", "doctor"] },
+    fix: { zone: null, argv: ["ovn-ic", "doctor"] },
   });
 }
 
@@ -212,5 +212,5 @@ function checkDestinationMac(
   if (routerPort === undefined || mac === undefined || mac === hostKey(routerPort.mac)) return trail;
   const text = `zone ${from} sends to MAC ${mac}, and port ${routerPort.name} of zone ${name} has ${routerPort.mac}`;
   const row = switchPortRef(port);
-  return addObstacle(trail, { cause: "mac-differs", text, row, remedy: showStatusFix(from) }, from);
+  return addObstacle(trail, { cause: "mac-mismatch", text, row, fix: showStatusFix(from) }, from);
 }

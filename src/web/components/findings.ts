@@ -28,7 +28,7 @@ function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): 
   const [first] = problems;
   if (first === undefined) return null;
   const { code, name, severity } = first;
-  const items = problems.map(({ text, remedy: fixes }) =>
+  const items = problems.map(({ text, fix: fixes }) =>
     h(
       "li",
       {},

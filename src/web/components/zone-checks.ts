@@ -6,7 +6,7 @@ import { h, icon } from "../dom.ts";
 const STATE_LABELS = { ok: "in order", failed: "failed", off: "off", undetermined: "can't be told" } as const;
 
 export function renderZoneChecks({ steps: all }: Pick<TopologyZone, "steps">): HTMLElement {
-  const items = all.map(({ rung: check, state, text, remedy: fix }) =>
+  const items = all.map(({ rung: check, state, text, fix }) =>
     h(
       "li",
       { class: state },

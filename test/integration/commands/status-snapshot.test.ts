@@ -47,7 +47,7 @@ test("live and from a file it says the same; nobody else may read the file", asy
     zones: [
       {
         zone: "az1",
-        steps: expect.arrayContaining([expect.objectContaining({ rung: "routes-in", state: "ok" })]),
+        steps: expect.arrayContaining([expect.objectContaining({ rung: "learned-routes", state: "ok" })]),
       },
       { zone: "az2" },
     ],

@@ -72,7 +72,7 @@ test("`status` and a metric say that nothing is written, since the interconnecti
   );
   const address = /metrics at (\S+)$/m.exec(daemon.log.join("\n"))?.[1] ?? "";
   const metrics = await (await fetch(address)).text();
-  expect(metrics).toContain('ovn_ic_findings{reason="interconnection-made-anew"} 1');
+  expect(metrics).toContain('ovn_ic_findings{reason="ic-nb-recreated"} 1');
   await nbctl("remove", "NB_Global", ".", "external_ids", "interconn-nb");
   await waitUntil(async () => (await status()) === "Status: active\n", "it is over");
 });

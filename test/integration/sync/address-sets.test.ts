@@ -199,7 +199,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
       ["as2", []],
     ]);
     expect(warned.find(({ text }) => text.includes("as1"))).toMatchObject({
-      reason: "address-set-element",
+      reason: "invalid-address-set-element",
       text: 'address set as1 of zone az1: "$other", "10.0.0", "all of it" can\'t be in an address set, and are left out',
     });
   });

@@ -76,7 +76,7 @@ describe("switches with the mark of one transit switch", { timeout: 3 * WAIT_TIM
     const left = await selectRows(sandbox, "az1.nb", "Logical_Switch", "name,_uuid");
     expect(left.map(([name]) => name)).toEqual(["ls1", "other", "ts1"]);
     const uuids = Object.fromEntries(left.map(([name, uuid]) => [String(name), String(uuid)]));
-    const notes = warned.filter(({ reason }) => reason === "doubly-claimed");
+    const notes = warned.filter(({ reason }) => reason === "duplicate-transit-marker");
     expect(notes.map(({ subject }) => subject.name)).toContain("other");
     expect(notes[0]?.text).toContain(`Logical_Switch other (${uuids["other"]}) has interconn-ts=ts1`);
     expect(notes[0]?.text).toContain(`ts1 (${uuids["ts1"]})`);
@@ -107,7 +107,9 @@ describe("switches with the mark of one transit switch", { timeout: 3 * WAIT_TIM
     // More ports make it the one that stands for the transit switch.
     await nbctl("az1", "lsp-add", "other", "vm2");
     await settled();
-    expect(warned.filter(({ reason }) => reason === "doubly-claimed").at(-1)?.subject.name).toBe("ts1");
+    expect(warned.filter(({ reason }) => reason === "duplicate-transit-marker").at(-1)?.subject.name).toBe(
+      "ts1",
+    );
     const remote = await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name,_uuid");
     const [other] = await selectRows(sandbox, "az1.nb", "Logical_Switch", "name,ports").then((list) =>
       list.filter(([name]) => name === "other"),

@@ -67,7 +67,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       transactions: 0,
       notes: expect.arrayContaining([
         expect.objectContaining({
-          reason: "former-zone-holds-rows",
+          reason: "former-zone-owns-rows",
           subject: expect.objectContaining({ database: "icSb", table: "Availability_Zone", name: "az1" }),
         }),
       ]),

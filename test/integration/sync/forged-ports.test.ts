@@ -56,7 +56,7 @@ it("a port that others say is on a transit switch, and isn't, is nothing to rout
   );
   await settled();
   expect(await listLearnedRoutes(sandbox, "az1")).toEqual(before);
-  expect(warned.map(({ reason }) => reason)).not.toContain("former-zone-holds-rows");
+  expect(warned.map(({ reason }) => reason)).not.toContain("former-zone-owns-rows");
   await other.deleteRow("Port_Binding", "logical_port", "ls1-lr1");
 
   // One that is said to be the zone's own is deleted, and the network behind it stays advertised.

@@ -185,7 +185,7 @@ describe("gateways of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       await az9.sbctl("set", "Port_Binding", "ts1-az9", `gateway=${gateway}`);
       await zones.settled();
       expect(await bound(), gateway).toEqual([]);
-      expect(listRejectionReasons(zones.az1)).toEqual(["gateway-not-of-zone"]);
+      expect(listRejectionReasons(zones.az1)).toEqual(["gateway-zone-mismatch"]);
     }
     await az9.sbctl("set", "Port_Binding", "ts1-az9", "gateway=gw9");
     await zones.settled();

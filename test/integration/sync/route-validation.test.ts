@@ -129,7 +129,7 @@ const REJECTED_ROUTE_CASES: [
     {
       route: ["10.9.0.0/16", "169.254.100.2"],
       steps: [["set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-learn-check-nexthop=true"]],
-      reason: "nexthop-not-of-zone ic-route-learn-check-nexthop",
+      reason: "nexthop-zone-mismatch ic-route-learn-check-nexthop",
       undo: [["clear", "Logical_Router_Port", "lr1-ts1", "options"]],
     },
   ],

@@ -64,7 +64,7 @@ const ADVERTISE_CASES: [string, string[][], string[], string[]][] = [
     "a route of another table",
     [["--route-table=t1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9"]],
     [CONNECTED],
-    ["other-route-table route_table"],
+    ["route-table-mismatch route_table"],
   ],
   [
     "an IPv6 route without an IPv6 address",

@@ -118,7 +118,7 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(after.routes).toEqual(before.routes);
     expect(after.learned).toEqual(before.learned);
     expect(problems).toEqual([]);
-    expect(dropped.counts.get("row-given-away") ?? 0).toBe(0);
+    expect(dropped.counts.get("row-reassigned") ?? 0).toBe(0);
     await Promise.all([az1.close(), az2.close()]);
     expect(await syncOnce(sandbox, "az1")).toEqual([]);
   });
@@ -178,13 +178,13 @@ describe("a zone's rows", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     await give();
     await az1.waitUntil(() => az1.written.length > first && isOurs(), AbortSignal.timeout(WAIT_TIMEOUT_MS));
     expect(await list()).toEqual(before);
-    expect(warnings("row-given-away").sort()).toEqual([
+    expect(warnings("row-reassigned").sort()).toEqual([
       "somebody else has given Gateway gw1 to zone az2: it was this zone's since its controller was started, " +
         "and Chassis gw1 is of this zone, so that it is this zone's again",
       "somebody else has given Port_Binding ts1-az1 to zone az2: it was this zone's since its controller was started, " +
         "and the port is on ts1 here, so that it is this zone's again",
     ]);
-    expect(dropped.counts.get("row-given-away")).toBe(0);
+    expect(dropped.counts.get("row-reassigned")).toBe(0);
     // No route, gateway or port was withdrawn.
     const changed = log().flatMap((one) =>
       ["Route", "Gateway", "Port_Binding"].flatMap((table) => Object.values(one[table] ?? {})),

@@ -16,13 +16,13 @@ describe("values that a server would refuse", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     expect(az2.scheduler.problems).toEqual([]);
     expect(az2.scheduler.counters.refused).toBe(0);
     expect(monitored()).toEqual(["vm3:81"]);
-    const [text, ...more] = [...new Set(warnings("impossible-value"))];
+    const [text, ...more] = [...new Set(warnings("schema-violation"))];
     expect(more).toEqual([]);
     expect(text).toBe(
       "OVN_Southbound Service_Monitor vm2 is not written (service-monitors: ISB Service_Monitor of vm2 from zone az9): " +
         "the server's schema forbids it, port: 70000 is more than 65535",
     );
-    expect(dropped.counts.get("impossible-value")).toBe(1);
+    expect(dropped.counts.get("schema-violation")).toBe(1);
 
     await global((transaction, replica) => {
       for (const row of replica.table("Service_Monitor"))
@@ -30,6 +30,6 @@ describe("values that a server would refuse", { timeout: 2 * WAIT_TIMEOUT_MS }, 
     });
     await settled();
     expect(monitored()).toEqual(["vm2:83", "vm3:82"]);
-    expect(dropped.counts.get("impossible-value")).toBe(0);
+    expect(dropped.counts.get("schema-violation")).toBe(0);
   });
 });

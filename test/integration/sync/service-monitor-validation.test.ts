@@ -20,14 +20,14 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
     await ask("az1", { logical_port: "vm4", port: 86, ip: "10.0.2.77" });
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:82", "vm2:84", "vm4:86"]);
-    expect(warnings("monitor-ip-not-of-port")[0]).toBe(
+    expect(warnings("monitor-ip-port-mismatch")[0]).toBe(
       "service monitor of vm2, 10.0.2.9 port 81, that zone az1 asks for: 10.0.2.9 is no address of vm2",
     );
     expect(
       warnings("monitor-source-not-remote").some((text) => text.includes("an address of this zone")),
     ).toBe(true);
     expect([...dropped.counts].sort()).toEqual([
-      ["monitor-ip-not-of-port", 1],
+      ["monitor-ip-port-mismatch", 1],
       ["monitor-source-not-remote", 2],
     ]);
 
@@ -98,11 +98,11 @@ describe("service monitors that other zones ask for", { timeout: 2 * WAIT_TIMEOU
     await nbctl("set", "NB_Global", ".", "options:ic-svc-monitor-learn=FALSE");
     await settled();
     expect(monitored()).toEqual([]);
-    expect(dropped.counts.get("monitors-not-learned")).toBe(3);
+    expect(dropped.counts.get("monitor-learning-off")).toBe(3);
     await nbctl("remove", "NB_Global", ".", "options", "ic-svc-monitor-learn", "ic-svc-monitor-deny");
     await settled();
     expect(monitored()).toEqual(["vm2:80", "vm2:81"]);
-    expect([...warnings("monitor-zone-denied"), ...warnings("monitors-not-learned")]).toEqual([]);
+    expect([...warnings("monitor-zone-denied"), ...warnings("monitor-learning-off")]).toEqual([]);
   });
 
   it("are no more of each zone than is allowed, and those that are run stay", async () => {

@@ -51,7 +51,7 @@ export const KNOWN_DIFFERENCES = {
     description:
       "After a zone is renamed, OVN leaves the old name in its IC-SB service monitors. This controller updates them.",
   },
-  "un-name": {
+  "zone-name-cleared": {
     releases: ALL_RELEASES,
     reason: "stuck",
     description:

@@ -26,7 +26,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
     rule: "§1 zones",
     name: "lose their name, and get it back",
     steps: [...ATTACHED_TOPOLOGY, ['az1 set NB_Global . name=""'], ["az1 set NB_Global . name=az1"]],
-    differs: { "23.03.1": "un-name", "26.03.1": "un-name" },
+    differs: { "23.03.1": "zone-name-cleared", "26.03.1": "zone-name-cleared" },
   },
   {
     rule: "§1 zones",

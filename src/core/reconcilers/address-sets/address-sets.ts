@@ -80,7 +80,7 @@ function planAdvertised(view: ZoneView, plan: Plan, name: string, existing: read
   const allowed = isTrue(view.options.get("ic-as-adv"));
   if (wanted && !allowed) {
     plan.explain?.({
-      reason: "address-sets-not-advertised",
+      reason: "address-set-advertising-off",
       text: `address set ${name} is not made known`,
       subject: { database: "sb", table: "Address_Set", uuid: set._uuid, name },
     });
@@ -104,7 +104,7 @@ function planAdvertised(view: ZoneView, plan: Plan, name: string, existing: read
       if (!wanted) return `address-sets: no SB Address_Set ${name} with options:ic-adv=true`;
       if (allowed) return `address-sets: duplicate ISB Address_Set ${name}`;
       const rejection: Rejection = {
-        reason: "address-sets-not-advertised",
+        reason: "address-set-advertising-off",
         decidedBy: zoneOptionRef(view, "ic-as-adv"),
       };
       return `address-sets: SB Address_Set ${name} is ${describeRejection(rejection)}`;
@@ -151,7 +151,7 @@ function describeRemoval(view: ZoneView, name: string, sources: readonly IcAddre
   // Sets of other zones are not replicated while learning is off, so the option is checked first.
   if (!isTrue(view.options.get("ic-as-learn"))) {
     const rejection: Rejection = {
-      reason: "address-sets-not-learned",
+      reason: "address-set-learning-off",
       decidedBy: zoneOptionRef(view, "ic-as-learn"),
     };
     return `Address_Set ${name} is ${describeRejection(rejection)}`;
@@ -212,7 +212,7 @@ function filterValidElements(
   const shown = bad.slice(0, MAX_LISTED_ELEMENTS).map((one) => JSON.stringify(one.slice(0, 40)));
   const more = bad.length > MAX_LISTED_ELEMENTS ? ` and ${bad.length - MAX_LISTED_ELEMENTS} more` : "";
   plan.reject({
-    reason: "address-set-element",
+    reason: "invalid-address-set-element",
     text: `address set ${name} of zone ${zone}: ${shown.join(", ")}${more} can't be in an address set, and ${bad.length === 1 ? "is" : "are"} left out`,
     subject: { database: "icSb", table: "Address_Set", uuid, name },
   });

@@ -32,7 +32,7 @@ export interface FormerZone {
 }
 
 export const UNNAMED_ZONE_REASON = "no-zone-name";
-export const FORMER_ZONE_REASON = "former-zone-holds-rows";
+export const FORMER_ZONE_REASON = "former-zone-owns-rows";
 
 /** The row that holds most of what is this zone's; null if none does. */
 export function findFormerZone(view: ZoneView): FormerZone | null {

@@ -8,7 +8,7 @@ import type { Plan, Reconciler } from "#core/reconcile/index";
 import { ALL_KEYS, updateRow } from "#core/reconcile/index";
 
 export const icNbUuidReconciler: Reconciler = {
-  name: "interconnection-northbound",
+  name: "ic-nb-uuid",
   writes: ["nb"],
   dependsOnLeader: false,
   watches: {
@@ -28,7 +28,7 @@ export const icNbUuidReconciler: Reconciler = {
 
 /** Planned last, where it is another one than noted: what did not come back has to be gone before. */
 export const icSbUuidReconciler: Reconciler = {
-  name: "interconnection-southbound",
+  name: "ic-sb-uuid",
   writes: ["nb"],
   dependsOnLeader: false,
   runsLast: true,

@@ -156,7 +156,7 @@ function reportMissingGateway(plan: Plan, binding: IcPortBinding, isForeign: boo
     return;
   }
   plan.reject({
-    reason: "gateway-not-of-zone",
+    reason: "gateway-zone-mismatch",
     text: `port ${port} of another zone has gateway ${name}, which is not that zone's here: it gets none`,
     subject,
   });

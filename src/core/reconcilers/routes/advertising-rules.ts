@@ -35,7 +35,7 @@ export interface AdvertiseContext extends PrefixRuleContext {
 
 /** The rules of all kinds of sources, in their order. */
 const COMMON_RULES: readonly RejectionRule<AdvertiseContext>[] = [
-  { name: "advertising-on", check: ({ view }) => checkAdvertisingEnabled(view) },
+  { name: "advertising-enabled", check: ({ view }) => checkAdvertisingEnabled(view) },
   { name: "prefix", check: checkPrefixValid },
   ...createPrefixRules("adv"),
   { name: "port-address", check: checkPortHasAddress },
@@ -146,7 +146,7 @@ function checkRouteTable({ candidate: { port, route } }: AdvertiseContext): Reje
   const value = port.routerPort.options.get(option) ?? "";
   if (route === undefined || route.route_table === value) return null;
   return {
-    reason: "other-route-table",
+    reason: "route-table-mismatch",
     decidedBy: { ...routerPortRef(port.routerPort), option, value },
   };
 }

@@ -79,12 +79,12 @@ const LEARNING_RULES: readonly RejectionRule<ParsedOffer>[] = [
     check: ({ view, port, prefix }) => checkConnectedOverlap(view, port, prefix),
   },
   {
-    name: "nexthop-of-zone",
+    name: "nexthop-zone",
     check: ({ view, port, route, nexthop }) => checkNexthopZone(view, port, route, nexthop),
   },
   { name: "own-load-balancer", check: checkLoadBalancerConflict },
   { name: "dynamic-route", check: checkDynamicRouteConflict },
-  { name: "most-routes", check: ({ view, plan, route }) => ROUTE_QUOTA.check(view, plan, route) },
+  { name: "route-limit", check: ({ view, plan, route }) => ROUTE_QUOTA.check(view, plan, route) },
 ];
 
 /** The first rule that keeps a route from being learned; null if none does. */
@@ -100,7 +100,7 @@ export function evaluateOffer(offer: RouteOffer): RuleEvaluation[] {
   const parsed = parseOffer(offer);
   const isParsed = !("reason" in parsed);
   return [
-    { rule: "learning-on", rejection: checkLearningEnabled(offer) },
+    { rule: "learning-enabled", rejection: checkLearningEnabled(offer) },
     { rule: "prefix-and-nexthop", rejection: isParsed ? null : parsed },
     // Nothing can be said of what can't be read.
     ...(isParsed
@@ -157,7 +157,7 @@ function checkRouteTable({ port: { routerPort }, route }: RouteOffer): Rejection
   const value = routerPort.options.get("route_table") ?? "";
   if (route.route_table === "" || route.route_table === value) return null;
   return {
-    reason: "other-route-table",
+    reason: "route-table-mismatch",
     decidedBy: { ...routerPortRef(routerPort), option: "route_table", value },
   };
 }

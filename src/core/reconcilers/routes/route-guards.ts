@@ -134,7 +134,7 @@ export function checkNexthopZone(
   if (checkNexthop === null) return null;
   const addresses = indexSwitchAddresses(view, route.transit_switch);
   const known = addresses.has(joinKey(route.availability_zone, formatAddress(nexthop)));
-  return known ? null : { reason: "nexthop-not-of-zone", decidedBy: checkNexthop };
+  return known ? null : { reason: "nexthop-zone-mismatch", decidedBy: checkNexthop };
 }
 
 /** The addresses of ports on a transit switch, with the zones that have them. */

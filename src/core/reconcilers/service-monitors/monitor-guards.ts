@@ -62,7 +62,7 @@ function checkZonePolicy(
   const { options } = view;
   if (options.get(LEARN_OPTION)?.toLowerCase() === "false")
     return {
-      reason: "monitors-not-learned",
+      reason: "monitor-learning-off",
       text: `NB_Global.options:${LEARN_OPTION} is false`,
       quiet: true,
       decidedBy: zoneOptionRef(view, LEARN_OPTION),
@@ -88,7 +88,7 @@ function checkAddresses(
   const addresses = port === undefined ? [] : listPortIps(port);
   const target = monitorHostKey(ip);
   if (target === null || (addresses.length > 0 && !addresses.includes(target)))
-    return { reason: "monitor-ip-not-of-port", text: `${ip} is no address of ${name}`, quiet: false };
+    return { reason: "monitor-ip-port-mismatch", text: `${ip} is no address of ${name}`, quiet: false };
   const source = monitorHostKey(src_ip);
   if (source !== null && !addresses.includes(source) && !view.nbIndexes.routerPortByAddress.has(source))
     return null;

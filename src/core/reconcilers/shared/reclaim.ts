@@ -16,7 +16,7 @@ export function reportReclaimedRow(
 ): void {
   const zone = view.icSb.Availability_Zone.get(row.availability_zone)?.name ?? row.availability_zone;
   plan.reject({
-    reason: "row-given-away",
+    reason: "row-reassigned",
     text:
       `somebody else has given ${subject.table} ${subject.name} to zone ${zone}: it was this zone's since its controller ` +
       `was started, and ${evidence}, so that it is this zone's again`,

@@ -27,12 +27,12 @@ test("two zones in order: nothing is found", () => {
   expect(findProblems(new FleetFixture())).toEqual([]);
 });
 
-test.each(CASES)("%s", (code, wrong, remedy, almost) => {
+test.each(CASES)("%s", (code, wrong, fix, almost) => {
   const [bad, good] = [new FleetFixture(), new FleetFixture()];
   wrong(bad);
   almost(good);
   const problems = findProblems(bad).filter((problem) => problem.code === code);
-  expect(problems[0]?.remedy.map(formatFix)).toEqual(remedy);
+  expect(problems[0]?.fix.map(formatFix)).toEqual(fix);
   expect(findProblems(good).filter((problem) => problem.code === code)).toEqual([]);
 });
 
@@ -42,7 +42,7 @@ test("two ports in two networks: one is told to move, and not both", () => {
   fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:01 169.254.101.1/24" });
   fixture.set("ic.sb", "Route", "az1", { nexthop: "169.254.101.1" });
   const problems = findProblems(fixture).filter(({ code }) => code === "IC0410");
-  expect(problems.map(({ remedy }) => remedy.map(formatFix))).toEqual([
+  expect(problems.map(({ fix }) => fix.map(formatFix))).toEqual([
     ["az1: ovn-nbctl set Logical_Router_Port lr1-ts1 networks=169.254.100.1/24"],
     [],
   ]);
@@ -62,7 +62,7 @@ test("a list that denies 0.0.0.0/0 denies all: that entry is told to go, and the
   fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "0.0.0.0/0, 172.16.0.0/12" } });
   fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-deny-learn": "::/0" } });
   const problems = findProblems(fixture).filter(({ code }) => code === "IC0507");
-  expect(problems.map(({ remedy }) => remedy.map(formatFix))).toEqual([
+  expect(problems.map(({ fix }) => fix.map(formatFix))).toEqual([
     ["az1: ovn-nbctl set NB_Global . options:ic-route-denylist=172.16.0.0/12 ?"],
     ["az2: ovn-nbctl remove Logical_Router_Port lr2-ts1 options ic-route-deny-learn ?"],
   ]);

@@ -75,7 +75,7 @@ describe("what could not be read is never a finding", () => {
     ]);
     const zone = fleet.zones.get("az1");
     const steps = zone === undefined ? [] : buildJoinChecklist(fleet, zone);
-    expect(steps.flatMap(({ remedy }) => remedy)).toEqual([]);
+    expect(steps.flatMap(({ fix }) => fix)).toEqual([]);
   });
 
   test("without a global database nothing is told of zones either", () => {
@@ -173,7 +173,7 @@ test("a zone that is to join: what is done, and what is left, in order", () => {
   const zone = fleet.zones.get("az1");
   const steps = zone === undefined ? [] : buildJoinChecklist(fleet, zone);
   const left = steps.filter(({ state }) => state !== "done");
-  expect(left.map(({ name, remedy }) => [name, remedy.map(({ argv }) => argv.join(" "))])).toEqual([
+  expect(left.map(({ name, fix }) => [name, fix.map(({ argv }) => argv.join(" "))])).toEqual([
     ["routes", ["ovn-nbctl set NB_Global . options:ic-route-learn=true"]],
     ["port", ["ovn-ic attach --yes lr1 ts1"]],
   ]);
@@ -192,7 +192,7 @@ describe("ovn-northd has ended after a router's port was given its gateway", () 
     const zone = fleet.zones.get("az1");
     const left =
       zone === undefined ? [] : buildJoinChecklist(fleet, zone).filter(({ state }) => state !== "done");
-    expect(left.map(({ name, remedy }) => [name, remedy[0]?.argv.join(" ")])).toEqual([["northd", restart]]);
+    expect(left.map(({ name, fix }) => [name, fix[0]?.argv.join(" ")])).toEqual([["northd", restart]]);
   });
 
   test("the port is not said to have none", () => {
@@ -213,7 +213,7 @@ test("what must be typed on a chassis names a host, also where there is none yet
     .drop("ic.sb", "Encap", "gw1")
     .drop("az1.sb", "Chassis", "gw1")
     .drop("az1.sb", "Encap", "gw1");
-  const remedies = diagnose(fixture.dumps).problems.flatMap(({ remedy }) => remedy);
+  const remedies = diagnose(fixture.dumps).problems.flatMap(({ fix }) => fix);
   const onChassis = remedies.filter(({ argv }) => argv[0] === "ovs-vsctl");
   expect(onChassis.map(({ zone, host }) => [zone, host])).toContainEqual(["az1", "the gateway"]);
 });
@@ -226,5 +226,5 @@ test("a router's port that was left when its transit switch was removed is not m
   const zone = fleet.zones.get("az1");
   const port =
     zone === undefined ? undefined : buildJoinChecklist(fleet, zone).find(({ name }) => name === "port");
-  expect(port?.remedy[0]?.argv.join(" ")).toBe("ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1");
+  expect(port?.fix[0]?.argv.join(" ")).toBe("ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1");
 });

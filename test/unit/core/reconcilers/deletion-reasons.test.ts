@@ -244,7 +244,7 @@ describe("a service monitor that runs for another zone", () => {
     deletionReasons(serviceMonitorReconciler, "Service_Monitor", running, ...fixtures);
 
   it.each([
-    ["ic-svc-monitor-learn", "false", "monitors-not-learned"],
+    ["ic-svc-monitor-learn", "false", "monitor-learning-off"],
     ["ic-svc-monitor-deny", "az2", "monitor-zone-denied"],
     ["ic-max-svc-monitors", "0", "too-many-monitors"],
   ])("names %s=%s", (option, value, rule) => {
@@ -277,12 +277,12 @@ describe("an address set", () => {
     [
       "advertising is off",
       [twoZones(), source, inIcSb("az1")],
-      "SB Address_Set pg_ip4 is rejected: address-sets-not-advertised (NB_Global options:ic-as-adv is not set)",
+      "SB Address_Set pg_ip4 is rejected: address-set-advertising-off (NB_Global options:ic-as-adv is not set)",
     ],
     [
       "learning is off",
       [twoZones(), learned, inIcSb("az2")],
-      "Address_Set pg_ip4 is rejected: address-sets-not-learned (NB_Global options:ic-as-learn is not set)",
+      "Address_Set pg_ip4 is rejected: address-set-learning-off (NB_Global options:ic-as-learn is not set)",
     ],
     ["it is no longer advertised", [learning, learned], "no other zone advertises Address_Set pg_ip4"],
     [

@@ -45,7 +45,7 @@ const PASSIVE_WATCHES = new Map([
 /** What need not be said at once, while nothing else is asked for. */
 const DEFERRABLE_WARNINGS = [
   // What another row holds is warned of when that row changes, or ours, and by each full pass.
-  /^warn: former-zone-holds-rows /,
+  /^warn: former-zone-owns-rows /,
 ];
 
 /** Tables that are read and feed nothing, and why. */

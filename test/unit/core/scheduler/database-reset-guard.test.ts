@@ -40,7 +40,7 @@ it("what others do not make known again in a new southbound database goes after 
   expect(scheduler.settled).toBe(false);
   expect(deleted(30_999)).toEqual([]);
   expect(deleted(31_000)).toEqual(["Chassis"]);
-  expect(messages).toEqual(["others-not-registered"]);
+  expect(messages).toEqual(["ic-sb-recreated"]);
 });
 
 it("that time begins when zones may write again that lacked their transit switches", () => {

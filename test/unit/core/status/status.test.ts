@@ -33,8 +33,8 @@ test("a zone in order: each step says what there is", () => {
     controller: { state: "ok", text: "acknowledged 4" },
     gateways: { state: "ok", text: "1 gateway" },
     ports: { state: "ok", text: "1 port bound" },
-    "routes-out": { state: "ok", text: "1 route advertised" },
-    "routes-in": { state: "ok", text: "1 route learned" },
+    "advertised-routes": { state: "ok", text: "1 route advertised" },
+    "learned-routes": { state: "ok", text: "1 route learned" },
   });
   expect(computeStatus(new FleetState(buildFleetDumps())).zones[0]?.state).toBe("ok");
 });
@@ -97,34 +97,39 @@ describe("what is missing is named", () => {
       "port lr1-ts1 of a router, which leads to no switch, is not known to other zones",
       { icSb: { Port_Binding: [] }, nb: { ...portOnSwitch(""), Logical_Router_Port: [{ name: "lr1-ts1" }] } },
     ],
-    ["routes-out", "off", "without a port it advertises no route", { icSb: { Port_Binding: [], Route: [] } }],
-    ["routes-out", "failed", "it advertises no route", { icSb: { Route: [] } }],
     [
-      "routes-out",
+      "advertised-routes",
+      "off",
+      "without a port it advertises no route",
+      { icSb: { Port_Binding: [], Route: [] } },
+    ],
+    ["advertised-routes", "failed", "it advertises no route", { icSb: { Route: [] } }],
+    [
+      "advertised-routes",
       "off",
       "ic-route-adv is not true",
       { icSb: { Route: [] }, nb: option(["ic-route-learn", "true"]) },
     ],
     [
-      "routes-out",
+      "advertised-routes",
       "off",
       "drained: its routes are withdrawn",
       { icSb: { Route: [] }, nb: option(["ic-route-adv", "false"], ["ovn-ic-drained", "true"]) },
     ],
     [
-      "routes-in",
+      "learned-routes",
       "off",
       "ic-route-learn is not true",
       { nb: { ...option(["ic-route-adv", "true"]), Logical_Router_Static_Route: [] } },
     ],
     [
-      "routes-in",
+      "learned-routes",
       "failed",
       "it has learned none of the 1 route of other zones",
       { nb: { Logical_Router_Static_Route: [] } },
     ],
     [
-      "routes-in",
+      "learned-routes",
       "ok",
       "no other zone advertises a route",
       { icSb: { Route: [] }, nb: { Logical_Router_Static_Route: [] } },
@@ -260,8 +265,11 @@ test("a tunnel address that can be no host's, a switch that is misspelt, and zon
     state: "failed",
     text: "gateway gw1 has tunnel address 127.0.0.1, which can be no host's",
   });
-  expect(getStages(read)["routes-out"]).toEqual({ state: "off", text: 'ic-route-adv is "ture", not true' });
-  expect(getStages(read, "az2")["routes-in"]).toEqual({
+  expect(getStages(read)["advertised-routes"]).toEqual({
+    state: "off",
+    text: 'ic-route-adv is "ture", not true',
+  });
+  expect(getStages(read, "az2")["learned-routes"]).toEqual({
     state: "failed",
     text: "no other zone advertises a route",
   });
@@ -339,7 +347,7 @@ describe("what could not be read is never a verdict", () => {
       state: "failed",
       text: "SB: unix:sb.sock: no answer",
     });
-    expect(getStages(dumps)["routes-in"]?.state).toBe("undetermined");
+    expect(getStages(dumps)["learned-routes"]?.state).toBe("undetermined");
   });
 });
 
@@ -350,7 +358,7 @@ test("a zone is judged by what failed; then by what nobody can tell, and then by
     text: "",
   });
   const [off, unclear, failed] = [
-    step("routes-in", "off"),
+    step("learned-routes", "off"),
     step("controller", "undetermined"),
     step("ports", "failed"),
   ];

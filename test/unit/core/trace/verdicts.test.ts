@@ -121,7 +121,7 @@ const CASES: readonly Case[] = [
   [
     "zones know a port by two keys",
     (fixture) => fixture.set("az1.sb", "Port_Binding", "ts1-az2", { tunnel_key: 7 }),
-    "unreachable keys-differ",
+    "unreachable tunnel-key-mismatch",
     REACHABLE,
   ],
   [
@@ -132,8 +132,8 @@ const CASES: readonly Case[] = [
         .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { mac })
         .set("az1.nb", "Logical_Switch_Port", "ts1-az2", { addresses: [address] });
     },
-    "undetermined mac-shared?",
-    "undetermined mac-shared?",
+    "undetermined duplicate-mac?",
+    "undetermined duplicate-mac?",
   ],
   [
     "gateways have no type of tunnel in common",
@@ -285,14 +285,14 @@ test("a missing route is explained by what keeps it away", () => {
 test("a static route to an address that nobody has can be given another one", () => {
   const fixture = addRoutes(createFleetWithVms(), route("10.0.2.0/24", UNUSED_NEXTHOP));
   const [way] = runTrace(fixture.dumps).forward.ways;
-  expect(way?.obstacles[0]?.remedy).toMatchObject({
+  expect(way?.obstacles[0]?.fix).toMatchObject({
     zone: "az1",
     argv: ["ovn-nbctl", "set", "Logical_Router_Static_Route", expect.any(String), "nexthop=ADDRESS"],
     fill: ["ADDRESS"],
   });
   const [other] = runTrace(createFleetWithVms().dumps, "vm1", "10.0.2.99").forward.ways;
   expect(other?.obstacles[0]).toMatchObject({ cause: "no-neighbour" });
-  expect(other?.obstacles[0]).not.toHaveProperty("remedy");
+  expect(other?.obstacles[0]).not.toHaveProperty("fix");
 });
 
 test("of a zone that was not read nothing is said but that", () => {
@@ -301,7 +301,7 @@ test("of a zone that was not read nothing is said but that", () => {
   if (az1 === undefined || az2 === undefined) throw new Error("two zones");
   const unread = { ...az2, nb: buildUnreachable("nb"), sb: buildUnreachable("sb") };
   const { verdict, forward, unread: reasons } = runTrace({ ...ic, zones: [az1, unread] }, "vm1", "10.0.2.10");
-  expect([verdict, summarizeVerdict(forward)]).toEqual(["undetermined", "undetermined zone-unread?"]);
+  expect([verdict, summarizeVerdict(forward)]).toEqual(["undetermined", "undetermined zone-unavailable?"]);
   expect(reasons.map(({ zone }) => zone)).toContain("az2");
 });
 

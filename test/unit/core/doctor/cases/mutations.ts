@@ -8,7 +8,7 @@ export type FixtureMutation = (fixture: FleetFixture) => unknown;
 export type CheckCase = readonly [
   code: string,
   wrong: FixtureMutation,
-  remedy: readonly string[],
+  fix: readonly string[],
   almost: FixtureMutation,
 ];
 

@@ -51,7 +51,7 @@ describe("an address set of this zone", () => {
         icAddressSet("az1", ["10.1.0.1"]),
       ),
       operations: ["icSb - Address_Set as1 of az1"],
-      messages: ["explain: address-sets-not-advertised of Address_Set as1"],
+      messages: ["explain: address-set-advertising-off of Address_Set as1"],
     },
     {
       name: "goes when it is not to be known any more",
@@ -155,8 +155,8 @@ describe("an address set of other zones", () => {
       ),
       operations: [expectedInsert],
       messages: [
-        "warn: address-set-element of Address_Set as1 of az2",
-        "explain: address-set-element of Address_Set as1 of az2",
+        "warn: invalid-address-set-element of Address_Set as1 of az2",
+        "explain: invalid-address-set-element of Address_Set as1 of az2",
       ],
     },
   ]);

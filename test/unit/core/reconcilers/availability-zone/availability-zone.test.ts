@@ -104,7 +104,7 @@ describe("the row of this zone", () => {
       name: "is made beside that of a former name, which holds the gateways",
       given: mergeRows(namedZone, formerZoneRows),
       operations: ["icSb + Availability_Zone name=az1"],
-      messages: ["warn: former-zone-holds-rows of Availability_Zone north"],
+      messages: ["warn: former-zone-owns-rows of Availability_Zone north"],
     },
     {
       name: "is not that of another zone with the same name, while a former one holds the gateways",
@@ -116,7 +116,7 @@ describe("the row of this zone", () => {
           ],
         },
       }),
-      messages: ["warn: former-zone-holds-rows of Availability_Zone north"],
+      messages: ["warn: former-zone-owns-rows of Availability_Zone north"],
     },
   ]);
 });

@@ -143,7 +143,7 @@ describe("a gateway of this zone", () => {
       after: (memoryZone) =>
         memoryZone.change("icSb", { update: "Gateway", uuid: "gw1", row: { availability_zone: "az2" } }),
       operations: ["icSb ~ Gateway gw1: availability_zone=az1"],
-      messages: ["warn: row-given-away of Gateway gw1", "explain: row-given-away of Gateway gw1"],
+      messages: ["warn: row-reassigned of Gateway gw1", "explain: row-reassigned of Gateway gw1"],
     },
   ]);
 });

@@ -150,7 +150,7 @@ describe("a port of this zone on a transit switch", () => {
           row: { availability_zone: "az2" },
         }),
       operations: ["icSb ~ Port_Binding lsp1: availability_zone=az1"],
-      messages: ["warn: row-given-away of Port_Binding lsp1", "explain: row-given-away of Port_Binding lsp1"],
+      messages: ["warn: row-reassigned of Port_Binding lsp1", "explain: row-reassigned of Port_Binding lsp1"],
     },
     {
       name: "is left to INB, which asks for one of the name",
@@ -334,7 +334,7 @@ describe("a port of another zone on a transit switch", () => {
         bindable,
         gateway("az1"),
       ),
-      messages: rejectionLines("gateway-not-of-zone", "Port_Binding p2"),
+      messages: rejectionLines("gateway-zone-mismatch", "Port_Binding p2"),
     },
     {
       name: "is reached by the tunnel address that it asks for",

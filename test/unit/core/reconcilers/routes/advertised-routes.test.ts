@@ -140,7 +140,7 @@ describe("a static route", () => {
       {
         name: "of another table than the port's is not advertised",
         given: router({ route: { route_table: "blue" } }),
-        messages: [rejectionLine("other-route-table", `${byRouterPort} route_table=`)],
+        messages: [rejectionLine("route-table-mismatch", `${byRouterPort} route_table=`)],
       },
       {
         name: "whose next hop is none is not advertised",

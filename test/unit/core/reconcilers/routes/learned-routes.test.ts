@@ -223,7 +223,7 @@ describe("a route is not learned", () => {
           router({ port: { options: { route_table: "red" } } }),
           route({ route_table: "blue" }),
         ),
-        messages: [rejectionLine("other-route-table", `${lrp} route_table=red`)],
+        messages: [rejectionLine("route-table-mismatch", `${lrp} route_table=red`)],
       },
       {
         name: "to a load balancer, unless that is allowed",
@@ -342,7 +342,7 @@ describe("a route is not learned", () => {
       {
         name: "whose next hop is no port's of its zone, where that is checked",
         given: mergeRows(router({ port: { options: { "ic-route-learn-check-nexthop": "true" } } }), route()),
-        messages: [rejectionLine("nexthop-not-of-zone", `${lrp} ic-route-learn-check-nexthop=true`)],
+        messages: [rejectionLine("nexthop-zone-mismatch", `${lrp} ic-route-learn-check-nexthop=true`)],
       },
       {
         name: "to an address of the router's own load balancer",

@@ -169,7 +169,7 @@ describe("a monitor that another zone asks for", () => {
         icMonitor("az2", "az1"),
         backend(),
       ),
-      messages: ["explain: monitors-not-learned of Service_Monitor g1"],
+      messages: ["explain: monitor-learning-off of Service_Monitor g1"],
     },
     {
       name: "is not run for a zone that is denied",
@@ -189,7 +189,7 @@ describe("a monitor that another zone asks for", () => {
         icMonitor("az2", "az1"),
         backend({ mac: ["02:00:00:00:00:05 10.1.0.6"] }),
       ),
-      messages: rejectionLines("monitor-ip-not-of-port"),
+      messages: rejectionLines("monitor-ip-port-mismatch"),
     },
     {
       name: "is run at any address of a port that may have others, in strict mode",

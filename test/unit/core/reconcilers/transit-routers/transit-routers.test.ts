@@ -91,7 +91,7 @@ describe("a transit router", () => {
           options: { "interconn-tr": "tr1", "requested-tnl-key": "16711683" },
         }),
       ),
-      messages: ["warn: doubly-claimed of Logical_Router again, by Logical_Router tr1"],
+      messages: ["warn: duplicate-transit-marker of Logical_Router again, by Logical_Router tr1"],
     },
   ]);
 });

@@ -186,7 +186,7 @@ describe("a transit switch", () => {
           Logical_Switch_Port: [{ name: "a" }, { name: "b" }],
         },
       }),
-      messages: ["warn: doubly-claimed of Logical_Switch ts1 again, by Logical_Switch ts1"],
+      messages: ["warn: duplicate-transit-marker of Logical_Switch ts1 again, by Logical_Switch ts1"],
     },
   ]);
 });
