@@ -1,0 +1,97 @@
+// Import rules, checked by `npm run lint`. An import that no rule allows is an error, so a new directory
+// must be added here.
+
+/**
+ * Allows each directory under `root` to import from itself and from the layers before its own. Directories in
+ * the same layer cannot import each other. Files directly in `root` form the top layer.
+ *
+ * @param {string} root
+ * @param {string[][]} layers
+ */
+function layered(root, layers) {
+  const rules = layers.flatMap((layer, index) =>
+    layer.map((name) => allow(`${root}/${name}/`, `${root}/(${[...layers.slice(0, index).flat(), name].join("|")})/`)),
+  );
+  return [...rules, allow(`${root}/[^/]+$`, `${root}/`)];
+}
+
+/** @param {string} from @param {string[]} targets path prefixes, as regular expressions */
+function allow(from, ...targets) {
+  return { from: { path: `^${from}` }, to: { path: targets.map((target) => `^${target}`) } };
+}
+
+/** @param {string[]} names */
+function packages(...names) {
+  return `node_modules/(${names.join("|")})/`;
+}
+
+const CLIENT = "packages/ovsdb-client-ts/src";
+const CLIENT_API = `${CLIENT}/index\\.ts`;
+
+export default {
+  allowedSeverity: "error",
+  allowed: [
+    ...layered(CLIENT, [
+      ["errors"],
+      ["support"],
+      ["transport"],
+      ["jsonrpc"],
+      ["session", "schema"],
+      ["wire"],
+      ["replica"],
+      ["txn"],
+      ["relays", "memory"],
+    ]),
+    // Separate entry points of the package, built on the client.
+    allow(`${CLIENT}/(generate|testing)/`, `${CLIENT}/`),
+
+    ...layered("src/core", [
+      ["util", "net", "schema"],
+      ["model"],
+      ["reconcile"],
+      ["reconcilers", "scheduler", "simulation", "state"],
+      ["controller", "diagnostics", "admin"],
+      ["status", "explain"],
+      ["trace", "events"],
+      ["doctor"],
+      ["topology"],
+    ]),
+    allow("src/core/", CLIENT_API),
+
+    allow("src/platform/", "src/(platform|core/util)/", packages("koffi")),
+    allow("src/daemon/", "src/(daemon|platform|core/util)/"),
+    allow("src/sandbox/", "src/(sandbox|platform|core/util)/", CLIENT_API, `${CLIENT}/testing/index\\.ts`),
+
+    ...layered("src/web", [["dom", "model"], ["draw"], ["components"], ["views"]]),
+    allow("src/web/", "src/core/(topology|net|util)/", packages("cytoscape")),
+
+    { from: { path: "^src/commands/([^/]+)/" }, to: { path: "^src/commands/($1|shared)/" } },
+    allow("src/commands/(ovn-ic/|[^/]+$)", "src/commands/"),
+    allow("src/commands/(nbctl|sbctl)/", "src/commands/ctl/"),
+    allow("src/commands/(daemon|sync)/", "src/commands/web-server/"),
+    allow(
+      "src/commands/",
+      "src/(core|daemon|platform|sandbox)/",
+      "json-schema/",
+      CLIENT_API,
+      packages("ajv", "chalk", "cli-table3", "commander", "@hpcc-js", "prom-client", "smol-toml", "yaml"),
+    ),
+
+    // Node.js modules. The web UI runs in browsers.
+    { from: { pathNot: "^src/web/" }, to: { dependencyTypes: ["core"] } },
+  ],
+  forbidden: [
+    { name: "no-module-cycle", severity: "error", from: {}, to: { circular: true } },
+    { name: "no-directory-cycle", severity: "error", scope: "folder", from: {}, to: { circular: true } },
+    { name: "no-unresolved-import", severity: "error", from: {}, to: { couldNotResolve: true } },
+  ],
+  options: {
+    // TypeScript 7 has no JavaScript API, so SWC parses the sources.
+    parser: "swc",
+    doNotFollow: { path: "node_modules" },
+    enhancedResolveOptions: {
+      exportsFields: ["exports"],
+      conditionNames: ["source", "node", "import", "types", "default"],
+    },
+  },
+};
