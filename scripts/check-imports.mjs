@@ -145,7 +145,7 @@ export const layers = [
       ...ctl("datum", "command", "find", "commands", "main"),
     ],
   })),
-  { path: "src/commands/native", imports: ["node:", "src/commands", "src/daemon", "src/light"] },
+  { path: "src/commands/native", imports: ["node:", "src/commands", "src/daemon"] },
   {
     path: "src/commands",
     imports: [
@@ -165,9 +165,6 @@ export const layers = [
       "json-schema",
     ],
   },
-
-  // What short commands run on in packages; it loads the programs.
-  { path: "src/light", imports: ["node:", "pathe", "src/commands"] },
 
   // The page runs in browsers, so it gets no built-in modules; its rooms from below upward.
   { path: "src/page/dom", imports: ["src/core"] },

@@ -38,10 +38,9 @@ jobs:
       image: debian:bookworm
       options: --privileged
     steps:
-      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates curl gcc git libc6-dev
+      - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
       - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
         with:
           node-version: 20
-      - uses: mamba-org/setup-micromamba@f457c30a868e4760d3a6fcea5f25dc655b8edf39 # v3
       - run: npm run test:native

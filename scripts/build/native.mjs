@@ -1,5 +1,5 @@
-// `npm run build:native`: all programs as one executable with its runtime in it, dist/native/ovn-ic, which
-// needs neither Node.js nor the package koffi; and beside it the two that have to start quickly (light.mjs).
+// `npm run build:native`: builds all programs as one executable, dist/native/ovn-ic, which needs neither
+// Node.js nor koffi. ovn-ic-nbctl and ovn-ic-sbctl are symbolic links to it.
 //
 // ARCH=arm64, or x64, makes it for that kind of machine. Default: for this one.
 //
@@ -9,7 +9,6 @@ import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
-import { buildLight } from "./light.mjs";
 import { buildPage } from "./page.mjs";
 import { BUNDLED, builtIn } from "./programs.mjs";
 
@@ -96,12 +95,5 @@ const file = join(tools, "build.mjs");
 writeFileSync(file, script);
 execFileSync(bun, ["run", file], { cwd: root, stdio: "inherit" });
 
-// The two that scripts call thousands of times have a small runtime of their own, where there is one.
-const why = arch === process.arch ? await buildLight(join(out, "ovn-ic-nbctl")) : `this is no ${arch}`;
-if (why !== null) {
-  console.error(`build:native: ovn-ic-nbctl and ovn-ic-sbctl are links to ovn-ic, and slower: ${why}`);
-  symlinkSync("ovn-ic", join(out, "ovn-ic-nbctl"));
-}
-symlinkSync(why === null ? "ovn-ic-nbctl" : "ovn-ic", join(out, "ovn-ic-sbctl"));
-for (const name of ["ovn-ic", "ovn-ic-nbctl"])
-  console.log(`dist/native/${name} ${Math.ceil(statSync(join(out, name)).size / 2 ** 20)} MiB`);
+for (const name of ["ovn-ic-nbctl", "ovn-ic-sbctl"]) symlinkSync("ovn-ic", join(out, name));
+console.log(`dist/native/ovn-ic ${Math.ceil(statSync(join(out, "ovn-ic")).size / 2 ** 20)} MiB`);

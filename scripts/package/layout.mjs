@@ -5,11 +5,9 @@ import {
   copyFileSync,
   createReadStream,
   linkSync,
-  lstatSync,
   mkdirSync,
   readdirSync,
   readFileSync,
-  readlinkSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -52,12 +50,10 @@ export function layOut(prefix) {
     for (const name of others) symlinkSync(basename(first), place(name));
   };
 
-  for (const name of Object.keys(bin)) {
-    const file = join(root, "dist/native", name);
-    const path = place(`bin/${name}`);
-    if (lstatSync(file).isSymbolicLink()) symlinkSync(readlinkSync(file), path);
-    else linkSync(file, path);
-  }
+  copyForEach(
+    (path) => linkSync(join(root, "dist/native/ovn-ic"), path),
+    (name) => `bin/${name}`,
+  );
   for (const page of man) copy(page, `share/man/man${extname(page).slice(1)}/${basename(page)}`);
   copyForEach(
     (path) => copyFileSync(join(root, "completion/ovn-ic-tools.bash"), path),
@@ -72,7 +68,6 @@ export function layOut(prefix) {
   const licenses = [
     "dist/THIRD-PARTY-LICENSES.txt",
     "scripts/build/licenses/bun.txt",
-    "scripts/build/licenses/quickjs.txt",
     "scripts/build/licenses/lgpl-2.1.txt",
   ];
   const text = licenses.map((path) => readFileSync(join(root, path), "utf8"));

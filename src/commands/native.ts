@@ -52,13 +52,6 @@ function compileLater(): void {
 // As with Node.js, where the loader does it: C's daemon survives it, too.
 process.on("SIGUSR1", () => undefined);
 
-const { OVN_IC_TOOLS_HANDED_OVER: handed } = process.env;
-if (handed !== undefined) {
-  // No child of this process is meant.
-  delete process.env["OVN_IC_TOOLS_HANDED_OVER"];
-  (await import("../light/take-over.ts")).takeOver(handed);
-}
-
 const name = basename(process.argv0);
 const isCtl = name === "ovn-ic-nbctl" || name === "ovn-ic-sbctl";
 const [first = "-", ...others] = process.argv.slice(2);

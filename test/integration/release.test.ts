@@ -1,6 +1,6 @@
 // What is to be published, and how: the release script, and what others' CI runs.
 import { execFile } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -59,11 +59,16 @@ test("a release has one number everywhere, and is refused while something is mis
   expect(await release("0.2.0")).toContain("there is a tag v0.2.0 already");
 });
 
-test("workflows are what the forge takes", async ({ skip }) => {
-  const conda = join(repository, "scripts/conda.sh");
-  const installed = await run(conda, ["actionlint", "1.7.12"]).catch((error: Error) => error);
-  if (installed instanceof Error) return skip(`needs actionlint from conda-forge: ${installed.message}`);
+test("the GitHub workflows pass actionlint", async ({ skip }) => {
+  const prefix = join(repository, ".cache/actionlint");
+  const actionlint = join(prefix, "bin/actionlint");
+  if (!existsSync(actionlint)) {
+    // Debian 12 does not package actionlint.
+    const args = ["create", "--yes", "--prefix", prefix, "--channel", "conda-forge", "actionlint=1.7.12"];
+    const result = await run("micromamba", args).catch((error: Error) => error);
+    if (result instanceof Error) return skip(`cannot install actionlint: ${result.message}`);
+  }
   const directory = join(repository, ".github/workflows");
   const files = readdirSync(directory).map((name) => join(directory, name));
-  await run(join(installed.stdout.trim(), "bin/actionlint"), ["-shellcheck=", "-pyflakes=", ...files]);
+  await run(actionlint, ["-shellcheck=", "-pyflakes=", ...files]);
 });

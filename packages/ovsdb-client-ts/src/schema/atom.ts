@@ -73,10 +73,6 @@ export function normalizeInteger(value: number | bigint): Integer {
 export function compareAtoms(a: Atom, b: Atom): number {
   if (a === b) return 0;
   if (typeof a === "string" && typeof b === "string") return compareStrings(a, b);
-  // One beyond all numbers decides by itself; and not every runtime compares the two kinds right
-  // (findings/quickjs-bigint-order.sh).
-  if (typeof a === "bigint" && typeof b === "number") return a < 0n ? -1 : 1;
-  if (typeof a === "number" && typeof b === "bigint") return b < 0n ? 1 : -1;
   return a < b ? -1 : 1;
 }
 

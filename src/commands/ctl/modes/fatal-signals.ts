@@ -20,9 +20,7 @@ const LONGEST_DELAY = 2 ** 31 - 1;
 /** Ends the process by SIGALRM after some seconds, as alarm(2) does to the C programs; 0: never. */
 export function setAlarm(seconds: number, signals: FatalSignals): NodeJS.Timeout | undefined {
   if (seconds === 0) return undefined;
-  // Milliseconds of the small program, if this one has taken its place (src/light).
-  const left = seconds * 1000 - (Number(process.env.OVN_IC_TOOLS_SPENT) || 0);
-  return setTimeout(() => signals.dieBy("SIGALRM"), Math.min(Math.max(left, 0), LONGEST_DELAY));
+  return setTimeout(() => signals.dieBy("SIGALRM"), Math.min(seconds * 1000, LONGEST_DELAY));
 }
 
 /** Waits for signals that end the process. */

@@ -1,2 +1,0 @@
-/** `node:timers`, as far as it is used. */
-export { soon as setImmediate } from "../loop.ts";
