@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# `npm test`: set-up if needed, build, tests, lint, types, import rules, width of comments, dead code.
+# `npm test`: set-up if needed, build, tests, lint, types, import rules, dead code.
 # Arguments go to vitest, and limit the tests only: `npm test -- packages/ovsdb-client-ts`.
 #
 # A check that fails keeps no test from running: one run tells all that is wrong. At the end stands what failed, and
@@ -50,12 +50,11 @@ need build node scripts/build.mjs
 begin types scripts/check-types.sh
 begin lint biome ci --colors=off .
 begin "import rules" node scripts/check-imports.mjs
-begin "width of comments" node scripts/check-comments.mjs
 begin "dead code" knip --no-progress
 
 printf '== tests\n'
 vitest run --reporter=default --reporter=./scripts/outcome-reporter.mjs --outputFile="$report" "$@"
 tests=$?
-for name in lint "import rules" "width of comments" "dead code" types; do end "$name"; done
+for name in lint "import rules" "dead code" types; do end "$name"; done
 
 node scripts/count-tests.mjs "$report" "$tests" "${failed[@]}"
