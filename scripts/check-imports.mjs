@@ -72,9 +72,10 @@ export const layers = [
   },
   { path: "src/core", imports: ["node:", "ovsdb-client-ts"] },
   { path: "src/sandbox", imports: ["node:", "ovsdb-client-ts", "src/core"] },
+  { path: "src/platform", imports: ["node:", "koffi"] },
   {
     path: "src/daemon",
-    imports: ["node:", "ovsdb-client-ts", "src/core", "src/sandbox", "koffi"],
+    imports: ["node:", "ovsdb-client-ts", "src/core", "src/sandbox", "src/platform"],
   },
   // Rooms of the commands, each known to others by its doors only. One line goes through those of `ctl` from
   // below upward.
@@ -128,6 +129,7 @@ export const layers = [
       "ovsdb-client-ts",
       "src/core",
       "src/daemon",
+      "src/platform",
       "src/commands/cli",
       ...ctl("command", "line", "run"),
     ],
@@ -145,7 +147,7 @@ export const layers = [
       ...ctl("datum", "command", "find", "commands", "main"),
     ],
   })),
-  { path: "src/commands/native", imports: ["node:", "src/commands", "src/daemon"] },
+  { path: "src/commands/native", imports: ["node:", "src/commands", "src/platform"] },
   {
     path: "src/commands",
     imports: [
@@ -154,6 +156,7 @@ export const layers = [
       "src/core",
       "src/sandbox",
       "src/daemon",
+      "src/platform",
       "commander",
       "chalk",
       "cli-table3",

@@ -30,7 +30,7 @@ async function tune(): Promise<void> {
   if (!process.connected && !names.some((name) => name in env)) {
     const variables = Object.entries({ ...env, ...RUNTIME_OPTIONS }).map((entry) => entry.join("="));
     try {
-      const { replaceBy } = await import("../daemon/replace-bun.ts");
+      const { replaceBy } = await import("../platform/replace-bun.ts");
       await replaceBy(execPath, [argv0, ...argv.slice(2)], variables);
     } catch {
       // It is slower as it is, that's all.

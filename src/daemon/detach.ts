@@ -9,7 +9,7 @@
  */
 import { spawn } from "node:child_process";
 import { closeSync, openSync, writeSync } from "node:fs";
-import { itself } from "./itself.ts";
+import { itself } from "../platform/itself.ts";
 
 /** By this the child knows that it is one; the value is the pipe's descriptor. */
 const VARIABLE = "OVN_IC_TOOLS_READINESS";

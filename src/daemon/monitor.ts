@@ -4,9 +4,9 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
-import { closeDebugger } from "./debugger.ts";
+import { closeDebugger } from "../platform/debugger.ts";
+import { itself } from "../platform/itself.ts";
 import type { Readiness } from "./detach.ts";
-import { itself } from "./itself.ts";
 
 /** By this the daemon knows that it is the one being watched. */
 const VARIABLE = "OVN_IC_TOOLS_MONITORED";

@@ -3,7 +3,7 @@
  *
  * The daemon has a lock on the file for as long as it lives, as the C programs do: that is how `ovn-appctl -t
  * NAME` and a second start know that the file is no leftover. Where there is no call for that (see
- * native.ts), the file is not locked, and who holds it is judged by what is known of the process that it
+ * platform/native.ts), the file is not locked, and who holds it is judged by what is known of the process that it
  * names.
  *
  * Invariant: a process that has a lock on a file never opens it again, since closing any descriptor of it
@@ -23,7 +23,7 @@ import {
   writeSync,
 } from "node:fs";
 import { basename } from "node:path";
-import type { Native } from "./system-calls.ts";
+import type { Native } from "../platform/system-calls.ts";
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDWR } = constants;
 

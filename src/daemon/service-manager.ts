@@ -1,7 +1,7 @@
 /** Tells systemd how a service is (sd_notify(3)), and that it is still alive (sd_watchdog_enabled(3)). */
 import { spawn } from "node:child_process";
-import { loadNative } from "./native.ts";
-import type { Native } from "./system-calls.ts";
+import { loadNative } from "../platform/native.ts";
+import type { Native } from "../platform/system-calls.ts";
 
 export class ServiceManager {
   readonly #address: string;

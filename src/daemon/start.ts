@@ -1,7 +1,7 @@
 /** What every daemon does when it starts, with errors in the words of the C programs. */
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { loadNative, NATIVE_ADVICE } from "./native.ts";
+import { loadNative, NATIVE_ADVICE } from "../platform/native.ts";
 import { Pidfile, PidfileHeldError } from "./pidfile.ts";
 import { describeError } from "./unixctl-client.ts";
 import type { UnixctlCommand } from "./unixctl-server.ts";

@@ -3,10 +3,10 @@
  * in the forms in which the C programs send them. What nobody takes is lost: a log must not hold up a daemon.
  */
 import { isIPv6 } from "node:net";
+import { loadNative, NATIVE_ADVICE } from "../platform/native.ts";
 import type { LogLevel } from "./log-levels.ts";
 import type { LogRecord } from "./log-pattern.ts";
 import { formatRecord, priority } from "./log-pattern.ts";
-import { loadNative, NATIVE_ADVICE } from "./native.ts";
 
 /** A way to syslog. */
 export interface SyslogRoute {

@@ -6,7 +6,7 @@
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { itself } from "../../daemon/itself.ts";
+import { itself } from "../../platform/itself.ts";
 import type { Sandbox } from "../../sandbox/index.ts";
 
 /** Numbers are parts of addresses. */

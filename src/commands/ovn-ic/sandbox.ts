@@ -7,8 +7,8 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { closeDebugger } from "../../daemon/debugger.ts";
-import { itself } from "../../daemon/itself.ts";
+import { closeDebugger } from "../../platform/debugger.ts";
+import { itself } from "../../platform/itself.ts";
 import type { ControllerKind, Description, Sandbox, SandboxProcess } from "../../sandbox/index.ts";
 import {
   formatForShell,

@@ -10,6 +10,7 @@ import { describeProblem } from "../../core/planning/index.ts";
 import { rehearse } from "../../core/rehearsal/index.ts";
 import type { ControllerOptions } from "../../core/sync/run/index.ts";
 import { Controller } from "../../core/sync/run/index.ts";
+import { setUpV8 } from "../../platform/v8.ts";
 import { CommandError, keepCompiled } from "../cli/index.ts";
 import { checkRemotes } from "../cli/remotes.ts";
 import { EndSignals } from "./end-signals.ts";
@@ -21,7 +22,6 @@ import type { SyncReport } from "./sync-output.ts";
 import { carryOut, keepPlan } from "./sync-plan.ts";
 import { conclude, drive, RunRecord } from "./sync-run.ts";
 import { watch } from "./sync-watch.ts";
-import { setUpV8 } from "./v8.ts";
 import { checkPlace } from "./write-file.ts";
 
 /** The subcommand `sync` of `ovn-ic`. */

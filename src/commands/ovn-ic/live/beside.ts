@@ -13,7 +13,7 @@ import type { HttpRequest } from "../../../daemon/http-request.ts";
 import type { HttpReply } from "../../../daemon/http-server.ts";
 import { isLoopback, plainText } from "../../../daemon/http-server.ts";
 import { HttpToken } from "../../../daemon/http-token.ts";
-import { itself } from "../../../daemon/itself.ts";
+import { itself } from "../../../platform/itself.ts";
 import type { Place } from "../insight/config.ts";
 import type { ToPage } from "./messages.ts";
 import { isIdle } from "./messages.ts";

@@ -8,9 +8,9 @@
  */
 import { resolve } from "node:path";
 import { runDirectory } from "../../../../core/databases.ts";
-import { closeDebugger } from "../../../../daemon/debugger.ts";
 import type { Log } from "../../../../daemon/log.ts";
 import { createPidfile, exitCommand, listenAt } from "../../../../daemon/start.ts";
+import { closeDebugger } from "../../../../platform/debugger.ts";
 import { internalError } from "../../../cli/index.ts";
 import { describe } from "../../line/index.ts";
 import type { DaemonContext } from "./lines.ts";

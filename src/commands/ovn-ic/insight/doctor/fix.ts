@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { Problem, Remedy } from "../../../../core/insight/doctor/index.ts";
 import { printable } from "../../../../core/printable.ts";
-import { itself } from "../../../../daemon/itself.ts";
+import { itself } from "../../../../platform/itself.ts";
 import { show, TLS_OPTIONS } from "../../../cli/index.ts";
 import { ask } from "../../ask.ts";
 import { pasted } from "../output.ts";
