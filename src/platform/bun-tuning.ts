@@ -1,0 +1,46 @@
+/** JavaScriptCore settings for the executable. */
+
+/**
+ * Settings for long-running processes on few cores: no FTL compiler, later optimization, no concurrent
+ * garbage collection, and slower heap growth. Without them, peak memory is about 30 % higher at 100,000
+ * routes. Bun reads them only from the environment, at startup.
+ */
+const RUNTIME_OPTIONS = {
+  BUN_JSC_useFTLJIT: "0",
+  BUN_JSC_thresholdForOptimizeAfterWarmUp: "16000",
+  BUN_JSC_thresholdForOptimizeAfterLongWarmUp: "16000",
+  BUN_JSC_thresholdForOptimizeSoon: "16000",
+  BUN_JSC_useConcurrentGC: "0",
+  // The first applies to machines with 16 GiB or more, the second to smaller ones.
+  BUN_JSC_heapGrowthMaxIncrease: "0.7",
+  BUN_JSC_smallHeapGrowthFactor: "1.7",
+  // Milliseconds. By default, Bun collects garbage after every second with any activity.
+  BUN_GC_TIMER_INTERVAL: "10000",
+};
+
+/** Re-executes this process with {@link RUNTIME_OPTIONS}, unless any of them is already set. */
+export async function reexecWithRuntimeOptions(): Promise<void> {
+  const { argv, argv0, env, execPath } = process;
+  const names = Object.keys(RUNTIME_OPTIONS);
+  // Re-executing would lose IPC messages that the parent has already sent.
+  if (!process.connected && !names.some((name) => name in env)) {
+    const variables = Object.entries({ ...env, ...RUNTIME_OPTIONS }).map((entry) => entry.join("="));
+    try {
+      const { replaceBy } = await import("./replace-bun.ts");
+      await replaceBy(execPath, [argv0, ...argv.slice(2)], variables);
+    } catch {
+      // The default settings work too.
+    }
+  }
+  // A child process may run a newer executable, whose runtime rejects unknown options.
+  for (const name of names) delete env[name];
+}
+
+/** See https://bun.sh/docs/bundler/executables, "JIT policy". */
+declare const Bun: { readonly unsafe: { setJITPolicy(scale: number): void } };
+
+/** Raises the JIT thresholds for the first 250 ms, because most commands exit before compiling pays off. */
+export function delayJit(): void {
+  Bun.unsafe.setJITPolicy(16);
+  setTimeout(() => Bun.unsafe.setJITPolicy(1), 250).unref();
+}
