@@ -152,7 +152,10 @@ async function gone(clients: ChildProcess): Promise<string> {
 
 function startDaemon(file: string, environment: NodeJS.ProcessEnv): ChildProcess {
   const words = ["--metrics-listen=0", `--log-file=${file}`, "-vconsole:off"];
-  return spawn(process.execPath, [join(DIST, "ovn-ic.cjs"), ...words], { env: environment, stdio: "ignore" });
+  return spawn(process.execPath, [join(DIST, "../bin/ovn-ic"), ...words], {
+    env: environment,
+    stdio: "ignore",
+  });
 }
 
 async function portOf(file: string): Promise<number> {

@@ -4,7 +4,7 @@
 //   node scripts/build.mjs --programs   only the programs
 //
 // - The libraries, by the TypeScript compiler: packages/ovsdb-client-ts/dist and dist/core.
-// - The programs: dist/NAME.cjs and what it loads (build/programs.mjs).
+// - The programs: dist/NAME (build/programs.mjs).
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { join } from "node:path";

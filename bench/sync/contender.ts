@@ -2,7 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { execFileSync, spawn } from "node:child_process";
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { programAt } from "../foreign.ts";
 import { cpuOf } from "./cpu.ts";
@@ -37,7 +37,7 @@ export interface Contender {
  * @param profiles a directory to which each process writes a profile of its CPU time, for people who look for
  *   what to improve
  */
-export function ours(bundle = join(root, "dist/ovn-ic.cjs"), name = OURS, profiles?: string): Contender {
+export function ours(bundle = join(root, "bin/ovn-ic"), name = OURS, profiles?: string): Contender {
   const profiling =
     profiles === undefined
       ? []
@@ -75,9 +75,10 @@ export function natives(): Contender[] {
   return existsSync(path) ? [executable(path)] : [];
 }
 
-/** What is at a path: another build of ours (`dist/ovn-ic.cjs` of some tree), or an executable. */
+/** Returns the contender at `path`: `bin/ovn-ic` of another built checkout, or an executable. */
 export function contenderAt(path: string): Contender {
-  return path.endsWith(".cjs") ? ours(resolve(path), path) : executable(path);
+  const isCheckout = existsSync(join(dirname(path), "package.json"));
+  return isCheckout ? ours(resolve(path), path) : executable(path);
 }
 
 function executable(path: string): Contender {

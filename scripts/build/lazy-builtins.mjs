@@ -1,9 +1,9 @@
-// A plugin of esbuild for built-in modules that take milliseconds to load, and that many runs never use:
-// within the bundles they are loaded when something of them is first used. (A named import is a property
-// access in CommonJS, so a getter can do that.)
+// An esbuild plugin that defers loading slow built-in modules until one of their exports is first used.
+// node:fs is listed because importing it as an ES module also loads its streams and promises API.
 const lazyBuiltins = [
   "node:child_process",
   "node:crypto",
+  "node:fs",
   "node:inspector",
   "node:net",
   "node:os",

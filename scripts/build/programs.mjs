@@ -1,11 +1,7 @@
-// Builds the programs: for each a loader, dist/NAME.cjs, and one file with its modules (see loader.cjs).
-//
-// esbuild bundles what a program needs into chunks: one of what it imports statically, others of what it
-// imports dynamically, when that is reached, and of what several of these have in common.
-import { createHash } from "node:crypto";
+// Bundles each program as ES modules: dist/NAME/main.mjs, plus chunks for its dynamic imports.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
-import { build, transform } from "esbuild";
+import { basename, join, relative } from "node:path";
+import { build } from "esbuild";
 import { rememberBuild } from "./freshness.mjs";
 import { loadBuiltinsLazily } from "./lazy-builtins.mjs";
 import { buildPage } from "./page.mjs";
@@ -19,14 +15,6 @@ const programs = {
   "ovn-ic-sbctl": "src/commands/sbctl/main.ts",
   "ovn-ic": "src/commands/ovn-ic/main.ts",
 };
-
-const COMPACT = { minifyWhitespace: true, minifySyntax: true, legalComments: "none" };
-
-/**
- * With maps beside the code, by which stacks name the sources. These are in the repository, so the maps don't
- * hold them.
- */
-const MAPPED = { sourcemap: "external", sourcesContent: false };
 
 /**
  * What constants in the sources are replaced with (src/commands/built-in.d.ts); vitest.config.ts does so with
@@ -50,8 +38,7 @@ export function builtIn() {
  * Writes a file whole, so that a program that starts meanwhile sees the old or the new one; leaves an equal
  * one alone.
  */
-function replaceFile(name, text) {
-  const path = join(dist, name);
+function replaceFile(path, text) {
   if (existsSync(path) && readFileSync(path, "utf8") === text) return;
   const next = `${path}.${process.pid}`;
   writeFileSync(next, text);
@@ -86,17 +73,7 @@ function licensesOf(inputs) {
     .join("\n----\n\n");
 }
 
-/** What makes a CommonJS module of a chunk. */
-export const AS_COMMON_JS = {
-  format: "cjs",
-  platform: "node",
-  supported: { "dynamic-import": false },
-  ...COMPACT,
-  // There is no `import.meta` in CommonJS: code that needs a path must take it from elsewhere.
-  logOverride: { "empty-import-meta": "error" },
-};
-
-/** What makes chunks of a program's modules. */
+/** The esbuild options shared by the Node.js build and the executable. */
 export const BUNDLED = {
   absWorkingDir: root,
   bundle: true,
@@ -105,83 +82,55 @@ export const BUNDLED = {
   format: "esm",
   splitting: true,
   conditions: ["source"],
-  ...COMPACT,
+  // Identifiers are not minified, so that stack traces show function names.
+  minifyWhitespace: true,
+  minifySyntax: true,
+  legalComments: "none",
   plugins: [loadBuiltinsLazily],
-  // Has a binary for each kind of machine, and need not be there.
+  // An optional dependency with a binary for each architecture.
   external: ["koffi"],
   logLevel: "warning",
 };
 
-function bundle(name, entry, define) {
-  const entryPoints = { [name]: entry };
-  return build({ ...BUNDLED, ...MAPPED, entryPoints, outdir: "dist", metafile: true, write: false, define });
-}
-
-/** A chunk as the body of a function, and its map. */
-async function moduleOf(chunk, texts) {
-  // With the bundle's own map at its end, esbuild makes one that leads all the way back.
-  const inline = Buffer.from(texts.get(`${chunk}.map`)).toString("base64");
-  const { code, map } = await transform(
-    `${texts.get(chunk)}//# sourceMappingURL=data:application/json;base64,${inline}`,
-    { ...MAPPED, ...AS_COMMON_JS, target: "node20" },
-  );
-  const { version, sources, mappings, names } = JSON.parse(map);
-  const fromRoot = sources.map((source) => source.replace(/^(\.\.\/)+/, ""));
-  return { id: `./${basename(chunk)}`, code, map: { version, sources: fromRoot, mappings, names } };
-}
-
-/**
- * The file with all chunks, each a function in the form of a CommonJS module, and where in there the loader
- * finds them. Its map is one of sections, a chunk each.
- */
-function fileOf(program, chunks) {
-  const BEGIN = "(function(require,module,exports){";
-  let text = "";
-  let line = 0;
-  const modules = {};
-  const sections = [];
-  for (const { id, code, map } of chunks) {
-    const body = `${BEGIN}${code}})`;
-    modules[id] = [text.length, body.length, line];
-    sections.push({ offset: { line, column: BEGIN.length }, map });
-    text += `${body}\n`;
-    line += body.split("\n").length;
-  }
-  const hash = createHash("sha256").update(text).digest("hex").slice(0, 12);
-  return { name: `${program}-${hash}.js`, modules, text, map: JSON.stringify({ version: 3, sections }) };
-}
-
+/** Builds one program into dist/NAME and removes the stale chunks of earlier builds. */
 async function buildProgram(name, entry, define) {
-  const { outputFiles, metafile } = await bundle(name, entry, define);
-  const texts = new Map(outputFiles.map(({ path, text }) => [`dist/${basename(path)}`, text]));
-  const program = `dist/${name}.js`;
-  const others = Object.keys(metafile.outputs).filter((path) => path.endsWith(".js") && path !== program);
-  const file = fileOf(name, await Promise.all([program, ...others].map((path) => moduleOf(path, texts))));
-  const loader = readFileSync(join(import.meta.dirname, "loader.cjs"), "utf8");
-  const PROGRAM = JSON.stringify({ name: file.name, modules: file.modules });
-  const { code } = await transform(loader, { define: { PROGRAM }, ...COMPACT });
-  replaceFile(`${file.name}.map`, file.map);
-  replaceFile(file.name, file.text);
-  replaceFile(`${name}.cjs`, code);
-  return { name, file, inputs: Object.keys(metafile.inputs) };
+  const outdir = join(dist, name);
+  const { outputFiles, metafile } = await build({
+    ...BUNDLED,
+    entryPoints: { main: entry },
+    outdir,
+    outExtension: { ".js": ".mjs" },
+    // Bundled CommonJS packages call `require`, but only for built-in modules.
+    banner: { js: "const require = process.getBuiltinModule;" },
+    sourcemap: "linked",
+    sourcesContent: false,
+    metafile: true,
+    write: false,
+    define,
+  });
+  mkdirSync(outdir, { recursive: true });
+  for (const { path, text } of outputFiles) replaceFile(path, text);
+  const outputs = outputFiles.map(({ path }) => relative(dist, path));
+  for (const file of readdirSync(outdir)) {
+    const isStale = /\.(mjs|map)$/.test(file) && !outputs.includes(join(name, file));
+    if (isStale) rmSync(join(outdir, file), { force: true });
+  }
+  const code = outputFiles.filter(({ path }) => path.endsWith(".mjs"));
+  const bytes = code.reduce((sum, { contents }) => sum + contents.length, 0);
+  return { name, bytes, outputs, inputs: Object.keys(metafile.inputs) };
 }
 
-/** @returns what was built: for each program its name and the number of bytes. */
+/** Builds all programs. @returns the name and the size in bytes of each program */
 export async function buildPrograms() {
   const since = Date.now();
-  mkdirSync(dist, { recursive: true });
   const page = await buildPage(builtIn());
   const define = { ...builtIn(), __OVN_IC_PAGE__: JSON.stringify(JSON.stringify(page.parts)) };
   const built = await Promise.all(
     Object.entries(programs).map(([name, entry]) => buildProgram(name, entry, define)),
   );
   const inputs = [...page.inputs, ...built.flatMap((program) => program.inputs)];
-  replaceFile("THIRD-PARTY-LICENSES.txt", licensesOf(inputs));
-  const names = built.map(({ file }) => file.name);
-  for (const file of readdirSync(dist)) {
-    const isOld = /-[0-9a-f]{12}\.js/.test(file) && !names.some((name) => file.startsWith(name));
-    if (isOld) rmSync(join(dist, file), { force: true });
-  }
-  rememberBuild(since, inputs, [...names, ...built.map(({ name }) => `${name}.cjs`)]);
-  return built.map(({ name, file }) => ({ name, bytes: file.text.length }));
+  const outputs = built.flatMap((program) => program.outputs);
+  replaceFile(join(dist, "THIRD-PARTY-LICENSES.txt"), licensesOf(inputs));
+  rememberBuild(since, inputs, outputs);
+  return built.map(({ name, bytes }) => ({ name, bytes }));
 }

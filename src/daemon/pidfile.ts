@@ -165,7 +165,7 @@ function holderOf(descriptor: number, onlyOurs: boolean): number | null {
   if (pid === null || pid === process.pid || !isAlive(pid)) return null;
   const words = commandLine(pid);
   if (words === null) return onlyOurs ? null : pid;
-  const fits = !onlyOurs || words.some((word) => OURS.has(basename(word, ".cjs")));
+  const fits = !onlyOurs || words.some((word) => OURS.has(basename(word)));
   return fits && words.some(isPidfileOption) ? pid : null;
 }
 

@@ -2,9 +2,8 @@
  * SIGUSR1 has Node.js open a port for debuggers, by which whoever reaches 127.0.0.1 can have the process do
  * anything.
  *
- * The loader of each program (scripts/build/loader.cjs) ignores the signal, before anything else. It can't do
- * that before Node.js itself has started, which takes some 30 ms: what a signal has opened until then is
- * closed by what runs for long.
+ * Each entry point in bin/ ignores the signal from its first line. A signal that arrives while Node.js itself
+ * is starting (about 30 ms) still opens the port, so long-running programs close it.
  */
 import { close, url } from "node:inspector";
 

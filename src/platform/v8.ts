@@ -30,13 +30,6 @@ export function setUpV8(): void {
   isSetUp = true;
   setFlagsFromString(`--heap-growing-percent=${GROWTH}`);
   if (knowsBudget) setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET}`);
-  // What was compiled is kept with the flags of that moment, and taken up only with those of a start: they
-  // are set back before anybody else hears of the end.
-  process.prependOnceListener("exit", () => {
-    setFlagsFromString("--heap-growing-percent=0");
-    if (knowsBudget) setFlagsFromString("--interrupt-budget=67584");
-    letYoungGenerationGrow(true);
-  });
 }
 
 let mayGrow = true;

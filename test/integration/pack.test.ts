@@ -89,10 +89,8 @@ describe("ovn-ic-tools", () => {
         expect(page).toContain(`.Dt ${program.toUpperCase()} 8`);
       }
       expect(files).toContain("dist/THIRD-PARTY-LICENSES.txt");
-      // Each program is one file beside its loader; stacks name the sources by its map.
-      const code = files.filter((path) => /^dist\/[^/]*\.js$/.test(path));
-      const names = code.map((path) => path.replace(/^dist\/|-[0-9a-f]+\.js$/g, ""));
-      expect(names.sort()).toEqual(Object.keys(manifest.bin).sort());
+      const code = files.filter((path) => /^dist\/.*\.mjs$/.test(path));
+      for (const program of Object.keys(manifest.bin)) expect(code).toContain(`dist/${program}/main.mjs`);
       expect(files).toEqual(expect.arrayContaining(code.map((path) => `${path}.map`)));
       expect(files).toContain("LICENSE");
       const readme = readFileSync(join(repository, "README.md"), "utf8");

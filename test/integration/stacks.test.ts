@@ -1,8 +1,8 @@
-// The stack of an error that ends a built program names the sources. Others stay as they are: that costs.
+// Stack traces of the built programs show source locations when Node.js runs with --enable-source-maps.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { environment, makeDirectory, ROOT, runProgram } from "../harness/programs/ic-daemon.ts";
@@ -12,7 +12,7 @@ import { until } from "../harness/wait.ts";
 function spoil(directory: string, code: string): NodeJS.ProcessEnv {
   const file = join(directory, "spoil.cjs");
   writeFileSync(file, `const fs = require("node:fs");\n${code}\n`);
-  return { NODE_OPTIONS: `--require=${file}` };
+  return { NODE_OPTIONS: `--enable-source-maps --require=${file}` };
 }
 
 /**
@@ -20,8 +20,8 @@ function spoil(directory: string, code: string): NodeJS.ProcessEnv {
  * that the stack names.
  */
 function culprit(stack: string): { name: string; line: string } {
-  const [, name = "", path = "", line = ""] = / at (\S+) \((src\/[^:)]+\.ts):(\d+):\d+\)/.exec(stack) ?? [];
-  const lines = readFileSync(join(ROOT, path), "utf8").split("\n");
+  const [, name = "", path = "", line = ""] = / at (\S+) \((\/[^:)]+\.ts):(\d+):\d+\)/.exec(stack) ?? [];
+  const lines = readFileSync(path, "utf8").split("\n");
   return { name, line: lines[Number(line) - 1] ?? "" };
 }
 
@@ -48,15 +48,12 @@ test.each([
   { program: "ovn-ic", word: "--help", also: "src/commands/ovn-ic/daemon/main.ts" },
 ])("the stack of $program names the sources", async ({ program, word, also }) => {
   const env = { ...process.env, ...spoil(makeDirectory(), END) };
-  const { stderr, status } = await runProgram(
-    [process.execPath, join(ROOT, `dist/${program}.cjs`), word],
-    env,
-  );
+  const { stderr, status } = await runProgram([process.execPath, join(ROOT, "bin", program), word], env);
   expect(status).toBe(3);
   expect(stderr).toMatch(/^Error: on purpose\n/m);
   expect(culprit(stderr)).toEqual({ name: "write", line: expect.stringContaining("writeSync(descriptor") });
-  expect(stderr).toContain(`(${also}:`);
-  expect(stderr).not.toMatch(/-[0-9a-f]{12}\.js/);
+  expect(stderr).toContain(`(${join(ROOT, also)}:`);
+  expect(stderr).not.toMatch(/\.mjs:/);
 });
 
 test("the stack in the daemon's last words names the sources", async () => {
@@ -82,30 +79,4 @@ test("the stack in the daemon's last words names the sources", async () => {
   const log = readFileSync(join(directory, "ovn-ic.log"), "utf8");
   expect(log).toContain("mistake in this program: Error: on purpose");
   expect(culprit(log)).toEqual({ name: "isOpen", line: expect.stringContaining("statSync(path") });
-});
-
-test("in a stack a bundle without its source map is named itself", async () => {
-  const directory = makeDirectory();
-  const dist = join(directory, "dist");
-  mkdirSync(dist);
-  const files = readdirSync(join(ROOT, "dist")).filter((name) => /^ovn-ic-nbctl.*\.c?js$/.test(name));
-  for (const name of files) copyFileSync(join(ROOT, "dist", name), join(dist, name));
-  const env = { ...process.env, ...spoil(directory, END) };
-  const { stderr } = await runProgram([process.execPath, join(dist, "ovn-ic-nbctl.cjs"), "--version"], env);
-  expect(stderr).toMatch(/^Error: on purpose\n/);
-  expect(stderr).toMatch(/\n {4}at write \(.*ovn-ic-nbctl-[0-9a-f]+\.js:\d+:\d+\)\n/);
-});
-
-test("a stack that is only looked at reads no source map, which takes 15 MB", async () => {
-  const look = `
-    fs.writeSync = () => {
-      process._rawDebug(new Error("on purpose").stack);
-      process.exit(3);
-    };
-  `;
-  const { stderr } = await runProgram([process.execPath, join(ROOT, "dist/ovn-ic.cjs"), "--help"], {
-    ...process.env,
-    ...spoil(makeDirectory(), look),
-  });
-  expect(stderr).toMatch(/\n {4}at write \(.*ovn-ic-[0-9a-f]+\.js:\d+:\d+\)\n/);
 });

@@ -5,7 +5,6 @@
 export { CONNECTIONS } from "./connections-help.ts";
 export { CommandError, castNet, internalError } from "./errors.ts";
 export { type OptionSpec, readOptions } from "./getopt.ts";
-export { keepCompiled } from "./keep-compiled.ts";
 export { checkSyslogMethod, defaultLogFile, setLevels } from "./logging.ts";
 export { show } from "./show.ts";
 export { absoluteTls, setTls, TLS_OPTIONS, type TlsOptionName, warnOfTls } from "./tls.ts";

@@ -21,7 +21,6 @@ import {
   startSandbox,
   stopSandbox,
 } from "../../sandbox/index.ts";
-import { keepCompiled } from "../cli/index.ts";
 import { EndSignals, signalNumber } from "./end-signals.ts";
 import { addExample, MOST_ZONES } from "./sandbox-example.ts";
 
@@ -118,7 +117,6 @@ function controllersOf(
 }
 
 async function run(command: readonly string[], options: Options): Promise<void> {
-  keepCompiled();
   if (options.stop !== undefined) return stop(options.stop);
   if (options.env !== undefined) return print(readRunning(options.env), options);
   if (options.keep && command.length > 0) {

@@ -11,7 +11,7 @@ import { rehearse } from "../../core/rehearsal/index.ts";
 import type { ControllerOptions } from "../../core/sync/run/index.ts";
 import { Controller } from "../../core/sync/run/index.ts";
 import { setUpV8 } from "../../platform/v8.ts";
-import { CommandError, keepCompiled } from "../cli/index.ts";
+import { CommandError } from "../cli/index.ts";
 import { checkRemotes } from "../cli/remotes.ts";
 import { EndSignals } from "./end-signals.ts";
 import { notTakingPart, refused } from "./sync-endings.ts";
@@ -31,7 +31,6 @@ export function syncCommand(): Command {
 
 async function run(options: Options): Promise<void> {
   setUpV8();
-  keepCompiled();
   const signals = new EndSignals();
   // A reader that has seen enough (`| head -1`) is no reason to stop half-way.
   process.stdout.on("error", () => {});

@@ -2,6 +2,7 @@
  * Our programs as tests start them: as scripts that Node runs, or with OVSDB_TEST_NATIVE=1 as the executable
  * of `npm run build:native`.
  */
+import { cpSync } from "node:fs";
 import { join } from "node:path";
 
 export type OurProgram = "ovn-ic" | "ovn-ic-nbctl" | "ovn-ic-sbctl";
@@ -32,4 +33,11 @@ export function oursInShell(program: OurProgram): string {
   return ours(program)
     .map((word) => `'${word}'`)
     .join(" ");
+}
+
+/** Installs the Node.js build of a program in `directory`, without koffi. Returns the command that starts it. */
+export function installProgram(program: OurProgram, directory: string): [file: string, script: string] {
+  for (const path of ["bin", `dist/${program}`])
+    cpSync(join(ROOT, path), join(directory, path), { recursive: true });
+  return [process.execPath, join(directory, "bin", program)];
 }

@@ -26,7 +26,7 @@ function loadedModules(...words: string[]): string {
       const loaded = process.moduleLoadList.filter((name) => !known.has(name));
       require("node:fs").writeSync(2, "\\nLOADED " + loaded.join(" "));
     });
-    require(${JSON.stringify(join(ROOT, "dist/ovn-ic-nbctl.cjs"))});`;
+    require(${JSON.stringify(join(ROOT, "bin/ovn-ic-nbctl"))});`;
   const { stderr } = spawnSync(process.execPath, ["-e", script], { encoding: "utf8" });
   expect(stderr).toContain("\nLOADED ");
   return stderr.slice(stderr.indexOf("LOADED"));

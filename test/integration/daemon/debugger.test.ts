@@ -98,7 +98,7 @@ async function start(form: Form, first: string): Promise<Running> {
   const zone = sandbox.azs.get("az1");
   const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb, TMPDIR: directory };
   const env = environment(directory, databases);
-  const words = ["--inspect-port=0", "--require", hook, join(ROOT, `dist/${form.program}.cjs`), ...form.args];
+  const words = ["--inspect-port=0", "--require", hook, join(ROOT, "bin", form.program), ...form.args];
   const child = spawn(process.execPath, words, { env, stdio: ["ignore", "pipe", "pipe"] });
   const output = { stdout: "", stderr: "" };
   for (const name of ["stdout", "stderr"] as const)

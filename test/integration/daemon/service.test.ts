@@ -2,7 +2,7 @@
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
-import { cpSync, existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { validate } from "dockerfile-utils";
 import { expect, onTestFinished, test } from "vitest";
@@ -10,6 +10,7 @@ import { parse, parseAllDocuments } from "yaml";
 import { DAEMON_OPTIONS } from "../../../src/commands/ovn-ic/daemon/options.ts";
 import { receiveDatagrams } from "../../harness/programs/datagrams.ts";
 import { environment, makeDirectory, OURS, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { installProgram } from "../../harness/programs/ours.ts";
 import { until } from "../../harness/wait.ts";
 
 const contrib = join(ROOT, "contrib");
@@ -49,9 +50,8 @@ test("the daemon tells systemd when it is ready, that it is alive, and when it e
 
 test("without koffi the daemon has systemd-notify tell", async () => {
   const directory = makeDirectory();
-  cpSync(join(ROOT, "dist"), join(directory, "dist"), { recursive: true });
   const { socket, messages } = await listen(directory);
-  start([process.execPath, join(directory, "dist/ovn-ic.cjs")], directory, { NOTIFY_SOCKET: socket });
+  start(installProgram("ovn-ic", directory), directory, { NOTIFY_SOCKET: socket });
   await until(() => messages().some((one) => one.includes("READY=1 STATUS=standby")), "it is ready");
 });
 

@@ -2,7 +2,7 @@
 // are needed for that.
 
 import { spawn } from "node:child_process";
-import { existsSync, readFileSync, readlinkSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, readFileSync, readlinkSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import {
@@ -12,6 +12,7 @@ import {
   OURS,
   runProgram,
 } from "../../harness/programs/ic-daemon.ts";
+import { installProgram } from "../../harness/programs/ours.ts";
 import { ended, isAlive } from "../../harness/programs/process.ts";
 import { until } from "../../harness/wait.ts";
 
@@ -156,6 +157,16 @@ test("--user: files belong to that user, and the process has no more rights than
   for (const name of ["ovn-ic.log", `ovn-ic.${daemon.pid}.ctl`]) {
     expect(statSync(join(directory, name))).toMatchObject({ uid, gid });
   }
+});
+
+test("--user with --metrics-listen starts from an install directory that the user cannot read", async () => {
+  const [installed, directory] = [makeDirectory(), makeDirectory()];
+  chmodSync(installed, 0o700);
+  chmodSync(directory, 0o777);
+  const args = ["-vconsole:off", "--user=nobody", "--metrics-listen=127.0.0.1:0"];
+  const daemon = await Background.start(installProgram("ovn-ic", installed), { args, directory });
+  expect(daemon.started).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(daemon.log).toContainEqual(expect.stringContaining("metrics at http://127.0.0.1:"));
 });
 
 test("--monitor starts the daemon again when it dies of a mistake, with the same pidfile, and ends with it", async () => {

@@ -1,14 +1,11 @@
 // Where the optional package is not installed: what is published, copied elsewhere.
 
-import { cpSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
-import { Background, makeDirectory, ROOT, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { Background, makeDirectory, runProgram } from "../../harness/programs/ic-daemon.ts";
+import { installProgram } from "../../harness/programs/ours.ts";
 
 test("without koffi the daemon runs, says what is missing, and its pidfile still keeps others of its kind from starting", async () => {
-  const place = makeDirectory();
-  cpSync(join(ROOT, "dist"), join(place, "dist"), { recursive: true });
-  const ours = [process.execPath, join(place, "dist/ovn-ic.cjs")];
+  const ours = installProgram("ovn-ic", makeDirectory());
   const daemon = await Background.start(ours, { args: ["-vconsole:off"] });
   // On a slow machine it warns of the databases, too, which are not there.
   expect(daemon.log.filter((line) => line.startsWith("daemon_unix|WARN|"))).toEqual([

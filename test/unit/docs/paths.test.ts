@@ -9,7 +9,7 @@ const ROOT = join(import.meta.dirname, "../../..");
 const PAGES = [
   "CONTRIBUTING.md",
   "docs/architecture.md",
-  "docs/loader.md",
+  "docs/build.md",
   "src/core/README.md",
   "test/harness/README.md",
 ];

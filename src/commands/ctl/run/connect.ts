@@ -11,7 +11,7 @@ import {
 } from "ovsdb-client-ts";
 import { printable } from "../../../core/printable.ts";
 import type { Log } from "../../../daemon/log.ts";
-import { CommandError, keepCompiled } from "../../cli/index.ts";
+import { CommandError } from "../../cli/index.ts";
 import type { Line } from "./line.ts";
 import { collectNeeds } from "./needs.ts";
 
@@ -23,7 +23,6 @@ export async function connect(line: Line): Promise<OvsdbClient> {
   const { program } = line;
   try {
     const client = await OvsdbClient.connect({ ...connectionOptions(line), retry: false });
-    keepCompiled();
     return client;
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;

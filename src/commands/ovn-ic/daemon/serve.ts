@@ -17,7 +17,7 @@ import { becomeUser } from "../../../daemon/user.ts";
 import { vlogCommands } from "../../../daemon/vlog-commands.ts";
 import { closeDebugger } from "../../../platform/debugger.ts";
 import { letYoungGenerationGrow, setUpV8 } from "../../../platform/v8.ts";
-import { keepCompiled, warnOfTls } from "../../cli/index.ts";
+import { warnOfTls } from "../../cli/index.ts";
 import { checkRemotes } from "../../cli/remotes.ts";
 import { Findings } from "../findings.ts";
 import type { PageBeside } from "../live/beside.ts";
@@ -49,6 +49,8 @@ export async function serve(
   closeDebugger();
   // A token may be for root's eyes only.
   const page = await pageOf(settings, () => context.controller.status.zone);
+  // The install directory may be unreadable after --user takes effect.
+  if (settings.metricsListen !== null) await importMetrics();
   if (settings.user !== null) becomeUser(settings.user, log);
   refuseUnusable(settings);
   const directory = runDirectory(environment);
@@ -134,7 +136,6 @@ function makeContext(
   ending: () => boolean,
 ): Context {
   setUpV8();
-  keepCompiled();
   const dropped = new Dropped();
   const explained = settings.metricsListen !== null;
   const findings = new Findings(({ text }) => log.info("ovn_ic", printable(text)));
@@ -186,14 +187,17 @@ async function pageOf(settings: DaemonSettings, zone: () => string): Promise<Pag
   return new PageBeside({ ...settings, where, tokenFile, zone });
 }
 
+function importMetrics() {
+  return Promise.all([import("../../../daemon/http-server.ts"), import("./metrics.ts")]);
+}
+
 async function serveMetrics(
   where: string,
   { metricsHosts }: DaemonSettings,
   context: Context,
   page: PageBeside | null,
 ): Promise<HttpServer> {
-  const { listenHttp } = await import("../../../daemon/http-server.ts");
-  const { metricsPaths } = await import("./metrics.ts");
+  const [{ listenHttp }, { metricsPaths }] = await importMetrics();
   const server = await listenHttp(where, metricsPaths(context), {
     names: metricsHosts,
     namesOption: "--metrics-host",

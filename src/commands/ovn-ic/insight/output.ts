@@ -7,7 +7,7 @@ import type { Severity } from "../../../core/insight/index.ts";
 import { SEVERITIES } from "../../../core/insight/index.ts";
 import { printable } from "../../../core/printable.ts";
 import { write } from "../../../daemon/write.ts";
-import { CommandError, keepCompiled, show } from "../../cli/index.ts";
+import { CommandError, show } from "../../cli/index.ts";
 import { jsonText } from "../json-text.ts";
 
 export { pasted } from "../../../core/printable.ts";
@@ -46,7 +46,6 @@ export async function run(name: string, work: () => Promise<number>): Promise<vo
   process.stdout.on("error", () => {});
   try {
     process.exitCode = await work();
-    keepCompiled();
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     show(2, `ovn-ic ${name}: ${error.message}\n`);
