@@ -1,13 +1,16 @@
 // How the programs behave as processes: start, output, end; and on servers of another age.
 
 import { spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "../../../packages/ovsdb-client-ts/test/fixtures/index.ts";
 import { icNb } from "../../../src/core/schema/ic-nb.ts";
-import { runProgram } from "../../harness/programs/ic-daemon.ts";
+import { makeDirectory, runProgram } from "../../harness/programs/ic-daemon.ts";
 import { ours, oursInShell, ROOT } from "../../harness/programs/ours.ts";
 import { nbctl, start } from "./programs.ts";
 
@@ -74,6 +77,26 @@ test("a file may be one that a shell makes of a command's output", () => {
   const line = `${oursInShell("ovn-ic")} status --watch --config <(echo "no-such-key = 1")`;
   const { stderr } = spawnSync("bash", ["-c", line], { encoding: "utf8" });
   expect(stderr).toMatch(/^ovn-ic status: \/dev\/fd\/\d+: "no-such-key" is nothing that is known there/);
+});
+
+// A socket that reused descriptor 1 or 2 would send the program's output to the server.
+test.each([">&-", "2>&-", "<&- >&- 2>&-"])("with %s, no output or log line reaches the server", async (redirection) => {
+  const { remote } = await startServer();
+  await nbctl(remote, "ts-add", "ts1");
+  const received: Buffer[] = [];
+  const relay = createServer((client) => {
+    client.on("data", (chunk) => received.push(chunk));
+    pipeline(client, connect(remote.replace("unix:", "")), client, () => undefined);
+  });
+  const socket = join(makeDirectory(), "relay.sock");
+  await once(relay.listen(socket), "listening");
+  const command = `${oursInShell("ovn-ic-nbctl")} --db=unix:${socket} -vconsole:dbg ts-list ${redirection}`;
+  const { status } = await runProgram(["sh", "-c", command]);
+  await once(relay.close(), "close");
+  expect(status).toBe(0);
+  const text = Buffer.concat(received).toString();
+  expect(text).toContain("Transit_Switch");
+  expect(text).not.toMatch(/\(ts1\)|\|DBG\|/);
 });
 
 test("-t ends the process by SIGALRM, after a line in the log", async () => {
