@@ -8,7 +8,7 @@ export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
 # Costs every start of Node 38 ms, and would be charged to us only.
 unset NODE_EXTRA_CA_CERTS
 
-scripts/setup.sh
+scripts/setup.sh --check
 node scripts/build.mjs --programs >&2
 names=() options=()
 # A word that names a benchmark is one; all others are options and their values.

@@ -2,16 +2,12 @@
 # `npm run check:package`: both packages as others get them. What npm would publish is looked through by publint and by
 # "Are the types wrong?", and the examples of the client's README are run by Bun and Deno.
 #
-# These programs are large, and installed in tools/package when they are first needed.
+# These tools are large, so `npm run setup -- --tools` installs them separately, in tools/package.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-scripts/setup.sh
-installed=tools/package/node_modules/.package-lock.json
-if [[ ! -e $installed || tools/package/package-lock.json -nt $installed ]]; then
-  npm ci --prefix tools/package --no-audit --no-fund --loglevel=error >&2
-  touch "$installed"
-fi
+scripts/setup.sh --check
+scripts/setup.sh --check --tools
 programs=$PWD/tools/package/node_modules/.bin
 directory=$(mktemp -d)
 trap 'rm -rf "$directory"' EXIT

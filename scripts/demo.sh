@@ -24,7 +24,7 @@ for argument in "$@"; do
   esac
 done
 
-scripts/setup.sh # before our programs are on the PATH, where it looks for the C programs of the same names
+scripts/setup.sh --demo
 export PATH="$PWD/bin:$PATH:/usr/sbin:/sbin"
 node scripts/build.mjs --programs >&2
 

@@ -19,7 +19,7 @@ for manifest in package.json packages/ovsdb-client-ts/package.json; do
     refuse "$manifest has no repository: npm's page and provenance need to know where the sources are"
 done
 
-[[ -d node_modules ]] || scripts/setup.sh --npm
+scripts/setup.sh --check --npm
 npm version "$version" --workspaces --include-workspace-root --no-workspaces-update \
   --no-git-tag-version --allow-same-version >/dev/null
 npm pkg set "peerDependencies.ovsdb-client-ts=$version"

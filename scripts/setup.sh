@@ -1,18 +1,23 @@
 #!/usr/bin/env bash
-# Installs what the build, the tests and the demo need and what is missing; says nothing when all is there.
+# Installs missing dependencies, and prints nothing if there are none. Debian packages need root.
 #
-#   scripts/setup.sh             Node packages, and Open vSwitch, OVN and openssl (Debian packages; needs root)
-#   scripts/setup.sh --npm       Node packages only: enough to build, lint and check types
-#   scripts/setup.sh --package   also what it takes to make Debian packages, and to try them
+#   scripts/setup.sh             Node.js packages and the Debian packages for the tests
+#   scripts/setup.sh --npm       only Node.js packages: enough to build, lint and check types
+#   scripts/setup.sh --demo      Node.js packages and the OVN packages for the demo
+#   scripts/setup.sh --native    Node.js packages and Bun, to build the executable (for ARCH=arm64 or x64, if set)
+#   scripts/setup.sh --tools     Node.js packages and the tools for `npm run docs` and `npm run check:package`
+#   scripts/setup.sh --package   everything needed to build and test the Debian package
 #
-# The service units that come with the Debian packages are neither used nor needed: the tests and the demo start
-# servers of their own in temporary directories. So nothing is started while the packages are installed.
+# With --check as the first argument, it installs nothing and fails with a hint if a dependency is missing.
+#
+# The tests and the demo start their own servers in temporary directories, so no services are started.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# Debian package, and what it brings: a program, or a schema by its file name.
-needs=(
-  openvswitch-switch:ovs-vsctl
+bun_version=1.4.4
+
+# Each entry is a Debian package and a program or schema file that it provides.
+demo_needs=(
   openvswitch-common:ovsdb-server
   openvswitch-common:ovsdb-client
   openvswitch-common:ovsdb-tool
@@ -20,14 +25,18 @@ needs=(
   ovn-common:ovn-nbctl
   ovn-common:ovn-sbctl
   ovn-common:ovn-trace
-  ovn-common:ovn-ic-nbctl
-  ovn-common:ovn-ic-sbctl
   ovn-central:ovn-northd
   ovn-central:ovn-nb.ovsschema
   ovn-central:ovn-sb.ovsschema
-  ovn-ic:ovn-ic
   ovn-ic-db:ovn-ic-nb.ovsschema
   ovn-ic-db:ovn-ic-sb.ovsschema
+)
+test_needs=(
+  "${demo_needs[@]}"
+  openvswitch-switch:ovs-vsctl
+  ovn-common:ovn-ic-nbctl
+  ovn-common:ovn-ic-sbctl
+  ovn-ic:ovn-ic
   ovn-host:ovn-controller
   iproute2:ip
   iputils-ping:ping
@@ -41,12 +50,18 @@ needs=(
   prometheus:promtool
   systemd:systemd-analyze
 )
-if [[ ${1-} == --package ]]; then
-  needs+=(debhelper:dh lintian:lintian debootstrap:debootstrap systemd-container:systemd-nspawn)
-fi
+package_needs=("${test_needs[@]}" debhelper:dh lintian:lintian debootstrap:debootstrap systemd-container:systemd-nspawn)
 schema_dirs=(${OVN_PKGDATADIR:+"$OVN_PKGDATADIR"} /usr/share/ovn /usr/local/share/ovn)
 
 say() { printf 'setup: %s\n' "$*" >&2; }
+
+# Called before each installation. With --check, reports the missing dependency and exits.
+fail_if_checking() {
+  $check || return 0
+  say "not installed: $*"
+  printf 'hint: run "npm run setup%s"\n' "${mode:+ -- $mode}" >&2
+  exit 1
+}
 
 present() {
   local thing=$1 dir
@@ -87,13 +102,14 @@ apt_install() {
 }
 
 install_debian_packages() {
+  needs=("$@")
   find_missing
   [[ ${#missing_packages[@]} -eq 0 ]] && return
+  fail_if_checking "${missing_things[*]}"
   local command="apt-get install --no-install-recommends ${missing_packages[*]}"
   if ! type -P apt-get >/dev/null; then
     say "missing: ${missing_things[*]}"
-    say "This is not Debian, so please install Open vSwitch, OVN (with ovn-ic and its database schemas) and openssl"
-    say "by your system's own means. In Debian the packages are: ${missing_packages[*]}"
+    say "apt-get not found: install the equivalents of these Debian packages: ${missing_packages[*]}"
     say "Schemas are looked for in ${schema_dirs[*]}; OVN_PKGDATADIR names another directory."
     exit 1
   fi
@@ -133,26 +149,63 @@ require_node() {
   fi
 }
 
-# npm writes node_modules/.package-lock.json last, so its age is that of a complete installation.
+# Installs the locked packages of a directory. npm writes node_modules/.package-lock.json last, so that file marks a
+# complete installation. --check ignores its age, because switching branches also touches the lock file.
 install_node_packages() {
-  local done=node_modules/.package-lock.json
-  [[ -e $done && ! package-lock.json -nt $done ]] && return
-  say "installing Node packages (npm ci)"
-  npm ci --no-audit --no-fund --loglevel=error >&2
-  touch "$done"
+  local marker=$1/node_modules/.package-lock.json
+  if [[ -e $marker ]] && { $check || [[ ! $1/package-lock.json -nt $marker ]]; }; then return; fi
+  fail_if_checking "Node.js packages in $1/node_modules"
+  say "installing Node.js packages in $1/node_modules (npm ci)"
+  (cd "$1" && npm ci --no-audit --no-fund --loglevel=error >&2)
+  touch "$marker"
+}
+
+# install_bun_package DIRECTORY PACKAGE [NPM-OPTION...]. Bun is not a devDependency because it is as large as all
+# other packages together.
+install_bun_package() {
+  local prefix=node_modules/.native/$1
+  grep -qsF "\"$bun_version\"" "$prefix/node_modules/$2/package.json" && return
+  fail_if_checking "$2 $bun_version"
+  say "installing $2 $bun_version"
+  mkdir -p "$prefix"
+  echo '{}' >"$prefix/package.json"
+  (cd "$prefix" && npm install --no-audit --no-fund --loglevel=error "${@:3}" "$2@$bun_version" >&2)
+}
+
+install_bun() {
+  install_bun_package bun bun
+  [[ -z ${ARCH-} || $ARCH == "$(node -p process.arch)" ]] && return
+  if [[ $ARCH != arm64 && $ARCH != x64 ]]; then
+    say "unsupported ARCH=$ARCH: expected arm64 or x64"
+    exit 1
+  fi
+  install_bun_package "$ARCH" "@oven/bun-linux-${ARCH/arm64/aarch64}" --force --os=linux --cpu="$ARCH"
 }
 
 # Two runs at the same time must not install over each other.
 exec {lock}<package.json
 if type -P flock >/dev/null; then flock "$lock"; fi
 
-case "${1-}" in
-  "" | --npm | --package) ;;
-  *)
-    say "unknown argument: $1 (known: --npm, --package)"
-    exit 1
+check=false
+if [[ ${1-} == --check ]]; then
+  check=true
+  shift
+fi
+mode=${1-}
+if [[ ! $mode =~ ^(--(npm|demo|native|tools|package))?$ ]]; then
+  say "unknown option $mode: expected --npm, --demo, --native, --tools or --package"
+  exit 1
+fi
+
+require_node
+install_node_packages .
+case $mode in
+  "") install_debian_packages "${test_needs[@]}" ;;
+  --demo) install_debian_packages "${demo_needs[@]}" ;;
+  --native) install_bun ;;
+  --tools) for directory in tools/docs tools/package; do install_node_packages "$directory"; done ;;
+  --package)
+    install_bun
+    install_debian_packages "${package_needs[@]}"
     ;;
 esac
-require_node
-install_node_packages
-[[ ${1-} == --npm ]] || install_debian_packages

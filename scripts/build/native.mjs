@@ -3,51 +3,26 @@
 //
 // ARCH=arm64, or x64, makes it for that kind of machine. Default: for this one.
 //
-// The compiler, bun, comes from the npm registry into a directory of its own: it is as large as all other
-// packages, and only this needs it. So does the runtime for another kind of machine.
+// `scripts/setup.sh --native` installs Bun into node_modules/.native.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { buildPage } from "./page.mjs";
 import { BUNDLED, builtIn } from "./programs.mjs";
 
-const VERSION = "1.4.4";
 const root = join(import.meta.dirname, "../..");
 const tools = join(root, "node_modules/.native");
 const out = join(root, "dist/native");
 
-/** Puts a package of that version where only this looks. @returns its directory */
-function install(directory, name, ...options) {
-  const prefix = join(tools, directory);
-  const found = join(prefix, "node_modules", name);
-  if (existsSync(found)) return found;
-  mkdirSync(prefix, { recursive: true });
-  writeFileSync(join(prefix, "package.json"), "{}");
-  const args = ["install", "--silent", "--no-audit", "--no-fund", ...options, `${name}@${VERSION}`];
-  execFileSync("npm", args, { cwd: prefix, stdio: "inherit" });
-  return found;
-}
-
-/** What bun's packages call the machines. */
-const MACHINES = { arm64: "aarch64", x64: "x64" };
 const arch = process.env.ARCH ?? process.arch;
-if (MACHINES[arch] === undefined) {
-  console.error(
-    `build:native: there is no runtime for ARCH=${arch}, only for ${Object.keys(MACHINES).join(", ")}`,
-  );
-  process.exit(1);
-}
-const bun = join(install("bun", "bun"), "../.bin/bun");
+const bun = join(tools, "bun/node_modules/.bin/bun");
 const foreign =
   arch === process.arch
     ? {}
     : {
         target: `bun-linux-${arch}`,
-        executablePath: join(
-          install(arch, `@oven/bun-linux-${MACHINES[arch]}`, "--force", "--os=linux", `--cpu=${arch}`),
-          "bin/bun",
-        ),
+        executablePath: join(tools, arch, `node_modules/@oven/bun-linux-${arch.replace("arm64", "aarch64")}/bin/bun`),
       };
 
 const page = await buildPage(builtIn());

@@ -1,0 +1,35 @@
+// Which npm scripts install dependencies, and which packages the demo asks for.
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { expect, test } from "vitest";
+import { makeDirectory, ROOT } from "../harness/programs/ic-daemon.ts";
+
+function makeCheckout(): string {
+  const directory = makeDirectory();
+  for (const path of ["package.json", "package-lock.json", "scripts"])
+    cpSync(join(ROOT, path), join(directory, path), { recursive: true });
+  return directory;
+}
+
+test.each(["lint", "build", "build:native", "docs", "bench", "check:package"])(
+  "npm run %s in a fresh checkout installs nothing and prints a hint",
+  (script) => {
+    const cwd = makeCheckout();
+    const { status, stderr } = spawnSync("npm", ["run", script], { cwd, encoding: "utf8" });
+    expect(status).toBe(1);
+    expect(stderr).toMatch(/^setup: not installed: .*\nhint: run "npm run setup/m);
+    expect(existsSync(join(cwd, "node_modules"))).toBe(false);
+  },
+);
+
+test("the demo requires only Open vSwitch and OVN programs", () => {
+  const cwd = makeCheckout();
+  mkdirSync(join(cwd, "node_modules"));
+  writeFileSync(join(cwd, "node_modules/.package-lock.json"), "{}");
+  const PATH = makeDirectory();
+  for (const program of [process.execPath, "/usr/bin/dirname"]) symlinkSync(program, join(PATH, basename(program)));
+  const args = ["scripts/setup.sh", "--check", "--demo"];
+  const { stderr } = spawnSync("/bin/bash", args, { cwd, env: { PATH }, encoding: "utf8" });
+  expect(stderr).toMatch(/^setup: not installed:( ov[ns]\S+)+\n/);
+});
