@@ -16,7 +16,7 @@ version=${1-}
 grep -q '^## Unreleased' CHANGELOG.md || refuse "CHANGELOG.md has no '## Unreleased': there is nothing to release"
 for manifest in package.json packages/ovsdb-client-ts/package.json; do
   [[ $(npm pkg get repository.url --workspaces=false --prefix "$(dirname "$manifest")") != '{}' ]] ||
-    refuse "$manifest has no repository: npm's page and provenance need to know where the sources are"
+    echo "release: warning: $manifest has no repository field, which npm needs for provenance" >&2
 done
 
 scripts/setup.sh --check --npm

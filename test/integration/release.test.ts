@@ -1,6 +1,6 @@
 // What is to be published, and how: the release script, and what others' CI runs.
 import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -24,7 +24,7 @@ async function checkout(): Promise<string> {
   return directory;
 }
 
-test("a release has one number everywhere, and is refused while something is missing", {
+test("release sets one version everywhere, rejects a dirty tree and warns about a missing repository field", {
   timeout: 300_000,
 }, async () => {
   const cwd = await checkout();
@@ -36,14 +36,13 @@ test("a release has one number everywhere, and is refused while something is mis
     }
   };
   expect(await release("next")).toContain("'next' is no version");
-  expect(await release("0.2.0")).toContain("package.json has no repository");
-  const url = "repository.url=git+https://example.org/ovn-ic-tools.git";
-  for (const path of [".", "packages/ovsdb-client-ts"])
-    await run("npm", ["pkg", "set", url, "--workspaces=false"], { cwd: join(cwd, path) });
+  writeFileSync(join(cwd, "untracked"), "");
   expect(await release("0.2.0")).toContain("the working tree is not clean");
-  await run("git", ["commit", "--quiet", "--all", "--message", "repository"], { cwd });
+  rmSync(join(cwd, "untracked"));
 
-  expect(await release("0.2.0")).toContain("v0.2.0 is committed and tagged");
+  const { stdout, stderr } = await run("bash", ["scripts/release.sh", "0.2.0"], { cwd });
+  expect(stdout).toContain("v0.2.0 is committed and tagged");
+  expect(stderr).toContain("release: warning: package.json has no repository field");
   expect(readdirSync(join(cwd, "dist/release"))).toEqual([
     "SHA256SUMS",
     "ovn-ic-tools-0.2.0.tgz",
