@@ -3,7 +3,7 @@
  * and load balancers in two zones, and both say the same of each packet in each of them. Half of the walks
  * are with OVN 23.03.1, half with 26.03.1.
  *
- * `OVSDB_TEST_SEED` chooses the walks, `OVSDB_TEST_WALKS` how many there are.
+ * `OVSDB_TEST_SEED` chooses the walks, `OVSDB_TEST_TRACE_WALKS` how many there are.
  */
 import { expect, test } from "vitest";
 import type { Comparison } from "../../../src/commands/ovn-ic/insight/ovn-trace.ts";
@@ -15,7 +15,7 @@ import { pick, random, SEED } from "../../harness/random.ts";
 import { commands, splitWords } from "../../harness/words.ts";
 import { twoZones } from "../../harness/zones/zones.ts";
 
-const COUNT = Number(process.env.OVSDB_TEST_WALKS ?? 24);
+const COUNT = Number(process.env.OVSDB_TEST_TRACE_WALKS ?? 24);
 
 const PATIENT = INSTALLATION_PATIENCE + COUNT * 10_000;
 

@@ -13,7 +13,7 @@ import { MessageBorders, makeDirectory, startStandalone } from "../fixtures/inde
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const MUTATED = 1500;
+const MUTATED = Number(process.env.OVSDB_TEST_MESSAGES ?? 1500);
 const TARGETS = 20;
 /** How many answers others get from the server until a client no longer waits for one. */
 const PATIENCE = 50;

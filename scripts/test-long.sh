@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# `npm run test:long`: runs the randomized tests with more cases than `npm test`. Arguments are passed to vitest.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
+
+counts=(
+  OVSDB_TEST_WALKS=300
+  OVSDB_TEST_TRACE_WALKS=40
+  OVSDB_TEST_WORLDS=30
+  OVSDB_TEST_LINES=2000
+  OVSDB_TEST_MESSAGES=10000
+  OVSDB_TEST_KILLS=5
+)
+
+scripts/setup.sh
+# Select the test files that read one of these variables.
+mapfile -t files < <(printf 'env.%s\n' "${counts[@]%=*}" | grep -rlFf - --include='*.test.ts' test packages/*/test)
+echo "test:long: OVSDB_TEST_SEED=${OVSDB_TEST_SEED:-1}"
+env "${counts[@]}" vitest run --testTimeout=600000 "${files[@]}" "$@"
