@@ -22,7 +22,11 @@ const foreign =
     ? {}
     : {
         target: `bun-linux-${arch}`,
-        executablePath: join(tools, arch, `node_modules/@oven/bun-linux-${arch.replace("arm64", "aarch64")}/bin/bun`),
+        executablePath: join(
+          tools,
+          arch,
+          `node_modules/@oven/bun-linux-${arch.replace("arm64", "aarch64")}/bin/bun`,
+        ),
       };
 
 const page = await buildPage(builtIn());

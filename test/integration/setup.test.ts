@@ -28,7 +28,8 @@ test("the demo requires only Open vSwitch and OVN programs", () => {
   mkdirSync(join(cwd, "node_modules"));
   writeFileSync(join(cwd, "node_modules/.package-lock.json"), "{}");
   const PATH = makeDirectory();
-  for (const program of [process.execPath, "/usr/bin/dirname"]) symlinkSync(program, join(PATH, basename(program)));
+  for (const program of [process.execPath, "/usr/bin/dirname"])
+    symlinkSync(program, join(PATH, basename(program)));
   const args = ["scripts/setup.sh", "--check", "--demo"];
   const { stderr } = spawnSync("/bin/bash", args, { cwd, env: { PATH }, encoding: "utf8" });
   expect(stderr).toMatch(/^setup: not installed:( ov[ns]\S+)+\n/);

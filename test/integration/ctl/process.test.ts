@@ -80,24 +80,27 @@ test("a file may be one that a shell makes of a command's output", () => {
 });
 
 // A socket that reused descriptor 1 or 2 would send the program's output to the server.
-test.each([">&-", "2>&-", "<&- >&- 2>&-"])("with %s, no output or log line reaches the server", async (redirection) => {
-  const { remote } = await startServer();
-  await nbctl(remote, "ts-add", "ts1");
-  const received: Buffer[] = [];
-  const relay = createServer((client) => {
-    client.on("data", (chunk) => received.push(chunk));
-    pipeline(client, connect(remote.replace("unix:", "")), client, () => undefined);
-  });
-  const socket = join(makeDirectory(), "relay.sock");
-  await once(relay.listen(socket), "listening");
-  const command = `${oursInShell("ovn-ic-nbctl")} --db=unix:${socket} -vconsole:dbg ts-list ${redirection}`;
-  const { status } = await runProgram(["sh", "-c", command]);
-  await once(relay.close(), "close");
-  expect(status).toBe(0);
-  const text = Buffer.concat(received).toString();
-  expect(text).toContain("Transit_Switch");
-  expect(text).not.toMatch(/\(ts1\)|\|DBG\|/);
-});
+test.each([">&-", "2>&-", "<&- >&- 2>&-"])(
+  "with %s, no output or log line reaches the server",
+  async (redirection) => {
+    const { remote } = await startServer();
+    await nbctl(remote, "ts-add", "ts1");
+    const received: Buffer[] = [];
+    const relay = createServer((client) => {
+      client.on("data", (chunk) => received.push(chunk));
+      pipeline(client, connect(remote.replace("unix:", "")), client, () => undefined);
+    });
+    const socket = join(makeDirectory(), "relay.sock");
+    await once(relay.listen(socket), "listening");
+    const command = `${oursInShell("ovn-ic-nbctl")} --db=unix:${socket} -vconsole:dbg ts-list ${redirection}`;
+    const { status } = await runProgram(["sh", "-c", command]);
+    await once(relay.close(), "close");
+    expect(status).toBe(0);
+    const text = Buffer.concat(received).toString();
+    expect(text).toContain("Transit_Switch");
+    expect(text).not.toMatch(/\(ts1\)|\|DBG\|/);
+  },
+);
 
 test("-t ends the process by SIGALRM, after a line in the log", async () => {
   const { remote } = await startServer();
