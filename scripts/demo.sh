@@ -24,7 +24,7 @@ for argument in "$@"; do
   esac
 done
 
-scripts/setup.sh --demo
+scripts/setup.sh --demo # Before bin/ is on PATH, so that it finds the OVN programs of the same names.
 export PATH="$PWD/bin:$PATH:/usr/sbin:/sbin"
 node scripts/build.mjs --programs >&2
 

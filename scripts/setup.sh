@@ -25,6 +25,8 @@ demo_needs=(
   ovn-common:ovn-nbctl
   ovn-common:ovn-sbctl
   ovn-common:ovn-trace
+  ovn-common:ovn-ic-nbctl
+  ovn-common:ovn-ic-sbctl
   ovn-central:ovn-northd
   ovn-central:ovn-nb.ovsschema
   ovn-central:ovn-sb.ovsschema
@@ -34,8 +36,6 @@ demo_needs=(
 test_needs=(
   "${demo_needs[@]}"
   openvswitch-switch:ovs-vsctl
-  ovn-common:ovn-ic-nbctl
-  ovn-common:ovn-ic-sbctl
   ovn-ic:ovn-ic
   ovn-host:ovn-controller
   iproute2:ip

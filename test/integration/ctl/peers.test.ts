@@ -153,7 +153,11 @@ test.skipIf(IS_NATIVE)(
       "throw new TypeError('no\\nsense')",
       "Promise.reject(new TypeError('no\\nsense'))",
     ]) {
-      writeFileSync(file, `setImmediate(() => { ${mistake} });`);
+      const onConnect = `() => setImmediate(() => { ${mistake} })`;
+      writeFileSync(
+        file,
+        `require("node:diagnostics_channel").subscribe("net.client.socket", ${onConnect});`,
+      );
       for (const which of ["nb", "sb"] as const) {
         const environment = { PATH: process.env.PATH ?? "", NODE_OPTIONS: `--require=${file}` };
         const { stderr, status } = await ourRunner(which, [`--db=${remote}`, "show"], environment);
