@@ -75,9 +75,10 @@ export const layers = [
   },
   { path: "src/core", imports: ["node:", "ovsdb-client-ts"] },
   { path: "src/sandbox", imports: ["node:", "ovsdb-client-ts", "src/core"] },
+  { path: "src/platform", imports: ["node:", "koffi"] },
   {
     path: "src/daemon",
-    imports: ["node:", "ovsdb-client-ts", "src/core", "src/sandbox", "koffi"],
+    imports: ["node:", "ovsdb-client-ts", "src/core", "src/sandbox", "src/platform"],
   },
   // Rooms of the commands, each known to others by its doors only. One line goes through those of `ctl` from
   // below upward.
@@ -135,6 +136,7 @@ export const layers = [
       "ovsdb-client-ts",
       "src/core",
       "src/daemon",
+      "src/platform",
       "src/commands/shared",
       ...ctl("command", "line", "run"),
     ],
@@ -152,7 +154,7 @@ export const layers = [
       ...ctl("datum", "command", "find", "commands", "main"),
     ],
   })),
-  { path: "src/commands/native", imports: ["node:", "src/commands", "src/daemon", "src/light"] },
+  { path: "src/commands/native", imports: ["node:", "src/commands", "src/platform"] },
   {
     path: "src/commands",
     imports: [
@@ -161,6 +163,7 @@ export const layers = [
       "src/core",
       "src/sandbox",
       "src/daemon",
+      "src/platform",
       "commander",
       "chalk",
       "cli-table3",
@@ -172,9 +175,6 @@ export const layers = [
       "json-schema",
     ],
   },
-
-  // What short commands run on in packages; it loads the programs.
-  { path: "src/light", imports: ["node:", "pathe", "src/commands"] },
 
   // The page runs in browsers, so it gets no built-in modules; its rooms from below upward.
   { path: "src/web/dom", imports: ["src/core"] },

@@ -16,10 +16,10 @@ version=${1-}
 grep -q '^## Unreleased' CHANGELOG.md || refuse "CHANGELOG.md has no '## Unreleased': there is nothing to release"
 for manifest in package.json packages/ovsdb-client-ts/package.json; do
   [[ $(npm pkg get repository.url --workspaces=false --prefix "$(dirname "$manifest")") != '{}' ]] ||
-    refuse "$manifest has no repository: npm's page and provenance need to know where the sources are"
+    echo "release: warning: $manifest has no repository field, which npm needs for provenance" >&2
 done
 
-[[ -d node_modules ]] || scripts/setup.sh --npm
+scripts/setup.sh --check --npm
 npm version "$version" --workspaces --include-workspace-root --no-workspaces-update \
   --no-git-tag-version --allow-same-version >/dev/null
 npm pkg set "peerDependencies.ovsdb-client-ts=$version"

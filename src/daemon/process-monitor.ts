@@ -4,9 +4,9 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
-import { closeInspector } from "./debugger.ts";
+import { closeInspector } from "#platform/debugger";
+import { selfExecCommand } from "#platform/itself";
 import type { ReadinessPipe } from "./detach.ts";
-import { selfExecCommand } from "./itself.ts";
 
 /** By this the daemon knows that it is the one being watched. */
 const MONITORED_ENV = "OVN_IC_TOOLS_MONITORED";

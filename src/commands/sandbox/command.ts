@@ -7,8 +7,8 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { closeInspector } from "#daemon/debugger";
-import { selfExecCommand } from "#daemon/itself";
+import { closeInspector } from "#platform/debugger";
+import { selfExecCommand } from "#platform/itself";
 import type { ControllerKind, Sandbox, SandboxLayout, SandboxProcess } from "#sandbox/index";
 import {
   formatShellExports,
@@ -21,7 +21,6 @@ import {
   stopSandbox,
   toShellName,
 } from "#sandbox/index";
-import { keepCompiled } from "../shared/index.ts";
 import { getSignalNumber, TerminationSignals } from "../shared/termination-signals.ts";
 import { createExampleTopology, MAX_EXAMPLE_ZONES } from "./example-topology.ts";
 
@@ -118,7 +117,6 @@ function resolveControllerKinds(
 }
 
 async function runSandbox(command: readonly string[], options: SandboxCommandOptions): Promise<void> {
-  keepCompiled();
   if (options.stop !== undefined) return runStop(options.stop);
   if (options.env !== undefined) return printEnvironment(readRunningSandbox(options.env), options);
   if (options.keep && command.length > 0) {

@@ -1,14 +1,17 @@
 // How the programs behave as processes: start, output, end; and on servers of another age.
 
 import { spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
 import { expect, onTestFinished, test } from "vitest";
 import { startStandalone, transact } from "#client/test/fixtures/index";
 import { icNb } from "#core/schema/ic-nb";
 import { programCommand, programShellCommand, ROOT } from "#test/harness/programs/built-programs";
-import { runProgram } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
 import { nbctl, startCtl } from "./programs.ts";
 
 async function startServer(schema: string | object = "/usr/share/ovn/ovn-ic-nb.ovsschema") {
@@ -26,7 +29,7 @@ function listLoadedModules(...words: string[]): string {
       const loaded = process.moduleLoadList.filter((name) => !known.has(name));
       require("node:fs").writeSync(2, "\\nLOADED " + loaded.join(" "));
     });
-    require(${JSON.stringify(join(ROOT, "dist/ovn-ic-nbctl.cjs"))});`;
+    require(${JSON.stringify(join(ROOT, "bin/ovn-ic-nbctl"))});`;
   const { stderr } = spawnSync(process.execPath, ["-e", script], { encoding: "utf8" });
   expect(stderr).toContain("\nLOADED ");
   return stderr.slice(stderr.indexOf("LOADED"));
@@ -75,6 +78,29 @@ test("a file may be one that a shell makes of a command's output", () => {
   const { stderr } = spawnSync("bash", ["-c", line], { encoding: "utf8" });
   expect(stderr).toMatch(/^ovn-ic status: \/dev\/fd\/\d+: "no-such-key" is nothing that is known there/);
 });
+
+// A socket that reused descriptor 1 or 2 would send the program's output to the server.
+test.each([">&-", "2>&-", "<&- >&- 2>&-"])(
+  "with %s, no output or log line reaches the server",
+  async (redirection) => {
+    const { remote } = await startServer();
+    await nbctl(remote, "ts-add", "ts1");
+    const received: Buffer[] = [];
+    const relay = createServer((client) => {
+      client.on("data", (chunk) => received.push(chunk));
+      pipeline(client, connect(remote.replace("unix:", "")), client, () => undefined);
+    });
+    const socket = join(createTempDirectory(), "relay.sock");
+    await once(relay.listen(socket), "listening");
+    const command = `${programShellCommand("ovn-ic-nbctl")} --db=unix:${socket} -vconsole:dbg ts-list ${redirection}`;
+    const { status } = await runProgram(["sh", "-c", command]);
+    await once(relay.close(), "close");
+    expect(status).toBe(0);
+    const text = Buffer.concat(received).toString();
+    expect(text).toContain("Transit_Switch");
+    expect(text).not.toMatch(/\(ts1\)|\|DBG\|/);
+  },
+);
 
 test("-t ends the process by SIGALRM, after a line in the log", async () => {
   const { remote } = await startServer();

@@ -3,7 +3,7 @@
  * and load balancers in two zones, and both say the same of each packet in each of them. Half of the walks
  * are with OVN 23.03.1, half with 26.03.1.
  *
- * `OVSDB_TEST_SEED` chooses the walks, `OVSDB_TEST_WALKS` how many there are.
+ * `OVSDB_TEST_SEED` chooses the walks, `OVSDB_TEST_TRACE_WALKS` how many there are.
  */
 import { expect, test } from "vitest";
 import type { OvnTraceComparison } from "#commands/trace/ovn-trace";
@@ -15,7 +15,7 @@ import { ensureSidOvn, INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { startTwoZones } from "#test/harness/zones/zones";
 
-const WALK_COUNT = Number(process.env.OVSDB_TEST_WALKS ?? 24);
+const WALK_COUNT = Number(process.env.OVSDB_TEST_TRACE_WALKS ?? 24);
 
 const TEST_TIMEOUT_MS = INSTALL_TIMEOUT_MS + WALK_COUNT * 10_000;
 

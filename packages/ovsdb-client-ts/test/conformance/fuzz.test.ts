@@ -13,7 +13,7 @@ import { MessageSplitter, makeTempDirectory, startStandalone } from "../fixtures
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
-const MUTATED_MESSAGE_COUNT = 1500;
+const MUTATED_MESSAGE_COUNT = Number(process.env.OVSDB_TEST_MESSAGES ?? 1500);
 const TARGETS = 20;
 /** How many answers others get from the server until a client no longer waits for one. */
 const MAX_WAIT_ROUND_TRIPS = 50;

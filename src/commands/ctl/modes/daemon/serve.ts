@@ -10,9 +10,9 @@ import { resolve } from "node:path";
 import { formatProgramInfo } from "#commands/ctl/command-line/index";
 import { formatInternalError } from "#commands/shared/index";
 import { getRunDirectory } from "#core/util/default-remotes";
-import { closeInspector } from "#daemon/debugger";
 import type { Logger } from "#daemon/logger";
 import { createExitCommand, createPidfile, openControlSocket } from "#daemon/startup";
+import { closeInspector } from "#platform/debugger";
 import type { CtlDaemonContext } from "./request-handler.ts";
 import { DaemonRequestHandler } from "./request-handler.ts";
 
