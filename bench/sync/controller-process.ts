@@ -2,7 +2,7 @@
 import type { ChildProcess } from "node:child_process";
 import { execFileSync, spawn } from "node:child_process";
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { programAt } from "../foreign.ts";
 import { readCpuTimeMs } from "./cpu.ts";
@@ -38,7 +38,7 @@ export interface ControllerVariant {
  *   what to improve
  */
 export function nodeVariant(
-  bundle = join(root, "dist/ovn-ic.cjs"),
+  bundle = join(root, "bin/ovn-ic"),
   name = NODE_VARIANT_NAME,
   profiles?: string,
 ): ControllerVariant {
@@ -79,9 +79,10 @@ export function findNativeVariants(): ControllerVariant[] {
   return existsSync(path) ? [executableVariant(path)] : [];
 }
 
-/** What is at a path: another build of ours (`dist/ovn-ic.cjs` of some tree), or an executable. */
+/** Returns the contender at `path`: `bin/ovn-ic` of another built checkout, or an executable. */
 export function variantFromPath(path: string): ControllerVariant {
-  return path.endsWith(".cjs") ? nodeVariant(resolve(path), path) : executableVariant(path);
+  const isCheckout = existsSync(join(dirname(path), "package.json"));
+  return isCheckout ? nodeVariant(resolve(path), path) : executableVariant(path);
 }
 
 function executableVariant(path: string): ControllerVariant {

@@ -7,7 +7,6 @@ import { CONTROLLER_RULES } from "#core/reconcilers/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { toPrintable } from "#core/util/printable";
-import { closeInspector } from "#daemon/debugger";
 import { dropPrivileges } from "#daemon/drop-privileges";
 import type { HttpServer } from "#daemon/http-server";
 import type { Logger } from "#daemon/logger";
@@ -16,9 +15,10 @@ import { createExitCommand, createPidfile, DaemonError, openControlSocket } from
 import { SystemdNotifier } from "#daemon/systemd-notifier";
 import type { UnixctlCommand } from "#daemon/unixctl-server";
 import { createVlogCommands } from "#daemon/vlog-commands";
-import { letYoungGenerationGrow, setUpV8 } from "../ovn-ic/v8.ts";
+import { closeInspector } from "#platform/debugger";
+import { letYoungGenerationGrow, setUpV8 } from "#platform/v8";
 import { FindingTracker } from "../shared/finding-tracker.ts";
-import { keepCompiled, warnIfPeerValidationDisabled } from "../shared/index.ts";
+import { warnIfPeerValidationDisabled } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";
 import { formatOvnIcVersion, PROGRAM_NAME } from "../shared/version.ts";
 import type { WebServerProcess } from "../web-server/child-process.ts";
@@ -54,6 +54,8 @@ export async function runControllerDaemon(
   closeInspector();
   // A token may be for root's eyes only.
   const webServer = await createWebServerProcess(settings, () => context.controller.status.zone);
+  // The install directory may be unreadable after --user takes effect.
+  if (settings.metricsListen !== null) await importMetrics();
   if (settings.user !== null) dropPrivileges(settings.user, log);
   validateConnectionSettings(settings);
   const directory = getRunDirectory(environment);
@@ -142,7 +144,6 @@ function createDaemonContext(
   shuttingDown: () => boolean,
 ): DaemonContext {
   setUpV8();
-  keepCompiled();
   const rejections = new Dropped();
   const explained = settings.metricsListen !== null;
   const findings = new FindingTracker(({ text }) => log.info("ovn_ic", toPrintable(text)));
@@ -197,14 +198,17 @@ async function createWebServerProcess(
   return new WebServerProcess({ ...settings, listenAddress: where, tokenFile, zone });
 }
 
+function importMetrics() {
+  return Promise.all([import("#daemon/http-server"), import("./metrics.ts")]);
+}
+
 async function serveMetrics(
   where: string,
   { metricsHosts }: DaemonSettings,
   context: DaemonContext,
   webServer: WebServerProcess | null,
 ): Promise<HttpServer> {
-  const { listenHttp } = await import("#daemon/http-server");
-  const { createMetricsHandlers } = await import("./metrics.ts");
+  const [{ listenHttp }, { createMetricsHandlers }] = await importMetrics();
   const server = await listenHttp(where, createMetricsHandlers(context), {
     allowedHosts: metricsHosts,
     allowedHostsFlag: "--metrics-host",

@@ -6,7 +6,7 @@
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { selfExecCommand } from "#daemon/itself";
+import { selfExecCommand } from "#platform/itself";
 import type { Sandbox } from "#sandbox/index";
 
 /** Numbers are parts of addresses. */

@@ -5,7 +5,6 @@
 export { CONNECTION_METHODS_HELP } from "./connections-help.ts";
 export { CommandError, formatInternalError, installUncaughtExceptionHandler } from "./errors.ts";
 export { type OptionSpec, readOptions } from "./getopt.ts";
-export { keepCompiled } from "./keep-compiled.ts";
 export { applyLogLevelSpec, checkSyslogMethod, getDefaultLogFile } from "./logging.ts";
 export {
   resolveTlsPaths,

@@ -7,7 +7,7 @@ import type { Severity } from "#core/insight";
 import { SEVERITIES } from "#core/insight";
 import { toPrintable } from "#core/util/printable";
 import { writeStdio } from "#daemon/stdio";
-import { CommandError, keepCompiled, writeEscaped } from "./index.ts";
+import { CommandError, writeEscaped } from "./index.ts";
 import { formatJsonOutput } from "./json-output.ts";
 
 export { shellQuote } from "#core/util/printable";
@@ -46,7 +46,6 @@ export async function runSubcommand(name: string, work: () => Promise<number>): 
   process.stdout.on("error", () => {});
   try {
     process.exitCode = await work();
-    keepCompiled();
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     writeEscaped(2, `ovn-ic ${name}: ${error.message}\n`);

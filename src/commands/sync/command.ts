@@ -10,8 +10,8 @@ import { Controller } from "#core/controller/index";
 import { describeProblem } from "#core/reconcile/index";
 import { CONTROLLER_RULES } from "#core/reconcilers/index";
 import { simulate } from "#core/simulation/index";
-import { setUpV8 } from "../ovn-ic/v8.ts";
-import { CommandError, keepCompiled } from "../shared/index.ts";
+import { setUpV8 } from "#platform/v8";
+import { CommandError } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
 import { checkOverwrite } from "../shared/write-file.ts";
@@ -31,7 +31,6 @@ export function syncCommand(): Command {
 
 async function runSync(options: SyncCommandOptions): Promise<void> {
   setUpV8();
-  keepCompiled();
   const signals = new TerminationSignals();
   // A reader that has seen enough (`| head -1`) is no reason to stop half-way.
   process.stdout.on("error", () => {});

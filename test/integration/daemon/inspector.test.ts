@@ -98,7 +98,7 @@ async function start(mode: LaunchMode, first: string): Promise<RunningProgram> {
   const zone = sandbox.azs.get("az1");
   const databases = { ...sandbox.env, OVN_NB_DB: zone?.nb, OVN_SB_DB: zone?.sb, TMPDIR: directory };
   const env = buildDaemonEnv(directory, databases);
-  const words = ["--inspect-port=0", "--require", hook, join(ROOT, `dist/${mode.program}.cjs`), ...mode.args];
+  const words = ["--inspect-port=0", "--require", hook, join(ROOT, "bin", mode.program), ...mode.args];
   const child = spawn(process.execPath, words, { env, stdio: ["ignore", "pipe", "pipe"] });
   const output = { stdout: "", stderr: "" };
   for (const name of ["stdout", "stderr"] as const)

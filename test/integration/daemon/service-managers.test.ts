@@ -8,6 +8,7 @@ import { validate } from "dockerfile-utils";
 import { expect, onTestFinished, test } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
 import { DAEMON_OPTIONS } from "#commands/daemon/options";
+import { installProgram } from "#test/harness/programs/built-programs";
 import { receiveDatagrams } from "#test/harness/programs/datagrams";
 import {
   buildDaemonEnv,
@@ -57,9 +58,8 @@ test("the daemon tells systemd when it is ready, that it is alive, and when it e
 
 test("without koffi the daemon has systemd-notify tell", async () => {
   const directory = createTempDirectory();
-  cpSync(join(ROOT, "dist"), join(directory, "dist"), { recursive: true });
   const { socket, messages } = await listenForNotifications(directory);
-  start([process.execPath, join(directory, "dist/ovn-ic.cjs")], directory, { NOTIFY_SOCKET: socket });
+  start(installProgram("ovn-ic", directory), directory, { NOTIFY_SOCKET: socket });
   await waitUntil(() => messages().some((one) => one.includes("READY=1 STATUS=standby")), "it is ready");
 });
 

@@ -9,7 +9,7 @@ import {
   SchemaError,
   UnsuitableServerError,
 } from "ovsdb-client-ts";
-import { CommandError, keepCompiled } from "#commands/shared/index";
+import { CommandError } from "#commands/shared/index";
 import { toPrintable } from "#core/util/printable";
 import type { Logger } from "#daemon/logger";
 import type { LoadedCommandLine } from "./load-handlers.ts";
@@ -23,7 +23,6 @@ export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbC
   const { program } = line;
   try {
     const client = await OvsdbClient.connect({ ...buildClientOptions(line), retry: false });
-    keepCompiled();
     return client;
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;

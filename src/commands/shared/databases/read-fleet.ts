@@ -1,11 +1,11 @@
 // Reading all that a command looks at: live, or from a file.
 
 import type { Command } from "commander";
-import { setUpV8 } from "#commands/ovn-ic/v8";
 import type { DumpResult, FleetDumps, TableSelection, ZoneDumps } from "#core/insight";
 import { dumpDatabase, FleetState, filterFleetDumps, isDatabaseDump } from "#core/insight";
 import type { DatabaseName } from "#core/model/index";
 import type { Environment } from "#core/util/default-remotes";
+import { setUpV8 } from "#platform/v8";
 import { CommandError } from "../index.ts";
 import { parseSeconds, toTimeoutMs } from "../seconds.ts";
 import type { DatabaseEndpoint } from "./config-file.ts";
