@@ -49,7 +49,7 @@ fi
 need build node scripts/build.mjs
 begin types scripts/check-types.sh
 begin lint biome ci --colors=off .
-begin "import rules" node scripts/check-imports.mjs
+begin "import rules" depcruise src packages/*/src
 begin "dead code" knip --no-progress
 
 printf '== tests\n'
