@@ -5,7 +5,7 @@ import { ConflictError, PreconditionError } from "#core/admin/index";
 import { formatReservationKey } from "#core/model/index";
 import { formatPrefix, parsePrefix, prefixesOverlap } from "#core/net/prefix";
 import { requireAddressPool } from "../shared/admin/address-pool.ts";
-import type { Opened, Options } from "./context.ts";
+import type { Opened, Options } from "../shared/admin/attachment.ts";
 
 /** The addresses that a router has reserved, or the next free ones. @throws Refusal */
 export function chooseAddresses(context: Opened, ts: string, pool: AddressPool): string[] {

@@ -18,8 +18,8 @@ import type { TransitRouterPort } from "#core/schema/ic-nb";
 import type { EditStep } from "../shared/admin/confirm-and-apply.ts";
 import { createEditStep } from "../shared/admin/confirm-and-apply.ts";
 import { findUnusedNetworkAddress } from "./addresses.ts";
-import type { Opened, Options } from "./context.ts";
-import { suggested } from "./context.ts";
+import type { Opened, Options } from "../shared/admin/attachment.ts";
+import { suggested } from "../shared/admin/attachment.ts";
 
 export function isTransitRouter({ icNb }: Opened, name: string): boolean {
   return (

@@ -9,8 +9,8 @@ import { requireAddressPool } from "../shared/admin/address-pool.ts";
 import type { EditStep } from "../shared/admin/confirm-and-apply.ts";
 import { createEditStep } from "../shared/admin/confirm-and-apply.ts";
 import { buildReservationEdit, chooseAddresses, validateAttachOptions } from "./addresses.ts";
-import type { Opened, Options } from "./context.ts";
-import { suggested } from "./context.ts";
+import type { Opened, Options } from "../shared/admin/attachment.ts";
+import { suggested } from "../shared/admin/attachment.ts";
 
 /** @throws Refusal */
 export function planSwitchAttach(context: Opened, ts: string, options: Options): EditStep[] {

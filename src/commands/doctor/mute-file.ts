@@ -7,7 +7,7 @@ import type { Environment } from "#core/util/default-remotes";
 import { describeErrno } from "#core/util/system-error";
 import { getDefaultConfigPath } from "../shared/databases/config-file.ts";
 import { CommandError } from "../shared/index.ts";
-import { writeFileAtomically } from "../shared/write-file.ts";
+import { writeFileAtomically } from "../shared/files.ts";
 
 /** Where it is, given what was said of the config. */
 export function getMuteFilePath(config: string | undefined, environment: Environment): string {

@@ -7,9 +7,9 @@ import { selectPalette } from "../shared/colours.ts";
 import { openRecording, parseRecordingTime } from "../shared/databases/dump-files.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import { addTellerOptions } from "../watch/command.ts";
-import type { EventPrinterOptions } from "../watch/event-printer.ts";
-import { EventPrinter } from "../watch/event-printer.ts";
-import { addEventFilterOptions } from "../watch/filter.ts";
+import type { EventPrinterOptions } from "../shared/events/event-printer.ts";
+import { EventPrinter } from "../shared/events/event-printer.ts";
+import { addEventFilterOptions } from "../shared/events/filter.ts";
 
 interface ReplayOptions extends EventPrinterOptions {
   readonly since?: string;

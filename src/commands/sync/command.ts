@@ -14,7 +14,7 @@ import { setUpV8 } from "../ovn-ic/v8.ts";
 import { CommandError, keepCompiled } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
-import { checkOverwrite } from "../shared/write-file.ts";
+import { checkOverwrite } from "../shared/files.ts";
 import type { SyncReport } from "./format.ts";
 import type { SyncCommandOptions } from "./options.ts";
 import { buildConnectOptions, defineSyncCommand } from "./options.ts";

@@ -5,7 +5,7 @@ import type { SavedPlan } from "#core/simulation/index";
 import { comparePlans, PlanAllowlist, PlanFileError, parsePlan, serializePlan } from "#core/simulation/index";
 import { CommandError } from "../shared/index.ts";
 import { readInputFile } from "../shared/read-file.ts";
-import { writeFileAtomically } from "../shared/write-file.ts";
+import { writeFileAtomically } from "../shared/files.ts";
 import type { SyncReport } from "./format.ts";
 import { formatRowName } from "./format.ts";
 

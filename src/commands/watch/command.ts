@@ -20,9 +20,9 @@ import { writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import { parseSeconds } from "../shared/seconds.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
-import type { EventPrinterOptions } from "./event-printer.ts";
-import { EventPrinter } from "./event-printer.ts";
-import { addEventFilterOptions } from "./filter.ts";
+import type { EventPrinterOptions } from "../shared/events/event-printer.ts";
+import { EventPrinter } from "../shared/events/event-printer.ts";
+import { addEventFilterOptions } from "../shared/events/filter.ts";
 import { RecordingWriter } from "./recorder.ts";
 
 interface Options extends EndpointOptions, EventPrinterOptions {

@@ -5,7 +5,7 @@ import { isDatabaseDump, iterateDumps, writeSnapshot } from "#core/insight";
 import { toPrintable } from "#core/util/printable";
 import { CommandError, writeEscaped } from "../index.ts";
 import { EXIT_STATUS, print } from "../output.ts";
-import { checkOverwrite, writeFileAtomically } from "../write-file.ts";
+import { checkOverwrite, writeFileAtomically } from "../files.ts";
 import type { WorldOptions } from "./read-fleet.ts";
 import { readDatabases } from "./read-fleet.ts";
 

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { writeFileAtomically } from "#commands/shared/write-file";
+import { writeFileAtomically } from "#commands/shared/files";
 
 test("a link leads on, a pipe stays one, and nothing is left of what fails", () => {
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-write-"));

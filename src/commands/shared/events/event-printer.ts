@@ -3,11 +3,11 @@
 import type { ChangeEvent, ExplainedChange } from "#core/insight";
 import { FlapDampener } from "#core/insight";
 import { toPrintable } from "#core/util/printable";
-import type { TerminalPalette } from "../shared/colours.ts";
-import { formatEventLines } from "../shared/format/change-events.ts";
-import { formatDifference } from "../shared/format/differences.ts";
-import { formatJsonOutput } from "../shared/json-output.ts";
-import { print } from "../shared/output.ts";
+import type { TerminalPalette } from "../colours.ts";
+import { formatEventLines } from "../format/change-events.ts";
+import { formatDifference } from "../format/differences.ts";
+import { formatJsonOutput } from "../json-output.ts";
+import { print } from "../output.ts";
 import type { EventFilterOptions } from "./filter.ts";
 import { filterEvent } from "./filter.ts";
 

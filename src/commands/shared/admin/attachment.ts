@@ -2,12 +2,12 @@
 
 import type { GatewayPriority } from "#core/admin/index";
 import { isTrue } from "#core/model/index";
-import type { ConfirmAndApplyOptions } from "../shared/admin/confirm-and-apply.ts";
-import type { OpenDatabase } from "../shared/admin/open-database.ts";
-import { ATTACHED_ZONE_TABLES, ATTACHMENT_TABLES, openDatabase } from "../shared/admin/open-database.ts";
-import { inferZone, openZoneNb } from "../shared/admin/open-zone.ts";
-import { withClients } from "../shared/databases/client-pool.ts";
-import type { EndpointOptions } from "../shared/databases/endpoints.ts";
+import type { ConfirmAndApplyOptions } from "./confirm-and-apply.ts";
+import type { OpenDatabase } from "./open-database.ts";
+import { ATTACHED_ZONE_TABLES, ATTACHMENT_TABLES, openDatabase } from "./open-database.ts";
+import { inferZone, openZoneNb } from "./open-zone.ts";
+import { withClients } from "../databases/client-pool.ts";
+import type { EndpointOptions } from "../databases/endpoints.ts";
 
 export interface Options extends EndpointOptions, ConfirmAndApplyOptions {
   /** Empty: the next free ones, or those that it has. */
