@@ -44,7 +44,7 @@ function formatCtlWordLists(short: string, program: Program): string {
   const own = [...new Set(commands.flatMap((command) => command.options ?? []))];
   const valued = options.filter(({ value }) => value === "required");
   const withUsage = (usage: RegExp) =>
-    commands.filter((one) => usage.test(one.usage)).map(({ name }) => name);
+    commands.filter((command) => usage.test(command.usage)).map(({ name }) => name);
   const lists: Readonly<Record<string, readonly string[]>> = {
     commands: commands.map(({ name }) => name),
     options: options.map(({ name, value }) => `--${name}${value === "required" ? "=" : ""}`),
@@ -92,7 +92,7 @@ function getArgumentTables({ name, usage }: CtlCommand): string[] {
 
 const CTL_FUNCTIONS = String.raw`
 # Databases have so many seconds to tell names: then there are none.
-_ovn_ic_patience=\${OVN_IC_COMPLETION_TIMEOUT:-0.2}
+_ovn_ic_timeout=\${OVN_IC_COMPLETION_TIMEOUT:-0.2}
 
 # Reads the line as the program will get it: bash divides words at = and : too. Sets words, cur (the last of them), value (the
 # part of cur that is to be completed) with option, whose value it is, and stem, the part of cur that stays as it is typed.
@@ -135,7 +135,7 @@ _ovn_ic_files() {
 # Offers what a command prints, a name a line, if it is quick enough. Whoever may write to the databases chooses these names:
 # what a shell would take for more than a word is left out.
 _ovn_ic_ask() {
-  _ovn_ic_offer "$(timeout "$_ovn_ic_patience" "$@" 2>/dev/null </dev/null | LC_ALL=C grep -xE '[A-Za-z0-9_][A-Za-z0-9_.:/@%+,-]*' | grep -F -e "$value")"
+  _ovn_ic_offer "$(timeout "$_ovn_ic_timeout" "$@" 2>/dev/null </dev/null | LC_ALL=C grep -xE '[A-Za-z0-9_][A-Za-z0-9_.:/@%+,-]*' | grep -F -e "$value")"
 }
 
 # The words from position $2 on are a line of the program $1 (nbctl or sbctl).
@@ -196,7 +196,7 @@ _ovn_ic_sbctl() {
 _ovn_ic_names() {
   local last=$((\${#words[@]} - 1))
   [[ -z $prefix && $option == --* ]] && last=$((last - 1))
-  _ovn_ic_ask "\${words[0]}" names "$1" "\${words[@]:2:last-2}"
+  _ovn_ic_ask "\${words[0]}" completion-names "$1" "\${words[@]:2:last-2}"
 }
 
 # Several names with commas between.
@@ -207,13 +207,13 @@ _ovn_ic_list() {
 
 # PREFIX@ZONE[/ROUTER]
 _ovn_ic_arrival() {
-  if [[ $value == *@* ]]; then prefix+=\${value%@*}@ value=\${value##*@}; _ovn_ic_names places
+  if [[ $value == *@* ]]; then prefix+=\${value%@*}@ value=\${value##*@}; _ovn_ic_names zones-and-routers
   else _ovn_ic_names prefixes; compopt -o nospace
   fi
 }
 `.replaceAll("\\$", "$");
 
-/** For shells that have no completion of their own for the programs: see `others.ts`. */
+/** For shells that have no completion of their own for the programs: see `zsh-fish.ts`. */
 const PRINT_FUNCTION = `
 # _ovn_ic_print WORD...: prints what is offered for the last word, whole, one a line.
 _ovn_ic_print() {
@@ -230,15 +230,15 @@ const COMPLETERS_BY_PLACEHOLDER: Readonly<Record<string, string>> = {
   ZONE: "_ovn_ic_names zones",
   FORMER: "_ovn_ic_names zones",
   ZONES: "_ovn_ic_list zones",
-  "[ZONE/]ROUTER": "_ovn_ic_names places",
-  SOURCE: "_ovn_ic_names ends",
-  TARGET: "_ovn_ic_names ends",
+  "[ZONE/]ROUTER": "_ovn_ic_names zones-and-routers",
+  SOURCE: "_ovn_ic_names trace-endpoints",
+  TARGET: "_ovn_ic_names trace-endpoints",
   TS: "_ovn_ic_names switches",
   SWITCHES: "_ovn_ic_list switches",
   PREFIXES: "_ovn_ic_list prefixes",
   FILE: "_ovn_ic_files -f",
   FILE2: "_ovn_ic_files -f",
-  "ZONE[/ROUTER]": "_ovn_ic_names places",
+  "ZONE[/ROUTER]": "_ovn_ic_names zones-and-routers",
   "PREFIX@ZONE[/ROUTER]": "_ovn_ic_arrival",
   "PREFIX|IP": "_ovn_ic_names prefixes",
   "SWITCH-PORT": "_ovn_ic_names ports",
@@ -316,8 +316,10 @@ ${cases.join("\n")}
 
 /** Subcommands or names; options after a -, or where there is nothing else. */
 function formatCandidates(command: CommanderCommand): string {
-  const below = command.commands.map((one) => `${one.name()}) ${formatArgumentCompletion(one)} ;;`);
-  const first = command.commands.map((one) => one.name()).join(" ");
+  const below = command.commands.map(
+    (subcommand) => `${subcommand.name()}) ${formatArgumentCompletion(subcommand)} ;;`,
+  );
+  const first = command.commands.map((subcommand) => subcommand.name()).join(" ");
   const other =
     below.length === 0
       ? formatArgumentCompletion(command)
@@ -328,10 +330,10 @@ function formatCandidates(command: CommanderCommand): string {
 /** What offers arguments, whichever of them it is; `:` if nothing does. */
 function formatArgumentCompletion({ registeredArguments }: CommanderCommand): string {
   const offers = [
-    ...new Set(registeredArguments.flatMap((one) => COMPLETERS_BY_PLACEHOLDER[one.name()] ?? [])),
+    ...new Set(registeredArguments.flatMap((argument) => COMPLETERS_BY_PLACEHOLDER[argument.name()] ?? [])),
   ];
   // Several kinds are asked for at once.
-  const kinds = offers.map((offer) => /^_ovn_ic_names (\w+)$/.exec(offer)?.[1]);
+  const kinds = offers.map((offer) => /^_ovn_ic_names ([\w-]+)$/.exec(offer)?.[1]);
   return kinds.length > 1 && !kinds.includes(undefined)
     ? `_ovn_ic_names ${kinds.join(",")}`
     : (offers[0] ?? ":");
@@ -339,7 +341,9 @@ function formatArgumentCompletion({ registeredArguments }: CommanderCommand): st
 
 /** Options, with those of the subcommands. */
 function listOptionFlags(command: CommanderCommand): string[] {
-  const all = [command, ...command.commands].flatMap((one) => one.options.flatMap(({ long }) => long ?? []));
+  const all = [command, ...command.commands].flatMap((subcommand) =>
+    subcommand.options.flatMap(({ long }) => long ?? []),
+  );
   return [...new Set([...all, "--help"])];
 }
 

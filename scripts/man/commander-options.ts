@@ -21,7 +21,7 @@ export function formatOptionList(command: Command): string[] {
 /** A command as it is typed, with the commands that it is below: `.Nm ovn-ic snapshot save ...`. */
 export function formatSynopsis(command: Command, parentCommand: string): string[] {
   const name = `${parentCommand} ${command.name()}`;
-  const below = command.commands.flatMap((one) => formatSynopsis(one, name));
+  const below = command.commands.flatMap((subcommand) => formatSynopsis(subcommand, name));
   // What has options of its own can be run by itself, too.
   if (below.length > 0 && command.options.length === 0) return below;
   const args = command.registeredArguments.map((argument) => {

@@ -1,6 +1,6 @@
 /**
- * The manual pages. Those of `ovn-ic-nbctl` and `ovn-ic-sbctl` are made here: prose from the .mdoc files
- * beside this one (see blocks.ts), lists of commands, options and records from the programs' own tables.
+ * The manual pages. Those of `ovn-ic-nbctl` and `ovn-ic-sbctl` are made here: prose from their manual.mdoc
+ * (see blocks.ts), lists of commands, options and records from the programs' own tables.
  * Their directives:
  * - `@commands HEADING` stands for the commands of that group, each with its block `command:NAME`,
  * - `@options` for the program's options, each with its block `option:NAME VALUE`,
@@ -84,7 +84,7 @@ class CtlManPage {
   }
 
   #commands(heading: string): string[] {
-    const group = this.#program.groups.find((one) => one.heading === heading);
+    const group = this.#program.groups.find((candidate) => candidate.heading === heading);
     if (group === undefined) throw new RangeError(`${this.#program.name} has no commands "${heading}"`);
     const items = group.commands.flatMap((command) => this.#command(command));
     return [`.Ss ${heading}`, ".Bl -tag -width Ds", ...items, ".El"];

@@ -1,5 +1,6 @@
 /**
- * The manual page of `ovn-ic`: prose from ovn-ic.mdoc, lists from the program's own tables. Its directives:
+ * The manual page of `ovn-ic`: prose from src/commands/daemon/manual.mdoc, lists from the program's own
+ * tables. Its directives:
  * - `@daemon-options`: the options of the daemon form, each with its block `option:NAME VALUE`,
  * - `@control-commands`: what the control socket knows, each with its block `control:NAME`,
  * - `@subcommands`: what there is besides the daemon,
@@ -31,7 +32,7 @@ export function formatOvnIcPage(
     "@daemon-options": () => formatTagList(DAEMON_OPTIONS.flatMap((option) => blocks.option(option))),
     "@control-commands": () => formatTagList(formatCommands(blocks)),
     "@options-of": (name: string) =>
-      subcommands.filter((one) => one.name() === name).flatMap(formatOptionList),
+      subcommands.filter((command) => command.name() === name).flatMap(formatOptionList),
     "@subcommands": () => formatTagList(formatSubcommands(paged)),
     "@metrics": () => formatDescriptionList("Cm", METRICS),
     "@reasons": () => formatDescriptionList("Li", REASON_CODES),
@@ -48,12 +49,12 @@ function formatDescriptionList(macro: string, texts: Readonly<Record<string, str
 
 /** All commands of the control socket, by name. None of them is run, and nothing is connected. */
 function listControlCommands(): { readonly name: string; readonly usage: string }[] {
-  const nowhere = { nb: "unix:/", sb: "unix:/", icNb: "unix:/", icSb: "unix:/" };
-  const activity = new ControllerStats(RECONCILERS);
-  const controller = new Controller({ remotes: nowhere, rules: CONTROLLER_RULES });
+  const remotes = { nb: "unix:/", sb: "unix:/", icNb: "unix:/", icSb: "unix:/" };
+  const stats = new ControllerStats(RECONCILERS);
+  const controller = new Controller({ remotes, rules: CONTROLLER_RULES });
   const log = new Logger({ program: "ovn-ic", levels: createDefaultLogLevels() });
   const { commands, close } = createUnixctlCommands(
-    { controller, stats: activity, outages: { current: [] }, log },
+    { controller, stats, outages: { current: [] }, log },
     () => undefined,
   );
   close();

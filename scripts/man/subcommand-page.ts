@@ -1,5 +1,5 @@
 /**
- * The manual page of a subcommand of `ovn-ic` that has one of its own: prose from ovn-ic-NAME.mdoc, all else
+ * The manual page of a subcommand of `ovn-ic` that has one of its own: prose from its manual.mdoc, all else
  * from the command itself. Its directives:
  * - `@head`: everything up to the description,
  * - `@options`: its options, or those of each of its subcommands,
@@ -34,5 +34,11 @@ export function formatSubcommandPage(command: Command, blocks: MdocTemplate): st
 
 function formatCommandOptions(command: Command): string[] {
   const own = command.options.length === 0 ? [] : formatOptionList(command);
-  return [...own, ...command.commands.flatMap((one) => [`.Ss ${one.name()}`, ...formatCommandOptions(one)])];
+  return [
+    ...own,
+    ...command.commands.flatMap((subcommand) => [
+      `.Ss ${subcommand.name()}`,
+      ...formatCommandOptions(subcommand),
+    ]),
+  ];
 }

@@ -227,19 +227,19 @@ async function routeRequest(
   request: HttpRequest,
   routes: HttpRoutes,
   names: ReadonlySet<string>,
-  { allowedHostsFlag: namesOption, fallback: others }: HttpServerOptions,
+  { allowedHostsFlag, fallback }: HttpServerOptions,
   socket: Socket,
 ): Promise<HttpResponse | null> {
   const { method, path, host } = request;
   if (!isAllowedHost(host, names)) {
     return textResponse(
       421,
-      `"${host}" is no name of this server: ask for its address, or start it with ${namesOption}=${host}\n`,
+      `"${host}" is no name of this server: ask for its address, or start it with ${allowedHostsFlag}=${host}\n`,
     );
   }
   if (method !== "GET" && method !== "HEAD") return textResponse(405, "only GET\n");
   const reply = Object.hasOwn(routes, path) ? routes[path] : undefined;
-  if (reply === undefined && others !== undefined) return others(request, socket);
+  if (reply === undefined && fallback !== undefined) return fallback(request, socket);
   if (reply === undefined) return textResponse(404, `${Object.keys(routes).join("\n")}\n`);
   try {
     return await reply();

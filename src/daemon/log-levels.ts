@@ -69,16 +69,16 @@ export class LogLevels {
     let destination: LogDestination | null = null;
     let level: LogThreshold | null = null;
     let module: string | null = null;
-    for (const word of spec.split(/[ ,:]+/).filter((one) => one !== "")) {
+    for (const word of spec.split(/[ ,:]+/).filter((token) => token !== "")) {
       const lower = word.toLowerCase();
-      const known = LEVELS.find((one) => one === word.toUpperCase());
+      const known = LEVELS.find((candidate) => candidate === word.toUpperCase());
       if (known !== undefined) level = requireUnset(level, known, "levels");
       else if (isLogDestination(lower)) destination = requireUnset(destination, lower, "destinations");
       else if (this.modules.includes(lower)) module = requireUnset(module, lower, "modules");
       else if (lower !== "any") throw new LogSpecError(`no destination, level, or module "${word}"`);
     }
-    for (const one of destination === null ? DESTINATIONS : [destination])
-      this.#set(one, module, level ?? "DBG");
+    for (const target of destination === null ? DESTINATIONS : [destination])
+      this.#set(target, module, level ?? "DBG");
   }
 
   #set(destination: LogDestination, module: string | null, level: LogThreshold): void {

@@ -123,9 +123,9 @@ export class UnixctlServer {
    */
   async close(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    for (const { socket, abortController: gone, replyQueue: answered } of this.#peers) {
-      gone.abort(new UnixctlError("the daemon ends"));
-      void answered.then(() => socket.destroySoon());
+    for (const { socket, abortController, replyQueue } of this.#peers) {
+      abortController.abort(new UnixctlError("the daemon ends"));
+      void replyQueue.then(() => socket.destroySoon());
     }
     await closed;
   }

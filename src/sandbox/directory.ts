@@ -40,7 +40,7 @@ export interface SandboxZone {
 export interface SandboxLayout {
   readonly dir: string;
   /** Whether the sandbox made the directory itself, and so removes it. */
-  readonly made: boolean;
+  readonly ownsDirectory: boolean;
   readonly icDir: string;
   readonly icNb: string;
   readonly icSb: string;
@@ -84,12 +84,12 @@ const LONGEST_SOCKET_NAME = "ovn-northd.4194304.ctl";
  */
 export function createSandboxDirectory(azs: readonly string[], dir?: string, hasBin = false): SandboxLayout {
   const path = dir === undefined ? mkdtempSync(join(tmpdir(), "ovn-ic-")) : resolve(dir);
-  const made = dir === undefined || !existsSync(path);
+  const ownsDirectory = dir === undefined || !existsSync(path);
   try {
     checkPath(path, azs);
     if (!existsSync(path)) mkdirSync(path);
     assertOwnedByUser(path);
-    const layout = buildLayout(path, azs, made, hasBin);
+    const layout = buildLayout(path, azs, ownsDirectory, hasBin);
     assertEmptyDirectory(path);
     // "wx": of two sandboxes that start at the same moment one gets the directory.
     writeFileSync(join(path, "sandbox.json"), `${JSON.stringify(layout, undefined, 2)}\n`, {
@@ -135,12 +135,17 @@ function directoryInUseError(path: string): SandboxError {
   );
 }
 
-function buildLayout(dir: string, azs: readonly string[], made: boolean, hasBin: boolean): SandboxLayout {
+function buildLayout(
+  dir: string,
+  azs: readonly string[],
+  ownsDirectory: boolean,
+  hasBin: boolean,
+): SandboxLayout {
   const icDir = join(dir, "ic");
   const azBin = join(dir, "az-bin");
   return {
     dir,
-    made,
+    ownsDirectory,
     icDir,
     icNb: `unix:${join(icDir, "ovn_ic_nb_db.sock")}`,
     icSb: `unix:${join(icDir, "ovn_ic_sb_db.sock")}`,
@@ -166,13 +171,13 @@ export function readSandboxLayout(dir: string): SandboxLayout {
   if (text === null) throw new SandboxError(`${path}: there is no sandbox here (no sandbox.json)`);
   const value = parseObject(text);
   const azs = value?.azs;
-  if (value === undefined || typeof value.made !== "boolean" || !Array.isArray(azs)) {
+  if (value === undefined || typeof value.ownsDirectory !== "boolean" || !Array.isArray(azs)) {
     throw new SandboxError(
       `${path}/sandbox.json: not written by this program; if it is in the way, remove it`,
     );
   }
   const names = azs.map((zone: unknown) => (isObject(zone) ? zone.name : undefined)).filter(isValidZoneName);
-  return buildLayout(path, names, value.made, existsSync(join(path, "bin")));
+  return buildLayout(path, names, value.ownsDirectory, existsSync(join(path, "bin")));
 }
 
 /**
@@ -249,7 +254,7 @@ export function removeSandboxDirectory(layout: SandboxLayout): void {
   for (const path of [...made, ...files]) {
     rmSync(path, { recursive: true, force: true });
   }
-  if (!layout.made) return;
+  if (!layout.ownsDirectory) return;
   try {
     rmdirSync(dir);
   } catch (error) {

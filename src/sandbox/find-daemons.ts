@@ -25,7 +25,7 @@ function readRunDirectory(pid: number): string | null {
   const variable = "OVN_RUNDIR=";
   try {
     const environment = readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");
-    return environment.find((one) => one.startsWith(variable))?.slice(variable.length) ?? null;
+    return environment.find((entry) => entry.startsWith(variable))?.slice(variable.length) ?? null;
   } catch {
     return null;
   }

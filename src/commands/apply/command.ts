@@ -1,9 +1,8 @@
-// `ovn-ic export` and `ovn-ic apply`: an interconnection as a file, under version control for example.
+// `ovn-ic apply`: changes the databases to match a manifest.
 
 import { Command } from "commander";
 import type { Manifest, ZoneManifest } from "#core/admin/manifest/index";
 import {
-  exportManifest,
   findRemainingRouter,
   listDesiredAttachments,
   planChassisGroupPrune,
@@ -26,60 +25,30 @@ import { addWriteOptions } from "../shared/admin/options.ts";
 import { withClients } from "../shared/databases/client-pool.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions } from "../shared/databases/endpoints.ts";
-import type { WorldOptions } from "../shared/databases/read-fleet.ts";
-import { addWorldOptions, readWorld } from "../shared/databases/read-fleet.ts";
-import { CommandError, writeEscaped } from "../shared/index.ts";
-import { EXIT_STATUS, print, runSubcommand } from "../shared/output.ts";
+import { runSubcommand } from "../shared/output.ts";
 
 interface ApplyOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly prune?: boolean;
   readonly check?: boolean;
 }
 
-export function exportCommand(): Command {
-  const command = new Command("export")
-    .description("print the interconnection as a file that `ovn-ic apply` takes")
-    .option("--json", "JSON instead of YAML");
-  return addWorldOptions(command).action((options: WorldOptions & { readonly json?: boolean }) =>
-    runSubcommand("export", () => printDocument(options)),
-  );
-}
-
 export function applyCommand(): Command {
   const command = new Command("apply")
-    .description("bring the interconnection in line with a file")
     .argument("<FILE>", "YAML or JSON; -: standard input")
     .option("--prune", "remove what an earlier file had made, and this one doesn't name")
     .option("--check", "for cron: tell what is not as in the file, with status 2, and nothing if all is");
   return addEndpointOptions(addWriteOptions(command)).action((file: string, options: ApplyOptions) =>
     runSubcommand("apply", async () => {
-      const { readInterconnection } = await import("./read-manifest.ts");
-      return apply(readInterconnection(file), options);
+      const { readManifest } = await import("./read-manifest.ts");
+      return runApply(readManifest(file), options);
     }),
   );
 }
 
-async function printDocument(options: WorldOptions & { readonly json?: boolean }): Promise<number> {
-  const world = await readWorld(options, process.env);
-  // `apply --prune` would take what is missing for what isn't wanted.
-  if (!world.isAvailable("icNb"))
-    throw new CommandError("OVN_IC_Northbound can't be read: see ovn-ic status");
-  const document = exportManifest(world);
-  if (options.json === true) print(`${JSON.stringify(document, null, 2)}\n`);
-  else {
-    const { toYaml } = await import("../export/format.ts");
-    print(toYaml(document));
-  }
-  const unread = [...world.zones.values()].filter(({ view }) => view === null).map(({ name }) => name);
-  if (unread.length > 0)
-    writeEscaped(2, `ovn-ic export: without ${unread.join(", ")}, whose databases were not read\n`);
-  return unread.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
-}
-
-async function apply(file: Manifest, options: ApplyOptions): Promise<number> {
+async function runApply(file: Manifest, options: ApplyOptions): Promise<number> {
   const { prune = false, check = false, timeout } = options;
-  return withClients(options, async (clients, places) => {
-    const icNb = await openDatabase(clients, "icNb", places.icNb, selectAllTables("icNb"), timeout);
+  return withClients(options, async (clients, endpoints) => {
+    const icNb = await openDatabase(clients, "icNb", endpoints.icNb, selectAllTables("icNb"), timeout);
     const zones = Object.entries(file.zones ?? {});
     const switches = new Set([
       ...[...icNb.table("Transit_Switch")].map(({ name }) => name),
@@ -87,9 +56,9 @@ async function apply(file: Manifest, options: ApplyOptions): Promise<number> {
     ]);
     const steps: EditStep[] = [createEditStep(planIcApply(file), icNb)];
     const edits = zones.map(async ([name, zone]) => {
-      const rows = await openZoneNb(clients, places, name, ATTACHMENT_TABLES, timeout);
+      const rows = await openZoneNb(clients, endpoints, name, ATTACHMENT_TABLES, timeout);
       const edit = planZoneApply(name, zone, switches, prune);
-      return { name, zone, rows, edit, joins: bringsPorts(zone, rows) };
+      return { name, zone, rows, edit, joins: addsPorts(zone, rows) };
     });
     // What only filters is in force before anything new can bring routes.
     const ordered = (await Promise.all(edits)).sort((a, b) => Number(a.joins) - Number(b.joins));
@@ -97,9 +66,9 @@ async function apply(file: Manifest, options: ApplyOptions): Promise<number> {
     if (prune) {
       for (const { edit, zone, rows } of ordered)
         steps.push(createEditStep(planChassisGroupPrune(edit, zone), rows));
-      const icSb = await openDatabase(clients, "icSb", places.icSb, ATTACHED_ZONE_TABLES, timeout);
+      const icSb = await openDatabase(clients, "icSb", endpoints.icSb, ATTACHED_ZONE_TABLES, timeout);
       const described = new Set(zones.map(([name]) => name));
-      const userOn = (transit: string): string | null => {
+      const describeUsage = (transit: string): string | null => {
         const other = findAttachedZone(icSb, transit, described);
         if (other !== null) return `zone ${other} has ports on it, which isn't either`;
         for (const { name, zone, rows } of ordered) {
@@ -108,7 +77,7 @@ async function apply(file: Manifest, options: ApplyOptions): Promise<number> {
         }
         return null;
       };
-      steps.push(createEditStep(planIcPrune(file, userOn), icNb));
+      steps.push(createEditStep(planIcPrune(file, describeUsage), icNb));
     }
     return await confirmAndApply("apply", () => steps, {
       ...options,
@@ -119,11 +88,10 @@ async function apply(file: Manifest, options: ApplyOptions): Promise<number> {
 }
 
 /** Whether a router gets a place on a switch on which it has none. */
-function bringsPorts(zone: ZoneManifest | null, rows: OpenDatabase<"nb">): boolean {
+function addsPorts(zone: ZoneManifest | null, rows: OpenDatabase<"nb">): boolean {
   const ports = rows.table("Logical_Router_Port");
   const names = new Set([...ports].map(({ name }) => name));
   return listDesiredAttachments(zone).some(
-    ({ router, transitSwitch, spec: wish }) =>
-      !names.has(wish.router_port ?? `lrp-${router}-${transitSwitch}`),
+    ({ router, transitSwitch, spec }) => !names.has(spec.router_port ?? `lrp-${router}-${transitSwitch}`),
   );
 }

@@ -5,11 +5,11 @@ import { Ajv2020 } from "ajv/dist/2020.js";
 import { isMap, isNode, isScalar, LineCounter, parseDocument } from "yaml";
 import type { Manifest } from "#core/admin/manifest/index";
 import schema from "../../../json-schema/interconnection.json" with { type: "json" };
+import { readInputFile } from "../shared/files.ts";
 import { CommandError } from "../shared/index.ts";
-import { readInputFile } from "../shared/read-file.ts";
 
 /** @param file - : standard input. @throws CommandError */
-export function readInterconnection(file: string): Manifest {
+export function readManifest(file: string): Manifest {
   const lines = new LineCounter();
   const document = parseDocument(readInputFile(file === "-" ? 0 : file).toString("utf8"), {
     lineCounter: lines,
@@ -30,7 +30,7 @@ export function readInterconnection(file: string): Manifest {
   if (validate(content)) return content;
   // Which of two descriptions something doesn't fit says nothing besides the mistake in it.
   const errors = (validate.errors ?? []).filter(({ keyword }) => keyword !== "if");
-  const mistakes = errors.map((error) => {
+  const messages = errors.map((error) => {
     const { instancePath, params } = error;
     const path = instancePath
       .split("/")
@@ -40,13 +40,13 @@ export function readInterconnection(file: string): Manifest {
     const found = path.length === 0 ? document.contents : document.getIn(path, true);
     const keys = isMap(found) ? found.items.map(({ key }) => key) : [];
     const node = keys.find((key) => isScalar(key) && String(key.value) === unknown) ?? found;
-    const what = unknown === null ? wordsOf(error) : `there is no ${unknown} here`;
+    const what = unknown === null ? describeSchemaError(error) : `there is no ${unknown} here`;
     return `${at((isNode(node) && node.range?.[0]) || 0)}: ${path.length === 0 ? "" : `${path.join(".")}: `}${what}`;
   });
-  throw new CommandError([...new Set(mistakes)].join("\n"));
+  throw new CommandError([...new Set(messages)].join("\n"));
 }
 
-function wordsOf({ keyword, message = "", params, parentSchema }: ErrorObject): string {
+function describeSchemaError({ keyword, message = "", params, parentSchema }: ErrorObject): string {
   if (keyword === "const") return `must be ${JSON.stringify(params["allowedValue"])}`;
   if (keyword === "pattern" && typeof parentSchema?.["description"] === "string")
     return `must be ${parentSchema["description"]}`;

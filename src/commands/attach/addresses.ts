@@ -1,14 +1,14 @@
 // Which addresses a router gets on a transit switch: free ones, that nobody else gets meanwhile.
 
-import type { AddressPool, AttachmentPorts, DatabaseEdit } from "#core/admin/index";
-import { ConflictError, PreconditionError } from "#core/admin/index";
-import { formatReservationKey } from "#core/model/index";
+import type { AddressPool, AttachmentPorts } from "#core/admin/index";
+import { PreconditionError } from "#core/admin/index";
 import { formatPrefix, parsePrefix, prefixesOverlap } from "#core/net/prefix";
-import { requireAddressPool } from "../shared/admin/address-pool.ts";
-import type { Opened, Options } from "../shared/admin/attachment.ts";
+import type { AttachmentContext } from "../shared/admin/attachment.ts";
+import { getReservationOwner } from "../shared/admin/attachment.ts";
+import type { AttachOptions } from "./options.ts";
 
-/** The addresses that a router has reserved, or the next free ones. @throws Refusal */
-export function chooseAddresses(context: Opened, ts: string, pool: AddressPool): string[] {
+/** The addresses that a router has reserved, or the next free ones. @throws PreconditionError */
+export function chooseAddresses(context: AttachmentContext, ts: string, pool: AddressPool): string[] {
   const reserved = pool.reservedBy(getReservationOwner(context));
   if (reserved.length > 0) return reserved;
   if (pool.networks.length === 0) return [findUnusedNetworkAddress(context)];
@@ -24,23 +24,24 @@ export function chooseAddresses(context: Opened, ts: string, pool: AddressPool):
  * Where nobody has a port yet, any network will do that neither the zone's routers nor transit routers have:
  * from that of OVN's tutorial on.
  */
-export function findUnusedNetworkAddress({ nb, icNb }: Opened): string {
+export function findUnusedNetworkAddress({ nb, icNb }: AttachmentContext): string {
   const ports = [...nb.table("Logical_Router_Port"), ...icNb.table("Transit_Router_Port")];
   const taken = ports.flatMap(({ networks }) => networks.flatMap((network) => parsePrefix(network) ?? []));
   for (let third = 100; third < 255; third++) {
     const network = parsePrefix(`169.254.${third}.1/24`);
-    if (network !== null && !taken.some((one) => prefixesOverlap(one, network))) return formatPrefix(network);
+    if (network !== null && !taken.some((used) => prefixesOverlap(used, network)))
+      return formatPrefix(network);
   }
   throw new PreconditionError("it takes an address that is free: --address says which");
 }
 
-/** What a router can't have on a transit switch, though the databases would take it. @throws Refusal */
+/** What a router can't have on a transit switch, though the databases would take it. @throws PreconditionError */
 export function validateAttachOptions(
-  context: Opened,
+  context: AttachmentContext,
   ts: string,
   ports: AttachmentPorts | null,
   pool: AddressPool,
-  { address, gateway, routerPort, switchPort }: Options,
+  { address, gateway, routerPort, switchPort }: AttachOptions,
 ): void {
   const { zone, router, nb, sb } = context;
   const names = [
@@ -73,35 +74,4 @@ export function validateAttachOptions(
     if (owner !== null && owner !== ports?.switch.name && owner !== getReservationOwner(context))
       throw new PreconditionError(`${text} is taken by ${owner}: ovn-ic ipam list ${ts}`);
   }
-}
-
-const getReservationOwner = ({ zone, router }: Opened) => `${zone}/${router}`;
-
-/**
- * Has a router, and nobody else, have some addresses.
- *
- * @param port its port on the switch, which may have some of them already
- */
-export function buildReservationEdit(
-  context: Opened,
-  name: string,
-  wanted: readonly string[],
-  port?: string,
-): DatabaseEdit<"icNb"> {
-  const fill: DatabaseEdit<"icNb">["fill"] = (txn) => {
-    const { ts, pool } = requireAddressPool(context, name);
-    const owner = getReservationOwner(context);
-    txn.verify("Transit_Switch", ts._uuid, ["external_ids"]);
-    const taken = pool.taken.find(
-      ({ address, by }) => wanted.includes(address) && by !== owner && by !== port,
-    );
-    if (taken !== undefined)
-      throw new ConflictError(`${taken.address} was taken by ${taken.by} meanwhile: run it again`);
-    for (const address of pool.reservedBy(owner))
-      if (!wanted.includes(address))
-        txn.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
-    for (const address of wanted)
-      txn.setKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address), owner);
-  };
-  return { database: "icNb", zone: null, fill };
 }

@@ -3,7 +3,7 @@
 import type { FleetState, RouterSelector, RouteSummary } from "#core/insight";
 import { explainRoute, formatCountedNoun, isPropagationPending, summarizeRoutes } from "#core/insight";
 import { toPrintable } from "#core/util/printable";
-import type { Ended } from "../shared/admin/convergence.ts";
+import type { ConvergenceResult } from "../shared/admin/convergence.ts";
 import {
   formatRouteVerdict,
   MAX_LISTED_NAMES,
@@ -12,26 +12,29 @@ import {
 import { EXIT_STATUS } from "../shared/output.ts";
 
 /** @returns what is not done yet; or, once controllers have nothing left to do, the verdicts */
-export function howRoutesFare(
-  world: FleetState,
+export function checkRoutePropagation(
+  fleet: FleetState,
   { zone, router }: RouterSelector,
   over: string,
-): string | Ended {
+): string | ConvergenceResult {
   const from = { zone, router };
-  const found = summarizeRoutes(world, from, over);
+  const found = summarizeRoutes(fleet, from, over);
   if (found.length === 0)
-    return { said: toPrintable(`${zone}/${router} has no route to advertise yet.`), status: EXIT_STATUS.ok };
-  const explain = ({ asked: text }: RouteSummary) => explainRoute(world, { text, from, to: null, over });
-  const underWay = found.find(isPropagationPending);
-  if (underWay !== undefined) return formatRouteVerdict(explain(underWay)).replace(/\.$/, "");
+    return {
+      message: toPrintable(`${zone}/${router} has no route to advertise yet.`),
+      status: EXIT_STATUS.ok,
+    };
+  const explain = ({ asked: text }: RouteSummary) => explainRoute(fleet, { text, from, to: null, over });
+  const pending = found.find(isPropagationPending);
+  if (pending !== undefined) return formatRouteVerdict(explain(pending)).replace(/\.$/, "");
   // What a zone keeps to itself, as it does default routes, nobody waits for; unless it is all.
   const offered = found.filter(({ paths }) => paths.some(({ advertised }) => advertised !== null));
-  const told = offered.length > 0 ? offered : found;
-  const stopped = told.filter(({ verdict }) => verdict === "stopped");
-  const first = [...stopped, ...told.filter(({ verdict }) => verdict !== "stopped")]
+  const reported = offered.length > 0 ? offered : found;
+  const stopped = reported.filter(({ verdict }) => verdict === "stopped");
+  const first = [...stopped, ...reported.filter(({ verdict }) => verdict !== "stopped")]
     .slice(0, MAX_LISTED_NAMES)
     .map(explain);
-  const more = told.length - first.length;
+  const more = reported.length - first.length;
   const lines = [
     ...first.map(formatRouteVerdict),
     ...(more > 0
@@ -39,8 +42,8 @@ export function howRoutesFare(
       : []),
     ...new Set(first.flatMap(suggestRouteCommands)),
   ];
-  const isUnknown = told.some(({ verdict }) => verdict === "undetermined");
+  const isUnknown = reported.some(({ verdict }) => verdict === "undetermined");
   const status =
     stopped.length > 0 ? EXIT_STATUS.unsatisfiable : isUnknown ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
-  return { said: lines.join("\n"), status };
+  return { message: lines.join("\n"), status };
 }

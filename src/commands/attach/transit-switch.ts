@@ -6,20 +6,22 @@ import type { AttachmentSpec, DatabaseEdit } from "#core/admin/index";
 import { ensureAttachment, ensureLocalSwitch, findAttachment } from "#core/admin/index";
 import type { Schemas } from "#core/model/index";
 import { requireAddressPool } from "../shared/admin/address-pool.ts";
+import type { AttachmentContext } from "../shared/admin/attachment.ts";
+import { buildReservationEdit } from "../shared/admin/attachment.ts";
 import type { EditStep } from "../shared/admin/confirm-and-apply.ts";
 import { createEditStep } from "../shared/admin/confirm-and-apply.ts";
-import { buildReservationEdit, chooseAddresses, validateAttachOptions } from "./addresses.ts";
-import type { Opened, Options } from "../shared/admin/attachment.ts";
-import { suggested } from "../shared/admin/attachment.ts";
+import { chooseAddresses, validateAttachOptions } from "./addresses.ts";
+import type { AttachOptions } from "./options.ts";
+import { suggestGateways } from "./options.ts";
 
-/** @throws Refusal */
-export function planSwitchAttach(context: Opened, ts: string, options: Options): EditStep[] {
+/** @throws PreconditionError */
+export function planSwitchAttach(context: AttachmentContext, ts: string, options: AttachOptions): EditStep[] {
   const { zone, router, nb, icNb } = context;
   const { pool } = requireAddressPool(context, ts);
   // Its controller makes the zone's end of the switch.
-  const given = (txn: Transaction<Schemas["nb"]>): void => ensureLocalSwitch(txn, ts);
+  const prerequisite = (txn: Transaction<Schemas["nb"]>): void => ensureLocalSwitch(txn, ts);
   const txn = nb.replica.transaction();
-  given(txn);
+  prerequisite(txn);
   const [ports = null] = findAttachment(txn, router, ts).ports;
   validateAttachOptions(context, ts, ports, pool, options);
   const { address = [], mac = "" } = options;
@@ -33,14 +35,14 @@ export function planSwitchAttach(context: Opened, ts: string, options: Options):
     networks,
     mac: mac === "" ? null : mac,
     gateways: options.gateway?.length ? options.gateway : null,
-    suggested: suggested(context),
+    suggested: suggestGateways(context),
     options: buildRouteFilterOptions(options),
     routes: options.routes,
   };
   const fill: DatabaseEdit<"nb">["fill"] = (txn) => {
     ensureAttachment(txn, desired);
   };
-  const attachStep = createEditStep({ database: "nb", zone, prerequisite: given, fill }, nb);
+  const attachStep = createEditStep({ database: "nb", zone, prerequisite, fill }, nb);
   if (networks === null || (ports !== null && datumEquals([...networks].sort(), ports.router.networks)))
     return [attachStep];
   // Nobody else gets the addresses meanwhile.
@@ -48,7 +50,7 @@ export function planSwitchAttach(context: Opened, ts: string, options: Options):
 }
 
 /** What the options say of the router port's own; null: to be removed. */
-function buildRouteFilterOptions({ advertise, learn, tag }: Options): Map<string, string | null> {
+function buildRouteFilterOptions({ advertise, learn, tag }: AttachOptions): Map<string, string | null> {
   const requested = [
     ["ic-route-filter-adv", advertise === "" ? null : advertise],
     ["ic-route-filter-learn", learn === "" ? null : learn],
@@ -58,7 +60,7 @@ function buildRouteFilterOptions({ advertise, learn, tag }: Options): Map<string
 }
 
 /** Ports of all zones share one space of names. */
-function chooseSwitchPortName({ zone, router, icSb }: Opened, ts: string): string {
+function chooseSwitchPortName({ zone, router, icSb }: AttachmentContext, ts: string): string {
   const name = `lsp-${ts}-${router}`;
   const port = icSb.table("Port_Binding").index(["logical_port"]).get(name);
   const owner = port === undefined ? undefined : icSb.table("Availability_Zone").get(port.availability_zone);

@@ -35,7 +35,6 @@ export function azCommand(): Command {
     .argument("<ZONE>", "the name that the zone has now")
     .option("--force", "though a controller may run under the former name");
   return new Command("az")
-    .description("the life of an availability zone: drain, decommission, rename, adopt")
     .addCommand(
       asking(list).action((options: AzOptions) => runSubcommand("az list", () => listZones(options))),
     )

@@ -17,10 +17,10 @@ export interface ZoneDependents {
   readonly unknown: readonly string[];
 }
 
-export function findZoneDependents({ ic: global, zones }: FleetState, name: string): ZoneDependents {
-  const row = global.icSbIndexes.zoneByName.get(name);
-  const advertised = new Set<string>([...global.icSb.Route].map(({ _uuid }) => _uuid));
-  const routes = row === undefined ? [] : global.icSbIndexes.routeByZone.find(row._uuid);
+export function findZoneDependents({ ic, zones }: FleetState, name: string): ZoneDependents {
+  const row = ic.icSbIndexes.zoneByName.get(name);
+  const advertised = new Set<string>([...ic.icSb.Route].map(({ _uuid }) => _uuid));
+  const routes = row === undefined ? [] : ic.icSbIndexes.routeByZone.find(row._uuid);
   const own = new Set<string>(routes.map(({ _uuid }) => _uuid));
   const others = [...zones.values()].filter((zone) => zone.name !== name);
   const learned = new Map<string, number>();

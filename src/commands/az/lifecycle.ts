@@ -5,18 +5,18 @@ import { OvsdbError, SchemaError } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/admin/index";
 import { adoptZoneRow, deleteZoneRows, setZoneDrained, setZoneName } from "#core/admin/index";
 import { formatCountedNoun, pingControllers } from "#core/insight";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import type { ConfirmAndApplyOptions } from "../shared/admin/confirm-and-apply.ts";
 import { confirmAndApply, createEditStep } from "../shared/admin/confirm-and-apply.ts";
-import { settled, well } from "../shared/admin/convergence.ts";
+import { converged, waitForConvergence } from "../shared/admin/convergence.ts";
 import { openDatabase, selectAllTables } from "../shared/admin/open-database.ts";
 import { openZoneNb } from "../shared/admin/open-zone.ts";
 import type { ClientPool } from "../shared/databases/client-pool.ts";
 import { withClients } from "../shared/databases/client-pool.ts";
 import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoints.ts";
-import { readWorld } from "../shared/databases/read-fleet.ts";
+import { readFleet } from "../shared/databases/read-fleet.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
-import { EXIT_STATUS, shellQuote } from "../shared/output.ts";
+import { EXIT_STATUS } from "../shared/output.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 import { describeDependents, findZoneDependents, listBackendRenameCommands } from "./dependents.ts";
 
@@ -32,11 +32,11 @@ export function drainZone(name: string, options: AzOptions): Promise<number> {
     const edit: DatabaseEdit<"nb"> = { database: "nb", zone: name, fill: (txn) => setZoneDrained(txn, undo) };
     const status = await confirmAndApply("az drain", () => [createEditStep(edit, rows)], options);
     if (status !== EXIT_STATUS.ok || undo || options.dryRun === true) return status;
-    return settled("az drain", options, (fleet) => {
-      const { advertised, learned, hasStaleRoutes: leftOver } = findZoneDependents(fleet, name);
+    return waitForConvergence("az drain", options, (fleet) => {
+      const { advertised, learned, hasStaleRoutes } = findZoneDependents(fleet, name);
       if (advertised > 0) return `${name} still advertises ${formatCountedNoun(advertised, "route")}`;
       const [zone] = learned.keys();
-      return zone !== undefined || leftOver
+      return zone !== undefined || hasStaleRoutes
         ? `${zone ?? "a zone"} still has routes that it has learned`
         : ROUTES_WITHDRAWN;
     });
@@ -48,7 +48,7 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
     const { force = false, dryRun = false, timeout } = options;
     const rows = await openDatabase(clients, "icSb", endpoints.icSb, selectAllTables("icSb"), timeout);
     const isRegistered = rows.table("Availability_Zone").index(["name"]).get(name) !== undefined;
-    const fleet = await readWorld(options, process.env);
+    const fleet = await readFleet(options, process.env);
     // It may have been removed before, by a command that was killed; or it is somebody's mistake.
     if (!isRegistered && !fleet.zones.has(name))
       writeEscaped(
@@ -72,7 +72,7 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
     };
     const status = await confirmAndApply("az decommission", () => [createEditStep(edit, rows)], options);
     if (status !== EXIT_STATUS.ok || dryRun) return status;
-    return settled("az decommission", options, (fleet) => {
+    return waitForConvergence("az decommission", options, (fleet) => {
       if (fleet.ic.icSbIndexes.zoneByName.has(name))
         return `${name} has registered again: its controller runs`;
       return findZoneDependents(fleet, name).hasStaleRoutes
@@ -83,7 +83,7 @@ export function decommissionZone(name: string, options: AzOptions): Promise<numb
 }
 
 const FORCE_HINT = "--force does it all the same";
-const ROUTES_WITHDRAWN = well("All others have let go.");
+const ROUTES_WITHDRAWN = converged("All others have let go.");
 
 /** Seconds that a controller has to show that it runs: a pass of a large zone takes some. */
 const CONTROLLER_PING_TIMEOUT_SECONDS = 10;
@@ -113,14 +113,14 @@ export function renameZone(name: string, next: string, options: AzOptions): Prom
   return withClients(options, async (clients, endpoints) => {
     const { timeout } = options;
     if (next === "") throw new CommandError("a zone without a name takes no part: it needs one");
-    const [rows, global] = await Promise.all([
+    const [rows, icSb] = await Promise.all([
       openZoneNb(clients, endpoints, name, {}, timeout, next),
       openDatabase(clients, "icSb", endpoints.icSb, { Availability_Zone: true }, timeout),
     ]);
     const [now] = [...rows.table("NB_Global")].map((row) => row.name);
     if (now !== name && now !== next)
       throw new CommandError(`the zone is neither called ${name} nor ${next}, but "${now}"`);
-    const zones = global.table("Availability_Zone");
+    const zones = icSb.table("Availability_Zone");
     const edit: DatabaseEdit<"nb"> = {
       database: "nb",
       zone: name,
@@ -128,16 +128,16 @@ export function renameZone(name: string, next: string, options: AzOptions): Prom
     };
     const status = await confirmAndApply("az rename", () => [createEditStep(edit, rows)], options);
     if (name === next) return status;
-    const fleet = await readWorld(options, process.env);
+    const fleet = await readFleet(options, process.env);
     for (const [zone, argv] of listBackendRenameCommands(fleet, name, next))
       writeEscaped(
         2,
         `ovn-ic az rename: a load balancer of ${toPrintable(zone)} calls it ${toPrintable(name)}: ${shellQuote(argv)}\n`,
       );
     if (status !== EXIT_STATUS.ok || options.dryRun === true) return status;
-    return settled("az rename", options, ({ ic: { icSbIndexes } }) =>
+    return waitForConvergence("az rename", options, ({ ic: { icSbIndexes } }) =>
       icSbIndexes.zoneByName.has(next) && !icSbIndexes.zoneByName.has(name)
-        ? well(`It is registered as ${next}.`)
+        ? converged(`It is registered as ${next}.`)
         : `its row is still called ${name}: if its controller doesn't run, ovn-ic az adopt ${name} ${next} renames it`,
     );
   });

@@ -3,22 +3,23 @@
 import type { FleetState } from "#core/insight";
 import { isDrained } from "#core/model/index";
 import { toPrintable } from "#core/util/printable";
-import { readWorld } from "../shared/databases/read-fleet.ts";
+import { readFleet } from "../shared/databases/read-fleet.ts";
+import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError } from "../shared/index.ts";
-import { EXIT_STATUS, formatTextTable, print, printJson } from "../shared/output.ts";
+import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
 import { describeDependents, findZoneDependents } from "./dependents.ts";
 import type { AzOptions } from "./lifecycle.ts";
 
 /** @throws CommandError if it isn't known which zones there are */
 async function readZones(options: AzOptions): Promise<FleetState> {
-  const fleet = await readWorld(options, process.env);
+  const fleet = await readFleet(options, process.env);
   if (!fleet.isAvailable("icSb"))
     throw new CommandError("OVN_IC_Southbound can't be read: see ovn-ic status");
   return fleet;
 }
 
 export async function listZones(options: AzOptions): Promise<number> {
-  const { ic: global, zones } = await readZones(options);
+  const { ic, zones } = await readZones(options);
   const listed = [...zones.values()].map(({ name, row, view }) => {
     const count = (index: { readonly count: (uuid: string) => number }) =>
       row === undefined ? 0 : index.count(row._uuid);
@@ -28,12 +29,12 @@ export async function listZones(options: AzOptions): Promise<number> {
       gateways:
         row === undefined
           ? 0
-          : [...global.icSb.Gateway].filter((one) => one.availability_zone === row._uuid).length,
+          : [...ic.icSb.Gateway].filter((candidate) => candidate.availability_zone === row._uuid).length,
       ports:
         row === undefined
           ? 0
-          : [...global.icSb.Port_Binding].filter((one) => one.availability_zone === row._uuid).length,
-      routes: count(global.icSbIndexes.routeByZone),
+          : [...ic.icSb.Port_Binding].filter((candidate) => candidate.availability_zone === row._uuid).length,
+      routes: count(ic.icSbIndexes.routeByZone),
       drained: view === null ? null : isDrained(view.options),
     };
   });

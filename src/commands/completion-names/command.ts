@@ -1,4 +1,4 @@
-// `ovn-ic names`: what there is of a kind, a name a line: completion asks for it, and nobody types it.
+// `ovn-ic completion-names`: prints names from the databases, one per line, for the completion scripts.
 
 import { Command } from "commander";
 import type { DatabaseSelection } from "#core/insight";
@@ -17,10 +17,9 @@ const NAME_SOURCES: Readonly<
   Record<string, (endpoints: FleetEndpoints, emit: EmitNames) => Promise<unknown>>
 > = {
   zones: emitZoneNames,
-  places: (endpoints, emit) =>
+  "zones-and-routers": (endpoints, emit) =>
     Promise.all([emitZoneNames(endpoints, emit), emitZoneResourceNames(endpoints, emit, ["Logical_Router"])]),
-  // What a packet can come from, and go to.
-  ends: (endpoints, emit) =>
+  "trace-endpoints": (endpoints, emit) =>
     emitZoneResourceNames(endpoints, emit, ["Logical_Router", "Logical_Switch_Port"]),
   switches: async ({ icNb }, emit) => emit(await readColumnValues("icNb", icNb, "Transit_Switch", "name")),
   prefixes: async ({ icSb }, emit) => emit(await readColumnValues("icSb", icSb, "Route", "ip_prefix")),
@@ -28,14 +27,14 @@ const NAME_SOURCES: Readonly<
 };
 
 export function completionNamesCommand(): Command {
-  const command = new Command("names")
+  const command = new Command("completion-names")
     .argument("<KINDS>")
     // The rest of a line that is not complete: where the databases are is all that matters of it.
     .allowUnknownOption()
     .allowExcessArguments()
     .helpOption(false);
   return addEndpointOptions(command).action((kinds: string, options: EndpointOptions) =>
-    runSubcommand("names", async () => {
+    runSubcommand("completion-names", async () => {
       const emitted = new Set<string>();
       const emit = (names: Iterable<string>) => {
         const newNames = [...new Set(names)].filter((name) => !emitted.has(name));
@@ -62,7 +61,7 @@ async function emitZoneResourceNames(
         await Promise.all(tables.map((table) => readColumnValues("nb", nb, table, "name")))
       ).flat();
       const zone = name ?? (await readColumnValues("nb", nb, "NB_Global", "name"))[0] ?? "";
-      emit(names.map((one) => `${zone}/${one}`));
+      emit(names.map((resource) => `${zone}/${resource}`));
     }),
   );
 }

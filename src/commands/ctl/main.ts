@@ -9,7 +9,7 @@ import type { Environment } from "#core/util/default-remotes";
 import { CommandError, formatInternalError, writeEscaped } from "../shared/index.ts";
 import type { Command, Program } from "./command/index.ts";
 import { parseGlobalOptions } from "./command-line/index.ts";
-import { dispatchMode } from "./modes/index.ts";
+import { dispatchMode } from "./modes/dispatch.ts";
 
 /**
  * Runs a command line of a program.

@@ -74,7 +74,7 @@ async function startDaemon(settings: DaemonSettings, environment: Environment): 
  */
 async function openLog(settings: DaemonSettings, environment: Environment): Promise<Logger> {
   const { logSteps, logJson, syslogMethod, syslogTarget } = settings;
-  const { targets: routes, startupMessages: remarks } = await openSyslog(
+  const { targets, startupMessages } = await openSyslog(
     syslogMethod ?? environment.OVS_SYSLOG_METHOD ?? null,
     syslogTarget,
   );
@@ -82,7 +82,7 @@ async function openLog(settings: DaemonSettings, environment: Environment): Prom
     program: PROGRAM_NAME,
     levels: createDefaultLogLevels(),
     json: logJson,
-    syslog: routes,
+    syslog: targets,
     willDropPrivileges: settings.user !== null,
   });
   for (const { what, value } of logSteps) {
@@ -91,7 +91,7 @@ async function openLog(settings: DaemonSettings, environment: Environment): Prom
     // The default file is a convenience: without it the daemon runs, as C's does.
     else if (value === "") log.openFile(resolve(getDefaultLogFile(PROGRAM_NAME, environment)));
   }
-  for (const { level, module, text } of remarks) log.write(level, module, text);
+  for (const { level, module, text } of startupMessages) log.write(level, module, text);
   return log;
 }
 

@@ -50,9 +50,9 @@ export class ControllerStats implements PlanObserver {
       computed: 0,
       iteration: { items: 0, milliseconds: 0 },
     }));
-    for (const [index, planner] of reconcilers.entries()) {
+    for (const [index, reconciler] of reconcilers.entries()) {
       const stage = this.stages[index];
-      if (stage !== undefined) this.#statsByReconciler.set(planner, stage);
+      if (stage !== undefined) this.#statsByReconciler.set(reconciler, stage);
     }
   }
 
@@ -60,8 +60,8 @@ export class ControllerStats implements PlanObserver {
     this.#startedAt = performance.now();
   };
 
-  readonly afterPlan = ({ reconciler: planner }: WorkItem): void => {
-    const stage = this.#statsByReconciler.get(planner);
+  readonly afterPlan = ({ reconciler }: WorkItem): void => {
+    const stage = this.#statsByReconciler.get(reconciler);
     if (stage === undefined) return;
     stage.iteration.items++;
     stage.iteration.milliseconds += performance.now() - this.#startedAt;
@@ -80,10 +80,10 @@ export class ControllerStats implements PlanObserver {
    * To be called after every turn in which units were planned. Those that go on with what was interrupted
    * count as one.
    */
-  recordIteration({ scheduler: engine }: Controller): void {
-    if (engine.interrupted) return;
-    if (engine.counters.fullPasses > this.#fullPassCount) this.#pendingRecompute = new Set(this.stages);
-    this.#fullPassCount = engine.counters.fullPasses;
+  recordIteration({ scheduler }: Controller): void {
+    if (scheduler.interrupted) return;
+    if (scheduler.counters.fullPasses > this.#fullPassCount) this.#pendingRecompute = new Set(this.stages);
+    this.#fullPassCount = scheduler.counters.fullPasses;
     for (const stage of this.stages) {
       const { items, milliseconds } = stage.iteration;
       if (items === 0) continue;
@@ -94,7 +94,7 @@ export class ControllerStats implements PlanObserver {
       else stage.computed++;
       for (const listener of this.#listeners) listener(stage, milliseconds, full);
     }
-    if (engine.view.incompleteTables.size === 0) this.#pendingRecompute.clear();
+    if (scheduler.view.incompleteTables.size === 0) this.#pendingRecompute.clear();
   }
 
   clearReconcilerStats(): void {

@@ -10,13 +10,13 @@ import type { FindingTracker } from "../shared/finding-tracker.ts";
 import { BoundedMetrics } from "./bounded-metrics.ts";
 import type { ControllerStats } from "./controller-stats.ts";
 import { onTransaction } from "./event-logging.ts";
-import type { Dropped } from "./rejection-counter.ts";
+import type { RejectionCounter } from "./rejection-counter.ts";
 import { CONNECTION_STATUS_COMMANDS, describeState } from "./unixctl-commands.ts";
 
 export interface MetricsContext {
   readonly controller: Controller;
   readonly stats: ControllerStats;
-  readonly rejections: Dropped;
+  readonly rejections: RejectionCounter;
   readonly findings: FindingTracker;
 }
 
@@ -136,27 +136,30 @@ function toMetricName(name: string): MetricName {
 function registerWorkMetrics(
   series: MetricSeries,
   registry: Registry,
-  { controller, stats: activity, rejections: dropped, findings }: MetricsContext,
+  { controller, stats, rejections, findings }: MetricsContext,
 ): void {
-  const { transactions } = activity;
+  const { transactions } = stats;
   series.counter("ovn_ic_txn_success_total", [], () => [[{}, transactions.committed]]);
   series.counter("ovn_ic_txn_error_total", [], () => [[{}, transactions.error + transactions.unavailable]]);
   series.counter("ovn_ic_txn_try_again_total", [], () => [
     [{}, transactions.tryAgain + transactions.notLocked],
   ]);
   series.counter("ovn_ic_units_planned_total", ["planner"], () =>
-    activity.stages.map(({ name, items: units }) => [{ planner: name }, units] as const),
+    stats.stages.map(({ name, items }) => [{ planner: name }, items] as const),
   );
   series.gauge("ovn_ic_dropped_candidates", ["reason"], () =>
-    [...dropped.counts].map(([reason, count]) => [{ reason }, count] as const),
+    [...rejections.counts].map(([reason, count]) => [{ reason }, count] as const),
   );
   series.gauge("ovn_ic_findings", ["reason"], () => {
-    const { blockedReason: hold } = controller;
-    const counts = [...findings.counts, ...(hold === null ? [] : [[hold.reason, 1] as const])];
+    const { blockedReason } = controller;
+    const counts = [
+      ...findings.counts,
+      ...(blockedReason === null ? [] : [[blockedReason.reason, 1] as const]),
+    ];
     return counts.map(([reason, count]) => [{ reason }, count] as const);
   });
   const passes = createDurationHistogram(registry, "ovn_ic_pass_duration_seconds", "stage");
-  activity.onIteration(({ name: stage }, milliseconds) => passes.observe({ stage }, milliseconds / 1000));
+  stats.onIteration(({ name: stage }, milliseconds) => passes.observe({ stage }, milliseconds / 1000));
   const answers = createDurationHistogram(registry, "ovn_ic_txn_duration_seconds", "database");
   onTransaction(({ database, milliseconds }) => answers.observe({ database }, milliseconds / 1000));
 }
@@ -179,10 +182,10 @@ function registerRouteMetrics(series: MetricSeries, { controller }: MetricsConte
   const labels = ["az", "transit_switch", "direction", "origin"] as const;
   series.gauge("ovn_ic_routes", labels, () => {
     const counts = new Map<string, [Record<(typeof labels)[number], string>, number]>();
-    for (const one of listRouteLabels(controller)) {
-      const key = Object.values(one).join("\0");
+    for (const routeLabels of listRouteLabels(controller)) {
+      const key = Object.values(routeLabels).join("\0");
       const known = counts.get(key);
-      if (known === undefined) counts.set(key, [one, 1]);
+      if (known === undefined) counts.set(key, [routeLabels, 1]);
       else known[1]++;
     }
     return counts.values();

@@ -87,7 +87,7 @@ export const DAEMON_OPTIONS: readonly DaemonOption[] = [
   ...TLS_OPTIONS.map((spec) => ({
     ...spec,
     // C's ovn-ic lacks it, unlike its other programs.
-    ...(spec.name === "bootstrap-ca-cert" ? { isOurs: true } : {}),
+    ...(spec.name === "bootstrap-ca-cert" ? { isExtension: true } : {}),
     apply: ({ tls }: DaemonSettings, value: string) => setTlsOption(tls, spec, value),
   })),
   asExtension(
@@ -188,7 +188,7 @@ function option(
 }
 
 function asExtension(spec: DaemonOption): DaemonOption {
-  return { ...spec, isOurs: true };
+  return { ...spec, isExtension: true };
 }
 
 function validateHostName(text: string): string {

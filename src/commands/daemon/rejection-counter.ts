@@ -1,31 +1,31 @@
-/** Why planners leave things out, counted over all that is left out now. */
+/** Counts the candidates that reconcilers currently reject, by reason. */
 
 import type { ControllerOptions } from "#core/controller/index";
 import type { PlanObserver, WorkItem } from "#core/reconcile/index";
 
-export class Dropped implements PlanObserver {
+export class RejectionCounter implements PlanObserver {
   /** How much is left out, by reason. */
   readonly counts = new Map<string, number>();
-  readonly #units = new Map<string, string[]>();
-  #unit = "";
+  readonly #reasonsByItem = new Map<string, string[]>();
+  #currentItem = "";
 
-  /** To be handed to the controller, as `explain` is: which unit it is that notes are about. */
-  readonly beforePlan = ({ reconciler: planner, key }: WorkItem): void => {
-    this.#unit = `${planner.name}\0${key}`;
-    for (const reason of this.#units.get(this.#unit) ?? []) this.#add(reason, -1);
-    this.#units.delete(this.#unit);
+  /** Selects the work item that the following `explain` calls refer to. */
+  readonly beforePlan = ({ reconciler, key }: WorkItem): void => {
+    this.#currentItem = `${reconciler.name}\0${key}`;
+    for (const reason of this.#reasonsByItem.get(this.#currentItem) ?? []) this.#add(reason, -1);
+    this.#reasonsByItem.delete(this.#currentItem);
   };
 
   readonly explain: NonNullable<ControllerOptions["explain"]> = ({ reason }) => {
-    const reasons = this.#units.get(this.#unit);
-    if (reasons === undefined) this.#units.set(this.#unit, [reason]);
+    const reasons = this.#reasonsByItem.get(this.#currentItem);
+    if (reasons === undefined) this.#reasonsByItem.set(this.#currentItem, [reason]);
     else reasons.push(reason);
     this.#add(reason, 1);
   };
 
   /** Forgets everything: who plans nothing leaves nothing out. */
   clear(): void {
-    this.#units.clear();
+    this.#reasonsByItem.clear();
     this.counts.clear();
   }
 

@@ -26,7 +26,7 @@ import { ControllerStats } from "./controller-stats.ts";
 import { createLoggingCallbacks, logTransactions } from "./event-logging.ts";
 import type { DaemonSettings } from "./options.ts";
 import { OutageMonitor } from "./outage-monitor.ts";
-import { Dropped } from "./rejection-counter.ts";
+import { RejectionCounter } from "./rejection-counter.ts";
 import type { UnixctlContext } from "./unixctl-commands.ts";
 import {
   createControllerCommands,
@@ -130,7 +130,7 @@ function validateConnectionSettings(settings: DaemonSettings): void {
 }
 
 interface DaemonContext extends UnixctlContext {
-  readonly rejections: Dropped;
+  readonly rejections: RejectionCounter;
   readonly findings: FindingTracker;
 }
 
@@ -143,7 +143,7 @@ function createDaemonContext(
 ): DaemonContext {
   setUpV8();
   keepCompiled();
-  const rejections = new Dropped();
+  const rejections = new RejectionCounter();
   const explained = settings.metricsListen !== null;
   const findings = new FindingTracker(({ text }) => log.info("ovn_ic", toPrintable(text)));
   const stats = new ControllerStats(CONTROLLER_RULES.reconcilers);

@@ -1,5 +1,6 @@
 /** The control socket's commands that are about the controller (ovn-ic(8), "Runtime Management Commands"). */
 import { performance } from "node:perf_hooks";
+import type { Session } from "ovsdb-client-ts";
 import type { Controller } from "#core/controller/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import type { DatabaseName } from "#core/util/default-remotes";
@@ -10,7 +11,6 @@ import { Stopwatches } from "#daemon/stopwatch";
 import type { UnixctlCommand } from "#daemon/unixctl-server";
 import { UnixctlError } from "#daemon/unixctl-server";
 import type { ControllerStats, ReconcilerStats } from "./controller-stats.ts";
-import { waitForInitialLockReply } from "./initial-lock-reply.ts";
 import type { OutageMonitor } from "./outage-monitor.ts";
 
 /** What the commands speak of. */
@@ -45,7 +45,7 @@ export function createControllerCommands(context: UnixctlContext): UnixctlComman
           `Status: ${describeState(controller)}`,
           ...describeRelays(controller),
           ...describeOutages(outages),
-          ...describeHold(controller),
+          ...describeBlockedReason(controller),
         ].join("\n");
       },
     },
@@ -75,18 +75,18 @@ export function describeState(controller: Controller): "active" | "standby" | "p
   return controller.status.locked ? "active" : "standby";
 }
 
-function describeHold({ blockedReason: hold }: Controller): string[] {
-  return hold === null ? [] : [toPrintable(hold.summary ?? hold.text)];
+function describeBlockedReason({ blockedReason }: Controller): string[] {
+  return blockedReason === null ? [] : [toPrintable(blockedReason.summary ?? blockedReason.text)];
 }
 
 /** A line for each database that is read from relays. */
 function describeRelays({ connections }: Controller): string[] {
   return DATABASE_NAMES.flatMap((name) => {
-    const { replicationSource: feed } = connections[name].client;
-    if (feed === null) return [];
-    const { remote, isRelay: relayed, lagMs: behind } = feed;
-    const what = relayed
-      ? `a relay, ${behind === null ? "not connected" : `${Math.ceil(behind)} ms behind`}`
+    const { replicationSource: source } = connections[name].client;
+    if (source === null) return [];
+    const { remote, isRelay, lagMs } = source;
+    const what = isRelay
+      ? `a relay, ${lagMs === null ? "not connected" : `${Math.ceil(lagMs)} ms behind`}`
       : "no relay is there";
     return `${SCHEMAS[name].name} is read from ${remote} (${what})`;
   });
@@ -103,7 +103,7 @@ function noArgCommand(name: string, run: () => string): UnixctlCommand {
 
 function showMemory({ status }: Controller): string {
   const { rss, heapUsed } = process.memoryUsage();
-  return `rss-kB:${Math.round(rss / 1024)} heap-kB:${Math.round(heapUsed / 1024)} units:${status.left}`;
+  return `rss-kB:${Math.round(rss / 1024)} heap-kB:${Math.round(heapUsed / 1024)} items:${status.left}`;
 }
 
 /** Milliseconds of one stage in one turn, after which the log mentions it. */
@@ -195,8 +195,34 @@ export function createCoverageCounters({ controller, stats }: UnixctlContext): C
     txn_try_again: () => transactions.tryAgain + transactions.notLocked,
     txn_unchanged: () => transactions.unchanged,
     txn_uncommitted: () => transactions.unknown,
-    engine_full_pass: () => counters.fullPasses,
-    engine_units_planned: () => counters.planned,
-    engine_rows_read: () => counters.rowsRead,
+    scheduler_full_pass: () => counters.fullPasses,
+    scheduler_items_planned: () => counters.planned,
+    scheduler_rows_read: () => counters.rowsRead,
   });
+}
+
+/**
+ * Milliseconds after the start; a server that is there, but says nothing, must not hold up who asks. On a
+ * busy machine half a second was too little for one that does answer, and `status` said standby of an
+ * instance that was about to be active.
+ */
+const LOCK_REPLY_TIMEOUT_MS = 3000;
+
+/**
+ * Waits for the first reply to the lock request, or for the connection to fail. Never rejects. OVN's daemon
+ * connects before it serves `status`, so scripts expect the lock state to be known right after startup.
+ */
+async function waitForInitialLockReply(session: Session): Promise<void> {
+  const failed = new AbortController();
+  const unsubscribe = session.onStateChange(() => {
+    if (session.lastError !== null) failed.abort(session.lastError);
+  });
+  try {
+    // Locks are asked for as soon as the session is up, so their answers come before this one.
+    await session.request("echo", [], { wait: true, timeout: LOCK_REPLY_TIMEOUT_MS, signal: failed.signal });
+  } catch {
+    // Then the state is what it is.
+  } finally {
+    unsubscribe();
+  }
 }

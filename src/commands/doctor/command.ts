@@ -7,8 +7,9 @@ import { applyMutes, DOCTOR_CHECKS, excludeBaseline, runChecks } from "#core/doc
 import type { FleetState } from "#core/insight";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
-import type { WorldOptions } from "../shared/databases/read-fleet.ts";
-import { addWorldOptions, readWorld } from "../shared/databases/read-fleet.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
+import { readInputFile } from "../shared/files.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
@@ -19,7 +20,6 @@ import {
   printJson,
   runSubcommand,
 } from "../shared/output.ts";
-import { readInputFile } from "../shared/read-file.ts";
 import { readCheckDocumentation } from "./check-docs.ts";
 import { confirmFixes, isFixable, runFixCommands } from "./fix.ts";
 import { formatDiagnosis } from "./format.ts";
@@ -28,7 +28,7 @@ import { muteCommands } from "./mute-command.ts";
 import { getMuteFilePath, parseJsonFile, readMutes } from "./mute-file.ts";
 import { parseCheck, parseChecks } from "./parse-checks.ts";
 
-interface Options extends WorldOptions {
+interface Options extends FleetOptions {
   readonly check?: readonly DoctorCheck[];
   readonly skip?: readonly DoctorCheck[];
   readonly baseline?: string;
@@ -59,7 +59,7 @@ export function doctorCommand(): Command {
     .option("-v, --verbose", "all problems, however many there are of a kind")
     .option("--json", "print JSON")
     .addOption(failOnOption());
-  addWorldOptions(command).action((options: Options) => runSubcommand("doctor", () => doctor(options)));
+  addFleetOptions(command).action((options: Options) => runSubcommand("doctor", () => doctor(options)));
   for (const one of muteCommands()) command.addCommand(one);
   return command;
 }
@@ -90,7 +90,7 @@ async function diagnose(options: Options): Promise<Found> {
   const known = baseline === undefined ? new Set<string>() : readBaseline(baseline);
   const mutes = readMutes(getMuteFilePath(config, process.env));
   const chosen = check.filter((one) => !skip.includes(one));
-  const world = await readWorld(options, process.env);
+  const world = await readFleet(options, process.env);
   const now = runChecks(world, chosen);
   const all = options.if === undefined ? now : await examineThen(world, options.if, now, chosen);
   const told = applyMutes(

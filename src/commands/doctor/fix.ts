@@ -3,12 +3,11 @@
 import { spawnSync } from "node:child_process";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { DoctorProblem, Fix } from "#core/doctor/index";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import { selfExecCommand } from "#daemon/itself";
 import { promptConfirmation } from "../shared/confirm.ts";
 import type { FleetEndpoints } from "../shared/databases/endpoints.ts";
 import { TLS_OPTIONS, writeEscaped } from "../shared/index.ts";
-import { shellQuote } from "../shared/output.ts";
 
 /** Whether a problem can be mended from here, and without knowing more than is in the databases. */
 export function isFixable({ fix }: DoctorProblem): boolean {

@@ -4,9 +4,8 @@ import type { DoctorProblem, DoctorReport, Fix, MuteState, SkippedChecks } from 
 import { DOCTOR_CHECKS } from "#core/doctor/index";
 import type { Severity } from "#core/insight";
 import { formatCountedNoun, SEVERITIES } from "#core/insight";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
-import { shellQuote } from "../shared/output.ts";
 
 /** Problems of one kind that are shown unless somebody wants to see all. */
 const MAX_PROBLEMS_PER_CHECK = 10;

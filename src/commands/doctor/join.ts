@@ -2,22 +2,22 @@
 
 import { buildJoinChecklist } from "#core/doctor/index";
 import { formatCountedNoun, UNNAMED_ZONE } from "#core/insight";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
-import type { WorldOptions } from "../shared/databases/read-fleet.ts";
-import { readWorld } from "../shared/databases/read-fleet.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { readFleet } from "../shared/databases/read-fleet.ts";
 import { CommandError } from "../shared/index.ts";
-import { EXIT_STATUS, print, printJson, shellQuote } from "../shared/output.ts";
+import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
 import { formatFix } from "./format.ts";
 
 const STEP_LABELS = { done: "done", todo: "TODO", undetermined: "?   " } as const;
 
 export async function runJoinChecklist(
   name: string,
-  options: WorldOptions,
+  options: FleetOptions,
   asJson: boolean,
 ): Promise<number> {
-  const fleet = await readWorld(options, process.env);
+  const fleet = await readFleet(options, process.env);
   const nameless = fleet.zones.get(UNNAMED_ZONE);
   // To be called so is the first thing that a new zone needs.
   const zone = fleet.zones.get(name) ?? (nameless === undefined ? undefined : { ...nameless, name });

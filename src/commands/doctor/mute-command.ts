@@ -5,8 +5,8 @@ import type { DoctorCheck, Mute } from "#core/doctor/index";
 import { matchesMute, runChecks } from "#core/doctor/index";
 import { formatCountedNoun } from "#core/insight";
 import { toPrintable } from "#core/util/printable";
-import type { WorldOptions } from "../shared/databases/read-fleet.ts";
-import { addWorldOptions, readWorld } from "../shared/databases/read-fleet.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 import { getMuteFilePath, readMutes, writeMutes } from "./mute-file.ts";
@@ -17,7 +17,7 @@ interface MuteTarget {
   readonly row: string | null;
 }
 
-interface MuteOptions extends WorldOptions {
+interface MuteOptions extends FleetOptions {
   readonly for?: number;
 }
 
@@ -31,10 +31,10 @@ export function muteCommands(): readonly Command[] {
     .argument("<CHECK[=ROW]>", "as it was muted", parseMuteTarget)
     .option("--config <FILE>", "the config beside which mutes are kept");
   return [
-    addWorldOptions(mute).action((target: MuteTarget, options: MuteOptions) =>
+    addFleetOptions(mute).action((target: MuteTarget, options: MuteOptions) =>
       runSubcommand("doctor mute", () => muteProblem(target, options)),
     ),
-    unmute.action((target: MuteTarget, options: Pick<WorldOptions, "config">) =>
+    unmute.action((target: MuteTarget, options: Pick<FleetOptions, "config">) =>
       runSubcommand("doctor unmute", async () => unmuteProblem(target, options)),
     ),
   ];
@@ -43,7 +43,7 @@ export function muteCommands(): readonly Command[] {
 async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Promise<number> {
   const file = getMuteFilePath(options.config, process.env);
   const others = readMutes(file).filter((one) => one.code !== check.code || one.row !== row);
-  const { problems } = runChecks(await readWorld(options, process.env), [check]);
+  const { problems } = runChecks(await readFleet(options, process.env), [check]);
   const about = problems.filter((problem) => matchesMute({ code: check.code, row }, problem)).length;
   if (about === 0) {
     const what = row === null ? check.code : `${check.code} of ${row}`;
@@ -57,7 +57,7 @@ async function muteProblem({ check, row }: MuteTarget, options: MuteOptions): Pr
   return EXIT_STATUS.ok;
 }
 
-function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<WorldOptions, "config">): number {
+function unmuteProblem({ check, row }: MuteTarget, { config }: Pick<FleetOptions, "config">): number {
   const file = getMuteFilePath(config, process.env);
   const mutes = readMutes(file);
   const left = mutes.filter((one) => one.code !== check.code || one.row !== row);

@@ -8,7 +8,7 @@ import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import type { FleetDumps, SnapshotReports } from "#core/insight";
 import { getRunDirectory } from "#core/util/default-remotes";
 import { callUnixctl } from "#daemon/unixctl-client";
-import { addWorldOptions, makeWorld } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, buildFleetState } from "../shared/databases/read-fleet.ts";
 import type { SaveSnapshotOptions } from "../shared/databases/save-snapshot.ts";
 import { saveSnapshot } from "../shared/databases/save-snapshot.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
@@ -16,17 +16,16 @@ import { runSubcommand } from "../shared/output.ts";
 
 export function gatherCommand(): Command {
   const command = new Command("gather")
-    .description("a snapshot with a diagnosis, versions and the controller's state: for who is to help")
     .argument("<FILE>")
     .option("--force", "write over a file that is there");
-  return addWorldOptions(command, true).action((file: string, options: SaveSnapshotOptions) =>
+  return addFleetOptions(command, true).action((file: string, options: SaveSnapshotOptions) =>
     runSubcommand("gather", () => saveSnapshot("gather", file, options, collectReports)),
   );
 }
 
 async function collectReports(dumps: FleetDumps): Promise<SnapshotReports> {
   return new Map([
-    ["doctor", formatJsonOutput("doctor", runChecks(makeWorld(dumps), DOCTOR_CHECKS))],
+    ["doctor", formatJsonOutput("doctor", runChecks(buildFleetState(dumps), DOCTOR_CHECKS))],
     ["versions", formatJsonOutput("versions", collectVersions())],
     ["controller", await queryControllers()],
   ]);

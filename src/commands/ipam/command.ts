@@ -16,7 +16,8 @@ import { addQueryOptions, addWriteOptions } from "../shared/admin/options.ts";
 import { withClients } from "../shared/databases/client-pool.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions } from "../shared/databases/endpoints.ts";
-import { EXIT_STATUS, formatTextTable, print, printJson, runSubcommand } from "../shared/output.ts";
+import { formatTextTable } from "../shared/format/table.ts";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { toTimeoutMs } from "../shared/seconds.ts";
 
 interface IpamOptions extends EndpointOptions, ConfirmAndApplyOptions {
@@ -36,7 +37,6 @@ export function ipamCommand(): Command {
     .argument("<TS>")
     .argument("<ADDRESS|OWNER>");
   return new Command("ipam")
-    .description("the addresses of transit switches: which are taken, and the next free one")
     .addCommand(
       common(next).action((name: string, options: IpamOptions) =>
         runSubcommand("ipam next", () => reserveAddresses(name, options)),
@@ -91,7 +91,7 @@ function reserveAddresses(name: string, options: IpamOptions): Promise<number> {
   });
 }
 
-/** @throws Refusal */
+/** @throws PreconditionError */
 function requireNextAddresses(name: string, pool: AddressPool): string[] {
   if (pool.networks.length === 0)
     throw new PreconditionError(
@@ -111,9 +111,9 @@ function listAllocations(name: string, options: IpamOptions): Promise<number> {
     const { pool } = requireAddressPool(ic, name);
     const networks = pool.networks.map(formatPrefix);
     const taken = [...pool.taken].sort((a, b) => {
-      const [one, other] = [parsePrefix(a.address), parsePrefix(b.address)];
+      const [left, right] = [parsePrefix(a.address), parsePrefix(b.address)];
       // What is no address was written by hand.
-      return one && other ? compareAddresses(one, other) : Number(one === null) - Number(other === null);
+      return left && right ? compareAddresses(left, right) : Number(left === null) - Number(right === null);
     });
     if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, taken });
     else {

@@ -1,6 +1,6 @@
 /** `ovn-ic-nbctl`: the IC northbound database (ovn-ic-nbctl(8)). */
 import type { Program } from "../ctl/command/index.ts";
-import { connectionCommands, databaseCommands, sslCommands } from "../ctl/common-commands/index.ts";
+import { connectionCommands, databaseCommands, sslCommands } from "../ctl/common-commands/command-groups.ts";
 import {
   generalCommands,
   transitRouterCommands,

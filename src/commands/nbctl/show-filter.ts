@@ -30,7 +30,10 @@ export function parseShowFilter(text: string, schema: DatabaseSchema): ShowFilte
   return (table, line) => {
     const relevant = filters.filter((filter) => filter.table === null || filter.table === table);
     const folded = line.toLowerCase();
-    return relevant.length === 0 || relevant.some(({ texts }) => texts.some((one) => folded.includes(one)));
+    return (
+      relevant.length === 0 ||
+      relevant.some(({ texts }) => texts.some((candidate) => folded.includes(candidate)))
+    );
   };
 }
 

@@ -10,7 +10,7 @@ import { writeSync } from "node:fs";
 import type { Command } from "commander";
 import { writeStdio } from "#daemon/stdio";
 import { formatOvnIcVersion } from "../shared/version.ts";
-import { findSubcommand, SUBCOMMANDS } from "./subcommands.ts";
+import { findSubcommand, loadCommand, SUBCOMMANDS } from "./subcommands.ts";
 
 function formatSubcommandList(): string {
   return Object.entries(SUBCOMMANDS)
@@ -64,8 +64,8 @@ async function main(argv: readonly string[]): Promise<void> {
     .description("OVN Interconnection: the controller and its tools")
     .helpOption("-h, --help")
     .showHelpAfterError("`ovn-ic --help` lists the commands.");
-  if (found?.load !== undefined) {
-    const command = await found.load();
+  const command = found && (await loadCommand(found));
+  if (command !== undefined) {
     program.addCommand(configureErrorOutput(command, `ovn-ic ${command.name()}`));
   } else {
     // For the list in --help, and commander's "unknown command".

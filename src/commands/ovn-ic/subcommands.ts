@@ -1,11 +1,9 @@
-/**
- * The subcommands of `ovn-ic`: what help, manual pages and completion know of them comes from here. Each is
- * loaded when it is asked for.
- */
+/** The subcommand registry. Help, manual pages and completion are generated from it. */
 import type { Command } from "commander";
 import type { Program } from "../ctl/command/index.ts";
 
 interface Subcommand {
+  /** One line for help and manual pages. */
   readonly description: string;
   /** Loads a subcommand whose grammar is commander's. */
   readonly load?: () => Promise<Command>;
@@ -28,7 +26,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   detach: {
     description: "take a router's ports away from a transit switch, and nothing else",
-    load: async () => (await import("../attach/command.ts")).detachCommand(),
+    load: async () => (await import("../detach/command.ts")).detachCommand(),
   },
   doctor: {
     description: "what is wrong, why it matters, and the commands that mend it",
@@ -36,7 +34,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
   },
   export: {
     description: "print the interconnection as a file that `ovn-ic apply` takes",
-    load: async () => (await import("../apply/command.ts")).exportCommand(),
+    load: async () => (await import("../export/command.ts")).exportCommand(),
   },
   gather: {
     description: "a snapshot with a diagnosis, versions and the controller's state: for who is to help",
@@ -98,7 +96,7 @@ export const SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
 
 /** Asked for by programs only, and in no list. */
 const HIDDEN_SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
-  names: {
+  "completion-names": {
     description: "what there is of a kind, for completion",
     load: async () => (await import("../completion-names/command.ts")).completionNamesCommand(),
   },
@@ -114,8 +112,14 @@ export function findSubcommand(name: string | undefined): Subcommand | undefined
   return Object.hasOwn(all, name) ? all[name] : undefined;
 }
 
-/** Those whose grammar is commander's, by name. */
+/** Loads a commander subcommand, with the registry's description unless it sets a longer one itself. */
+export async function loadCommand({ description, load }: Subcommand): Promise<Command | undefined> {
+  const command = await load?.();
+  return command?.description(command.description() || description);
+}
+
+/** Loads all public commander subcommands. */
 export async function loadCommanderSubcommands(): Promise<Command[]> {
-  const all = await Promise.all(Object.values(SUBCOMMANDS).map(({ load }) => load?.()));
+  const all = await Promise.all(Object.values(SUBCOMMANDS).map(loadCommand));
   return all.flatMap((command) => command ?? []);
 }

@@ -5,11 +5,9 @@ import type { Recording, RecordingEntry } from "#core/insight";
 import { buildChangeEvents, ChangeTracker, RecordingPlayer } from "#core/insight";
 import { selectPalette } from "../shared/colours.ts";
 import { openRecording, parseRecordingTime } from "../shared/databases/dump-files.ts";
-import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
-import { addTellerOptions } from "../watch/command.ts";
 import type { EventPrinterOptions } from "../shared/events/event-printer.ts";
-import { EventPrinter } from "../shared/events/event-printer.ts";
-import { addEventFilterOptions } from "../shared/events/filter.ts";
+import { addEventPrinterOptions, EventPrinter } from "../shared/events/event-printer.ts";
+import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
 
 interface ReplayOptions extends EventPrinterOptions {
   readonly since?: string;
@@ -18,11 +16,10 @@ interface ReplayOptions extends EventPrinterOptions {
 
 export function replayCommand(): Command {
   const command = new Command("replay")
-    .description("what has changed, and why, from a recording")
     .argument("<FILE>")
     .option("--since <TIME>", "from then on: 14:05, or 2026-12-18T14:05:30Z")
     .option("--until <TIME>", "until then");
-  return addTellerOptions(addEventFilterOptions(command)).action((file: string, options: ReplayOptions) =>
+  return addEventPrinterOptions(command).action((file: string, options: ReplayOptions) =>
     runSubcommand("replay", () => runReplay(file, options)),
   );
 }

@@ -6,10 +6,9 @@ import { explainRoute } from "#core/insight";
 import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
-import type { WorldOptions } from "../shared/databases/read-fleet.ts";
-import { addWorldOptions } from "../shared/databases/read-fleet.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions } from "../shared/databases/read-fleet.ts";
 import { readFleetForPrefix } from "../shared/databases/read-prefix.ts";
-import { formatRouteExplanation } from "../shared/format/route-explanation.ts";
 import { CommandError } from "../shared/index.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
@@ -20,9 +19,10 @@ import {
   printJson,
   runSubcommand,
 } from "../shared/output.ts";
+import { formatRouteExplanation } from "./format.ts";
 import { routeListCommand } from "./list.ts";
 
-interface ExplainOptions extends WorldOptions {
+interface ExplainOptions extends FleetOptions {
   readonly source?: RouterSelector;
   readonly to?: RouterSelector;
   readonly verbose?: boolean;
@@ -40,9 +40,8 @@ export function routeCommand(): Command {
     .option("--json", "print JSON")
     .addOption(failOnOption());
   return new Command("route")
-    .description("where routes come from, where they get to, and what stops them")
     .addCommand(
-      addWorldOptions(explain).action((text: string, options: ExplainOptions) =>
+      addFleetOptions(explain).action((text: string, options: ExplainOptions) =>
         runSubcommand("route explain", () => runRouteExplain(text, options)),
       ),
     )
@@ -60,14 +59,14 @@ function parseZoneRouter(text: string): RouterSelector {
 }
 
 async function runRouteExplain(text: string, options: ExplainOptions): Promise<number> {
-  const { fleet: world, knownPrefixes: written } = await readFleetForPrefix(text, options);
+  const { fleet, knownPrefixes } = await readFleetForPrefix(text, options);
   const { source = null, to = null } = options;
   for (const location of [source, to])
-    if (location !== null && !world.zones.has(location.zone) && world.isAvailable("icSb"))
+    if (location !== null && !fleet.zones.has(location.zone) && fleet.isAvailable("icSb"))
       throw new CommandError(
-        `there is no zone ${toPrintable(location.zone)}: there are ${toPrintable([...world.zones.keys()].join(", ") || "none")}`,
+        `there is no zone ${toPrintable(location.zone)}: there are ${toPrintable([...fleet.zones.keys()].join(", ") || "none")}`,
       );
-  const found: RouteExplanation = explainRoute(world, { text, from: source, to }, written);
+  const found: RouteExplanation = explainRoute(fleet, { text, from: source, to }, knownPrefixes);
   // Rows may say what is no prefix, and then it is explained why that goes nowhere.
   if (found.paths.length === 0 && parsePrefix(text) === null)
     throw new CommandError(`${toPrintable(text)} is neither a prefix nor an address`);

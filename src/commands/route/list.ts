@@ -9,25 +9,24 @@ import {
   ROUTE_STATES,
   ROUTE_TABLES,
 } from "#core/insight";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
-import type { WorldOptions } from "../shared/databases/read-fleet.ts";
-import { addWorldOptions, readWorld } from "../shared/databases/read-fleet.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { formatCause, formatTruncatedNames } from "../shared/format/route-explanation.ts";
+import { formatTextTable } from "../shared/format/table.ts";
 import { writeEscaped } from "../shared/index.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
   failOnOption,
-  formatTextTable,
   meetsFailThreshold,
   print,
   printJson,
   runSubcommand,
-  shellQuote,
 } from "../shared/output.ts";
 
-interface RouteListOptions extends WorldOptions {
+interface RouteListOptions extends FleetOptions {
   readonly state?: readonly RouteState[];
   readonly zone?: readonly string[];
   readonly origin?: readonly string[];
@@ -45,14 +44,14 @@ export function routeListCommand(): Command {
     .addOption(new Option("--origin <ORIGIN...>", "only those of these origins").choices(ORIGINS))
     .option("--json", "print JSON")
     .addOption(failOnOption());
-  return addWorldOptions(command).action((options: RouteListOptions) =>
+  return addFleetOptions(command).action((options: RouteListOptions) =>
     runSubcommand("route list", () => runRouteList(options)),
   );
 }
 
 async function runRouteList(options: RouteListOptions): Promise<number> {
   const { state, zone, origin, json } = options;
-  const fleet = await readWorld(options, process.env, ROUTE_TABLES);
+  const fleet = await readFleet(options, process.env, ROUTE_TABLES);
   const is = (wanted: readonly string[] | undefined, value: string | null) =>
     wanted === undefined || (value !== null && wanted.includes(value));
   const routes = listRoutes(fleet).filter(
@@ -70,10 +69,10 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
       print(`\n${palette.heading(`Next: ${next}`)}\n`);
     }
   }
-  for (const reason of new Set(unread.map((one) => one.reason))) {
+  for (const reason of new Set(unread.map((database) => database.reason))) {
     const zoneNames = unread
-      .filter((one) => one.reason === reason)
-      .map((one) => one.zone ?? "global databases");
+      .filter((database) => database.reason === reason)
+      .map((database) => database.zone ?? "global databases");
     writeEscaped(2, `ovn-ic route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);
   }
   if (!fleet.isAvailable("icSb") || !fleet.isAvailable("icNb")) return EXIT_STATUS.unknown;

@@ -1,8 +1,19 @@
-// Files with what databases hold: not for everybody on the machine, and whole or not there at all.
+// Files named on the command line. Output may contain database rows, so it is written with mode 0600.
 
-import { existsSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { describeErrno } from "#core/util/system-error";
 import { CommandError } from "./index.ts";
+
+/** What a file holds. @param file 0: standard input. @throws CommandError that names it, once */
+export function readInputFile(file: string | 0): Buffer {
+  try {
+    return readFileSync(file);
+  } catch (error) {
+    throw new CommandError(
+      `${file === 0 ? "standard input" : file}: could not be read (${describeErrno(error)})`,
+    );
+  }
+}
 
 /** @throws CommandError if a file is there, and must not be written over. */
 export function checkOverwrite(file: string, force: boolean): void {

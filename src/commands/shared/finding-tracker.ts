@@ -59,16 +59,16 @@ export class FindingTracker implements PlanObserver {
   }
 
   /** To be handed to whoever plans: which unit it is that something is found of. */
-  readonly beforePlan = ({ reconciler: planner, key }: WorkItem): void => {
-    this.#previous = this.#findingsByItem.get(planner)?.get(key);
+  readonly beforePlan = ({ reconciler, key }: WorkItem): void => {
+    this.#previous = this.#findingsByItem.get(reconciler)?.get(key);
     this.#current = null;
   };
 
-  readonly afterPlan = ({ reconciler: planner, key }: WorkItem): void => {
+  readonly afterPlan = ({ reconciler, key }: WorkItem): void => {
     const [before, now] = [this.#previous, this.#current];
     if (now === null && before === undefined) return;
-    const items = this.#findingsByItem.get(planner) ?? new Map<string, FindingsByText>();
-    this.#findingsByItem.set(planner, items);
+    const items = this.#findingsByItem.get(reconciler) ?? new Map<string, FindingsByText>();
+    this.#findingsByItem.set(reconciler, items);
     if (now === null) items.delete(key);
     else items.set(key, now);
     for (const [text, finding] of before ?? []) if (now?.has(text) !== true) this.#pending.delete(finding);

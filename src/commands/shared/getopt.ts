@@ -20,7 +20,7 @@ export interface OptionSpec {
    * The C programs lack it: it can't be abbreviated, so that it never makes an abbreviation ambiguous that
    * they accept, and their messages don't name it.
    */
-  readonly isOurs?: boolean;
+  readonly isExtension?: boolean;
 }
 
 /** An option found in a line. */
@@ -87,7 +87,7 @@ function parseLongOption<S extends OptionSpec>(
 function findLongOption<S extends OptionSpec>(name: string, word: string, specs: readonly S[]): S {
   const exact = specs.find((spec) => spec.name === name);
   if (exact !== undefined) return exact;
-  const candidates = specs.filter((spec) => spec.isOurs !== true && spec.name.startsWith(name));
+  const candidates = specs.filter((spec) => spec.isExtension !== true && spec.name.startsWith(name));
   const [first, ...others] = candidates;
   if (first === undefined) throw new CommandError(`unrecognized option '--${word}'`);
   if (others.length > 0) {

@@ -1,7 +1,4 @@
-/**
- * What all programs share. What others may use of it, besides `remotes.ts` and `progress.ts`: these are not
- * loaded at every start.
- */
+/** The helpers that every program loads at startup. Import other modules of this directory directly. */
 export { CONNECTION_METHODS_HELP } from "./connections-help.ts";
 export { CommandError, formatInternalError, installUncaughtExceptionHandler } from "./errors.ts";
 export { type OptionSpec, readOptions } from "./getopt.ts";

@@ -24,16 +24,11 @@ export class ProgressLine {
    * @param when whether the line is written by a timer, or only at an `update`: who reads what is typed at
    *   the same terminal must not write there meanwhile.
    */
-  constructor(
-    output: WriteStream,
-    enabled: boolean,
-    text: () => string,
-    when: "by timer" | "at updates" = "by timer",
-  ) {
+  constructor(output: WriteStream, enabled: boolean, text: () => string, when: "timer" | "manual" = "timer") {
     this.#output = output;
     this.#enabled = enabled && output.isTTY === true;
     this.#text = text;
-    if (!this.#enabled || when === "at updates") return;
+    if (!this.#enabled || when === "manual") return;
     this.#timer = setInterval(() => this.update(), REFRESH_INTERVAL_MS);
     this.#timer.unref();
   }

@@ -22,7 +22,7 @@ export const TLS_OPTIONS = [
   { name: "ssl-ciphersuites", value: "required", member: "ciphersuites" },
   { name: "ssl-server-name", value: "required", member: "serverName" },
   { name: "bootstrap-ca-cert", value: "required", member: "bootstrapCaCert" },
-  { name: "ssl-check-name", value: "none", member: "checkName", isOurs: true },
+  { name: "ssl-check-name", value: "none", member: "checkName", isExtension: true },
 ] as const satisfies readonly TlsOption[];
 
 export type TlsOptionName = (typeof TLS_OPTIONS)[number]["name"];

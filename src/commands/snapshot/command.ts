@@ -5,12 +5,13 @@ import { Command } from "commander";
 import type { DumpResult, FleetDumps, SnapshotReports } from "#core/insight";
 import { isDatabaseDump, iterateDumps, readSnapshot, SnapshotError } from "#core/insight";
 import { toPrintable, toPrintableJson } from "#core/util/printable";
-import { addWorldOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions } from "../shared/databases/read-fleet.ts";
 import type { SaveSnapshotOptions } from "../shared/databases/save-snapshot.ts";
 import { flattenDumps, saveSnapshot } from "../shared/databases/save-snapshot.ts";
+import { readInputFile } from "../shared/files.ts";
+import { formatTextTable } from "../shared/format/table.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
-import { EXIT_STATUS, formatTextTable, print, printJson, runSubcommand } from "../shared/output.ts";
-import { readInputFile } from "../shared/read-file.ts";
+import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 import { snapshotDiffCommand } from "./diff.ts";
 import { restoreCommand } from "./restore.ts";
 
@@ -32,9 +33,8 @@ export function snapshotCommand(): Command {
     .option("--report <REPORT>", "print a report that `ovn-ic gather` has put into it")
     .option("--json", "print JSON");
   return new Command("snapshot")
-    .description("all databases in one file: save it, look at it, compare it")
     .addCommand(
-      addWorldOptions(saving, true).action((file: string, options: SaveSnapshotOptions) =>
+      addFleetOptions(saving, true).action((file: string, options: SaveSnapshotOptions) =>
         runSubcommand("snapshot save", () => saveSnapshot("snapshot save", file, options)),
       ),
     )

@@ -4,12 +4,12 @@ import { Command } from "commander";
 import type { FleetComparison } from "#core/insight";
 import { compareFleets } from "#core/insight";
 import { toPrintable } from "#core/util/printable";
-import type { WorldOptions } from "../shared/databases/read-fleet.ts";
-import { addWorldOptions, makeWorld, readDatabases } from "../shared/databases/read-fleet.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
 import { formatChangedResource, formatDifference } from "../shared/format/differences.ts";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "../shared/output.ts";
 
-interface DiffOptions extends WorldOptions {
+interface DiffOptions extends FleetOptions {
   readonly verbose?: boolean;
   readonly json?: boolean;
 }
@@ -21,7 +21,7 @@ export function snapshotDiffCommand(): Command {
     .argument("[FILE2]", "what is (default: the live databases)")
     .option("-v, --verbose", "each row")
     .option("--json", "print JSON");
-  return addWorldOptions(command, true).action((a: string, b: string | undefined, options: DiffOptions) =>
+  return addFleetOptions(command, true).action((a: string, b: string | undefined, options: DiffOptions) =>
     runSubcommand("snapshot diff", () => runSnapshotDiff(a, b, options)),
   );
 }
@@ -31,7 +31,7 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
     readDatabases({ ...options, from: a }, process.env),
     readDatabases(b === undefined ? options : { ...options, from: b }, process.env),
   ]);
-  const comparison = compareFleets(makeWorld(before), makeWorld(now));
+  const comparison = compareFleets(buildFleetState(before), buildFleetState(now));
   if (options.json === true) printJson("snapshot diff", comparison);
   else print(formatSnapshotDiff(comparison, options.verbose === true));
   return comparison.differences.length > 0

@@ -9,7 +9,7 @@ import type { FleetDumps } from "#core/insight";
 import { formatCountedNoun, iterateDumps, loadDump } from "#core/insight";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import type { ConfirmAndApplyOptions, EditStep } from "../shared/admin/confirm-and-apply.ts";
 import { confirmAndApply, createEditStep } from "../shared/admin/confirm-and-apply.ts";
 import type { OpenDatabase } from "../shared/admin/open-database.ts";
@@ -20,7 +20,7 @@ import { readDumpFile } from "../shared/databases/dump-files.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";
 import { addEndpointOptions } from "../shared/databases/endpoints.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
-import { runSubcommand, shellQuote } from "../shared/output.ts";
+import { runSubcommand } from "../shared/output.ts";
 
 interface RestoreCommandOptions extends EndpointOptions, ConfirmAndApplyOptions {
   readonly only?: readonly string[];

@@ -11,17 +11,17 @@ import { describeProblem } from "#core/reconcile/index";
 import { CONTROLLER_RULES } from "#core/reconcilers/index";
 import { simulate } from "#core/simulation/index";
 import { setUpV8 } from "../ovn-ic/v8.ts";
+import { checkOverwrite } from "../shared/files.ts";
 import { CommandError, keepCompiled } from "../shared/index.ts";
 import { validateRemotes } from "../shared/remotes.ts";
 import { TerminationSignals } from "../shared/termination-signals.ts";
-import { checkOverwrite } from "../shared/files.ts";
 import type { SyncReport } from "./format.ts";
 import type { SyncCommandOptions } from "./options.ts";
 import { buildConnectOptions, defineSyncCommand } from "./options.ts";
 import { buildFailureOutcome, checkZoneParticipation } from "./outcomes.ts";
 import { printSyncResult, runControllerUntil, SyncRunLog } from "./run-controller.ts";
 import { applySavedPlan, savePlanFile } from "./saved-plan.ts";
-import { northdHasBound } from "./wait-for-northd.ts";
+import { waitForPortBindings } from "./wait-for-northd.ts";
 import { runSyncWatch } from "./watch.ts";
 
 /** The subcommand `sync` of `ovn-ic`. */
@@ -105,7 +105,7 @@ async function syncOnce(
     record,
     () => controller.state === "standby" || controller.settled || controller.stuck,
     async () => {
-      if (controller.settled) await northdHasBound(controller, record.transactions, signals.abortSignal);
+      if (controller.settled) await waitForPortBindings(controller, record.transactions, signals.abortSignal);
       if (controller.state === "standby")
         return {
           status: "standby",

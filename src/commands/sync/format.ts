@@ -43,9 +43,9 @@ export function formatSyncJson(report: SyncReport, withRows: boolean): string {
     tables: counts,
     ...(withRows ? { rows } : {}),
     notes: [...notes, ...findings],
-    problems: problems.map(({ item: unit, name, text }) => ({
-      planner: unit.reconciler.name,
-      unit: name,
+    problems: problems.map(({ item, name, text }) => ({
+      reconciler: item.reconciler.name,
+      item: name,
       text,
     })),
   });
@@ -120,10 +120,10 @@ function formatValue(value: JsonColumn | undefined): string {
 function sumRowCounts(rows: readonly RowDescription[]): RowCounts {
   const counts: RowCounts = { inserted: 0, updated: 0, deleted: 0 };
   for (const tables of countRows(rows).values()) {
-    for (const one of tables.values()) {
-      counts.inserted += one.inserted;
-      counts.updated += one.updated;
-      counts.deleted += one.deleted;
+    for (const tableCounts of tables.values()) {
+      counts.inserted += tableCounts.inserted;
+      counts.updated += tableCounts.updated;
+      counts.deleted += tableCounts.deleted;
     }
   }
   return counts;

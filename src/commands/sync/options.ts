@@ -35,7 +35,6 @@ export interface SyncCommandOptions {
 /** The subcommand, still without what it does. */
 export function defineSyncCommand(): Command {
   const command = new Command("sync")
-    .description("bring this availability zone and the interconnection databases in line with each other")
     .addOption(
       new Option("--once", "until nothing is left to be written (default)").conflicts(["watch", "dryRun"]),
     )

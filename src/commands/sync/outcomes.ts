@@ -35,8 +35,8 @@ export function signalOnPermanentFailure({ connections }: Controller): AbortSign
 
 /** @param when "" or after what. */
 export function describeNotConnected(controller: Controller, written: boolean, when = ""): string {
-  const hopeless = listUnavailableDatabases(controller, ({ allRemotesUnusable: hopeless }) => hopeless);
-  const names = hopeless.length > 0 ? hopeless : listUnavailableDatabases(controller);
+  const unusable = listUnavailableDatabases(controller, ({ allRemotesUnusable: unusable }) => unusable);
+  const names = unusable.length > 0 ? unusable : listUnavailableDatabases(controller);
   const rest = written ? "" : "; nothing was written";
   return `not connected${when}: ${names.join("; ")}${rest}`;
 }

@@ -3,9 +3,8 @@
 import type { PlannedTransaction, RowDescription } from "#core/reconcile/index";
 import type { SavedPlan } from "#core/simulation/index";
 import { comparePlans, PlanAllowlist, PlanFileError, parsePlan, serializePlan } from "#core/simulation/index";
+import { readInputFile, writeFileAtomically } from "../shared/files.ts";
 import { CommandError } from "../shared/index.ts";
-import { readInputFile } from "../shared/read-file.ts";
-import { writeFileAtomically } from "../shared/files.ts";
 import type { SyncReport } from "./format.ts";
 import { formatRowName } from "./format.ts";
 
@@ -23,12 +22,9 @@ interface PlanRunner {
 }
 
 /** Carries out a plan, if that is still what there is to be done. @throws CommandError */
-export async function applySavedPlan(
-  file: string,
-  { simulate: look, write }: PlanRunner,
-): Promise<SyncReport> {
+export async function applySavedPlan(file: string, { simulate, write }: PlanRunner): Promise<SyncReport> {
   const plan = readPlanFile(file);
-  const now = await look();
+  const now = await simulate();
   if (now.message !== undefined) return now;
   if (now.zone !== plan.zone)
     throw new CommandError(`${file}: the plan is for zone ${plan.zone}, and this is ${now.zone}`);

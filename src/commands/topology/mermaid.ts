@@ -3,26 +3,26 @@
 import type { Topology } from "#core/topology/index";
 import { buildRenderGraph } from "./graph.ts";
 
-export function mermaidOf(topology: Topology): string {
+export function renderMermaid(topology: Topology): string {
   const { zones, transits, edges } = buildRenderGraph(topology);
   const lines = [
     "flowchart LR",
     ...zones.flatMap(({ id, label, routers }) => [
-      `  subgraph ${id}[${quoted(label)}]`,
-      ...routers.map((router) => `    ${router.id}[${quoted(router.label)}]`),
+      `  subgraph ${id}[${quoteLabel(label)}]`,
+      ...routers.map((router) => `    ${router.id}[${quoteLabel(router.label)}]`),
       "  end",
     ]),
     ...transits.map(({ id, label, kind }) =>
-      kind === "router" ? `  ${id}{{${quoted(label)}}}` : `  ${id}([${quoted(label)}])`,
+      kind === "router" ? `  ${id}{{${quoteLabel(label)}}}` : `  ${id}([${quoteLabel(label)}])`,
     ),
     ...edges.map(
-      ({ from, to, label, bound }) => `  ${from} ${bound ? "---" : "-.-"}|${quoted(label)}| ${to}`,
+      ({ from, to, label, bound }) => `  ${from} ${bound ? "---" : "-.-"}|${quoteLabel(label)}| ${to}`,
     ),
   ];
   return `${lines.join("\n")}\n`;
 }
 
 /** What Mermaid, Markdown or HTML would obey is written as the number of its character. */
-function quoted(text: string): string {
+function quoteLabel(text: string): string {
   return `"${text.replace(/[^\p{L}\p{N} .,:/_-]/gu, (character) => `#${character.codePointAt(0)};`)}"`;
 }

@@ -4,6 +4,7 @@ import { formatCountedNoun } from "#core/insight";
 import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
+import { measureColumns } from "../shared/format/table.ts";
 
 export function renderTree(topology: Topology, palette: TerminalPalette): string {
   const { zones, transits, problems } = topology;
@@ -11,7 +12,7 @@ export function renderTree(topology: Topology, palette: TerminalPalette): string
   const rows = transits.map(({ ports }) =>
     ports.map((port) => formatPortCells(port, routes.get(port.name) ?? 0, problems)),
   );
-  const widths = computeColumnWidths(rows.flat());
+  const widths = measureColumns(rows.flat());
   const trees = transits.map((transit, i) => {
     const branches = (rows[i] ?? []).map((cells, n, all) => {
       const line = cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  ");
@@ -69,11 +70,4 @@ function formatPortCells(port: TopologyPort, routes: number, problems: Topology[
     formatCountedNoun(routes, "route"),
     [...codes].join(" "),
   ].map((cell) => toPrintable(cell));
-}
-
-function computeColumnWidths(rows: readonly (readonly string[])[]): number[] {
-  const widths: number[] = [];
-  for (const row of rows)
-    for (const [column, { length }] of row.entries()) widths[column] = Math.max(widths[column] ?? 0, length);
-  return widths;
 }

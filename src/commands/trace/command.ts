@@ -8,8 +8,8 @@ import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/trace/index
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
-import type { WorldOptions } from "../shared/databases/read-fleet.ts";
-import { addWorldOptions, readWorld } from "../shared/databases/read-fleet.ts";
+import type { FleetOptions } from "../shared/databases/read-fleet.ts";
+import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { CommandError } from "../shared/index.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
@@ -25,7 +25,7 @@ import { formatOvnTraceComparison, formatTrace } from "./format.ts";
 import type { OvnTraceComparison } from "./ovn-trace.ts";
 import { compareWithOvnTrace } from "./ovn-trace.ts";
 
-interface TraceCommandOptions extends WorldOptions {
+interface TraceCommandOptions extends FleetOptions {
   readonly tcp?: number;
   readonly udp?: number;
   readonly ovnTrace?: boolean;
@@ -36,7 +36,6 @@ interface TraceCommandOptions extends WorldOptions {
 
 export function traceCommand(): Command {
   const command = new Command("trace")
-    .description("whether packets get from one place to another and back, hop by hop, and what stops them")
     .argument("<SOURCE>", "a port, a router or an address: [ZONE/]NAME")
     .argument("<TARGET>", "the same")
     .option("--tcp <PORT>", "packets for this port, instead of echo requests", parsePort)
@@ -45,7 +44,7 @@ export function traceCommand(): Command {
     .option("-v, --verbose", "every way that packets can take, and what is behind an obstacle")
     .option("--json", "print JSON")
     .addOption(failOnOption());
-  return addWorldOptions(command).action((from: string, to: string, options: TraceCommandOptions) =>
+  return addFleetOptions(command).action((from: string, to: string, options: TraceCommandOptions) =>
     runSubcommand("trace", () => runTrace(from, to, options)),
   );
 }
@@ -61,7 +60,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   const service = parseServiceOptions(options);
   if (options.ovnTrace === true && options.from !== undefined)
     throw new CommandError("--ovn-trace needs live databases: a snapshot has no logical flows");
-  const fleet = await readWorld(options, process.env, TRACE_TABLES);
+  const fleet = await readFleet(options, process.env, TRACE_TABLES);
   const [from, to] = [requireTraceEndpoint(fleet, source), requireTraceEndpoint(fleet, target)];
   const found = tracePacket(fleet, from, to, service);
   if (found === null)

@@ -2,10 +2,10 @@
 
 import { formatCountedNoun } from "#core/insight";
 import type { PacketPath, TraceDirection, TraceObstacle, TraceResult, TraceStep } from "#core/trace/index";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
-import { formatTextTable, shellQuote } from "../shared/output.ts";
+import { formatTextTable } from "../shared/format/table.ts";
 import type { OvnTraceComparison } from "./ovn-trace.ts";
 
 interface EndpointNames {
@@ -119,11 +119,11 @@ function formatPathRows({ steps, obstacles }: PacketPath, verbose: boolean): str
   const end = verbose || first?.certain !== true ? steps.length : first.after;
   const met = (after: number) =>
     obstacles
-      .filter((one) => Math.min(one.after, end) === after)
-      .map((one) => [
-        one.zone ?? "",
-        one === first || !one.certain ? formatObstacleLabel(one) : "then",
-        one.text,
+      .filter((candidate) => Math.min(candidate.after, end) === after)
+      .map((candidate) => [
+        candidate.zone ?? "",
+        candidate === first || !candidate.certain ? formatObstacleLabel(candidate) : "then",
+        candidate.text,
       ]);
   const passed = steps.slice(0, end).flatMap((step, i) => [...met(i), [step.zone, ...formatHop(step)]]);
   return [...passed, ...met(end)];

@@ -44,7 +44,7 @@ export async function compareWithOvnTrace(
     const ports = parseOutputPorts(await execOvnTrace(argv, timeout));
     const expected = [...new Set(passages.map(({ port }) => port))];
     const agrees =
-      ports.length === 0 ? expected.includes(null) : ports.every((one) => expected.includes(one));
+      ports.length === 0 ? expected.includes(null) : ports.every((candidate) => expected.includes(candidate));
     compared.push({ zone, argv, expected, found: ports, agrees });
   }
   return compared;
@@ -87,9 +87,9 @@ function execOvnTrace([program = "", ...args]: readonly string[], timeout: numbe
 export function parseOutputPorts(text: string): string[] {
   const blocks: string[] = [];
   const ports: string[] = [];
-  for (const line of text.split("\n").map((one) => one.trim())) {
+  for (const line of text.split("\n").map((candidate) => candidate.trim())) {
     const [, port] = /^output\("(.*)"\);$/.exec(line) ?? [];
-    if (port !== undefined && blocks.every((one) => one.startsWith("ct_"))) ports.push(port);
+    if (port !== undefined && blocks.every((candidate) => candidate.startsWith("ct_"))) ports.push(port);
     if (line.endsWith("{")) blocks.push(line);
     if (line.startsWith("}")) blocks.pop();
   }

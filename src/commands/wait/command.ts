@@ -38,7 +38,6 @@ interface WaitCommandOptions extends EndpointOptions {
 export function waitCommand(): Command {
   const collect = (value: string, before: readonly string[]) => [...before, value];
   const command = new Command("wait")
-    .description("until zones, routes or ports are there, or a zone is gone")
     .argument("[ZONE...]", "their controllers have done what was asked for so far")
     .option("--all", "all zones that are registered now")
     .option("--except <ZONE>", "with --all: not this one, which is known to be down", collect, [])
@@ -76,7 +75,7 @@ async function runWait(zones: readonly string[], options: WaitCommandOptions): P
     if (options.json === true) printJson("wait", { met, seconds, goals: results });
     else printResults(results, met, seconds);
     if (met) return EXIT_STATUS.ok;
-    if (end === "never") return EXIT_STATUS.unsatisfiable;
+    if (end === "unsatisfiable") return EXIT_STATUS.unsatisfiable;
     return results.every(({ state }) => state === "unknown") ? EXIT_STATUS.unknown : EXIT_STATUS.timeout;
   } catch (error) {
     // Whoever ends it while it asks which zones there are has no use for an error.
@@ -133,9 +132,9 @@ async function findUnsatisfiableReason(options: WaitCommandOptions): Promise<str
   if (options.route.length === 0 || options.any === true) return null;
   for (const route of options.route) {
     const { prefix, zone, router } = parseRouteOption(route);
-    const { fleet: world, knownPrefixes: written } = await readFleetForPrefix(prefix, options);
+    const { fleet, knownPrefixes } = await readFleetForPrefix(prefix, options);
     const stop = findBlockingOption(
-      explainRoute(world, { text: prefix, from: null, to: { zone, router } }, written),
+      explainRoute(fleet, { text: prefix, from: null, to: { zone, router } }, knownPrefixes),
     );
     if (stop !== null) return `${route} will not come, as it is set: ${formatCause(stop)}`;
   }
@@ -169,7 +168,7 @@ const CONNECT_GRACE_MS = 1000;
 /** Milliseconds between two looks for what keeps a route back, at most. */
 const MAX_RECHECK_INTERVAL_MS = 60_000;
 
-type WaitOutcome = "met" | "late" | "never";
+type WaitOutcome = "met" | "timeout" | "unsatisfiable";
 
 /**
  * Resolves when the goals are reached, can't be, or there is no more time; says what is missing, as it
@@ -201,7 +200,7 @@ function waitForGoals(
         if (state !== "reached") writeEscaped(2, `ovn-ic wait: ${toPrintable(text)}\n`);
       }
     };
-    const giveUp = () => finish("late");
+    const giveUp = () => finish("timeout");
     const timeUp = () => {
       // A database that doesn't answer may not have been named yet.
       inGracePeriod = false;
@@ -219,7 +218,7 @@ function waitForGoals(
         if (text === null)
           return after(pause, () => checkSatisfiable(Math.min(2 * pause, MAX_RECHECK_INTERVAL_MS)));
         writeEscaped(2, `ovn-ic wait: ${toPrintable(text)}\n`);
-        finish("never");
+        finish("unsatisfiable");
       }, reject);
     };
     after(CONNECT_GRACE_MS, () => {

@@ -18,16 +18,16 @@ export interface RecordingWriterOptions {
 
 export class RecordingWriter {
   readonly #options: RecordingWriterOptions;
-  readonly #follower: FleetMonitor;
+  readonly #monitor: FleetMonitor;
 
-  constructor(options: RecordingWriterOptions, follower: FleetMonitor) {
+  constructor(options: RecordingWriterOptions, monitor: FleetMonitor) {
     this.#options = options;
-    this.#follower = follower;
+    this.#monitor = monitor;
   }
 
   /** Begins a file with all that there is. @throws CommandError */
   async startFile(): Promise<void> {
-    const { databases, zones } = this.#follower;
+    const { databases, zones } = this.#monitor;
     await Promise.all(databases.map((database) => database.readSchema()));
     const at = new Date().toISOString();
     // All at one time: nothing else runs until it is written.

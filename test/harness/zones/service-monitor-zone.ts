@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Row } from "ovsdb-client-ts";
-import { Dropped } from "#commands/daemon/rejection-counter";
+import { RejectionCounter } from "#commands/daemon/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { sb } from "#core/schema/sb";
@@ -37,7 +37,7 @@ export function writePermissiveSchemas(): string {
 export async function startServiceMonitorZone(schemas = writeNewestSchemas()) {
   const sandbox = await startTestSandbox({ azs: ["az2"], northd: false, schemas });
   const warned: Diagnostic[] = [];
-  const dropped = new Dropped();
+  const dropped = new RejectionCounter();
   const callbacks = { warn: (diagnostic: Diagnostic) => warned.push(diagnostic), explain: dropped.explain };
   const az2 = createTestController(sandbox, "az2", { ...callbacks, observers: [dropped] });
   az2.start();

@@ -123,11 +123,11 @@ test("the control socket tells the engine's counts: full passes, incremental run
   expect(await runAppctl(daemon, "stopwatch/show", "availability-zone")).toMatch(
     /^Statistics for 'availability-zone'\n {2}Total samples: [1-9]/,
   );
-  expect(Number(await runAppctl(daemon, "coverage/read-counter", "engine_full_pass"))).toBeGreaterThan(1);
+  expect(Number(await runAppctl(daemon, "coverage/read-counter", "scheduler_full_pass"))).toBeGreaterThan(1);
   expect(await runAppctl(daemon, "coverage/show")).toMatch(
-    /^engine_full_pass {9,}\d+\.\d\/sec .* total: [1-9]/m,
+    /^scheduler_full_pass {6,}\d+\.\d\/sec .* total: [1-9]/m,
   );
-  expect(await runAppctl(daemon, "memory/show")).toMatch(/^rss-kB:\d+ heap-kB:\d+ units:\d+\n$/);
+  expect(await runAppctl(daemon, "memory/show")).toMatch(/^rss-kB:\d+ heap-kB:\d+ items:\d+\n$/);
   expect(await runAppctl(daemon, "inc-engine/clear-stats")).toBe("");
   expect(await stat("recompute")).toBe(0);
 });
@@ -163,7 +163,7 @@ test("rows with long names, of whatever zone, make short lines in the log, and f
   await waitForLogLine(daemon, ACTIVE_LOG_LINE);
   await waitUntil(() => daemon.log.some((line) => line.includes("|WARN|")), "it warns");
   // All three are looked at in one pass, and after that one.
-  const passes = async () => Number(await runAppctl(daemon, "coverage/read-counter", "engine_full_pass"));
+  const passes = async () => Number(await runAppctl(daemon, "coverage/read-counter", "scheduler_full_pass"));
   const before = await passes();
   expect(await runAppctl(daemon, "inc-engine/recompute")).toBe("");
   await waitUntil(async () => (await passes()) > before, "one more full pass");

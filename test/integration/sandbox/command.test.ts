@@ -203,7 +203,7 @@ test("sandbox --stop leaves alone a process that has got an old one's id", async
   mkdirSync(join(dir, "az1"));
   writeFileSync(
     join(dir, "sandbox.json"),
-    JSON.stringify({ made: false, azs: [{ name: "az1" }, { name: "../x" }] }),
+    JSON.stringify({ ownsDirectory: false, azs: [{ name: "az1" }, { name: "../x" }] }),
   );
   const line = JSON.stringify({ name: "az1/nb", role: "server", pid, startTime: "1" });
   writeFileSync(join(dir, "processes.jsonl"), `${line}\n{"name": "cut of`);

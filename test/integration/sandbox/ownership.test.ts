@@ -31,7 +31,7 @@ function makeFiles() {
   });
   const identity = identifyProcess(child.pid ?? 0);
   if (identity === undefined) throw new Error("the process is not there");
-  const description = { made: true, azs: [{ name: "az1" }] };
+  const description = { ownsDirectory: true, azs: [{ name: "az1" }] };
   writeFileSync(join(dir, "sandbox.json"), JSON.stringify(description));
   recordProcess(dir, { name: "az1/nb", role: "server", ...identity });
   mkdirSync(join(dir, "az1"));

@@ -1,6 +1,6 @@
 /** Address sets across zones, which need the newest schemas. */
 import { describe, expect, it } from "vitest";
-import { Dropped } from "#commands/daemon/rejection-counter";
+import { RejectionCounter } from "#commands/daemon/rejection-counter";
 import type { ControllerOptions } from "#core/controller/controller";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
@@ -113,7 +113,7 @@ describe("address sets", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
 describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
   it("don't take the names of those that northd makes itself", async () => {
     const warned: Diagnostic[] = [];
-    const dropped = new Dropped();
+    const dropped = new RejectionCounter();
     const { sandbox, az1, az2, settled, nbctl, sbctl, learnt, offer } = await startWithRemoteAddressSets(
       warned,
       dropped,
@@ -186,7 +186,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
 
   it("lose invalid elements when ic-strict is set", async () => {
     const warned: Diagnostic[] = [];
-    const { sandbox, settled, learnt, offer } = await startWithRemoteAddressSets(warned, new Dropped());
+    const { sandbox, settled, learnt, offer } = await startWithRemoteAddressSets(warned, new RejectionCounter());
     const good = ["10.0.0.0/8", "10.0.0.1", "aa:aa:aa:aa:aa:01", "fd00::/64", "fd00::1"];
     await offer("as1", ...good, "10.0.0", "$other", "all of it");
     await offer("as2", "nothing");
@@ -209,7 +209,7 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
  * The same, with a zone az2 that tells what it leaves out, and rows of az1 that were not made by its
  * controller.
  */
-async function startWithRemoteAddressSets(warned: Diagnostic[], dropped: Dropped) {
+async function startWithRemoteAddressSets(warned: Diagnostic[], dropped: RejectionCounter) {
   const deployment = await startWithAddressSets({
     warn: (diagnostic) => warned.push(diagnostic),
     explain: dropped.explain,

@@ -1,6 +1,6 @@
 /** What other zones say of the addresses of their ports. */
 import { describe, expect, it } from "vitest";
-import { Dropped } from "#commands/daemon/rejection-counter";
+import { RejectionCounter } from "#commands/daemon/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
@@ -19,7 +19,7 @@ const ADDRESS = "aa:aa:aa:aa:aa:02 169.254.100.2/24";
 async function startSingleController() {
   const sandbox = await startTwoSyncedZones();
   const warned: Diagnostic[] = [];
-  const dropped = new Dropped();
+  const dropped = new RejectionCounter();
   const told = { warn: (diagnostic: Diagnostic) => warned.push(diagnostic), explain: dropped.explain };
   const az1 = createTestController(sandbox, "az1", { ...told, observers: [dropped] });
   az1.start();

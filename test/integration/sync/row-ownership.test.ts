@@ -1,6 +1,6 @@
 /** What somebody else changes in the rows by which other zones know this one. */
 import { describe, expect, it } from "vitest";
-import { Dropped } from "#commands/daemon/rejection-counter";
+import { RejectionCounter } from "#commands/daemon/rejection-counter";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
@@ -17,7 +17,7 @@ import {
 async function startObservedZones() {
   const warned: Diagnostic[] = [];
   const problems: string[] = [];
-  const dropped = new Dropped();
+  const dropped = new RejectionCounter();
   const deployment = await startTwoZones({
     warn: (diagnostic) => warned.push(diagnostic),
     problem: ({ text }) => problems.push(text),

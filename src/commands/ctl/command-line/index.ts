@@ -1,13 +1,13 @@
-/** The words of a line: its options, its commands, and the help for both. What others may use of it. */
+/** Parses the options and commands of a command line, and formats `--help`. */
 
 export { formatProgramInfo } from "./help.ts";
 export { EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts";
 export { type ParsedCommand, parseCommands } from "./parse-commands.ts";
 export {
-  allOptions,
+  buildOptionTable,
+  buildRunOptionTable,
   type GlobalLine,
   type OptionTable,
-  optionsOfRun,
   parseBatchOptions,
   parseGlobalOptions,
   parseRunOptions,

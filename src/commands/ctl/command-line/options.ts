@@ -50,7 +50,7 @@ const GLOBAL_OPTIONS: readonly GlobalOption[] = [
   // Nothing goes to syslog, but what the C programs refuse is refused.
   option("syslog-method", "required", (_, value) => checkSyslogMethod(value)),
   option("syslog-target", "required", () => undefined),
-  ...TLS_OPTIONS.filter((spec) => !("isOurs" in spec)).map(tlsOption),
+  ...TLS_OPTIONS.filter((spec) => !("isExtension" in spec)).map(tlsOption),
   option("format", "required", ({ style }, value) => (style.format = parseFormat(value)), "f"),
   option("data", "required", ({ style }, value) => (style.cellFormat = parseCellFormat(value)), "d"),
   option("no-headings", "none", ({ style }) => (style.headings = false)),
@@ -113,10 +113,10 @@ export const EXTENSION_OPTION_GROUPS: Readonly<
 
 /** The options that the C programs lack, in the order of `--options`. */
 export const EXTENSION_OPTIONS: readonly GlobalOption[] = [
-  ...TLS_OPTIONS.filter((spec) => "isOurs" in spec).map(tlsOption),
+  ...TLS_OPTIONS.filter((spec) => "isExtension" in spec).map(tlsOption),
   ...Object.values(EXTENSION_OPTION_GROUPS)
     .flat()
-    .map(([spec]) => ({ ...spec, isOurs: true })),
+    .map(([spec]) => ({ ...spec, isExtension: true })),
 ];
 
 /** What is about one line, and so is said to a daemon that runs it. */

@@ -32,12 +32,12 @@ export interface GlobalLine extends LineWords {
 export type OptionTable = readonly (GlobalOption | CommandOption)[];
 
 /** The options of a program: the global ones, and those of its commands. */
-export function allOptions(database: DatabaseName, commands: Iterable<Command>): OptionTable {
+export function buildOptionTable(database: DatabaseName, commands: Iterable<Command>): OptionTable {
   return [...getGlobalOptions(database), ...EXTENSION_OPTIONS, ...collectCommandOptions(commands)];
 }
 
 /** The options of a line that a daemon runs: of the global ones, those that are about one line. */
-export function optionsOfRun(database: DatabaseName, commands: Iterable<Command>): OptionTable {
+export function buildRunOptionTable(database: DatabaseName, commands: Iterable<Command>): OptionTable {
   const accepted = new Set([...PER_REQUEST_OPTIONS, "timeout", "verbose", "no-syslog"]);
   const global = getGlobalOptions(database).filter(({ name }) => accepted.has(name));
   return [...global, ...collectCommandOptions(commands)];
@@ -55,7 +55,7 @@ export function parseGlobalOptions(
   environment: Environment,
 ): GlobalLine {
   const draft = createDefaultSettings(database, environment);
-  const words = read(args, allOptions(database, commands), ({ apply }, value) => {
+  const words = read(args, buildOptionTable(database, commands), ({ apply }, value) => {
     apply(draft, value);
     return draft.infoTopic === null;
   });

@@ -17,9 +17,9 @@ export type InfoTopic = "help" | "version" | "commands" | "options";
  * them.
  */
 export type CtlMode =
-  | { readonly kind: "tell"; readonly topic: InfoTopic }
+  | { readonly kind: "info"; readonly topic: InfoTopic }
   /** `daemon`: the control socket of the one to ask, as -u says; null: nothing is said. */
-  | { readonly kind: "line"; readonly daemon: string | null }
+  | { readonly kind: "one-shot"; readonly daemon: string | null }
   | ({ readonly kind: "batch" } & Readonly<BatchSettings>)
   | ({ readonly kind: "daemon" } & Readonly<CtlDaemonSettings>);
 
@@ -133,7 +133,7 @@ export function mergeRequestSettings(
 }
 
 function selectMode({ infoTopic, detach, batch, daemon }: SettingsDraft, word: string | undefined): CtlMode {
-  if (infoTopic !== null) return { kind: "tell", topic: infoTopic };
+  if (infoTopic !== null) return { kind: "info", topic: infoTopic };
   if (detach && word !== undefined) {
     throw new CommandError("non-option arguments not supported with --detach (use --help for help)");
   }
@@ -141,7 +141,7 @@ function selectMode({ infoTopic, detach, batch, daemon }: SettingsDraft, word: s
   if (file === null) {
     if (singleTransaction) throw new CommandError("--single-transaction needs --batch");
     if (keepGoing) throw new CommandError("--keep-going needs --batch");
-    return detach ? { kind: "daemon", ...daemon } : { kind: "line", daemon: daemon.socket };
+    return detach ? { kind: "daemon", ...daemon } : { kind: "one-shot", daemon: daemon.socket };
   }
   if (singleTransaction && keepGoing) {
     throw new CommandError("--single-transaction and --keep-going exclude each other");

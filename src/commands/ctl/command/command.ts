@@ -2,7 +2,7 @@
  * What a command is: data, and functions that are safe to run again; and what a program is: commands, and a
  * database.
  *
- * The execution path of a line: the line is parsed against the command table (`line/commands.ts`); once the
+ * The execution path of a line: the line is parsed against the command table (`parse-commands.ts`); once the
  * server's schema is known, each command's `needs` declares the tables and columns that it will touch; when a
  * copy of exactly these is complete, all commands `run` in order within one transaction, printing into
  * memory; it is committed; after success each command's `after` may amend what it printed; then the output
@@ -31,7 +31,7 @@ export type LineTransaction = Transaction<OvsSchema>;
 /** The options that precede a command's name, by name without the dashes; null: given without a value. */
 export type CommandOptions = ReadonlyMap<string, string | null>;
 
-/** Columns by which a table's records may be called, besides their uuid (see `find/records.ts`). */
+/** Columns by which a table's records may be called, besides their uuid (see `lookup/records.ts`). */
 export type RecordNames = Readonly<Record<string, readonly string[]>>;
 
 /**

@@ -1,4 +1,4 @@
-/** What a command is, and what it gets to see. What others may use of it. */
+/** The interfaces that commands and programs implement. */
 export {
   type AnyRow,
   type Behaviour,

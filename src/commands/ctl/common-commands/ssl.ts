@@ -64,8 +64,8 @@ function findSslRow(context: CommandContext): AnyRow | undefined {
   const { txn, destroyed } = context;
   const { table, uuid, row } = getGlobalRow(context);
   if (row !== undefined) verifyColumns(context, table, row, ["ssl"]);
-  const rows = [...txn.rows("SSL")].filter((one) => !destroyed.has(one._uuid));
-  return rows.find((one) => one._uuid === txn.get(table, uuid)?.ssl) ?? rows[0];
+  const rows = [...txn.rows("SSL")].filter((candidate) => !destroyed.has(candidate._uuid));
+  return rows.find((candidate) => candidate._uuid === txn.get(table, uuid)?.ssl) ?? rows[0];
 }
 
 function deleteSsl(context: CommandContext): void {

@@ -1,4 +1,4 @@
-/** What the words of a command stand for: tables, columns, records, conditions. What others may use of it. */
+/** Resolves command arguments to tables, columns, records and conditions. */
 export { parseColumnKey, parseColumnKeyValue, parseColumnName } from "./column-argument.ts";
 export { buildWhereClause, createRowPredicate } from "./conditions.ts";
 export {

@@ -37,7 +37,7 @@ export async function dispatchMode(invocation: CtlInvocation, global: GlobalLine
   const { program, commands, words, environment } = invocation;
   const { settings, first, rest } = global;
   const { mode } = settings;
-  if (mode.kind === "tell") {
+  if (mode.kind === "info") {
     writeEscaped(1, formatProgramInfo(program, mode.topic, environment));
     return 0;
   }

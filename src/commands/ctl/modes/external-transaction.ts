@@ -1,9 +1,11 @@
 /** A line as somebody would type it, whose commands go into a transaction that is not this program's. */
+
 import type { DatabaseSchema, OvsSchema, Transaction } from "ovsdb-client-ts";
+import { CommandError } from "#commands/shared/index";
 import { Logger } from "#daemon/logger";
 import type { Program } from "../command/index.ts";
 import { parseCommands, parseGlobalOptions } from "../command-line/index.ts";
-import { applyCommands } from "../run/index.ts";
+import { collectPrerequisites, loadHandlers, TransactionAttempt } from "../run/index.ts";
 import { splitShellWords } from "./batch/shell-words.ts";
 
 /**
@@ -17,16 +19,21 @@ export async function applyCommandText(
   schema: DatabaseSchema,
 ): Promise<void> {
   const words = splitShellWords(text);
-  const commands = new Map(program.groups.flatMap((group) => group.commands.map((one) => [one.name, one])));
+  const commands = new Map(
+    program.groups.flatMap((group) => group.commands.map((command) => [command.name, command])),
+  );
   const { settings, first, rest } = parseGlobalOptions(words, program.database, commands.values(), {});
   const log = new Logger({ program: program.name, levels: settings.logLevels });
-  // Nobody is there to be waited for.
-  const noWaitSettings = { ...settings, wait: false };
-  await applyCommands(transaction, schema, {
+  const line = await loadHandlers({
     program,
-    settings: noWaitSettings,
+    // The caller commits the transaction, so --wait has nothing to wait for.
+    settings: { ...settings, wait: false },
     commands: parseCommands(rest, commands, first),
     words,
     log,
   });
+  // Called only to reject unknown tables and columns.
+  collectPrerequisites(line, schema);
+  if (new TransactionAttempt(line, schema, transaction).execute() === "wait")
+    throw new CommandError("it waits for something that is not so");
 }

@@ -14,21 +14,21 @@ export async function handleCommitResult(
   result: CommitResult,
   attempt: TransactionAttempt,
   changed: boolean,
-): Promise<"done" | "again"> {
+): Promise<"done" | "retry"> {
   switch (result.status) {
     case "unchanged":
     case "committed":
       return "done";
     case "tryAgain":
-      return "again";
+      return "retry";
     case "notLocked":
       throw new CommandError("database not locked");
     case "error":
-      if (changed && isConflict(result.error)) return "again";
+      if (changed && isConflict(result.error)) return "retry";
       throw reportTransactionError(line, result.error);
     case "unknown": {
       const outcome = await resolveUnknownOutcome(result);
-      if (outcome === "not applied") return "again";
+      if (outcome === "not applied") return "retry";
       if (outcome === "applied" && !attempt.needsUuids) return "done";
       const what =
         outcome === "applied" ? "the new rows are there" : "it is not known whether it was applied";

@@ -54,7 +54,7 @@ export async function executeCommandLine(
     const requests = collectPrerequisites(line, host.client.serverSchema);
     const last =
       host.isExclusive === true && line.commands.length >= BULK_COMMAND_THRESHOLD && !line.settings.wait;
-    if ((await executeWithReplica(host.acquireReplica(requests), host, line, print, last)) === "again")
+    if ((await executeWithReplica(host.acquireReplica(requests), host, line, print, last)) === "retry")
       await executeWithReplica(host.acquireReplica(requests), host, line, print, false);
   } catch (error) {
     if (error instanceof ConnectionError || error instanceof ProtocolError) {
@@ -65,14 +65,14 @@ export async function executeCommandLine(
   }
 }
 
-/** @param last whether the copy ends with the first commit: to go "again" then takes a new one */
+/** @param last whether the first commit closes the replica, so that a retry needs a new one */
 async function executeWithReplica(
-  { replica, release: done }: ReplicaLease,
+  { replica, release }: ReplicaLease,
   host: ExecutionHost,
   line: LoadedCommandLine,
   print: OutputWriter,
   last: boolean,
-): Promise<"done" | "again"> {
+): Promise<"done" | "retry"> {
   const { client, signal } = host;
   let changes = 0;
   const unsubscribe = replica.subscribe(() => {
@@ -93,8 +93,8 @@ async function executeWithReplica(
       const result = await attempt.txn.commit({ dryRun: line.settings.dryRun });
       const next = await handleCommitResult(line, result, attempt, last || changes !== seen);
       client.session.setRetry(host.retry);
-      if (next === "again" && last) return next;
-      if (next === "again") continue;
+      if (next === "retry" && last) return next;
+      if (next === "retry") continue;
       print(attempt.formatOutput(result.status === "committed" ? result.uuids : new Map()));
       if (!line.settings.dryRun && result.status === "committed" && result.newValue !== undefined)
         await waitForSouthbound(replica, line.program.globalTable, result.newValue, change);
@@ -103,6 +103,6 @@ async function executeWithReplica(
   } finally {
     client.session.setRetry(host.retry);
     unsubscribe();
-    done();
+    release();
   }
 }

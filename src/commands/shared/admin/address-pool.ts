@@ -9,7 +9,7 @@ export interface OpenIcDatabases {
   readonly icSb: OpenDatabase<"icSb">;
 }
 
-/** @throws Refusal if there is no such switch */
+/** @throws PreconditionError if there is no such switch */
 export function requireAddressPool(
   { icNb, icSb }: OpenIcDatabases,
   name: string,

@@ -5,13 +5,13 @@
 
 import { OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/admin/index";
-import { ConflictError, commitEdit as makeEdit, PreconditionError, simulateEdit } from "#core/admin/index";
+import { ConflictError, commitEdit, PreconditionError, simulateEdit } from "#core/admin/index";
 import { formatCountedNoun } from "#core/insight";
 import type { DatabaseName } from "#core/model/index";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import { promptConfirmation } from "../confirm.ts";
 import { CommandError, writeEscaped } from "../index.ts";
-import { EXIT_STATUS, print, printJson, shellQuote } from "../output.ts";
+import { EXIT_STATUS, print, printJson } from "../output.ts";
 import { toTimeoutMs } from "../seconds.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
 import { describeDrift } from "./drift.ts";
@@ -35,7 +35,7 @@ export interface EditStep {
   readonly plan: () => Promise<string[]>;
   /** What is other than it should be, for who only wants to know. */
   readonly drift: () => Promise<string[]>;
-  /** @throws Moved if that is no more what the plan says; Refusal for what the server refuses */
+  /** @throws ConflictError if the plan is out of date; PreconditionError if the server rejects it */
   readonly write: (planned: readonly string[], timeout: number) => Promise<void>;
 }
 
@@ -56,7 +56,7 @@ export function createEditStep<D extends DatabaseName>(
       rows,
       edit.prerequisiteError === undefined ? CONTROLLER_WAIT_MS : toTimeoutMs(timeout),
     );
-    await makeEdit(edit, rows.replica, toTimeoutMs(timeout), isStillNeeded);
+    await commitEdit(edit, rows.replica, toTimeoutMs(timeout), isStillNeeded);
   };
   const drift = async () => describeDrift(edit.database, (await simulateEdit(edit, rows)).changes);
   return { zone: edit.zone, plan, drift, write };
@@ -66,12 +66,12 @@ export function createEditStep<D extends DatabaseName>(
 const CONTROLLER_WAIT_MS = 2000;
 
 async function waitForControllerRows<D extends DatabaseName>(
-  { prerequisite: given, prerequisiteError: missing, ...edit }: DatabaseEdit<D>,
+  { prerequisite, prerequisiteError, ...edit }: DatabaseEdit<D>,
   rows: OpenDatabase<D>,
   waitMs: number,
 ): Promise<void> {
-  if (given === undefined) return;
-  const isDone = async () => (await simulateEdit({ ...edit, fill: given }, rows)).changes.length === 0;
+  if (prerequisite === undefined) return;
+  const isDone = async () => (await simulateEdit({ ...edit, fill: prerequisite }, rows)).changes.length === 0;
   if (await isDone()) return;
   const signal = AbortSignal.timeout(waitMs);
   try {
@@ -79,7 +79,7 @@ async function waitForControllerRows<D extends DatabaseName>(
   } catch (error) {
     if (!signal.aborted) throw error;
   }
-  if (missing !== undefined) throw new PreconditionError(missing);
+  if (prerequisiteError !== undefined) throw new PreconditionError(prerequisiteError);
 }
 
 /** What can't be done is told in one line. */

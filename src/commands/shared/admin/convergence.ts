@@ -13,52 +13,52 @@ import { toTimeoutMs } from "../seconds.ts";
 import { TerminationSignals } from "../termination-signals.ts";
 import type { ConfirmAndApplyOptions } from "./confirm-and-apply.ts";
 
-/** How it has ended. */
-export interface Ended {
-  readonly said: string;
+/** The final message and the exit status of a wait. */
+export interface ConvergenceResult {
+  readonly message: string;
   readonly status: number;
 }
 
-export function well(said: string): Ended {
-  return { said, status: EXIT_STATUS.ok };
+export function converged(message: string): ConvergenceResult {
+  return { message, status: EXIT_STATUS.ok };
 }
 
 /**
- * Waits until it has ended; what is missing until then is told as it changes.
+ * Waits until `evaluate` returns a result, and prints the pending reason whenever it changes.
  *
- * @param judge what is missing, or how it has ended
+ * @param evaluate returns the reason to keep waiting, or the result
  * @returns the exit status
  */
-export async function settled(
+export async function waitForConvergence(
   name: string,
   options: EndpointOptions & ConfirmAndApplyOptions,
-  judge: (world: FleetState) => string | Ended,
+  evaluate: (fleet: FleetState) => string | ConvergenceResult,
 ): Promise<number> {
   const { timeout, json = false } = options;
   const signals = new TerminationSignals();
   const clients = new ClientPool(options);
   const end = Date.now() + toTimeoutMs(timeout);
-  let said: string | null = null;
+  let lastPending: string | null = null;
   try {
-    const feed = new FleetWatcher(
+    const watcher = new FleetWatcher(
       clients.openAll(resolveFleetEndpoints(options, process.env)),
       CHANGE_TABLES,
     );
-    await feed.ready(signals.abortSignal);
+    await watcher.ready(signals.abortSignal);
     while (signals.firstSignal === undefined) {
-      const world = feed.follower.fleet();
-      const what = world.isAvailable("icSb") ? judge(world) : "OVN_IC_Southbound can't be read";
-      if (typeof what !== "string") {
-        if (!json) print(`${what.said}\n`);
-        return what.status;
+      const fleet = watcher.follower.fleet();
+      const result = fleet.isAvailable("icSb") ? evaluate(fleet) : "OVN_IC_Southbound can't be read";
+      if (typeof result !== "string") {
+        if (!json) print(`${result.message}\n`);
+        return result.status;
       }
       if (Date.now() >= end) {
-        writeEscaped(2, `ovn-ic ${name}: after ${timeout} s: ${toPrintable(what)}\n`);
+        writeEscaped(2, `ovn-ic ${name}: after ${timeout} s: ${toPrintable(result)}\n`);
         return EXIT_STATUS.timeout;
       }
-      if (what !== said) writeEscaped(2, `ovn-ic ${name}: waiting: ${toPrintable(what)}\n`);
-      said = what;
-      await feed.next(end, signals.abortSignal);
+      if (result !== lastPending) writeEscaped(2, `ovn-ic ${name}: waiting: ${toPrintable(result)}\n`);
+      lastPending = result;
+      await watcher.next(end, signals.abortSignal);
     }
     return signals.exitStatus;
   } finally {

@@ -3,8 +3,8 @@
 import { existsSync } from "node:fs";
 import type { FleetDumps, Recording } from "#core/insight";
 import { isRecording, readRecording, readSnapshot, reconstructDumpsAt, SnapshotError } from "#core/insight";
+import { readInputFile } from "../files.ts";
 import { CommandError } from "../index.ts";
-import { readInputFile } from "../read-file.ts";
 
 /**
  * What a file has: of a recording what there was at its end, or at the time that is named.

@@ -54,9 +54,7 @@ export class FleetWatcher {
     while (
       !signal.aborted &&
       Date.now() < end &&
-      databases.some(
-        ({ isConfigured: isFollowed, unavailableReason: trouble }) => isFollowed && trouble !== null,
-      )
+      databases.some(({ isConfigured, unavailableReason }) => isConfigured && unavailableReason !== null)
     )
       await this.next(end, signal);
   }

@@ -1,16 +1,10 @@
 // Which databases can't be read: said when they have been away for a while, and when they are back.
 
 import type { ChangeEvent, FleetState, MonitoredDatabase } from "#core/insight";
+import { SCHEMAS } from "#core/model/index";
 
 /** Milliseconds: a leader that moves is no trouble. */
 const OUTAGE_GRACE_MS = 3000;
-
-const SCHEMA_NAMES = {
-  nb: "OVN_Northbound",
-  sb: "OVN_Southbound",
-  icNb: "OVN_IC_Northbound",
-  icSb: "OVN_IC_Southbound",
-};
 
 export class OutageEventSource {
   readonly #databases: readonly MonitoredDatabase[];
@@ -19,21 +13,21 @@ export class OutageEventSource {
 
   /** @param databases those that nobody said where to find are no trouble */
   constructor(databases: readonly MonitoredDatabase[]) {
-    this.#databases = databases.filter(({ isConfigured: isFollowed }) => isFollowed);
+    this.#databases = databases.filter(({ isConfigured }) => isConfigured);
   }
 
   /** What is to be said now. */
   poll(at: string, fleet: FleetState): ChangeEvent[] {
     return this.#databases.flatMap((database): ChangeEvent[] => {
-      const { unavailableReason: trouble, zone, database: name } = database;
+      const { unavailableReason, zone, database: name } = database;
       const outage = this.#outages.get(database);
       const dumps = zone === null ? null : fleet.dumps.zones[zone];
-      const owner = [...fleet.zones.values()].find((one) => one.dumps === dumps)?.name ?? null;
+      const owner = [...fleet.zones.values()].find((candidate) => candidate.dumps === dumps)?.name ?? null;
       const event = { at, kind: "database", zone: dumps === null ? null : owner } as const;
-      if (trouble === null) {
+      if (unavailableReason === null) {
         this.#outages.delete(database);
         return outage?.reported === true
-          ? [{ ...event, change: "added", things: [{ name: SCHEMA_NAMES[name] }] }]
+          ? [{ ...event, change: "added", things: [{ name: SCHEMAS[name].name }] }]
           : [];
       }
       const since = outage?.since ?? Date.parse(at);
@@ -41,7 +35,11 @@ export class OutageEventSource {
       this.#outages.set(database, { since, reported: isLong });
       if (!isLong || outage?.reported === true) return [];
       return [
-        { ...event, change: "removed", things: [{ name: SCHEMA_NAMES[name], cause: { reason: trouble } }] },
+        {
+          ...event,
+          change: "removed",
+          things: [{ name: SCHEMAS[name].name, cause: { reason: unavailableReason } }],
+        },
       ];
     });
   }

@@ -13,13 +13,13 @@ import { readDumpFile } from "./dump-files.ts";
 import type { EndpointOptions } from "./endpoints.ts";
 import { addEndpointOptions, resolveFleetEndpoints } from "./endpoints.ts";
 
-export interface WorldOptions extends EndpointOptions {
+export interface FleetOptions extends EndpointOptions {
   readonly from?: string;
   readonly timeout: number;
 }
 
 /** Adds what says where to read. */
-export function addWorldOptions(command: Command, live = false): Command {
+export function addFleetOptions(command: Command, live = false): Command {
   if (!live)
     command.option(
       "--from <FILE>",
@@ -37,44 +37,44 @@ export function addWorldOptions(command: Command, live = false): Command {
 /**
  * Reads all that can be read.
  *
- * @param needs what is needed. Default: all.
+ * @param tables what is needed. Default: all.
  * @param before what was read before: who did not answer then is not waited for again
  * @throws CommandError for what somebody typed or wrote into a config, and for a file that is no snapshot
  */
 export async function readDatabases(
-  options: WorldOptions,
+  options: FleetOptions,
   environment: Environment,
-  needs?: TableSelection,
+  tables?: TableSelection,
   before?: FleetDumps,
 ): Promise<FleetDumps> {
   setUpV8();
   if (options.from !== undefined) {
     const stored = await readDumpFile(options.from);
-    return needs === undefined ? stored : filterFleetDumps(stored, needs);
+    return tables === undefined ? stored : filterFleetDumps(stored, tables);
   }
-  const places = resolveFleetEndpoints(options, environment);
+  const endpoints = resolveFleetEndpoints(options, environment);
   const read = async (
     database: DatabaseName,
-    place: DatabaseEndpoint | null,
+    endpoint: DatabaseEndpoint | null,
     known: DumpResult | undefined,
   ): Promise<DumpResult> => {
     if (known !== undefined && !isDatabaseDump(known)) return known;
-    if (place === null) return { database, remote: null, reason: "nobody said where it is" };
-    return dumpDatabase(database, place.remotes, {
-      tls: place.tls,
+    if (endpoint === null) return { database, remote: null, reason: "nobody said where it is" };
+    return dumpDatabase(database, endpoint.remotes, {
+      tls: endpoint.tls,
       timeout: toTimeoutMs(options.timeout),
-      ...(needs === undefined ? {} : { needs: needs[database] }),
+      ...(tables === undefined ? {} : { needs: tables[database] }),
       ...(options.maxMessageSize === undefined ? {} : { maxMessageSize: options.maxMessageSize }),
     });
   };
-  const zones = places.zones.map(async ({ name, nb, sb }, i): Promise<ZoneDumps> => {
+  const zones = endpoints.zones.map(async ({ name, nb, sb }, i): Promise<ZoneDumps> => {
     const known = before?.zones[i];
-    const [ofNb, ofSb] = await Promise.all([read("nb", nb, known?.nb), read("sb", sb, known?.sb)]);
-    return { name, nb: ofNb, sb: ofSb };
+    const [nbDump, sbDump] = await Promise.all([read("nb", nb, known?.nb), read("sb", sb, known?.sb)]);
+    return { name, nb: nbDump, sb: sbDump };
   });
   const [icNb, icSb, ...rest] = await Promise.all([
-    read("icNb", places.icNb, before?.icNb),
-    read("icSb", places.icSb, before?.icSb),
+    read("icNb", endpoints.icNb, before?.icNb),
+    read("icSb", endpoints.icSb, before?.icSb),
     ...zones,
   ]);
   return { icNb, icSb, zones: rest };
@@ -85,18 +85,18 @@ export async function readDatabases(
  *
  * @throws CommandError as `readDatabases`, and for what is no database of OVN
  */
-export async function readWorld(
-  options: WorldOptions,
+export async function readFleet(
+  options: FleetOptions,
   environment: Environment,
-  needs?: TableSelection,
+  tables?: TableSelection,
 ): Promise<FleetState> {
-  return makeWorld(await readDatabases(options, environment, needs));
+  return buildFleetState(await readDatabases(options, environment, tables));
 }
 
 /** @throws CommandError */
-export function makeWorld(readings: FleetDumps): FleetState {
+export function buildFleetState(dumps: FleetDumps): FleetState {
   try {
-    return new FleetState(readings);
+    return new FleetState(dumps);
   } catch (error) {
     throw new CommandError(
       `what was read is no OVN database: ${error instanceof Error ? error.message : error}`,

@@ -9,8 +9,8 @@ import {
   ROUTE_TABLES,
   selectTablesForNetwork,
 } from "#core/insight";
-import type { WorldOptions } from "./read-fleet.ts";
-import { makeWorld, readDatabases } from "./read-fleet.ts";
+import type { FleetOptions } from "./read-fleet.ts";
+import { buildFleetState, readDatabases } from "./read-fleet.ts";
 
 export interface PrefixFleetState {
   /** With all that is to be known of the network. */
@@ -23,12 +23,12 @@ export interface PrefixFleetState {
  * @param text a prefix or an address
  * @throws CommandError as `readDatabases`
  */
-export async function readFleetForPrefix(text: string, options: WorldOptions): Promise<PrefixFleetState> {
+export async function readFleetForPrefix(text: string, options: FleetOptions): Promise<PrefixFleetState> {
   const isStored = options.from !== undefined;
   const first = await readDatabases(options, process.env, isStored ? undefined : PREFIX_TABLES);
   const knownPrefixes = collectStoredPrefixes(first);
   const read = async (tables: TableSelection) =>
-    makeWorld(
+    buildFleetState(
       isStored ? filterFleetDumps(first, tables) : await readDatabases(options, process.env, tables, first),
     );
   const fleet = await read(selectTablesForNetwork(knownPrefixes, text));

@@ -3,13 +3,13 @@
 import type { DumpResult, FleetDumps, SnapshotReports } from "#core/insight";
 import { isDatabaseDump, iterateDumps, writeSnapshot } from "#core/insight";
 import { toPrintable } from "#core/util/printable";
+import { checkOverwrite, writeFileAtomically } from "../files.ts";
 import { CommandError, writeEscaped } from "../index.ts";
 import { EXIT_STATUS, print } from "../output.ts";
-import { checkOverwrite, writeFileAtomically } from "../files.ts";
-import type { WorldOptions } from "./read-fleet.ts";
+import type { FleetOptions } from "./read-fleet.ts";
 import { readDatabases } from "./read-fleet.ts";
 
-export interface SaveSnapshotOptions extends WorldOptions {
+export interface SaveSnapshotOptions extends FleetOptions {
   readonly force?: boolean;
 }
 

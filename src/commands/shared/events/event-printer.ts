@@ -1,5 +1,6 @@
 // What has changed, told line by line: for people a storm is one line, and what flaps is told of once.
 
+import type { Command } from "commander";
 import type { ChangeEvent, ExplainedChange } from "#core/insight";
 import { FlapDampener } from "#core/insight";
 import { toPrintable } from "#core/util/printable";
@@ -8,14 +9,28 @@ import { formatEventLines } from "../format/change-events.ts";
 import { formatDifference } from "../format/differences.ts";
 import { formatJsonOutput } from "../json-output.ts";
 import { print } from "../output.ts";
+import { parseSeconds } from "../seconds.ts";
 import type { EventFilterOptions } from "./filter.ts";
-import { filterEvent } from "./filter.ts";
+import { addEventFilterOptions, filterEvent } from "./filter.ts";
 
 export interface EventPrinterOptions extends EventFilterOptions {
   readonly verbose?: boolean;
   readonly json?: boolean;
   /** Seconds. */
   readonly halfLife: number;
+}
+
+/** Adds the filter and output options of `EventPrinterOptions`. */
+export function addEventPrinterOptions(command: Command): Command {
+  return addEventFilterOptions(command)
+    .option("-v, --verbose", "each of many changes that happen at once")
+    .option("--json", "print a line of JSON for each change")
+    .option(
+      "--half-life <SECONDS>",
+      "forget so slowly that something comes and goes; 0: tell it all",
+      parseSeconds,
+      60,
+    );
 }
 
 export class EventPrinter {
@@ -58,12 +73,13 @@ export class EventPrinter {
   #printText(event: ChangeEvent): boolean {
     const stable: ExplainedChange[] = [];
     for (const resource of event.things) {
-      const one = { ...event, things: [resource] };
+      const singleEvent = { ...event, things: [resource] };
       const key = [event.kind, event.zone, resource.name].join("\0");
-      const state = this.#flapDamper.recordChange(key, one, Date.parse(event.at));
+      const state = this.#flapDamper.recordChange(key, singleEvent, Date.parse(event.at));
       if (state === "steady") stable.push(resource);
       const note = "it comes and goes: no more is told of it until it rests";
-      if (state === "begins to flap" && !this.#printLine(event.at, formatDifference(one), note)) return false;
+      if (state === "begins to flap" && !this.#printLine(event.at, formatDifference(singleEvent), note))
+        return false;
     }
     return formatEventLines({ ...event, things: stable }, this.#options.verbose).every(({ text, why }) =>
       this.#printLine(event.at, text, why),

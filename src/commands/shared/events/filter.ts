@@ -59,10 +59,13 @@ function createFilterParser<T>(
 ): (text: string, before?: IncludeExclude<T>) => IncludeExclude<T> {
   return (text, before = { include: [], exclude: [] }) => {
     const words = text.split(",").filter((word) => word !== "");
-    const [not, only] = [true, false].map((negated) =>
+    const [exclude, include] = [true, false].map((negated) =>
       words.filter((word) => word.startsWith("!") === negated).map((word) => parse(word.replace("!", ""))),
     );
-    return { include: [...before.include, ...(only ?? [])], exclude: [...before.exclude, ...(not ?? [])] };
+    return {
+      include: [...before.include, ...(include ?? [])],
+      exclude: [...before.exclude, ...(exclude ?? [])],
+    };
   };
 }
 
@@ -73,7 +76,7 @@ export function filterEvent(
 ): ChangeEvent | null {
   const { zone: name } = event;
   const isWanted =
-    matchesFilter(kind, (one) => one === event.kind) && matchesFilter(zone, (one) => one === name);
+    matchesFilter(kind, (value) => value === event.kind) && matchesFilter(zone, (value) => value === name);
   if (!isWanted) return null;
   const things = event.things.filter((resource) => matchesResource(resource, options));
   return things.length === 0 ? null : { ...event, things };
@@ -85,14 +88,14 @@ function matchesResource(
 ): boolean {
   const network = resource.prefix === undefined ? null : parsePrefix(resource.prefix);
   return (
-    matchesFilter(switches, (one) => one === resource.transitSwitch) &&
-    matchesFilter(prefix, (one) => network !== null && prefixContains(one, network))
+    matchesFilter(switches, (value) => value === resource.transitSwitch) &&
+    matchesFilter(prefix, (value) => network !== null && prefixContains(value, network))
   );
 }
 
 function matchesFilter<T>(
-  { include: only, exclude: not }: IncludeExclude<T> = { include: [], exclude: [] },
-  matches: (one: T) => boolean,
+  { include, exclude }: IncludeExclude<T> = { include: [], exclude: [] },
+  matches: (value: T) => boolean,
 ): boolean {
-  return (only.length === 0 || only.some(matches)) && !not.some(matches);
+  return (include.length === 0 || include.some(matches)) && !exclude.some(matches);
 }

@@ -1,6 +1,5 @@
 import type { WriteStream } from "node:tty";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colours";
 import { ProgressLine } from "#commands/shared/progress";
 
 /** What a terminal of some width is given. */
@@ -49,7 +48,7 @@ describe("progress", () => {
   it("is written only when told to, and not each time, if others write to the terminal between", () => {
     const terminal = new FakeTerminal(40);
     let count = 0;
-    const progress = new ProgressLine(terminal.stream, true, () => `${count}`, "at updates");
+    const progress = new ProgressLine(terminal.stream, true, () => `${count}`, "manual");
     vi.advanceTimersByTime(5000);
     expect(terminal.written).toEqual([]);
     for (; count < 5; count++) {
@@ -76,20 +75,5 @@ describe("progress", () => {
     unwanted.end();
     file.end();
     expect(terminal.written).toEqual([]);
-  });
-});
-
-describe("colours", () => {
-  it.each([
-    ["a file", { isTTY: false }, {}],
-    ["NO_COLOR", { isTTY: true }, { NO_COLOR: "1" }],
-    ["a dumb terminal", { isTTY: true }, { TERM: "dumb" }],
-  ])("are left out for %s", async (_, output, env) => {
-    expect(await selectPalette(output as Pick<WriteStream, "isTTY">, env)).toBe(PLAIN_PALETTE);
-  });
-
-  it("are there on a terminal", async () => {
-    const palette = await selectPalette(new FakeTerminal(80).stream, { TERM: "xterm", NO_COLOR: "" });
-    expect(palette.insert("new")).toBe("\u001b[32mnew\u001b[39m");
   });
 });

@@ -1,7 +1,7 @@
 // Commands that are proposed are pasted into a shell, and names in them are whatever somebody wrote.
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { shellQuote } from "#commands/shared/output";
+import { shellQuote } from "#core/util/printable";
 
 const NAMES = [
   "plain-1",

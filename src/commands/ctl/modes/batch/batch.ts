@@ -8,7 +8,7 @@
 import type { OvsdbClient } from "ovsdb-client-ts";
 import type { Command } from "#commands/ctl/command/index";
 import type { BatchSettings, OptionTable, ParsedCommand } from "#commands/ctl/command-line/index";
-import { allOptions, parseBatchOptions, parseCommands } from "#commands/ctl/command-line/index";
+import { buildOptionTable, parseBatchOptions, parseCommands } from "#commands/ctl/command-line/index";
 import type {
   ExecutionHost,
   LoadedCommandLine,
@@ -79,12 +79,12 @@ class BatchRunner {
     this.#commands = commands;
     this.#write = print;
     this.#name = name;
-    this.#options = allOptions(context.program.database, commands.values());
+    this.#options = buildOptionTable(context.program.database, commands.values());
     this.#progress = new ProgressLine(
       process.stderr,
       true,
       () => `${name}: ${this.#completedLines} lines done`,
-      "at updates",
+      "manual",
     );
   }
 

@@ -2,7 +2,7 @@
 import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
 import type { Command, Program } from "#commands/ctl/command/index";
 import type { CtlDaemonSettings, CtlSettings, OptionTable } from "#commands/ctl/command-line/index";
-import { optionsOfRun, parseCommands, parseRunOptions } from "#commands/ctl/command-line/index";
+import { buildRunOptionTable, parseCommands, parseRunOptions } from "#commands/ctl/command-line/index";
 import type { LoadedCommandLine } from "#commands/ctl/run/index";
 import {
   buildClientOptions,
@@ -40,7 +40,7 @@ export class DaemonRequestHandler {
 
   constructor(context: CtlDaemonContext) {
     this.#context = context;
-    this.#options = optionsOfRun(context.program.database, context.commands.values());
+    this.#options = buildRunOptionTable(context.program.database, context.commands.values());
     const { settings } = context;
     const remote = resolveRemotePaths(settings.remote, process.cwd());
     // The daemon may leave the directory that it was started in.

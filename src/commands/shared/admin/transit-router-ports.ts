@@ -1,0 +1,59 @@
+// Finds the transit router port that a zone's router or switch is attached to.
+
+import { PreconditionError } from "#core/admin/index";
+import type { TransitRouterPort } from "#core/schema/ic-nb";
+import type { AttachmentContext, AttachmentOptions } from "./attachment.ts";
+
+export function isTransitRouter({ icNb }: AttachmentContext, name: string): boolean {
+  return (
+    icNb.table("Transit_Switch").index(["name"]).get(name) === undefined &&
+    icNb.table("Transit_Router").index(["name"]).get(name) !== undefined
+  );
+}
+
+/** Whether it is a router of the zone that is meant, and no switch. @throws PreconditionError */
+export function isLogicalRouter({ zone, router: name, nb }: AttachmentContext): boolean {
+  const [isRouter, isSwitch] = [
+    nb.table("Logical_Router").index(["name"]).count(name) > 0,
+    nb.table("Logical_Switch").index(["name"]).count(name) > 0,
+  ];
+  if (isRouter !== isSwitch) return isRouter;
+  throw new PreconditionError(
+    isRouter
+      ? `zone ${zone} has a router and a switch called ${name}: one of them needs another name`
+      : `zone ${zone} has neither a router nor a switch called ${name}`,
+  );
+}
+
+export function listTransitRouterPorts({ icNb }: AttachmentContext, tr: string): TransitRouterPort[] {
+  const router = icNb.table("Transit_Router").index(["name"]).get(tr);
+  return (router?.ports ?? []).flatMap((uuid) => icNb.table("Transit_Router_Port").get(uuid) ?? []);
+}
+
+/** The port that a switch leads to already, or the name of a new one, which all zones are to have. */
+export function choosePortForSwitch(
+  context: AttachmentContext,
+  tr: string,
+  { routerPort }: AttachmentOptions,
+): string {
+  const { zone, router: name, nb } = context;
+  const ports = listTransitRouterPorts(context, tr).map((port) => port.name);
+  const known = (nb.table("Logical_Switch").index(["name"]).find(name)[0]?.ports ?? [])
+    .map((uuid) => nb.table("Logical_Switch_Port").get(uuid)?.options.get("router-port"))
+    .find((port) => port !== undefined && ports.includes(port));
+  return routerPort ?? known ?? `trp-${tr}-${zone}-${name}`;
+}
+
+/** The transit router's port that a router leads to already, or the name of a new one. */
+export function choosePeerPortName(context: AttachmentContext, tr: string): string {
+  const { zone, router: name } = context;
+  return findPeeredRouterPort(context, tr)?.peer ?? `trp-${tr}-${zone}-${name}`;
+}
+
+export function findPeeredRouterPort(context: AttachmentContext, tr: string) {
+  const { router: name, nb } = context;
+  const peers = new Set<string | null>(listTransitRouterPorts(context, tr).map((port) => port.name));
+  return (nb.table("Logical_Router").index(["name"]).get(name)?.ports ?? [])
+    .flatMap((uuid) => nb.table("Logical_Router_Port").get(uuid) ?? [])
+    .find(({ peer }) => peers.has(peer));
+}
