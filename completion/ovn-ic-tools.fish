@@ -23,7 +23,7 @@ _ovn_ic_sbctl_names="show:1:Availability_Zone"
 
 
 # Databases have so many seconds to tell names: then there are none.
-_ovn_ic_patience=${OVN_IC_COMPLETION_TIMEOUT:-0.2}
+_ovn_ic_timeout=${OVN_IC_COMPLETION_TIMEOUT:-0.2}
 
 # Reads the line as the program will get it: bash divides words at = and : too. Sets words, cur (the last of them), value (the
 # part of cur that is to be completed) with option, whose value it is, and stem, the part of cur that stays as it is typed.
@@ -66,7 +66,7 @@ _ovn_ic_files() {
 # Offers what a command prints, a name a line, if it is quick enough. Whoever may write to the databases chooses these names:
 # what a shell would take for more than a word is left out.
 _ovn_ic_ask() {
-  _ovn_ic_offer "$(timeout "$_ovn_ic_patience" "$@" 2>/dev/null </dev/null | LC_ALL=C grep -xE \'[A-Za-z0-9_][A-Za-z0-9_.:/@%+,-]*\' | grep -F -e "$value")"
+  _ovn_ic_offer "$(timeout "$_ovn_ic_timeout" "$@" 2>/dev/null </dev/null | LC_ALL=C grep -xE \'[A-Za-z0-9_][A-Za-z0-9_.:/@%+,-]*\' | grep -F -e "$value")"
 }
 
 # The words from position $2 on are a line of the program $1 (nbctl or sbctl).
@@ -127,7 +127,7 @@ _ovn_ic_sbctl() {
 _ovn_ic_names() {
   local last=$((${#words[@]} - 1))
   [[ -z $prefix && $option == --* ]] && last=$((last - 1))
-  _ovn_ic_ask "${words[0]}" names "$1" "${words[@]:2:last-2}"
+  _ovn_ic_ask "${words[0]}" completion-names "$1" "${words[@]:2:last-2}"
 }
 
 # Several names with commas between.
@@ -138,7 +138,7 @@ _ovn_ic_list() {
 
 # PREFIX@ZONE[/ROUTER]
 _ovn_ic_arrival() {
-  if [[ $value == *@* ]]; then prefix+=${value%@*}@ value=${value##*@}; _ovn_ic_names places
+  if [[ $value == *@* ]]; then prefix+=${value%@*}@ value=${value##*@}; _ovn_ic_names zones-and-routers
   else _ovn_ic_names prefixes; compopt -o nospace
   fi
 }
@@ -167,8 +167,8 @@ _ovn_ic_value() {
     --zone) _ovn_ic_list zones ;;
     --switch) _ovn_ic_list switches ;;
     --prefix) _ovn_ic_list prefixes ;;
-    --source) _ovn_ic_names places ;;
-    --to) _ovn_ic_names places ;;
+    --source) _ovn_ic_names zones-and-routers ;;
+    --to) _ovn_ic_names zones-and-routers ;;
     --except) _ovn_ic_names zones ;;
     --out) _ovn_ic_files -f ;;
     --plan) _ovn_ic_files -f ;;
@@ -201,8 +201,8 @@ _ovn_ic() {
     help) _ovn_ic_offer "az apply attach detach doctor export gather ipam nbctl replay route sandbox sbctl snapshot status sync topology trace wait watch" ;;
     az) _ovn_ic_value || { [[ $cur == -* ]] || { if [[ ${#words[@]} -eq 3 ]]; then _ovn_ic_offer "list safe-to-remove drain decommission rename adopt"; else case ${words[2]} in list) : ;; safe-to-remove) _ovn_ic_names zones ;; drain) _ovn_ic_names zones ;; decommission) _ovn_ic_names zones ;; rename) _ovn_ic_names zones ;; adopt) _ovn_ic_names zones ;; esac; fi; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--json --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --undo --dry-run --yes --force --help"; } ;;
     apply) _ovn_ic_value || { [[ $cur == -* ]] || { _ovn_ic_files -f; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--prune --check --dry-run --yes --json --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
-    attach) _ovn_ic_value || { [[ $cur == -* ]] || { _ovn_ic_names places,switches; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--address --mac --gateway --advertise --learn --tag --router-port --switch-port --no-routes --wait --dry-run --yes --json --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
-    detach) _ovn_ic_value || { [[ $cur == -* ]] || { _ovn_ic_names places,switches; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--router-port --dry-run --yes --json --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
+    attach) _ovn_ic_value || { [[ $cur == -* ]] || { _ovn_ic_names zones-and-routers,switches; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--address --mac --gateway --advertise --learn --tag --router-port --switch-port --no-routes --wait --dry-run --yes --json --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
+    detach) _ovn_ic_value || { [[ $cur == -* ]] || { _ovn_ic_names zones-and-routers,switches; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--router-port --dry-run --yes --json --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
     doctor) _ovn_ic_value || { [[ $cur == -* ]] || { if [[ ${#words[@]} -eq 3 ]]; then _ovn_ic_offer "mute unmute"; else case ${words[2]} in mute) _ovn_ic_offer "IC0101 IC0102 IC0103 IC0104 IC0105 IC0106 IC0107 IC0201 IC0202 IC0203 IC0204 IC0205 IC0206 IC0207 IC0208 IC0209 IC0210 IC0211 IC0212 IC0213 IC0301 IC0302 IC0303 IC0304 IC0401 IC0402 IC0403 IC0404 IC0405 IC0406 IC0407 IC0408 IC0409 IC0410 IC0411 IC0412 IC0413 IC0414 IC0501 IC0502 IC0503 IC0504 IC0505 IC0506 IC0507 IC0508 IC0509 IC0510 IC0601 IC0602 IC0603 IC0604 IC0605 IC0606 IC0607 IC0608 IC0609 IC0610 IC0611 IC0612 IC0613 IC0614 IC0615 IC0616 IC0617 IC0618 IC0619 IC0620 IC0621 IC0622 IC0701 IC0702 IC0703 IC0704 IC0705 IC0706 IC0707 IC0708 IC0801 IC0802 IC0803 IC0804 IC0805 IC0806 IC0807 IC0901 IC0902 IC0903 IC0904 IC0905 IC0906 IC0907 IC0908 IC0909 IC0910 IC0911 IC0912" ;; unmute) _ovn_ic_offer "IC0101 IC0102 IC0103 IC0104 IC0105 IC0106 IC0107 IC0201 IC0202 IC0203 IC0204 IC0205 IC0206 IC0207 IC0208 IC0209 IC0210 IC0211 IC0212 IC0213 IC0301 IC0302 IC0303 IC0304 IC0401 IC0402 IC0403 IC0404 IC0405 IC0406 IC0407 IC0408 IC0409 IC0410 IC0411 IC0412 IC0413 IC0414 IC0501 IC0502 IC0503 IC0504 IC0505 IC0506 IC0507 IC0508 IC0509 IC0510 IC0601 IC0602 IC0603 IC0604 IC0605 IC0606 IC0607 IC0608 IC0609 IC0610 IC0611 IC0612 IC0613 IC0614 IC0615 IC0616 IC0617 IC0618 IC0619 IC0620 IC0621 IC0622 IC0701 IC0702 IC0703 IC0704 IC0705 IC0706 IC0707 IC0708 IC0801 IC0802 IC0803 IC0804 IC0805 IC0806 IC0807 IC0901 IC0902 IC0903 IC0904 IC0905 IC0906 IC0907 IC0908 IC0909 IC0910 IC0911 IC0912" ;; esac; fi; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--check --skip --explain --baseline --if --join --fix --yes --verbose --json --fail-on --from --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --for --help"; } ;;
     export) _ovn_ic_value || { [[ $cur == -* ]] || :; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--json --from --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
     gather) _ovn_ic_value || { [[ $cur == -* ]] || { _ovn_ic_files -f; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--force --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
@@ -214,7 +214,7 @@ _ovn_ic() {
     status) _ovn_ic_value || { [[ $cur == -* ]] || { _ovn_ic_names zones; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--verbose --probe --watch --json --fail-on --from --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
     sync) _ovn_ic_value || { [[ $cur == -* ]] || :; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--once --watch --dry-run --out --force --plan --quiet --json --timeout --http --http-token-file --http-host --ovnnb-db --ovnsb-db --ic-nb-db --ic-sb-db --ic-nb-read --ic-sb-read --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
     topology) _ovn_ic_value || { [[ $cur == -* ]] || :; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--format --json --zone --switch --compare --from --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
-    trace) _ovn_ic_value || { [[ $cur == -* ]] || { _ovn_ic_names ends; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--tcp --udp --ovn-trace --verbose --json --fail-on --from --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
+    trace) _ovn_ic_value || { [[ $cur == -* ]] || { _ovn_ic_names trace-endpoints; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--tcp --udp --ovn-trace --verbose --json --fail-on --from --timeout --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
     wait) _ovn_ic_value || { [[ $cur == -* ]] || { _ovn_ic_names zones; }; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--all --except --route --port --gone --any --timeout --json --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
     watch) _ovn_ic_value || { [[ $cur == -* ]] || :; [[ $cur != -* && ($cur || ${COMPREPLY[0]}) ]] || _ovn_ic_offer "--since --record --max-size --keep --zone --switch --prefix --kind --verbose --json --half-life --az --config --ic-nb-db --ic-sb-db --private-key --certificate --ca-cert --bootstrap-ca-cert --ssl-protocols --ssl-ciphers --ssl-ciphersuites --ssl-server-name --ssl-check-name --max-message-size --help"; } ;;
     -*) [[ $prefix || ${#words[@]} -gt 2 ]] && _ovn_ic_value || _ovn_ic_offer "$_ovn_ic_daemon_options" ;;
