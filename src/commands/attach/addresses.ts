@@ -35,7 +35,7 @@ export function findUnusedNetworkAddress({ nb, icNb }: AttachmentContext): strin
   throw new PreconditionError("it takes an address that is free: --address says which");
 }
 
-/** What a router can't have on a transit switch, though the databases would take it. @throws PreconditionError */
+/** Rejects invalid options that the database schemas would accept. @throws PreconditionError */
 export function validateAttachOptions(
   context: AttachmentContext,
   ts: string,

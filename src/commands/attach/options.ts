@@ -53,7 +53,7 @@ const HIGHEST_PRIORITY = 32767;
 export function parseGateway(text: string, before: readonly GatewayPriority[] = []): GatewayPriority[] {
   if (text === "auto") return [...before];
   const [, chassis = "", number] = /^(.+?)(?::(\d+))?$/.exec(text) ?? [];
-  // The first one is the best, as far as nothing else is said.
+  // By default, earlier gateways get higher priorities.
   const priority = number === undefined ? Math.max(1, 20 - before.length) : Number(number);
   if (chassis === "" || priority > HIGHEST_PRIORITY)
     throw new InvalidArgumentError(`it is CHASSIS or CHASSIS:PRIORITY, up to ${HIGHEST_PRIORITY}.`);

@@ -201,11 +201,7 @@ export function createCoverageCounters({ controller, stats }: UnixctlContext): C
   });
 }
 
-/**
- * Milliseconds after the start; a server that is there, but says nothing, must not hold up who asks. On a
- * busy machine half a second was too little for one that does answer, and `status` said standby of an
- * instance that was about to be active.
- */
+/** Limits how long an unresponsive server delays `status`. 500 ms was too short on a busy machine. */
 const LOCK_REPLY_TIMEOUT_MS = 3000;
 
 /**

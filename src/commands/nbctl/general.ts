@@ -1,11 +1,11 @@
 /** `init`, `show`, `sync`. */
-import type { Behaviour, Behaviours } from "../ctl/command/index.ts";
+import type { CommandHandler, CommandHandlers } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
 import { formatAtom } from "../shared/datum/index.ts";
 import { parseShowFilter } from "./show-filter.ts";
 
-const show: Behaviour = {
-  needs: (context) => monitorTable(context, "Transit_Switch", ["name"]),
+const show: CommandHandler = {
+  prerequisites: (context) => monitorTable(context, "Transit_Switch", ["name"]),
   run: ({ options, schema, txn, print }) => {
     const isShown = parseShowFilter(options.get("filter") ?? "", schema);
     for (const row of sortRowsBy("name", txn.rows("Transit_Switch"))) {
@@ -15,10 +15,10 @@ const show: Behaviour = {
   },
 };
 
-const sync: Behaviour = {
+const sync: CommandHandler = {
   run: ({ forceIncrement, inform }) => {
     if (!forceIncrement()) inform('"sync" command has no effect without --wait');
   },
 };
 
-export const handlers: Behaviours = { show, sync };
+export const handlers: CommandHandlers = { show, sync };

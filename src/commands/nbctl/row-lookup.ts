@@ -1,6 +1,6 @@
 /** Switches, routers and ports as users call them: by uuid, or else by name. */
 import { isUuid } from "ovsdb-client-ts";
-import type { AnyRow, CommandContext, NeedsContext } from "../ctl/command/index.ts";
+import type { AnyRow, CommandContext, PrerequisiteContext } from "../ctl/command/index.ts";
 import { CommandError } from "../shared/index.ts";
 
 /** The row that a uuid or a name stands for. */
@@ -37,7 +37,10 @@ const TABLE_MIN_OVN_VERSION = {
 } as const;
 
 /** Fails when the server lacks a table, before anything is written. */
-export function requireTable({ schema }: NeedsContext, table: keyof typeof TABLE_MIN_OVN_VERSION): void {
+export function requireTable(
+  { schema }: PrerequisiteContext,
+  table: keyof typeof TABLE_MIN_OVN_VERSION,
+): void {
   if (schema.tables.has(table)) return;
   throw new CommandError(
     `the database (${schema.name} ${schema.version}) lacks table ${table}; upgrade its schema to that of OVN ${TABLE_MIN_OVN_VERSION[table]} or newer`,

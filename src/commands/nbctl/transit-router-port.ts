@@ -1,6 +1,12 @@
 /** `trp-add`, `trp-del`. */
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
-import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../ctl/command/index.ts";
+import type {
+  AnyRow,
+  CommandContext,
+  CommandHandler,
+  CommandHandlers,
+  PrerequisiteContext,
+} from "../ctl/command/index.ts";
 import { applySetting } from "../ctl/common-commands/database/index.ts";
 import { findTable, getColumnText, monitorTable } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
@@ -9,8 +15,8 @@ import { findByNameOrUuid, notFoundError, requireByNameOrUuid, requireTable } fr
 const ROUTER = "Transit_Router";
 const PORT = "Transit_Router_Port";
 
-const trpAdd: Behaviour = {
-  needs: monitorPorts,
+const trpAdd: CommandHandler = {
+  prerequisites: monitorPorts,
   run: (context) => {
     const { args, options, schema, txn } = context;
     const [routerId = "", name = "", mac = "", ...rest] = args;
@@ -36,8 +42,8 @@ const trpAdd: Behaviour = {
   },
 };
 
-const trpDel: Behaviour = {
-  needs: monitorPorts,
+const trpDel: CommandHandler = {
+  prerequisites: monitorPorts,
   run: (context) => {
     const { args, options, txn } = context;
     const [id = ""] = args;
@@ -55,7 +61,7 @@ const trpDel: Behaviour = {
   },
 };
 
-function monitorPorts(context: NeedsContext): void {
+function monitorPorts(context: PrerequisiteContext): void {
   requireTable(context, PORT);
   monitorTable(context, ROUTER, ["name", "ports"]);
   monitorTable(context, PORT, ["name", "mac", "networks", "chassis", "other_config", "tr_uuid"]);
@@ -101,4 +107,4 @@ function parseMac(text: string): string | null {
   return octets.join(":");
 }
 
-export const handlers: Behaviours = { "trp-add": trpAdd, "trp-del": trpDel };
+export const handlers: CommandHandlers = { "trp-add": trpAdd, "trp-del": trpDel };

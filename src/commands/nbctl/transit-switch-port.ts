@@ -1,7 +1,13 @@
 /** `tsp-add`, `tsp-set-addr`, `tsp-del`. */
 import { parsePortAddresses } from "#core/net/port-addresses";
 import { formatAddress, parseAddress } from "#core/net/prefix";
-import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../ctl/command/index.ts";
+import type {
+  AnyRow,
+  CommandContext,
+  CommandHandler,
+  CommandHandlers,
+  PrerequisiteContext,
+} from "../ctl/command/index.ts";
 import { applySetting, monitorSettingColumns } from "../ctl/common-commands/database/index.ts";
 import { findTable, getColumnText, monitorTable } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
@@ -10,8 +16,8 @@ import { findByNameOrUuid, notFoundError, requireByNameOrUuid, requireTable } fr
 const SWITCH = "Transit_Switch";
 const PORT = "Transit_Switch_Port";
 
-const tspAdd: Behaviour = {
-  needs: (context) => {
+const tspAdd: CommandHandler = {
+  prerequisites: (context) => {
     monitorPorts(context);
     monitorSettingColumns(context, findTable(context.schema, PORT), context.args.slice(2));
   },
@@ -32,8 +38,8 @@ const tspAdd: Behaviour = {
   },
 };
 
-const tspSetAddr: Behaviour = {
-  needs: monitorPorts,
+const tspSetAddr: CommandHandler = {
+  prerequisites: monitorPorts,
   run: (context) => {
     const [id = "", ...addresses] = context.args;
     const { txn } = context;
@@ -51,8 +57,8 @@ const tspSetAddr: Behaviour = {
   },
 };
 
-const tspDel: Behaviour = {
-  needs: monitorPorts,
+const tspDel: CommandHandler = {
+  prerequisites: monitorPorts,
   run: (context) => {
     const { args, options, txn } = context;
     const [id = ""] = args;
@@ -68,7 +74,7 @@ const tspDel: Behaviour = {
   },
 };
 
-function monitorPorts(context: NeedsContext): void {
+function monitorPorts(context: PrerequisiteContext): void {
   requireTable(context, PORT);
   monitorTable(context, SWITCH, ["name", "ports"]);
   monitorTable(context, PORT, ["name", "addresses"]);
@@ -123,4 +129,4 @@ function checkDuplicateAddresses(context: CommandContext, port: AnyRow, addresse
   }
 }
 
-export const handlers: Behaviours = { "tsp-add": tspAdd, "tsp-set-addr": tspSetAddr, "tsp-del": tspDel };
+export const handlers: CommandHandlers = { "tsp-add": tspAdd, "tsp-set-addr": tspSetAddr, "tsp-del": tspDel };

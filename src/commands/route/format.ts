@@ -41,7 +41,7 @@ export function formatRouteExplanation(
   return parts.join("\n");
 }
 
-/** So many ways are shown, unless somebody wants all. */
+/** Number of paths shown without `--verbose`. */
 const MAX_DISPLAYED_PATHS = 8;
 
 /** Those that say most: on which something stops the route. */
@@ -76,7 +76,7 @@ function formatLearnRows(path: RoutePath, learnResult: LearnResult, verbose: boo
   return [[where, ...top.slice(1)], ...rest];
 }
 
-/** What somebody has to know besides: who else has the prefix there, and where else it goes. */
+/** Formats a router's competing routes, detours and redistribution. */
 function formatRouterRows(router: RouterOutcome): string[][] {
   const { choice, detours, redistribution } = router;
   const contenders = choice?.contenders ?? [];

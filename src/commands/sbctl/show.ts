@@ -1,10 +1,10 @@
 /** `init` and `show`: availability zones with their gateways, and the ports bound there. */
 import { isUuid } from "ovsdb-client-ts";
-import type { AnyRow, Behaviour, Behaviours, CommandContext } from "../ctl/command/index.ts";
+import type { AnyRow, CommandContext, CommandHandler, CommandHandlers } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
 
-const show: Behaviour = {
-  needs: (context) => {
+const show: CommandHandler = {
+  prerequisites: (context) => {
     monitorTable(context, "Availability_Zone", ["name"]);
     monitorTable(context, "Gateway", ["name", "availability_zone", "hostname", "encaps"]);
     monitorTable(context, "Encap", ["type", "ip"]);
@@ -70,4 +70,4 @@ function groupBy(rows: Iterable<AnyRow>, keyOf: (row: AnyRow) => string): Map<st
   return groups;
 }
 
-export const handlers: Behaviours = { show };
+export const handlers: CommandHandlers = { show };

@@ -4,7 +4,7 @@ import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, w
 import { describeErrno } from "#core/util/system-error";
 import { CommandError } from "./index.ts";
 
-/** What a file holds. @param file 0: standard input. @throws CommandError that names it, once */
+/** Reads a file, or standard input if `file` is 0. @throws CommandError */
 export function readInputFile(file: string | 0): Buffer {
   try {
     return readFileSync(file);

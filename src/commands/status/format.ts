@@ -97,7 +97,7 @@ function formatIcSummary({ global, unreachable }: FleetStatus): string {
 function suggestCommands({ zones, global, unreachable }: FleetStatus, live: boolean): string[] {
   if (unreachable.length > 0) {
     if (!live) return [];
-    // Both are looked for on this machine, and aren't there: most likely nobody has said where they are.
+    // If both local sockets are unreachable, the remotes are probably not configured.
     const usesDefaultRemotes = unreachable.every(
       ({ remote }) => remote === null || remote.startsWith("unix:"),
     );

@@ -186,7 +186,10 @@ describe("address sets of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => 
 
   it("lose invalid elements when ic-strict is set", async () => {
     const warned: Diagnostic[] = [];
-    const { sandbox, settled, learnt, offer } = await startWithRemoteAddressSets(warned, new RejectionCounter());
+    const { sandbox, settled, learnt, offer } = await startWithRemoteAddressSets(
+      warned,
+      new RejectionCounter(),
+    );
     const good = ["10.0.0.0/8", "10.0.0.1", "aa:aa:aa:aa:aa:01", "fd00::/64", "fd00::1"];
     await offer("as1", ...good, "10.0.0", "$other", "all of it");
     await offer("as2", "nothing");

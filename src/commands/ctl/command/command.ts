@@ -1,12 +1,9 @@
 /**
- * What a command is: data, and functions that are safe to run again; and what a program is: commands, and a
- * database.
+ * The interfaces of commands and programs.
  *
- * The execution path of a line: the line is parsed against the command table (`parse-commands.ts`); once the
- * server's schema is known, each command's `needs` declares the tables and columns that it will touch; when a
- * copy of exactly these is complete, all commands `run` in order within one transaction, printing into
- * memory; it is committed; after success each command's `after` may amend what it printed; then the output
- * appears. A lost race starts over at `run`.
+ * Each command's `prerequisites` declares the rows and columns to monitor. All commands of a line then `run`
+ * in one transaction, with buffered output, and run again after a conflict. After the commit, `after` may
+ * change the output.
  */
 import type {
   ColumnSchema,
@@ -35,10 +32,10 @@ export type CommandOptions = ReadonlyMap<string, string | null>;
 export type RecordNames = Readonly<Record<string, readonly string[]>>;
 
 /**
- * What `needs` sees: the words of the command and the server's schema; it declares what the command will
+ * What `prerequisites` sees: the words of the command and the server's schema; it declares what the command will
  * touch.
  */
-export interface NeedsContext {
+export interface PrerequisiteContext {
   readonly args: readonly string[];
   readonly options: CommandOptions;
   readonly schema: DatabaseSchema;
@@ -48,7 +45,7 @@ export interface NeedsContext {
    * Declares that rows of a table are needed, and which of its columns. `where`: which rows, by default all;
    * a line gets those that any of its commands asks for.
    */
-  need(table: TableSchema, columns?: Iterable<ColumnSchema>, where?: Where): void;
+  monitor(table: TableSchema, columns?: Iterable<ColumnSchema>, where?: Where): void;
   warn(message: string, module?: string): void;
 }
 
@@ -110,16 +107,16 @@ export interface Command {
 }
 
 /** What a command does. All of it is safe to run again; a command that lacks a part does nothing there. */
-export interface Behaviour {
+export interface CommandHandler {
   /** Declares what it will touch. */
-  needs?(context: NeedsContext): void;
+  prerequisites?(context: PrerequisiteContext): void;
   run?(context: CommandContext): void;
   /** Follows a successful commit. */
   after?(context: AfterContext): void;
 }
 
-/** Behaviours by the names of their commands. */
-export type Behaviours = Readonly<Record<string, Behaviour>>;
+/** Handlers by the names of their commands. */
+export type CommandHandlers = Readonly<Record<string, CommandHandler>>;
 
 /**
  * A line of `--help`; the words of the second part begin at `column` (default 29). A plain string stands
@@ -132,7 +129,7 @@ export interface CommandGroup {
   readonly heading: string | null;
   readonly commands: readonly Command[];
   /** Loads what the commands do: only when a line runs one, since that needs the client too. */
-  load(): Promise<Behaviours>;
+  load(): Promise<CommandHandlers>;
 }
 
 /** What tells `ovn-ic-nbctl` and `ovn-ic-sbctl` apart, as data; all else is shared. */

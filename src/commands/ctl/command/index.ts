@@ -1,14 +1,14 @@
 /** The interfaces that commands and programs implement. */
 export {
   type AnyRow,
-  type Behaviour,
-  type Behaviours,
   type Command,
   type CommandContext,
   type CommandGroup,
+  type CommandHandler,
+  type CommandHandlers,
   type CommandOptions,
   type HelpLine,
-  type NeedsContext,
+  type PrerequisiteContext,
   type Program,
   TryAgain,
 } from "./command.ts";

@@ -2,26 +2,32 @@
  * `get-connection`, `del-connection`, `set-connection`: where the database server itself listens, or connects
  * to.
  */
-import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../command/index.ts";
+import type {
+  AnyRow,
+  CommandContext,
+  CommandHandler,
+  CommandHandlers,
+  PrerequisiteContext,
+} from "../command/index.ts";
 import { getColumnText, getGlobalRow, monitorTable, verifyColumns } from "../lookup/index.ts";
 
 const TARGET_METHODS = ["tcp", "ssl", "unix", "ptcp", "pssl", "punix"];
 
-const getConnection: Behaviour = {
-  needs: monitorConnections,
+const getConnection: CommandHandler = {
+  prerequisites: monitorConnections,
   run: (context) => {
     const targets = readConnections(context).map((row) => getColumnText(row, "target"));
     for (const target of targets.sort()) context.print(`${target}\n`);
   },
 };
 
-const delConnection: Behaviour = {
-  needs: monitorConnections,
+const delConnection: CommandHandler = {
+  prerequisites: monitorConnections,
   run: deleteConnections,
 };
 
-const setConnection: Behaviour = {
-  needs: monitorConnections,
+const setConnection: CommandHandler = {
+  prerequisites: monitorConnections,
   run: (context) => {
     const { args, options, txn } = context;
     deleteConnections(context);
@@ -38,7 +44,7 @@ const setConnection: Behaviour = {
   },
 };
 
-function monitorConnections(context: NeedsContext): void {
+function monitorConnections(context: PrerequisiteContext): void {
   monitorTable(context, "Connection", ["target", "inactivity_probe"]);
   monitorTable(context, context.globalTable, ["connections"]);
 }
@@ -60,7 +66,7 @@ function deleteConnections(context: CommandContext): void {
   txn.update(table, uuid, { connections: [] });
 }
 
-export const handlers: Behaviours = {
+export const handlers: CommandHandlers = {
   "get-connection": getConnection,
   "del-connection": delConnection,
   "set-connection": setConnection,

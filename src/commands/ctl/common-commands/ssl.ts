@@ -1,13 +1,19 @@
 /** `get-ssl`, `del-ssl`, `set-ssl`: the keys and certificates that the database server itself uses. */
 
 import { CommandError } from "#commands/shared/index";
-import type { AnyRow, Behaviour, Behaviours, CommandContext, NeedsContext } from "../command/index.ts";
+import type {
+  AnyRow,
+  CommandContext,
+  CommandHandler,
+  CommandHandlers,
+  PrerequisiteContext,
+} from "../command/index.ts";
 import { getColumnText, getGlobalRow, monitorTable, verifyColumns } from "../lookup/index.ts";
 
 const DISPLAYED_COLUMNS = ["private_key", "certificate", "ca_cert", "bootstrap_ca_cert"];
 
-const getSsl: Behaviour = {
-  needs: monitorSsl,
+const getSsl: CommandHandler = {
+  prerequisites: monitorSsl,
   run: (context) => {
     const { print } = context;
     const row = findSslRow(context);
@@ -20,13 +26,13 @@ const getSsl: Behaviour = {
   },
 };
 
-const delSsl: Behaviour = {
-  needs: monitorSsl,
+const delSsl: CommandHandler = {
+  prerequisites: monitorSsl,
   run: deleteSsl,
 };
 
-const setSsl: Behaviour = {
-  needs: monitorSsl,
+const setSsl: CommandHandler = {
+  prerequisites: monitorSsl,
   run: (context) => {
     const { args, options, schema, txn } = context;
     const [private_key = "", certificate = "", ca_cert = "", protocols, ciphers, ciphersuites] = args;
@@ -51,7 +57,7 @@ const setSsl: Behaviour = {
   },
 };
 
-function monitorSsl(context: NeedsContext): void {
+function monitorSsl(context: PrerequisiteContext): void {
   monitorTable(context, "SSL", DISPLAYED_COLUMNS);
   monitorTable(context, context.globalTable, ["ssl"]);
 }
@@ -77,4 +83,4 @@ function deleteSsl(context: CommandContext): void {
   txn.update(table, uuid, { ssl: null });
 }
 
-export const handlers: Behaviours = { "get-ssl": getSsl, "del-ssl": delSsl, "set-ssl": setSsl };
+export const handlers: CommandHandlers = { "get-ssl": getSsl, "del-ssl": delSsl, "set-ssl": setSsl };

@@ -5,7 +5,7 @@
 import type { ColumnSchema, Condition, TableSchema, Uuid } from "ovsdb-client-ts";
 import { compareAtoms, isUuid } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
-import type { AnyRow, CommandContext, NeedsContext } from "../command/index.ts";
+import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
 
 /** Lower case only, as in the C programs. */
 const PARTIAL_UUID = /^[0-9a-f][0-9a-f-]{3,35}$/;
@@ -16,11 +16,15 @@ export function* getVisibleRows({ txn, destroyed }: CommandContext, table: Table
 }
 
 /** Declares what finding records of a table needs. */
-export function monitorRecords(context: NeedsContext, table: TableSchema, ids: readonly string[]): void {
+export function monitorRecords(
+  context: PrerequisiteContext,
+  table: TableSchema,
+  ids: readonly string[],
+): void {
   const columns = getNameColumns(context, table);
   const conditions = ids.map((id) => buildRecordConditions(id, columns));
   const where = conditions.every((some) => some !== null) ? conditions.flat() : true;
-  context.need(table, columns, where);
+  context.monitor(table, columns, where);
 }
 
 /** Which rows an identifier may stand for, as far as the server can tell; null: any. */
@@ -35,7 +39,7 @@ function buildRecordConditions(id: string, columns: readonly ColumnSchema[]): Co
 }
 
 function getNameColumns(
-  { recordNames }: Pick<NeedsContext, "recordNames">,
+  { recordNames }: Pick<PrerequisiteContext, "recordNames">,
   table: TableSchema,
 ): ColumnSchema[] {
   return (recordNames[table.name] ?? []).flatMap((name) => table.columns.get(name) ?? []);

@@ -3,7 +3,7 @@
  */
 import type { Uuid } from "ovsdb-client-ts";
 import { compareAtoms } from "ovsdb-client-ts";
-import type { AnyRow, CommandContext, NeedsContext } from "../command/index.ts";
+import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
 
 /**
  * The row of IC_NB_Global or IC_SB_Global. There is one: a line that finds none has created it before its
@@ -19,10 +19,14 @@ export function getGlobalRow({ globalTable, txn }: CommandContext): {
 }
 
 /** Declares columns of a table as needed, as far as the server has them. */
-export function monitorTable({ need, schema }: NeedsContext, name: string, columns: readonly string[]): void {
+export function monitorTable(
+  { monitor, schema }: PrerequisiteContext,
+  name: string,
+  columns: readonly string[],
+): void {
   const table = schema.tables.get(name);
   if (table === undefined) return;
-  need(
+  monitor(
     table,
     columns.flatMap((column) => table.columns.get(column) ?? []),
   );

@@ -2,7 +2,7 @@
 
 import { CommandError } from "#commands/shared/index";
 import type { Logger } from "#daemon/logger";
-import type { Behaviour, Command, Program } from "../command/index.ts";
+import type { Command, CommandHandler, Program } from "../command/index.ts";
 import type { CtlSettings, ParsedCommand } from "../command-line/index.ts";
 
 /** A line whose words are understood. */
@@ -12,7 +12,7 @@ export type ParsedCommandLine = Omit<LoadedCommandLine, "commands"> & {
 
 /** A command of a line, with what it does. */
 export interface LoadedCommand extends ParsedCommand {
-  readonly handler: Behaviour;
+  readonly handler: CommandHandler;
 }
 
 /** A line ready to be run. */
@@ -28,7 +28,7 @@ export interface LoadedCommandLine {
 /** Loads what the commands of a line do. */
 export async function loadHandlers(parsed: ParsedCommandLine): Promise<LoadedCommandLine> {
   const { program, commands } = parsed;
-  const handlers = new Map<Command, Behaviour>();
+  const handlers = new Map<Command, CommandHandler>();
   for (const { command } of commands)
     if (!handlers.has(command)) handlers.set(command, await loadHandler(program, command));
   const loaded = commands.map((line) => ({ ...line, handler: handlers.get(line.command) ?? {} }));
@@ -36,13 +36,13 @@ export async function loadHandlers(parsed: ParsedCommandLine): Promise<LoadedCom
 }
 
 /**
- * Behaviours that have been loaded: a bundle makes a copy of a module's exports each time that it is asked
+ * Handlers that have been loaded: a bundle makes a copy of a module's exports each time that it is asked
  * for.
  */
-const handlerCache = new WeakMap<Command, Behaviour>();
+const handlerCache = new WeakMap<Command, CommandHandler>();
 
 /** The behaviour of a command; none for one that does nothing by itself. */
-async function loadHandler({ groups }: Program, command: Command): Promise<Behaviour> {
+async function loadHandler({ groups }: Program, command: Command): Promise<CommandHandler> {
   const before = handlerCache.get(command);
   if (before !== undefined) return before;
   const group = groups.find(({ commands }) => commands.includes(command));

@@ -1,7 +1,7 @@
 /** What a line's commands need of the database: asked of each one, once the schema is known. */
 import type { ColumnSchema, Condition, DatabaseSchema } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
-import type { NeedsContext } from "../command/index.ts";
+import type { PrerequisiteContext } from "../command/index.ts";
 import type { LoadedCommandLine } from "./load-handlers.ts";
 import { withCommandIndex } from "./load-handlers.ts";
 
@@ -32,17 +32,17 @@ export function collectPrerequisites(
   }
   // No column of it unless a command asks: only whether there is a row.
   const requests = new Map<string, TablePrerequisites>([[globalTable, { columns: new Set(), where: true }]]);
-  const need: NeedsContext["need"] = (table, columns = [], where = true) => {
+  const monitor: PrerequisiteContext["monitor"] = (table, columns = [], where = true) => {
     const request = requests.get(table.name) ?? { columns: new Set(), where: false };
     for (const column of columns) request.columns.add(column.name);
     if (where === true || request.where === true) request.where = true;
     else if (where !== false) request.where = appendConditions(request.where, where);
     requests.set(table.name, request);
   };
-  const warn: NeedsContext["warn"] = (message, module = logModule) => log.warn(module, message);
-  for (const [index, { handler: behaviour, args, options }] of line.commands.entries()) {
+  const warn: PrerequisiteContext["warn"] = (message, module = logModule) => log.warn(module, message);
+  for (const [index, { handler, args, options }] of line.commands.entries()) {
     withCommandIndex(index, () =>
-      behaviour.needs?.({ args, options, schema, recordNames, globalTable, need, warn }),
+      handler.prerequisites?.({ args, options, schema, recordNames, globalTable, monitor, warn }),
     );
   }
   if (settings.wait) {

@@ -43,8 +43,8 @@ export class TransactionAttempt {
     const [global] = this.txn.rows(globalTable);
     if (global === undefined) this.txn.insert(globalTable, {});
     try {
-      for (const [index, { handler: behaviour }] of commands.entries()) {
-        withCommandIndex(index, () => behaviour.run?.(this.#createContext(index)));
+      for (const [index, { handler }] of commands.entries()) {
+        withCommandIndex(index, () => handler.run?.(this.#createContext(index)));
       }
     } catch (error) {
       if (error instanceof TryAgain) return "wait";
@@ -67,10 +67,10 @@ export class TransactionAttempt {
     const { settings, commands } = this.#line;
     let result = "";
     let tables = 0;
-    for (const [index, { handler: behaviour, args, options }] of commands.entries()) {
+    for (const [index, { handler, args, options }] of commands.entries()) {
       const output = this.#outputs[index];
       if (output === undefined) continue;
-      behaviour.after?.({
+      handler.after?.({
         args,
         options,
         remembered: output.remembered,

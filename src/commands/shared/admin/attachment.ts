@@ -59,7 +59,7 @@ const TRANSIT_TABLES = { Transit_Switch: true, Transit_Router: true, Transit_Rou
 export const getReservationOwner = ({ zone, router }: AttachmentContext) => `${zone}/${router}`;
 
 /**
- * Has a router, and nobody else, have some addresses.
+ * Builds the edit that reserves exactly `wanted` for the router on a transit switch.
  *
  * @param port its port on the switch, which may have some of them already
  */

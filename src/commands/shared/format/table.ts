@@ -7,10 +7,7 @@ import { toPrintable } from "#core/util/printable";
 /** cli-table3 takes time by the square of the rows. */
 const MAX_WRAPPED_ROWS = 500;
 
-/**
- * Columns beside each other, without lines; the last one wraps where the terminal ends, unless there are many
- * rows.
- */
+/** Formats a borderless table. The last column wraps at the terminal width, except in long tables. */
 export function formatTextTable(
   head: readonly string[],
   rows: readonly (readonly string[])[],

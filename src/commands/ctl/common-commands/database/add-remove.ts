@@ -1,6 +1,11 @@
 /** `add`, `remove` and `clear`: elements of sets and maps. */
 import type { ColumnSchema, TableSchema } from "ovsdb-client-ts";
-import type { AnyRow, Behaviour, CommandContext, NeedsContext } from "#commands/ctl/command/index";
+import type {
+  AnyRow,
+  CommandContext,
+  CommandHandler,
+  PrerequisiteContext,
+} from "#commands/ctl/command/index";
 import {
   findColumn,
   findTable,
@@ -12,8 +17,8 @@ import type { DatumElement, DatumParseType } from "#commands/shared/datum/index"
 import { datumToElements, elementsToDatum, parseElements } from "#commands/shared/datum/index";
 import { CommandError } from "#commands/shared/index";
 
-export const add: Behaviour = {
-  needs: monitorColumn,
+export const add: CommandHandler = {
+  prerequisites: monitorColumn,
   run: (context) => {
     const { table, column, row, values } = resolveTarget(context);
     if (row === undefined) return;
@@ -30,8 +35,8 @@ export const add: Behaviour = {
   },
 };
 
-export const remove: Behaviour = {
-  needs: monitorColumn,
+export const remove: CommandHandler = {
+  prerequisites: monitorColumn,
   run: (context) => {
     const { table, column, row, values } = resolveTarget(context);
     if (row === undefined) return;
@@ -48,12 +53,12 @@ export const remove: Behaviour = {
   },
 };
 
-export const clear: Behaviour = {
-  needs: (context) => {
+export const clear: CommandHandler = {
+  prerequisites: (context) => {
     const [name = "", record = "", ...columns] = context.args;
     const table = findTable(context.schema, name);
     monitorRecords(context, table, [record]);
-    context.need(
+    context.monitor(
       table,
       columns.map((column) => findColumn(table, column)),
       false,
@@ -72,11 +77,11 @@ export const clear: Behaviour = {
   },
 };
 
-function monitorColumn(context: NeedsContext): void {
+function monitorColumn(context: PrerequisiteContext): void {
   const [name = "", record = "", column = ""] = context.args;
   const table = findTable(context.schema, name);
   monitorRecords(context, table, [record]);
-  context.need(table, [findColumn(table, column)], false);
+  context.monitor(table, [findColumn(table, column)], false);
 }
 
 interface ColumnTarget {

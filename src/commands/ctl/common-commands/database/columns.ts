@@ -2,7 +2,7 @@
  * Which columns `list` and `find` show, and their rows as a table.
  */
 import type { ColumnSchema, Datum, TableSchema } from "ovsdb-client-ts";
-import type { AnyRow, CommandOptions, NeedsContext } from "#commands/ctl/command/index";
+import type { AnyRow, CommandOptions, PrerequisiteContext } from "#commands/ctl/command/index";
 import { findColumn } from "#commands/ctl/lookup/index";
 import type { OutputColumn, OutputTable } from "#commands/shared/datum/index";
 import { CommandError } from "#commands/shared/index";
@@ -28,9 +28,9 @@ export function selectOutputColumns(options: CommandOptions, table: TableSchema)
 }
 
 /** Declares the columns, of whichever rows. */
-export function monitorOutputColumns(context: NeedsContext, table: TableSchema): void {
+export function monitorOutputColumns(context: PrerequisiteContext, table: TableSchema): void {
   const columns = selectOutputColumns(context.options, table);
-  context.need(
+  context.monitor(
     table,
     columns.filter((column) => column !== null),
     false,

@@ -1,20 +1,20 @@
 /** `create` and `destroy`: whole rows. */
 import type { TableSchema, Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
-import type { Behaviour, CommandContext } from "#commands/ctl/command/index";
+import type { CommandContext, CommandHandler } from "#commands/ctl/command/index";
 import { findTable, getVisibleRows, monitorRecords, requireVerifiedRecord } from "#commands/ctl/lookup/index";
 import { CommandError } from "#commands/shared/index";
 import { applySetting } from "./set.ts";
 
-export const create: Behaviour = {
-  needs: (context) => {
+export const create: CommandHandler = {
+  prerequisites: (context) => {
     // Columns are looked at when the command runs: what a new row holds needn't be read.
     const table = findTable(context.schema, context.args[0] ?? "");
     if (!context.options.has("id") && !table.isRoot) {
       const why = `applying "create" command to table ${table.name} without --id option will have no effect`;
       context.warn(why, "db_ctl_base");
     }
-    context.need(table, [], false);
+    context.monitor(table, [], false);
   },
   run: (context) => {
     const { args, options, schema } = context;
@@ -43,11 +43,11 @@ function insertRow({ symbols, txn }: CommandContext, table: TableSchema, id: str
   return uuid;
 }
 
-export const destroy: Behaviour = {
-  needs: (context) => {
+export const destroy: CommandHandler = {
+  prerequisites: (context) => {
     const [name = "", ...records] = context.args;
     const table = findTable(context.schema, name);
-    if (context.options.has("all")) context.need(table);
+    if (context.options.has("all")) context.monitor(table);
     else monitorRecords(context, table, records);
   },
   run: (context) => {

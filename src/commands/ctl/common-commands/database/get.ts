@@ -1,6 +1,6 @@
 /** `get`: values of columns, one per line. */
 import type { TableSchema } from "ovsdb-client-ts";
-import type { AnyRow, Behaviour, CommandContext } from "#commands/ctl/command/index";
+import type { AnyRow, CommandContext, CommandHandler } from "#commands/ctl/command/index";
 import {
   findTable,
   monitorRecords,
@@ -12,12 +12,12 @@ import {
 import { datumToElements, formatAtom, formatDatum, parseAtom } from "#commands/shared/datum/index";
 import { CommandError } from "#commands/shared/index";
 
-export const get: Behaviour = {
-  needs: (context) => {
+export const get: CommandHandler = {
+  prerequisites: (context) => {
     const [name = "", record = "", ...columns] = context.args;
     const table = findTable(context.schema, name);
     monitorRecords(context, table, [record]);
-    context.need(
+    context.monitor(
       table,
       columns.filter((column) => !isUuidColumn(column)).map((arg) => parseColumnName(arg, table)),
       false,

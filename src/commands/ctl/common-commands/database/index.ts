@@ -1,5 +1,5 @@
 /** What the generic database commands do, and the writing of `COLUMN[:KEY]=VALUE` for others. */
-import type { Behaviours } from "#commands/ctl/command/index";
+import type { CommandHandlers } from "#commands/ctl/command/index";
 import { add, clear, remove } from "./add-remove.ts";
 import { create, destroy } from "./create-destroy.ts";
 import { get } from "./get.ts";
@@ -9,7 +9,7 @@ import { waitUntil } from "./wait-until.ts";
 
 export { applySetting, monitorSettingColumns } from "./set.ts";
 
-export const handlers: Behaviours = {
+export const handlers: CommandHandlers = {
   list,
   find,
   get,

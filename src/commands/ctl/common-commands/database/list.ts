@@ -1,6 +1,11 @@
 /** `list` and `find`: rows as a table. */
 import type { TableSchema } from "ovsdb-client-ts";
-import type { AnyRow, Behaviour, CommandContext, NeedsContext } from "#commands/ctl/command/index";
+import type {
+  AnyRow,
+  CommandContext,
+  CommandHandler,
+  PrerequisiteContext,
+} from "#commands/ctl/command/index";
 import {
   buildWhereClause,
   createRowPredicate,
@@ -12,12 +17,12 @@ import {
 } from "#commands/ctl/lookup/index";
 import { buildOutputTable, monitorOutputColumns, selectOutputColumns } from "./columns.ts";
 
-export const list: Behaviour = {
-  needs: (context) => {
+export const list: CommandHandler = {
+  prerequisites: (context) => {
     const [name = "", ...ids] = context.args;
     const table = findTable(context.schema, name);
     monitorOutputColumns(context, table);
-    if (ids.length === 0) context.need(table);
+    if (ids.length === 0) context.monitor(table);
     else monitorRecords(context, table, ids);
   },
   run: (context) => {
@@ -29,12 +34,12 @@ export const list: Behaviour = {
   },
 };
 
-export const find: Behaviour = {
-  needs: (context: NeedsContext) => {
+export const find: CommandHandler = {
+  prerequisites: (context: PrerequisiteContext) => {
     const [name = "", ...conditions] = context.args;
     const table = findTable(context.schema, name);
     monitorOutputColumns(context, table);
-    context.need(
+    context.monitor(
       table,
       conditions.map((condition) => parseColumnName(condition, table)),
       buildWhereClause(conditions, table),

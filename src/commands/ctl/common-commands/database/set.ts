@@ -1,6 +1,6 @@
 /** `set`, and the writing of `COLUMN[:KEY]=VALUE`, which other commands use too. */
 import type { TableSchema, Uuid } from "ovsdb-client-ts";
-import type { Behaviour, CommandContext, NeedsContext } from "#commands/ctl/command/index";
+import type { CommandContext, CommandHandler, PrerequisiteContext } from "#commands/ctl/command/index";
 import {
   findTable,
   monitorRecords,
@@ -11,8 +11,8 @@ import {
 import { parseAtom, parseDatum } from "#commands/shared/datum/index";
 import { CommandError } from "#commands/shared/index";
 
-export const set: Behaviour = {
-  needs: (context) => {
+export const set: CommandHandler = {
+  prerequisites: (context) => {
     const [name = "", record = "", ...settings] = context.args;
     const table = findTable(context.schema, name);
     monitorRecords(context, table, [record]);
@@ -29,7 +29,7 @@ export const set: Behaviour = {
 
 /** Declares what applying some settings needs. */
 export function monitorSettingColumns(
-  context: NeedsContext,
+  context: PrerequisiteContext,
   table: TableSchema,
   settings: readonly string[],
 ): void {
@@ -38,7 +38,7 @@ export function monitorSettingColumns(
   if (fixed !== undefined) {
     throw new CommandError(`cannot modify read-only column ${fixed.name} in table ${table.name}`);
   }
-  context.need(table, columns, false);
+  context.monitor(table, columns, false);
 }
 
 /** Writes one `COLUMN[:KEY]=VALUE` to a row; with a key no other key is touched. */

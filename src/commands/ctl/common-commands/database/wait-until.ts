@@ -3,7 +3,7 @@
  * log.
  */
 
-import type { Behaviour } from "#commands/ctl/command/index";
+import type { CommandHandler } from "#commands/ctl/command/index";
 import { TryAgain } from "#commands/ctl/command/index";
 import {
   createRowPredicate,
@@ -15,12 +15,12 @@ import {
   verifyNameColumns,
 } from "#commands/ctl/lookup/index";
 
-export const waitUntil: Behaviour = {
-  needs: (context) => {
+export const waitUntil: CommandHandler = {
+  prerequisites: (context) => {
     const [name = "", record = "", ...conditions] = context.args;
     const table = findTable(context.schema, name);
     monitorRecords(context, table, [record]);
-    context.need(
+    context.monitor(
       table,
       conditions.map((condition) => parseColumnName(condition, table)),
       false,

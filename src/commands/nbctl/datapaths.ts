@@ -1,0 +1,71 @@
+/** `ts-add`, `ts-del` and `ts-list` for transit switches, and the matching `tr-` commands for transit routers. */
+
+import type { CommandHandler, CommandHandlers, PrerequisiteContext } from "../ctl/command/index.ts";
+import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
+import { CommandError } from "../shared/index.ts";
+import { findByNameOrUuid, notFoundError, requireTable } from "./row-lookup.ts";
+
+const TABLES = { switch: "Transit_Switch", router: "Transit_Router" } as const;
+
+type DatapathKind = keyof typeof TABLES;
+
+function createAddHandler(kind: DatapathKind): CommandHandler {
+  const table = TABLES[kind];
+  return {
+    prerequisites: (context) => monitorNames(context, kind),
+    run: ({ args, options, txn }) => {
+      const [name = ""] = args;
+      const [row] = txn.find(table, "name", name);
+      if (row !== undefined) {
+        if (options.has("may-exist")) return txn.verify(table, row._uuid, ["name"]);
+        throw new CommandError(`${name}: a transit ${kind} with this name already exists`);
+      }
+      txn.insert(table, { name });
+    },
+  };
+}
+
+/** The server garbage-collects the ports of a deleted row. */
+function createDeleteHandler(kind: DatapathKind): CommandHandler {
+  const table = TABLES[kind];
+  return {
+    prerequisites: (context) => monitorNames(context, kind),
+    run: (context) => {
+      const { args, options, txn } = context;
+      const [id = ""] = args;
+      const row = findByNameOrUuid(context, table, id);
+      if (row !== undefined) {
+        txn.verify(table, row._uuid, ["name"]);
+        txn.delete(table, row._uuid);
+      } else if (!options.has("if-exists")) {
+        throw notFoundError(kind, id);
+      }
+    },
+  };
+}
+
+/** Lists nothing if the server's schema lacks the table. */
+function createListHandler(kind: DatapathKind): CommandHandler {
+  const table = TABLES[kind];
+  return {
+    prerequisites: (context) => monitorTable(context, table, ["name"]),
+    run: ({ txn, print }) => {
+      for (const row of sortRowsBy("name", txn.rows(table)))
+        print(`${row._uuid} (${getColumnText(row, "name")})\n`);
+    },
+  };
+}
+
+function monitorNames(context: PrerequisiteContext, kind: DatapathKind): void {
+  if (kind === "router") requireTable(context, TABLES.router);
+  monitorTable(context, TABLES[kind], ["name"]);
+}
+
+export const handlers: CommandHandlers = {
+  "ts-add": createAddHandler("switch"),
+  "ts-del": createDeleteHandler("switch"),
+  "ts-list": createListHandler("switch"),
+  "tr-add": createAddHandler("router"),
+  "tr-del": createDeleteHandler("router"),
+  "tr-list": createListHandler("router"),
+};
