@@ -1,4 +1,6 @@
-/** `ts-add`, `ts-del` and `ts-list` for transit switches, and the matching `tr-` commands for transit routers. */
+/**
+ * `ts-add`, `ts-del` and `ts-list` for transit switches, and the matching `tr-` commands for transit routers.
+ */
 
 import type { CommandHandler, CommandHandlers, PrerequisiteContext } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";

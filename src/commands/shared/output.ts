@@ -24,8 +24,8 @@ export function meetsFailThreshold(severity: Severity, failOn: FailOnSeverity): 
 }
 
 /**
- * Prints for people. Unlike `writeEscaped` it lets a terminal obey, for colours: whatever comes from a database has
- * to be `toPrintable` before it gets here.
+ * Prints for people. Unlike `writeEscaped` it lets a terminal obey, for colours: whatever comes from a
+ * database has to be `toPrintable` before it gets here.
  */
 export function print(text: string): boolean {
   return writeStdio(1, text);

@@ -32,8 +32,8 @@ export type CommandOptions = ReadonlyMap<string, string | null>;
 export type RecordNames = Readonly<Record<string, readonly string[]>>;
 
 /**
- * What `prerequisites` sees: the words of the command and the server's schema; it declares what the command will
- * touch.
+ * What `prerequisites` sees: the words of the command and the server's schema; it declares what the command
+ * will touch.
  */
 export interface PrerequisiteContext {
   readonly args: readonly string[];

@@ -21,7 +21,8 @@ export class SymbolTable {
   readonly #insertForwardReference: (name: string) => Uuid | null;
 
   /**
-   * @param insertForwardReference inserts the row that a later command of the line will `create` under a name; null:
+   * @param insertForwardReference inserts the row that a later command of the line will `create` under a
+   * name; null:
    *   none will.
    */
   constructor(insertForwardReference: (name: string) => Uuid | null) {

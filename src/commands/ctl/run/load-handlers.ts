@@ -41,7 +41,7 @@ export async function loadHandlers(parsed: ParsedCommandLine): Promise<LoadedCom
  */
 const handlerCache = new WeakMap<Command, CommandHandler>();
 
-/** The behaviour of a command; none for one that does nothing by itself. */
+/** Loads the handler of a command. A command without one does nothing. */
 async function loadHandler({ groups }: Program, command: Command): Promise<CommandHandler> {
   const before = handlerCache.get(command);
   if (before !== undefined) return before;

@@ -53,7 +53,11 @@ export class ClientPool {
   }
 }
 
-/** Runs something with clients, which are closed afterwards. @throws CommandError as `resolveFleetEndpoints` */
+/**
+ * Runs something with clients, which are closed afterwards.
+ *
+ * @throws CommandError as `resolveFleetEndpoints`
+ */
 export async function withClients<T>(
   options: EndpointOptions,
   work: (clients: ClientPool, endpoints: FleetEndpoints) => Promise<T>,
