@@ -22,7 +22,7 @@ export const generalCommands: CommandGroup = {
 
 export const transitSwitchCommands: CommandGroup = {
   heading: "Transit switch commands",
-  load: async () => (await import("./datapaths.ts")).handlers,
+  load: async () => (await import("./datapaths.ts")).switchHandlers,
   commands: [
     {
       name: "ts-add",
@@ -78,7 +78,7 @@ export const transitSwitchPortCommands: CommandGroup = {
 export const transitRouterCommands: CommandGroup = {
   heading: "Transit router commands",
   load: async () => ({
-    ...(await import("./datapaths.ts")).handlers,
+    ...(await import("./datapaths.ts")).routerHandlers,
     ...(await import("./transit-router-port.ts")).handlers,
   }),
   commands: [

@@ -1,6 +1,4 @@
-/**
- * `ts-add`, `ts-del` and `ts-list` for transit switches, and the matching `tr-` commands for transit routers.
- */
+/** `ts-add`, `ts-del` and `ts-list`, and the matching `tr-` commands for transit routers. */
 
 import type { CommandHandler, CommandHandlers, PrerequisiteContext } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
@@ -63,10 +61,13 @@ function monitorNames(context: PrerequisiteContext, kind: DatapathKind): void {
   monitorTable(context, TABLES[kind], ["name"]);
 }
 
-export const handlers: CommandHandlers = {
+export const switchHandlers: CommandHandlers = {
   "ts-add": createAddHandler("switch"),
   "ts-del": createDeleteHandler("switch"),
   "ts-list": createListHandler("switch"),
+};
+
+export const routerHandlers: CommandHandlers = {
   "tr-add": createAddHandler("router"),
   "tr-del": createDeleteHandler("router"),
   "tr-list": createListHandler("router"),

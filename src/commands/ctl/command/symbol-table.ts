@@ -22,8 +22,7 @@ export class SymbolTable {
 
   /**
    * @param insertForwardReference inserts the row that a later command of the line will `create` under a
-   * name; null:
-   *   none will.
+   *   name; null: none will.
    */
   constructor(insertForwardReference: (name: string) => Uuid | null) {
     this.#insertForwardReference = insertForwardReference;
