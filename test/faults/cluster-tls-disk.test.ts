@@ -13,7 +13,8 @@ import {
 } from "#client/test/fixtures/index";
 import { getSchemaPath } from "../harness/faults/controller-under-test.ts";
 import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
-import { FaultTestbed, IS_FULL_RUN, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
+import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";
 import { SEED } from "../harness/random.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 

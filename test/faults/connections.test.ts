@@ -2,7 +2,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { DATABASE_NAMES } from "#core/model/databases";
 import { ZONES } from "../harness/faults/fault-deployment.ts";
-import { FaultTestbed, IS_FULL_RUN, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
+import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 
 describe("connections of controllers", () => {

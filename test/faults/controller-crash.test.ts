@@ -3,7 +3,8 @@ import { afterAll, beforeAll, it } from "vitest";
 import { DATABASE_NAMES } from "#core/model/databases";
 import { DaemonInstance } from "../harness/faults/daemon-instance.ts";
 import { ZONES } from "../harness/faults/fault-deployment.ts";
-import { FaultTestbed, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
+import { scaleRounds } from "../harness/faults/rounds.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 
 let testbed: FaultTestbed;

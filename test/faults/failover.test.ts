@@ -10,7 +10,7 @@ import { DesiredState } from "../harness/faults/desired-state.ts";
 import { FakeCms } from "../harness/faults/fake-cms.ts";
 import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
 import { FaultDeployment, ZONES } from "../harness/faults/fault-deployment.ts";
-import { IS_FULL_RUN, reportRecoveryTimes, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import { IS_FULL_RUN, reportRecoveryTimes, scaleRounds } from "../harness/faults/rounds.ts";
 import type { ZoneProxies } from "../harness/faults/zone-proxies.ts";
 import { startZoneProxies } from "../harness/faults/zone-proxies.ts";
 import { createRandom, SEED } from "../harness/random.ts";

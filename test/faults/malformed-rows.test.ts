@@ -11,7 +11,8 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { insert, namedUuid, ovsdbMap, ovsdbSet } from "../harness/databases/transact.ts";
 import { SyncWatchInstance, toDatabaseEnv } from "../harness/faults/controller-instances.ts";
 import type { FaultDeployment } from "../harness/faults/fault-deployment.ts";
-import { FaultTestbed, IS_FULL_RUN } from "../harness/faults/fault-testbed.ts";
+import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
+import { IS_FULL_RUN } from "../harness/faults/rounds.ts";
 import { programShellCommand } from "../harness/programs/built-programs.ts";
 
 const TERMINAL_ESCAPES = "\u001b]0;owned\u0007\u001b[2J\u009b31m\n\r\u202e";
@@ -31,7 +32,7 @@ const INVALID_PREFIXES = [
 let testbed: FaultTestbed;
 let directory: string;
 beforeAll(async () => {
-  directory = mkdtempSync(join(tmpdir(), "ovn-ic-absurd-"));
+  directory = mkdtempSync(join(tmpdir(), "ovn-ic-malformed-"));
   testbed = await FaultTestbed.open({
     start: (remotes, zone) => new SyncWatchInstance(remotes, join(directory, zone)),
   });

@@ -1,7 +1,8 @@
 /** Zones that read the global databases from relays, and what can happen to these. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { InProcessInstance } from "../harness/faults/controller-instances.ts";
-import { FaultTestbed, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
+import { scaleRounds } from "../harness/faults/rounds.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 
 let testbed: FaultTestbed;

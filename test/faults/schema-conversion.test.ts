@@ -5,7 +5,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, it } from "vitest";
 import { runProgram } from "#client/src/testing/programs";
 import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
-import { FaultTestbed, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
+import { scaleRounds } from "../harness/faults/rounds.ts";
 import { writeNewestSchemas } from "../harness/schemas/newest.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 

@@ -3,7 +3,8 @@ import { copyFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, it } from "vitest";
 import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
-import { FaultTestbed, IS_FULL_RUN, scaleRounds } from "../harness/faults/fault-testbed.ts";
+import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
+import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 
 let testbed: FaultTestbed;

@@ -1,6 +1,6 @@
 /**
- * Whose faults are tried: ours; or with OVSDB_TEST_CONTROLLER=c, to compare, the C controller of Debian sid,
- * with the schemas that it comes with. What goes wrong with that is counted instead of refused.
+ * Selects the controller for the fault tests. With OVSDB_TEST_CONTROLLER=c, they run OVN's ovn-ic from Debian
+ * sid with its own schemas, and count its failures instead of failing.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -14,8 +14,8 @@ export const IS_UPSTREAM = process.env.OVSDB_TEST_CONTROLLER === "c";
 
 const sid = IS_UPSTREAM ? await ensureSidOvn() : undefined;
 
-/** What is tried, in words. */
-export const CONTROLLER_LABEL = sid === undefined ? "ours" : `C ${sid.version}`;
+/** The name of the controller under test, for reports. */
+export const CONTROLLER_LABEL = sid === undefined ? "ovn-ic-tools" : `OVN ${sid.version}`;
 
 /** The directory of the schemas. */
 export const SCHEMA_DIRECTORY = join(sid?.root ?? "/", "usr/share/ovn");

@@ -1,7 +1,6 @@
 /**
- * Where faults strike: a world with a controller in each zone, reached through gates, its operators and a
- * witness; and its twin, which the same operators keep and no fault ever strikes. After each fault both have
- * to hold the same.
+ * Injects faults into a deployment whose controllers connect through proxies. A reference deployment receives
+ * the same configuration changes but no faults. After each fault, both must contain the same rows.
  */
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { Server } from "ovsdb-client-ts/testing";
@@ -14,34 +13,22 @@ import { toDatabaseId } from "../databases/names.ts";
 import { createRandom, pickRandom, SEED } from "../random.ts";
 import type { ControllerInstance } from "./controller-instances.ts";
 import { InProcessInstance } from "./controller-instances.ts";
-import { CONTROLLER_LABEL, IS_UPSTREAM } from "./controller-under-test.ts";
+import { IS_UPSTREAM } from "./controller-under-test.ts";
 import { DaemonInstance } from "./daemon-instance.ts";
 import { DesiredState } from "./desired-state.ts";
 import { FakeCms } from "./fake-cms.ts";
 import type { FaultDatabaseId, FaultZoneName } from "./fault-deployment.ts";
 import { FaultDeployment, ZONES } from "./fault-deployment.ts";
 import { InvariantChecker } from "./invariant-checker.ts";
+import { ReferenceDeployment } from "./reference-deployment.ts";
+import { reportRecoveryTimes } from "./rounds.ts";
 import type { ZoneProxies } from "./zone-proxies.ts";
 import { startZoneProxies } from "./zone-proxies.ts";
-
-/**
- * How long the run is to be: 0, or as a share of the long run: OVSDB_TEST_FULL=1 for all of it, 0.2 for a
- * fifth.
- */
-const FULL_RUN_FRACTION = Number(process.env.OVSDB_TEST_FULL ?? 0);
-
-/** Whether the long run was asked for. */
-export const IS_FULL_RUN = FULL_RUN_FRACTION > 0;
 
 /**
  * Milliseconds after which the C program won't get anywhere: up to 8000 lie between its attempts to connect.
  */
 const UPSTREAM_CONVERGENCE_TIMEOUT_MS = 25_000;
-
-/** How often a fault strikes: a few times, and in the long run many. */
-export function scaleRounds(quickRounds: number, fullRounds: number): number {
-  return IS_FULL_RUN ? Math.ceil(fullRounds * FULL_RUN_FRACTION) : quickRounds;
-}
 
 /** OVSDB_TEST_RELAYS=1: all faults strike zones that read from relays. */
 const USE_RELAYS = process.env.OVSDB_TEST_RELAYS === "1";
@@ -211,9 +198,9 @@ export class FaultTestbed {
       await Promise.all([...this.instances.values()].map((one) => one.stop()));
       for (const zone of ZONES) this.instances.set(zone, start(zone));
     };
-    if (await tryConverge("not in order by itself")) return failures;
+    if (await tryConverge("did not converge")) return failures;
     await restartAll((zone) => this.start(zone));
-    if (await tryConverge("nor after a restart")) {
+    if (await tryConverge("did not converge after a restart")) {
       durations.pop();
       return failures;
     }
@@ -245,79 +232,4 @@ async function startRelays(deployment: FaultDeployment): Promise<Server[]> {
   const of = (name: "icNb" | "icSb", database: FaultDatabaseId) =>
     startRelay({ of: { remote: deployment.remote(database), database: SCHEMAS[name].name } });
   return Promise.all([of("icNb", "ic.nb"), of("icSb", "ic.sb")]);
-}
-
-/** The world that no fault strikes. */
-class ReferenceDeployment {
-  readonly #deployment: FaultDeployment;
-  readonly #cms: FakeCms[] = [];
-  #instances: InProcessInstance[] = [];
-
-  private constructor(deployment: FaultDeployment) {
-    this.#deployment = deployment;
-    this.#startInstances();
-  }
-
-  static async start(): Promise<ReferenceDeployment> {
-    return new ReferenceDeployment(await FaultDeployment.start());
-  }
-
-  follow(model: DesiredState): void {
-    this.#cms.push(new FakeCms(model, (database) => this.#deployment.remote(database)));
-  }
-
-  /** What it holds when all is done. */
-  async rows(): Promise<readonly string[]> {
-    const signal = AbortSignal.timeout(20_000);
-    for (let before = ""; ; ) {
-      await this.#deployment.waitForNorthd();
-      for (const { controller } of this.#instances)
-        await controller.waitUntil(() => controller.settled, signal);
-      const rows = await this.#deployment.rows();
-      if (rows.join("\n") === before) return rows;
-      before = rows.join("\n");
-    }
-  }
-
-  /** Changes it while no controller runs; others, that know nothing, are started after that. */
-  async restartAfter(work: (deployment: FaultDeployment) => Promise<void>): Promise<void> {
-    await Promise.all(this.#instances.map((one) => one.stop()));
-    await work(this.#deployment);
-    this.#startInstances();
-  }
-
-  async stop(): Promise<void> {
-    await Promise.all([...this.#cms.map((one) => one.close()), ...this.#instances.map((one) => one.stop())]);
-    await this.#deployment.stop();
-  }
-
-  #startInstances(): void {
-    this.#instances = ZONES.map((zone) => new InProcessInstance(this.#deployment.remotes(zone)));
-  }
-}
-
-/**
- * Says how long it took, where somebody asked for figures: in the long run, or with OVSDB_TEST_FIGURES=1.
- *
- * @param failures what went wrong: nothing, or it is the C program
- */
-export function reportRecoveryTimes(
-  name: string,
-  durations: readonly number[],
-  failures: readonly string[] = [],
-): void {
-  const sorted = [...durations].sort((a, b) => a - b);
-  const [median = 0, worst = 0] = [sorted[Math.floor((sorted.length - 1) / 2)], sorted.at(-1)];
-  if (!IS_FULL_RUN && process.env.OVSDB_TEST_FIGURES !== "1") return;
-  const kinds = new Map<string, number>();
-  for (const one of failures) {
-    const kind = /^(?:round \d+: )?(.*?):/.exec(one)?.[1] ?? one;
-    kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
-  }
-  const failureSummary =
-    failures.length === 0 ? "nothing" : [...kinds].map(([kind, count]) => `${kind} ${count}`).join(", ");
-  const line = `${name} | ${durations.length} | ${median.toFixed(0)} ms | ${worst.toFixed(0)} ms | lost: ${failureSummary}`;
-  console.log(
-    [`FAULT | ${CONTROLLER_LABEL} | ${line}`, ...failures.map((one) => one.slice(0, 500))].join("\n"),
-  );
 }

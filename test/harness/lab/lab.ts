@@ -33,7 +33,7 @@ import { WAIT_TIMEOUT_MS } from "../wait.ts";
 import { PersistentShell } from "./persistent-shell.ts";
 import { UpstreamDaemon } from "./upstream-daemon.ts";
 
-export type ControllerImplementation = "ours" | "c";
+export type ControllerImplementation = "ovn-ic-tools" | "upstream";
 
 /**
  * Rounds in which C may change something before it is taken for one that never comes to rest. Where it does,
@@ -112,7 +112,7 @@ export class Lab {
     this.#written = [];
     await Promise.all(
       this.#active.map(async (zone) => {
-        if (getImplementation(zone) === "c") this.#upstreamDaemons.push(await this.#startUpstream(zone));
+        if (getImplementation(zone) === "upstream") this.#upstreamDaemons.push(await this.#startUpstream(zone));
         else this.#controllers.push(this.#startController(zone));
       }),
     );

@@ -19,7 +19,7 @@ export interface DemoFleet {
 /** @returns what is there once the first test begins */
 export function useDemoFleet(): DemoFleet {
   let sandbox: Sandbox | undefined;
-  const directory = mkdtempSync(join(tmpdir(), "ic-cities-"));
+  const directory = mkdtempSync(join(tmpdir(), "ic-demo-fleet-"));
   const snapshot = join(directory, "cities.snap");
   beforeAll(async () => {
     sandbox = await startDemoFleet(ROOT);

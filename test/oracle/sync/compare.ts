@@ -12,7 +12,7 @@ export interface LabPair {
 /** Empties both labs and starts controllers, in some zones only if so told. */
 export async function resetLabs({ ours, upstream }: LabPair, zones?: readonly string[]): Promise<void> {
   await Promise.all([ours.reset(zones), upstream.reset(zones)]);
-  await Promise.all([ours.startControllers(() => "ours"), upstream.startControllers(() => "c")]);
+  await Promise.all([ours.startControllers(() => "ovn-ic-tools"), upstream.startControllers(() => "upstream")]);
 }
 
 export interface ComparedRows {
@@ -45,13 +45,13 @@ export async function applyToBothLabs(
 
 /** The rows that only one side has. */
 export function diffWithUpstream(ours: readonly string[], upstream: readonly string[]): string[] {
-  return diffRows(ours, upstream, ["ours", "C"]);
+  return diffRows(ours, upstream, ["ovn-ic-tools", "upstream"]);
 }
 
 /** A fresh controller of ours, that knows nothing of what came before, writes nothing. */
 export async function expectNothingToWrite(lab: Lab): Promise<void> {
   await lab.stopControllers();
-  await lab.startControllers(() => "ours");
+  await lab.startControllers(() => "ovn-ic-tools");
   await lab.settle();
   expect(lab.written).toEqual([]);
 }

@@ -1,6 +1,6 @@
 /**
  * Intended differences between this controller's defaults and OVN's ovn-ic. A scenario that names an entry
- * must produce different rows. Entries that occur in many scenarios have a `maskKnownDifferences` function instead.
+ * must produce different rows. Entries that occur in many scenarios have a `mask` function instead.
  */
 
 import type { DatabaseId } from "#test/harness/databases/names";
@@ -33,7 +33,7 @@ export interface KnownDifference {
 const ALL_RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
 
 export const KNOWN_DIFFERENCES = {
-  rename: {
+  "zone-renamed": {
     releases: ["23.03.1"],
     reason: "newer-release",
     description:
@@ -45,7 +45,7 @@ export const KNOWN_DIFFERENCES = {
     description:
       "OVN lets another IC-SB client rename the zone's Availability_Zone row. This controller restores the name from NB_Global.",
   },
-  "monitors-of-renamed": {
+  "stale-monitor-zone-name": {
     releases: ["26.03.1"],
     reason: "stale-rows",
     description:
@@ -57,7 +57,7 @@ export const KNOWN_DIFFERENCES = {
     description:
       "When a zone's name is cleared, OVN tries to delete only its Availability_Zone row and fails on the references. This controller also deletes the referring rows.",
   },
-  forgotten: {
+  "leftover-learned-routes": {
     releases: ALL_RELEASES,
     reason: "stale-rows",
     description:
@@ -112,13 +112,13 @@ export const KNOWN_DIFFERENCES = {
     description:
       "OVN deletes the IC-SB Port_Binding of a router-type port without options:router-port. This controller keeps it if the table has a type column, as OVN does after 26.03.",
   },
-  retyped: {
+  "port-type-changed": {
     releases: ["26.03.1"],
     reason: "stale-rows",
     description:
       "OVN leaves the routes of a transit switch port whose type is no longer router, while the router port exists. This controller deletes them.",
   },
-  disabled: {
+  "disabled-router": {
     releases: ["23.03.1"],
     reason: "loop",
     description:
@@ -130,7 +130,7 @@ export const KNOWN_DIFFERENCES = {
     description:
       "OVN matches an IPv6 deny list entry with every IPv6 prefix of at least its length. This controller compares the address bits, as OVN 26.03 does.",
   },
-  orphans: {
+  "orphaned-advertised-routes": {
     releases: ["23.03.1"],
     reason: "newer-release",
     description:
@@ -142,13 +142,13 @@ export const KNOWN_DIFFERENCES = {
     description:
       "OVN learns routes whose next hop is outside the port's networks. This controller skips them, as OVN 25.09 does.",
   },
-  mapped: {
+  "ipv4-mapped-prefix": {
     releases: ALL_RELEASES,
     reason: "loop",
     description:
       "OVN advertises a prefix in ::ffff:0:0/96 as an invalid IPv4 prefix such as 10.4.0.0/104, then deletes and reinserts it forever. This controller advertises it as IPv6.",
   },
-  blocked: {
+  "duplicate-vip-route": {
     releases: ["26.03.1"],
     reason: "stuck",
     description:
@@ -176,7 +176,7 @@ export const KNOWN_DIFFERENCES = {
 
 export type DifferenceName = keyof typeof KNOWN_DIFFERENCES;
 
-/** Applies every `maskKnownDifferences` function to the contents of OVN's databases. */
+/** Applies every `mask` function to the contents of OVN's databases. */
 export function maskKnownDifferences(contents: DatabaseContents): void {
   const all: readonly KnownDifference[] = Object.values(KNOWN_DIFFERENCES);
   for (const difference of all) difference.mask?.(contents);
@@ -231,10 +231,10 @@ function maskLeftoverRoutes(contents: DatabaseContents): void {
         .flatMap((row) => decodeMap(row.external_ids).get("router-id") ?? []),
     );
     const learned = findLearnedRoutes(contents, database);
-    const forgotten = getRows(contents, database, "Logical_Router")
+    const leftover = getRows(contents, database, "Logical_Router")
       .filter((router) => !known.has(getRowUuid(router)))
       .flatMap((router) => decodeReferences(router.static_routes).filter((uuid) => learned.has(uuid)));
-    removeRoutes(contents, database, new Set(forgotten));
+    removeRoutes(contents, database, new Set(leftover));
   }
 }
 

@@ -12,12 +12,12 @@ import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-sid";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { maskKnownDifferences } from "./differences.ts";
 
-/** Who runs which zone: what is C in az1 is 23.03.1, elsewhere 26.03.1. */
+/** The controller of each zone. "upstream" is OVN 23.03.1 in az1 and 26.03.1 in the other zones. */
 const FLEETS: readonly Readonly<Record<string, ControllerImplementation>>[] = [
-  { az1: "c", az2: "c", az3: "ours" },
-  { az1: "c", az2: "ours", az3: "c" },
-  { az1: "c", az2: "ours", az3: "ours" },
-  { az1: "ours", az2: "c", az3: "c" },
+  { az1: "upstream", az2: "upstream", az3: "ovn-ic-tools" },
+  { az1: "upstream", az2: "ovn-ic-tools", az3: "upstream" },
+  { az1: "upstream", az2: "ovn-ic-tools", az3: "ovn-ic-tools" },
+  { az1: "ovn-ic-tools", az2: "upstream", az3: "upstream" },
 ];
 
 const STEPS: readonly (readonly string[])[] = [
@@ -67,7 +67,7 @@ describe("a mixed fleet", () => {
   afterAll(() => lab?.stop());
 
   /** What the databases hold after each step. */
-  async function play(fleet: (zone: string) => ControllerImplementation): Promise<string[][]> {
+  async function runSteps(fleet: (zone: string) => ControllerImplementation): Promise<string[][]> {
     await lab.reset();
     await lab.startControllers(fleet);
     const history: string[][] = [];
@@ -84,10 +84,10 @@ describe("a mixed fleet", () => {
   }
 
   it.each(FLEETS)("az1 $az1, az2 $az2, az3 $az3", { timeout: 2 * WAIT_TIMEOUT_MS }, async (fleet) => {
-    const mixed = await play((zone) => fleet[zone] ?? "ours");
-    const ours = await play(() => "ours");
+    const mixed = await runSteps((zone) => fleet[zone] ?? "ovn-ic-tools");
+    const uniform = await runSteps(() => "ovn-ic-tools");
     for (const [i, commands] of STEPS.entries()) {
-      expect(diffRows(ours[i] ?? [], mixed[i] ?? [], ["all ours", "mixed"]), commands.join("\n")).toEqual([]);
+      expect(diffRows(uniform[i] ?? [], mixed[i] ?? [], ["ovn-ic-tools only", "mixed"]), commands.join("\n")).toEqual([]);
     }
   });
 });

@@ -37,7 +37,7 @@ const learn: Omit<Scenario, "rule">[] = [
   },
   {
     name: "not by a router that is disabled",
-    differs: { "23.03.1": "disabled" },
+    differs: { "23.03.1": "disabled-router" },
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       ["az2 set Logical_Router lr2 enabled=false"],
@@ -103,12 +103,12 @@ const learn: Omit<Scenario, "rule">[] = [
   {
     name: "over several switches: ECMP",
     steps: [...TWO_SWITCH_TOPOLOGY, ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"], ["az2 lsp-del ts2-lr2"]],
-    differs: { "23.03.1": "orphans" },
+    differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
     name: "forgotten with the last port",
     steps: [...STATIC_ROUTE_TOPOLOGY, ["az2 lsp-del ts1-lr2"]],
-    differs: { "23.03.1": "forgotten", "26.03.1": "forgotten" },
+    differs: { "23.03.1": "leftover-learned-routes", "26.03.1": "leftover-learned-routes" },
   },
   {
     name: "by two routers of a zone, from each other too",

@@ -40,24 +40,24 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     rule: "§5 ports",
     name: "go with the switch port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lsp-del ts1-lr1"]],
-    differs: { "23.03.1": "orphans" },
+    differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
     rule: "§5 ports",
     name: "lose the router port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lrp-del lr1-ts1"]],
-    differs: { "23.03.1": "orphans" },
+    differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
     rule: "§5 ports",
     name: "lose the router",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lr-del lr1"]],
-    differs: { "23.03.1": "orphans" },
+    differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
     rule: "§5 ports",
     name: "without the name of a router port",
-    differs: { "23.03.1": "orphans", "26.03.1": "no-router-port" },
+    differs: { "23.03.1": "orphaned-advertised-routes", "26.03.1": "no-router-port" },
     steps: [...ATTACHED_TOPOLOGY, ["az1 clear Logical_Switch_Port ts1-lr1 options"]],
   },
   {
@@ -72,7 +72,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§5 ports",
     name: "change their type",
-    differs: { "23.03.1": "orphans", "26.03.1": "retyped" },
+    differs: { "23.03.1": "orphaned-advertised-routes", "26.03.1": "port-type-changed" },
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["az1 lsp-set-type ts1-lr1 localport"],
@@ -163,12 +163,12 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
     rule: "§5 ports",
     name: "go with the transit switch",
     steps: [...ATTACHED_TOPOLOGY, ["ic ts-del ts1"]],
-    differs: { "23.03.1": "orphans" },
+    differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
     rule: "§5 ports",
     name: "move to another router",
-    differs: { "23.03.1": "orphans" },
+    differs: { "23.03.1": "orphaned-advertised-routes" },
     steps: [
       ...ATTACHED_TOPOLOGY,
       [

@@ -51,7 +51,7 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
   {
     name: "follow the name of the zone that asks for them",
     steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 set NB_Global . name=az7"]],
-    differs: { "26.03.1": "monitors-of-renamed" },
+    differs: { "26.03.1": "stale-monitor-zone-name" },
   },
 ];
 

@@ -92,7 +92,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
       ["ic set Transit_Switch ts1 name=ts9"],
       ["ic set Transit_Switch ts9 name=ts1"],
     ],
-    differs: { "23.03.1": "orphans" },
+    differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
     rule: "§3 transit switches",

@@ -84,7 +84,7 @@ const advertised: Omit<Scenario, "rule">[] = [
       ...ATTACHED_TOPOLOGY,
       rawRouteCommands("az1", "lr1", `ip_prefix="::ffff:10.4.0.0/104" ${LOCAL_NEXTHOP_V6}`),
     ],
-    differs: { "23.03.1": "mapped", "26.03.1": "mapped" },
+    differs: { "23.03.1": "ipv4-mapped-prefix", "26.03.1": "ipv4-mapped-prefix" },
   },
   {
     name: "default routes in every form",
@@ -247,7 +247,7 @@ const advertised: Omit<Scenario, "rule">[] = [
       ],
       ["az1 lr-route-add lr1 10.31.0.1/32 10.0.1.9"],
     ],
-    differs: { "26.03.1": "blocked" },
+    differs: { "26.03.1": "duplicate-vip-route" },
   },
   {
     name: "a static route and a dynamic one",

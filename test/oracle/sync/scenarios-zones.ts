@@ -20,7 +20,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
       ["az1 set NB_Global . name=zone1"],
       ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"],
     ],
-    differs: { "23.03.1": "rename" },
+    differs: { "23.03.1": "zone-renamed" },
   },
   {
     rule: "§1 zones",
