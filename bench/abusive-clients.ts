@@ -1,12 +1,12 @@
 /**
- * What people who are rude to `--metrics-listen` can do to a controller, while a probe asks for /healthz each
- * second, and routes are made that the controller advertises. Three kinds of phases take turns: quiet ones;
- * such with 500 clients that are rude, in six ways; and such where these are rude to another daemon on this
- * machine, which tells what of the difference is only that the machine has more to do.
+ * Measures how abusive clients of `--metrics-listen` affect a controller: /healthz latency, route advertisement
+ * latency, CPU and memory. Three phases alternate: `quiet` has no clients, `abusive` has 500, and `control`
+ * sends them to another daemon, which shows the effect of the machine load alone.
  *
- *     npm run bench -- rude [--clients=N] [--seconds=N] [--rounds=N] [--dist=DIRECTORY] [--port-only]
+ *     npm run bench -- abusive-clients [--clients=N] [--seconds=N] [--rounds=N] [--checkout=DIRECTORY]
+ *       [--port-only]
  *
- * With --dist another build is measured; with --port-only no routes are made.
+ * `--checkout` measures another built checkout. `--port-only` adds no routes.
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -25,7 +25,7 @@ const readOption = (name: string, otherwise: string) =>
 const CLIENTS = readOption("clients", "500");
 const SECONDS = Number(readOption("seconds", "60"));
 const ROUNDS = Number(readOption("rounds", "2"));
-const DIST = readOption("dist", join(root, "dist"));
+const CHECKOUT = readOption("checkout", root);
 const withRoutes = !process.argv.includes("--port-only");
 
 const sandbox = await startSandbox({ azs: ["az1"], routes: true });
@@ -51,7 +51,7 @@ interface Phase {
   cpu: number;
 }
 
-const PHASE_KINDS = ["quiet", "elsewhere", "rude"] as const;
+const PHASE_KINDS = ["quiet", "control", "abusive"] as const;
 type PhaseKind = (typeof PHASE_KINDS)[number];
 
 try {
@@ -59,24 +59,28 @@ try {
   const otherPort = await readMetricsPort(otherLog);
   if (withRoutes) await connectRouter();
   await probe(port);
-  const phases: Record<PhaseKind, Phase[]> = { quiet: [], elsewhere: [], rude: [] };
+  const phases: Record<PhaseKind, Phase[]> = { quiet: [], control: [], abusive: [] };
   const start = readRss();
-  console.log(`${CLIENTS} rude clients, ${ROUNDS} times ${SECONDS} s; RSS before ${start.toFixed(0)} MiB`);
+  console.log(
+    `${CLIENTS} abusive clients, ${ROUNDS} rounds of ${SECONDS} s; initial RSS ${start.toFixed(0)} MiB`,
+  );
   for (let round = 0; round < ROUNDS; round++) {
     for (const kind of PHASE_KINDS) {
-      const clients = kind === "quiet" ? null : startAbusiveClients(kind === "rude" ? port : otherPort);
+      const clients = kind === "quiet" ? null : startAbusiveClients(kind === "abusive" ? port : otherPort);
       // The first seconds of both are alike: nobody is measured while a process starts.
       await delay(2000);
       const phase = await measure(port);
       phases[kind].push(phase);
-      const came = clients === null ? "" : `, ${await stopClients(clients)} connections`;
-      console.log(`${kind}: ${formatPhase(phase)}, RSS up to +${(phase.peak - start).toFixed(0)} MiB${came}`);
+      const connections = clients === null ? "" : `, ${await stopClients(clients)} connections`;
+      console.log(
+        `${kind}: ${formatPhase(phase)}, RSS up to +${(phase.peak - start).toFixed(0)} MiB${connections}`,
+      );
     }
   }
   const routes = (kind: PhaseKind) => median(phases[kind].flatMap((phase) => phase.routes));
   if (withRoutes) {
-    for (const kind of ["quiet", "elsewhere"] as const)
-      console.log(`route, rude / ${kind}: ${(routes("rude") / routes(kind)).toFixed(2)}`);
+    for (const kind of ["quiet", "control"] as const)
+      console.log(`route latency, abusive / ${kind}: ${(routes("abusive") / routes(kind)).toFixed(2)}`);
   }
 } finally {
   daemon.kill("SIGTERM");
@@ -105,7 +109,7 @@ async function measure(port: number): Promise<Phase> {
     }
     await Promise.all(under);
   })();
-  if (withRoutes) await makeRoutes(end, phase.routes);
+  if (withRoutes) await addRoutes(end, phase.routes);
   await probing;
   clearInterval(watch);
   phase.cpu = (readCpuTicks() - cpu) / SECONDS;
@@ -115,10 +119,10 @@ async function measure(port: number): Promise<Phase> {
 function formatPhase({ probes, unanswered, routes, cpu }: Phase): string {
   const ms = (values: readonly number[], part: number) => `${quantile(values, part).toFixed(1)} ms`;
   const parts = [
-    `${probes.length} probes answered, median ${ms(probes, 0.5)}, worst ${ms(probes, 1)}, ${unanswered} not within 2 s`,
+    `${probes.length} probes answered, median ${ms(probes, 0.5)}, worst ${ms(probes, 1)}, ${unanswered} timed out after 2 s`,
   ];
   if (routes.length > 0)
-    parts.push(`${routes.length} routes, median ${ms(routes, 0.5)}, 95 % ${ms(routes, 0.95)}`);
+    parts.push(`${routes.length} routes, median ${ms(routes, 0.5)}, p95 ${ms(routes, 0.95)}`);
   return [...parts, `CPU ${cpu.toFixed(0)} %`].join("; ");
 }
 
@@ -129,30 +133,33 @@ async function probe(port: number): Promise<number> {
     signal: AbortSignal.timeout(2000),
     headers: { connection: "close" },
   });
-  if ((await response.text()) !== "ok\n") throw new Error("a wrong answer");
+  if ((await response.text()) !== "ok\n") throw new Error("unexpected reply from /healthz");
   return performance.now() - began;
 }
 
 function startAbusiveClients(port: number): ChildProcess {
-  const script = [join(root, "scripts/run-ts.mjs"), join(root, "bench/rude/clients.ts")];
+  const script = [join(root, "scripts/run-ts.mjs"), join(root, "bench/abusive-clients/clients.ts")];
   return spawn(process.execPath, [...script, String(port), CLIENTS], { stdio: ["pipe", "pipe", "inherit"] });
 }
 
 /** Ends them; gives how many connections they made. */
 async function stopClients(clients: ChildProcess): Promise<string> {
-  let said = "";
+  let output = "";
   clients.stdout?.on("data", (chunk: Buffer) => {
-    said += chunk.toString();
+    output += chunk.toString();
   });
   const ended = new Promise((resolve) => clients.once("close", resolve));
   clients.stdin?.end();
   await ended;
-  return said;
+  return output;
 }
 
 function startDaemon(file: string, environment: NodeJS.ProcessEnv): ChildProcess {
   const words = ["--metrics-listen=0", `--log-file=${file}`, "-vconsole:off"];
-  return spawn(process.execPath, [join(DIST, "ovn-ic.cjs"), ...words], { env: environment, stdio: "ignore" });
+  return spawn(process.execPath, [join(CHECKOUT, "bin/ovn-ic"), ...words], {
+    env: environment,
+    stdio: "ignore",
+  });
 }
 
 async function readMetricsPort(file: string): Promise<number> {
@@ -187,7 +194,7 @@ async function connectRouter(): Promise<void> {
  * One route after the other, each taken away again; notes how long it took until the other zones could see
  * it.
  */
-async function makeRoutes(end: number, times: number[]): Promise<void> {
+async function addRoutes(end: number, times: number[]): Promise<void> {
   const client = await OvsdbClient.connect({ remotes: zone?.nb ?? "", schema: nb });
   const replica = await client.replica({ Logical_Router: {}, Logical_Router_Static_Route: {} }).synced();
   const router = [...replica.table("Logical_Router")][0]?._uuid ?? "";
@@ -199,7 +206,7 @@ async function makeRoutes(end: number, times: number[]): Promise<void> {
     const began = performance.now();
     const [result] = await Promise.all([add.commit(), waitForAdvertisement(prefix)]);
     times.push(performance.now() - began);
-    if (result.status !== "committed") throw new Error(`a route was not made: ${result.status}`);
+    if (result.status !== "committed") throw new Error(`cannot add a route: ${result.status}`);
     const remove = replica.transaction();
     for (const row of replica.table("Logical_Router_Static_Route"))
       remove.mutate("Logical_Router", router, "static_routes", "delete", [row._uuid]);

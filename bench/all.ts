@@ -1,25 +1,24 @@
 /**
- * All that is compared with the C programs, in full, and written to bench/RESULTS.md: takes about an hour, on
- * a machine that does nothing else.
+ * Runs the sync and ctl benchmarks in full and writes bench/RESULTS.md. Takes about an hour on an idle machine.
  *
  *     npm run bench
  *
- * Beside the system's C programs those of Debian sid are measured, if they have been installed
- * (scripts/install-ovn.sh), and our own as one executable, if that was built (npm run build:native).
+ * Also measures OVN from Debian sid if it is installed (scripts/install-ovn.sh), and the single executable if
+ * it has been built (npm run build:native).
  */
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { directoriesOfC } from "./foreign.ts";
 import type { FullRun } from "./results/report.ts";
 import { formatReport, renderLatencyPlot } from "./results/report.ts";
+import { findUpstreamDirectories } from "./upstream.ts";
 
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");
 
 /**
- * What a benchmark prints with --json; what it is at, it says on stderr. It exits with 1 where the programs
- * did different things: that is a result too. Each is kept as it comes, lest a later one lose an hour's work.
+ * Runs a benchmark and returns its `--json` output. Exit status 1 is not an error, because the output lists
+ * the failed runs. The output is also saved in dist, in case a later benchmark crashes.
  */
 function runBenchmark(part: string, name: string, ...options: readonly string[]): unknown {
   const script = [join(root, "scripts/run-ts.mjs"), join(root, `bench/${name}.ts`)];
@@ -28,13 +27,13 @@ function runBenchmark(part: string, name: string, ...options: readonly string[])
     stdio: ["ignore", "pipe", "inherit"],
     maxBuffer: 2 ** 28,
   });
-  if (stdout === "") throw new Error(`the benchmark ${name} ended with status ${status}, without a result`);
+  if (stdout === "") throw new Error(`benchmark ${name} exited with status ${status} and no output`);
   writeFileSync(join(root, `dist/bench-${part}.json`), stdout);
   return JSON.parse(stdout);
 }
 
 const saved = process.argv[2];
-const against = directoriesOfC();
+const against = findUpstreamDirectories();
 const measured: unknown =
   saved === undefined
     ? {
@@ -49,7 +48,6 @@ const measured: unknown =
       }
     : JSON.parse(readFileSync(saved, "utf8"));
 writeFileSync(join(root, "dist/bench.json"), JSON.stringify(measured));
-// What the two benchmarks have just printed, or did in an earlier run.
 const full = measured as FullRun;
 writeFileSync(join(root, "bench/RESULTS.md"), formatReport(full));
 writeFileSync(join(root, "bench/latency.svg"), renderLatencyPlot(full));

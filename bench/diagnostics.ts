@@ -1,11 +1,10 @@
 /**
- * The commands that look at all zones, at a large interconnection: 50 zones on 200 transit switches, 100,000
- * routes, the global databases and one zone's, which has learned all. Beside `ovn-ic-sbctl show` of C, which
- * looks at one of them.
+ * Measures the commands that read all zones: 50 zones on 200 transit switches, with 100,000 routes in IC-SB
+ * and in one zone's NB. For comparison, it also runs OVN's `ovn-ic-sbctl show`, which reads only IC-SB.
  *
- *     npm run bench -- insight [--routes=N] [--runs=N] [COMMAND…]
+ *     npm run bench -- diagnostics [--routes=N] [--runs=N] [COMMAND...]
  *
- * A COMMAND is one argument, as in `"status -v"`; without any, all are measured, live and from a snapshot.
+ * A COMMAND is one argument, such as `"status -v"`. Each runs against the live databases and a snapshot.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -41,7 +40,7 @@ const template = await DatabaseTemplate.make(
   "/usr/share/ovn",
 );
 const servers = await template.start();
-const directory = mkdtempSync(join(tmpdir(), "ov-bench-insight-"));
+const directory = mkdtempSync(join(tmpdir(), "ov-bench-diagnostics-"));
 try {
   const environment = {
     OVN_NB_DB: servers.nb.remote,
@@ -49,7 +48,7 @@ try {
     OVN_IC_NB_DB: servers.icNb.remote,
     OVN_IC_SB_DB: servers.icSb.remote,
   };
-  const ours = [process.execPath, join(root, "bin/ovn-ic")];
+  const ovnIc = [process.execPath, join(root, "bin/ovn-ic")];
   const run = (...args: readonly string[]) =>
     execFileSync(process.execPath, [join(root, "bin/ovn-ic"), ...args], {
       stdio: ["ignore", "ignore", "inherit"],
@@ -57,15 +56,15 @@ try {
     });
   run("sync", "--once", "--timeout=300");
   const file = join(directory, "a.snap");
-  const save = { name: "snapshot save", command: [...ours, "snapshot", "save", "--force", file] };
+  const save = { name: "snapshot save", command: [...ovnIc, "snapshot", "save", "--force", file] };
   run("snapshot", "save", file);
   const variants = [
-    { name: "C: ovn-ic-sbctl show", command: [...findUpstreamProgram("ovn-ic-sbctl").words, "show"] },
+    { name: "OVN: ovn-ic-sbctl show", command: [...findUpstreamProgram("ovn-ic-sbctl").words, "show"] },
     ...(selectedCommands.length === 0 ? [save] : []),
     ...(selectedCommands.length === 0 ? COMMANDS : selectedCommands).flatMap((line) => {
       const args = [...line.split(" "), ...(line.startsWith("wait") ? [] : ["--fail-on=never"])];
-      const live = { name: line, command: [...ours, ...args] };
-      const stored = { name: `${line} --from FILE`, command: [...ours, ...args, "--from", file] };
+      const live = { name: line, command: [...ovnIc, ...args] };
+      const stored = { name: `${line} --from FILE`, command: [...ovnIc, ...args, "--from", file] };
       return line.startsWith("wait") ? [live] : [live, stored];
     }),
   ];
@@ -75,7 +74,7 @@ try {
     const milliseconds = times.get(variant.name)?.median ?? Number.NaN;
     const memory = await measurePeakMemory(variant);
     console.log(
-      `${variant.name.padEnd(36)} ${milliseconds.toFixed(0).padStart(6)} ms ${memory.toFixed(0).padStart(5)} MB`,
+      `${variant.name.padEnd(36)} ${milliseconds.toFixed(0).padStart(6)} ms ${memory.toFixed(0).padStart(5)} MiB`,
     );
   }
 } finally {

@@ -1,10 +1,10 @@
 /**
- * What a controller costs while it has nothing to do, and what a million changes and a day of probes and lost
- * connections leave behind: CPU of a core and memory of the daemon, as /proc has them. With
- * OVSDB_TEST_CONTROLLER=c: those of the C program of Debian sid; with OVSDB_TEST_NATIVE=1 those of our
- * executable.
+ * Measures the daemon's idle CPU use, and its memory after a million changes and after a simulated day of
+ * inactivity probes and reconnections.
  *
  *     npm run bench -- endurance [--seconds=N] [--changes=N] [--hours=N]
+ *
+ * OVSDB_TEST_CONTROLLER=c measures OVN's ovn-ic from Debian sid, and OVSDB_TEST_NATIVE=1 the single executable.
  */
 import { readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
@@ -22,7 +22,7 @@ const readOption = (name: string, otherwise: number) =>
   Number(process.argv.find((word) => word.startsWith(`--${name}=`))?.split("=")[1] ?? otherwise);
 const SECONDS = readOption("seconds", 30);
 const CHANGES = readOption("changes", 1_000_000);
-/** That are simulated. */
+/** Simulated uptime. */
 const HOURS = readOption("hours", 24);
 /** Changes in one transaction. */
 const BATCH_SIZE = 1000;
@@ -88,11 +88,11 @@ async function measureIdleCost(): Promise<void> {
   await sampleIdle("idle: active", "idle: paused");
   await standby.resume();
   server.kill("SIGSTOP");
-  await sampleIdle("a server stopped: active", "a server stopped: standby");
+  await sampleIdle("IC-SB frozen: active", "IC-SB frozen: standby");
   server.kill("SIGCONT");
   server.kill("SIGKILL");
   await server.ended;
-  await sampleIdle("a server away: active", "a server away: standby");
+  await sampleIdle("IC-SB down: active", "IC-SB down: standby");
   await server.start();
 }
 
@@ -145,9 +145,9 @@ async function measureChangeCost(): Promise<void> {
  */
 async function measureUptimeCost(): Promise<void> {
   const all = getSandboxRemotes(sandbox);
-  const gates = await startZoneProxies("az1", (database) => all.get(database) ?? "", true);
-  const ways = Object.values(gates.proxies);
-  const controller = new DaemonInstance(gates.remotes, sandbox.dir);
+  const zoneProxies = await startZoneProxies("az1", (database) => all.get(database) ?? "", true);
+  const proxies = Object.values(zoneProxies.proxies);
+  const controller = new DaemonInstance(zoneProxies.remotes, sandbox.dir);
   try {
     await controller.active;
     const print = (hour: number) =>
@@ -156,8 +156,8 @@ async function measureUptimeCost(): Promise<void> {
       if (hour % 4 === 0) print(hour);
       for (let cut = 0; cut < CUTS_PER_HOUR; cut++) {
         for (let i = 0; i < PROBES_PER_HOUR / CUTS_PER_HOUR; i++)
-          await Promise.all(ways.map((way) => way.probe()));
-        for (const way of ways) way.cut();
+          await Promise.all(proxies.map((proxy) => proxy.probe()));
+        for (const proxy of proxies) proxy.cut();
         const prefix = `172.16.${hour}.${cut}/32`;
         await nbctl("lr-route-add", "lr1", prefix, "10.0.1.9");
         await waitForAdvertisement(prefix, true);
@@ -168,7 +168,7 @@ async function measureUptimeCost(): Promise<void> {
     print(HOURS);
   } finally {
     await controller.stop();
-    await gates.stop();
+    await zoneProxies.stop();
   }
 }
 

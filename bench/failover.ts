@@ -17,8 +17,8 @@ import { programCommand, ROOT } from "#test/harness/programs/built-programs";
 import type { FailoverCase } from "./failover/cases.ts";
 import { CASES } from "./failover/cases.ts";
 import { Deployment } from "./failover/deployment.ts";
-import { programAt } from "./foreign.ts";
 import { describeMachine, summarizeValues } from "./sync/report.ts";
+import { programAt } from "./upstream.ts";
 
 /** How often a run is tried. On a busy machine BFD flaps, and the preconditions of a run fail. */
 const MAX_ATTEMPTS = 4;

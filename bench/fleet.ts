@@ -1,26 +1,24 @@
 /**
- * How cost grows with zones: each has its own controller and databases, all share one transit switch. Ours
- * beside the C programs, in turns.
+ * Measures how the cost grows with the number of zones, compared with OVN's ovn-ic. Each zone has its own
+ * controller and databases, and all zones share one transit switch.
  *
  *     npm run bench -- fleet [--zones=N,N] [--routes=N] [--runs=N] [--relays=N] [--against=PATH]...
- *       [--alone] [--nice] [--json]
+ *       [--alone] [--nice] [--full] [--json]
  *
- * With --nice all that belongs to zones has the lowest priority: as if the global server and its relays had
- * processors of their own.
- *
- * With --full: 4, 16 and 50 zones, written to bench/FLEET.md. That takes some 20 minutes a run.
+ * `--nice` runs the zones' processes at the lowest priority, which approximates dedicated CPUs for the IC-SB
+ * server and its relays. `--full` measures 4, 16 and 50 zones and writes bench/FLEET.md, in about 20 minutes.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { runFleet } from "./fleet/session.ts";
-import { directoriesOfC } from "./foreign.ts";
 import type { FleetResult } from "./results/fleet.ts";
 import { formatFleetReport, formatFleetTable, renderFleetPlot } from "./results/fleet.ts";
 import type { ControllerVariant } from "./sync/controller-process.ts";
 import { findNativeVariants, nodeVariant, variantFromPath, withRelays } from "./sync/controller-process.ts";
 import { describeMachine, summarize } from "./sync/report.ts";
 import type { SessionResult } from "./sync/session.ts";
+import { findUpstreamDirectories } from "./upstream.ts";
 
 const { values } = parseArgs({
   options: {
@@ -43,7 +41,7 @@ const results: FleetResult[] = [];
 if (values.full) {
   const all = [
     ...ownControllers,
-    ...directoriesOfC().map((directory) => variantFromPath(join(directory, "ovn-ic"))),
+    ...findUpstreamDirectories().map((directory) => variantFromPath(join(directory, "ovn-ic"))),
   ];
   await measure(4, all);
   await measure(16, all);

@@ -1,16 +1,15 @@
 /**
- * `ovn-ic sync` beside the C program, on real databases.
+ * Compares the controller with OVN's ovn-ic, or with another checkout, on real databases.
  *
- *     npm run bench -- sync [--routes=N | --scenario=NAME | NAME]... [--against=PATH]... [--runs=N] [--full]
- *       [--json]
+ *     npm run bench -- sync [--routes=N | --scenario=NAME | NAME]... [--against=PATH]... [--alone]
+ *       [--steps=NAME,...] [--runs=N] [--limit=SECONDS] [--profile=DIRECTORY] [--full] [--json]
  *
- * In each scenario every controller gets fresh copies of the same four databases, in turns. What it wrote is
- * compared in the end: a table of times of controllers that do different things would mean nothing, and the
- * exit status says so. Times are between the request to commit a change and its effect in another database;
- * CPU time and memory are the kernel's accounts of the process.
+ * Runs are interleaved, and each starts from fresh copies of the same four databases. The benchmark exits
+ * with status 1 if the controllers wrote different rows. Times run from the commit request for a change to
+ * its effect in another database. CPU time and memory come from the kernel.
  *
- * Without names the small scenarios are measured, with --full all of them. --against may be given more than
- * once; default: the system's ovn-ic.
+ * By default only the small scenarios run; `--full` runs all. PATH is an ovn-ic executable (default: the
+ * system's) or the root directory of a built checkout.
  */
 import { execFileSync } from "node:child_process";
 import { parseArgs } from "node:util";
@@ -45,10 +44,9 @@ const scenarioNames = [...values.scenario, ...positionals];
 
 interface ScenarioResult {
   readonly scenario: string;
-  /** In words. */
   readonly title: string;
   readonly rows: readonly MetricRow[];
-  /** What went wrong, for people. */
+  /** Error messages of failed runs. */
   readonly faults: readonly string[];
 }
 
@@ -56,7 +54,9 @@ function selectScenarios(): SyncScenario[] {
   const named = scenarioNames.map((name) => {
     const found = SCENARIOS.find((one) => one.name === name);
     if (found !== undefined) return found;
-    throw new Error(`no scenario ${name}; there are ${SCENARIOS.map((one) => one.name).join(", ")}`);
+    throw new Error(
+      `unknown scenario "${name}": expected one of ${SCENARIOS.map((one) => one.name).join(", ")}`,
+    );
   });
   const counted = values.routes
     .flatMap((text) => text.split(","))
@@ -65,7 +65,7 @@ function selectScenarios(): SyncScenario[] {
   return some.length > 0 ? some : SCENARIOS.filter(({ large }) => values.full || !large);
 }
 
-/** Whether it was asked for by name. */
+/** Whether the command line names the scenario. */
 function isSelected(scenario: SyncScenario): boolean {
   return scenarioNames.includes(scenario.name) || values.routes.length > 0;
 }
@@ -84,12 +84,12 @@ async function measure(
       if (!templates.has(schemas))
         templates.set(schemas, await DatabaseTemplate.make(scenario.dataset, schemas));
     }
-    // The first C program, which is measured everywhere.
+    // The index of the first `--against` program, which runs in every scenario.
     const first = variants.length - values.against.length;
-    const runs = Number(values.runs ?? (scenario.large ? (scenario.bar ? 2 : 1) : 3));
+    const runs = Number(values.runs ?? (scenario.large ? (scenario.primary ? 2 : 1) : 3));
     for (let run = 0; run < runs; run++) {
       for (const [i, variant] of variants.entries()) {
-        if (i > first && !scenario.bar && !isSelected(scenario)) continue;
+        if (i > first && !scenario.primary && !isSelected(scenario)) continue;
         const template = templates.get(variant.schemas);
         if (template === undefined) continue;
         const limit = Number(values.limit) * 1000;
@@ -116,9 +116,7 @@ function listRunErrors(
   const expected = first.find(({ failure }) => failure === null)?.digest ?? "";
   return runs.flatMap(({ failure, digest }) => {
     if (failure !== null) return [`${name}: ${failure}`];
-    return digest === expected
-      ? []
-      : [`${name} wrote something else than ours:\n${digest}\nours:\n${expected}`];
+    return digest === expected ? [] : [`${name} wrote different rows:\n${digest}\nexpected:\n${expected}`];
   });
 }
 
@@ -126,12 +124,12 @@ function describeScenario({ name, dataset }: SyncScenario): string {
   const { switches, attached, otherZones, portsPerZone, unrelated } = dataset;
   const zones =
     otherZones > 1 || portsPerZone > 1
-      ? [`${otherZones} other zones with ${portsPerZone} ports on each`]
+      ? [`${otherZones} other zone${otherZones === 1 ? "" : "s"} with ${portsPerZone} ports on each`]
       : [];
-  const beside = unrelated > 0 ? [`${unrelated} ports and as many bindings beside`] : [];
-  const own =
-    attached === switches ? `${switches} switches` : `${switches} switches, attached to ${attached}`;
-  return [`${name}: ${dataset.routes} routes on ${own}`, ...zones, ...beside].join("; ");
+  const unrelatedPorts = unrelated > 0 ? [`${unrelated} unrelated ports with bindings`] : [];
+  const all = `${switches} switch${switches === 1 ? "" : "es"}`;
+  const own = attached === switches ? all : `${all}, attached to ${attached}`;
+  return [`${name}: ${dataset.routes} routes on ${own}`, ...zones, ...unrelatedPorts].join("; ");
 }
 
 const variants = [
@@ -147,7 +145,7 @@ for (const scenario of selectScenarios()) {
   if (values.json) continue;
   console.log(`\n### ${result.title}\n`);
   console.log(formatTable(names, result.rows));
-  for (const fault of result.faults) console.log(`\nFAULT ${fault}`);
+  for (const fault of result.faults) console.log(`\nError: ${fault}`);
 }
 const versions = variants.map((one) => one.version());
 const machine = describeMachine();

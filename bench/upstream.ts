@@ -1,4 +1,4 @@
-/** C programs that lie in the tree of another Debian release. */
+/** Locates OVN's own programs, including those unpacked from another Debian release. */
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
@@ -24,11 +24,11 @@ export function programAt(path: string): Program {
   };
 }
 
-/** Where the system's C programs are, and those of Debian sid if they have been installed. */
-export function directoriesOfC(): string[] {
+/** Returns the directories of the system's OVN programs and, if installed, those of Debian sid. */
+export function findUpstreamDirectories(): string[] {
   // The bundle that runs this lies in dist/run.
   const sid = join(process.env.OVN_SID_ROOT ?? join(import.meta.dirname, "../../.cache/ovn-sid"), "usr/bin");
   if (existsSync(join(sid, "ovn-ic"))) return ["/usr/bin", sid];
-  process.stderr.write(`bench: there is no ${sid}: only the system's C programs are measured\n`);
+  process.stderr.write(`bench: ${sid} not found; comparing with the system's OVN only\n`);
   return ["/usr/bin"];
 }

@@ -1,14 +1,11 @@
 /**
- * The page of `ovn-ic topology --format html` of a large interconnection, in Chromium: 50 zones, each with a
- * port on each of 200 transit switches, and 20,000 routes. How large it is, how long until it answers, and
- * how long it is deaf at a time while somebody moves through it.
+ * Measures the page from `ovn-ic topology --format html` in Chromium, for 50 zones on 200 transit switches with
+ * 20,000 routes: its size, its load time, and the longest main-thread task during each interaction.
  *
- *     npm run bench -- page [--runs=N] [--page=FILE]
+ *     npm run bench -- web-ui [--runs=N] [--page=FILE]
  *
- * FILE is a page that was written before, by whatever version of the command.
- *
- * Of each task the browser tells how long it took, and how much of that it had a processor: on a machine that
- * others use, too, the latter is what a quiet one would have taken.
+ * FILE is an existing page to measure instead. On a busy machine, the CPU column approximates the elapsed time
+ * on an idle one.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, statSync } from "node:fs";
@@ -30,18 +27,18 @@ const file = given ?? join(directory, "topology.html");
 try {
   if (given === undefined) await writePage();
   console.log(`${(statSync(file).size / 1e6).toFixed(2)} MB`);
-  console.log(`load of the machine: ${loadavg()[0]?.toFixed(1)} on ${availableParallelism()} processors\n`);
+  console.log(`load average: ${loadavg()[0]?.toFixed(1)} on ${availableParallelism()} CPUs\n`);
   const browser = await startBrowser();
   try {
-    const looks: PageTimings[] = [];
-    for (let run = 0; run < RUNS; run++) looks.push(await measurePage(browser));
-    console.log(`${"".padEnd(34)}elapsed  processor  (ms, median of ${RUNS})`);
-    for (const name of Object.keys(looks[0] ?? {})) {
+    const visits: PageTimings[] = [];
+    for (let run = 0; run < RUNS; run++) visits.push(await measurePage(browser));
+    console.log(`${"".padEnd(34)}elapsed        CPU  (ms, median of ${RUNS})`);
+    for (const name of Object.keys(visits[0] ?? {})) {
       const median = (which: keyof Timing) => {
-        const times = looks.map((one) => one[name]?.[which] ?? Number.NaN).sort((a, b) => a - b);
+        const times = visits.map((one) => one[name]?.[which] ?? Number.NaN).sort((a, b) => a - b);
         return times[times.length >> 1]?.toFixed(0) ?? "";
       };
-      console.log(`${name.padEnd(34)}${median("elapsed").padStart(7)}${median("processor").padStart(11)}`);
+      console.log(`${name.padEnd(34)}${median("elapsed").padStart(7)}${median("cpu").padStart(11)}`);
     }
   } finally {
     await browser.close();
@@ -88,7 +85,7 @@ async function writePage(): Promise<void> {
 /** Milliseconds. */
 interface Timing {
   readonly elapsed: number;
-  readonly processor: number;
+  readonly cpu: number;
 }
 
 type PageTimings = Readonly<Record<string, Timing>>;
@@ -109,18 +106,18 @@ async function measurePage(browser: Browser): Promise<PageTimings> {
     const open = await traceTasks(browser, page, () =>
       page.getByRole("link", { name: "ts7", exact: true }).click(),
     );
-    const picture = await traceTasks(browser, page, async () => {
+    const diagram = await traceTasks(browser, page, async () => {
       await page.mouse.move(640, 300);
       await page.mouse.down();
       for (let i = 0; i < 60; i++) await page.mouse.move(640, 300 + ((i * 20) % 300));
       await page.mouse.up();
     });
     return {
-      "until it answers": totalTiming(opening),
-      "longest task: matrix moves": longestTask(matrix),
+      "time to interactive": totalTiming(opening),
+      "longest task: scroll the matrix": longestTask(matrix),
       "longest task: search": longestTask(search),
-      "longest task: a switch opens": longestTask(open),
-      "longest task: its picture moves": longestTask(picture),
+      "longest task: open a switch": longestTask(open),
+      "longest task: pan the diagram": longestTask(diagram),
     };
   } finally {
     await page.close();
@@ -131,19 +128,19 @@ async function measurePage(browser: Browser): Promise<PageTimings> {
 function totalTiming(tasks: readonly Task[]): Timing {
   const felt = tasks.filter(({ elapsed }) => elapsed >= 50);
   const [first, last] = [tasks[0], felt.at(-1)];
-  if (first === undefined || last === undefined) return { elapsed: 0, processor: 0 };
+  if (first === undefined || last === undefined) return { elapsed: 0, cpu: 0 };
   const end = last.start + last.elapsed;
   const before = tasks.filter(({ start }) => start < end);
   return {
     elapsed: end - first.start,
-    processor: before.reduce((sum, { processor }) => sum + processor, 0),
+    cpu: before.reduce((sum, { cpu }) => sum + cpu, 0),
   };
 }
 
 function longestTask(tasks: readonly Task[]): Timing {
   return {
     elapsed: Math.max(0, ...tasks.map(({ elapsed }) => elapsed)),
-    processor: Math.max(0, ...tasks.map(({ processor }) => processor)),
+    cpu: Math.max(0, ...tasks.map(({ cpu }) => cpu)),
   };
 }
 
@@ -173,12 +170,12 @@ async function traceTasks(browser: Browser, page: Page, work: () => Promise<unkn
     if (name === "thread_name" && args.name === "CrRendererMain") threads.set(`${pid} ${tid}`, []);
   for (const { name, pid, tid, ts, dur = 0, tdur = 0 } of trace.traceEvents)
     if (name === "RunTask")
-      threads.get(`${pid} ${tid}`)?.push({ start: ts / 1000, elapsed: dur / 1000, processor: tdur / 1000 });
+      threads.get(`${pid} ${tid}`)?.push({ start: ts / 1000, elapsed: dur / 1000, cpu: tdur / 1000 });
   // Other renderers wait for pages to come.
   const busiest = [...threads.values()].sort((a, b) => sum(b) - sum(a))[0] ?? [];
   return busiest.sort((a, b) => a.start - b.start);
 }
 
 function sum(tasks: readonly Task[]): number {
-  return tasks.reduce((total, { processor }) => total + processor, 0);
+  return tasks.reduce((total, { cpu }) => total + cpu, 0);
 }

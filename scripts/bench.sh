@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# `npm run bench`: bench/all.ts, which measures everything beside the C programs; or those benchmarks that are named: `npm run
-# bench -- framer`. Options go to each of them: `npm run bench -- ctl --json`, `npm run bench -- sync --routes 100000 --against
-# /usr/bin/ovn-ic`.
+# `npm run bench -- [NAME]... [OPTION]...` runs bench/NAME.ts for each name (default: all), and passes the options to each.
+# Example: `npm run bench -- sync --routes 100000 --against /usr/bin/ovn-ic`.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 export PATH="$PWD/node_modules/.bin:$PATH:/usr/sbin:/sbin"
@@ -16,7 +15,7 @@ for word in "$@"; do
   if [[ -f bench/$word.ts ]]; then
     names+=("$word")
   elif [[ ${#names[@]} -eq 0 && $word != -* && ${#options[@]} -eq 0 ]]; then
-    echo "bench: there is no bench/$word.ts" >&2
+    echo "bench: unknown benchmark \"$word\": bench/$word.ts not found" >&2
     exit 1
   else
     options+=("$word")

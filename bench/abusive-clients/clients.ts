@@ -1,6 +1,6 @@
 /**
- * The rude clients: a process of their own, so that what they cost is not what the probes and the controller
- * cost. Its arguments: the port, and how many there are. It ends when its standard input does.
+ * The abusive clients. They run in a separate process so that their CPU time is not measured. Arguments: the
+ * port and the number of clients. The process exits when its standard input closes.
  */
 import type { Socket } from "node:net";
 import { connect } from "node:net";
@@ -15,29 +15,29 @@ const PIPELINED = GET.repeat(1500);
 
 /** What each kind does with a connection. Whoever doesn't listen for data doesn't read. */
 const CLIENT_BEHAVIOURS: Readonly<Record<string, (socket: Socket) => void>> = {
-  "asks and asks, and reads nothing": (socket) => {
+  "pipelines requests without reading": (socket) => {
     const ask = () => {
       while (!socket.destroyed && socket.write(PIPELINED));
     };
     socket.on("drain", ask);
     ask();
   },
-  "asks once, and doesn't read": (socket) => socket.write(GET),
-  "says nothing": () => {},
-  "a byte of a head each second": (socket) => {
+  "sends one request without reading": (socket) => socket.write(GET),
+  "sends nothing": () => {},
+  "sends one header byte per second": (socket) => {
     let at = 0;
     const drip = setInterval(() => socket.write(GET[at++ % (GET.length - 4)] ?? ""), 1000);
     socket.once("close", () => clearInterval(drip));
   },
-  "no HTTP, without end": (socket) => {
+  "streams invalid data": (socket) => {
     const rubbish = Buffer.alloc(65_536, "rubbish ");
-    const say = () => {
+    const send = () => {
       while (!socket.destroyed && socket.write(rubbish));
     };
-    socket.on("drain", say);
-    say();
+    socket.on("drain", send);
+    send();
   },
-  "asks, and is gone": (socket) => socket.write(GET, () => socket.resetAndDestroy()),
+  "sends a request and resets": (socket) => socket.write(GET, () => socket.resetAndDestroy()),
 };
 
 let connections = 0;

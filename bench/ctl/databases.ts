@@ -101,7 +101,7 @@ async function populateDatabase(
   let rows = 0;
   const commit = async () => {
     const { status } = await txn.commit();
-    if (status !== "committed") throw new Error(`the database could not be filled: ${status}`);
+    if (status !== "committed") throw new Error(`cannot populate the database: ${status}`);
     txn = client.transaction();
     rows = 0;
   };

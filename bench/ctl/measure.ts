@@ -60,7 +60,7 @@ export function summarize(values: readonly number[]): SampleSummary {
   return { median: at(0.5), from: at(0.25), to: at(0.75) };
 }
 
-/** Peak resident memory in MB: the high-water mark that the kernel keeps, read until the program ends. */
+/** Peak resident memory in MiB: the high-water mark that the kernel keeps, read until the program ends. */
 export function measurePeakMemory({ name, command, environment: more }: CommandUnderTest): Promise<number> {
   const [program = "", ...args] = command;
   const child = spawn(program, args, {

@@ -1,11 +1,11 @@
-// What ovn-ic-nbctl and ovn-ic-sbctl are measured at, each time beside the C program.
+/** The scenarios of the ctl benchmark. Each also runs with OVN's program. */
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Program as CProgram } from "../foreign.ts";
-import { programAt } from "../foreign.ts";
+import type { Program as UpstreamProgram } from "../upstream.ts";
+import { programAt } from "../upstream.ts";
 import type { ShowSize } from "./databases.ts";
 import { SIZES } from "./databases.ts";
 import type { CommandUnderTest, SampleSummary } from "./measure.ts";
@@ -18,21 +18,21 @@ const CALLS = 200;
 
 export interface CtlBenchResult {
   readonly what: string;
-  readonly unit: "ms" | "MB";
-  readonly ours: SampleSummary;
-  /** Our programs as one executable, where that was built and measured. */
+  readonly unit: "ms" | "MiB";
+  readonly nodejs: SampleSummary;
+  /** The single executable, if it was built and measured. */
   readonly native: SampleSummary | null;
-  readonly c: SampleSummary;
+  readonly upstream: SampleSummary;
   /** `node -e 0`, where it was measured alongside. */
-  readonly node: SampleSummary | null;
+  readonly emptyNode: SampleSummary | null;
 }
 
-/** The same thing done by ours and by the C program. */
+/** One task, as a command for each build and for OVN's program. */
 interface CtlScenario {
   readonly what: string;
-  readonly ours: Omit<CommandUnderTest, "name">;
+  readonly nodejs: Omit<CommandUnderTest, "name">;
   readonly native: Omit<CommandUnderTest, "name"> | null;
-  readonly c: Omit<CommandUnderTest, "name">;
+  readonly upstream: Omit<CommandUnderTest, "name">;
 }
 
 type Program = "ovn-ic-nbctl" | "ovn-ic-sbctl";
@@ -48,12 +48,12 @@ const nativeCommand = (program: Program, rest: Omit<CommandUnderTest, "name">) =
     : null;
 const against = process.argv.find((word) => word.startsWith("--against="))?.replace("--against=", "");
 
-/** A C program, and the schemas of its release. */
-export function findUpstreamProgram(program: Program): CProgram {
+/** Locates one of OVN's programs and the schemas of its release. */
+export function findUpstreamProgram(program: Program): UpstreamProgram {
   const found = (against === undefined ? ["/usr/bin", "/usr/local/bin"] : [against])
     .map((dir) => join(dir, program))
     .find((path) => existsSync(path));
-  if (found === undefined) throw new Error(`the C program ${program} is not installed`);
+  if (found === undefined) throw new Error(`OVN's ${program} is not installed`);
   return programAt(found);
 }
 
@@ -61,9 +61,9 @@ export function findUpstreamProgram(program: Program): CProgram {
 function createScenario(what: string, program: Program, words: readonly string[]): CtlScenario {
   return {
     what,
-    ours: { command: [...nodeCommand(program), ...words] },
+    nodejs: { command: [...nodeCommand(program), ...words] },
     native: nativeCommand(program, { command: words }),
-    c: { command: [...findUpstreamProgram(program).words, ...words] },
+    upstream: { command: [...findUpstreamProgram(program).words, ...words] },
   };
 }
 
@@ -73,9 +73,9 @@ function runScenario(
   options: { before?: () => void; withNode?: boolean } = {},
 ): CtlBenchResult[] {
   const variants: CommandUnderTest[] = scenarios.flatMap((scenario) => [
-    { name: `ours ${scenario.what}`, ...scenario.ours },
+    { name: `nodejs ${scenario.what}`, ...scenario.nodejs },
     ...(scenario.native === null ? [] : [{ name: `native ${scenario.what}`, ...scenario.native }]),
-    { name: `c ${scenario.what}`, ...scenario.c },
+    { name: `upstream ${scenario.what}`, ...scenario.upstream },
   ]);
   if (options.withNode === true) variants.unshift({ name: "node", command: [node, "-e", "0"] });
   const times = measureCommands(variants, runs, options.before);
@@ -83,10 +83,10 @@ function runScenario(
   return scenarios.map(({ what }) => ({
     what,
     unit: "ms",
-    ours: of(`ours ${what}`),
+    nodejs: of(`nodejs ${what}`),
     native: times.get(`native ${what}`) ?? null,
-    c: of(`c ${what}`),
-    node: times.get("node") ?? null,
+    upstream: of(`upstream ${what}`),
+    emptyNode: times.get("node") ?? null,
   }));
 }
 
@@ -116,8 +116,8 @@ const buildAddCommands = (count: number) => Array.from({ length: count }, (_, n)
 /** Many commands at once. */
 export function benchManyCommands(remote: string): CtlBenchResult[] {
   const db = `--db=${remote}`;
-  const [mine, c] = [nodeCommand("ovn-ic-nbctl"), findUpstreamProgram("ovn-ic-nbctl").words];
-  const [program = "", ...script] = mine;
+  const [own, upstream] = [nodeCommand("ovn-ic-nbctl"), findUpstreamProgram("ovn-ic-nbctl").words];
+  const [program = "", ...script] = own;
   const line = (count: number, ...options: string[]) => {
     const words = buildAddCommands(count).flatMap((command) => ["--", ...command]);
     const what = [`${count} ts-add, one line`, ...options].join(", ");
@@ -127,7 +127,10 @@ export function benchManyCommands(remote: string): CtlBenchResult[] {
     const command = [db, "--batch=-", ...options];
     const input = buildAddCommands(count).map((words) => `${words.join(" ")}\n`);
     const rest = { command, input: input.join("") };
-    return { ours: { ...rest, command: [...mine, ...command] }, native: nativeCommand("ovn-ic-nbctl", rest) };
+    return {
+      nodejs: { ...rest, command: [...own, ...command] },
+      native: nativeCommand("ovn-ic-nbctl", rest),
+    };
   };
   const loop = (count: number, command: string) => ({
     command: ["bash", "-c", `set -e; for n in {1..${count}}; do ${command} ts-add many$n >/dev/null; done`],
@@ -136,11 +139,11 @@ export function benchManyCommands(remote: string): CtlBenchResult[] {
   const control = `--unixctl=${join(tmpdir(), `ovn-ic-bench.${process.pid}.ctl`)}`;
   const daemon = execFileSync(program, [...script, db, "--detach", control], { encoding: "utf8" }).trim();
   const before = () => {
-    const [file = "", ...words] = c;
+    const [file = "", ...words] = upstream;
     execFileSync(file, [...words, db, "--all", "destroy", "Transit_Switch"]);
   };
   const one = "--single-transaction";
-  const calls = loop(CALLS, `${c.join(" ")} ${db}`);
+  const calls = loop(CALLS, `${upstream.join(" ")} ${db}`);
   const throughDaemon = loop(CALLS, `ovs-appctl -t ${daemon} run`);
   const inOneLine = line(10_000);
   try {
@@ -150,25 +153,25 @@ export function benchManyCommands(remote: string): CtlBenchResult[] {
         inOneLine,
         line(10_000, "--oneline"),
         {
-          what: `10000 ts-add, --batch ${one} / C: one line`,
+          what: `10000 ts-add, --batch ${one} / OVN: one line`,
           ...batch(10_000, one),
-          c: inOneLine.c,
+          upstream: inOneLine.upstream,
         },
-        { what: "10000 ts-add, --batch / C: one line", ...batch(10_000), c: inOneLine.c },
-        { what: `${CALLS} ts-add, --batch / C: loop`, ...batch(CALLS), c: calls },
+        { what: "10000 ts-add, --batch / OVN: one line", ...batch(10_000), upstream: inOneLine.upstream },
+        { what: `${CALLS} ts-add, --batch / OVN: loop`, ...batch(CALLS), upstream: calls },
         {
-          what: `${CALLS} ts-add, ovs-appctl to daemon / C: loop`,
-          ours: throughDaemon,
+          what: `${CALLS} ts-add, ovs-appctl to daemon / OVN: loop`,
+          nodejs: throughDaemon,
           native: null,
-          c: calls,
+          upstream: calls,
         },
         {
           what: `${CALLS} ts-add, loop`,
-          ours: loop(CALLS, `${mine.join(" ")} ${db}`),
+          nodejs: loop(CALLS, `${own.join(" ")} ${db}`),
           native: existsSync(nativeDirectory)
             ? loop(CALLS, `${join(nativeDirectory, "ovn-ic-nbctl")} ${db}`)
             : null,
-          c: calls,
+          upstream: calls,
         },
       ],
       SLOW_SCENARIO_RUNS,
@@ -193,7 +196,7 @@ export async function benchShow(
   remote: string,
   { gatewaysPerZone, portsPerZone }: ShowSize,
 ): Promise<CtlBenchResult[]> {
-  const what = `show, 10 zones × ${gatewaysPerZone} gateways × ${portsPerZone / gatewaysPerZone} ports, ${SIZES.routes} routes beside`;
+  const what = `show, 10 zones × ${gatewaysPerZone} gateways × ${portsPerZone / gatewaysPerZone} ports, ${SIZES.routes} routes in IC-SB`;
   const scenario = createScenario(what, "ovn-ic-sbctl", [`--db=${remote}`, "show"]);
   return [...runScenario([scenario], SLOW_SCENARIO_RUNS), await benchPeakMemory(scenario)];
 }
@@ -222,15 +225,20 @@ export async function benchLargeDatabase(remote: string): Promise<CtlBenchResult
   ];
 }
 
-async function benchPeakMemory({ what, ours: mine, native: one, c }: CtlScenario): Promise<CtlBenchResult> {
+async function benchPeakMemory({
+  what,
+  nodejs: own,
+  native: one,
+  upstream,
+}: CtlScenario): Promise<CtlBenchResult> {
   const of = async (variant: Omit<CommandUnderTest, "name">) =>
     summarize([await measurePeakMemory({ name: what, ...variant })]);
   return {
     what: `${what}, peak`,
-    unit: "MB",
-    node: null,
-    ours: await of(mine),
+    unit: "MiB",
+    emptyNode: null,
+    nodejs: await of(own),
     native: one === null ? null : await of(one),
-    c: await of(c),
+    upstream: await of(upstream),
   };
 }

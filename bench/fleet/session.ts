@@ -72,33 +72,33 @@ class FleetSession {
     if (first === undefined || last === undefined) throw new Error("no zones");
     const before = zones.slice(0, -1);
     await this.#measure(
-      "all but one start, nothing is there",
+      "cold start of all zones but one",
       () => this.#everywhere(before, before.length),
       async () => {
         for (const zone of before) this.#start(zone);
       },
     );
     await this.#measure(
-      "one more zone joins",
+      "last zone joins",
       () => this.#everywhere(zones, zones.length),
       async () => this.#start(last),
     );
     for (let n = 0; n < 5; n++) {
       const prefix = `172.31.${n}.0/24`;
       await this.#measure(
-        "a route is added",
+        "add a route",
         () => this.#seen(others, ROUTE_TABLE, ["ip_prefix", "==", prefix], 1),
         () => addRoute(first, prefix),
       );
     }
     const gateway = ["name", "==", getGatewayName(first)] as const;
     await this.#measure(
-      "a gateway is lost",
+      "delete a gateway",
       () => this.#seen(others, "Chassis", gateway, 0),
       () => deleteGateway(first),
     );
     await this.#measure(
-      "it comes back",
+      "restore the gateway",
       () => this.#seen(others, "Chassis", gateway, 1),
       () => restoreGateway(first),
     );
@@ -117,14 +117,14 @@ class FleetSession {
     for (const zone of zones) await addRoute(zone, `172.30.${zone.n}.0/24`);
     const more = 5 + zones.length;
     await this.#measure(
-      "all start again",
+      "restart all controllers",
       () => this.#everywhere(zones, zones.length, more),
       async () => {
         for (const zone of zones) this.#start(zone);
       },
     );
     const sizes = [...this.#running.values()].map(({ memory }) => memory.peak);
-    this.#sample("memory of each, peak", Math.max(...sizes), "MiB");
+    this.#sample("peak memory per controller", Math.max(...sizes), "MiB");
   }
 
   /** All connect anew, and read all again. With probes, as over a network: who hears nothing gives up. */
@@ -133,7 +133,7 @@ class FleetSession {
     await this.#fleet.setProbeInterval(5000);
     await this.#fleet.icSb.server.restart();
     await this.#measure(
-      "the global server starts again",
+      "restart the IC-SB server",
       () => this.#seen(others, ROUTE_TABLE, ["ip_prefix", "==", prefix], 1),
       () => addRoute(first, prefix),
     );
@@ -150,7 +150,7 @@ class FleetSession {
   /**
    * Waits until each of some zones has the routes of all of them, its own included.
    *
-   * @param more routes besides those of the beginning
+   * @param more routes in IC-SBs those of the beginning
    */
   async #everywhere(zones: readonly FleetZone[], count: number, more = 0): Promise<() => Promise<number>> {
     // Each advertises the network of its router, too.
@@ -190,11 +190,11 @@ class FleetSession {
     try {
       this.#sample(metric, (await Promise.race([reached(), ...ended])) - begin);
     } finally {
-      this.#sample(`${metric}: longest wait for the global server`, await questions.end());
+      this.#sample(`${metric}: longest IC-SB latency`, await questions.end());
     }
     await Promise.all([...this.#running.values()].map((one) => one.waitUntilIdle()));
-    this.#sample(`${metric}: CPU of all controllers`, this.#cpu - before);
-    this.#sample(`${metric}: CPU of the global server`, readCpuTimeMs(server.pid) - ofServer);
+    this.#sample(`${metric}: total controller CPU`, this.#cpu - before);
+    this.#sample(`${metric}: IC-SB server CPU`, readCpuTimeMs(server.pid) - ofServer);
   }
 
   get #cpu(): number {

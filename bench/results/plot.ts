@@ -1,15 +1,14 @@
-/** How long a change takes, over the number of routes that are there: a picture, both axes logarithmic. */
+/** Renders line plots with two logarithmic axes as SVG. */
 
 export interface Curve {
   readonly name: string;
-  /** Routes, and milliseconds. */
   readonly points: readonly (readonly [x: number, y: number])[];
 }
 
 const [WIDTH, HEIGHT] = [720, 360];
 const LINE_HEIGHT_PX = 16;
 const MARGINS_PX = { left: 70, right: 130, top: 20, bottom: 50 };
-/** Seen by people who can't tell red from green, on white and on black. */
+/** Distinguishable with red-green colour blindness, on light and dark backgrounds. */
 const COLOURS = ["#0072b2", "#56b4e9", "#d55e00", "#e69f00"];
 
 /** @returns an SVG. @throws Error without any points */
@@ -52,14 +51,14 @@ export function renderPlot(
     "text{font:13px sans-serif;fill:#333}.grid{stroke:#ccc;fill:none}" +
     "@media(prefers-color-scheme:dark){text{fill:#ccc}.grid{stroke:#555}}";
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${labels.y} over ${labels.x}">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${labels.y} by ${labels.x}">`,
     `<style>${style}</style>`,
     ...lines.flat(),
     "</svg>\n",
   ].join("\n");
 }
 
-/** Heights of texts, each moved down as far as the one above it needs. */
+/** Moves labels down until they do not overlap. */
 function spreadLabels(heights: readonly number[]): number[] {
   const moved = [...heights];
   let free = Number.NEGATIVE_INFINITY;
@@ -70,9 +69,9 @@ function spreadLabels(heights: readonly number[]): number[] {
   return moved;
 }
 
-/** From one power of ten to another. */
+/** Returns a scale between the powers of ten that enclose `values`. */
 function createLogScale(values: readonly number[]): { powers: number[]; place: (value: number) => number } {
-  if (values.length === 0) throw new Error("nothing to be plotted");
+  if (values.length === 0) throw new Error("cannot plot: no data points");
   const first = Math.floor(Math.log10(Math.min(...values)));
   const last = Math.max(first + 1, Math.ceil(Math.log10(Math.max(...values))));
   return {

@@ -1,10 +1,10 @@
-/** A controller as a process: ours, or the C program. What it costs is read from the kernel's accounting. */
+/** Runs a controller as a child process, and reads its CPU time and memory from the kernel. */
 import type { ChildProcess } from "node:child_process";
 import { execFileSync, spawn } from "node:child_process";
-import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, statSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { programAt } from "../foreign.ts";
+import { programAt } from "../upstream.ts";
 import { readCpuTimeMs } from "./cpu.ts";
 import type { Servers } from "./databases.ts";
 import { NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./report.ts";
@@ -18,7 +18,7 @@ const IDLE_WINDOW_MS = 150;
 const MAX_IDLE_CPU_MS = 2;
 const IDLE_TIMEOUT_MS = 120_000;
 
-/** Something to be measured. */
+/** A controller program and its command line. */
 export interface ControllerVariant {
   readonly name: string;
   readonly schemas: string;
@@ -26,22 +26,18 @@ export interface ControllerVariant {
   readonly quietCpu: number;
   /** How many relays it needs; default: none. */
   readonly relays?: number;
-  /** In its own words. */
+  /** Returns the first line of `--version`. */
   version(): string;
   command(servers: Servers, directory: string): { program: string; args: string[]; env?: NodeJS.ProcessEnv };
 }
 
 /**
- * The controller of this package, or another build of it, as a daemon.
+ * Returns the controller of a built checkout, as a daemon on Node.js.
  *
- * @param profiles a directory to which each process writes a profile of its CPU time, for people who look for
- *   what to improve
+ * @param profiles a directory to which each process writes a CPU profile
  */
-export function nodeVariant(
-  bundle = join(root, "dist/ovn-ic.cjs"),
-  name = NODE_VARIANT_NAME,
-  profiles?: string,
-): ControllerVariant {
+export function nodeVariant(checkout = root, name = NODE_VARIANT_NAME, profiles?: string): ControllerVariant {
+  const script = resolve(checkout, "bin/ovn-ic");
   const profiling =
     profiles === undefined
       ? []
@@ -51,16 +47,16 @@ export function nodeVariant(
     schemas: "/usr/share/ovn",
     // A profiler is never quiet.
     quietCpu: profiles === undefined ? MAX_IDLE_CPU_MS : 40 * MAX_IDLE_CPU_MS,
-    version: () => runOnce(process.execPath, bundle, "--version"),
+    version: () => runOnce(process.execPath, script, "--version"),
     command: (servers, directory) => ({
       program: process.execPath,
-      args: [...profiling, bundle, ...daemonOptions(directory), ...remoteOptions(servers)],
+      args: [...profiling, script, ...daemonOptions(directory), ...remoteOptions(servers)],
       env: { NODE_OPTIONS: RuntimeProbe.nodeOptions(root), OVN_IC_BENCH_PROBE: RuntimeProbe.file(directory) },
     }),
   };
 }
 
-/** The same, reading the global southbound database from relays: each zone from one of so many. */
+/** Returns a variant whose zones each read IC-SB from one of `relays` relays. */
 export function withRelays(variant: ControllerVariant, relays: number): ControllerVariant {
   return {
     ...variant,
@@ -73,22 +69,22 @@ export function withRelays(variant: ControllerVariant, relays: number): Controll
   };
 }
 
-/** Our programs as one executable, if that was built: it is measured beside those that Node.js runs. */
+/** Returns the single executable of this checkout, if it has been built. */
 export function findNativeVariants(): ControllerVariant[] {
   const path = join(root, "dist/native/ovn-ic");
   return existsSync(path) ? [executableVariant(path)] : [];
 }
 
-/** What is at a path: another build of ours (`dist/ovn-ic.cjs` of some tree), or an executable. */
+/** Returns the controller at `path`: the root directory of a built checkout, or an executable. */
 export function variantFromPath(path: string): ControllerVariant {
-  return path.endsWith(".cjs") ? nodeVariant(resolve(path), path) : executableVariant(path);
+  return statSync(path).isDirectory() ? nodeVariant(path, basename(resolve(path))) : executableVariant(path);
 }
 
 function executableVariant(path: string): ControllerVariant {
   const { words, schemas } = programAt(path);
   const version = runOnce(...words, "--version");
   return {
-    name: version.includes("ovn-ic-tools") ? NATIVE_VARIANT_NAME : version.replace("ovn-ic", "C"),
+    name: version.includes("ovn-ic-tools") ? NATIVE_VARIANT_NAME : version.replace("ovn-ic", "OVN"),
     schemas,
     quietCpu: MAX_IDLE_CPU_MS,
     version: () => version,
@@ -122,7 +118,7 @@ function remoteOptions(servers: Servers): string[] {
 
 const EXIT_TIMEOUT_MS = 10_000;
 
-/** A running one. */
+/** A running controller. */
 export class ControllerProcess {
   readonly directory = mkdtempSync("/tmp/ov-bench-");
   readonly probe: RuntimeProbe | null;
@@ -157,7 +153,7 @@ export class ControllerProcess {
     this.ended.catch(() => {});
   }
 
-  /** Where it answers questions. */
+  /** The path of the control socket. */
   get control(): string {
     return controlSocket(this.directory);
   }
@@ -173,7 +169,7 @@ export class ControllerProcess {
 
   get #logTail(): string {
     const log = join(this.directory, "log");
-    return `it has ended: ${existsSync(log) ? readFileSync(log, "utf8") : ""}`;
+    return `the controller exited: ${existsSync(log) ? readFileSync(log, "utf8") : ""}`;
   }
 
   /** Milliseconds of CPU time so far, of all threads. */
@@ -198,15 +194,15 @@ export class ControllerProcess {
       if (now - before < this.#quietCpu) return;
       before = now;
     }
-    throw new StepTimeoutError(`not quiet after ${IDLE_TIMEOUT_MS / 1000} s`);
+    throw new StepTimeoutError(`the controller is still busy after ${IDLE_TIMEOUT_MS / 1000} s`);
   }
 
   async stop(): Promise<void> {
     this.#child.kill("SIGTERM");
     // C takes signals between two passes only, and one may take many minutes.
-    const impatient = setTimeout(() => this.#child.kill("SIGKILL"), EXIT_TIMEOUT_MS);
+    const killTimer = setTimeout(() => this.#child.kill("SIGKILL"), EXIT_TIMEOUT_MS);
     await this.#exited;
-    clearTimeout(impatient);
+    clearTimeout(killTimer);
     rmSync(this.directory, { recursive: true, force: true });
   }
 }

@@ -91,7 +91,7 @@ export async function closeAll(clients: Clients): Promise<void> {
 export async function commit(transaction: Transaction): Promise<void> {
   const result = await transaction.commit();
   if (result.status === "error") throw result.error;
-  if (result.status !== "committed") throw new Error(`a change of the benchmark was ${result.status}`);
+  if (result.status !== "committed") throw new Error(`cannot commit a benchmark change: ${result.status}`);
 }
 
 async function populateDatabase(

@@ -1,4 +1,4 @@
-/** Samples to a table: medians, spread, ratios. */
+/** Summarizes samples and formats them as a table of medians, ranges and ratios. */
 import { readFileSync } from "node:fs";
 import { cpus, release } from "node:os";
 import type { Sample, SessionResult } from "./session.ts";
@@ -6,7 +6,7 @@ import type { Sample, SessionResult } from "./session.ts";
 export interface MetricRow {
   readonly metric: string;
   readonly unit: string;
-  /** By contender, in order. */
+  /** One cell per variant; null if the variant has no samples. */
   readonly cells: readonly (MetricSummary | null)[];
 }
 
@@ -17,7 +17,7 @@ export interface MetricSummary {
   readonly count: number;
 }
 
-/** @param results of each contender, its runs */
+/** Returns one row per metric. `results` holds the runs of each variant. */
 export function summarize(results: readonly (readonly SessionResult[])[]): MetricRow[] {
   const samples = results.map((runs) => runs.flatMap((run) => run.samples));
   const metrics = new Map(samples.flat().map(({ metric, unit }) => [metric, unit]));
@@ -47,24 +47,24 @@ export function summarizeValues(values: readonly number[]): MetricSummary | null
   };
 }
 
-/** How many times one contender's median is in another one's. */
+/** Divides the medians of two variants, given by index. */
 function ratio({ cells }: MetricRow, one: number, other: number): number | null {
   const [mine, theirs] = [cells[one], cells[other]];
   return mine == null || theirs == null ? null : mine.median / theirs.median;
 }
 
-/** What our programs are called in results: on Node.js, and as one executable. */
-export const [NODE_VARIANT_NAME, NATIVE_VARIANT_NAME] = ["ours", "native"];
+/** The column names of the two builds of this checkout. */
+export const [NODE_VARIANT_NAME, NATIVE_VARIANT_NAME] = ["Node.js", "executable"];
 
 export function isOwnVariant(name: string): boolean {
   return name === NODE_VARIANT_NAME || name === NATIVE_VARIANT_NAME;
 }
 
-/** A table in Markdown: of each contender what was measured, and of ours how much that is of the others'. */
+/** Formats a Markdown table with a column per variant, and the ratios of this checkout to the others. */
 export function formatTable(names: readonly string[], rows: readonly MetricRow[]): string {
-  const pairs = names.flatMap((mine, i) =>
-    isOwnVariant(mine)
-      ? names.flatMap((name, j) => (isOwnVariant(name) ? [] : [{ name: `${mine} : ${name}`, i, j }]))
+  const pairs = names.flatMap((own, i) =>
+    isOwnVariant(own)
+      ? names.flatMap((name, j) => (isOwnVariant(name) ? [] : [{ name: `${own} / ${name}`, i, j }]))
       : [],
   );
   const head = ["", "unit", ...names, ...pairs.map(({ name }) => name)];
@@ -98,7 +98,7 @@ function formatRatio(value: number | null): string {
   return value < 0.05 ? `1 : ${(1 / value).toFixed(0)}` : value.toFixed(2);
 }
 
-/** What it was measured on, in a line. */
+/** Describes the CPU, memory, kernel and Node.js version in one line. */
 export function describeMachine(): string {
   const [cpu] = cpus();
   const memory = /MemTotal:\s+(\d+)/.exec(readFileSync("/proc/meminfo", "latin1"))?.[1];

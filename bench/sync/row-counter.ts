@@ -35,7 +35,7 @@ export class RowCounter {
       await this.#replica.when(() => this.count === count, { timeout: limit });
     } catch {
       throw new StepTimeoutError(
-        `${this.#table}: ${this.count} rows instead of ${count} after ${limit / 1000} s`,
+        `${this.#table}: ${this.count} rows, expected ${count}, after ${limit / 1000} s`,
       );
     }
     return performance.now();

@@ -1,4 +1,4 @@
-/** The worlds that are measured, and what happens in each. */
+/** The datasets of the sync benchmark, and the steps that run on each. */
 
 import type { Dataset } from "./dataset.ts";
 import type { StepName } from "./steps.ts";
@@ -8,13 +8,13 @@ export interface SyncScenario {
   readonly dataset: Dataset;
   /** After the cold start, in this order. */
   readonly steps: readonly StepName[];
-  /** Only measured on demand: it takes long. */
+  /** Slow; runs only when selected by name or with `--full`. */
   readonly large: boolean;
-  /** Whether a bar is measured by it: then all C programs are, and otherwise the first one. */
-  readonly bar: boolean;
+  /** Whether to compare with every `--against` program by default, instead of only the first. */
+  readonly primary: boolean;
 }
 
-const BARS = ["R=1000", "R=100000", "ten-of-1000", "unrelated"];
+const PRIMARY_SCENARIOS = ["R=1000", "R=100000", "ten-of-1000", "unrelated"];
 const ROUTES_PER_ROUTER = 100;
 const ALL_STEPS: readonly StepName[] = ["route", "network", "filter", "bursts", "warm"];
 
@@ -38,11 +38,11 @@ function defineScenario(
   large: boolean,
 ): SyncScenario {
   const all = { ...DEFAULT_DATASET, ...dataset };
-  const bar = BARS.includes(name);
-  return { name, dataset: { ...all, attached: dataset.attached ?? all.switches }, steps, large, bar };
+  const primary = PRIMARY_SCENARIOS.includes(name);
+  return { name, dataset: { ...all, attached: dataset.attached ?? all.switches }, steps, large, primary };
 }
 
-/** So many routes, 100 for each router. */
+/** Returns a scenario with `count` routes, 100 per router. */
 export function createRouteScenario(count: number): SyncScenario {
   const switches = Math.max(1, Math.round(count / ROUTES_PER_ROUTER));
   return defineScenario(`R=${count}`, { switches, routes: count }, ALL_STEPS, count > 10_000);

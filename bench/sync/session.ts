@@ -1,7 +1,6 @@
 /**
- * One controller on fresh copies of a world's databases: started, exposed to changes, and looked at. Every
- * change is made, waited for, and followed by a pause until the controller is quiet, so that no change pays
- * for the one before it.
+ * Runs one controller on fresh copies of a dataset. After each change, the session waits until the controller
+ * is idle, so that no measurement includes work left over from the previous one.
  */
 import { callUnixctl } from "#daemon/unixctl-client";
 import type { ControllerVariant } from "./controller-process.ts";
@@ -118,7 +117,7 @@ async function coldStart(
         : []),
     ]);
     const ends = await Promise.race([reached, running.ended]);
-    sample("cold start, longest wait for a status", await questions.end());
+    sample("cold start, longest status latency", await questions.end());
     sample("cold start", Math.max(...ends) - begin);
     await running.waitUntilIdle();
   } catch (error) {
@@ -128,10 +127,10 @@ async function coldStart(
     await questions.end();
   }
   sample("cold start, CPU", running.cpu);
-  sample("cold start, CPU of the servers", readServerCpuTimeMs(servers) - serversBefore);
+  sample("cold start, server CPU", readServerCpuTimeMs(servers) - serversBefore);
   sample("cold start, peak memory", running.memory.peak, "MiB");
-  sample("cold start, memory then", running.memory.now, "MiB");
+  sample("cold start, final memory", running.memory.now, "MiB");
   const report = await running.probe?.report();
-  if (report !== undefined) sample("cold start, longest turn", report.longestTurn);
+  if (report !== undefined) sample("cold start, longest event loop delay", report.longestTurn);
   return running;
 }

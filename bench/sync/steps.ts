@@ -88,7 +88,8 @@ const oneRoute: BenchStep = async (session) => {
     ),
   );
   const report = await session.running.probe?.report();
-  for (const reaction of report?.reactions ?? []) session.sample("add a route, within ours", reaction);
+  for (const reaction of report?.reactions ?? [])
+    session.sample("add a route, time in the controller", reaction);
   await measureRepeatedly(session, "delete a route", (n) =>
     timeChange(
       session,
@@ -134,13 +135,13 @@ const filter: BenchStep = async (session) => {
   };
   await measureOnce(
     session,
-    "filter out a tenth",
+    "filter 10% of the routes",
     () => set(FILTERED_PREFIX),
     () => watches.learned.waitForCount(learned - tenth, limit),
   );
   await measureOnce(
     session,
-    "let a tenth in again",
+    "remove the filter",
     () => set(""),
     () => watches.learned.waitForCount(learned, limit),
   );

@@ -112,7 +112,8 @@ export class Lab {
     this.#written = [];
     await Promise.all(
       this.#active.map(async (zone) => {
-        if (getImplementation(zone) === "upstream") this.#upstreamDaemons.push(await this.#startUpstream(zone));
+        if (getImplementation(zone) === "upstream")
+          this.#upstreamDaemons.push(await this.#startUpstream(zone));
         else this.#controllers.push(this.#startController(zone));
       }),
     );

@@ -12,7 +12,10 @@ export interface LabPair {
 /** Empties both labs and starts controllers, in some zones only if so told. */
 export async function resetLabs({ ours, upstream }: LabPair, zones?: readonly string[]): Promise<void> {
   await Promise.all([ours.reset(zones), upstream.reset(zones)]);
-  await Promise.all([ours.startControllers(() => "ovn-ic-tools"), upstream.startControllers(() => "upstream")]);
+  await Promise.all([
+    ours.startControllers(() => "ovn-ic-tools"),
+    upstream.startControllers(() => "upstream"),
+  ]);
 }
 
 export interface ComparedRows {

@@ -87,7 +87,10 @@ describe("a mixed fleet", () => {
     const mixed = await runSteps((zone) => fleet[zone] ?? "ovn-ic-tools");
     const uniform = await runSteps(() => "ovn-ic-tools");
     for (const [i, commands] of STEPS.entries()) {
-      expect(diffRows(uniform[i] ?? [], mixed[i] ?? [], ["ovn-ic-tools only", "mixed"]), commands.join("\n")).toEqual([]);
+      expect(
+        diffRows(uniform[i] ?? [], mixed[i] ?? [], ["ovn-ic-tools only", "mixed"]),
+        commands.join("\n"),
+      ).toEqual([]);
     }
   });
 });
