@@ -56,10 +56,11 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
         `nexthop="${nexthop}"`,
         "origin=static",
       ),
-    /** Deletes the row of a table that has a value in a column. */
+    /** Deletes a row with `value` in `column`. If several zones have such a row, deletes that of az9. */
     deleteRow: async (table: string, column: string, value: string) => {
-      const found = await selectRows(sandbox, "ic.sb", table, `_uuid,${column}`);
-      const uuid = found.find(([, one]) => one === value)?.[0];
+      const found = await selectRows(sandbox, "ic.sb", table, `_uuid,availability_zone,${column}`);
+      const matches = found.filter(([, , cell]) => cell === value);
+      const uuid = (matches.find(([, owner]) => owner === zone) ?? matches[0])?.[0];
       expect(uuid, `${table} with ${column}=${value}`).toBeDefined();
       await sbctl("destroy", table, String(uuid));
     },

@@ -85,8 +85,8 @@ describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az2")).not.toContain(vip);
   });
 
-  it("a network that northd learned is not learned from others, whatever its host bits", async () => {
-    const { sandbox, settled, sbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  it("a Learned_Route suppresses the same network with other host bits only with ic-strict", async () => {
+    const { sandbox, settled, nbctl, sbctl } = await startTwoZones({}, { schemas: writeNewestSchemas() });
     expect(await listLearnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.1"]);
     const uuid = async (table: string, condition: string) =>
       (await sbctl("az2", "--bare", "--columns=_uuid", "find", table, condition)).trim();
@@ -99,6 +99,9 @@ describe("with the newest schemas", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       };
       transaction.insert("Learned_Route", { ...where, ip_prefix: "10.0.1.0/24", nexthop: "10.0.2.77" });
     });
+    await settled();
+    expect(await listLearnedRoutes(sandbox, "az2")).toEqual(["10.0.1.1/24 169.254.100.1"]);
+    await nbctl("az2", "set", "NB_Global", ".", "options:ic-strict=true");
     await settled();
     expect(await listLearnedRoutes(sandbox, "az2")).toEqual([]);
     await writeDatabase(sb, sandbox.azs.get("az2")?.sb ?? "", (transaction, replica) => {
