@@ -155,7 +155,7 @@ async function fix(options: Options, before: Found): Promise<Found> {
   }
 }
 
-function exitStatus({ problems, undetermined }: DoctorReport, failOn: FailOnSeverity): number {
+function exitStatus({ problems, skipped }: DoctorReport, failOn: FailOnSeverity): number {
   if (problems.some(({ severity }) => meetsFailThreshold(severity, failOn))) return EXIT_STATUS.findings;
-  return undetermined.some(({ failed }) => failed) ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
+  return skipped.some(({ failed }) => failed) ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
 }

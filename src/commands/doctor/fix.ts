@@ -12,8 +12,8 @@ import { shellQuote } from "../shared/output.ts";
 
 /** Whether a problem can be mended from here, and without knowing more than is in the databases. */
 export function isFixable({ fix }: DoctorProblem): boolean {
-  const isSure = ({ fill, when, host }: Fix) =>
-    fill === undefined && when === undefined && host === undefined;
+  const isSure = ({ placeholders, condition, host }: Fix) =>
+    placeholders === undefined && condition === undefined && host === undefined;
   return fix.length > 0 && fix.every(isSure);
 }
 

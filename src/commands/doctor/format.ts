@@ -45,11 +45,11 @@ const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
 };
 
 /** Whether a database didn't answer: what is wrong may be just that. */
-const hasUnreachableDatabase = ({ undetermined }: DoctorReport): boolean =>
-  undetermined.some(({ failed }) => failed);
+const hasUnreachableDatabase = ({ skipped }: DoctorReport): boolean =>
+  skipped.some(({ failed }) => failed);
 
 function formatHeadline(diagnosis: DoctorReport): string {
-  const { problems, undetermined } = diagnosis;
+  const { problems, skipped } = diagnosis;
   const counts = [...SEVERITIES].reverse().flatMap((severity) => {
     const found = problems.filter((problem) => problem.severity === severity).length;
     return found === 0 ? [] : [formatCountedNoun(found, SEVERITY_LABELS[severity])];
@@ -60,7 +60,7 @@ function formatHeadline(diagnosis: DoctorReport): string {
     return `Not everything could be read. In the rest: ${found === "" ? "nothing found" : found}.`;
   if (isWrong) return `${found}.`;
   const good = found === "" ? "Nothing found" : `Nothing wrong, ${found}`;
-  return undetermined.length === 0 ? `${good}.` : `${good}, but not everything could be told.`;
+  return skipped.length === 0 ? `${good}.` : `${good}, but not everything could be told.`;
 }
 
 /** What is said of all that a check has found, where that is enough. */
@@ -93,23 +93,23 @@ function formatProblems(
 }
 
 /** A line to be pasted into a shell: where it belongs stands in a comment. */
-export function formatFix({ zone, host, argv, when }: Fix, palette: TerminalPalette): string {
+export function formatFix({ zone, host, argv, condition }: Fix, palette: TerminalPalette): string {
   const where = [
     ...(host === undefined ? [] : [`on ${host}`]),
     ...(zone === null ? [] : [`in ${zone}`]),
-    ...(when === undefined ? [] : [`if ${when}`]),
+    ...(condition === undefined ? [] : [`if ${condition}`]),
   ];
   const comment = where.length === 0 ? "" : palette.dim(`  # ${toPrintable(where.join(", "))}`);
   return `${shellQuote(argv)}${comment}`;
 }
 
 /** What was looked at, and what could not be told. */
-function formatCheckSummary({ checks, undetermined }: DoctorReport): string[] {
+function formatCheckSummary({ checks, skipped }: DoctorReport): string[] {
   const all = formatCountedNoun(checks.length, "check");
-  if (undetermined.length === 0) return [`${all} made.`];
+  if (skipped.length === 0) return [`${all} made.`];
   return [
     `${all} made, except:`,
-    ...undetermined.map((one) => `  ${formatSkippedChecks(one, checks.length)}`),
+    ...skipped.map((one) => `  ${formatSkippedChecks(one, checks.length)}`),
   ];
 }
 

@@ -37,9 +37,9 @@ export interface Fix {
   readonly zone: string | null;
   readonly argv: readonly string[];
   /** Words in `argv`, in capitals, for which only the administrator has a value. */
-  readonly fill?: readonly string[];
+  readonly placeholders?: readonly string[];
   /** What must be so for it to be right, where only the administrator can tell. */
-  readonly when?: string;
+  readonly condition?: string;
   /** Where it has to be typed, if it doesn't reach there by itself. */
   readonly host?: string;
 }

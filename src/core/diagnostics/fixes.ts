@@ -6,7 +6,7 @@ import type { LogicalRouter } from "../schema/nb.ts";
 import type { Chassis } from "../schema/sb.ts";
 import type { Fix, LoadedZone } from "./check.ts";
 
-type FixOptions = Pick<Fix, "fill">;
+type FixOptions = Pick<Fix, "placeholders">;
 
 /** The zone whose rows are to be changed. */
 type FixZone = Pick<LoadedZone, "name" | "view">;
@@ -118,7 +118,7 @@ export function removeRouteFixes(
   zone: string,
   view: ZoneView,
   uuid: string,
-  options: Pick<Fix, "when"> = {},
+  options: Pick<Fix, "condition"> = {},
 ): Fix[] {
   const [router, ...others] = findRoutersByStaticRoute(view, { _uuid: uuid });
   if (router === undefined || others.length > 0) return [];
@@ -155,7 +155,7 @@ export function quoteCtlValue(value: string): string {
 /** Gives a static route the address of somebody who is there. */
 export function changeNexthopFix(zone: string, route: string): Fix {
   return nbctlFix(zone, ["set", "Logical_Router_Static_Route", route, "nexthop=ADDRESS"], {
-    fill: ["ADDRESS"],
+    placeholders: ["ADDRESS"],
   });
 }
 
@@ -171,5 +171,5 @@ export function listGatewayChassis({ view }: Pick<LoadedZone, "view">): Chassis[
 export function setGatewayFix(zone: LoadedZone, routerPort: RowRef | undefined): Fix {
   const [chassis] = listGatewayChassis(zone);
   const argv = ["lrp-set-gateway-chassis", routerPort?.name ?? "PORT", chassis?.name ?? "CHASSIS"];
-  return nbctlFix(zone.name, argv, chassis === undefined ? { fill: ["CHASSIS"] } : {});
+  return nbctlFix(zone.name, argv, chassis === undefined ? { placeholders: ["CHASSIS"] } : {});
 }

@@ -104,9 +104,9 @@ function renewCertificateFix(): Fix {
   return {
     zone: null,
     argv: ["ovs-pki", "req+sign", "NAME", "AUTHORITY"],
-    fill: ["NAME", "AUTHORITY"],
+    placeholders: ["NAME", "AUTHORITY"],
     host: "the host that has the authority",
-    when: "it was made by ovs-pki",
+    condition: "it was made by ovs-pki",
   };
 }
 

@@ -67,9 +67,9 @@ function kickServerFix({ reading: { database } }: ConfiguredDatabase): Fix {
   return {
     zone: null,
     argv: ["ovs-appctl", "-t", "CONTROL_SOCKET", "cluster/kick", SCHEMAS[database].name, "SERVER_ID"],
-    fill: ["CONTROL_SOCKET", "SERVER_ID"],
+    placeholders: ["CONTROL_SOCKET", "SERVER_ID"],
     host: "a server that is left",
-    when: "it is gone for good",
+    condition: "it is gone for good",
   };
 }
 
@@ -78,9 +78,9 @@ function convertToStandaloneFix(): Fix {
   return {
     zone: null,
     argv: ["ovsdb-tool", "cluster-to-standalone", "NEW_FILE", "OLD_FILE"],
-    fill: ["NEW_FILE", "OLD_FILE"],
+    placeholders: ["NEW_FILE", "OLD_FILE"],
     host: "a server that is left, once it is stopped",
-    when: "the others are gone for good",
+    condition: "the others are gone for good",
   };
 }
 

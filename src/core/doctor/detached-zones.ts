@@ -77,6 +77,6 @@ export function* findUnattachedZone({ name: zone, row, view }: LoadedZone): Gene
     zone,
     text: `zone ${zone} has no port on any transit switch, and port ${left.name} of router ${router.name} leads nowhere`,
     rows: [nbGlobalRef(view)],
-    fix: [{ zone, argv, when: "it led there" }],
+    fix: [{ zone, argv, condition: "it led there" }],
   };
 }

@@ -76,7 +76,7 @@ function preferDynamicRouteFixes(
   if (dynamic === undefined || router === undefined) return [];
   return denyRouteFixes("learn", name, view, router, icRoute, dynamic.ip_prefix).map((command) => ({
     ...command,
-    when: "the routing protocol's way is the right one",
+    condition: "the routing protocol's way is the right one",
   }));
 }
 

@@ -41,17 +41,17 @@ function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
   const lacks = getRecordedIcNbUuid(view) === null ? findOrphansIfAllMissing(view) : findOrphans(view);
   if (lacks === null) return null;
   const { switches, routers, ports } = lacks;
-  const when = "it is the right one, and was made anew";
+  const condition = "it is the right one, and was made anew";
   const forget = nbctlFix(name, ["remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY]);
   return {
     zone,
     database: "icNb",
     text: `it lacks ${formatOrphans(lacks)} of zone ${name}`,
     fix: [
-      ...switches.map((one) => ({ ...icNbctlFix("ts-add", one), when })),
-      ...routers.map((one) => ({ ...icNbctlFix("tr-add", one), when })),
-      ...ports.flatMap((one) => addRouterPortFixes(view, one)).map((fix) => ({ ...fix, when })),
-      ...(getRecordedIcNbUuid(view) === null ? [] : [{ ...forget, when: "they are to be deleted" }]),
+      ...switches.map((one) => ({ ...icNbctlFix("ts-add", one), condition })),
+      ...routers.map((one) => ({ ...icNbctlFix("tr-add", one), condition })),
+      ...ports.flatMap((one) => addRouterPortFixes(view, one)).map((fix) => ({ ...fix, condition })),
+      ...(getRecordedIcNbUuid(view) === null ? [] : [{ ...forget, condition: "they are to be deleted" }]),
     ],
   };
 }
@@ -81,7 +81,7 @@ function detectForeignIcSb(zone: LoadedZone): ForeignIcDatabase | null {
     zone,
     database: "icSb",
     text: `zone ${name} has learned of other zones, and none is there`,
-    fix: [{ ...syncOnceFix(name), when: "it is the right one, and was made anew" }],
+    fix: [{ ...syncOnceFix(name), condition: "it is the right one, and was made anew" }],
   };
 }
 

@@ -54,7 +54,7 @@ export const GATEWAY_CHECKS: readonly DoctorCheck[] = [
     reasons: ["gateway-name-taken"],
     getKey: ({ subject }) => subject.name,
     fix: ({ subject: { name } }, zone) => [
-      chassisSettingFix(zone.name, getChassisHost(zone, name), "system-id=NAME", { fill: ["NAME"] }),
+      chassisSettingFix(zone.name, getChassisHost(zone, name), "system-id=NAME", { placeholders: ["NAME"] }),
       sbctlFix(zone.name, "--if-exists", "chassis-del", name),
     ],
   }),
@@ -116,7 +116,7 @@ function* findUnregisteredGateways(zone: LoadedZone): Generator<Finding> {
     fix:
       port === undefined
         ? [syncOnceFix(name)]
-        : [{ ...restartControllerFix(name), when: "--ovnnb-db and --ovnsb-db are those of this zone" }],
+        : [{ ...restartControllerFix(name), condition: "--ovnnb-db and --ovnsb-db are those of this zone" }],
   };
 }
 
@@ -145,7 +145,7 @@ function* findZonesWithoutGateway({ ic, zones }: FleetState): Generator<Finding>
       zone: name,
       text: `no other zone can reach zone ${name}: it has ${view === null ? "registered no gateway" : `no interconnection gateway (${known})`}`,
       rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
-      fix: [view === null ? { ...fix, when: "none of its chassis is one, and its controller runs" } : fix],
+      fix: [view === null ? { ...fix, condition: "none of its chassis is one, and its controller runs" } : fix],
     };
   }
 }
@@ -184,13 +184,13 @@ function icGatewayRef({ _uuid: uuid, name }: Gateway): RowRef {
 
 /** Gives a gateway, of this zone or of another one, another tunnel address. */
 function changeEncapIpFix({ ic }: FleetState, zone: LoadedZone, { database, name }: RowRef): Fix {
-  const fill = { fill: ["ADDRESS"] };
+  const options = { placeholders: ["ADDRESS"] };
   const setting = "ovn-encap-ip=ADDRESS";
   const gateway = ic.icSbIndexes.gatewayByName.get(name);
   if (database === "sb" || gateway === undefined)
-    return chassisSettingFix(zone.name, getChassisHost(zone, name), setting, fill);
+    return chassisSettingFix(zone.name, getChassisHost(zone, name), setting, options);
   const owner = ic.icSb.Availability_Zone.get(gateway.availability_zone)?.name ?? zone.name;
-  return chassisSettingFix(owner, gateway, setting, fill);
+  return chassisSettingFix(owner, gateway, setting, options);
 }
 
 function getChassisHost({ view }: LoadedZone, name: string) {

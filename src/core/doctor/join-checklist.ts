@@ -150,7 +150,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
 
 /** A controller that runs does it by itself, and keeps others from doing it. */
 function runControllerFix(zone: string): Fix {
-  return { ...syncOnceFix(zone), when: "no controller (ovn-ic) runs there: one does it by itself" };
+  return { ...syncOnceFix(zone), condition: "no controller (ovn-ic) runs there: one does it by itself" };
 }
 
 /** Each step with what does it, done or not: a later one may be done before an earlier one. */

@@ -43,7 +43,7 @@ export function* findMismatchedDatabases(_fleet: FleetState, rawFleet: FleetStat
       zone: name,
       text: `the southbound database that was named for zone ${name}${where} has nothing of its northbound one: ${whose}`,
       rows: [nbGlobalRef(view)],
-      fix: owner === null ? [{ ...restartNorthdFix(name), when: "both are the zone's own" }] : [],
+      fix: owner === null ? [{ ...restartNorthdFix(name), condition: "both are the zone's own" }] : [],
     };
   }
 }

@@ -44,7 +44,7 @@ export function* findMiswiredControllers(_fleet: FleetState, rawFleet: FleetStat
       rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
       fix: [zone, other].map(({ name }) => ({
         ...restartControllerFix(name),
-        when: "its --ovnnb-db and --ovnsb-db are this zone's",
+        condition: "its --ovnnb-db and --ovnsb-db are this zone's",
       })),
     };
   }

@@ -82,6 +82,6 @@ function allowPolicyFixes(
     if (own.length === 0) return [];
     const match = `ip${family}.dst == ${own.length === 1 ? first : `{${own.join(", ")}}`}`;
     const command = nbctlFix(zone, ["lr-policy-add", record, before, match, "allow"]);
-    return [{ ...command, when: "the learned way is wanted" }];
+    return [{ ...command, condition: "the learned way is wanted" }];
   });
 }

@@ -69,7 +69,7 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
     fix: ({ decidedBy }, zone) => [
       {
         ...setGatewayFix(zone, decidedBy),
-        when: "that is not its gateway chassis yet; if it is, start ovn-controller there",
+        condition: "that is not its gateway chassis yet; if it is, start ovn-controller there",
       },
     ],
   }),
@@ -153,7 +153,7 @@ export const PORT_CHECKS: readonly DoctorCheck[] = [
       const own = view.nbIndexes.routerPortByName.get(port)?.networks ?? [];
       if (address !== null && own.some((one) => networkKey(one) === networkKey(address))) return [];
       const argv = ["set", "Logical_Router_Port", port, `networks=${quoteCtlValue(address ?? "ADDRESS")}`];
-      return [nbctlFix(name, argv, address === null ? { fill: ["ADDRESS"] } : {})];
+      return [nbctlFix(name, argv, address === null ? { placeholders: ["ADDRESS"] } : {})];
     },
   }),
   {
@@ -193,7 +193,7 @@ function setRouterPortFixes({ subject }: Diagnostic, { name, view }: LoadedZone)
   const [free, ...others] = [...view.nb.Logical_Router_Port].filter((port) => isFree(port.name));
   const sure = free !== undefined && others.length === 0 ? free.name : undefined;
   const argv = ["lsp-set-options", subject.name, `router-port=${sure ?? "ROUTER_PORT"}`];
-  return [nbctlFix(name, argv, sure === undefined ? { fill: ["ROUTER_PORT"] } : {})];
+  return [nbctlFix(name, argv, sure === undefined ? { placeholders: ["ROUTER_PORT"] } : {})];
 }
 
 /** Two ports, and the addresses that both have. */
@@ -266,10 +266,10 @@ function changeAddressFix(
         `networks=${quoteCtlValue((known && suggestFreeAddress(view, port.transit_switch, port.logical_port)) || "ADDRESS")}`,
       ];
   const argv = ["set", "Logical_Router_Port", name ?? "PORT", ...mac, ...ip];
-  const fill = ["PORT", "MAC", "ADDRESS"].filter((word) =>
+  const placeholders = ["PORT", "MAC", "ADDRESS"].filter((word) =>
     argv.some((one) => one.split("=").at(-1) === word),
   );
-  return nbctlFix(zone, argv, fill.length === 0 ? {} : { fill });
+  return nbctlFix(zone, argv, placeholders.length === 0 ? {} : { placeholders });
 }
 
 /** Other routers of the zone on the same switch send to what the switch's port says. */
@@ -305,7 +305,7 @@ function* findDuplicateRouterPorts({ name: zone, view }: LoadedZone): Generator<
         rows: all.map(routerPortRef),
         fix: others.map(({ binding, routerPort }) => ({
           ...nbctlFix(zone, ["lsp-del", binding.logical_port, "--", "lrp-del", routerPort.name]),
-          when: "one is enough",
+          condition: "one is enough",
         })),
       };
     }
@@ -324,7 +324,7 @@ function* findDisabledPorts({ name: zone, view }: LoadedZone): Generator<Finding
       text: `${what} is switched off: nothing gets through`,
       rows: [row],
       // Somebody may have done so on purpose.
-      fix: [{ ...nbctlFix(zone, argv), when: "it is to be used again" }],
+      fix: [{ ...nbctlFix(zone, argv), condition: "it is to be used again" }],
     });
     if (port.enabled === false)
       yield off(`port ${port.name} on ${transitSwitch}`, switchPortRef(port), [
@@ -358,7 +358,7 @@ function* findUnboundTransitRouterPorts({ ic }: FleetState): Generator<Finding> 
       zone: null,
       text: `port ${name} of transit router ${router} is in no zone: ${why}`,
       rows: [{ database: "icNb", table: "Transit_Router_Port", uuid, name }],
-      fix: [{ ...icNbctlFix("set", "Transit_Router_Port", name, "chassis=CHASSIS"), fill: ["CHASSIS"] }],
+      fix: [{ ...icNbctlFix("set", "Transit_Router_Port", name, "chassis=CHASSIS"), placeholders: ["CHASSIS"] }],
     };
   }
 }

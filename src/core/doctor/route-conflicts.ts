@@ -124,7 +124,7 @@ function* findRouteTablesWithoutLearned({ name: zone, view }: LoadedZone): Gener
         fix: [
           {
             ...removeOptionFix({ name: zone, view }, subject, "route_table"),
-            when: "its hosts are to reach other zones",
+            condition: "its hosts are to reach other zones",
           },
         ],
       };

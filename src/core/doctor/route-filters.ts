@@ -87,7 +87,7 @@ export const FILTER_CHECKS: readonly DoctorCheck[] = [
     fix: ({ reason, decidedBy, example }, { name: zone, view }) => {
       const [prefix = ""] = example.text.split(" ");
       const fix = decidedBy === undefined ? null : suggestRouteFix(view, { reason, decidedBy }, { prefix });
-      return fix === null ? [] : [{ zone, argv: fix.command, when: "it is wanted" }];
+      return fix === null ? [] : [{ zone, argv: fix.command, condition: "it is wanted" }];
     },
   }),
   {
@@ -156,7 +156,7 @@ function replaceInvalidEntriesFix(
 ): Fix {
   const bad = new Set(list.invalid);
   const entries = value.split(",").map((entry) => (bad.has(entry.trimStart()) ? "PREFIX" : entry.trim()));
-  return { ...setOptionFix(zone, subject, option, entries.join(",")), fill: ["PREFIX"] };
+  return { ...setOptionFix(zone, subject, option, entries.join(",")), placeholders: ["PREFIX"] };
 }
 
 function describeFilter({ subject, option, value }: PrefixFilter): string {
@@ -254,7 +254,7 @@ function* findUnusedDenyLists({ name, view }: LoadedZone, { rejections }: ZoneDr
     if (hits) continue;
     const remove = removeOptionFix({ name, view }, subject, option);
     const text = `${describeFilter(filter)} keeps nothing out now`;
-    yield createFilterFinding(name, filter, text, [{ ...remove, when: "it is not meant for what may come" }]);
+    yield createFilterFinding(name, filter, text, [{ ...remove, condition: "it is not meant for what may come" }]);
   }
 }
 
@@ -298,7 +298,7 @@ function* findDenyAllEntries({ name, view }: LoadedZone): Generator<Finding> {
         ? removeOptionFix({ name, view }, subject, option)
         : setOptionFix({ name, view }, subject, option, others.join(","));
     const text = `${describeFilter(filter)}: ${all} keeps out all IPv${all.includes(":") ? 6 : 4} routes, and not the default route alone`;
-    yield createFilterFinding(name, filter, text, [{ ...fix, when: "the others are wanted" }]);
+    yield createFilterFinding(name, filter, text, [{ ...fix, condition: "the others are wanted" }]);
   }
 }
 
@@ -317,7 +317,7 @@ function* findShortPrefixEntries({ name, view }: LoadedZone): Generator<Finding>
     const stands = wide.map((entry) => `${entry} stands for ${networkKey(entry)}`).join(", ");
     const all = entries.map(({ entry, meant }) => meant ?? entry).join(",");
     yield createFilterFinding(name, filter, `${describeFilter(filter)}: ${stands}`, [
-      { ...setOptionFix({ name, view }, filter.subject, filter.option, all), when: "that was meant" },
+      { ...setOptionFix({ name, view }, filter.subject, filter.option, all), condition: "that was meant" },
     ]);
   }
 }

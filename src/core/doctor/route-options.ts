@@ -52,8 +52,8 @@ export function* findUnknownOptions({ name: zone, view }: LoadedZone): Generator
         fix: [
           ...(meant === undefined
             ? []
-            : [{ ...setOptionFix({ name: zone, view }, subject, meant, value), when: `${meant} was meant` }]),
-          { ...removeOptionFix({ name: zone, view }, subject, option), when: "it is not what you wanted" },
+            : [{ ...setOptionFix({ name: zone, view }, subject, meant, value), condition: `${meant} was meant` }]),
+          { ...removeOptionFix({ name: zone, view }, subject, option), condition: "it is not what you wanted" },
         ],
       };
     }
@@ -78,7 +78,7 @@ export function* findNonBooleanOptions({ name, view }: LoadedZone): Generator<Fi
       text: `the zone's ${option} is ${JSON.stringify(value)}, and not "true": so it is off`,
       rows: [subject],
       key: `${subject.uuid} ${option}`,
-      fix: [{ ...setOptionFix({ name, view }, subject, option, "true"), when: "it is to be on" }],
+      fix: [{ ...setOptionFix({ name, view }, subject, option, "true"), condition: "it is to be on" }],
     };
   }
 }

@@ -44,7 +44,7 @@ const enableOptionSpec = (option: string) => ({
       option === "ic-route-adv" && isDrained(zone.view.options)
         ? undrainFix(zone.name)
         : setOptionFix(zone, nbGlobalRef(zone.view), option, "true");
-    return [{ ...fix, when: "they are wanted" }];
+    return [{ ...fix, condition: "they are wanted" }];
   },
 });
 
@@ -100,7 +100,7 @@ export const ROUTE_CHECKS: readonly DoctorCheck[] = [
       `port ${decidedBy?.name} has no ${reason.includes("4") ? "IPv4" : "IPv6"} address to be reached by`,
     fix: ({ decidedBy }, { name }) => [
       nbctlFix(name, ["add", "Logical_Router_Port", decidedBy?.name ?? "", "networks", "ADDRESS"], {
-        fill: ["ADDRESS"],
+        placeholders: ["ADDRESS"],
       }),
     ],
   }),
@@ -112,7 +112,7 @@ export const ROUTE_CHECKS: readonly DoctorCheck[] = [
     reasons: ["own-static-route-wins", "own-load-balancer-wins"],
     because: ({ decidedBy }) => `the router's own ${decidedBy?.table} ${decidedBy?.name} comes first`,
     fix: ({ decidedBy }, { name, view }) =>
-      removeRouteFixes(name, view, decidedBy?.uuid ?? "", { when: "the other zone's is wanted" }),
+      removeRouteFixes(name, view, decidedBy?.uuid ?? "", { condition: "the other zone's is wanted" }),
   }),
   defineDiagnosticCheck({
     code: "IC0607",

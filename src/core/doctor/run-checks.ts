@@ -37,7 +37,7 @@ export interface DoctorReport {
   /** The worst first, each once. */
   readonly problems: readonly DoctorProblem[];
   readonly checks: readonly CheckCode[];
-  readonly undetermined: readonly SkippedChecks[];
+  readonly skipped: readonly SkippedChecks[];
 }
 
 const IC_DATABASES = ["icNb", "icSb"] as const;
@@ -91,7 +91,7 @@ export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]):
   return {
     problems: [...problems.values()].sort(createProblemComparator(checks)),
     checks: checks.map(({ code }) => code),
-    undetermined: [...skipped.values()],
+    skipped: [...skipped.values()],
   };
 }
 

@@ -73,7 +73,7 @@ function* findOutdatedSchemas(
         {
           zone: isIc ? null : name,
           argv: ["ovsdb-client", "convert", remote, `/usr/share/ovn/${SCHEMA_FILES[database]}`],
-          when: "a newer OVN is installed here",
+          condition: "a newer OVN is installed here",
         },
       ],
     };

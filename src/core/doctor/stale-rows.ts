@@ -45,8 +45,8 @@ const STALE_ROW_SPECS: readonly StaleRowCheckSpec[] = [
     filterRows: excludePendingRoutes,
     remove: ({ uuid }, { name, view }, fleet) => {
       const [unread] = [...fleet.zones.values()].filter((zone) => zone.view === null);
-      const when = { when: `zone ${unread?.name} doesn't have that network any more` };
-      return removeRouteFixes(name, view, uuid, unread === undefined ? {} : when);
+      const options = { condition: `zone ${unread?.name} doesn't have that network any more` };
+      return removeRouteFixes(name, view, uuid, unread === undefined ? {} : options);
     },
   },
   {

@@ -75,7 +75,7 @@ function* findUnusedTransitSwitches({ ic }: FleetState, rawFleet: FleetState): G
       zone: null,
       text: `transit switch ${name} joins nothing: ${what} on it`,
       rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
-      fix: ports.length === 0 ? [{ ...icNbctlFix("ts-del", name), when: "nobody is going to use it" }] : [],
+      fix: ports.length === 0 ? [{ ...icNbctlFix("ts-del", name), condition: "nobody is going to use it" }] : [],
     };
   }
 }

@@ -49,8 +49,8 @@ export const ZONE_CHECKS: readonly DoctorCheck[] = [
       const former = findFormerZone(view);
       if (former === null) return [];
       const { command } = suggestFormerZoneFix(view, former.row);
-      const when = `${former.row.name} is its former name`;
-      return [{ zone: command[0] === "ovn-nbctl" ? name : null, argv: command, when }];
+      const condition = `${former.row.name} is its former name`;
+      return [{ zone: command[0] === "ovn-nbctl" ? name : null, argv: command, condition }];
     },
   }),
   {
@@ -153,7 +153,7 @@ export function renameZoneFix({ name: zone, view }: LoadedZone, name: string | n
   const isFree = owner === undefined || view.listOwnGatewaysByZone().has(owner._uuid);
   return name !== null && isFree
     ? nbctlFix(zone, ["set", "NB_Global", ".", `name=${quoteCtlValue(name)}`])
-    : nbctlFix(zone, ["set", "NB_Global", ".", "name=NAME"], { fill: ["NAME"] });
+    : nbctlFix(zone, ["set", "NB_Global", ".", "name=NAME"], { placeholders: ["NAME"] });
 }
 
 function* findDuplicateZoneNames(fleet: FleetState): Generator<Finding> {
@@ -260,7 +260,7 @@ function* findEmptyZones({ ic, zones }: FleetState): Generator<Finding> {
       fix: [
         {
           ...icSbctlFix("--if-exists", "destroy", "Availability_Zone", row._uuid),
-          when: "it is gone for good",
+          condition: "it is gone for good",
         },
       ],
     };
@@ -278,7 +278,7 @@ function* findUnknownBackendZones({ name, view }: LoadedZone): Generator<Finding
       zone: name,
       text: `backend ${ip} port ${port} is said to be in zone ${zone}, which there isn't: nobody checks whether it answers`,
       rows: [{ database: "sb", table: "Service_Monitor", uuid, name: logicalPort }],
-      fix: argv === null ? [] : [nbctlFix(name, argv, { fill: ["ZONE"] })],
+      fix: argv === null ? [] : [nbctlFix(name, argv, { placeholders: ["ZONE"] })],
     };
   }
 }

@@ -130,7 +130,7 @@ function createBfdDownObstacle(
     row: { database: "nb", table: "Logical_Router_Static_Route", uuid, name },
     fix: {
       ...nbctlFix(zone, ["clear", "Logical_Router_Static_Route", uuid, "bfd"]),
-      when: "it speaks no BFD",
+      condition: "it speaks no BFD",
     },
   };
 }

@@ -33,11 +33,11 @@ function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): 
       "li",
       {},
       h("p", {}, text),
-      ...fixes.map(({ argv, zone, host, when }) => {
+      ...fixes.map(({ argv, zone, host, condition }) => {
         const where = [
           ...(host === undefined ? [] : [`on ${host}`]),
           ...(zone === null ? [] : [`in ${zone}`]),
-          ...(when === undefined ? [] : [`if ${when}`]),
+          ...(condition === undefined ? [] : [`if ${condition}`]),
         ].join(", ");
         return h(
           "p",

@@ -19,8 +19,8 @@ const findProblems = (fixture: FleetFixture): readonly DoctorProblem[] =>
   runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS).problems;
 
 /** `az1: ovn-nbctl …`, with `?` behind what only somebody else can complete or decide. */
-function formatFix({ zone, argv, fill, when }: Fix): string {
-  return `${zone ?? "ic"}: ${argv.join(" ")}${fill === undefined && when === undefined ? "" : " ?"}`;
+function formatFix({ zone, argv, placeholders, condition }: Fix): string {
+  return `${zone ?? "ic"}: ${argv.join(" ")}${placeholders === undefined && condition === undefined ? "" : " ?"}`;
 }
 
 test("two zones in order: nothing is found", () => {

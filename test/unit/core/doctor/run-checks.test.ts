@@ -18,12 +18,12 @@ const diagnose = (dumps: FleetDumps): DoctorReport => runChecks(new FleetState(d
 const codes = ({ problems }: DoctorReport) => problems.map(({ code }) => code);
 
 describe("what could not be read is never a finding", () => {
-  test("of a zone that nobody named, the global checks tell; the others are undetermined", () => {
+  test("of a zone that nobody named, the global checks tell; the others are skipped", () => {
     const { zones, ...ic } = new FleetFixture().dumps;
-    const { problems, undetermined } = diagnose({ ...ic, zones: zones.slice(0, 1) });
+    const { problems, skipped } = diagnose({ ...ic, zones: zones.slice(0, 1) });
     expect(problems).toEqual([]);
     const inZones = DOCTOR_CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
-    expect(undetermined).toEqual([
+    expect(skipped).toEqual([
       { zone: "az2", reason: "nobody said where its databases are", failed: false, checks: inZones },
     ]);
   });
@@ -37,11 +37,11 @@ describe("what could not be read is never a finding", () => {
       .drop("ic.sb", "Encap", "gw2")
       .drop("ic.sb", "Availability_Zone", "az2");
     const fleet = new FleetState(fixture.dumps);
-    const { problems, undetermined } = runChecks(fleet, DOCTOR_CHECKS);
+    const { problems, skipped } = runChecks(fleet, DOCTOR_CHECKS);
     const inZones = DOCTOR_CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
     expect(problems.map(({ code }) => code)).toContain("IC0202");
     expect(problems.filter(({ code }) => inZones.includes(code))).toEqual([]);
-    expect(undetermined.map(({ zone, failed }) => [zone, failed])).toEqual([
+    expect(skipped.map(({ zone, failed }) => [zone, failed])).toEqual([
       ["az1", true],
       ["az2", true],
     ]);
@@ -56,14 +56,14 @@ describe("what could not be read is never a finding", () => {
     }).dumps;
     const [az1, az2] = zones;
     if (az1 === undefined || az2 === undefined) throw new Error("two zones are expected");
-    const { problems, undetermined } = diagnose({ ...ic, zones: [{ ...az1, sb: az2.sb }, az2] });
+    const { problems, skipped } = diagnose({ ...ic, zones: [{ ...az1, sb: az2.sb }, az2] });
     expect(problems.filter(({ zone }) => zone === "az1").map(({ code, text }) => [code, text])).toEqual([
       [
         "IC0210",
         "the southbound database that was named for zone az1 (unix:sb.sock) has nothing of its northbound one: it is zone az2's",
       ],
     ]);
-    expect(undetermined.map(({ zone, failed }) => [zone, failed])).toEqual([["az1", true]]);
+    expect(skipped.map(({ zone, failed }) => [zone, failed])).toEqual([["az1", true]]);
   });
 
   test("where the interconnection databases are others than a zone's, nothing is advised to be deleted", () => {
@@ -80,12 +80,12 @@ describe("what could not be read is never a finding", () => {
 
   test("without a global database nothing is told of zones either", () => {
     const dumps = { ...new FleetFixture().dumps, icSb: buildUnreachable("icSb", "Connection refused") };
-    const { problems, undetermined } = diagnose(dumps);
+    const { problems, skipped } = diagnose(dumps);
     expect(problems).toEqual([]);
     const without = DOCTOR_CHECKS.filter((check) => "requires" in check && check.requires.length === 0).map(
       ({ code }) => code,
     );
-    expect(undetermined).toEqual([
+    expect(skipped).toEqual([
       {
         zone: null,
         reason: "IC SB: unix:icSb.sock: Connection refused",

@@ -171,6 +171,6 @@ test("a snapshot that says nothing of servers: that can't be told", () => {
   const without = new FleetState({ icNb: others.icNb, icSb: { ...icSb, survey: undefined }, zones: [] });
   const { dumps } = without;
   const { survey: _, ...icNb } = dumps.icNb;
-  const { undetermined } = runChecks(new FleetState({ ...dumps, icNb }), DOCTOR_CHECKS);
-  expect(undetermined.map(({ reason }) => reason)).toContain("what was read says nothing of servers");
+  const { skipped } = runChecks(new FleetState({ ...dumps, icNb }), DOCTOR_CHECKS);
+  expect(skipped.map(({ reason }) => reason)).toContain("what was read says nothing of servers");
 });

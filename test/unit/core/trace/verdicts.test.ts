@@ -288,7 +288,7 @@ test("a static route to an address that nobody has can be given another one", ()
   expect(way?.obstacles[0]?.fix).toMatchObject({
     zone: "az1",
     argv: ["ovn-nbctl", "set", "Logical_Router_Static_Route", expect.any(String), "nexthop=ADDRESS"],
-    fill: ["ADDRESS"],
+    placeholders: ["ADDRESS"],
   });
   const [other] = runTrace(createFleetWithVms().dumps, "vm1", "10.0.2.99").forward.ways;
   expect(other?.obstacles[0]).toMatchObject({ cause: "no-neighbour" });
