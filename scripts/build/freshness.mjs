@@ -8,8 +8,10 @@ const list = join(root, "dist/built-of.json");
 
 /** What the build reads itself, and what has an influence though no module imports it. */
 function others() {
-  const directories = ["scripts/build", "docs/doctor"];
-  const files = directories.flatMap((one) => readdirSync(join(root, one)).map((name) => join(one, name)));
+  const directories = ["scripts/build", "src/core/doctor/checks"];
+  const files = directories.flatMap((one) =>
+    readdirSync(join(root, one), { recursive: true }).map((name) => join(one, name)),
+  );
   return [...directories, ...files, "package.json", "package-lock.json"];
 }
 

@@ -34,11 +34,12 @@ const MAPPED = { sourcemap: "external", sourcesContent: false };
  */
 export function builtIn() {
   const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  const pages = join(root, "docs/doctor");
-  const texts = readdirSync(pages).map((name) => [
-    basename(name, ".md"),
-    readFileSync(join(pages, name), "utf8"),
-  ]);
+  const checks = join(root, "src/core/doctor/checks");
+  // The title of a help page is "# CODE NAME".
+  const texts = readdirSync(checks, { recursive: true })
+    .filter((path) => path.endsWith(".md"))
+    .map((path) => readFileSync(join(checks, path), "utf8"))
+    .map((text) => [text.split(" ")[1], text]);
   return {
     __OVN_IC_TOOLS_VERSION__: JSON.stringify(version),
     // As one text: an object would be loaded with every program.

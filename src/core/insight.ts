@@ -1,7 +1,7 @@
 /** What can be said of all zones without being one of their controllers. What others may use of it. */
 
 export { simulateIcChange } from "./admin/simulate-ic-change.ts";
-export { buildBackendZoneArgs } from "./diagnostics/backend-fix.ts";
+export { buildBackendZoneArgs } from "./diagnostics/fixes.ts";
 export type { Severity } from "./diagnostics/severity.ts";
 export { SEVERITIES } from "./diagnostics/severity.ts";
 export type {
@@ -76,7 +76,6 @@ export {
   COUNTED_STATUS_TABLES,
   computeStatus,
   findDecisiveStage,
-  formatCountedNoun,
   requiresPortDetails,
   STATUS_TABLES,
   withPortDetailTables,
@@ -88,3 +87,4 @@ export {
   zoneAcknowledgedCondition,
   zoneRemovedCondition,
 } from "./status/wait-conditions.ts";
+export { formatCountedNoun } from "./util/counted-noun.ts";

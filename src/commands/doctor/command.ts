@@ -20,7 +20,6 @@ import {
   runSubcommand,
 } from "../shared/output.ts";
 import { readInputFile } from "../shared/read-file.ts";
-import { readCheckDocumentation } from "./check-docs.ts";
 import { confirmFixes, isFixable, runFixCommands } from "./fix.ts";
 import { formatDiagnosis } from "./format.ts";
 import { runJoinChecklist } from "./join.ts";
@@ -74,43 +73,50 @@ async function doctor(options: Options): Promise<number> {
   const { diagnosis, mutes } = options.fix === true ? await fix(options, found) : found;
   if (options.json === true) printJson("doctor", { ...diagnosis, mutes });
   else {
-    const paint = await selectPalette(process.stdout, process.env);
-    print(formatDiagnosis(diagnosis, mutes, paint, options.verbose === true));
+    const palette = await selectPalette(process.stdout, process.env);
+    print(formatDiagnosis(diagnosis, mutes, palette, options.verbose === true));
   }
   return exitStatus(diagnosis, options.failOn);
 }
 
-interface Found {
+/** Returns the help page of a check. The build embeds the pages. */
+function readCheckDocumentation(code: string): string {
+  const pages: unknown = JSON.parse(__OVN_IC_DOCTOR_PAGES__);
+  const page = new Map(Object.entries(pages ?? {})).get(code);
+  return typeof page === "string" ? page : "";
+}
+
+interface MutedReport {
   readonly diagnosis: DoctorReport;
   readonly mutes: readonly MuteState[];
 }
 
-async function diagnose(options: Options): Promise<Found> {
+async function diagnose(options: Options): Promise<MutedReport> {
   const { check = DOCTOR_CHECKS, skip = [], baseline, config } = options;
   const known = baseline === undefined ? new Set<string>() : readBaseline(baseline);
   const mutes = readMutes(getMuteFilePath(config, process.env));
   const chosen = check.filter((one) => !skip.includes(one));
-  const world = await readWorld(options, process.env);
-  const now = runChecks(world, chosen);
-  const all = options.if === undefined ? now : await examineThen(world, options.if, now, chosen);
-  const told = applyMutes(
+  const fleet = await readWorld(options, process.env);
+  const now = runChecks(fleet, chosen);
+  const all = options.if === undefined ? now : await findSimulatedProblems(fleet, options.if, now, chosen);
+  const muted = applyMutes(
     all,
     mutes.filter(({ code }) => chosen.some((one) => one.code === code)),
     new Date(),
   );
-  return { ...told, diagnosis: excludeBaseline(told.diagnosis, known) };
+  return { ...muted, diagnosis: excludeBaseline(muted.diagnosis, known) };
 }
 
 /** What there would be after a command that there isn't now. */
-async function examineThen(
-  world: FleetState,
+async function findSimulatedProblems(
+  fleet: FleetState,
   line: string,
   now: DoctorReport,
   checks: readonly DoctorCheck[],
 ): Promise<DoctorReport> {
   const { simulateNbctlCommand } = await import("./simulate-command.ts");
   return excludeBaseline(
-    runChecks(await simulateNbctlCommand(world, line), checks),
+    runChecks(await simulateNbctlCommand(fleet, line), checks),
     new Set(now.problems.map(({ id }) => id)),
   );
 }
@@ -122,22 +128,22 @@ function readBaseline(path: string): Set<string> {
     typeof output === "object" && output !== null && "problems" in output ? output.problems : undefined;
   if (!Array.isArray(problems))
     throw new CommandError(`${path}: it is no output of \`ovn-ic doctor --json\``);
-  return new Set(problems.map((problem: unknown) => idOf(problem)));
+  return new Set(problems.map((problem: unknown) => getProblemId(problem)));
 }
 
-function idOf(problem: unknown): string {
+function getProblemId(problem: unknown): string {
   return typeof problem === "object" && problem !== null && "id" in problem ? String(problem.id) : "";
 }
 
-/** Milliseconds until what was mended is seen to be: northd and controllers have to answer first. */
-const PATIENCE = 10_000;
-const PAUSE = 250;
+/** How long to wait for a fixed problem to disappear. ovn-northd and the controllers must react first. */
+const FIX_TIMEOUT_MS = 10_000;
+const FIX_POLL_INTERVAL_MS = 250;
 
 /** Mends what can be, and looks again. */
-async function fix(options: Options, before: Found): Promise<Found> {
+async function fix(options: Options, before: MutedReport): Promise<MutedReport> {
   if (options.if !== undefined) throw new CommandError("--fix mends what is, and --if tells what would be");
   if (options.from !== undefined) throw new CommandError("--fix needs live databases, and not --from");
-  const places = resolveFleetEndpoints(options, process.env);
+  const endpoints = resolveFleetEndpoints(options, process.env);
   const wanted = before.diagnosis.problems.filter(isFixable);
   if (wanted.length === 0 || !(await confirmFixes(wanted, options.yes === true))) return before;
   // Meanwhile somebody else may have done something: what is not as it was shown is left alone.
@@ -147,10 +153,10 @@ async function fix(options: Options, before: Found): Promise<Found> {
   );
   if (same.length < wanted.length)
     writeEscaped(2, "ovn-ic doctor: not all is as it was: what has changed is left alone\n");
-  const mended = new Set(same.filter((problem) => runFixCommands(problem, places)).map(({ id }) => id));
-  for (const end = performance.now() + PATIENCE; ; await delay(PAUSE)) {
+  const fixedIds = new Set(same.filter((problem) => runFixCommands(problem, endpoints)).map(({ id }) => id));
+  for (const end = performance.now() + FIX_TIMEOUT_MS; ; await delay(FIX_POLL_INTERVAL_MS)) {
     const after = await diagnose(options);
-    const isLeft = after.diagnosis.problems.some(({ id }) => mended.has(id));
+    const isLeft = after.diagnosis.problems.some(({ id }) => fixedIds.has(id));
     if (!isLeft || performance.now() > end) return after;
   }
 }

@@ -12,7 +12,6 @@ import { CommandError } from "../shared/index.ts";
  *
  * @param line as it is typed, without the program's name
  * @throws CommandError as the program does
- * @example const then = await supposing(world, "ts-add ts8 -- ts-add ts9");
  */
 export async function simulateNbctlCommand(fleet: FleetState, line: string): Promise<FleetState> {
   try {

@@ -1,10 +1,24 @@
 /** The commands of which remedies are made. */
+
 import { isUuid } from "ovsdb-client-ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
 import { findRoutersByStaticRoute, listTransitPorts, networkKey, routerPortRef } from "../model/index.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
-import type { Chassis } from "../schema/sb.ts";
-import type { Fix, LoadedZone } from "./check.ts";
+import type { Chassis, ServiceMonitor } from "../schema/sb.ts";
+import type { LoadedZone } from "../state/fleet-state.ts";
+
+/** A command that mends something, or a part of it. */
+export interface Fix {
+  /** The zone whose databases it is about; null: those of the interconnection. */
+  readonly zone: string | null;
+  readonly argv: readonly string[];
+  /** Words in `argv`, in capitals, for which only the administrator has a value. */
+  readonly placeholders?: readonly string[];
+  /** What must be so for it to be right, where only the administrator can tell. */
+  readonly condition?: string;
+  /** Where it has to be typed, if it doesn't reach there by itself. */
+  readonly host?: string;
+}
 
 type FixOptions = Pick<Fix, "placeholders">;
 
@@ -172,4 +186,23 @@ export function setGatewayFix(zone: LoadedZone, routerPort: RowRef | undefined):
   const [chassis] = listGatewayChassis(zone);
   const argv = ["lrp-set-gateway-chassis", routerPort?.name ?? "PORT", chassis?.name ?? "CHASSIS"];
   return nbctlFix(zone.name, argv, chassis === undefined ? { placeholders: ["CHASSIS"] } : {});
+}
+
+/**
+ * What ovn-nbctl is told so that a load balancer knows its backend in another zone.
+ *
+ * @returns null if no load balancer has the backend
+ */
+export function buildBackendZoneArgs(
+  { nb }: ZoneView,
+  monitor: ServiceMonitor,
+  zone: string,
+): string[] | null {
+  const { ip, port, logical_port: logicalPort, src_ip: source } = monitor;
+  const loadBalancer = [...nb.Load_Balancer].find(({ vips }) =>
+    [...vips.values()].some((backends) => backends.split(",").includes(`${ip}:${port}`)),
+  );
+  if (loadBalancer === undefined) return null;
+  const mapping = `ip_port_mappings:${quoteCtlValue(ip)}=${quoteCtlValue(`${logicalPort}:${source}:${zone}`)}`;
+  return ["set", "Load_Balancer", loadBalancer._uuid, mapping];
 }

@@ -2,10 +2,11 @@
  * Zones of which nothing can be told by their rows: what one database has is missing in another, and the
  * advice would be to delete it. Each with the reason.
  */
+
 import type { FleetState } from "../state/fleet-state.ts";
-import { detectForeignIcDatabases } from "./foreign-ic-database.ts";
-import { detectDatabaseMismatches } from "./mismatched-databases.ts";
-import { detectMiswiredControllers } from "./miswired-controller.ts";
+import { detectForeignIcDatabases } from "./shared/foreign-ic-databases.ts";
+import { detectDatabaseMismatches } from "./shared/mismatched-databases.ts";
+import { detectMiswiredControllers } from "./shared/miswired-controllers.ts";
 
 export function findInconsistentZones(fleet: FleetState): ReadonlyMap<string, string> {
   return new Map([

@@ -1,10 +1,8 @@
-/** What is wrong, why, and what mends it. What others may use of it. */
-
-export type { DoctorCheck, Fix } from "../diagnostics/check.ts";
-export { CHECK_GROUPS, getCheckGroup } from "../diagnostics/check.ts";
+export type { Fix } from "../diagnostics/fixes.ts";
+export type { DoctorCheck } from "./framework/check.ts";
+export { CHECK_GROUPS, getCheckGroup } from "./framework/check.ts";
 export { buildJoinChecklist } from "./join-checklist.ts";
 export type { Mute, MuteState } from "./mutes.ts";
 export { applyMutes, excludeBaseline, matchesMute } from "./mutes.ts";
-export { DOCTOR_CHECKS } from "./registry.ts";
 export type { DoctorProblem, DoctorReport, SkippedChecks } from "./run-checks.ts";
-export { runChecks } from "./run-checks.ts";
+export { DOCTOR_CHECKS, runChecks } from "./run-checks.ts";

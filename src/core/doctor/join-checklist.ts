@@ -1,6 +1,6 @@
 /** What a zone needs to take part, in the order in which it is to be done. */
 
-import type { Fix, LoadedZone } from "../diagnostics/check.ts";
+import type { Fix } from "../diagnostics/fixes.ts";
 import {
   chassisSettingFix,
   icNbctlFix,
@@ -13,11 +13,11 @@ import {
 } from "../diagnostics/fixes.ts";
 import { isTrue, nbGlobalRef } from "../model/index.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
-import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import type { FleetState, LoadedZone, ZoneState } from "../state/fleet-state.ts";
 import { UNNAMED_ZONE } from "../state/fleet-state.ts";
 import { findInconsistentZones } from "./inconsistent-zones.ts";
-import { hasGatewayChassis, listPendingNorthdRows } from "./northd-progress.ts";
-import { renameZoneFix } from "./zones.ts";
+import { hasGatewayChassis, listPendingNorthdRows } from "./shared/northd-progress.ts";
+import { renameZoneFix } from "./shared/zones.ts";
 
 export interface JoinStep {
   readonly name: string;

@@ -1,4 +1,5 @@
 /** Problems that somebody knows of already: muted for some time, or there in an earlier diagnosis. */
+
 import type { DoctorProblem, DoctorReport } from "./run-checks.ts";
 
 /** What is not to be told for some time. */

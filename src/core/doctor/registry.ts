@@ -1,25 +1,99 @@
-/** All checks, in the order of their codes. */
-import type { DoctorCheck } from "../diagnostics/check.ts";
-import { GATEWAY_CHECKS } from "./gateways.ts";
-import { PORT_CHECKS } from "./ports.ts";
-import { ROUTE_CONFLICT_CHECKS } from "./route-conflicts.ts";
-import { FILTER_CHECKS } from "./route-filters.ts";
-import { ROUTE_CHECKS } from "./routes.ts";
-import { SERVER_CHECKS } from "./servers.ts";
-import { STALE_CHECKS } from "./stale-rows.ts";
-import { SWITCH_CHECKS } from "./transit-switches.ts";
-import { TUNNEL_KEY_CHECKS } from "./tunnel-keys.ts";
-import { ZONE_CHECKS } from "./zones.ts";
+// Every export of this module is a check. Checks run in the order of their codes, not of these lines.
 
-export const DOCTOR_CHECKS: readonly DoctorCheck[] = [
-  ...GATEWAY_CHECKS,
-  ...ZONE_CHECKS,
-  ...SWITCH_CHECKS,
-  ...PORT_CHECKS,
-  ...FILTER_CHECKS,
-  ...ROUTE_CHECKS,
-  ...ROUTE_CONFLICT_CHECKS,
-  ...STALE_CHECKS,
-  ...TUNNEL_KEY_CHECKS,
-  ...SERVER_CHECKS,
-];
+export { allRoutesFiltered } from "./checks/filters/all-routes-filtered.ts";
+export { blacklistIgnored } from "./checks/filters/blacklist-ignored.ts";
+export { filterBlocksAll } from "./checks/filters/filter-blocks-all.ts";
+export { filterBlocksFamily } from "./checks/filters/filter-blocks-family.ts";
+export { filterEntryInvalid } from "./checks/filters/filter-entry-invalid.ts";
+export { filterEntryTooBroad } from "./checks/filters/filter-entry-too-broad.ts";
+export { filterWithoutEffect } from "./checks/filters/filter-without-effect.ts";
+export { optionInvalid } from "./checks/filters/option-invalid.ts";
+export { optionNotBoolean } from "./checks/filters/option-not-boolean.ts";
+export { optionUnknown } from "./checks/filters/option-unknown.ts";
+export { duplicateEncapIp } from "./checks/gateways/duplicate-encap-ip.ts";
+export { duplicateGatewayName } from "./checks/gateways/duplicate-gateway-name.ts";
+export { encapTypeMismatch } from "./checks/gateways/encap-type-mismatch.ts";
+export { gatewayFiltered } from "./checks/gateways/gateway-filtered.ts";
+export { gatewayMissing } from "./checks/gateways/gateway-missing.ts";
+export { gatewayNotRegistered } from "./checks/gateways/gateway-not-registered.ts";
+export { gatewayWithoutTunnel } from "./checks/gateways/gateway-without-tunnel.ts";
+export { datapathKeyMismatch } from "./checks/keys/datapath-key-mismatch.ts";
+export { datapathKeysExhausted } from "./checks/keys/datapath-keys-exhausted.ts";
+export { datapathKeysLimited } from "./checks/keys/datapath-keys-limited.ts";
+export { keyOutOfRange } from "./checks/keys/key-out-of-range.ts";
+export { portKeyMismatch } from "./checks/keys/port-key-mismatch.ts";
+export { transitKeysExhausted } from "./checks/keys/transit-keys-exhausted.ts";
+export { transitKeysLow } from "./checks/keys/transit-keys-low.ts";
+export { duplicatePortName } from "./checks/ports/duplicate-port-name.ts";
+export { duplicateRouterPort } from "./checks/ports/duplicate-router-port.ts";
+export { duplicateTransitAddress } from "./checks/ports/duplicate-transit-address.ts";
+export { portAddressMismatch } from "./checks/ports/port-address-mismatch.ts";
+export { portBindingMissing } from "./checks/ports/port-binding-missing.ts";
+export { portDisabled } from "./checks/ports/port-disabled.ts";
+export { portNotBound } from "./checks/ports/port-not-bound.ts";
+export { portOnGatewayRouter } from "./checks/ports/port-on-gateway-router.ts";
+export { portOnNonIcGateway } from "./checks/ports/port-on-non-ic-gateway.ts";
+export { portOutsideNetwork } from "./checks/ports/port-outside-network.ts";
+export { portWithoutGateway } from "./checks/ports/port-without-gateway.ts";
+export { portWithoutRouter } from "./checks/ports/port-without-router.ts";
+export { transitRouterPortUnbound } from "./checks/ports/transit-router-port-unbound.ts";
+export { zoneWithoutPort } from "./checks/ports/zone-without-port.ts";
+export { advertisingOff } from "./checks/routes/advertising-off.ts";
+export { defaultRouteNotAdvertised } from "./checks/routes/default-route-not-advertised.ts";
+export { defaultRouteNotLearned } from "./checks/routes/default-route-not-learned.ts";
+export { duplicateExternalAddress } from "./checks/routes/duplicate-external-address.ts";
+export { duplicatePrefix } from "./checks/routes/duplicate-prefix.ts";
+export { dynamicRouteConflict } from "./checks/routes/dynamic-route-conflict.ts";
+export { ecmpNotUsed } from "./checks/routes/ecmp-not-used.ts";
+export { familyWithoutAddress } from "./checks/routes/family-without-address.ts";
+export { learnedOverConnected } from "./checks/routes/learned-over-connected.ts";
+export { learningOff } from "./checks/routes/learning-off.ts";
+export { loadBalancerNotAdvertised } from "./checks/routes/load-balancer-not-advertised.ts";
+export { loadBalancerNotLearned } from "./checks/routes/load-balancer-not-learned.ts";
+export { localRoutePreferred } from "./checks/routes/local-route-preferred.ts";
+export { nexthopUnreachable } from "./checks/routes/nexthop-unreachable.ts";
+export { originUnknown } from "./checks/routes/origin-unknown.ts";
+export { policyOverridesRoute } from "./checks/routes/policy-overrides-route.ts";
+export { prefixOverlaps } from "./checks/routes/prefix-overlaps.ts";
+export { routeInvalid } from "./checks/routes/route-invalid.ts";
+export { routeLoop } from "./checks/routes/route-loop.ts";
+export { routeTableWithoutLearned } from "./checks/routes/route-table-without-learned.ts";
+export { staticRouteShadowed } from "./checks/routes/static-route-shadowed.ts";
+export { vipShadowsLearnedRoute } from "./checks/routes/vip-shadows-learned-route.ts";
+export { certificateExpires } from "./checks/servers/certificate-expires.ts";
+export { certificateInvalid } from "./checks/servers/certificate-invalid.ts";
+export { clusterIdMismatch } from "./checks/servers/cluster-id-mismatch.ts";
+export { conversionBlocked } from "./checks/servers/conversion-blocked.ts";
+export { knownReleaseBug } from "./checks/servers/known-release-bug.ts";
+export { schemaOld } from "./checks/servers/schema-old.ts";
+export { serverBehind } from "./checks/servers/server-behind.ts";
+export { serverIsRelay } from "./checks/servers/server-is-relay.ts";
+export { serverNotVerified } from "./checks/servers/server-not-verified.ts";
+export { serverUnreachable } from "./checks/servers/server-unreachable.ts";
+export { serverWithoutQuorum } from "./checks/servers/server-without-quorum.ts";
+export { staleReportedSchema } from "./checks/servers/stale-reported-schema.ts";
+export { advertisedRouteStale } from "./checks/stale/advertised-route-stale.ts";
+export { datapathStale } from "./checks/stale/datapath-stale.ts";
+export { gatewayStale } from "./checks/stale/gateway-stale.ts";
+export { learnedRouteStale } from "./checks/stale/learned-route-stale.ts";
+export { portStale } from "./checks/stale/port-stale.ts";
+export { remoteChassisStale } from "./checks/stale/remote-chassis-stale.ts";
+export { routerStale } from "./checks/stale/router-stale.ts";
+export { switchStale } from "./checks/stale/switch-stale.ts";
+export { switchClaimedTwice } from "./checks/switches/switch-claimed-twice.ts";
+export { switchNameConflict } from "./checks/switches/switch-name-conflict.ts";
+export { switchUnused } from "./checks/switches/switch-unused.ts";
+export { switchWithVni } from "./checks/switches/switch-with-vni.ts";
+export { controllerMiswired } from "./checks/zones/controller-miswired.ts";
+export { controllerNotResponding } from "./checks/zones/controller-not-responding.ts";
+export { duplicateZoneName } from "./checks/zones/duplicate-zone-name.ts";
+export { foreignIcDatabase } from "./checks/zones/foreign-ic-database.ts";
+export { monitorZoneUnknown } from "./checks/zones/monitor-zone-unknown.ts";
+export { nbSbMismatch } from "./checks/zones/nb-sb-mismatch.ts";
+export { northdBehind } from "./checks/zones/northd-behind.ts";
+export { transitSwitchMissing } from "./checks/zones/transit-switch-missing.ts";
+export { zoneEmpty } from "./checks/zones/zone-empty.ts";
+export { zoneNameMissing } from "./checks/zones/zone-name-missing.ts";
+export { zoneNotRegistered } from "./checks/zones/zone-not-registered.ts";
+export { zoneOutOfDate } from "./checks/zones/zone-out-of-date.ts";
+export { zoneRenamed } from "./checks/zones/zone-renamed.ts";

@@ -1,17 +1,24 @@
 /** Makes checks of all that is known, and says which of them could not tell. */
 
-import type { CheckCode, CheckGroup, DoctorCheck, Finding, LoadedZone } from "../diagnostics/check.ts";
-import { getCheckGroup, isFleetCheck } from "../diagnostics/check.ts";
+import type { Finding } from "../diagnostics/finding.ts";
 import type { Severity } from "../diagnostics/severity.ts";
 import { SEVERITIES } from "../diagnostics/severity.ts";
-import type { ZoneDryRun } from "../diagnostics/zone-plan.ts";
-import { dryRunZone } from "../diagnostics/zone-plan.ts";
 import type { UnreachableDatabase } from "../state/database-dump.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
-import type { ZoneState } from "../state/fleet-state.ts";
+import type { LoadedZone, ZoneState } from "../state/fleet-state.ts";
 import { FleetState } from "../state/fleet-state.ts";
+import type { CheckCode, CheckGroup, DoctorCheck } from "./framework/check.ts";
+import { getCheckGroup, isFleetCheck } from "./framework/check.ts";
+import type { ZoneDryRun } from "./framework/zone-dry-run.ts";
+import { dryRunZone } from "./framework/zone-dry-run.ts";
 import { findInconsistentZones } from "./inconsistent-zones.ts";
-import { listDuplicateNamePairs } from "./zones.ts";
+import * as registry from "./registry.ts";
+import { listDuplicateNamePairs } from "./shared/zones.ts";
+
+/** All checks, sorted by code. */
+export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sort((a, b) =>
+  a.code < b.code ? -1 : 1,
+);
 
 /** A finding, with the check that found it. */
 export interface DoctorProblem extends Omit<Finding, "key"> {

@@ -40,6 +40,9 @@ export interface ZoneState {
   readonly view: ZoneView | null;
 }
 
+/** A zone whose NB, SB and IC databases were all read. */
+export type LoadedZone = ZoneState & { readonly view: ZoneView };
+
 /** The rows of what was read, database by database; those of zones in the order of the readings. */
 export interface FleetRows extends Pick<ZoneSources, "icNb" | "icSb"> {
   readonly zones: readonly Pick<ZoneSources, "nb" | "sb">[];

@@ -23,6 +23,7 @@ import type { Gateway } from "../schema/ic-sb.ts";
 import type { RowSelection, TableSelection, UnreachableDatabase } from "../state/database-dump.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { configLag } from "./config-lag.ts";
 import type { PingResults } from "./ping-controllers.ts";
 import { findDisabledPortIssue, findDuplicateAddressIssue } from "./port-issues.ts";
@@ -458,9 +459,4 @@ function checkRouteOptionOff(
     subject: nbGlobalRef(view),
     fix: ["ovn-nbctl", "set", "NB_Global", ".", `options:${option}=true`],
   };
-}
-
-/** `1 route`, `2 routes`. */
-export function formatCountedNoun(number: number, what: string, several = `${what}s`): string {
-  return `${number} ${number === 1 ? what : several}`;
 }

@@ -1,6 +1,6 @@
 /** What a packet passes, and what is in its way. */
 
-import type { Fix } from "../diagnostics/check.ts";
+import type { Fix } from "../diagnostics/fixes.ts";
 import type { RouteExplanation } from "../explain/index.ts";
 import type { DecidingRow, RowRef } from "../model/index.ts";
 import type { ForwardingChoice } from "./route-lookup.ts";

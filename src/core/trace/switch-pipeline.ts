@@ -1,6 +1,6 @@
 /** What a switch does with a packet. */
 
-import type { Fix } from "../diagnostics/check.ts";
+import type { Fix } from "../diagnostics/fixes.ts";
 import { changeNexthopFix, nbctlFix, restartNorthdFix } from "../diagnostics/fixes.ts";
 import { listLoadBalancers, switchPortRef, switchRef } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";

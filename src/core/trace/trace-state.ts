@@ -1,6 +1,5 @@
 /** How far a packet has come on one of its ways. Nothing in it changes: ways part, and go on from there. */
 
-import type { LoadedZone } from "../diagnostics/check.ts";
 import { chassisSettingFix, setGatewayFix } from "../diagnostics/fixes.ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
 import { routerPortRef } from "../model/index.ts";
@@ -8,6 +7,7 @@ import type { Address } from "../net/prefix.ts";
 import { findGatewayMisconfiguration } from "../reconcilers/index.ts";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { Chassis, PortBinding } from "../schema/sb.ts";
+import type { LoadedZone } from "../state/fleet-state.ts";
 import type { TracePacket } from "./packet.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import { findBoundChassis, findTunnel, getTunnelKeys } from "./tunnels.ts";

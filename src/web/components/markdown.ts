@@ -1,4 +1,4 @@
-/** The pages of docs/doctor as elements: of Markdown, these use headings, paragraphs, examples and `code`. */
+/** The help pages of doctor's checks as elements: of Markdown, these use headings, paragraphs, examples and `code`. */
 import { h } from "../dom.ts";
 
 /** @param level that of the page's own title */

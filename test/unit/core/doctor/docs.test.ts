@@ -1,17 +1,25 @@
-// Every check has its page in docs/doctor, and every page its check.
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { DOCTOR_CHECKS } from "#core/doctor/index";
+import { DOCTOR_CHECKS, getCheckGroup } from "#core/doctor/index";
 
-const DIRECTORY = "docs/doctor";
+const DIRECTORY = "src/core/doctor/checks";
 
-test("codes and names are unique, and each has a page with its title", () => {
-  const pages = readdirSync(DIRECTORY).map((file) => [
-    file,
-    readFileSync(`${DIRECTORY}/${file}`, "utf8").split("\n")[0],
-  ]);
-  expect(pages.sort()).toEqual(
-    DOCTOR_CHECKS.map(({ code, name }) => [`${code}.md`, `# ${code} ${name}`]).sort(),
+test("the checks directory holds GROUP/NAME.ts and GROUP/NAME.md of each registered check, and nothing else", () => {
+  const files = readdirSync(DIRECTORY, { encoding: "utf8", recursive: true }).filter((path) =>
+    path.includes("/"),
   );
+  const stems = DOCTOR_CHECKS.map(({ code, name }) => `${getCheckGroup(code)}/${name}`);
+  expect(files.sort()).toEqual(stems.flatMap((stem) => [`${stem}.md`, `${stem}.ts`]).sort());
+});
+
+test("each help page has the code and name of its check as its title", () => {
+  for (const { code, name } of DOCTOR_CHECKS) {
+    const [title] = readFileSync(`${DIRECTORY}/${getCheckGroup(code)}/${name}.md`, "utf8").split("\n");
+    expect(title).toBe(`# ${code} ${name}`);
+  }
+});
+
+test("codes and names are unique", () => {
+  expect(new Set(DOCTOR_CHECKS.map(({ code }) => code)).size).toBe(DOCTOR_CHECKS.length);
   expect(new Set(DOCTOR_CHECKS.map(({ name }) => name)).size).toBe(DOCTOR_CHECKS.length);
 });

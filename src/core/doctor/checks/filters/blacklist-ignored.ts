@@ -1,0 +1,28 @@
+import { removeOptionFix, setOptionFix } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { isOptionSet } from "#core/doctor/shared/prefix-filters";
+import { nbGlobalRef } from "#core/model/index";
+
+export const blacklistIgnored: ZoneCheck = {
+  code: "IC0505",
+  name: "blacklist-ignored",
+  severity: "warning",
+  title: "a zone has a deny list under its new and its old name, and the old one is ignored",
+  *findIn({ name, view }) {
+    if (!isOptionSet(view, "ic-route-denylist") || !isOptionSet(view, "ic-route-blacklist")) return;
+    const [current = "", old = ""] = ["ic-route-denylist", "ic-route-blacklist"].map((key) =>
+      view.options.get(key),
+    );
+    const both = [...new Set([...current.split(","), ...old.split(",")].map((entry) => entry.trim()))];
+    const subject = nbGlobalRef(view);
+    yield {
+      zone: name,
+      text: `ic-route-blacklist (${old}) is ignored, since there is ic-route-denylist (${current})`,
+      rows: [subject],
+      fix: [
+        setOptionFix({ name, view }, subject, "ic-route-denylist", both.join(",")),
+        removeOptionFix({ name, view }, subject, "ic-route-blacklist"),
+      ],
+    };
+  },
+};

@@ -1,0 +1,78 @@
+import type { Finding } from "#core/diagnostics/finding";
+import { removeOptionFix, setOptionFix } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import {
+  ALLOW_LIST_OPTIONS,
+  createFilterFinding,
+  DENY_LIST_OPTIONS,
+  describeFilter,
+  listFilters,
+  ZONE_DENY_LIST_OPTIONS,
+} from "#core/doctor/shared/prefix-filters";
+import { networkKey } from "#core/model/index";
+import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
+import type { LoadedZone } from "#core/state/fleet-state";
+
+export const filterEntryTooBroad: ZoneCheck = {
+  code: "IC0507",
+  name: "filter-entry-too-broad",
+  severity: "warning",
+  title: "an entry of a list of prefixes stands for much more than is written",
+  *findIn(zone) {
+    yield* findShortPrefixEntries(zone);
+    yield* findDenyAllEntries(zone);
+  },
+};
+
+/** `0.0.0.0/0` denies what it covers: not the default route alone, which is kept out without a list. */
+function* findDenyAllEntries({ name, view }: LoadedZone): Generator<Finding> {
+  for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
+    const { subject, option, value } = filter;
+    const entries = value.split(",").map((entry) => entry.trim());
+    const others = entries.filter((entry) => parsePrefix(entry)?.length !== 0);
+    const [all] = entries.filter((entry) => !others.includes(entry));
+    if (all === undefined) continue;
+    const fix =
+      others.length === 0
+        ? removeOptionFix({ name, view }, subject, option)
+        : setOptionFix({ name, view }, subject, option, others.join(","));
+    const text = `${describeFilter(filter)}: ${all} keeps out all IPv${all.includes(":") ? 6 : 4} routes, and not the default route alone`;
+    yield createFilterFinding(name, filter, text, [{ ...fix, condition: "the others are wanted" }]);
+  }
+}
+
+/** `10.0.1.0/2` is a quarter of all addresses; most likely it was to be `10.0.1.0/24`. */
+function* findShortPrefixEntries({ name, view }: LoadedZone): Generator<Finding> {
+  for (const filter of listFilters(
+    view,
+    [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS],
+    ZONE_DENY_LIST_OPTIONS,
+  )) {
+    const entries = filter.value
+      .split(",")
+      .map((entry) => ({ entry: entry.trim(), meant: guessIntendedPrefix(entry) }));
+    const wide = entries.flatMap(({ entry, meant }) => (meant === null ? [] : [entry]));
+    if (wide.length === 0) continue;
+    const stands = wide.map((entry) => `${entry} stands for ${networkKey(entry)}`).join(", ");
+    const all = entries.map(({ entry, meant }) => meant ?? entry).join(",");
+    yield createFilterFinding(name, filter, `${describeFilter(filter)}: ${stands}`, [
+      { ...setOptionFix({ name, view }, filter.subject, filter.option, all), condition: "that was meant" },
+    ]);
+  }
+}
+
+/**
+ * The network that somebody has written with too short a length; null if the length fits. A host's address
+ * with its length, as `10.0.1.1/24`, is no mistake.
+ */
+function guessIntendedPrefix(entry: string): string | null {
+  const prefix = parsePrefix(entry.trim());
+  if (prefix === null) return null;
+  const { family, length, words } = prefix;
+  const [bits, step] = family === 4 ? [32, 8] : [128, 16];
+  const holds = (one: number) => clearHostBits({ ...prefix, length: one }).words.join() === words.join();
+  if (holds(length) || !holds(bits - step)) return null;
+  let whole = step;
+  while (!holds(whole)) whole += step;
+  return formatPrefix({ ...prefix, length: whole });
+}

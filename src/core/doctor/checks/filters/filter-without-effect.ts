@@ -1,0 +1,40 @@
+import { removeOptionFix } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import {
+  createFilterFinding,
+  DENY_LIST_OPTIONS,
+  describeFilter,
+  isOptionSet,
+  listFilters,
+  ZONE_DENY_LIST_OPTIONS,
+} from "#core/doctor/shared/prefix-filters";
+import { isTrue } from "#core/model/index";
+
+/** What is off keeps out everything before a list is asked; then nothing can be told of the list. */
+export const filterWithoutEffect: ZoneCheck = {
+  code: "IC0504",
+  name: "filter-without-effect",
+  severity: "info",
+  title: "a list of denied prefixes keeps nothing out",
+  *findIn({ name, view }, { rejections }) {
+    if (!isTrue(view.options.get("ic-route-learn")) || !isTrue(view.options.get("ic-route-adv"))) return;
+    const others =
+      view.icSb.Route.size - (view.zone === null ? 0 : view.icSbIndexes.routeByZone.count(view.zone));
+    if (others === 0) return;
+    const hidden = isOptionSet(view, "ic-route-denylist") ? ["ic-route-blacklist"] : [];
+    for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
+      const { subject, option, list } = filter;
+      if (list.prefixes.length === 0 || hidden.includes(option)) continue;
+      const hits = rejections.some(
+        ({ reason, decidedBy }) =>
+          reason === "deny-list" && decidedBy?.uuid === subject.uuid && decidedBy.option === option,
+      );
+      if (hits) continue;
+      const remove = removeOptionFix({ name, view }, subject, option);
+      const text = `${describeFilter(filter)} keeps nothing out now`;
+      yield createFilterFinding(name, filter, text, [
+        { ...remove, condition: "it is not meant for what may come" },
+      ]);
+    }
+  },
+};

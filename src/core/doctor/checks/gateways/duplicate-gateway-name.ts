@@ -1,0 +1,16 @@
+import { chassisSettingFix, sbctlFix } from "#core/diagnostics/fixes";
+import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
+import { getChassisHost } from "#core/doctor/shared/gateways";
+
+export const duplicateGatewayName = defineDiagnosticCheck({
+  code: "IC0104",
+  name: "duplicate-gateway-name",
+  severity: "error",
+  title: "gateways of two zones have one name",
+  reasons: ["gateway-name-taken"],
+  getKey: ({ subject }) => subject.name,
+  fix: ({ subject: { name } }, zone) => [
+    chassisSettingFix(zone.name, getChassisHost(zone, name), "system-id=NAME", { placeholders: ["NAME"] }),
+    sbctlFix(zone.name, "--if-exists", "chassis-del", name),
+  ],
+});

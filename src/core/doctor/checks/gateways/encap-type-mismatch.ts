@@ -1,0 +1,43 @@
+import { chassisSettingFix } from "#core/diagnostics/fixes";
+import type { FleetCheck } from "#core/doctor/framework/check";
+import type { RowRef } from "#core/model/index";
+import type { Gateway } from "#core/schema/ic-sb";
+
+/** Zones that share a transit switch, and have no type of tunnel that both know. */
+export const encapTypeMismatch: FleetCheck = {
+  code: "IC0105",
+  name: "encap-type-mismatch",
+  severity: "error",
+  title: "gateways of two zones have no type of tunnel in common",
+  requires: ["icSb"],
+  *find({ ic }) {
+    const { icSb, icSbIndexes } = ic;
+    const typesOf = ({ encaps }: Gateway) => encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.type ?? []);
+    const zones = [...icSb.Availability_Zone].flatMap(({ _uuid: uuid, name }) => {
+      const gateways = icSbIndexes.gatewayByZone.find(uuid);
+      const types = new Set(gateways.flatMap(typesOf));
+      const switches = new Set(icSbIndexes.portByZone.find(uuid).map((port) => port.transit_switch));
+      const [first] = gateways;
+      return first === undefined || types.size === 0 ? [] : [{ name, first, types, switches }];
+    });
+    for (const [i, one] of zones.entries()) {
+      for (const other of zones.slice(i + 1)) {
+        const isJoined = [...one.switches].some((name) => other.switches.has(name));
+        if (!isJoined || [...one.types].some((type) => other.types.has(type))) continue;
+        const [wanted = "geneve"] = one.types;
+        yield {
+          zone: null,
+          text:
+            `there is no tunnel between zones ${one.name} and ${other.name}: ` +
+            `gateways of the former have ${[...one.types].join(", ")} only, those of the latter ${[...other.types].join(", ")}`,
+          rows: [one.first, other.first].map(icGatewayRef),
+          fix: [chassisSettingFix(other.name, other.first, `ovn-encap-type=${wanted}`)],
+        };
+      }
+    }
+  },
+};
+
+function icGatewayRef({ _uuid: uuid, name }: Gateway): RowRef {
+  return { database: "icSb", table: "Gateway", uuid, name };
+}

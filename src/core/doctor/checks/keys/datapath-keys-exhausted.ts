@@ -1,0 +1,24 @@
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { getMaxDatapathKeys } from "#core/doctor/shared/tunnel-keys";
+import { nbGlobalRef } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+export const datapathKeysExhausted: ZoneCheck = {
+  code: "IC0802",
+  name: "datapath-keys-exhausted",
+  severity: "error",
+  title: "a zone has nearly as many switches and routers as there are keys",
+  *findIn({ name, view }) {
+    const keys = getMaxDatapathKeys(view);
+    const used = view.sb.Datapath_Binding.size;
+    if (keys === null || used < keys * 0.9) return;
+    const wanted = view.nb.Logical_Switch.size + view.nb.Logical_Router.size;
+    const without = wanted > used && used >= keys ? `, and ${wanted - used} have none` : "";
+    yield {
+      zone: name,
+      text: `zone ${name} has ${formatCountedNoun(used, "switch or router", "switches and routers")} with a key, of ${keys} that there can be${without}`,
+      rows: [nbGlobalRef(view)],
+      fix: [],
+    };
+  },
+};

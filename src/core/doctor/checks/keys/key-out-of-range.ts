@@ -1,0 +1,49 @@
+import { nbctlFix } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import type { RowRef, ZoneView } from "#core/model/index";
+import { routerPortRef, routerRef, switchPortRef, switchRef } from "#core/model/index";
+
+interface KeyRequest {
+  readonly subject: RowRef;
+  readonly column: "other_config" | "options";
+  readonly key: string | undefined;
+  /** The greatest that there can be. */
+  readonly max: number;
+}
+
+/** northd writes the key as it is asked for, and its server refuses that with all else in the transaction. */
+export const keyOutOfRange: ZoneCheck = {
+  code: "IC0806",
+  leadsTo: "IC0209",
+  name: "key-out-of-range",
+  severity: "error",
+  title: "a tunnel key is asked for that there can't be, which stops ovn-northd",
+  *findIn({ name: zone, view }) {
+    for (const { subject, column, key, max } of listKeyRequests(view)) {
+      if (key === undefined || !(Number(key) > max)) continue;
+      const { table, uuid, name } = subject;
+      yield {
+        zone,
+        text: `${table} ${name} asks for key ${key}, and ${max} is the greatest: ovn-northd can write nothing at all until that is gone`,
+        rows: [subject],
+        fix: [nbctlFix(zone, ["remove", table, uuid, column, "requested-tnl-key"])],
+      };
+    }
+  },
+};
+
+function* listKeyRequests({ nb, schemas }: ZoneView): Generator<KeyRequest> {
+  const option = "requested-tnl-key";
+  const getMaxKey = (table: string) => Number(schemas.columnOf("sb", table, "tunnel_key")?.key.max);
+  const [ofDatapaths, ofPorts] = [getMaxKey("Datapath_Binding"), getMaxKey("Port_Binding")];
+  for (const row of nb.Logical_Switch) {
+    const key = row.other_config.get(option);
+    yield { subject: switchRef(row), column: "other_config", key, max: ofDatapaths };
+  }
+  for (const row of nb.Logical_Router)
+    yield { subject: routerRef(row), column: "options", key: row.options.get(option), max: ofDatapaths };
+  for (const row of nb.Logical_Switch_Port)
+    yield { subject: switchPortRef(row), column: "options", key: row.options.get(option), max: ofPorts };
+  for (const row of nb.Logical_Router_Port)
+    yield { subject: routerPortRef(row), column: "options", key: row.options.get(option), max: ofPorts };
+}

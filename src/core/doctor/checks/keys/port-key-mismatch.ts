@@ -1,0 +1,24 @@
+import { recomputeNorthdFix } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { switchPortRef } from "#core/model/index";
+
+export const portKeyMismatch: ZoneCheck = {
+  code: "IC0805",
+  name: "port-key-mismatch",
+  severity: "error",
+  title: "a zone knows a port on a transit switch by another key than the others",
+  *findIn({ name: zone, view }) {
+    for (const { logical_port: name, transit_switch: on, tunnel_key: wanted } of view.icSb.Port_Binding) {
+      const port = view.nbIndexes.switchPortByName.get(name);
+      const bound = view.sbIndexes.portByName.get(name);
+      if (port === undefined || bound === undefined || bound.tunnel_key === wanted) continue;
+      if (port.options.get("requested-tnl-key") !== String(wanted)) continue;
+      yield {
+        zone,
+        text: `port ${name} on ${on} has key ${bound.tunnel_key} in zone ${zone}, and ${wanted} elsewhere: what is sent to it is lost`,
+        rows: [switchPortRef(port)],
+        fix: [recomputeNorthdFix(zone)],
+      };
+    }
+  },
+};

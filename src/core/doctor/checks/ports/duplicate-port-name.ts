@@ -1,0 +1,15 @@
+import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
+import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
+
+export const duplicatePortName = defineDiagnosticCheck({
+  code: "IC0407",
+  name: "duplicate-port-name",
+  severity: "error",
+  title: "a port's name is in use elsewhere",
+  reasons: ["port-name-taken"],
+  getKey: ({ subject }) => subject.name,
+  fix: ({ subject: { database, table, uuid, name } }, zone) =>
+    database === "nb" && uuid !== ""
+      ? [nbctlFix(zone.name, ["set", table, uuid, `name=${quoteCtlValue(`${zone.name}-${name}`)}`])]
+      : [],
+});

@@ -1,0 +1,106 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { listOtherPorts, suggestFreeAddress } from "#core/doctor/shared/transit-addresses";
+import type { ZoneView } from "#core/model/index";
+import { icPortRef, listReservations } from "#core/model/index";
+import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
+import type { PortBinding } from "#core/schema/ic-sb";
+import type { FleetState } from "#core/state/fleet-state";
+
+/** Two ports, and the addresses that both have. */
+interface AddressConflict {
+  readonly first: PortBinding;
+  readonly second: PortBinding;
+  readonly addresses: string[];
+}
+
+export const duplicateTransitAddress: FleetCheck = {
+  code: "IC0408",
+  name: "duplicate-transit-address",
+  severity: "error",
+  title: "two ports on a transit switch have one address",
+  requires: ["icSb"],
+  *find(fleet) {
+    const { icSb, icSbIndexes } = fleet.ic;
+    const nameOf = (port: PortBinding) => icSb.Availability_Zone.get(port.availability_zone)?.name ?? "?";
+    const conflicts = new Map<string, AddressConflict>();
+    for (const address of icSbIndexes.portByAddress.keys()) {
+      const bySwitch = new Map<string, PortBinding>();
+      for (const port of sortByReservation(fleet, icSbIndexes.portByAddress.find(address), nameOf)) {
+        const first = bySwitch.get(port.transit_switch) ?? port;
+        bySwitch.set(port.transit_switch, first);
+        if (first === port) continue;
+        const key = `${first._uuid} ${port._uuid}`;
+        const conflict = conflicts.get(key) ?? { first, second: port, addresses: [] };
+        conflicts.set(key, conflict);
+        conflict.addresses.push(String(address));
+      }
+    }
+    for (const { first, second, addresses } of conflicts.values())
+      yield {
+        zone: nameOf(second),
+        text:
+          `ports ${first.logical_port} of zone ${nameOf(first)} and ${second.logical_port} of zone ${nameOf(second)} ` +
+          `on ${second.transit_switch} both have ${addresses.join(" and ")}`,
+        rows: [first, second].map(icPortRef),
+        fix: [changeAddressFix(fleet, second, nameOf(second), addresses)],
+      };
+  },
+};
+
+/** Whose reservation an address is comes first: the others have to move. Else all zones are told the same. */
+function sortByReservation(
+  { ic }: FleetState,
+  ports: readonly PortBinding[],
+  zoneOf: (port: PortBinding) => string,
+): PortBinding[] {
+  const rank = (port: PortBinding): string => {
+    const ts = ic.icNbIndexes.transitSwitchByName.get(port.transit_switch);
+    const own = hostKeys([port.address]);
+    const isReserved = listReservations(ts?.external_ids ?? new Map()).some(
+      ({ address, by }) => by.startsWith(`${zoneOf(port)}/`) && own.includes(hostKey(address) ?? ""),
+    );
+    return `${isReserved ? 0 : 1} ${zoneOf(port)} ${port.logical_port}`;
+  };
+  return ports.length < 2 ? [...ports] : ports.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
+}
+
+/** Gives a port other addresses than some: free ones, if the port behind it is known. */
+function changeAddressFix(
+  fleet: FleetState,
+  port: PortBinding,
+  zone: string,
+  addresses: readonly string[],
+): Fix {
+  const view = fleet.zones.get(zone)?.view ?? null;
+  const name = view?.nbIndexes.switchPortByName.get(port.logical_port)?.options.get("router-port");
+  const known = view !== null && name !== undefined;
+  const mac = addresses.some(isMacKey)
+    ? [`mac=${quoteCtlValue(known ? suggestFreeMac(view, port.transit_switch, port.logical_port) : "MAC")}`]
+    : [];
+  const ip = addresses.every(isMacKey)
+    ? []
+    : [
+        `networks=${quoteCtlValue((known && suggestFreeAddress(view, port.transit_switch, port.logical_port)) || "ADDRESS")}`,
+      ];
+  const argv = ["set", "Logical_Router_Port", name ?? "PORT", ...mac, ...ip];
+  const placeholders = ["PORT", "MAC", "ADDRESS"].filter((word) =>
+    argv.some((one) => one.split("=").at(-1) === word),
+  );
+  return nbctlFix(zone, argv, placeholders.length === 0 ? {} : { placeholders });
+}
+
+/** An Ethernet address that a port could have: one like the others', and free. */
+function suggestFreeMac(view: ZoneView, transitSwitch: string, port: string): string {
+  const used = hostKeys(listOtherPorts(view, transitSwitch, port).map(({ address }) => address)).filter(
+    isMacKey,
+  );
+  // Locally administered, if there is nothing to go by.
+  const head = used[0]?.slice(0, -2) ?? "02:00:00:00:01:";
+  for (let last = 1; last < 256; last++) {
+    const mac = head + last.toString(16).padStart(2, "0");
+    if (!used.includes(mac)) return mac;
+  }
+  return "MAC";
+}

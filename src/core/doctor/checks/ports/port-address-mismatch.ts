@@ -1,0 +1,30 @@
+import { nbctlFix } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { findTransitSwitchOfPort, routerPortRef, switchPortRef } from "#core/model/index";
+import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
+
+/** Other routers of the zone on the same switch send to what the switch's port says. */
+export const portAddressMismatch: ZoneCheck = {
+  code: "IC0409",
+  name: "port-address-mismatch",
+  severity: "warning",
+  title: "a switch port has not the address of its router port",
+  *findIn({ name, view }) {
+    for (const port of view.nbIndexes.switchPortByType.find("router")) {
+      const routerPort = view.nbIndexes.routerPortByName.get(port.options.get("router-port") ?? "");
+      if (routerPort === undefined || findTransitSwitchOfPort(view, port) === undefined) continue;
+      const own = hostKey(routerPort.mac);
+      const fits = port.addresses.some(
+        (text) => text === "router" || hostKey(parsePortAddresses(text)?.mac ?? "") === own,
+      );
+      if (fits) continue;
+      const configured = port.addresses.join(", ") || "none";
+      yield {
+        zone: name,
+        text: `port ${port.name} says that its address is ${configured}, and router port ${routerPort.name} behind it has ${routerPort.mac}`,
+        rows: [switchPortRef(port), routerPortRef(routerPort)],
+        fix: [nbctlFix(name, ["lsp-set-addresses", port.name, "router"])],
+      };
+    }
+  },
+};

@@ -1,0 +1,47 @@
+import type { Finding } from "#core/diagnostics/finding";
+import { nbctlFix, uniqueNameOrUuid } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import type { RowRef } from "#core/model/index";
+import { findTransitSwitchOfPort, routerPortRef, routerRef, switchPortRef } from "#core/model/index";
+
+/** Routes stay where they are: other zones send packets, and these are dropped. */
+export const portDisabled: ZoneCheck = {
+  code: "IC0412",
+  name: "port-disabled",
+  severity: "error",
+  title: "a port on a transit switch, or its router, is switched off",
+  *findIn({ name: zone, view }) {
+    for (const port of view.nbIndexes.switchPortByType.find("router")) {
+      const transitSwitch = findTransitSwitchOfPort(view, port);
+      if (transitSwitch === undefined) continue;
+      const routerPort = view.nbIndexes.routerPortByName.get(port.options.get("router-port") ?? "");
+      const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);
+      const off = (what: string, row: RowRef, argv: readonly string[]): Finding => ({
+        zone,
+        text: `${what} is switched off: nothing gets through`,
+        rows: [row],
+        // Somebody may have done so on purpose.
+        fix: [{ ...nbctlFix(zone, argv), condition: "it is to be used again" }],
+      });
+      if (port.enabled === false)
+        yield off(`port ${port.name} on ${transitSwitch}`, switchPortRef(port), [
+          "lsp-set-enabled",
+          port.name,
+          "enabled",
+        ]);
+      if (routerPort?.enabled === false)
+        yield off(
+          `port ${routerPort.name} of router ${router?.name ?? "?"}, behind ${port.name} on ${transitSwitch},`,
+          routerPortRef(routerPort),
+          ["lrp-set-enabled", routerPort.name, "enabled"],
+        );
+      if (router?.enabled === false)
+        yield off(`router ${router.name}, behind ${port.name} on ${transitSwitch},`, routerRef(router), [
+          "set",
+          "Logical_Router",
+          uniqueNameOrUuid(router, view.nb.Logical_Router),
+          "enabled=true",
+        ]);
+    }
+  },
+};

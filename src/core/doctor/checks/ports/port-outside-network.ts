@@ -1,0 +1,26 @@
+import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
+import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
+import { suggestFreeAddress } from "#core/doctor/shared/transit-addresses";
+import { networkKey } from "#core/model/index";
+
+export const portOutsideNetwork = defineDiagnosticCheck({
+  code: "IC0410",
+  name: "port-outside-network",
+  severity: "error",
+  title: "a router's port is in another network than those of other zones",
+  reasons: ["nexthop-not-on-network"],
+  // There may be thousands of routes for which it is so.
+  getKey: ({ decidedBy }) => decidedBy?.uuid ?? "",
+  fix: ({ decidedBy }, { name, view }) => {
+    const port = decidedBy?.name ?? "";
+    const [switchPort] = view.nbIndexes.switchPortByRouterPort.find(port);
+    const binding = view.icSbIndexes.portByName.get(switchPort?.name ?? "");
+    const address =
+      binding === undefined ? null : suggestFreeAddress(view, binding.transit_switch, binding.logical_port);
+    // Where it is already, it is right: another zone's port has to move.
+    const own = view.nbIndexes.routerPortByName.get(port)?.networks ?? [];
+    if (address !== null && own.some((one) => networkKey(one) === networkKey(address))) return [];
+    const argv = ["set", "Logical_Router_Port", port, `networks=${quoteCtlValue(address ?? "ADDRESS")}`];
+    return [nbctlFix(name, argv, address === null ? { placeholders: ["ADDRESS"] } : {})];
+  },
+});

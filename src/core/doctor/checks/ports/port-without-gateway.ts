@@ -1,0 +1,17 @@
+import { setGatewayFix } from "#core/diagnostics/fixes";
+import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
+import { isGatewayBindingPending } from "#core/doctor/shared/northd-progress";
+
+export const portWithoutGateway = defineDiagnosticCheck({
+  code: "IC0403",
+  name: "port-without-gateway",
+  severity: "error",
+  title: "a router's port on a transit switch has no gateway chassis",
+  reasons: ["no-gateway-chassis"],
+  // Controllers go by what northd has made of it.
+  shouldIgnore: ({ decidedBy }, { view }) => {
+    const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
+    return port !== undefined && isGatewayBindingPending(view, port);
+  },
+  fix: ({ decidedBy }, zone) => [setGatewayFix(zone, decidedBy)],
+});

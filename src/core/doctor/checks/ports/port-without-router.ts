@@ -1,0 +1,23 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { nbctlFix } from "#core/diagnostics/fixes";
+import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
+import type { Diagnostic } from "#core/model/index";
+import type { LoadedZone } from "#core/state/fleet-state";
+
+export const portWithoutRouter = defineDiagnosticCheck({
+  code: "IC0401",
+  name: "port-without-router",
+  severity: "error",
+  title: "a port on a transit switch leads to no router",
+  reasons: ["no-router-port", "router-port-missing"],
+  fix: setRouterPortFixes,
+});
+
+/** Leads a switch port to a router's: to the only one to which none leads, if there is just one. */
+function setRouterPortFixes({ subject }: Diagnostic, { name, view }: LoadedZone): Fix[] {
+  const isFree = (port: string) => !view.nbIndexes.switchPortByRouterPort.has(port);
+  const [free, ...others] = [...view.nb.Logical_Router_Port].filter((port) => isFree(port.name));
+  const sure = free !== undefined && others.length === 0 ? free.name : undefined;
+  const argv = ["lsp-set-options", subject.name, `router-port=${sure ?? "ROUTER_PORT"}`];
+  return [nbctlFix(name, argv, sure === undefined ? { placeholders: ["ROUTER_PORT"] } : {})];
+}

@@ -1,0 +1,13 @@
+import { defineRejectedRouteCheck } from "#core/doctor/framework/rejected-route-check";
+import { enableOptionSpec, isLearnedByPeer } from "#core/doctor/shared/route-options";
+
+export const defaultRouteNotAdvertised = defineRejectedRouteCheck({
+  code: "IC0612",
+  name: "default-route-not-advertised",
+  severity: "info",
+  title: "a zone keeps back a default route that another one is set to learn",
+  reasons: ["default-route-not-allowed"],
+  option: "ic-route-adv-default",
+  appliesTo: isLearnedByPeer("ic-route-learn-default"),
+  ...enableOptionSpec("ic-route-adv-default"),
+});

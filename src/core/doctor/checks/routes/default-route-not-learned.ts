@@ -1,0 +1,12 @@
+import { defineRejectedRouteCheck } from "#core/doctor/framework/rejected-route-check";
+import { enableOptionSpec } from "#core/doctor/shared/route-options";
+
+export const defaultRouteNotLearned = defineRejectedRouteCheck({
+  code: "IC0603",
+  name: "default-route-not-learned",
+  severity: "info",
+  title: "a zone does not learn the default route that another one advertises",
+  reasons: ["default-route-not-allowed"],
+  option: "ic-route-learn-default",
+  ...enableOptionSpec("ic-route-learn-default"),
+});

@@ -1,0 +1,70 @@
+import type { Finding } from "#core/diagnostics/finding";
+import type { Fix } from "#core/diagnostics/fixes";
+import { denyRouteFixes } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { defineRejectedRouteCheck } from "#core/doctor/framework/rejected-route-check";
+import {
+  findRouterIdByDatapath,
+  getLearnedRouteSource,
+  isLearnedRoute,
+  isStrict,
+  listDynamicRoutes,
+  networkKey,
+  STATIC_ROUTES_BY_NETWORK,
+} from "#core/model/index";
+import type { LoadedZone } from "#core/state/fleet-state";
+
+const SUPPRESSED_DUPLICATES = defineRejectedRouteCheck({
+  code: "IC0614",
+  name: "dynamic-route-conflict",
+  severity: "warning",
+  title: "a prefix comes by interconnection and by a routing protocol, as BGP",
+  reasons: ["dynamic-route-wins"],
+  because: () => "the router has it by a routing protocol already",
+  fix: ({ example, decidedBy }, zone) => preferDynamicRouteFixes(zone, example.subject.uuid, decidedBy?.uuid),
+});
+
+export const dynamicRouteConflict: ZoneCheck = {
+  ...SUPPRESSED_DUPLICATES,
+  *findIn(zone, planned, fleet) {
+    yield* SUPPRESSED_DUPLICATES.findIn(zone, planned, fleet);
+    yield* findLearnedDuplicates(zone);
+  },
+};
+
+/** Finds networks that a router has learned both ways because the two prefixes differ as strings. */
+function* findLearnedDuplicates(zone: LoadedZone): Generator<Finding> {
+  const { name, view } = zone;
+  // In strict mode the controller suppresses these routes.
+  if (isStrict(view)) return;
+  for (const router of view.nb.Logical_Router) {
+    const byPrefix = new Map(listDynamicRoutes(view, router).map((route) => [route.ip_prefix, route]));
+    for (const [prefix, dynamic] of byPrefix) {
+      const learned = STATIC_ROUTES_BY_NETWORK.find(view, router, networkKey(prefix)).find(
+        (route) => isLearnedRoute(route) && !byPrefix.has(route.ip_prefix),
+      );
+      if (learned === undefined) continue;
+      yield {
+        zone: name,
+        text: `router ${router.name} has learned ${learned.ip_prefix} from another zone and ${prefix} from a routing protocol`,
+        rows: [{ database: "sb", table: "Learned_Route", uuid: dynamic._uuid, name: prefix }],
+        fix: preferDynamicRouteFixes(zone, getLearnedRouteSource(learned), dynamic._uuid),
+      };
+    }
+  }
+}
+
+/** Suggests a filter that leaves a prefix to the routing protocol. */
+function preferDynamicRouteFixes(
+  { name, view }: LoadedZone,
+  icRoute: string | undefined,
+  dynamicRoute = "",
+): Fix[] {
+  const dynamic = view.sb.Learned_Route.get(dynamicRoute);
+  const router = view.nb.Logical_Router.get(findRouterIdByDatapath(view, dynamic?.datapath ?? "") ?? "");
+  if (dynamic === undefined || router === undefined) return [];
+  return denyRouteFixes("learn", name, view, router, icRoute, dynamic.ip_prefix).map((command) => ({
+    ...command,
+    condition: "the routing protocol's way is the right one",
+  }));
+}

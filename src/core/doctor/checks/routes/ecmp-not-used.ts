@@ -1,0 +1,35 @@
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { detectNorthdRelease } from "#core/explain/index";
+import { isLearnedRoute, networkKey, routerRef } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+/** northd from 25.03 on makes no group of learned routes with the origin `connected`. */
+export const ecmpNotUsed: ZoneCheck = {
+  code: "IC0611",
+  name: "ecmp-not-used",
+  severity: "info",
+  title: "a prefix is learned over several transit switches, and only one of them is used",
+  *findIn({ name, view }) {
+    const { release, certain } = detectNorthdRelease(view);
+    if (release < "25.03" || !certain) return;
+    for (const router of view.nb.Logical_Router) {
+      const seen = new Map<string, number>();
+      for (const uuid of router.static_routes) {
+        const route = view.nb.Logical_Router_Static_Route.get(uuid);
+        if (route === undefined || !isLearnedRoute(route) || route.options.get("origin") !== "connected")
+          continue;
+        const key = `${networkKey(route.ip_prefix)} ${route.route_table}`;
+        seen.set(key, (seen.get(key) ?? 0) + 1);
+      }
+      const several = [...seen].flatMap(([key, pathCount]) => (pathCount > 1 ? [key.trim()] : []));
+      const [first] = several;
+      if (first === undefined) continue;
+      yield {
+        zone: name,
+        text: `router ${router.name} has several ways to ${formatCountedNoun(several.length, "learned prefix", "learned prefixes")}, ${first} for example: this ovn-northd uses one of them`,
+        rows: [routerRef(router)],
+        fix: [],
+      };
+    }
+  },
+};

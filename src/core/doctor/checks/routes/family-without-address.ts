@@ -1,0 +1,25 @@
+import { nbctlFix } from "#core/diagnostics/fixes";
+import { defineRejectedRouteCheck } from "#core/doctor/framework/rejected-route-check";
+import { isLinkLocalNexthop, parsePrefix } from "#core/net/prefix";
+
+export const familyWithoutAddress = defineRejectedRouteCheck({
+  code: "IC0605",
+  name: "family-without-address",
+  severity: "warning",
+  title: "a port on a transit switch has no address for a router's IPv4, or IPv6, networks",
+  reasons: ["no-ipv4-address-on-port", "no-ipv6-address-on-port"],
+  // An address that the port has, and its global binding has not, the controller is about to write.
+  isPersistent: ({ reason, decidedBy }, { view }) => {
+    const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
+    const networks = port?.networks.flatMap((text) => parsePrefix(text) ?? []) ?? [];
+    const family = reason.includes("4") ? 4 : 6;
+    return !networks.some((network) => network.family === family && !isLinkLocalNexthop(network));
+  },
+  because: ({ reason, decidedBy }) =>
+    `port ${decidedBy?.name} has no ${reason.includes("4") ? "IPv4" : "IPv6"} address to be reached by`,
+  fix: ({ decidedBy }, { name }) => [
+    nbctlFix(name, ["add", "Logical_Router_Port", decidedBy?.name ?? "", "networks", "ADDRESS"], {
+      placeholders: ["ADDRESS"],
+    }),
+  ],
+});

@@ -1,0 +1,11 @@
+import { defineRejectedRouteCheck } from "#core/doctor/framework/rejected-route-check";
+import { enableOptionSpec } from "#core/doctor/shared/route-options";
+
+export const learningOff = defineRejectedRouteCheck({
+  code: "IC0602",
+  name: "learning-off",
+  severity: "info",
+  title: "a zone learns no routes",
+  reasons: ["learning-off"],
+  ...enableOptionSpec("ic-route-learn"),
+});

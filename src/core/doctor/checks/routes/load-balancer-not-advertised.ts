@@ -1,0 +1,13 @@
+import { defineRejectedRouteCheck } from "#core/doctor/framework/rejected-route-check";
+import { enableOptionSpec, isLearnedByPeer } from "#core/doctor/shared/route-options";
+
+export const loadBalancerNotAdvertised = defineRejectedRouteCheck({
+  code: "IC0613",
+  name: "load-balancer-not-advertised",
+  severity: "info",
+  title: "a zone keeps back its load balancers' addresses, which another one is set to learn",
+  reasons: ["load-balancer-not-allowed"],
+  option: "ic-route-adv-lb",
+  appliesTo: isLearnedByPeer("ic-route-learn-lb"),
+  ...enableOptionSpec("ic-route-adv-lb"),
+});

@@ -1,0 +1,12 @@
+import { defineRejectedRouteCheck } from "#core/doctor/framework/rejected-route-check";
+import { enableOptionSpec } from "#core/doctor/shared/route-options";
+
+export const loadBalancerNotLearned = defineRejectedRouteCheck({
+  code: "IC0604",
+  name: "load-balancer-not-learned",
+  severity: "info",
+  title: "a zone does not learn the load balancers' addresses that another one advertises",
+  reasons: ["load-balancer-not-allowed"],
+  option: "ic-route-learn-lb",
+  ...enableOptionSpec("ic-route-learn-lb"),
+});

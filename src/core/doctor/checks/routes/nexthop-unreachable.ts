@@ -1,0 +1,69 @@
+import { changeNexthopFix } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { findOutputPort } from "#core/explain/index";
+import type { ZoneView } from "#core/model/index";
+import { findTransitSwitchOfPort, isLearnedRoute, isTransitPort } from "#core/model/index";
+import { parseNexthop } from "#core/net/prefix";
+import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
+import type { FleetState } from "#core/state/fleet-state";
+import { findPortByAddress, findPortSwitch, findPortWithUnknownAddresses } from "#core/trace/port-lookup";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+/** Routes that somebody wrote, by the next hop that they share. */
+export const nexthopUnreachable: ZoneCheck = {
+  code: "IC0620",
+  leadsTo: "IC0610",
+  name: "nexthop-unreachable",
+  severity: "error",
+  title: "a static route leads to an address that nobody has on a transit switch",
+  *findIn({ name: zone, view }, _planned, fleet) {
+    for (const router of view.nb.Logical_Router) {
+      const routes = router.static_routes.flatMap((uuid) => {
+        const route = view.nb.Logical_Router_Static_Route.get(uuid);
+        return route === undefined || isLearnedRoute(route) ? [] : [route];
+      });
+      const lost = new Map<string, LogicalRouterStaticRoute[]>();
+      for (const route of routes) {
+        const transitSwitch = findSwitchMissingNexthop(fleet, view, router, route);
+        if (transitSwitch === null) continue;
+        const key = `${route.nexthop} on ${transitSwitch}`;
+        lost.set(key, [...(lost.get(key) ?? []), route]);
+      }
+      for (const [where, [first, ...others]] of lost) {
+        if (first === undefined) continue;
+        const more =
+          others.length === 0 ? "" : ` (and for ${formatCountedNoun(others.length, "more network")})`;
+        yield {
+          zone,
+          text: `router ${router.name} sends packets for ${first.ip_prefix}${more} to ${where}, and nobody there has that address`,
+          rows: [first, ...others].map(({ _uuid: uuid, ip_prefix: name }) => ({
+            database: "nb",
+            table: "Logical_Router_Static_Route",
+            uuid,
+            name,
+          })),
+          fix: [first, ...others].map(({ _uuid: uuid }) => changeNexthopFix(zone, uuid)),
+        };
+      }
+    }
+  },
+};
+
+/** The transit switch on which a route's next hop is to be, if it is certain that nobody has it there. */
+function findSwitchMissingNexthop(
+  fleet: FleetState,
+  view: ZoneView,
+  router: LogicalRouter,
+  route: LogicalRouterStaticRoute,
+): string | null {
+  const [port, nexthop] = [findOutputPort(view, router, route), parseNexthop(route.nexthop)];
+  if (port === undefined || nexthop === null || !isTransitPort(view, router, port)) return null;
+  for (const switchPort of view.nbIndexes.switchPortByRouterPort.find(port.name)) {
+    const transitSwitch = findTransitSwitchOfPort(view, switchPort);
+    const ls = findPortSwitch(view, switchPort);
+    if (transitSwitch === undefined || ls === undefined) continue;
+    const isThere = findPortByAddress(fleet, view, ls, nexthop) !== undefined;
+    return isThere || findPortWithUnknownAddresses(fleet, view, ls) !== undefined ? null : transitSwitch;
+  }
+  return null;
+}

@@ -1,0 +1,12 @@
+import { removeRouteFixes } from "#core/diagnostics/fixes";
+import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
+
+export const routeInvalid = defineDiagnosticCheck({
+  code: "IC0607",
+  name: "route-invalid",
+  severity: "warning",
+  title: "a route's prefix or next hop is none, or leads nowhere",
+  reasons: ["invalid-prefix", "invalid-nexthop", "link-local-nexthop"],
+  getKey: ({ subject }) => subject.uuid,
+  fix: ({ subject }, { name, view }) => removeRouteFixes(name, view, subject.uuid),
+});

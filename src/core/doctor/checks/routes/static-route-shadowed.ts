@@ -1,0 +1,43 @@
+import { denyRouteFixes } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { selectBestRoute } from "#core/explain/index";
+import type { RowRef } from "#core/model/index";
+import { getLearnedRouteSource, isLearnedRoute, networkKey, routerRef } from "#core/model/index";
+
+/** ovn-northd from 25.03 on takes what is connected in another zone for connected. */
+export const staticRouteShadowed: ZoneCheck = {
+  code: "IC0618",
+  name: "static-route-shadowed",
+  severity: "warning",
+  title: "a learned route goes before a static one that somebody wrote",
+  *findIn({ name: zone, view }) {
+    for (const router of view.nb.Logical_Router) {
+      for (const uuid of router.static_routes) {
+        const own = view.nb.Logical_Router_Static_Route.get(uuid);
+        if (own === undefined || isLearnedRoute(own)) continue;
+        const network = networkKey(own.ip_prefix);
+        // As a rule nobody has learned it, and then there is nothing to compare.
+        if (view.nbIndexes.routeByNetwork.count(network) < 2) continue;
+        const { contenders, northd } = selectBestRoute(view, router, network);
+        const winner = contenders.find(({ kind, wins }) => kind === "learned" && wins);
+        const loses = contenders.some(({ row, wins }) => row.uuid === uuid && !wins);
+        const learned = view.nb.Logical_Router_Static_Route.get(winner?.row.uuid ?? "");
+        if (!northd.certain || !loses || learned === undefined) continue;
+        const row: RowRef = {
+          database: "nb",
+          table: "Logical_Router_Static_Route",
+          uuid,
+          name: own.ip_prefix,
+        };
+        yield {
+          zone,
+          text:
+            `router ${router.name} has a static route to ${own.ip_prefix} via ${own.nexthop}, ` +
+            `and sends by ${learned.nexthop}, as it has learned ${learned.ip_prefix} from another zone`,
+          rows: [row, routerRef(router)],
+          fix: denyRouteFixes("learn", zone, view, router, getLearnedRouteSource(learned), learned.ip_prefix),
+        };
+      }
+    }
+  },
+};

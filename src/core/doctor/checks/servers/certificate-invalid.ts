@@ -1,0 +1,17 @@
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { findCertificateProblems, formatDate } from "#core/doctor/shared/certificates";
+import { skipUnlessProbed } from "#core/doctor/shared/databases";
+
+export const certificateInvalid: FleetCheck = {
+  code: "IC0904",
+  name: "certificate-invalid",
+  severity: "error",
+  title: "a certificate has expired, or is not valid yet",
+  requires: [],
+  skipReason: skipUnlessProbed,
+  find: (fleet) =>
+    findCertificateProblems(fleet, ({ from, until }, now) => {
+      if (now > Date.parse(until)) return `has expired on ${formatDate(until)}`;
+      return now < Date.parse(from) ? `is not valid before ${formatDate(from)}: is the time right?` : null;
+    }),
+};

@@ -1,0 +1,102 @@
+import type { AnyRow, OvsSchema, ReplicaTable, TableSchema } from "ovsdb-client-ts";
+import { parseConstantSchema } from "ovsdb-client-ts";
+import type { Fix } from "#core/diagnostics/fixes";
+import { chassisSettingFix, icSbctlFix } from "#core/diagnostics/fixes";
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { listDatabases } from "#core/doctor/shared/databases";
+import type { DatabaseName } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
+import { isDatabaseDump } from "#core/state/database-dump";
+import { getTable } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+interface ConversionBlocker {
+  readonly text: string;
+  readonly fix: readonly Fix[];
+}
+
+export const conversionBlocked: FleetCheck = {
+  code: "IC0911",
+  name: "conversion-blocked",
+  severity: "warning",
+  title: "rows are in the way of a newer schema",
+  requires: [],
+  *find(fleet) {
+    for (const { zone, reading, rows } of listDatabases(fleet)) {
+      if (!isDatabaseDump(reading)) continue;
+      const { database, schema } = reading;
+      const description: OvsSchema = SCHEMAS[database];
+      const served = parseConstantSchema(schema).tables;
+      for (const table of parseConstantSchema(description).tables.values()) {
+        const old = served.get(table.name);
+        if (old === undefined) continue;
+        const found = getTable(rows, table.name);
+        for (const { text, fix } of [
+          ...findRemovedEnumValues(found, old, table),
+          ...findIndexViolations(database, found, old, table),
+        ])
+          yield {
+            zone,
+            text: `${description.name}: ${text}: ovsdb-client convert to a newer schema will be refused`,
+            rows: [],
+            key: `${zone ?? ""} ${text}`,
+            fix: fix.map((one) => ({ ...one, zone: one.zone ?? zone })),
+          };
+      }
+    }
+  },
+};
+
+/** Values that were allowed once. */
+function* findRemovedEnumValues(
+  found: ReplicaTable,
+  old: TableSchema,
+  table: TableSchema,
+): Generator<ConversionBlocker> {
+  for (const { name, key } of table.columns.values()) {
+    const gone = (old.columns.get(name)?.key.enum ?? []).filter(
+      (value) => key.enum?.includes(value) === false,
+    );
+    for (const value of gone) {
+      const rows = [...found].filter((row) => row[name] === value);
+      if (rows.length === 0) continue;
+      yield {
+        text: `${formatCountedNoun(rows.length, "row")} of ${table.name} ${rows.length === 1 ? "has" : "have"} ${name} ${value}`,
+        fix: table.name === "Encap" ? rows.map(useGeneveFix) : [],
+      };
+    }
+  }
+}
+
+/** Only the chassis can say that its tunnel is another one. */
+function useGeneveFix({ gateway_name: gateway, chassis_name: chassis }: AnyRow): Fix {
+  const name = String(gateway ?? chassis ?? "");
+  return { ...chassisSettingFix("", { name, hostname: "" }, "ovn-encap-type=geneve"), zone: null };
+}
+
+/** Rows that a newer index allows once only. */
+function* findIndexViolations(
+  database: DatabaseName,
+  found: ReplicaTable,
+  old: TableSchema,
+  table: TableSchema,
+): Generator<ConversionBlocker> {
+  for (const index of table.indexes) {
+    if (old.indexes.some((one) => [...one].sort().join() === [...index].sort().join())) continue;
+    const seen = new Set<string>();
+    const again = [...found].filter((row) => {
+      const key = JSON.stringify(index.map((column) => String(row[column])));
+      const isThere = seen.has(key);
+      seen.add(key);
+      return isThere;
+    });
+    if (again.length === 0) continue;
+    yield {
+      text: `${formatCountedNoun(again.length, "row")} of ${table.name} ${again.length === 1 ? "is" : "are"} there twice`,
+      fix:
+        database === "icSb"
+          ? again.map(({ _uuid: uuid }) => icSbctlFix("--if-exists", "destroy", table.name, uuid))
+          : [],
+    };
+  }
+}

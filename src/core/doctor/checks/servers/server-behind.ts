@@ -1,0 +1,30 @@
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { createServerFinding, listProbedDatabases, skipUnlessProbed } from "#core/doctor/shared/databases";
+import { formatCountedNoun } from "#core/util/counted-noun";
+
+export const serverBehind: FleetCheck = {
+  code: "IC0908",
+  name: "server-behind",
+  severity: "warning",
+  title: "a server of a cluster has not got what the others have",
+  requires: [],
+  skipReason: skipUnlessProbed,
+  *find(fleet) {
+    for (const database of listProbedDatabases(fleet)) {
+      const { servers, index } = database.survey;
+      for (const { remote, state } of servers) {
+        const lag = (index ?? 0) - (state?.index ?? index ?? 0);
+        // One that has lost the others is behind, too.
+        if (lag <= 0 || state?.connected !== true) continue;
+        yield {
+          ...createServerFinding(
+            database,
+            [remote],
+            `is ${formatCountedNoun(lag, "change")} behind the other servers`,
+          ),
+          key: remote,
+        };
+      }
+    }
+  },
+};

@@ -1,0 +1,25 @@
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { createServerFinding, listDatabases, listServerStates } from "#core/doctor/shared/databases";
+import type { DatabaseName } from "#core/model/index";
+
+/** Where controllers hold locks. */
+const LOCK_DATABASES: readonly DatabaseName[] = ["sb", "icSb"];
+
+export const serverIsRelay: FleetCheck = {
+  code: "IC0902",
+  name: "server-is-relay",
+  severity: "warning",
+  title: "a database that controllers lock is read through a relay",
+  requires: [],
+  *find(fleet) {
+    for (const database of listDatabases(fleet)) {
+      if (!LOCK_DATABASES.includes(database.reading.database)) continue;
+      for (const { remote, state } of listServerStates(database.reading)) {
+        if (state.model !== "relay") continue;
+        const text =
+          "is a relay, which grants locks that its source knows nothing of: a controller must not be told to use it";
+        yield { ...createServerFinding(database, [remote], text), key: remote };
+      }
+    }
+  },
+};

@@ -1,0 +1,58 @@
+import { removeRouteFixes } from "#core/diagnostics/fixes";
+import { defineStaleRowCheck } from "#core/doctor/framework/stale-row-check";
+import type { AdvertiseResult } from "#core/explain/index";
+import { evaluateAdvertising, listFailedRules, withMemoization } from "#core/explain/index";
+import type { RowRef } from "#core/model/index";
+import { isTrue, networkKey } from "#core/model/index";
+import type { FleetState, LoadedZone } from "#core/state/fleet-state";
+
+export const learnedRouteStale = defineStaleRowCheck({
+  code: "IC0701",
+  name: "learned-route-stale",
+  severity: "error",
+  title: "a learned route is left that nobody advertises",
+  table: "Logical_Router_Static_Route",
+  what: "learned route",
+  why: "that no zone advertises any more, or that is not wanted",
+  filterRows: excludePendingRoutes,
+  remove: ({ uuid }, { name, view }, fleet) => {
+    const [unread] = [...fleet.zones.values()].filter((zone) => zone.view === null);
+    const options = { condition: `zone ${unread?.name} doesn't have that network any more` };
+    return removeRouteFixes(name, view, uuid, unread === undefined ? {} : options);
+  },
+});
+
+/**
+ * Learned routes but for those that somebody is about to advertise again. Where a zone has the network, and
+ * has withdrawn it by mistake, packets still get there.
+ */
+function excludePendingRoutes(
+  rows: readonly RowRef[],
+  { name, view }: LoadedZone,
+  fleet: FleetState,
+): RowRef[] {
+  if (!isTrue(view.options.get("ic-route-learn"))) return [...rows];
+  const others = [...fleet.zones.values()].filter((zone) => zone.name !== name && zone.view !== null);
+  const pending = withMemoization(
+    fleet,
+    () =>
+      new Set(
+        others
+          .flatMap((zone) => evaluateAdvertising(fleet, zone, null))
+          .flatMap(({ advertisement }) =>
+            isAdvertisementPending(advertisement) ? networkKey(advertisement.prefix) : [],
+          ),
+      ),
+  );
+  const networkOf = (uuid: string) => view.nb.Logical_Router_Static_Route.get(uuid)?.ip_prefix ?? "";
+  return rows.filter(({ uuid }) => !pending.has(networkKey(networkOf(uuid))));
+}
+
+/** Whether a route doesn't get out, and nobody wants it so. */
+function isAdvertisementPending({ transitSwitch, advertised, ladder }: AdvertiseResult): boolean {
+  return (
+    transitSwitch !== null &&
+    advertised === null &&
+    listFailedRules(ladder).every(({ decidedBy }) => decidedBy?.option === undefined)
+  );
+}

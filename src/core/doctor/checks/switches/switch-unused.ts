@@ -1,0 +1,34 @@
+import { icNbctlFix } from "#core/diagnostics/fixes";
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { detectForeignIcDatabases } from "#core/doctor/shared/foreign-ic-databases";
+
+export const switchUnused: FleetCheck = {
+  code: "IC0303",
+  name: "switch-unused",
+  severity: "info",
+  title: "a transit switch joins no zones",
+  requires: ["icNb", "icSb"],
+  *find({ ic }, rawFleet) {
+    // Who has ports on it stands in another database then.
+    if (detectForeignIcDatabases(rawFleet).length > 0) return;
+    for (const { _uuid: uuid, name } of ic.icNb.Transit_Switch) {
+      const ports = ic.icSbIndexes.portBySwitch.find(name);
+      const zones = new Set(ports.map((port) => port.availability_zone));
+      if (zones.size > 1) continue;
+      const [only] = zones;
+      const what =
+        only === undefined
+          ? "no zone has a port"
+          : `only zone ${ic.icSb.Availability_Zone.get(only)?.name ?? "?"} has a port`;
+      yield {
+        zone: null,
+        text: `transit switch ${name} joins nothing: ${what} on it`,
+        rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
+        fix:
+          ports.length === 0
+            ? [{ ...icNbctlFix("ts-del", name), condition: "nobody is going to use it" }]
+            : [],
+      };
+    }
+  },
+};

@@ -1,0 +1,32 @@
+import { nbctlFix, uniqueNameOrUuid } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { switchRef } from "#core/model/index";
+
+/** Then there are two ways between the zones, of layer 2 and of layer 3. */
+export const switchWithVni: ZoneCheck = {
+  code: "IC0304",
+  name: "switch-with-vni",
+  severity: "warning",
+  title: "a transit switch is in EVPN, too: packets may go in circles",
+  *findIn({ name: zone, view }) {
+    const option = "dynamic-routing-vni";
+    for (const row of view.nb.Logical_Switch) {
+      const vni = row.other_config.get(option);
+      if (vni === undefined || !row.other_config.has("interconn-ts")) continue;
+      yield {
+        zone,
+        text: `transit switch ${row.name} has other_config:${option}=${vni}: zones are joined by it once more`,
+        rows: [switchRef(row)],
+        fix: [
+          nbctlFix(zone, [
+            "remove",
+            "Logical_Switch",
+            uniqueNameOrUuid(row, view.nb.Logical_Switch),
+            "other_config",
+            option,
+          ]),
+        ],
+      };
+    }
+  },
+};

@@ -1,0 +1,28 @@
+import { restartControllerFix } from "#core/diagnostics/fixes";
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { detectMiswiredControllers } from "#core/doctor/shared/miswired-controllers";
+
+export const controllerMiswired: FleetCheck = {
+  code: "IC0213",
+  leadsTo: "IC0101",
+  name: "controller-miswired",
+  severity: "error",
+  title: "a controller works with the northbound database of one zone, and the southbound one of another",
+  requires: ["icSb"],
+  *find(_fleet, rawFleet) {
+    for (const { zone, other, gateway } of detectMiswiredControllers(rawFleet)) {
+      const row = zone.view.icSbIndexes.gatewayByName.get(gateway);
+      yield {
+        zone: zone.name,
+        text:
+          `gateway ${gateway} of zone ${zone.name} is registered as zone ${other.name}'s: ` +
+          `a controller (ovn-ic) works with the northbound database of ${other.name} and the southbound one of ${zone.name}`,
+        rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
+        fix: [zone, other].map(({ name }) => ({
+          ...restartControllerFix(name),
+          condition: "its --ovnnb-db and --ovnsb-db are this zone's",
+        })),
+      };
+    }
+  },
+};

@@ -1,0 +1,27 @@
+import type { FleetCheck } from "#core/doctor/framework/check";
+import { listDuplicateNamePairs, renameZoneFix } from "#core/doctor/shared/zones";
+
+export const duplicateZoneName: FleetCheck = {
+  code: "IC0202",
+  name: "duplicate-zone-name",
+  severity: "error",
+  title: "two deployments have one name",
+  requires: [],
+  *find(fleet) {
+    for (const [first, zone] of listDuplicateNamePairs(fleet)) {
+      const [nbGlobal, other] = [first, zone].map(({ view }) => view.nb.NB_Global.first());
+      if (nbGlobal === undefined || other === undefined) continue;
+      yield {
+        zone: zone.name,
+        text: `two deployments are called ${nbGlobal.name}: each takes away what the other has registered`,
+        rows: [other, nbGlobal].map(({ _uuid: uuid, name }) => ({
+          database: "nb",
+          table: "NB_Global",
+          uuid,
+          name,
+        })),
+        fix: [renameZoneFix(zone, zone.dumps?.name ?? null)],
+      };
+    }
+  },
+};

@@ -1,0 +1,26 @@
+import { restartNorthdFix } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+import { listPendingNorthdRows } from "#core/doctor/shared/northd-progress";
+
+/** Whatever is written in the northbound database has no effect while northd doesn't run. */
+export const northdBehind: ZoneCheck = {
+  code: "IC0209",
+  leadsTo: "IC0101",
+  name: "northd-behind",
+  severity: "error",
+  title: "ovn-northd has not made what the northbound database asks for",
+  *findIn({ name: zone, view }) {
+    const missing = listPendingNorthdRows(view);
+    const [first] = missing;
+    if (first === undefined) return;
+    const what = { Logical_Switch: "switch", Logical_Router: "router" }[first.table] ?? "the gateway of port";
+    const more = missing.length === 1 ? "" : ` (and ${missing.length - 1} more)`;
+    yield {
+      zone,
+      text: `ovn-northd has not made ${what} ${first.name}${more}: it doesn't run, hangs, or is far behind`,
+      rows: [first],
+      fix: [restartNorthdFix(zone)],
+      key: zone,
+    };
+  },
+};

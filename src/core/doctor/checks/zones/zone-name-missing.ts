@@ -1,0 +1,12 @@
+import { defineDiagnosticCheck } from "#core/doctor/framework/diagnostic-check";
+import { renameZoneFix } from "#core/doctor/shared/zones";
+import { UNNAMED_ZONE_REASON } from "#core/reconcilers/index";
+
+export const zoneNameMissing = defineDiagnosticCheck({
+  code: "IC0201",
+  name: "zone-name-missing",
+  severity: "error",
+  title: "a zone has no name, and so takes no part",
+  reasons: [UNNAMED_ZONE_REASON],
+  fix: (_diagnostic, zone) => [renameZoneFix(zone, zone.dumps?.name ?? null)],
+});

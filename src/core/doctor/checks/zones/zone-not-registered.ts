@@ -1,0 +1,19 @@
+import { syncOnceFix } from "#core/diagnostics/fixes";
+import type { ZoneCheck } from "#core/doctor/framework/check";
+
+export const zoneNotRegistered: ZoneCheck = {
+  code: "IC0204",
+  name: "zone-not-registered",
+  severity: "error",
+  title: "no controller has registered a zone",
+  *findIn({ name, row, view }) {
+    if (row !== undefined || view.identity.name === "") return;
+    const [global] = view.nb.NB_Global;
+    yield {
+      zone: name,
+      text: `zone ${name} is in no interconnection database: no controller (ovn-ic) has run for it`,
+      rows: global === undefined ? [] : [{ database: "nb", table: "NB_Global", uuid: global._uuid, name }],
+      fix: [syncOnceFix(name)],
+    };
+  },
+};

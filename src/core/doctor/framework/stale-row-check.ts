@@ -1,0 +1,72 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { syncOnceFix } from "#core/diagnostics/fixes";
+import type { DatabaseName, RowRef } from "#core/model/index";
+import type { FleetState, LoadedZone } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import type { CheckMetadata, ZoneCheck } from "./check.ts";
+import type { PlannedRowChange } from "./zone-dry-run.ts";
+
+/** The tables that have a stale-row check, each with its database. */
+const STALE_ROW_TABLES = {
+  Logical_Router: "nb",
+  Logical_Router_Static_Route: "nb",
+  Logical_Switch: "nb",
+  Chassis: "sb",
+  Datapath_Binding: "icSb",
+  Gateway: "icSb",
+  Port_Binding: "icSb",
+  Route: "icSb",
+} as const satisfies Record<string, DatabaseName>;
+
+interface StaleRowCheckSpec extends CheckMetadata {
+  readonly table: keyof typeof STALE_ROW_TABLES;
+  /** `learned route`, and in which way it is left over. */
+  readonly what: string;
+  readonly why: string;
+  /** Whether all zones have it in common: whichever leads takes it away. */
+  readonly isShared?: boolean;
+  /** Those that are left over for good; default: all. */
+  readonly filterRows?: (rows: readonly RowRef[], zone: LoadedZone, fleet: FleetState) => RowRef[];
+  /** The command that takes one away. */
+  readonly remove: (row: RowRef, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
+}
+
+/** Returns whether a change deletes a row that a stale-row check reports. */
+export function isStaleRowDeletion({ database, table, action }: PlannedRowChange): boolean {
+  const databases: Readonly<Record<string, DatabaseName>> = STALE_ROW_TABLES;
+  return action === "delete" && databases[table] === database;
+}
+
+/** Rows for which there is a command each. */
+const MAX_LISTED_ROWS = 20;
+
+/** Creates a check that reports the rows of one table that the zone's controller would delete. */
+export function defineStaleRowCheck(spec: StaleRowCheckSpec): ZoneCheck {
+  const { table, what, why, isShared = false, filterRows, remove, ...about } = spec;
+  const database = STALE_ROW_TABLES[table];
+  return {
+    ...about,
+    *findIn(zone, { changes }, fleet) {
+      const all = changes.flatMap((change): RowRef[] =>
+        change.action === "delete" && change.database === database && change.table === table
+          ? [{ database, table, uuid: change.uuid ?? "", name: change.name }]
+          : [],
+      );
+      const rows = all.length > 0 && filterRows !== undefined ? filterRows(all, zone, fleet) : all;
+      if (rows.length === 0) return;
+      const names = rows.slice(0, 3).map(({ name }) => name);
+      const more = rows.length > names.length ? ` and ${rows.length - names.length} more` : "";
+      const several = what.endsWith("switch") ? `${what}es` : what === "chassis" ? what : `${what}s`;
+      yield {
+        zone: isShared ? null : zone.name,
+        text: `${isShared ? "there is" : `zone ${zone.name} has`} ${formatCountedNoun(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
+        rows: rows.slice(0, MAX_LISTED_ROWS),
+        key: isShared ? "" : zone.name,
+        fix:
+          rows.length > MAX_LISTED_ROWS
+            ? [syncOnceFix(zone.name)]
+            : rows.flatMap((row) => remove(row, zone, fleet)),
+      };
+    },
+  };
+}

@@ -1,0 +1,46 @@
+import type { DatabaseName, Diagnostic, ReasonCode, ZoneView } from "#core/model/index";
+import { joinKey } from "#core/model/index";
+import type { RowDescription } from "#core/reconcile/index";
+import { describeRows, planFullPass } from "#core/reconcile/index";
+import { RECONCILERS } from "#core/reconcilers/index";
+
+/** What is left out for one reason, by one row or option: there may be 100,000 routes of it. */
+export interface RejectionGroup {
+  readonly reason: ReasonCode;
+  readonly decidedBy: Diagnostic["decidedBy"];
+  /** The first of them. */
+  readonly example: Diagnostic;
+  count: number;
+}
+
+/** What the controller would do to a row. */
+export interface PlannedRowChange extends Omit<RowDescription, "database"> {
+  readonly database: DatabaseName;
+}
+
+export interface ZoneDryRun {
+  /** Warnings, and what is most likely a mistake. */
+  readonly diagnostics: readonly Diagnostic[];
+  readonly rejections: readonly RejectionGroup[];
+  readonly changes: readonly PlannedRowChange[];
+}
+
+/** Runs all reconcilers on a zone without writing. All checks of the zone share the result. */
+export function dryRunZone(view: ZoneView): ZoneDryRun {
+  const diagnostics = new Map<string, Diagnostic>();
+  const keep = (diagnostic: Diagnostic) => diagnostics.set(diagnostic.text, diagnostic);
+  const rejections = new Map<string, RejectionGroup>();
+  const explain = (diagnostic: Diagnostic) => {
+    const { reason, decidedBy } = diagnostic;
+    const key = joinKey(reason, decidedBy?.uuid ?? "", decidedBy?.option ?? "");
+    const known = rejections.get(key);
+    if (known === undefined) rejections.set(key, { reason, decidedBy, example: diagnostic, count: 1 });
+    else known.count++;
+  };
+  // What only the leader writes belongs to what is to be found, whoever that is.
+  const transactions = planFullPass(view, RECONCILERS, { warn: keep, finding: keep, explain, leader: true });
+  const changes = transactions.flatMap((transaction) =>
+    describeRows([transaction]).map((row) => ({ ...row, database: transaction.database })),
+  );
+  return { diagnostics: [...diagnostics.values()], rejections: [...rejections.values()], changes };
+}

@@ -1,0 +1,43 @@
+import { networkKey } from "#core/model/index";
+import type { Prefix } from "#core/net/prefix";
+import { clearHostBits, isDefaultRoute, parseRoutePrefix } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import type { FleetState } from "#core/state/fleet-state";
+
+/** Prefixes that are named one by one. */
+export const MAX_FINDINGS = 20;
+
+/** Which zones advertise a network, with a route of each. */
+export interface AdvertisedNetwork {
+  readonly prefix: Prefix;
+  readonly routes: ReadonlyMap<string, Route>;
+}
+
+const networkCache = new WeakMap<FleetState, ReadonlyMap<string, AdvertisedNetwork>>();
+
+/** By network; without default routes, which any zone may have. */
+export function getAdvertisedNetworks(fleet: FleetState): ReadonlyMap<string, AdvertisedNetwork> {
+  const networks = networkCache.get(fleet) ?? indexAdvertisedNetworks(fleet);
+  networkCache.set(fleet, networks);
+  return networks;
+}
+
+function indexAdvertisedNetworks({ ic }: FleetState): ReadonlyMap<string, AdvertisedNetwork> {
+  const networks = new Map<string, { prefix: Prefix; routes: Map<string, Route> }>();
+  for (const route of ic.icSb.Route) {
+    const key = networkKey(route.ip_prefix);
+    const known = networks.get(key);
+    if (known !== undefined) {
+      if (!known.routes.has(route.availability_zone)) known.routes.set(route.availability_zone, route);
+      continue;
+    }
+    const prefix = parseRoutePrefix(route.ip_prefix);
+    if (prefix === null || isDefaultRoute(prefix)) continue;
+    networks.set(key, { prefix: clearHostBits(prefix), routes: new Map([[route.availability_zone, route]]) });
+  }
+  return networks;
+}
+
+export function getZoneName({ ic }: FleetState, { availability_zone: zone }: Route): string {
+  return ic.icSb.Availability_Zone.get(zone)?.name ?? "?";
+}

@@ -1,0 +1,34 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { chassisSettingFix, listGatewayChassis } from "#core/diagnostics/fixes";
+import type { Diagnostic, RowRef } from "#core/model/index";
+import type { Chassis } from "#core/schema/sb";
+import type { FleetState, LoadedZone } from "#core/state/fleet-state";
+
+/** Whoever asks may see all zones, and "another one" is any of them. */
+export function insertZoneName(fact: string, { subject }: Diagnostic, { view }: LoadedZone): string {
+  const owner = view.icSbIndexes.gatewayByName.get(subject.name)?.availability_zone;
+  const zone = view.icSb.Availability_Zone.get(owner ?? "")?.name;
+  return zone === undefined ? fact : fact.replace(" of another zone:", ` of zone ${zone}:`);
+}
+
+/** What a zone has as gateways, if none of them is known to other zones. */
+export function listUnregisteredGateways({ row, view }: LoadedZone): Chassis[] {
+  const isKnown = row === undefined || view.icSbIndexes.gatewayByZone.has(row._uuid);
+  return isKnown ? [] : listGatewayChassis({ view });
+}
+
+/** Gives a gateway, of this zone or of another one, another tunnel address. */
+export function changeEncapIpFix({ ic }: FleetState, zone: LoadedZone, { database, name }: RowRef): Fix {
+  const options = { placeholders: ["ADDRESS"] };
+  const setting = "ovn-encap-ip=ADDRESS";
+  const gateway = ic.icSbIndexes.gatewayByName.get(name);
+  if (database === "sb" || gateway === undefined)
+    return chassisSettingFix(zone.name, getChassisHost(zone, name), setting, options);
+  const owner = ic.icSb.Availability_Zone.get(gateway.availability_zone)?.name ?? zone.name;
+  return chassisSettingFix(owner, gateway, setting, options);
+}
+
+/** Returns the name and hostname of a chassis. The hostname is empty if the zone's SB has no such chassis. */
+export function getChassisHost({ view }: LoadedZone, name: string) {
+  return view.sbIndexes.chassisByName.get(name) ?? { name, hostname: "" };
+}

@@ -1,0 +1,24 @@
+import type { FleetState, LoadedZone } from "#core/state/fleet-state";
+import { listTranslatedDatapaths } from "./northd-progress.ts";
+
+interface DatabaseMismatch {
+  readonly zone: LoadedZone;
+  /** Whose southbound database it is; null: that of no zone that was read. */
+  readonly owner: string | null;
+}
+
+export function detectDatabaseMismatches({ zones }: FleetState): DatabaseMismatch[] {
+  const read = [...zones.values()].flatMap((zone) =>
+    zone.view === null ? [] : [{ ...zone, view: zone.view }],
+  );
+  return read.flatMap((zone): DatabaseMismatch[] => {
+    const made = listTranslatedDatapaths(zone.view);
+    const isMadeOf = ({ view: { nb } }: LoadedZone) =>
+      [...made].some((uuid) => nb.Logical_Switch.get(uuid) ?? nb.Logical_Router.get(uuid));
+    if (made.size === 0 || isMadeOf(zone)) return [];
+    const owner = read.find(isMadeOf)?.name ?? null;
+    // Of a zone from which all was deleted just now, ovn-northd may have the rest.
+    const { Logical_Switch: switches, Logical_Router: routers } = zone.view.nb;
+    return owner === null && switches.size + routers.size === 0 ? [] : [{ zone, owner }];
+  });
+}

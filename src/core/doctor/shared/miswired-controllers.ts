@@ -1,0 +1,27 @@
+import type { FleetState, LoadedZone } from "#core/state/fleet-state";
+import { detectDatabaseMismatches } from "./mismatched-databases.ts";
+
+interface MiswiredController {
+  /** Whose gateway it is. */
+  readonly zone: LoadedZone;
+  /** Under whose name it is registered. */
+  readonly other: LoadedZone;
+  readonly gateway: string;
+}
+
+export function detectMiswiredControllers(fleet: FleetState): MiswiredController[] {
+  const { zones, ic } = fleet;
+  // Whoever asks may have mixed them up, and not a controller.
+  const mixed = new Set(detectDatabaseMismatches(fleet).map(({ zone }) => zone.name));
+  const read = [...zones.values()].flatMap((zone) =>
+    zone.view === null || mixed.has(zone.name) ? [] : [{ ...zone, view: zone.view }],
+  );
+  return read.flatMap((zone) =>
+    [...zone.view.listOwnGatewaysByZone()].flatMap(([uuid, [gateway = ""]]): MiswiredController[] => {
+      const name = ic.icSb.Availability_Zone.get(uuid)?.name;
+      // A name that no other zone has may be this one's former one (IC0203).
+      const other = read.find(({ view }) => view !== zone.view && view.identity.name === name);
+      return other === undefined || zone.view.identity.name === name ? [] : [{ zone, other, gateway }];
+    }),
+  );
+}

@@ -1,0 +1,51 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { setOptionFix, undrainFix } from "#core/diagnostics/fixes";
+import { isDrained, isTrue, nbGlobalRef } from "#core/model/index";
+import type { FleetState, LoadedZone } from "#core/state/fleet-state";
+
+/** All options about routes, of whatever table: of this program's controller, and of OVN's. */
+export const ROUTE_OPTIONS = [
+  "ic-route-adv",
+  "ic-route-adv-default",
+  "ic-route-adv-lb",
+  "ic-route-blacklist",
+  "ic-route-deny-adv",
+  "ic-route-deny-learn",
+  "ic-route-denylist",
+  "ic-route-filter-adv",
+  "ic-route-filter-learn",
+  "ic-route-filter-tag",
+  "ic-route-ipv4-next-hop-ipv6",
+  "ic-route-learn",
+  "ic-route-learn-check-nexthop",
+  "ic-route-learn-default",
+  "ic-route-learn-ignore-override",
+  "ic-route-learn-lb",
+  "ic-route-learn-min-plen",
+  "ic-route-learn-min-plen-ipv6",
+  "ic-route-learn-protect-connected",
+  "ic-route-tag",
+];
+
+/** An option that is off by default, and lets some routes pass. */
+export const enableOptionSpec = (option: string) => ({
+  because: () => `${option} is not true`,
+  fix: (_dropped: unknown, zone: LoadedZone): Fix[] => {
+    const fix =
+      option === "ic-route-adv" && isDrained(zone.view.options)
+        ? undrainFix(zone.name)
+        : setOptionFix(zone, nbGlobalRef(zone.view), option, "true");
+    return [{ ...fix, condition: "they are wanted" }];
+  },
+});
+
+/** Whether another zone is set to learn what this one keeps back. */
+export function isLearnedByPeer(option: string) {
+  return (zone: LoadedZone, { zones }: FleetState): boolean =>
+    [...zones.values()].some(
+      ({ name, view }) =>
+        name !== zone.name &&
+        isTrue(view?.options.get("ic-route-learn")) &&
+        isTrue(view?.options.get(option)),
+    );
+}

@@ -1,0 +1,43 @@
+import type { Fix } from "#core/diagnostics/fixes";
+import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
+import { findFormerZone } from "#core/reconcilers/index";
+import type { FleetState, LoadedZone } from "#core/state/fleet-state";
+import { configLag } from "#core/status/config-lag";
+
+/** Gives a zone a name: the one by which whoever asks calls it, unless that is another zone's. */
+export function renameZoneFix({ name: zone, view }: LoadedZone, name: string | null): Fix {
+  const owner = name === null ? undefined : view.icSbIndexes.zoneByName.get(name);
+  const isFree = owner === undefined || view.listOwnGatewaysByZone().has(owner._uuid);
+  return name !== null && isFree
+    ? nbctlFix(zone, ["set", "NB_Global", ".", `name=${quoteCtlValue(name)}`])
+    : nbctlFix(zone, ["set", "NB_Global", ".", "name=NAME"], { placeholders: ["NAME"] });
+}
+
+/** Deployments that have one name, by twos. */
+export function* listDuplicateNamePairs({ zones }: FleetState): Generator<readonly [LoadedZone, LoadedZone]> {
+  const zonesByName = new Map<string, LoadedZone>();
+  for (const zone of zones.values()) {
+    const { view } = zone;
+    const nbGlobal = view?.nb.NB_Global.first();
+    if (view === null || nbGlobal === undefined || nbGlobal.name === "") continue;
+    const first = zonesByName.get(nbGlobal.name);
+    if (first === undefined) {
+      zonesByName.set(nbGlobal.name, { ...zone, view });
+      continue;
+    }
+    // The same databases by another way.
+    if (first.view.nb.NB_Global.first()?._uuid === nbGlobal._uuid) continue;
+    // One of them was renamed, and that is told with the way back.
+    if ([view, first.view].some((one) => findFormerZone(one) !== null)) continue;
+    yield [first, { ...zone, view }];
+  }
+}
+
+/** How far a controller is behind what it was asked; 0 if nobody can tell. */
+export function getControllerLag({ ic }: FleetState, zone: string): number {
+  if (!ic.supports("sequence numbers")) return 0;
+  const asked = Number(ic.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0);
+  const answered = Number(ic.icSb.IC_SB_Global.first()?.nb_ic_cfg ?? 0);
+  const seen = Number(ic.icSbIndexes.zoneByName.get(zone)?.nb_ic_cfg ?? asked);
+  return configLag({ requested: asked, ackedByAll: answered, ackedByZone: seen });
+}
