@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { DOCTOR_CHECKS, getCheckGroup } from "#core/doctor/index";
 import { startSandbox } from "#sandbox/index";
 import { copyCheckout } from "../harness/programs/checkout.ts";
 
@@ -102,7 +103,13 @@ describe("ovn-ic-tools", () => {
           link,
         ).toBe(true);
       const sources = /^(src|test|scripts)\/|^(packages|bench)\/.*\.m?[jt]s$/;
-      expect(files.filter((path) => sources.test(path))).toEqual([]);
+      // The help pages of doctor's checks are the only files from src: docs/troubleshooting.md links to them.
+      const helpPages = DOCTOR_CHECKS.map(
+        ({ code, name }) => `src/core/doctor/checks/${getCheckGroup(code)}/${name}.md`,
+      );
+      expect(files.filter((path) => sources.test(path)).sort()).toEqual(helpPages.sort());
+      const explained = await run(join(prefix, "bin/ovn-ic"), ["doctor", "--explain", "IC0101"]);
+      expect(explained.stdout).toMatch(/^# IC0101 gateway-missing\n/);
     },
     PACK_TIMEOUT_MS,
   );

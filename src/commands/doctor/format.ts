@@ -45,8 +45,7 @@ const SEVERITY_LABELS: Readonly<Record<Severity, string>> = {
 };
 
 /** Whether a database didn't answer: what is wrong may be just that. */
-const hasUnreachableDatabase = ({ skipped }: DoctorReport): boolean =>
-  skipped.some(({ failed }) => failed);
+const hasUnreachableDatabase = ({ skipped }: DoctorReport): boolean => skipped.some(({ failed }) => failed);
 
 function formatHeadline(diagnosis: DoctorReport): string {
   const { problems, skipped } = diagnosis;
@@ -107,10 +106,7 @@ export function formatFix({ zone, host, argv, condition }: Fix, palette: Termina
 function formatCheckSummary({ checks, skipped }: DoctorReport): string[] {
   const all = formatCountedNoun(checks.length, "check");
   if (skipped.length === 0) return [`${all} made.`];
-  return [
-    `${all} made, except:`,
-    ...skipped.map((one) => `  ${formatSkippedChecks(one, checks.length)}`),
-  ];
+  return [`${all} made, except:`, ...skipped.map((one) => `  ${formatSkippedChecks(one, checks.length)}`)];
 }
 
 function formatSkippedChecks({ zone, reason, checks }: SkippedChecks, all: number): string {

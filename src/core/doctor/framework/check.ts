@@ -45,7 +45,7 @@ export interface FleetCheck extends CheckMetadata {
   readonly requires: readonly ("icNb" | "icSb")[];
   /** Why it can't tell, though all could be read; null if it can. */
   readonly skipReason?: (fleet: FleetState) => string | null;
-  /** `rawFleet`: with the databases that are not to be relied on, too (mixed.ts). */
+  /** `rawFleet` also has views of the zones that `findInconsistentZones` excludes from `fleet`. */
   readonly find: (fleet: FleetState, rawFleet: FleetState) => Iterable<Finding>;
 }
 

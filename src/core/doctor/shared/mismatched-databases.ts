@@ -1,6 +1,7 @@
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { listTranslatedDatapaths } from "./northd-progress.ts";
 
+/** A zone whose configured SB does not belong to its NB. Other checks would report its rows as stale. */
 interface DatabaseMismatch {
   readonly zone: LoadedZone;
   /** Whose southbound database it is; null: that of no zone that was read. */

@@ -1,6 +1,7 @@
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { detectDatabaseMismatches } from "./mismatched-databases.ts";
 
+/** A controller that uses one zone's NB and another zone's SB, and so registers gateways in the wrong zone. */
 interface MiswiredController {
   /** Whose gateway it is. */
   readonly zone: LoadedZone;

@@ -4,7 +4,6 @@ import { detectDatabaseMismatches } from "#core/doctor/shared/mismatched-databas
 import { nbGlobalRef } from "#core/model/index";
 import { isDatabaseDump } from "#core/state/database-dump";
 
-/** @param rawFleet with the zones that no other check looks at, because of this one */
 export const nbSbMismatch: FleetCheck = {
   code: "IC0210",
   leadsTo: "IC0101",
