@@ -10,7 +10,6 @@ const PAGES = [
   "CONTRIBUTING.md",
   "docs/architecture.md",
   "docs/build.md",
-  "src/core/README.md",
   "test/harness/README.md",
 ];
 
@@ -72,7 +71,7 @@ describe.each(PAGES)("%s", (page) => {
 
 test("what isn't there is found", () => {
   const text =
-    "`src/core/nowhere.ts`, `nobody.ts`, `bin/no`, `planning/feeds.ts`, `src/core/schema/*.ts`, [no](gone.md)";
+    "`src/core/nowhere.ts`, `nobody.ts`, `bin/no`, `reconcile/watches.ts`, `src/core/schema/*.ts`, [no](gone.md)";
   expect(findMissingPaths("docs/architecture.md", text)).toEqual([
     "src/core/nowhere.ts",
     "nobody.ts",
