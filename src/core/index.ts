@@ -1,32 +1,82 @@
 /**
- * `ovn-ic-tools/core`: what OVN Interconnection means, for programs of others. It says what controllers would
- * write and why, what keeps a route away, and is a controller itself. docs/library.md has examples.
+ * `ovn-ic-tools/core`: run or simulate an interconnection controller, and inspect the state and the routes of
+ * all zones. See docs/library.md for examples.
  *
- * Other modules of the core are the project's own, and change without notice.
+ * Only these exports are public. Every type that their signatures name must be exported too.
+ *
+ * @packageDocumentation
  */
 
-export type { ControllerConnectOptions, ControllerOptions, ControllerState } from "./controller/index.ts";
-export { Controller } from "./controller/index.ts";
 export type {
-  DumpResult,
-  FleetDumps,
+  Controller,
+  ControllerConnectOptions,
+  ControllerOptions,
+  ControllerState,
+  ControllerStatus,
+} from "./controller/index.ts";
+export type { AdvertiseResult } from "./explain/advertise-results.ts";
+export type { BestRouteSelection, CompetingRoute } from "./explain/best-route.ts";
+export type {
   RouteExplanation,
-  RouterSelector,
-  ZoneDumps,
-  ZoneState,
-} from "./insight.ts";
-export {
-  computeStatus,
-  dumpDatabase,
-  explainRoute,
-  FleetState,
-  isDatabaseDump,
-  listRoutes,
-  readSnapshot,
-} from "./insight.ts";
-export type { DatabaseName, RowOf, Schemas } from "./model/index.ts";
-export { DATABASE_NAMES, SCHEMAS } from "./model/index.ts";
-export type { RowDescription } from "./reconcile/index.ts";
-export { CONTROLLER_RULES, RECONCILERS } from "./reconcilers/index.ts";
+  RoutePath,
+  RouteQuery,
+  RouterOutcome,
+  RouteVerdict,
+} from "./explain/explain.ts";
+export { explainRoute } from "./explain/explain.ts";
+export type { LearnResult, LearnState, RouterSelector } from "./explain/learn-results.ts";
+export type { ListedRoute, RouteState } from "./explain/list-routes.ts";
+export { listRoutes } from "./explain/list-routes.ts";
+export type { NorthdRelease } from "./explain/northd-release.ts";
+export type { NearbyPrefix } from "./explain/prefix-lookup.ts";
+export type { Redistribution } from "./explain/redistribution.ts";
+export type { RouteFix } from "./explain/route-fixes.ts";
+export type { RouteOverride } from "./explain/route-overrides.ts";
+export type { RuleResult } from "./explain/rule-results.ts";
+export { createController, simulateZone } from "./library.ts";
+export type { DatabaseName, IcNb, IcSb, Nb, RowOf, Sb, Schemas, TableOf } from "./model/databases.ts";
+export { DATABASE_NAMES, SCHEMAS } from "./model/databases.ts";
+export type { DecidingRow, Diagnostic, RowRef } from "./model/diagnostic.ts";
+export type { ReasonCode } from "./model/reason-codes.ts";
+export type {
+  ColumnChange,
+  CommitOutcome,
+  JsonColumn,
+  PlannedTransaction,
+  RowDescription,
+  WorkItemProblem,
+} from "./reconcile/index.ts";
+export { describeProblem, describeRows } from "./reconcile/index.ts";
 export type { Simulation } from "./simulation/index.ts";
-export { simulate } from "./simulation/index.ts";
+export type {
+  DatabaseDump,
+  DatabaseSelection,
+  DumpOptions,
+  DumpResult,
+  RowSelection,
+  UnreachableDatabase,
+} from "./state/database-dump.ts";
+export { dumpDatabase, isDatabaseDump } from "./state/database-dump.ts";
+export type { FleetDumps, ZoneDumps, ZoneState } from "./state/fleet-state.ts";
+export { FleetState } from "./state/fleet-state.ts";
+export type {
+  CertificateFile,
+  CertificateInfo,
+  ProbedServer,
+  ProbeReport,
+  ServerState,
+} from "./state/probe-servers.ts";
+export type { Snapshot, SnapshotReports } from "./state/snapshot.ts";
+export { readSnapshot, SnapshotError } from "./state/snapshot.ts";
+export type { UnreadDatabase } from "./state/unread-databases.ts";
+export type { PingResults } from "./status/ping-controllers.ts";
+export type {
+  FleetStatus,
+  IcStatus,
+  StageResult,
+  StageState,
+  StatusOptions,
+  StatusStage,
+  ZoneStatus,
+} from "./status/status.ts";
+export { computeStatus } from "./status/status.ts";

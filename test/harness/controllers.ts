@@ -3,7 +3,7 @@
 import type { Controller } from "#core/controller/controller";
 import { DATABASE_NAMES } from "#core/model/databases";
 import { planFullPass } from "#core/reconcile/full-pass";
-import type { PlannedTransaction } from "#core/reconcile/transactions";
+import type { PlannedTransaction } from "#core/reconcile/work-item";
 import { RECONCILERS } from "#core/reconcilers/registry";
 
 export function describePlan(plan: readonly PlannedTransaction[]): string[] {

@@ -27,10 +27,10 @@ export type StateMessage = MessageOrigin & {
 };
 
 /**
- * A message of the channel `ovsdb:lacking`, once for each connection to such a server: what the program
- * describes and the server lacks (`OvsdbClient.recordSchemaMismatch`).
+ * A message of the channel `ovsdb:schema-mismatch`, once for each connection to such a server: what the
+ * program describes and the server lacks (`OvsdbClient.missingFromServer`).
  */
-export type SchemaMismatchMessage = MessageOrigin & { readonly lacking: readonly string[] };
+export type SchemaMismatchMessage = MessageOrigin & { readonly missing: readonly string[] };
 
 /** What a client has done so far, and holds now. */
 export interface ClientStats extends MessageOrigin {
@@ -49,7 +49,7 @@ export interface ClientStats extends MessageOrigin {
 const transactChannel = channel("ovsdb:transact");
 const updateChannel = channel("ovsdb:update");
 const stateChannel = channel("ovsdb:state");
-const schemaMismatchChannel = channel("ovsdb:lacking");
+const schemaMismatchChannel = channel("ovsdb:schema-mismatch");
 
 export class ClientDiagnostics {
   readonly #origin: () => MessageOrigin;
@@ -81,8 +81,8 @@ export class ClientDiagnostics {
     if (stateChannel.hasSubscribers) stateChannel.publish({ ...this.#origin(), state, error });
   }
 
-  recordSchemaMismatch(lacking: readonly string[]): void {
-    if (schemaMismatchChannel.hasSubscribers) schemaMismatchChannel.publish({ ...this.#origin(), lacking });
+  recordSchemaMismatch(missing: readonly string[]): void {
+    if (schemaMismatchChannel.hasSubscribers) schemaMismatchChannel.publish({ ...this.#origin(), missing });
   }
 
   /** @param tables the tables of all replicas */

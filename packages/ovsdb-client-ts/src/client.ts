@@ -175,9 +175,9 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   /**
    * What the program describes and the server lacks, or has with another type: "Table", "Table.column". It
    * stays empty. The log says so once for each connection (`ovsdb_cs`, info), and so does the channel
-   * `ovsdb:lacking`. Empty before the first connection.
+   * `ovsdb:schema-mismatch`. Empty before the first connection.
    *
-   * @example if (client.lacking.length > 0) console.warn(`upgrade the database: it lacks ${client.lacking.join(", ")}`);
+   * @example for (const name of client.missingFromServer) console.warn(`not in the server's schema: ${name}`);
    */
   get missingFromServer(): readonly string[] {
     return this.#missingFromServer;
@@ -239,7 +239,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   /**
    * The session by which replicas are fed: `session`, unless there is `readFrom`.
    *
-   * @example client.feedSession.onStateChange((state) => console.log(client.feedSession.remote, state));
+   * @example client.replicationSession.onStateChange((state) => console.log(state));
    */
   get replicationSession(): Session {
     return (this.#relayReader?.client ?? this).session;
@@ -334,7 +334,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   #setUpRelayReader(remotes: string | readonly string[], options: ClientOptions<S>): void {
     const relays = parseRemotes(remotes).map(formatRemote);
     const { readFrom: _readFrom, ...rest } = options;
-    const onRelays = { ...rest, remotes: relays, relays: true };
+    const onRelays = { ...rest, remotes: relays, allowRelays: true };
     const client = new OvsdbClient<S>({ ...onRelays, retry: true });
     client.#replicationEnabled = false;
     this.#relayReader = {

@@ -34,7 +34,7 @@ const LOCK_MESSAGES = {
 export type LoggingCallbacks = Required<
   Pick<
     ControllerOptions,
-    "warn" | "problem" | "onCommitted" | "onRejected" | "onLockChange" | "onFeaturesDisabled" | "log"
+    "warn" | "onProblem" | "onCommitted" | "onRejected" | "onLockChange" | "onFeaturesDisabled" | "log"
   >
 >;
 
@@ -55,11 +55,11 @@ export function createLoggingCallbacks(
     else log.writeRateLimited(client, LEVELS[level], module, text);
   };
   const clientLog: ClientLog = Object.assign(logClientMessage, {
-    wants: (level: keyof typeof LEVELS, module: string) => log.isEnabled(LEVELS[level], module),
+    isEnabled: (level: keyof typeof LEVELS, module: string) => log.isEnabled(LEVELS[level], module),
   });
   return {
     warn: ({ text }) => log.writeRateLimited(notes, "WARN", "ovn_ic", text),
-    problem: (problem) => log.writeRateLimited(problems, "WARN", "ovn_ic", describeProblem(problem)),
+    onProblem: (problem) => log.writeRateLimited(problems, "WARN", "ovn_ic", describeProblem(problem)),
     onCommitted: (transaction) => logCommit(log, controller(), transaction),
     onRejected: ({ database }, { status, text }) =>
       log.debug("ovn_ic", () => `${database}: transaction not committed: ${toPrintable(text ?? status)}`),

@@ -103,7 +103,7 @@ function noArgCommand(name: string, run: () => string): UnixctlCommand {
 
 function showMemory({ status }: Controller): string {
   const { rss, heapUsed } = process.memoryUsage();
-  return `rss-kB:${Math.round(rss / 1024)} heap-kB:${Math.round(heapUsed / 1024)} units:${status.left}`;
+  return `rss-kB:${Math.round(rss / 1024)} heap-kB:${Math.round(heapUsed / 1024)} units:${status.queueLength}`;
 }
 
 /** Milliseconds of one stage in one turn, after which the log mentions it. */

@@ -70,7 +70,7 @@ async function runToCompletion(
   if (plan !== undefined) {
     return applySavedPlan(plan, {
       simulate: () => runDryRun(options, signals, new SyncRunLog(true)),
-      write: (forbid) => syncOnce(options, signals, { forbid }),
+      write: (vetoTransaction) => syncOnce(options, signals, { vetoTransaction }),
     });
   }
   if (!dryRun) return syncOnce(options, signals);
@@ -83,7 +83,7 @@ async function runToCompletion(
 async function syncOnce(
   options: SyncCommandOptions,
   signals: TerminationSignals,
-  more: Pick<ControllerOptions, "forbid"> = {},
+  more: Pick<ControllerOptions, "vetoTransaction"> = {},
 ): Promise<SyncReport> {
   const record = new SyncRunLog();
   const { findings } = record;
@@ -96,7 +96,7 @@ async function syncOnce(
     finding: findings.finding,
     onCommitted: (transaction) => record.transactions.push(transaction),
     warn: (note) => record.warn(note),
-    problem: (problem) => record.printWarning(describeProblem(problem)),
+    onProblem: (problem) => record.printWarning(describeProblem(problem)),
   });
   return runControllerUntil(
     options,
@@ -126,7 +126,7 @@ async function runDryRun(
   record = new SyncRunLog(),
 ): Promise<SyncReport> {
   // What is needed later follows from what is written before: all is read at once.
-  const rules = { ...CONTROLLER_RULES, needs: [] };
+  const rules = { ...CONTROLLER_RULES, conditions: [] };
   const controller = new Controller({ ...buildConnectOptions(options), rules, readOnly: true });
   return runControllerUntil(
     options,

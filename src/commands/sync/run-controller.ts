@@ -168,7 +168,7 @@ function describeProgress(controller: Controller, record: SyncRunLog): string {
     (sum, { parts }) => parts.reduce((count, { operations }) => count + operations.length, sum),
     0,
   );
-  return `${toPrintable(controller.status.zone)}: ${written} operations done, ${controller.status.left} objects left`;
+  return `${toPrintable(controller.status.zone)}: ${written} operations done, ${controller.status.queueLength} objects left`;
 }
 
 function isTimeout(error: unknown): boolean {

@@ -12,14 +12,16 @@ import { formatRowName } from "./format.ts";
 /** Keeps what a dry run has found, if it came to its end. @throws CommandError */
 export function savePlanFile(file: string, { zone, rows, message }: SyncReport): void {
   if (message !== undefined) return;
-  writeFileAtomically(file, serializePlan({ zone, made: new Date().toISOString(), rows }));
+  writeFileAtomically(file, serializePlan({ zone, createdAt: new Date().toISOString(), rows }));
 }
 
 interface PlanRunner {
   /** Plans, and writes nothing. */
   readonly simulate: () => Promise<SyncReport>;
   /** Writes, as far as it is not forbidden. */
-  readonly write: (forbid: (transaction: PlannedTransaction) => string | null) => Promise<SyncReport>;
+  readonly write: (
+    vetoTransaction: (transaction: PlannedTransaction) => string | null,
+  ) => Promise<SyncReport>;
 }
 
 /** Carries out a plan, if that is still what there is to be done. @throws CommandError */
@@ -35,7 +37,7 @@ export async function applySavedPlan(
   const difference = comparePlans(plan.rows, now.rows);
   if (difference !== null) {
     const message = [
-      `${file}: rows have moved since ${plan.made}, and nothing was written: make a new plan`,
+      `${file}: rows have moved since ${plan.createdAt}, and nothing was written: make a new plan`,
       ...formatRowList("no more to be written", difference.gone),
       ...formatRowList("not in the plan", difference.added),
     ].join("; ");

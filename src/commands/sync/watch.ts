@@ -40,7 +40,7 @@ export async function runSyncWatch(options: SyncCommandOptions, signals: Termina
       printCommit(options, controller, transaction);
     },
     warn: (note) => warnRateLimited(note.text),
-    problem: (problem) => warnRateLimited(describeProblem(problem)),
+    onProblem: (problem) => warnRateLimited(describeProblem(problem)),
     onStateChange: (state) => {
       if (state !== "active") findings.clear();
       printState(options, controller, state);

@@ -4,7 +4,7 @@
  * States of a need: known (its condition is what the rows now known ask for); in doubt (a row changed that
  * may ask for another one). `update` makes all known, and asks the servers for what has changed. A table is
  * incomplete while the server has not acknowledged its condition whole; what comes meanwhile may put further
- * needs in doubt. For needs of single rows see `single-rows.ts`.
+ * needs in doubt. For needs of single rows see `row-selector-tracker.ts`.
  *
  * Long conditions that bring many rows grow in portions: what a server sends for one is taken in in one turn
  * of the event loop.

@@ -2,14 +2,12 @@
 import type {
   ChangeSet,
   DatabaseSchema,
-  Log,
   OvsdbError,
   OvsSchema,
   ReloadRequest,
   Replica,
   TableName,
   TableRequests,
-  TlsOptions,
   Transaction,
 } from "ovsdb-client-ts";
 import { OvsdbClient, ProtocolError, parseRemotes, UnsuitableServerError } from "ovsdb-client-ts";
@@ -22,23 +20,7 @@ import { icSb } from "../schema/ic-sb.ts";
 import { nb } from "../schema/nb.ts";
 import { sb } from "../schema/sb.ts";
 import { InitialSyncLock } from "./initial-sync-lock.ts";
-
-export interface ControllerConnectOptions {
-  readonly remotes: { readonly [D in DatabaseName]: string };
-  /**
-   * Relays that databases are read from: there are many zones, and one server for all. Locks and transactions
-   * go to `remotes`.
-   */
-  readonly readFrom?: { readonly [D in DatabaseName]?: string };
-  readonly tls?: TlsOptions;
-  /** false: each remote is tried once. Default true. */
-  readonly retry?: boolean;
-  readonly log?: Log;
-  /** Greatest size of what a server sends at once, in bytes. Default 128 MiB: a table of 400,000 routes. */
-  readonly maxMessageSize?: number;
-  /** Connects and reads only: no lock is asked for and nothing is written. */
-  readonly readOnly?: boolean;
-}
+import type { ControllerConnectOptions } from "./options.ts";
 
 /**
  * Parsed it can take several times as much, and there are four servers: what is broken must not take all
@@ -165,7 +147,7 @@ export class DatabaseConnection<S extends OvsSchema> {
     return changed;
   }
 
-  async #reload({ send: ask, needsDump }: ReloadRequest, syncLockTables: readonly string[]): Promise<void> {
+  async #reload({ send, needsDump }: ReloadRequest, syncLockTables: readonly string[]): Promise<void> {
     const { syncLock, replica } = this;
     // A need names a table of its database.
     const isLarge = syncLockTables.some(
@@ -173,8 +155,8 @@ export class DatabaseConnection<S extends OvsSchema> {
     );
     // Still busy: the connection was lost before the rows had come for the first time.
     if (syncLock !== null && (isLarge || syncLock.busy) && (await needsDump()))
-      await syncLock.runExclusive(ask);
-    else ask();
+      await syncLock.runExclusive(send);
+    else send();
   }
 
   get #serverSchema(): DatabaseSchema | null {
@@ -232,7 +214,8 @@ function buildTableRequests<S extends OvsSchema>(
     const unused = DATA_PLANE_COLUMNS[`${database}.${name}`] ?? [];
     if (unused === "all") return { where: false };
     const described = Object.keys(schema.tables[name]?.columns ?? {});
-    const columns = unused.length === 0 ? {} : { columns: described.filter((one) => !unused.includes(one)) };
+    const columns =
+      unused.length === 0 ? {} : { columns: described.filter((column) => !unused.includes(column)) };
     if (!SERVER_CONFIG_TABLES.has(name) && !conditional.has(name)) return columns;
     const byUuid = conditional.get(name) === true ? { conditionColumns: ["_uuid"] } : {};
     return { ...columns, where: false, ...byUuid };

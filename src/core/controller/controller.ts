@@ -1,52 +1,19 @@
-/**
- * A controller: the engine, joined to four servers and two locks.
- *
- * States, and what leaves each:
- * - connecting: some replica isn't complete, or lacks rows that turned out to be needed. All there, or as
- *   much as work can begin with, and the zone's lock → active; all there, without the lock → standby.
- * - standby: another instance has the zone's lock. The lock → active; a connection lost → connecting.
- * - active: the engine is open. The lock or a connection lost → standby or connecting: the engine is closed
- *   at once.
- * - paused, from any of these by `pause`: both locks are given up, replicas stay current, nothing is written.
- *   `resume` → what is the case then.
- *
- * Gateway moves do not depend on these states: see `failover-queue.ts`.
- *
- * The zone's lock is `ovn_ic` at SB; the global one, `ovn_ic_sb` at ISB, gives the right to write rows that
- * belong to no zone. Both are asked for at once, so that the answers are known before the first dump is. Who
- * doesn't get the zone's lock gives the global one back: a standby that keeps it would leave these rows to
- * nobody.
- */
-
-import type { Lock } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, TableKey, ZoneSources, ZoneView } from "../model/index.ts";
 import { DATABASE_NAMES, describeOrphans, findMissingFeatures } from "../model/index.ts";
-import type {
-  CommitOutcome,
-  ControllerRules,
-  FailoverReconciler,
-  PlannedTransaction,
-  WorkItemProblem,
-} from "../reconcile/index.ts";
-import { IC_SB_LOCK } from "../reconcile/index.ts";
-import type { SchedulerOptions } from "../scheduler/index.ts";
+import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../reconcile/index.ts";
 import { Scheduler } from "../scheduler/index.ts";
-import { commitPlanned, ZONE_LOCK } from "./commit.ts";
+import { commitPlanned } from "./commit.ts";
 import { ConditionManager } from "./condition-manager.ts";
-import type { ControllerConnectOptions, DatabaseConnections } from "./connections.ts";
-import { createConnections, syncRelays } from "./connections.ts";
+import type { DatabaseConnections } from "./connections.ts";
+import { createConnections } from "./connections.ts";
 import type { FailoverRole } from "./failover-queue.ts";
 import { FailoverQueue } from "./failover-queue.ts";
+import { ControllerLocks } from "./locks.ts";
+import type { ControllerConfig, ControllerOptions, ControllerState, ControllerStatus } from "./options.ts";
 import { ProbeIntervalUpdater } from "./probe-intervals.ts";
 import { SequenceBarrier } from "./sequence-barrier.ts";
-import { ZoneLockLease } from "./zone-lock-lease.ts";
-
-/**
- * Milliseconds for which an instance that can't write may keep the global lock: a server that is restarted is
- * back by then.
- */
-const IC_LOCK_GRACE_MS = 3000;
+import type { ZoneLockLease } from "./zone-lock-lease.ts";
 
 /**
  * Time after the start until the controller requests the rows for failover without NB or IC-NB. Requesting
@@ -54,80 +21,50 @@ const IC_LOCK_GRACE_MS = 3000;
  */
 const NORTHBOUND_WAIT_MS = 1000;
 
-export type ControllerState = "connecting" | "standby" | "active" | "paused";
+/**
+ * The controller's lifecycle. `reconnecting` is the state `connecting` of an instance that was active and
+ * still holds the zone lock. Its scheduler keeps tracking changes, so it becomes active again without a full
+ * pass.
+ */
+type Phase =
+  | { readonly name: ControllerState | "reconnecting" }
+  | { readonly name: "closed"; readonly lastState: ControllerState };
 
-export interface ControllerOptions
-  extends ControllerConnectOptions,
-    Pick<SchedulerOptions, "warn" | "explain" | "finding" | "problem" | "observers"> {
-  readonly rules: ControllerRules;
-  /** Called for each transaction that was committed. */
-  readonly onCommitted?: (transaction: PlannedTransaction) => void;
-  /** Called for each transaction that was not. */
-  readonly onRejected?: (transaction: PlannedTransaction, outcome: CommitOutcome) => void;
-  /** Called for each transaction, with the milliseconds from sending it to its answer. */
-  readonly onOutcome?: (
-    transaction: PlannedTransaction,
-    outcome: CommitOutcome,
-    milliseconds: number,
-  ) => void;
-  /** Called after each turn in which units were planned, with the milliseconds that it took. */
-  readonly onPlanned?: (milliseconds: number) => void;
-  readonly onStateChange?: (state: ControllerState) => void;
-  /** Called when one of the two locks was got or lost. */
-  readonly onLockChange?: (lock: typeof ZONE_LOCK | typeof IC_SB_LOCK, held: boolean) => void;
-  /**
-   * Called when it is known what the servers lack: once, and again when that is something else. For people,
-   * one feature a line.
-   */
-  readonly onFeaturesDisabled?: (features: readonly string[]) => void;
-  /**
-   * Asked before each transaction: a text is why it must not be. Then rows that are written to must also be
-   * as they were when they were looked at.
-   */
-  readonly forbid?: (transaction: PlannedTransaction) => string | null;
-}
-
-/** What a controller is and has to do, at one moment. */
-export interface ControllerStatus {
-  readonly state: ControllerState;
-  /** NB_Global.name; "" while the zone has none. */
-  readonly zone: string;
-  /** Whether the zone's lock is ours, whatever else is missing: who has it lets nobody else be active. */
-  readonly locked: boolean;
-  /** How many units are not in order. */
-  readonly left: number;
-  /** Those that can't be brought into order. */
-  readonly problems: readonly WorkItemProblem[];
-}
-
+/**
+ * The interconnection controller of one availability zone. It keeps the zone's NB and SB in sync with the IC
+ * databases. Several instances can run for a zone: the holder of the zone lock is active.
+ *
+ * @example
+ * const controller = createController({ remotes: { nb, sb, icNb, icSb } });
+ * controller.start();
+ * await controller.waitUntil(() => controller.settled, AbortSignal.timeout(30_000));
+ * await controller.close();
+ */
 export class Controller {
+  /** @internal */
   readonly connections: DatabaseConnections;
-  /** The rows that it knows. */
+  /** @internal */
   readonly sources: ZoneSources;
+  /** @internal */
   readonly view: ZoneView;
+  /** @internal */
   readonly scheduler: Scheduler;
   readonly #options: ControllerOptions;
   readonly #sequenceBarrier: SequenceBarrier;
   readonly #probes: ProbeIntervalUpdater;
   readonly #conditions: ConditionManager;
-  readonly #lease: ZoneLockLease;
+  readonly #locks: ControllerLocks;
   readonly #failoverQueues: readonly FailoverQueue[];
   readonly #listeners = new Set<() => void>();
-  #state: ControllerState = "connecting";
-  #initialPassDone = false;
-  /** Whether all is known that the zone's lock was used for by others, before it was ours. */
-  #takeoverComplete = false;
-  /** Features that are off, as said last. */
+  #phase: Phase = { name: "connecting" };
+  /** The list that was last passed to `onFeaturesDisabled`, joined by commas. */
   #disabledFeatures = "";
   #tickScheduled = false;
   #timer: NodeJS.Timeout | null = null;
-  /** Runs from when the global lock is of no use to us. */
-  #graceTimer: NodeJS.Timeout | null = null;
   #northboundWaitOver = false;
-  #paused = false;
-  #closed = false;
 
-  constructor(options: ControllerOptions) {
+  /** @internal */
+  constructor(options: ControllerConfig) {
     this.#options = options;
     this.connections = createConnections(options, options.rules.conditions);
     const { nb, sb, icNb, icSb } = this.connections;
@@ -146,73 +83,69 @@ export class Controller {
     this.#conditions = new ConditionManager(this.connections, options.rules.conditions, this.view, () =>
       this.#updateState(),
     );
-    this.#lease = new ZoneLockLease(sb.client.session, this.#zoneLock);
+    this.#locks = new ControllerLocks(this.connections, {
+      onLockChange: (lock, held) => options.onLockChange?.(lock, held),
+      onZoneOwnerChange: () => {
+        this.#updateIcLock();
+        this.#updateState();
+      },
+      onLeaderChange: (isLeader) => {
+        this.scheduler.setLeader(isLeader);
+        this.#scheduleTick();
+      },
+    });
     const failover = options.readOnly === true ? undefined : options.rules.failover;
     this.#failoverQueues =
       failover === undefined
         ? []
         : [
             this.#createFailoverQueue(failover.gateways, () =>
-              this.#state === "connecting" && this.#failoverRole() === "active" && !this.#areRowsComplete()
+              this.state === "connecting" && this.#failoverRole() === "active" && !this.#areRowsComplete()
                 ? "active"
                 : "off",
             ),
             this.#createFailoverQueue(failover.moves, () => this.#failoverRole()),
           ];
-    this.#watchDatabase("nb");
-    this.#watchDatabase("sb");
-    this.#watchDatabase("icNb");
-    this.#watchDatabase("icSb");
-    this.#zoneLock.onChange((held) => {
-      options.onLockChange?.(ZONE_LOCK, held);
-      void this.#completeTakeover(this.#zoneLock, (acquired) => {
-        this.#takeoverComplete = acquired;
-        this.#locksChanged();
-      });
-    });
-    this.#icLock.onChange((held) => {
-      options.onLockChange?.(IC_SB_LOCK, held);
-      void this.#completeTakeover(this.#icLock, (acquired) => {
-        this.scheduler.setLeader(acquired);
-        this.#scheduleTick();
-      });
-    });
+    for (const name of DATABASE_NAMES) this.#watchDatabase(name);
   }
 
+  /** The current state and pending work. */
   get status(): ControllerStatus {
     const { scheduler } = this;
     return {
-      state: this.#state,
+      state: this.state,
       zone: this.view.identity.name,
-      locked: this.#zoneLock.held,
-      left: scheduler.queueLength,
-      // To find these takes a look at every unit, and most who ask for the status want something else.
+      locked: this.#locks.holdsZoneLock,
+      queueLength: scheduler.queueLength,
       get problems() {
         return scheduler.problems;
       },
     };
   }
 
+  /** The current state. After `close()`, the state at the time of that call. */
   get state(): ControllerState {
-    return this.#state;
+    const phase = this.#phase;
+    if (phase.name === "closed") return phase.lastState;
+    return phase.name === "reconnecting" ? "connecting" : phase.name;
   }
 
-  /** Why it writes nothing though it is active; null if that isn't so. */
+  /** Why an active controller writes nothing, such as a recreated IC database; otherwise null. */
   get blockedReason(): Diagnostic | null {
-    return this.#state === "active" ? describeOrphans(this.view) : null;
+    return this.state === "active" ? describeOrphans(this.view) : null;
   }
 
-  /** Whether it is active and nothing is left to be done. */
+  /** Whether the controller is active and has no pending work. */
   get settled(): boolean {
-    return this.#state === "active" && !this.#tickScheduled && this.caughtUp && this.scheduler.settled;
+    return this.state === "active" && !this.#tickScheduled && this.caughtUp && this.scheduler.settled;
   }
 
-  /** Whether it is active and nothing is left but what the servers refuse again and again. */
+  /** Whether the controller is active and all remaining work items keep failing. */
   get stuck(): boolean {
-    return this.#state === "active" && !this.#tickScheduled && this.scheduler.stuck;
+    return this.state === "active" && !this.#tickScheduled && this.scheduler.stuck;
   }
 
-  /** Whether all is known that was written before the latest sequence number was. */
+  /** Whether the replicas contain every write that preceded the current IC_NB_Global.nb_ic_cfg. */
   get caughtUp(): boolean {
     return this.#sequenceNumber === this.view.confirmedNbIcCfg;
   }
@@ -222,7 +155,7 @@ export class Controller {
     return this.view.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? null;
   }
 
-  /** Begins to connect. */
+  /** Starts connecting and requests the locks. Connection errors go to `log`; they are not thrown. */
   start(): void {
     this.#requestLocks();
     for (const name of DATABASE_NAMES) this.connections[name].client.start();
@@ -232,38 +165,43 @@ export class Controller {
     }, NORTHBOUND_WAIT_MS).unref();
   }
 
-  /** Gives up both locks and writes nothing more. What is in flight is committed whole or not at all. */
+  /** Releases both locks and stops writing. Transactions in flight are not cancelled. */
   pause(): void {
-    if (this.#paused) return;
-    this.#paused = true;
-    // The state first: a lock that is given up is not lost.
-    this.#refreshState();
-    this.#stopGrace();
-    void this.#zoneLock.release();
-    void this.#icLock.release();
+    if (this.#isStopped) return;
+    const previous = this.state;
+    this.#phase = { name: "paused" };
+    // Report the state first, so that listeners can distinguish a released lock from a lost one.
+    this.#refreshState(previous);
+    this.#locks.release();
     this.#scheduleTick();
   }
 
-  /** Asks for the locks again. */
+  /** Requests the locks again after `pause()`. Does nothing unless the controller is paused. */
   resume(): void {
-    if (!this.#paused) return;
-    this.#paused = false;
+    if (this.#phase.name !== "paused") return;
+    this.#phase = { name: "connecting" };
     this.#requestLocks();
-    this.#updateState();
+    this.#refreshState("paused");
+    this.#scheduleTick();
   }
 
+  /** Whether the state is `paused`. */
   get paused(): boolean {
-    return this.#paused;
+    return this.state === "paused";
   }
 
-  /** Plans everything anew. */
+  /** Queues every work item for a full reconciliation pass. */
   recompute(): void {
-    if (this.#initialPassDone) this.scheduler.enqueueAll();
+    if (this.#tracksChanges) this.scheduler.enqueueAll();
     this.#scheduleTick();
   }
 
   /**
-   * Resolves when a condition holds, looked at now and after everything that happens. @throws `signal.reason`
+   * Resolves when `condition` returns true. The controller evaluates it immediately, and again after it has
+   * processed each batch of updates, commits and state changes.
+   *
+   * @param signal ends the wait; without it there is no timeout
+   * @throws `signal.reason` if the signal is aborted.
    */
   async waitUntil(condition: () => boolean, signal?: AbortSignal): Promise<void> {
     signal?.throwIfAborted();
@@ -287,33 +225,36 @@ export class Controller {
     });
   }
 
-  /** Ends the connections, and with them the locks. What is in flight is committed whole or not at all. */
+  /** Closes the connections, which releases the locks. A closed controller cannot be restarted. */
   async close(): Promise<void> {
-    this.#closed = true;
+    this.#phase = { name: "closed", lastState: this.state };
     this.scheduler.setEnabled(false);
     if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#stopGrace();
+    this.#locks.cancelGracePeriod();
     await Promise.all(DATABASE_NAMES.map((name) => this.connections[name].client.close()));
   }
 
+  get #isClosed(): boolean {
+    return this.#phase.name === "closed";
+  }
+
+  get #isStopped(): boolean {
+    return this.#phase.name === "paused" || this.#isClosed;
+  }
+
+  /** Whether the scheduler has queued a full pass and has received every change since then. */
+  get #tracksChanges(): boolean {
+    return this.#phase.name === "active" || this.#phase.name === "reconnecting";
+  }
+
   #requestLocks(): void {
-    if (this.#options.readOnly === true || this.#paused) return;
-    this.#zoneLock.request();
-    this.#icLock.request();
-  }
-
-  get #zoneLock() {
-    return this.connections.sb.client.lock(ZONE_LOCK);
-  }
-
-  get #icLock() {
-    return this.connections.icSb.client.lock(IC_SB_LOCK);
+    if (this.#options.readOnly !== true && !this.#isStopped) this.#locks.request();
   }
 
   #watchDatabase<D extends DatabaseName>(name: D): void {
     const { replica, client } = this.connections[name];
     this.connections[name].onChanges((changes) => {
-      if (this.#initialPassDone) this.scheduler.handleChanges(name, changes, performance.now());
+      if (this.#tracksChanges) this.scheduler.handleChanges(name, changes, performance.now());
       for (const queue of this.#failoverQueues) queue.handleChanges(name, changes);
       this.#conditions.handleChanges(name, changes);
       if (changes.some(({ table }) => table === "NB_Global" || table === "IC_NB_Global"))
@@ -322,88 +263,49 @@ export class Controller {
     });
     replica.onStateChange((complete) => {
       this.#conditions.invalidateAll();
-      if (complete && this.connections[name].schemaChanged()) this.#initialPassDone = false;
+      // A different schema requires a full pass.
+      if (complete && this.connections[name].schemaChanged() && this.#phase.name === "reconnecting")
+        this.#phase = { name: "connecting" };
       this.#updateState();
     });
     void client.session.closed.then(() => this.#notify());
   }
 
-  /**
-   * Says whether a lock is ours, once all is known here that others have written while it was theirs: relays
-   * may be behind.
-   */
-  async #completeTakeover(lock: Lock, report: (acquired: boolean) => void): Promise<void> {
-    const known = lock.held ? syncRelays(this.connections) : null;
-    if (known === null) return report(lock.held);
-    let changed = false;
-    const stop = lock.onChange(() => {
-      changed = true;
-    });
-    await known;
-    stop();
-    if (!changed) report(true);
-  }
-
-  #locksChanged(): void {
-    this.#updateIcLockRequest();
-    this.#updateState();
-  }
-
-  /**
-   * Only who may write for the zone, and can, may stand in line for the global lock: all zones wait for its
-   * holder. Who can't give the answer yet, or has lost a database a moment ago, has some seconds. A zone that
-   * takes no part does nothing for others either.
-   */
-  #updateIcLockRequest(): void {
-    if (this.#options.readOnly === true || this.#closed || this.#paused) return;
+  #updateIcLock(): void {
+    if (this.#options.readOnly === true || this.#isStopped) return;
     const isRegistered = this.view.zone !== null && !this.scheduler.isBlocked;
-    const canWrite = isRegistered && this.#areRowsComplete();
-    if (this.#zoneLock.held && canWrite) {
-      this.#stopGrace();
-      this.#icLock.request();
-      return;
-    }
-    const contended = this.connections.sb.replica.complete && !this.#zoneLock.held;
-    if (contended || (!this.#zoneLock.held && this.#state === "active")) {
-      this.#stopGrace();
-      void this.#icLock.release();
-    } else this.#graceTimer ??= setTimeout(() => void this.#icLock.release(), IC_LOCK_GRACE_MS).unref();
-  }
-
-  #stopGrace(): void {
-    if (this.#graceTimer !== null) clearTimeout(this.#graceTimer);
-    this.#graceTimer = null;
+    this.#locks.updateIcLock({
+      canWrite: isRegistered && this.#areRowsComplete(),
+      isActive: this.state === "active",
+    });
   }
 
   #updateState(): void {
-    if (this.#closed) return;
+    if (this.#isClosed) return;
     this.#refreshState();
     this.#scheduleTick();
   }
 
-  #refreshState(): void {
+  /** @param previous the state that was last reported, if the caller has already changed the phase */
+  #refreshState(previous?: ControllerState): void {
     const complete = this.#areRowsComplete() && this.#requestRows();
-    this.#updateIcLockRequest();
-    const state = this.#computeState(complete);
-    const before = this.#state;
-    this.#state = state;
-    // Until the first full pass changes need no notice. What another instance did while it was active needs a
-    // full pass too, as does another schema.
-    if (this.#paused || !this.#zoneLock.held) this.#initialPassDone = false;
-    if (state === "active" && !this.#initialPassDone) {
-      this.#initialPassDone = true;
-      this.scheduler.enqueueAll();
-    }
-    this.scheduler.setEnabled(state === "active");
-    if (state === before) return;
-    this.#options.onStateChange?.(state);
+    this.#updateIcLock();
+    const before = previous ?? this.state;
+    const trackedChanges = this.#tracksChanges;
+    this.#phase = this.#computePhase(complete);
+    const isActive = this.#phase.name === "active";
+    if (isActive && !trackedChanges) this.scheduler.enqueueAll();
+    this.scheduler.setEnabled(isActive);
+    if (this.state === before) return;
+    this.#options.onStateChange?.(this.state);
     if (before === "connecting") this.#reportDisabledFeatures();
   }
 
-  #computeState(complete: boolean): ControllerState {
-    if (this.#paused) return "paused";
-    if (!complete) return "connecting";
-    return this.#zoneLock.held && this.#takeoverComplete ? "active" : "standby";
+  #computePhase(complete: boolean): Phase {
+    if (this.#isStopped) return this.#phase;
+    if (complete) return { name: this.#locks.ownsZone ? "active" : "standby" };
+    // Once the lock is lost, another instance may write, and only a full pass accounts for that.
+    return { name: this.#tracksChanges && this.#locks.holdsZoneLock ? "reconnecting" : "connecting" };
   }
 
   #reportDisabledFeatures(): void {
@@ -423,13 +325,13 @@ export class Controller {
    * Returns whether it can begin.
    */
   #requestRows(): boolean {
-    if (!this.#initialPassDone) this.view.refreshIdentity();
+    if (!this.#tracksChanges) this.view.refreshIdentity();
     this.#conditions.update();
     const { incompleteTables, pendingPorts } = this.#conditions;
     this.#setIncomplete(incompleteTables, pendingPorts);
-    const began = this.#state !== "connecting" && this.#state !== "paused";
+    const began = this.state === "active" || this.state === "standby";
     // Who may write begins with a part. Who only looks gets to see everything.
-    if (!this.#zoneLock.held) return began || incompleteTables.size + pendingPorts.size === 0;
+    if (!this.#locks.holdsZoneLock) return began || incompleteTables.size + pendingPorts.size === 0;
     return began || [...incompleteTables].every((table) => this.scheduler.acceptsPartialTable(table));
   }
 
@@ -444,15 +346,15 @@ export class Controller {
       view: this.view,
       role,
       sync: (database) => this.connections[database].client.sync(),
-      commit: (planned, role) => this.#commit(planned, role === "active" ? this.#lease : null, true),
+      commit: (planned, role) => this.#commit(planned, role === "active" ? this.#locks.lease : null, true),
       wake: () => this.#scheduleTick(),
     });
   }
 
   #failoverRole(): FailoverRole {
     const { sb, icSb } = this.connections;
-    if (this.#closed || this.#paused || !sb.replica.complete || !icSb.replica.complete) return "off";
-    return this.#zoneLock.held && this.#takeoverComplete ? "active" : "standby";
+    if (this.#isStopped || !sb.replica.complete || !icSb.replica.complete) return "off";
+    return this.#locks.ownsZone ? "active" : "standby";
   }
 
   #runFailover(): void {
@@ -465,11 +367,11 @@ export class Controller {
 
   /** Everything that came in one turn of the event loop is planned together. */
   #scheduleTick(): void {
-    if (this.#tickScheduled || this.#closed) return;
+    if (this.#tickScheduled || this.#isClosed) return;
     this.#tickScheduled = true;
     setImmediate(() => {
       this.#tickScheduled = false;
-      if (this.#closed) return;
+      if (this.#isClosed) return;
       this.#refreshState();
       this.#runFailover();
       this.#confirmSequenceNumber();
@@ -491,7 +393,7 @@ export class Controller {
 
   #confirmSequenceNumber(): void {
     const wanted = this.#sequenceNumber;
-    if (this.#state !== "connecting" && wanted !== null && wanted !== this.view.confirmedNbIcCfg)
+    if (this.state !== "connecting" && wanted !== null && wanted !== this.view.confirmedNbIcCfg)
       void this.#sequenceBarrier.confirm(wanted);
   }
 
@@ -509,7 +411,11 @@ export class Controller {
   }
 
   async #commitScheduled(planned: PlannedTransaction): Promise<void> {
-    const outcome = await this.#commit(planned, this.#lease, this.#options.forbid !== undefined);
+    const outcome = await this.#commit(
+      planned,
+      this.#locks.lease,
+      this.#options.vetoTransaction !== undefined,
+    );
     this.scheduler.handleOutcome(planned, outcome, performance.now());
     this.#scheduleTick();
   }
@@ -521,7 +427,7 @@ export class Controller {
     verifyRows: boolean,
   ): Promise<CommitOutcome> {
     const began = performance.now();
-    const text = this.#options.forbid?.(planned) ?? null;
+    const text = this.#options.vetoTransaction?.(planned) ?? null;
     const outcome: CommitOutcome =
       text === null
         ? await commitPlanned(this.connections, lease, planned, verifyRows)

@@ -1,5 +1,10 @@
-/** Four servers and two locks: what is planned is done. What others may use of it. */
+/** Connects the scheduler to the four databases, holds the locks and commits the planned transactions. */
 export { ZONE_LOCK } from "./commit.ts";
-export type { ControllerConnectOptions, DatabaseConnections } from "./connections.ts";
-export type { ControllerOptions, ControllerState } from "./controller.ts";
+export type { DatabaseConnections } from "./connections.ts";
 export { Controller } from "./controller.ts";
+export type {
+  ControllerConnectOptions,
+  ControllerOptions,
+  ControllerState,
+  ControllerStatus,
+} from "./options.ts";

@@ -17,6 +17,7 @@ import type { RuleResult } from "./rule-results.ts";
 import { buildRuleResults, evaluateControllerRule } from "./rule-results.ts";
 import { listTransitLinks } from "./transit-links.ts";
 
+/** The evaluation of the advertising rules for one route of one router. */
 export interface AdvertiseResult {
   readonly zone: string;
   /** null if it isn't known: the zone's own databases were not read, or it is gone. */

@@ -16,6 +16,7 @@ import type { NorthdRelease } from "./northd-release.ts";
 import { detectNorthdRelease } from "./northd-release.ts";
 import { findOutputPort } from "./output-port.ts";
 
+/** One of a router's routes to a prefix. */
 export interface CompetingRoute {
   /** `learned`: from another zone. `dynamic`: by a routing protocol. */
   readonly kind: "connected" | "static" | "learned" | "dynamic";
@@ -29,6 +30,7 @@ export interface CompetingRoute {
   readonly wins: boolean;
 }
 
+/** A router's routes to a prefix, and which of them ovn-northd selects. */
 export interface BestRouteSelection {
   readonly northd: NorthdRelease;
   readonly contenders: readonly CompetingRoute[];

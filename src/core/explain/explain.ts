@@ -32,6 +32,7 @@ import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
  */
 export type RouteVerdict = "learned" | "advertised" | "stopped" | "not-seen" | "undetermined";
 
+/** The prefix to explain, and optionally the routers that advertise (`from`) and learn (`to`) it. */
 export interface RouteQuery {
   /** A prefix or an address. */
   readonly text: string;
@@ -46,6 +47,7 @@ export interface RoutePath extends AdvertiseResult {
   readonly arrivals: readonly LearnResult[];
 }
 
+/** The result of `explainRoute`. */
 export interface RouteExplanation {
   readonly asked: string;
   /** The network that is explained; null if there is none that covers the address. */
@@ -60,6 +62,7 @@ export interface RouteExplanation {
   readonly unread: readonly UnreadDatabase[];
 }
 
+/** Whether one router learns a prefix, and which of its routes it uses. */
 export interface RouterOutcome {
   readonly zone: string;
   readonly router: string | null;
@@ -73,8 +76,10 @@ export interface RouterOutcome {
 }
 
 /**
- * @param written how all networks are written, if `fleet` has only what explains this one (`selectTablesForNetwork`)
- * @example explainRoute(world, { text: "10.0.1.0/24", from: null, to: { zone: "az2", router: null } }).verdict
+ * Explains how a prefix is advertised and learned, and which rules reject it, like `ovn-ic route explain`.
+ *
+ * @param written the prefixes of all routes, if `fleet` contains only the rows for this query
+ * @example explainRoute(fleet, { text: "10.0.1.0/24", from: null, to: null }).verdict; // "learned"
  */
 export function explainRoute(
   fleet: FleetState,

@@ -22,6 +22,7 @@ import { listTransitLinks } from "./transit-links.ts";
  */
 export type LearnState = "learned" | "stopped" | "not-reached" | "undetermined";
 
+/** The evaluation of the learning rules for one route at one router. */
 export interface LearnResult {
   readonly zone: string;
   /** null if it isn't known. */

@@ -9,6 +9,7 @@ import { listFailedRules } from "./rule-results.ts";
 
 /** `pending`: nothing keeps it back, and the zone's controller has not done it yet. */
 export const ROUTE_STATES = ["advertised", "learned", "filtered", "pending"] as const;
+/** The state of a `ListedRoute`. A `pending` route passes all rules but is not yet written. */
 export type RouteState = (typeof ROUTE_STATES)[number];
 
 /** A route as one router sees it: it advertises or learns it, or one of its zone's rules is against that. */
@@ -27,6 +28,11 @@ export interface ListedRoute {
   readonly decidedBy?: DecidingRow;
 }
 
+/**
+ * Lists the advertised, learned, filtered and pending routes of all zones, like `ovn-ic route list`.
+ *
+ * @example const filtered = listRoutes(fleet).filter(({ state }) => state === "filtered");
+ */
 export function listRoutes(fleet: FleetState): ListedRoute[] {
   return withMemoization(fleet, () => {
     const routes: ListedRoute[] = [];

@@ -2,6 +2,7 @@
 import type { ZoneView } from "../model/index.ts";
 import { compareNatural } from "../util/natural-order.ts";
 
+/** The OVN release of a zone's ovn-northd. */
 export interface NorthdRelease {
   /** As `26.03`. */
   readonly release: string;

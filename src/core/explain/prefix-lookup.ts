@@ -5,6 +5,7 @@ import { clearHostBits, formatPrefix, parseAddress, parsePrefix, prefixContains 
 import { listAdvertisablePrefixes } from "../reconcilers/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 
+/** A known prefix that contains the queried prefix or is contained in it. */
 export interface NearbyPrefix {
   readonly prefix: string;
   /** As seen from what was asked for. */

@@ -4,6 +4,7 @@ import { isLearnedRoute, isTrue, STATIC_ROUTES_BY_NETWORK } from "../model/index
 import type { LogicalRouter } from "../schema/nb.ts";
 import { detectNorthdRelease } from "./northd-release.ts";
 
+/** How a router redistributes a learned route into a dynamic routing protocol. */
 export interface Redistribution {
   /** The word of `dynamic-routing-redistribute` that such a route leaves by. */
   readonly token: "connected" | "static" | "hub-spoke";

@@ -10,6 +10,7 @@ import type { CompetingRoute } from "./best-route.ts";
 import { selectBestRoute } from "./best-route.ts";
 import { describePolicyAction, findOverridingPolicy, parseRouterPolicies } from "./router-policies.ts";
 
+/** A route or a router policy that diverts packets from a learned route. */
 export interface RouteOverride {
   readonly kind: CompetingRoute["kind"] | "policy";
   readonly row: RowRef;

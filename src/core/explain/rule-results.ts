@@ -7,6 +7,7 @@ import type { RuleEvaluation } from "../reconcilers/index.ts";
 import type { RejectedRoute, RouteFix } from "./route-fixes.ts";
 import { suggestRouteFix } from "./route-fixes.ts";
 
+/** The result of one advertising or learning rule. */
 export interface RuleResult {
   /** The rule: unique in its ladder. */
   readonly rule: string;

@@ -1,18 +1,23 @@
 /** The four databases that a controller joins, by the names that the code uses for them. */
-import type { OvsSchema, Row, TableName } from "ovsdb-client-ts";
+import type { Row, TableName } from "ovsdb-client-ts";
 import { icNb } from "../schema/ic-nb.ts";
 import { icSb } from "../schema/ic-sb.ts";
 import { nb } from "../schema/nb.ts";
 import { sb } from "../schema/sb.ts";
 import type { DatabaseName } from "../util/default-remotes.ts";
 
-// Interfaces, since the compiler writes out whatever else a type is made of, each time: megabytes.
-export interface Nb extends SchemaAlias<typeof nb> {}
-export interface Sb extends SchemaAlias<typeof sb> {}
-export interface IcNb extends SchemaAlias<typeof icNb> {}
-export interface IcSb extends SchemaAlias<typeof icSb> {}
-type SchemaAlias<S extends OvsSchema> = S;
+// These are interfaces because the compiler would expand a type alias at each use, into megabytes of output.
 
+/** The tables and columns of OVN_Northbound that this package uses. */
+export interface Nb extends Readonly<typeof nb> {}
+/** The tables and columns of OVN_Southbound that this package uses. */
+export interface Sb extends Readonly<typeof sb> {}
+/** The tables and columns of OVN_IC_Northbound that this package uses. */
+export interface IcNb extends Readonly<typeof icNb> {}
+/** The tables and columns of OVN_IC_Southbound that this package uses. */
+export interface IcSb extends Readonly<typeof icSb> {}
+
+/** The schema type of each database. */
 export interface Schemas {
   readonly nb: Nb;
   readonly sb: Sb;
@@ -20,12 +25,24 @@ export interface Schemas {
   readonly icSb: IcSb;
 }
 
+/**
+ * The schema of each database, for use with `ovsdb-client-ts`.
+ *
+ * @example await OvsdbClient.connect({ remotes: "unix:ovn_ic_nb_db.sock", schema: SCHEMAS.icNb });
+ */
 export const SCHEMAS: Schemas = { nb, sb, icNb, icSb };
+/** The table names of a database. */
 export type TableOf<D extends DatabaseName> = TableName<Schemas[D]>;
+/** A row of a table, such as `RowOf<"icSb", "Route">`. */
 export type RowOf<D extends DatabaseName, T extends TableOf<D>> = Row<Schemas[D], T>;
 
 export type { DatabaseName };
 
+/**
+ * The names of the four databases.
+ *
+ * @example for (const name of DATABASE_NAMES) console.log(SCHEMAS[name].name);
+ */
 export const DATABASE_NAMES: readonly DatabaseName[] = ["nb", "sb", "icNb", "icSb"];
 
 /** A table of one of the databases: `icSb.Route`. */

@@ -14,7 +14,7 @@ export interface RowRef {
 /** A row that decides, and its option if that does. */
 export type DecidingRow = RowRef & { readonly option?: string; readonly value?: string };
 
-/** Why something was left out. */
+/** A message about a row that is invalid, suspicious or rejected by a rule. */
 export interface Diagnostic {
   /** For programs: `deny-list`, `own-static-route-wins` … */
   readonly reason: ReasonCode;

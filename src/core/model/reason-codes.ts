@@ -105,4 +105,5 @@ export const REASON_CODES = {
   "invalid-address-set-element": "An element of an address set can be none.",
 } as const;
 
+/** The machine-readable reason of a `Diagnostic`, such as `deny-list`. */
 export type ReasonCode = keyof typeof REASON_CODES;

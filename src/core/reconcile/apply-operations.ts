@@ -9,7 +9,7 @@ import type {
   UpdateOperation,
 } from "./operations.ts";
 import { isPlaceholder } from "./operations.ts";
-import type { WorkItemOperations } from "./transactions.ts";
+import type { WorkItemOperations } from "./work-item.ts";
 
 /** The lock that the holder of the right to write rows of no AZ has on the global database. */
 export const IC_SB_LOCK = "ovn_ic_sb";

@@ -7,8 +7,9 @@ import type { DatabaseName } from "../model/index.ts";
 import { SCHEMAS } from "../model/index.ts";
 import type { ColumnValues, PlannedOperation, UpdateOperation } from "./operations.ts";
 import { getRowName } from "./operations.ts";
-import type { PlannedTransaction } from "./transactions.ts";
+import type { PlannedTransaction } from "./work-item.ts";
 
+/** A column value as JSON: a set is an array, a map is an object, and a bigint is a decimal string. */
 export type JsonColumn =
   | string
   | number
@@ -17,7 +18,7 @@ export type JsonColumn =
   | readonly JsonColumn[]
   | { readonly [key: string]: JsonColumn };
 
-/** What a column is and will be. */
+/** The old and new value of a column. An inserted row has no `old` values. */
 export interface ColumnChange {
   readonly old?: JsonColumn;
   readonly new?: JsonColumn;
@@ -64,13 +65,18 @@ export interface RowCounts {
 }
 
 /**
- * Describes what transactions would do, row by row.
+ * Lists the rows that transactions insert, update or delete.
  *
- * @param newRows rows that are there only because of transactions before these
+ * @example for (const { action, table } of describeRows([transaction])) console.log(action, table);
  */
-export function describeRows(
+export function describeRows(transactions: readonly PlannedTransaction[]): RowDescription[] {
+  return describeSimulatedRows(transactions, NO_NEW_ROWS);
+}
+
+/** Like `describeRows`. `newRows` are rows that exist only because of earlier simulated transactions. */
+export function describeSimulatedRows(
   transactions: readonly PlannedTransaction[],
-  newRows: NewRows = NO_NEW_ROWS,
+  newRows: NewRows,
 ): RowDescription[] {
   return transactions.flatMap(({ database, parts }) =>
     parts.flatMap(({ operations }) => new OperationDescriber(database, operations, newRows).rows),

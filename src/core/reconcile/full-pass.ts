@@ -5,12 +5,11 @@
 import type { Diagnostic, ZoneView } from "../model/index.ts";
 import { DATABASE_NAMES, findOrphans } from "../model/index.ts";
 import { Plan } from "./plan.ts";
-import type { PlanObserver } from "./plan-observer.ts";
-import { runWithObservers } from "./plan-observer.ts";
 import type { Reconciler } from "./reconciler.ts";
 import { listAllKeys } from "./reconciler.ts";
-import type { PlannedTransaction, WorkItemOperations } from "./transactions.ts";
 import { TunnelKeyAllocator } from "./tunnel-keys.ts";
+import type { PlannedTransaction, PlanObserver, WorkItemOperations } from "./work-item.ts";
+import { runWithObservers } from "./work-item.ts";
 
 export interface FullPassOptions {
   readonly warn?: (diagnostic: Diagnostic) => void;

@@ -1,7 +1,7 @@
-/** What a planner is, and what it says: operations, notes, and for whom. What others may use of it. */
+/** The reconciler interface, and the operations and transactions that reconcilers plan. */
 export { applyOperations, IC_SB_LOCK } from "./apply-operations.ts";
 export type { ColumnChange, JsonColumn, NewRow, RowCounts, RowDescription } from "./describe-rows.ts";
-export { countRows, describeRows } from "./describe-rows.ts";
+export { countRows, describeRows, describeSimulatedRows } from "./describe-rows.ts";
 export type { FullPassOptions } from "./full-pass.ts";
 export { planFullPass } from "./full-pass.ts";
 export type { ConditionWatches, MonitorCondition, RowSelector } from "./monitor-condition.ts";
@@ -10,19 +10,10 @@ export type { ParentRef, PlannedOperation } from "./operations.ts";
 export { getRowName, isPlaceholder } from "./operations.ts";
 export type { PlanOptions } from "./plan.ts";
 export { Plan } from "./plan.ts";
-export type { PlanObserver } from "./plan-observer.ts";
-export { runWithObservers } from "./plan-observer.ts";
 export type { DesiredRow } from "./reconcile-rows.ts";
 export { isUpdateApplied, reconcileRows, updateRow } from "./reconcile-rows.ts";
 export type { ControllerRules, FailoverReconciler, Reconciler, Watch, WorkKeys } from "./reconciler.ts";
 export { ALL_KEYS, getWatchedTables, lazyKeys } from "./reconciler.ts";
-export type {
-  CommitOutcome,
-  PlannedTransaction,
-  WorkItem,
-  WorkItemOperations,
-  WorkItemProblem,
-} from "./transactions.ts";
 export {
   findDatapathsSharingKeys,
   findDatapathsSharingKeysByOwner,
@@ -35,4 +26,12 @@ export {
   TunnelKeyAllocator,
 } from "./tunnel-keys.ts";
 export { ChangeBatch, collectAffectedKeys } from "./watches.ts";
-export { describeProblem, formatWorkItemName } from "./work-item-name.ts";
+export type {
+  CommitOutcome,
+  PlannedTransaction,
+  PlanObserver,
+  WorkItem,
+  WorkItemOperations,
+  WorkItemProblem,
+} from "./work-item.ts";
+export { describeProblem, formatWorkItemName, runWithObservers } from "./work-item.ts";

@@ -14,7 +14,10 @@ export type MonitorCondition = MonitoredTable &
 export interface RowSelector {
   readonly column: string;
   readonly value: string;
-  /** The one port whose units look at it, and wait for it (`ZoneView.awaited`); null: all who read the table. */
+  /**
+   * The one port whose units look at it, and wait for it (`ZoneView.pendingPorts`); null: all who read the
+   * table.
+   */
   readonly port: string | null;
 }
 

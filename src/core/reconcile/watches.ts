@@ -13,8 +13,8 @@ import type { Reconciler, Watch } from "./reconciler.ts";
 import { ALL_KEYS } from "./reconciler.ts";
 
 /**
- * The keys of a planner's units that some changes of a database concern, some of them more than once; `ALL_KEYS`
- * for every unit. What is in lists is gone through only when the caller does.
+ * The keys of a planner's units that some changes of a database concern, some of them more than once;
+ * `ALL_KEYS` for every unit. What is in lists is gone through only when the caller does.
  */
 export function collectAffectedKeys<S extends OvsSchema>(
   reconciler: Reconciler,

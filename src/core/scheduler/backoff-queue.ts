@@ -1,7 +1,6 @@
 /** What units wait for: a time, the turn of their group, or something that no feed tells of. */
-import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
-import type { PlannedTransaction, Reconciler, WorkItem } from "../reconcile/index.ts";
+import type { PlannedTransaction, Reconciler } from "../reconcile/index.ts";
 import type { QuarantineGroup, WorkItemState } from "./work-item-state.ts";
 import {
   deferUntil,
@@ -150,39 +149,4 @@ export class BackoffQueue {
     for (const item of items) markQuarantined(item, group);
     this.#groups.push(group);
   }
-}
-
-/** Units by planner and key, put aside until something happens that their feeds don't tell of. */
-export class ParkedItems {
-  readonly #keys = new Map<Reconciler, Set<string>>();
-
-  get isEmpty(): boolean {
-    return this.#keys.size === 0;
-  }
-
-  add({ reconciler, key }: WorkItem): void {
-    const keys = this.#keys.get(reconciler) ?? new Set();
-    this.#keys.set(reconciler, keys.add(key));
-  }
-
-  remove({ reconciler, key }: WorkItem): void {
-    this.#keys.get(reconciler)?.delete(key);
-  }
-
-  /** Takes out the units of some planners. */
-  take(isDue: (reconciler: Reconciler) => boolean): [Reconciler, Set<string>][] {
-    const due = [...this.#keys].filter(([reconciler]) => isDue(reconciler));
-    for (const [reconciler] of due) this.#keys.delete(reconciler);
-    return due;
-  }
-}
-
-const TABLES_WITH_KEYS = new Set(["Datapath_Binding", "Port_Binding"]);
-
-/**
- * Whether changes may have given a tunnel key back: the row that did so feeds none of the units that found no
- * free one.
- */
-export function freesTunnelKeys<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): boolean {
-  return database === "icSb" && changes.some(({ table, old }) => old !== null && TABLES_WITH_KEYS.has(table));
 }

@@ -1,5 +1,4 @@
-/** Which unit is planned when, and with whom. What others may use of it. */
+/** Decides when each work item is planned and which items share a transaction. */
 
 export { computeBackoffMs } from "./backoff-queue.ts";
-export type { SchedulerOptions } from "./scheduler.ts";
 export { Scheduler } from "./scheduler.ts";

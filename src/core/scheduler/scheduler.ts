@@ -3,8 +3,8 @@
  * plans nothing itself. It knows no client, no clock and no logger: changes, outcomes and the time are handed
  * in.
  *
- * What a unit goes through is in `unit.ts`. Besides, it is contested when somebody keeps changing back what
- * it wrote: it waits then, longer each time, whatever feeds it (`reversals.ts`).
+ * What a unit goes through is in `work-item-state.ts`. Besides, it is contested when somebody keeps changing
+ * back what it wrote: it waits then, longer each time, whatever feeds it (`write-conflict-damper.ts`).
  *
  * States of the engine: closed (nothing is planned, changes are noted) ↔ open. Whoever knows that all
  * replicas are complete and the lock is held opens it. It is settled when it is open, no table lacks rows,
@@ -36,16 +36,18 @@ import {
   isUpdateApplied,
   runWithObservers,
 } from "../reconcile/index.ts";
-import { BackoffQueue, freesTunnelKeys, ParkedItems } from "./backoff-queue.ts";
+import { BackoffQueue } from "./backoff-queue.ts";
 import type { SchedulerCounters } from "./commit-outcomes.ts";
 import { CommitOutcomeHandler } from "./commit-outcomes.ts";
 import { DatabaseResetGuard } from "./database-reset-guard.ts";
 import { DuplicateZoneDetector } from "./duplicate-zone-detector.ts";
+import { KeyEnumerator } from "./key-enumerator.ts";
+import { freesTunnelKeys, ParkedItems } from "./parked-items.ts";
 import { InFlightTransactions, PlanningRound } from "./planning-round.ts";
 import { ProblemReporter } from "./problem-reporter.ts";
 import type { WorkItemState } from "./work-item-state.ts";
 import { isDue, markPlanning, setPersistent } from "./work-item-state.ts";
-import { KeyEnumerator, WorkQueue } from "./work-queue.ts";
+import { WorkQueue } from "./work-queue.ts";
 import { WriteConflictDamper } from "./write-conflict-damper.ts";
 
 export interface SchedulerOptions {
@@ -57,7 +59,7 @@ export interface SchedulerOptions {
   readonly finding?: (diagnostic: Diagnostic) => void;
   readonly observers?: readonly PlanObserver[];
   /** Called when a unit begins to have a problem. */
-  readonly problem?: (problem: WorkItemProblem) => void;
+  readonly onProblem?: (problem: WorkItemProblem) => void;
 }
 
 /**
@@ -145,7 +147,7 @@ export class Scheduler {
       this.#view,
       this.#duplicateZoneDetector,
       this.#damper,
-      options.problem,
+      options.onProblem,
     );
     this.#outcomeHandler = new CommitOutcomeHandler({
       view: this.#view,
@@ -254,7 +256,8 @@ export class Scheduler {
   }
 
   /**
-   * Whether `planNext` has ended before it was through, so that others have their turn: it is to be called again.
+   * Whether `planNext` has ended before it was through, so that others have their turn: it is to be called
+   * again.
    */
   get interrupted(): boolean {
     return this.#interrupted;

@@ -9,7 +9,7 @@
  *   meanwhile: from when it is due, and in what group it is quarantined. All answered (`markCompleted`) →
  *   quarantined or due: after a success too, since only an empty plan proves that it is done.
  * - quarantined: it was in a transaction that the server refused twice. It waits for the turn of its group,
- *   which is planned apart from all others (`waiting.ts`). Its turn has come (`markPlanning`) → due.
+ *   which is planned apart from all others (`backoff-queue.ts`). Its turn has come (`markPlanning`) → due.
  *
  * A changed row that feeds it makes it due at once, from any phase (`deferUntil` until 0).
  */
@@ -28,7 +28,7 @@ export interface QuarantineGroup {
 
 /** `from`: in milliseconds of the clock that the engine is told; 0 is at once. */
 export type WorkItemPhase =
-  | { readonly name: "due"; readonly from: number }
+  | { readonly name: "queued"; readonly from: number }
   | {
       readonly name: "in flight";
       readonly from: number;
@@ -55,7 +55,7 @@ interface CommitHistory {
 
 export type WorkItemState = WorkItem & { readonly phase: WorkItemPhase } & CommitHistory;
 
-const DUE_NOW: WorkItemPhase = { name: "due", from: 0 };
+const DUE_NOW: WorkItemPhase = { name: "queued", from: 0 };
 const NO_DATABASES: readonly DatabaseName[] = [];
 
 /** Commits of a unit in a row, without an empty plan between them, after which it is slowed down. */
@@ -80,7 +80,7 @@ export function createItemState({ reconciler, key }: WorkItem): WorkItemState {
 
 /** Whether it may be planned, as far as its own life is concerned. */
 export function isDue({ phase }: WorkItemState, now: number): boolean {
-  return phase.name === "due" && phase.from <= now;
+  return phase.name === "queued" && phase.from <= now;
 }
 
 export function isInFlight({ phase }: WorkItemState): boolean {
@@ -89,7 +89,7 @@ export function isInFlight({ phase }: WorkItemState): boolean {
 
 /** The group that it is in, or will be when it is answered. */
 export function getQuarantineGroup({ phase }: WorkItemState): QuarantineGroup | null {
-  return phase.name === "due" ? null : phase.group;
+  return phase.name === "queued" ? null : phase.group;
 }
 
 /** It is about to be planned. */
@@ -102,7 +102,7 @@ export function markPlanning(item: WorkItemState): void {
 export function markSent(item: WorkItemState, transaction: PlannedTransaction): void {
   const { phase } = item;
   if (phase.name === "quarantined") throw createTransitionError(item, "sent");
-  const before = phase.name === "due" ? [] : phase.transactions;
+  const before = phase.name === "queued" ? [] : phase.transactions;
   const next: WorkItemPhase = {
     name: "in flight",
     from: 0,
@@ -121,7 +121,7 @@ export function markCompleted(item: WorkItemState, transaction: PlannedTransacti
   const { from, group } = phase;
   if (transactions.length > 0) asMutable(item).phase = { ...phase, transactions };
   else if (group !== null) asMutable(item).phase = { name: "quarantined", from, group };
-  else asMutable(item).phase = from === 0 ? DUE_NOW : { name: "due", from };
+  else asMutable(item).phase = from === 0 ? DUE_NOW : { name: "queued", from };
 }
 
 /** It must not be planned before some time. */

@@ -1,4 +1,4 @@
-/** What would be written, played to its end in memory. What others may use of it. */
+/** Dry runs: reconciles in-memory copies of the databases, and saves and compares the resulting plans. */
 
 export type { SavedPlan } from "./saved-plan.ts";
 export { comparePlans, PlanAllowlist, PlanFileError, parsePlan, serializePlan } from "./saved-plan.ts";

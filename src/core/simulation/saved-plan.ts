@@ -13,16 +13,16 @@ const PLAN_VERSION = 1;
 export interface SavedPlan {
   readonly zone: string;
   /** ISO 8601, UTC. */
-  readonly made: string;
+  readonly createdAt: string;
   readonly rows: readonly RowDescription[];
 }
 
 /** A text that is no plan, or none that can be read. */
 export class PlanFileError extends Error {}
 
-export function serializePlan({ zone, made, rows }: SavedPlan): string {
+export function serializePlan({ zone, createdAt, rows }: SavedPlan): string {
   // Descriptions are plain data: what JSON leaves out of them is not there.
-  return `${JSON.stringify({ format: PLAN_FORMAT, version: PLAN_VERSION, zone, made, rows })}\n`;
+  return `${JSON.stringify({ format: PLAN_FORMAT, version: PLAN_VERSION, zone, createdAt, rows })}\n`;
 }
 
 /** @throws PlanFileError */
@@ -34,10 +34,10 @@ export function parsePlan(text: string): SavedPlan {
     throw new PlanFileError(
       `it has version ${plan.version}, and this program knows ${PLAN_VERSION}: use a newer one`,
     );
-  const { zone, made, rows } = plan;
-  if (typeof zone !== "string" || typeof made !== "string" || !Array.isArray(rows))
+  const { zone, createdAt, rows } = plan;
+  if (typeof zone !== "string" || typeof createdAt !== "string" || !Array.isArray(rows))
     throw new PlanFileError("it is damaged: zone, time or rows are missing");
-  return { zone, made, rows: rows.map(parseRow) };
+  return { zone, createdAt, rows: rows.map(parseRow) };
 }
 
 function parsePlanJson(text: string): JsonValue {

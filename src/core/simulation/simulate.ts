@@ -12,22 +12,24 @@ import type {
   WorkItemOperations,
   WorkItemProblem,
 } from "../reconcile/index.ts";
-import { describeRows, formatWorkItemName, planFullPass } from "../reconcile/index.ts";
+import { describeSimulatedRows, formatWorkItemName, planFullPass } from "../reconcile/index.ts";
 import { bindRemotePorts } from "./simulated-northd.ts";
 import { copyDatabases, SimulatedZone } from "./simulated-zone.ts";
 
 /** From a new zone to its end it takes six. */
 const MAX_ROUNDS = 50;
 
+/** The result of a dry run. */
 export interface Simulation {
-  /** What would be committed, in this order. */
+  /** The transactions that would be committed, in order. */
   readonly transactions: readonly PlannedTransaction[];
+  /** The rows that these transactions change. */
   readonly rows: readonly RowDescription[];
-  /** What servers would refuse. */
+  /** The work items that the servers would reject. */
   readonly problems: readonly WorkItemProblem[];
-  /** All as it would be in the end. */
+  /** @internal The databases after the last transaction. */
   readonly view: ZoneView;
-  /** Why this is not all: one thing undoes another, and so on. As a rule null. */
+  /** An error message if the simulation did not converge; otherwise null. */
   readonly unfinished: string | null;
 }
 
@@ -116,6 +118,6 @@ class SimulationRun {
 
   #record(transaction: PlannedTransaction): void {
     this.transactions.push(transaction);
-    for (const row of describeRows([transaction], this.zone.newRows)) this.rows.push(row);
+    for (const row of describeSimulatedRows([transaction], this.zone.newRows)) this.rows.push(row);
   }
 }

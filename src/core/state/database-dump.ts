@@ -13,6 +13,7 @@ import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
 import type { ProbeReport, ServerState } from "./probe-servers.ts";
 import { probeServers } from "./probe-servers.ts";
 
+/** The contents of one database, read in a single transaction. */
 export interface DatabaseDump {
   readonly database: DatabaseName;
   /** Where it was read. */
@@ -38,8 +39,14 @@ export interface UnreachableDatabase {
   readonly survey?: ProbeReport;
 }
 
+/** A database's contents, or the reason why it could not be read. */
 export type DumpResult = DatabaseDump | UnreachableDatabase;
 
+/**
+ * Whether the database was read.
+ *
+ * @example if (!isDatabaseDump(result)) console.error(result.reason);
+ */
 export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDump {
   return "tables" in dumpResult;
 }
@@ -67,15 +74,15 @@ export type DatabaseSelection = Readonly<Record<string, true | readonly string[]
 /** What is read of each database. */
 export type TableSelection = Readonly<Record<DatabaseName, DatabaseSelection>>;
 
+/** Options of `dumpDatabase`. */
 export interface DumpOptions {
+  /** Credentials for `ssl:` remotes. */
   readonly tls?: TlsOptions;
-  /** Milliseconds that a server may take for each answer; default 30,000: 100,000 routes take some. */
+  /** Timeout of each request, in milliseconds. Default 30,000. */
   readonly timeout?: number;
-  /**
-   * What is needed: tables, and columns of each. Default: all that this program knows, and what each server
-   * has to say.
-   */
+  /** The tables and columns to read. Default: all that this package uses, and the status of each server. */
   readonly needs?: DatabaseSelection;
+  /** Maximum size of a reply, in bytes. Default 128 MiB. */
   readonly maxMessageSize?: number;
 }
 
@@ -88,7 +95,13 @@ const PROBE_TIMEOUT_MS = 5000;
 /** Bytes: a table of 400,000 routes. */
 const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
-/** Reads a database; never rejects for what a server does or doesn't do. */
+/**
+ * Reads a database in one transaction. Connection and server errors are returned as an `UnreachableDatabase`,
+ * not thrown.
+ *
+ * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"
+ * @example const result = await dumpDatabase("icSb", "tcp:192.0.2.1:6646", { timeout: 5000 });
+ */
 export async function dumpDatabase(
   database: DatabaseName,
   remotes: string,

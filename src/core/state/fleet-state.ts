@@ -7,36 +7,36 @@
  */
 import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
-import type { DatabaseName, RowSource, Schemas, ZoneSources } from "../model/index.ts";
+import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "../model/index.ts";
 import { SCHEMAS, ZoneView } from "../model/index.ts";
-import type { AvailabilityZone } from "../schema/ic-sb.ts";
 import type { DatabaseDump, DumpResult, TableSelection } from "./database-dump.ts";
 import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
 
-/** A zone's own databases. */
+/** The dumps of a zone's NB and SB. */
 export interface ZoneDumps {
-  /** As whoever asks calls it; null: as it calls itself. */
+  /** The name to use if NB_Global.name is unavailable, empty or taken by another zone. */
   readonly name: string | null;
   readonly nb: DumpResult;
   readonly sb: DumpResult;
 }
 
+/** The dumps of IC-NB, IC-SB and each configured zone's databases. */
 export interface FleetDumps {
   readonly icNb: DumpResult;
   readonly icSb: DumpResult;
   readonly zones: readonly ZoneDumps[];
 }
 
-/** What is known of one zone. */
+/** One availability zone of a `FleetState`. */
 export interface ZoneState {
   readonly name: string;
-  /** Its row in the global southbound database; undefined if it has none there. */
-  readonly row: AvailabilityZone | undefined;
-  /** Its own databases; null if nobody said where they are. */
+  /** The zone's Availability_Zone row in IC-SB; undefined if the zone is not registered. */
+  readonly row: RowOf<"icSb", "Availability_Zone"> | undefined;
+  /** The zone's dumps without their rows; null if its databases are not configured. */
   readonly dumps: ZoneDumps | null;
-  /** The rows of these. */
+  /** @internal The rows of the zone's databases. */
   readonly rows: FleetRows["zones"][number] | null;
-  /** What its controller knows; null unless all four databases could be read. */
+  /** @internal The controller's view; null unless all four databases were read. */
   readonly view: ZoneView | null;
 }
 
@@ -56,26 +56,36 @@ export function getTable(rows: AnyRowSource, name: string): ReplicaTable {
 /** A database that could not be read, to those who only look at rows: it has none. */
 const EMPTY_SCHEMA: DatabaseSchema = { name: "", version: "", tables: new Map() };
 
+/**
+ * The contents of IC-NB, IC-SB and each configured zone's NB and SB. Unreachable databases are marked as
+ * such.
+ *
+ * @example const fleet = new FleetState((await readSnapshot(await readFile(file))).dumps);
+ */
 export class FleetState {
-  /** What was read, without the rows: those are in `rows`, and where there are many, once is enough. */
+  /** The dumps without their rows: the remote, time and schema of each, or the reason why it failed. */
   readonly dumps: FleetDumps;
+  /** @internal */
   readonly rows: FleetRows;
-  /** The global databases, as seen from no zone: without those of which `isAvailable` says no, they are empty. */
+  /** @internal A view of the IC databases only. An unavailable database is empty. */
   readonly ic: ZoneView;
-  /** By name. Those of the global database, and those that somebody named. */
+  /** The registered and the configured zones, by name and in sorted order. */
   readonly zones: ReadonlyMap<string, ZoneState>;
 
+  /** @throws ProtocolError or SchemaError if a dump does not match the schema of its database. */
+  constructor(dumps: FleetDumps);
   /**
-   * @param rows others than those that were read
-   * @param excludedZones names of zones that get no view, though their databases were read
-   * @throws ProtocolError, SchemaError for captures that are none of these databases.
+   * @internal
+   * @param rows replaces the rows of `dumps`
+   * @param excludedZones zones that get no view although their databases were read
    */
+  constructor(dumps: FleetDumps, rows: FleetRows | undefined, excludedZones?: ReadonlySet<string>);
   constructor(
-    readings: FleetDumps,
-    rows: FleetRows = loadFleetRows(readings),
+    dumps: FleetDumps,
+    rows: FleetRows = loadFleetRows(dumps),
     excludedZones: ReadonlySet<string> = new Set(),
   ) {
-    this.dumps = filterFleetDumps(readings, NO_TABLES);
+    this.dumps = filterFleetDumps(dumps, NO_TABLES);
     this.rows = rows;
     this.ic = new ZoneView({
       icNb: rows.icNb,
@@ -86,7 +96,7 @@ export class FleetState {
     this.zones = this.#findZones(excludedZones);
   }
 
-  /** Whether a global database could be read. */
+  /** Whether an IC database was read. */
   isAvailable(database: "icNb" | "icSb"): boolean {
     return isDatabaseDump(this.dumps[database]);
   }

@@ -56,6 +56,7 @@ export type CertificateFile = {
   readonly certificates: readonly CertificateInfo[];
 };
 
+/** The status of each server of a database. */
 export type ProbeReport = {
   /** ISO 8601, UTC. */
   readonly taken: string;

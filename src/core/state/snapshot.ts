@@ -23,7 +23,11 @@ const VERSION = 1;
 /** What a file may become: it must not take all memory. */
 export const MAX_SNAPSHOT_BYTES = 1024 * 1024 * 1024;
 
-/** A file that is no snapshot, or none that can be read. */
+/**
+ * The file is not a snapshot, is corrupt, or has an unsupported version.
+ *
+ * @example if (error instanceof SnapshotError) console.error(`${file}: ${error.message}`);
+ */
 export class SnapshotError extends Error {}
 
 /** What programs have said besides, by a name: the diagnosis, versions, a controller's answers. */
@@ -86,6 +90,7 @@ function* encodeDumpLine(zone: string | null, dumpResult: DumpResult): Generator
   yield `${end}\n`;
 }
 
+/** The contents of a snapshot file. */
 export interface Snapshot {
   readonly dumps: FleetDumps;
   readonly reports: SnapshotReports;
@@ -93,7 +98,12 @@ export interface Snapshot {
   readonly taken: string;
 }
 
-/** @throws SnapshotError */
+/**
+ * Parses a file written by `ovn-ic snapshot save`. See ovn-ic-snapshot(5).
+ *
+ * @throws SnapshotError if the file is invalid.
+ * @example const { dumps, taken } = await readSnapshot(await readFile(file));
+ */
 export async function readSnapshot(bytes: Buffer): Promise<Snapshot> {
   const [head, ...lines] = await decodeLines(bytes);
   const taken = validateHeader(head);

@@ -3,6 +3,7 @@ import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { FleetState } from "./fleet-state.ts";
 
+/** A database that was not read, and the reason. */
 export interface UnreadDatabase {
   /** null: a global database, which all zones have to do with. */
   readonly zone: string | null;

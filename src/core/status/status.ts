@@ -36,11 +36,13 @@ export const STATUS_STAGES = [
   "advertised-routes",
   "learned-routes",
 ] as const;
+/** A stage that `computeStatus` evaluates for each zone. */
 export type StatusStage = (typeof STATUS_STAGES)[number];
 
 /** `off`: somebody wants it so. `undetermined`: what it takes to tell could not be read. */
 export type StageState = "ok" | "failed" | "off" | "undetermined";
 
+/** The result of one stage for one zone. */
 export interface StageResult {
   readonly rung: StatusStage;
   readonly state: StageState;
@@ -52,6 +54,7 @@ export interface StageResult {
   readonly fix?: readonly string[];
 }
 
+/** The overall state of one zone, and the result of each stage. */
 export interface ZoneStatus {
   readonly zone: string;
   /** That of the step which decides: `findDecisiveStage`. */
@@ -60,6 +63,7 @@ export interface ZoneStatus {
   readonly steps: readonly StageResult[];
 }
 
+/** A summary of the contents of the IC databases. */
 export interface IcStatus {
   readonly transitSwitches: number;
   readonly transitRouters: number;
@@ -69,6 +73,7 @@ export interface IcStatus {
   readonly asked: number | null;
 }
 
+/** The result of `computeStatus`. */
 export interface FleetStatus {
   readonly zones: readonly ZoneStatus[];
   readonly global: IcStatus;
@@ -161,6 +166,7 @@ export function requiresPortDetails(fleet: FleetState): boolean {
   );
 }
 
+/** Options of `computeStatus`. */
 export interface StatusOptions {
   /** How fast zones have just answered, if they were asked. */
   readonly echoes?: PingResults;
@@ -177,6 +183,12 @@ export function findDecisiveStage(steps: readonly StageResult[]): StageResult | 
   return undefined;
 }
 
+/**
+ * Evaluates the stages of each zone, from registration to learned routes, like `ovn-ic status`. A stage that
+ * needs an unreachable database is `undetermined`.
+ *
+ * @example for (const { zone, state } of computeStatus(fleet).zones) console.log(zone, state);
+ */
 export function computeStatus(
   fleet: FleetState,
   { echoes: pings, counted = true }: StatusOptions = {},

@@ -3,7 +3,7 @@
  * ovn-nbctl(8), ovn-sbctl(8), ovn-ic-nbctl(8) and ovn-ic-sbctl(8).
  */
 
-/** The four databases: of the local availability zone, and those that all zones share. */
+/** One of the four databases: a zone's NB or SB, IC-NB or IC-SB. */
 export type DatabaseName = "nb" | "sb" | "icNb" | "icSb";
 
 /** The part of `process.env` that matters. */

@@ -1,7 +1,7 @@
 /**
  * Things by their keys, each group in the order in which they came. One with several keys is in several.
  *
- * @example grouped(["ab", "b"], (word) => [...word]); // Map { "a" => ["ab"], "b" => ["ab", "b"] }
+ * @example groupByKeys(["ab", "b"], (word) => [...word]); // Map { "a" => ["ab"], "b" => ["ab", "b"] }
  */
 export function groupByKeys<T, K>(items: Iterable<T>, getKeys: (item: T) => readonly K[]): Map<K, T[]> {
   const groups = new Map<K, T[]>();

@@ -16,7 +16,7 @@ const UNPRINTABLE = /[\p{Cc}\p{Cs}\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2
  * end, where it says why.
  *
  * @param maxChars characters that are shown.
- * @example printable("a\nb\u001b[31m"); // "a\\nb\\x1b[31m"
+ * @example toPrintable("a\nb\u001b[31m"); // "a\\nb\\x1b[31m"
  */
 export function toPrintable(text: string, maxChars = MAX_PRINTED_CHARS): string {
   const omitted = text.length - maxChars;

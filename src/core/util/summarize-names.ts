@@ -4,7 +4,7 @@ const MAX_LISTED_NAMES = 3;
 /**
  * What things are called, for a sentence: one text, or none if there is nothing.
  *
- * @example listed("port", ["a", "b"]) // ["ports a, b"]
+ * @example summarizeNames("port", ["a", "b"]) // ["ports a, b"]
  */
 export function summarizeNames(noun: string, names: readonly string[], plural = `${noun}s`): string[] {
   if (names.length === 0) return [];

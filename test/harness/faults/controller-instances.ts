@@ -3,8 +3,8 @@
  * controller comes can take its place: as an object in this process, as `ovn-ic sync --watch`, as the daemon.
  */
 
-import type { ControllerConnectOptions } from "#core/controller/connections";
 import { Controller } from "#core/controller/controller";
+import type { ControllerConnectOptions } from "#core/controller/options";
 import { CONTROLLER_RULES } from "#core/reconcilers/registry";
 import type { ZoneRemotes } from "../databases/names.ts";
 import { programCommand } from "../programs/built-programs.ts";

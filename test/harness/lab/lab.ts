@@ -9,7 +9,7 @@ import type { JsonValue } from "ovsdb-client-ts";
 import { Controller } from "#core/controller/controller";
 import { dumpDatabase, FleetState, ROUTE_TABLES } from "#core/insight";
 import type { DatabaseName } from "#core/model/databases";
-import type { PlannedTransaction } from "#core/reconcile/transactions";
+import type { PlannedTransaction } from "#core/reconcile/work-item";
 import { CONTROLLER_RULES } from "#core/reconcilers/registry";
 import { simulate } from "#core/simulation/index";
 import { getZoneEnv } from "#sandbox/environment";

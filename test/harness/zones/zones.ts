@@ -7,9 +7,10 @@
 import type { OvsSchema, Replica, TableRequests, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, onTestFinished } from "vitest";
-import type { Controller, ControllerOptions } from "#core/controller/controller";
+import type { Controller } from "#core/controller/controller";
 import { Controller as SyncController } from "#core/controller/controller";
-import type { PlannedTransaction } from "#core/reconcile/transactions";
+import type { ControllerConfig } from "#core/controller/options";
+import type { PlannedTransaction } from "#core/reconcile/work-item";
 import { CONTROLLER_RULES } from "#core/reconcilers/registry";
 import type { Sandbox, SandboxOptions } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
@@ -98,7 +99,7 @@ export interface TestController extends Controller {
 export function createTestController(
   sandbox: Sandbox,
   zone: string,
-  options: Partial<ControllerOptions> = {},
+  options: Partial<ControllerConfig> = {},
 ): TestController {
   const databases = getSandboxRemotes(sandbox);
   const remotes = getZoneRemotes(zone, (database) => {
@@ -191,9 +192,9 @@ export async function listAdvertisedRoutes(sandbox: Sandbox, zone?: string): Pro
 
 /** Two zones with routers on transit switch ts1, run by controllers in this process, and settled. */
 export async function startTwoZones(
-  options: Partial<ControllerOptions> = {},
+  options: Partial<ControllerConfig> = {},
   sandboxOptions: SandboxOptions = {},
-  second: Partial<ControllerOptions> = {},
+  second: Partial<ControllerConfig> = {},
 ) {
   const sandbox = await startTestSandbox(sandboxOptions);
   const az1 = createTestController(sandbox, "az1", options);

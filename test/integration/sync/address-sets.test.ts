@@ -1,7 +1,7 @@
 /** Address sets across zones, which need the newest schemas. */
 import { describe, expect, it } from "vitest";
 import { Dropped } from "#commands/daemon/rejection-counter";
-import type { ControllerOptions } from "#core/controller/controller";
+import type { ControllerOptions } from "#core/controller/options";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { icSb } from "#core/schema/ic-sb";
 import { sb } from "#core/schema/sb";

@@ -84,9 +84,9 @@ describe("a permit", { timeout: WAIT_TIMEOUT_MS }, () => {
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     const permit = new PlanAllowlist(await runDryRun(sandbox));
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-    const forbid = (one: PlannedTransaction) =>
+    const vetoTransaction = (one: PlannedTransaction) =>
       permit.findUnplannedRows(one).length > 0 ? "not planned" : null;
-    const az1 = createTestController(sandbox, "az1", { forbid });
+    const az1 = createTestController(sandbox, "az1", { vetoTransaction });
     az1.start();
     await az1.waitUntil(() => az1.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     expect((await selectRows(sandbox, "az1.nb", "Logical_Switch", "name")).flat()).toEqual(["ts1"]);

@@ -34,12 +34,12 @@ function createObservedController(sandbox: Sandbox, zone: string): ObservedContr
   const answered = ({ database }: { readonly database: string }) => {
     if (database === "icSb") times.push(performance.now());
   };
-  const problem = ({ text }: { readonly text: string }) => messages.push(text);
+  const onProblem = ({ text }: { readonly text: string }) => messages.push(text);
   // The daemon's planners are copies that count.
   const planners = RECONCILERS.map((planner) => ({ ...planner }));
   return Object.assign(
     createTestController(sandbox, zone, {
-      problem,
+      onProblem,
       onOutcome: answered,
       rules: { ...CONTROLLER_RULES, reconcilers: planners },
     }),

@@ -1,4 +1,6 @@
-/** Gateway moves reach the other zone during database outages, under load, and when the active instance dies. */
+/**
+ * Gateway moves reach the other zone during database outages, under load, and when the active instance dies.
+ */
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { DATABASE_NAMES } from "#core/model/databases";
@@ -69,7 +71,7 @@ function listWritingReconcilers({ written }: TestController): string[] {
 /** Two zones in sync. The port of az1 is on gw1 and can move to gw1b. */
 async function startZonesWithBackupGateways() {
   const problems: string[] = [];
-  const options = { problem: ({ text }: { text: string }) => problems.push(text) };
+  const options = { onProblem: ({ text }: { text: string }) => problems.push(text) };
   const zones = await startTwoZones(options, {}, options);
   const { sandbox, az1, az2, nbctl, settled } = zones;
   await addGateway(sandbox, "gw1b", "10.255.0.11");
@@ -239,7 +241,7 @@ it("a move is applied while a transaction that learns routes is unanswered", asy
   const { instance, proxies } = await startInstance(sandbox, "az2", "active");
   proxies.nb.stall();
   await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9");
-  await instance.waitUntil(() => instance.status.left > 0, deadline());
+  await instance.waitUntil(() => instance.status.queueLength > 0, deadline());
   await moveGatewayPort(sandbox, "gw1b");
   await waitForGatewayInAz2(sandbox, "gw1b");
   expect(listWritingReconcilers(instance)).not.toContain("learned-routes");

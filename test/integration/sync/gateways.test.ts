@@ -79,7 +79,7 @@ describe("gateways", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       sbctl,
       nbctl,
       az1,
-    } = await startTwoZones({ problem: ({ item: unit, text }) => problems.push(`${unit.key}: ${text}`) });
+    } = await startTwoZones({ onProblem: ({ item: unit, text }) => problems.push(`${unit.key}: ${text}`) });
     // The address is taken by a gateway of a third zone already, which gets no tunnel here since it is that
     // of a chassis of ours.
     await sbctl("az1", "chassis-add", "bad", "geneve", "10.255.0.99");

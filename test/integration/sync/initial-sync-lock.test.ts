@@ -10,7 +10,7 @@ import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { createTestController, startTwoSyncedZones, writeDatabase } from "#test/harness/zones/zones";
 
 async function connect(remotes: string) {
-  const client = await OvsdbClient.connect({ schema: icSb, remotes, probeInterval: 0, relays: true });
+  const client = await OvsdbClient.connect({ schema: icSb, remotes, probeInterval: 0, allowRelays: true });
   onTestFinished(() => client.close());
   return client;
 }

@@ -120,8 +120,8 @@ it.each(["the server", "a relay"])(
     };
     const problems: WorkItemProblem[] = [];
     const az1 = createTestController(sandbox, "az1", {
-      forbid: beFaster,
-      problem: (problem) => problems.push(problem),
+      vetoTransaction: beFaster,
+      onProblem: (problem) => problems.push(problem),
       readFrom: feed === "a relay" ? { icSb: relay.remote } : {},
     });
     az1.start();

@@ -20,7 +20,7 @@ async function startObservedZones() {
   const dropped = new Dropped();
   const deployment = await startTwoZones({
     warn: (diagnostic) => warned.push(diagnostic),
-    problem: ({ text }) => problems.push(text),
+    onProblem: ({ text }) => problems.push(text),
     explain: dropped.explain,
     observers: [dropped],
   });

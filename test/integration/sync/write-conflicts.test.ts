@@ -67,7 +67,7 @@ describe("a controller whose port somebody keeps spoiling", { timeout: 3 * WAIT_
 describe("what an operator changes to and fro", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
   it("is written at once each time, and nobody is blamed", async () => {
     const output: string[] = [];
-    const options = { problem: ({ text }: { text: string }) => output.push(text) };
+    const options = { onProblem: ({ text }: { text: string }) => output.push(text) };
     const { sandbox, az2, sbctl } = await startTwoZones(options, { schemas: writeNewestSchemas() }, options);
     const signal = AbortSignal.timeout(2 * WAIT_TIMEOUT_MS);
     for (let turn = 0; turn < 12; turn++) {

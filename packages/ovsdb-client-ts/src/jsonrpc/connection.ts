@@ -30,7 +30,7 @@ export interface ConnectionHandlers {
   /** A message is sent, or was received: for logs. */
   message?(direction: "send" | "received", message: JsonObject): void;
   /** Whether messages are logged now: then they stay whole. */
-  logs?(): boolean;
+  isLogging?(): boolean;
 }
 
 export interface ConnectionOptions {
@@ -94,7 +94,7 @@ export class Connection {
     this.#stream = stream;
     this.#handlers = handlers;
     const onPart = (part: PartialMessage) =>
-      handlers.logs?.() !== true && [...this.#partialMessageReaders].some((reader) => reader(part));
+      handlers.isLogging?.() !== true && [...this.#partialMessageReaders].some((reader) => reader(part));
     this.#framer = new Framer((message) => this.#onMessage(message), {
       ...options,
       onPartialMessage: onPart,

@@ -4,8 +4,9 @@
  *
  * One pass over every byte tracks strings, nesting and runs of digits. A small message is decoded as a whole
  * when its end is found. A large one is decoded in batches while it arrives, so that neither its bytes nor
- * its text ever exist in one piece: once `DECODE_BATCH_BYTES` bytes are pending, what lies before the last comma of each
- * open container is parsed and added to the tree that grows in `PartialJsonBuilder`, and its bytes are dropped.
+ * its text ever exist in one piece: once `DECODE_BATCH_BYTES` bytes are pending, what lies before the last
+ * comma of each open container is parsed and added to the tree that grows in `PartialJsonBuilder`, and its
+ * bytes are dropped.
  *
  * States, by what the next byte belongs to:
  * - between messages (depth 0): whitespace stays here; `{` and `[` open a message; all else is an error.

@@ -25,7 +25,8 @@ function buildEmptyMonitorParams(
  * connection is refused, and the first one stands.
  */
 export async function watchSchemaChanges(server: Requester, schema: DatabaseSchema): Promise<void> {
-  // Like monitors share what they remember: with one like this `queryTransactionHistory` would find what the server forgot.
+  // Like monitors share what they remember: with one like this `queryTransactionHistory` would find what the
+  // server forgot.
   const params = buildEmptyMonitorParams(schema, "conversions", {
     insert: false,
     delete: false,

@@ -124,8 +124,8 @@ function isAtomicType(value: unknown): value is AtomicType {
 }
 
 export interface ParseSchemaOptions {
-  /** It is all of a database, as servers have it: references to tables that are not in it are refused. */
-  readonly whole?: boolean;
+  /** Rejects references to tables that the schema does not define. Default false. */
+  readonly checkReferences?: boolean;
 }
 
 /** RFC 7047 §3.1 `<id>`. */
@@ -135,14 +135,14 @@ const VERSION_PATTERN = /^[0-9]+\.[0-9]+\.[0-9]+$/;
 /**
  * Parses a database schema, as `get_schema` returns it or an `.ovsschema` file holds it (RFC 7047 §3.2), or
  * the part of one that a program describes. What no server would take is refused; references to tables that
- * are not in it only with `whole`.
+ * are not in it only with `checkReferences`.
  *
  * @throws SchemaError naming the place that breaks the rules.
  * @example
  * const schema = parseSchema(JSON.parse(await readFile("ovn-ic-nb.ovsschema", "utf8")));
  * schema.tables.get("Transit_Switch")?.columns.get("name")?.kind; // "scalar"
  */
-export function parseSchema(json: unknown, { whole = false }: ParseSchemaOptions = {}): DatabaseSchema {
+export function parseSchema(json: unknown, options: ParseSchemaOptions = {}): DatabaseSchema {
   if (!isObject(json)) throw new SchemaError("a database schema must be a JSON object");
   const { name, version = "0.0.0" } = json;
   if (typeof name !== "string" || !ID_PATTERN.test(name))
@@ -157,7 +157,7 @@ export function parseSchema(json: unknown, { whole = false }: ParseSchemaOptions
     checkName(tableName, where);
     tables.set(tableName, parseTable(tableName, table, where));
   }
-  if (whole) checkReferences(name, tables);
+  if (options.checkReferences === true) checkReferences(name, tables);
   return { name, version, tables };
 }
 

@@ -266,9 +266,9 @@ export class JsonrpcSession {
         this.#handlers.notification(method, params),
       received: () => this.#reconnect.activity(monotonicNow()),
       closed: (error: OvsdbError | null) => this.#onConnectionClosed(error),
-      ...(this.#log.wants === undefined
+      ...(this.#log.isEnabled === undefined
         ? {}
-        : { message: this.#createMessageLogger(name), logs: this.#isLogging }),
+        : { message: this.#createMessageLogger(name), isLogging: this.#isLogging }),
     };
     const { maxMessageSize, maxNodes } = this.#options;
     const connection = new Connection(stream, handlers, { remote: name, maxMessageSize, maxNodes });
@@ -278,7 +278,7 @@ export class JsonrpcSession {
     this.#step();
   }
 
-  readonly #isLogging = (): boolean => this.#log.wants?.("debug", "jsonrpc") === true;
+  readonly #isLogging = (): boolean => this.#log.isEnabled?.("debug", "jsonrpc") === true;
 
   /** Has messages logged while somebody wants to read them, in C's form. */
   #createMessageLogger(name: string): (direction: "send" | "received", message: JsonObject) => void {

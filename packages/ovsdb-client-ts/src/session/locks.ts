@@ -10,8 +10,8 @@
  * The end of the connection turns held into asked, and a new connection asks again.
  *
  * Invariant: `held` is true only while the server, as far as the stream has been read, says so. Replies and
- * notifications for a request that was taken back are recognized by `#generation`: it changes with each `lock`,
- * `steal` and `unlock`, and notifications count only when no `unlock` is unanswered.
+ * notifications for a request that was taken back are recognized by `#generation`: it changes with each
+ * `lock`, `steal` and `unlock`, and notifications count only when no `unlock` is unanswered.
  */
 import { asOvsdbError, ConnectionError, OvsdbError, ProtocolError } from "../errors.ts";
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";

@@ -25,7 +25,7 @@ export interface DatabaseStatus {
 export interface ServerRequirements {
   readonly database: string;
   readonly leaderOnly: boolean;
-  readonly relays: boolean;
+  readonly allowRelays: boolean;
   readonly clusterId: string | null;
   /** Per cluster id, the greatest index that was seen: a server that is behind has stale data. */
   readonly minIndexes: ReadonlyMap<string, number | bigint>;
@@ -75,7 +75,8 @@ export function formatMissingDatabase(database: string, names: readonly string[]
 function findRejectionReason(status: DatabaseStatus, requirements: ServerRequirements): string | null {
   if (status.model === "clustered") return findClusterRejectionReason(status, requirements);
   // A relay grants locks that its source knows nothing of.
-  if (status.model === "relay" && !requirements.relays) return "relay database server cannot be a leader";
+  if (status.model === "relay" && !requirements.allowRelays)
+    return "relay database server cannot be a leader";
   if (!status.connected) {
     const what =
       status.model === "relay" ? "relay is not connected to its source" : "storage is not connected";

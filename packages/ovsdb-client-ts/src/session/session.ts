@@ -1,6 +1,7 @@
 /**
  * A session: one database of one of several servers, kept usable. `JsonrpcSession` keeps a connection,
- * `ServerStatusMonitor` and `checkServer` say whether its server will do; this file makes a usable session of it.
+ * `ServerStatusMonitor` and `checkServer` say whether its server will do; this file makes a usable session of
+ * it.
  *
  * States, and what leaves each:
  * - void: made, not started. `start` → backoff, which ends at once.
@@ -59,7 +60,7 @@ export class Session {
   readonly closed: Promise<void>;
   readonly #closed = deferred<void>();
   readonly #leaderOnly: boolean;
-  readonly #relays: boolean;
+  readonly #allowRelays: boolean;
   readonly #clusterId: string | null;
   readonly #log: Log;
   readonly #jsonrpc: JsonrpcSession;
@@ -84,7 +85,7 @@ export class Session {
   constructor(options: SessionOptions) {
     this.database = options.database;
     this.#leaderOnly = options.leaderOnly ?? true;
-    this.#relays = options.relays ?? !this.#leaderOnly;
+    this.#allowRelays = options.allowRelays ?? !this.#leaderOnly;
     this.#clusterId = options.clusterId ?? null;
     this.#log = options.log ?? (() => {});
     this.#jsonrpc = new JsonrpcSession(options, {
@@ -259,7 +260,7 @@ export class Session {
     const checkResult = checkServer(rows, {
       database: this.database,
       leaderOnly: this.#leaderOnly,
-      relays: this.#relays,
+      allowRelays: this.#allowRelays,
       clusterId: this.#clusterId,
       minIndexes: this.#minIndexes,
     });
@@ -306,7 +307,7 @@ export class Session {
       this.#setUp();
     };
     connection.request("echo", [], { onResult }).catch((error) => connection.close(asOvsdbError(error)));
-    this.#setDown("checking", new OvsdbError("relearn", `${this.remote}: ${reason}`));
+    this.#setDown("checking", new OvsdbError("resync", `${this.remote}: ${reason}`));
   }
 
   #setDown(state: SessionState, error: OvsdbError): void {

@@ -12,7 +12,7 @@ export interface Log {
    * Whether anybody reads such lines now. Each message to and from the server is a line of `jsonrpc` at
    * `debug`, as in C programs; since that takes time, it is made only if this says so.
    */
-  readonly wants?: (level: LogLevel, module: LogModule) => boolean;
+  readonly isEnabled?: (level: LogLevel, module: LogModule) => boolean;
 }
 
 export interface SessionOptions {
@@ -22,8 +22,8 @@ export interface SessionOptions {
   database: string;
   /** Use only the leader of a clustered database, and no relay, whose locks are its own. Default true. */
   leaderOnly?: boolean;
-  /** Take relays, for one who only reads. Default: not with `leaderOnly`. */
-  relays?: boolean;
+  /** Allows connections to relay servers. Default `!leaderOnly`. */
+  allowRelays?: boolean;
   /** Try the remotes in random order. Default true. */
   shuffle?: boolean;
   /** Take only servers of the cluster with this id (`cid` in `_Server.Database`). */

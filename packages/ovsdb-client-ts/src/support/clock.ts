@@ -1,6 +1,7 @@
 /**
- * Milliseconds of a clock that only ever goes forward, from no particular beginning. `performance.monotonicNow()`
- * would do, but it loads a dozen modules when it is first used, which costs each start 1.5 ms.
+ * Milliseconds of a clock that only ever goes forward, from no particular beginning.
+ * `performance.now()` would do, but it loads a dozen modules when it is first used, which costs each
+ * start 1.5 ms.
  */
 export function monotonicNow(): number {
   const [seconds, nanoseconds] = process.hrtime();

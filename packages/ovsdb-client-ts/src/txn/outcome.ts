@@ -20,9 +20,9 @@ import { buildSelectOperation, parseRowUuid, parseSelectReply } from "./select.t
 
 /**
  * What became of a transaction whose answer was lost, as far as servers show it. A cluster that is changing
- * its leader may still come to apply what is "not applied".
+ * its leader may still come to apply what is "notApplied".
  */
-export type CommitOutcome = "applied" | "not applied" | "undetermined";
+export type CommitOutcome = "applied" | "notApplied" | "undetermined";
 
 /** What is known of a transaction whose answer was lost. */
 export interface UnconfirmedCommit {
@@ -48,8 +48,8 @@ export async function resolveOutcome(
     ),
   );
   if (outcomes.includes("proven")) return "applied";
-  if (outcomes.includes("applied")) return outcomes.includes("not applied") ? "undetermined" : "applied";
-  return outcomes.includes("not applied") ? "not applied" : "undetermined";
+  if (outcomes.includes("applied")) return outcomes.includes("notApplied") ? "undetermined" : "applied";
+  return outcomes.includes("notApplied") ? "notApplied" : "undetermined";
 }
 
 async function checkRowOutcome(
@@ -73,10 +73,10 @@ async function checkRowOutcome(
   const [found] = rows;
   switch (row.kind) {
     case "insert":
-      if (uuids) return found === undefined ? "not applied" : "proven";
-      return rows.some((one) => !before.has(parseRowUuid(one))) ? "applied" : "not applied";
+      if (uuids) return found === undefined ? "notApplied" : "proven";
+      return rows.some((one) => !before.has(parseRowUuid(one))) ? "applied" : "notApplied";
     case "delete":
-      return found === undefined ? "applied" : "not applied";
+      return found === undefined ? "applied" : "notApplied";
     case "update":
       return found === undefined ? "undetermined" : checkUpdateOutcome(row, found);
   }
@@ -113,7 +113,7 @@ function checkUpdateOutcome(row: PendingRow, found: JsonObject): CommitOutcome {
 function checkWriteOutcome(write: ColumnWrite, now: Datum, old: Datum | undefined): CommitOutcome {
   if (write.replacement !== undefined) {
     if (datumEquals(now, write.replacement)) return "applied";
-    return old !== undefined && datumEquals(now, old) ? "not applied" : "undetermined";
+    return old !== undefined && datumEquals(now, old) ? "notApplied" : "undetermined";
   }
   const { delta } = write;
   if (delta === null || delta.added.size + delta.removed.size === 0) return "undetermined";
@@ -126,7 +126,7 @@ function checkWriteOutcome(write: ColumnWrite, now: Datum, old: Datum | undefine
   const isAsBefore = [...added.keys(), ...removed].every(
     (key) => getElement(now, key) === getElement(old, key),
   );
-  return isAsBefore ? "not applied" : "undetermined";
+  return isAsBefore ? "notApplied" : "undetermined";
 }
 
 /** The value of a key, or null for an element of a set; undefined if it isn't there. */

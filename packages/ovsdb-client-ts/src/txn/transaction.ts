@@ -202,7 +202,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   /**
    * Whether this transaction makes the row, so that the server doesn't know it yet.
    *
-   * @example txn.inserts(txn.insert("Transit_Switch", { name: "ts1" })); // true
+   * @example txn.isInserted(txn.insert("Transit_Switch", { name: "ts1" })); // true
    */
   isInserted(uuid: Uuid): boolean {
     return this.#rows.get(uuid)?.kind === "insert";
@@ -242,7 +242,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
    * Verifies the columns in which this transaction leaves a write out so far, since the row that it saw has
    * the value already. Without it such a write is lost if somebody else changes the column meanwhile.
    *
-   * @example txn.update("Gateway", gw1, { hostname: "host1" }); txn.verifyUnwritten();
+   * @example txn.update("Gateway", gw1, { hostname: "host1" }); txn.verifySkippedWrites();
    */
   verifySkippedWrites(): void {
     for (const row of this.#rows.values()) {

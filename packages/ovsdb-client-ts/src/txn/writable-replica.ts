@@ -44,8 +44,8 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
    * A new transaction that sees this replica through its own writes. It can be committed only while the
    * replica is complete, since otherwise it would rest on what may be out of date.
    *
-   * With `last` the replica is closed when the transaction is committed, whatever becomes of that. Then the
-   * server doesn't tell what was written, which is a fifth of the time of a large one.
+   * With `closeReplica` the replica is closed when the transaction is committed, whatever becomes of that.
+   * Then the server doesn't tell what was written, which is a fifth of the time of a large one.
    *
    * @throws OvsdbError if the replica was made `readOnly`.
    * @example
@@ -53,7 +53,7 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
    * txn.insert("Transit_Switch", { name: "ts1" });
    * const result = await txn.commit();
    */
-  transaction({ last = false }: { readonly last?: boolean } = {}): Transaction<S> {
+  transaction({ closeReplica = false }: { readonly closeReplica?: boolean } = {}): Transaction<S> {
     if (this.#readOnly)
       throw new OvsdbError(
         "transaction",
@@ -77,7 +77,7 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
       table,
       rowSchema,
       commit: async (...work) => {
-        if (last) return this.#closeAndCommit(...work);
+        if (closeReplica) return this.#closeAndCommit(...work);
         const startedAt = monotonicNow();
         const result = await commit(host, ...work);
         if (committed === undefined || result.status !== "committed") return result;

@@ -104,7 +104,7 @@ test("what the program describes and the server lacks is told", async () => {
   const { Cage, Keeper } = zoo.tables;
   const columns = { ...Cage.columns, doors: { type: "integer" }, weight: { type: "string" } } as const;
   const newer = { ...zoo, tables: { Keeper, Cage: { ...Cage, columns }, Vet: Keeper } } as const;
-  const told = recordChannel<SchemaMismatchMessage>("ovsdb:lacking");
+  const told = recordChannel<SchemaMismatchMessage>("ovsdb:schema-mismatch");
   const lines: string[] = [];
   const log = (level: LogLevel, module: string, text: string) =>
     void lines.push(`${level} ${module} ${text}`);
@@ -112,11 +112,11 @@ test("what the program describes and the server lacks is told", async () => {
   expect(told).toEqual([]);
   const client = await OvsdbClient.connect({ remotes: server.remote, schema: newer, log });
   onTestFinished(() => client.close());
-  const lacking = ["Cage.weight", "Cage.doors", "Vet"];
-  expect(client.missingFromServer).toEqual(lacking);
-  const message = { database: "Zoo", remote: server.remote, lacking };
+  const missing = ["Cage.weight", "Cage.doors", "Vet"];
+  expect(client.missingFromServer).toEqual(missing);
+  const message = { database: "Zoo", remote: server.remote, missing };
   expect(told).toEqual([message]);
-  const line = `info ovsdb_cs ${server.remote}: database Zoo (version 1.0.0) lacks ${lacking.join(", ")}`;
+  const line = `info ovsdb_cs ${server.remote}: database Zoo (version 1.0.0) lacks ${missing.join(", ")}`;
   expect(lines.filter((one) => one.includes("lacks"))).toEqual([line]);
   client.session.forceReconnect("test");
   await client.replica({}).synced();
@@ -124,11 +124,11 @@ test("what the program describes and the server lacks is told", async () => {
 });
 
 describe("the messages themselves are logged", () => {
-  async function lines(wants?: () => boolean): Promise<string[]> {
+  async function lines(isEnabled?: () => boolean): Promise<string[]> {
     const said: string[] = [];
     const say = (level: LogLevel, module: string, text: string) =>
       void said.push(`${level} ${module} ${text}`);
-    const log = wants === undefined ? say : Object.assign(say, { wants });
+    const log = isEnabled === undefined ? say : Object.assign(say, { isEnabled });
     const client = await OvsdbClient.connect({ remotes: server.remote, schema: zoo, log });
     await client.close();
     return said.filter((line) => line.includes("jsonrpc"));

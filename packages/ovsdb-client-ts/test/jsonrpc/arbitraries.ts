@@ -11,7 +11,9 @@ const integer = fc.oneof(
     .map((n) => (Number.isSafeInteger(Number(n)) ? Number(n) : n)),
 );
 
-/** Any JSON value in the form that parseJsonFile gives: integers beyond 2^53−1 are bigint, all others number. */
+/**
+ * Any JSON value in the form that parseJson gives: integers beyond 2^53−1 are bigint, all others number.
+ */
 export const jsonArbitrary: fc.Arbitrary<JsonValue> = fc.letrec<{ value: JsonValue }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 4 },

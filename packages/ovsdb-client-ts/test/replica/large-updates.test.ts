@@ -75,7 +75,7 @@ test("a large dump of what is known already changes nothing", async () => {
 test("who has messages logged gets a large one whole", async () => {
   const said: string[] = [];
   const say = (_level: LogLevel, _module: string, text: string) => void said.push(text);
-  const { client, fill } = await start({ log: Object.assign(say, { wants: () => true }) });
+  const { client, fill } = await start({ log: Object.assign(say, { isEnabled: () => true }) });
   await fill();
   said.length = 0;
   await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);

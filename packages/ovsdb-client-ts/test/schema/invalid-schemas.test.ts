@@ -54,7 +54,7 @@ test.each([
 ])("%s", async (_what, part, taken) => {
   const schema = { name: "D", version: "1.0.0", ...part };
   expect(await isAcceptedByOvsdbTool(schema)).toBe(taken);
-  const parse = () => parseSchema(schema, { whole: true });
+  const parse = () => parseSchema(schema, { checkReferences: true });
   if (taken) expect(parse).not.toThrow();
   else expect(parse).toThrow();
 });

@@ -58,7 +58,9 @@ describe("parseSchema", () => {
   test("reads the schemas that OVN and OVS install", () => {
     for (const dir of ["/usr/share/ovn", "/usr/share/openvswitch"]) {
       for (const file of readdirSync(dir).filter((name) => name.endsWith(".ovsschema"))) {
-        const schema = parseSchema(JSON.parse(readFileSync(`${dir}/${file}`, "utf8")), { whole: true });
+        const schema = parseSchema(JSON.parse(readFileSync(`${dir}/${file}`, "utf8")), {
+          checkReferences: true,
+        });
         expect(schema.tables.size, file).toBeGreaterThan(0);
       }
     }

@@ -239,7 +239,7 @@ describe("judgeServer", () => {
   const wanted: ServerRequirements = {
     database: "Test",
     leaderOnly: true,
-    relays: false,
+    allowRelays: false,
     clusterId: null,
     minIndexes: new Map(),
   };
@@ -257,13 +257,13 @@ describe("judgeServer", () => {
     ["standalone", { model: "standalone", cid: null, sid: null, index: null, leader: false }, {}, null],
     ["standalone, disconnected", { model: "standalone", connected: false }, {}, /storage is not connected/],
     ["relay", { model: "relay", leader: false }, {}, /^relay database server cannot be a leader$/],
-    ["relay that will do", { model: "relay", leader: false }, { relays: true }, null],
-    ["relay of any cluster", { model: "relay", cid: null }, { relays: true, clusterId: "c" }, null],
-    ["relay without a schema", { model: "relay", schema: null }, { relays: true }, /has no schema yet/],
+    ["relay that will do", { model: "relay", leader: false }, { allowRelays: true }, null],
+    ["relay of any cluster", { model: "relay", cid: null }, { allowRelays: true, clusterId: "c" }, null],
+    ["relay without a schema", { model: "relay", schema: null }, { allowRelays: true }, /has no schema yet/],
     [
       "relay, disconnected",
       { model: "relay", connected: false },
-      { relays: true },
+      { allowRelays: true },
       /not connected to its source/,
     ],
     ["the cluster asked for", {}, { clusterId: "c" }, null],

@@ -378,7 +378,7 @@ test("a schema that is converted leads to one clean re-learn on the same connect
   await vi.waitFor(() => expect(it.events.length).toBeGreaterThan(2), TIMEOUT_MS);
   expect(it.events).toEqual(["up", "down", "up"]);
   expect(it.connections[0]).toBe(it.connections[1]);
-  expect(it.errors[0]?.code).toBe("relearn");
+  expect(it.errors[0]?.code).toBe("resync");
   expect(lock.held).toBe(true);
   expect(await session.request("get_schema", ["Test"])).toMatchObject({ version: "2.0.0" });
   // Nothing of the old monitors is left to be told of.

@@ -283,7 +283,7 @@ describe("the wait for an answer", () => {
     const result = await txn.commit({ timeout: 50 });
     if (result.status !== "unknown") throw new Error(result.status);
     expect(result.cause.code).toBe("timeout");
-    expect(await result.resolve({ timeout: 20_000 })).toBe("not applied");
+    expect(await result.resolve({ timeout: 20_000 })).toBe("notApplied");
   });
 
   test("of an insert that was cut off: a row that looked the same before is no witness", async () => {
@@ -301,7 +301,7 @@ describe("the wait for an answer", () => {
     proxy.resume();
     const result = await committing;
     if (result.status !== "unknown") throw new Error(result.status);
-    expect(await result.resolve({ timeout: 20_000 })).toBe("not applied");
+    expect(await result.resolve({ timeout: 20_000 })).toBe("notApplied");
   });
 });
 
@@ -339,7 +339,7 @@ describe("a change of one element that was cut off, while others changed the res
     proxy.resume();
     const result = await committing;
     if (result.status !== "unknown") throw new Error(result.status);
-    expect(await result.resolve({ timeout: 20_000 })).toBe("not applied");
+    expect(await result.resolve({ timeout: 20_000 })).toBe("notApplied");
   });
 });
 

@@ -55,7 +55,7 @@ describe("writing", () => {
   });
 
   test("the last transaction of a replica is written, and the replica is not told", async () => {
-    const txn = replica.transaction({ last: true });
+    const txn = replica.transaction({ closeReplica: true });
     txn.insert("Keeper", { name: "ann" });
     expect((await txn.commit()).status).toBe("committed");
     expect(await client.select("Keeper")).toMatchObject([{ name: "ann" }]);
@@ -247,19 +247,22 @@ describe("results", () => {
       "delete of a pair",
       (txn: Txn, uuid: Uuid<"Cage">) => txn.mutate("Cage", uuid, "options", "delete", new Map([["k", "2"]])),
     ],
-  ])("%s that is left out as the row has the value is not lost with verifyUnwritten", async (_, change) => {
-    const uuid = await makeCage({ label: "a", options: { k: "1" }, strings: ["s"] });
-    const txn = replica.transaction();
-    change(txn, uuid);
-    txn.verifySkippedWrites();
-    // For itself it needs no transaction.
-    expect(txn.operations()).toEqual([]);
-    txn.update("Cage", uuid, { number: 5 });
-    const where = [["_uuid", "==", ["uuid", uuid]]];
-    const row = { label: "b", options: ["map", [["new", "1"]]], strings: ["set", []] };
-    await transactExternally({ op: "update", table: "Cage", where, row });
-    expect((await txn.commit()).status).toBe("tryAgain");
-  });
+  ])(
+    "%s that is left out as the row has the value is not lost with verifySkippedWrites",
+    async (_, change) => {
+      const uuid = await makeCage({ label: "a", options: { k: "1" }, strings: ["s"] });
+      const txn = replica.transaction();
+      change(txn, uuid);
+      txn.verifySkippedWrites();
+      // For itself it needs no transaction.
+      expect(txn.operations()).toEqual([]);
+      txn.update("Cage", uuid, { number: 5 });
+      const where = [["_uuid", "==", ["uuid", uuid]]];
+      const row = { label: "b", options: ["map", [["new", "1"]]], strings: ["set", []] };
+      await transactExternally({ op: "update", table: "Cage", where, row });
+      expect((await txn.commit()).status).toBe("tryAgain");
+    },
+  );
 
   test("a unique index, a broken reference, a wait that ends and a bad value are told apart", async () => {
     const error = async (make: (txn: ReturnType<typeof replica.transaction>) => void) => {
@@ -389,7 +392,7 @@ describe("a connection lost in flight", () => {
     const filter = await startRewritingProxy({ target: server.remote, toClient });
     onTestFinished(() => filter.stop());
     const copy = await (await connect(filter.remote)).replica({ Keeper: {} }).synced();
-    const txn = copy.transaction({ last: true });
+    const txn = copy.transaction({ closeReplica: true });
     txn.insert("Keeper", { name: "ann" });
     const result = await txn.commit();
     if (result.status !== "unknown") throw new Error(`the result is ${result.status}`);
@@ -397,7 +400,7 @@ describe("a connection lost in flight", () => {
   });
 
   for (const { what, from, outcome } of [
-    { what: "before the server got the transaction", from: "stall", outcome: "not applied" },
+    { what: "before the server got the transaction", from: "stall", outcome: "notApplied" },
     { what: "before the answer came", from: "answer", outcome: "applied" },
   ] as const) {
     test(`${what}: unknown, then found out as ${outcome}`, async () => {

@@ -28,7 +28,7 @@ export async function handleCommitResult(
       throw reportTransactionError(line, result.error);
     case "unknown": {
       const outcome = await resolveUnknownOutcome(result);
-      if (outcome === "not applied") return "again";
+      if (outcome === "notApplied") return "again";
       if (outcome === "applied" && !attempt.needsUuids) return "done";
       const what =
         outcome === "applied" ? "the new rows are there" : "it is not known whether it was applied";

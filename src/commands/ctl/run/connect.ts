@@ -56,8 +56,9 @@ function createClientLog(log: Logger): ClientLog {
     // Whatever goes wrong for good is reported as the error of the line.
     if (level !== "warn" || log.isEnabled("INFO", module)) log.write(LOG_LEVELS[level], module, text);
   };
-  const wants = (level: keyof typeof LOG_LEVELS, module: string) => log.isEnabled(LOG_LEVELS[level], module);
-  return Object.assign(logMessage, { wants });
+  const isEnabled = (level: keyof typeof LOG_LEVELS, module: string) =>
+    log.isEnabled(LOG_LEVELS[level], module);
+  return Object.assign(logMessage, { isEnabled });
 }
 
 const LOG_LEVELS = { debug: "DBG", info: "INFO", warn: "WARN" } as const;

@@ -83,7 +83,11 @@ async function executeWithReplica(
     for (;;) {
       await replica.synced({ signal });
       const seen = changes;
-      const attempt = new TransactionAttempt(line, client.serverSchema, replica.transaction({ last }));
+      const attempt = new TransactionAttempt(
+        line,
+        client.serverSchema,
+        replica.transaction({ closeReplica: last }),
+      );
       if (attempt.execute() === "wait") {
         await change();
         continue;

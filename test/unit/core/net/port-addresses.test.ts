@@ -4,8 +4,10 @@ import {
   hostKeys,
   isAddressSetElement,
   isMacKey,
+  parsePortAddresses,
   parsePortAddressesStrict,
 } from "#core/net/port-addresses";
+import { formatPrefix } from "#core/net/prefix";
 
 describe("addresses of ports", () => {
   it.each([
@@ -57,4 +59,24 @@ describe("addresses of ports", () => {
   ])("%j is an element of a set: %s", (text, is) => {
     expect(isAddressSetElement(text)).toBe(is);
   });
+});
+
+describe("parsePortAddresses", () => {
+  it("reads addresses in order, by family", () => {
+    const addresses = parsePortAddresses("aa:bb:cc:00:00:01 fd00::1/64 169.254.100.1/24 10.0.0.1");
+    expect(addresses?.mac).toBe("aa:bb:cc:00:00:01");
+    expect(addresses?.ipv4.map(formatPrefix)).toEqual(["169.254.100.1/24", "10.0.0.1/32"]);
+    expect(addresses?.ipv6.map(formatPrefix)).toEqual(["fd00::1/64"]);
+  });
+
+  it("stops at the first word that is no address", () => {
+    expect(parsePortAddresses("aa:bb:cc:00:00:01 10.0.0.1 junk 10.0.0.2")?.ipv4).toHaveLength(1);
+  });
+
+  it.each(["", "unknown", "router", "dynamic", "10.0.0.1", "aa:bb:cc:00:00 10.0.0.1"])(
+    "has none in %j",
+    (text) => {
+      expect(parsePortAddresses(text)).toBeNull();
+    },
+  );
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatPrefix } from "#core/net/prefix";
-import { parseVip } from "#core/net/vips";
+import { listVipPrefixes, parseVip } from "#core/net/vips";
 
 /** Keys of Load_Balancer.vips, and what northd makes of them: 23.03.1 and 26.03.1 agree. */
 const KEYS: readonly (readonly [string, string | null])[] = [
@@ -37,5 +37,38 @@ describe("parseVip", () => {
   it.each(KEYS)("reads %j as northd does", (key, expected) => {
     const vip = parseVip(key);
     expect(vip && formatPrefix(vip)).toBe(expected);
+  });
+});
+
+describe("listVipPrefixes", () => {
+  it("reads the address of every form of key, once", () => {
+    const keys = [
+      "10.0.0.1",
+      "10.0.0.1:80",
+      "[fd00::1]:443",
+      "[fd00::2]",
+      "fd00::3",
+      "name:80",
+      "10.0.0.300:1",
+      "[10.0.0.1",
+      "10.0.0.2:",
+      "[fd00::4]:",
+      "10.0.0.3:65535",
+      "10.0.0.4:65536",
+      "[fd00::5]:65536",
+      "10.0.0.5:http",
+      "10.0.0.6/32",
+      "",
+    ];
+    const vips = new Map(keys.map((key) => [key, ""]));
+    expect(listVipPrefixes({ vips })).toEqual([
+      "10.0.0.1/32",
+      "fd00::1/128",
+      "fd00::2/128",
+      "fd00::3/128",
+      "10.0.0.2/32",
+      "fd00::4/128",
+      "10.0.0.3/32",
+    ]);
   });
 });

@@ -1,7 +1,7 @@
 /** An engine with one scripted planner, and databases without a row: it does what it is told. */
 import type { ZoneSources } from "#core/model/zone-view";
 import type { Reconciler } from "#core/reconcile/reconciler";
-import type { CommitOutcome, PlannedTransaction } from "#core/reconcile/transactions";
+import type { CommitOutcome, PlannedTransaction } from "#core/reconcile/work-item";
 import { Scheduler } from "#core/scheduler/scheduler";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
@@ -54,7 +54,7 @@ export function useScheduler(
   scheduler = new Scheduler({
     sources,
     reconcilers,
-    problem: ({ item, text }) => reported.push(`${item.key}: ${text}`),
+    onProblem: ({ item, text }) => reported.push(`${item.key}: ${text}`),
   });
 }
 

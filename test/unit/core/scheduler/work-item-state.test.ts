@@ -44,22 +44,22 @@ const stateAfter = (...names: readonly (keyof typeof steps)[]) => {
 };
 
 test.each<[names: (keyof typeof steps)[], phase: string, from: number, quarantine: boolean]>([
-  [[], "due", 0, false],
-  [["deferred until 7"], "due", 7, false],
-  [["deferred until 7", "fed"], "due", 0, false],
-  [["deferred until 7", "planning"], "due", 0, false],
+  [[], "queued", 0, false],
+  [["deferred until 7"], "queued", 7, false],
+  [["deferred until 7", "fed"], "queued", 0, false],
+  [["deferred until 7", "planning"], "queued", 0, false],
   [["planning", "sent"], "in flight", 0, false],
-  [["sent", "landed"], "due", 0, false],
+  [["sent", "landed"], "queued", 0, false],
   [["sent", "sent to another, too", "landed"], "in flight", 0, false],
-  [["sent", "sent to another, too", "landed", "landed from the other"], "due", 0, false],
-  [["sent", "deferred until 7", "landed"], "due", 7, false],
-  [["sent", "deferred until 7", "fed", "landed"], "due", 0, false],
+  [["sent", "sent to another, too", "landed", "landed from the other"], "queued", 0, false],
+  [["sent", "deferred until 7", "landed"], "queued", 7, false],
+  [["sent", "deferred until 7", "fed", "landed"], "queued", 0, false],
   [["sent", "quarantined"], "in flight", 0, true],
   [["sent", "quarantined", "landed"], "quarantined", 0, true],
   [["sent", "quarantined", "deferred until 7", "landed"], "quarantined", 7, true],
   [["quarantined", "deferred until 7", "fed"], "quarantined", 0, true],
-  [["quarantined", "planning"], "due", 0, false],
-  [["quarantined", "planning", "sent", "landed"], "due", 0, false],
+  [["quarantined", "planning"], "queued", 0, false],
+  [["quarantined", "planning", "sent", "landed"], "queued", 0, false],
 ])("%j: %s from %d on", (names, phase, from, quarantine) => {
   const item = stateAfter(...names);
   expect(item.phase).toMatchObject({ name: phase, from });
@@ -75,10 +75,10 @@ test("it is due when its time has come, and in no other phase", () => {
 test.each<[names: (keyof typeof steps)[], step: keyof typeof steps, said: string]>([
   [["sent"], "planning", "unit gateways gw1 is planned while it is in flight"],
   [["quarantined"], "sent", "unit gateways gw1 is sent while it is quarantined"],
-  [[], "landed", "unit gateways gw1 is answered while it is due"],
+  [[], "landed", "unit gateways gw1 is answered while it is queued"],
   [["quarantined"], "landed", "unit gateways gw1 is answered while it is quarantined"],
   [["sent"], "landed from the other", "unit gateways gw1 is answered while it is in flight"],
-  [["sent", "landed"], "landed", "unit gateways gw1 is answered while it is due"],
+  [["sent", "landed"], "landed", "unit gateways gw1 is answered while it is queued"],
 ])("after %j, %s is wrong", (names, step, messages) => {
   const item = stateAfter(...names);
   const { phase } = item;

@@ -68,7 +68,7 @@ describe("a plan that was kept", () => {
   const plan = async (rows: FixtureRows) =>
     (await simulate(new MemoryZone(rows).databases, RECONCILERS)).rows;
   const kept = async () =>
-    parsePlan(serializePlan({ zone: "az1", made: "", rows: await plan(newZone) })).rows;
+    parsePlan(serializePlan({ zone: "az1", createdAt: "", rows: await plan(newZone) })).rows;
 
   it("is still what is to be done if only keys are others", async () => {
     const icSb = { ...newZone.icSb, Datapath_Binding: [{ transit_switch: "x", tunnel_key: 16711682 }] };
@@ -94,7 +94,7 @@ describe("a plan that was kept", () => {
     expect(() => parsePlan("{}")).toThrow("it is no plan");
     expect(() => parsePlan('{"format":"ovn-ic sync plan","version":9}')).toThrow("use a newer one");
     const rows = [{ database: "OVN_Northbound", table: "T", action: "drop" }];
-    const damaged = JSON.stringify({ format: "ovn-ic sync plan", version: 1, zone: "", made: "", rows });
+    const damaged = JSON.stringify({ format: "ovn-ic sync plan", version: 1, zone: "", createdAt: "", rows });
     expect(() => parsePlan(damaged)).toThrow("it is damaged");
   });
 });

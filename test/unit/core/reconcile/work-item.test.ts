@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { joinKey } from "#core/model/keys";
 import type { ZoneView } from "#core/model/zone-view";
-import { formatWorkItemName } from "#core/reconcile/work-item-name";
+import { formatWorkItemName } from "#core/reconcile/work-item";
 import { RECONCILERS } from "#core/reconcilers/registry";
 
 const ROUTER = "11111111-2222-3333-4444-555555555555";

@@ -1,0 +1,94 @@
+/** The controller's options, and the types in which it reports its state. */
+import type { Log, TlsOptions } from "ovsdb-client-ts";
+import type { DatabaseName, Diagnostic } from "../model/index.ts";
+import type {
+  CommitOutcome,
+  ControllerRules,
+  PlannedTransaction,
+  PlanObserver,
+  WorkItemProblem,
+} from "../reconcile/index.ts";
+
+/**
+ * The state of a controller. Gateway failover does not depend on it, except that it stops while paused.
+ *
+ * - `connecting`: a database is disconnected, or its replica lacks required rows.
+ * - `standby`: the replicas are complete, and this instance does not hold the zone lock.
+ * - `active`: this instance holds the zone lock and reconciles the databases.
+ * - `paused`: both locks are released. The replicas stay current and nothing is written.
+ */
+export type ControllerState = "connecting" | "standby" | "active" | "paused";
+
+/** How to connect to a zone's NB and SB and to the IC databases. */
+export interface ControllerConnectOptions {
+  /** Comma-separated remotes of each database, as in ovsdb(7), "Connection Methods". */
+  readonly remotes: { readonly [D in DatabaseName]: string };
+  /** Relays to read each database from. Locks and transactions still go to `remotes`. */
+  readonly readFrom?: { readonly [D in DatabaseName]?: string };
+  /** Credentials for `ssl:` remotes. */
+  readonly tls?: TlsOptions;
+  /** Whether to reconnect. If false, each remote is tried once. Default true. */
+  readonly retry?: boolean;
+  /** Receives the log messages of the four OVSDB clients. */
+  readonly log?: Log;
+  /** Maximum size of a message from a server, in bytes. Default 128 MiB, which fits 400,000 routes. */
+  readonly maxMessageSize?: number;
+  /** If true, the controller requests no lock and writes nothing. Default false. */
+  readonly readOnly?: boolean;
+}
+
+/** Options of a controller. The callbacks run synchronously and must not throw. */
+export interface ControllerOptions extends ControllerConnectOptions {
+  /** Called for invalid data, each time the affected object is reconciled. The caller limits the rate. */
+  readonly warn?: (diagnostic: Diagnostic) => void;
+  /** Called for each route, port or other object that a rule rejects. Setting it slows reconciliation. */
+  readonly explain?: (diagnostic: Diagnostic) => void;
+  /** Called for configuration that is valid but probably a mistake. */
+  readonly finding?: (diagnostic: Diagnostic) => void;
+  /** @internal */
+  readonly observers?: readonly PlanObserver[];
+  /** Called when a work item starts to fail. */
+  readonly onProblem?: (problem: WorkItemProblem) => void;
+  /** Called for each committed transaction. */
+  readonly onCommitted?: (transaction: PlannedTransaction) => void;
+  /** Called for each transaction whose status is neither `committed` nor `unchanged`. */
+  readonly onRejected?: (transaction: PlannedTransaction, outcome: CommitOutcome) => void;
+  /** Called for each transaction, with the time that the commit took. */
+  readonly onOutcome?: (
+    transaction: PlannedTransaction,
+    outcome: CommitOutcome,
+    milliseconds: number,
+  ) => void;
+  /** Called after each turn of the event loop in which work items were planned, with the planning time. */
+  readonly onPlanned?: (milliseconds: number) => void;
+  /** Called with the new state after each state change. */
+  readonly onStateChange?: (state: ControllerState) => void;
+  /** Called when the zone lock (`ovn_ic`) or the IC-SB lock (`ovn_ic_sb`) is acquired or lost. */
+  readonly onLockChange?: (lock: "ovn_ic" | "ovn_ic_sb", held: boolean) => void;
+  /** Called with one line for each feature that the servers' schemas lack, whenever that list changes. */
+  readonly onFeaturesDisabled?: (features: readonly string[]) => void;
+  /**
+   * Called before each commit. Returns null to allow the transaction, or the reason to reject it. If this
+   * option is set, each transaction also verifies that the rows it writes have not changed since planning.
+   */
+  readonly vetoTransaction?: (transaction: PlannedTransaction) => string | null;
+}
+
+/** The options and the rules that the controller applies. */
+export interface ControllerConfig extends ControllerOptions {
+  readonly rules: ControllerRules;
+}
+
+/** The state and the pending work of a controller. */
+export interface ControllerStatus {
+  /** The current state. */
+  readonly state: ControllerState;
+  /** The zone's name (NB_Global.name), or "" if it has none. */
+  readonly zone: string;
+  /** Whether this instance holds the zone lock. It can hold the lock while it is still `connecting`. */
+  readonly locked: boolean;
+  /** The number of work items that are not yet reconciled. */
+  readonly queueLength: number;
+  /** The work items that keep failing. Reading this property scans the work queue. */
+  readonly problems: readonly WorkItemProblem[];
+}

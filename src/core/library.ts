@@ -1,0 +1,42 @@
+/** Entry points of the library that apply the built-in reconcilers, which are not public themselves. */
+import type { ControllerConnectOptions, ControllerOptions } from "./controller/index.ts";
+import { Controller } from "./controller/index.ts";
+import { CONTROLLER_RULES } from "./reconcilers/index.ts";
+import type { Simulation } from "./simulation/index.ts";
+import { simulate } from "./simulation/index.ts";
+
+/**
+ * Creates the controller that the `ovn-ic` daemon runs. It does not connect until `start()` is called.
+ *
+ * @throws OvsdbError if a remote is invalid.
+ * @example
+ * const controller = createController({ remotes: { nb, sb, icNb, icSb }, onStateChange: console.log });
+ * controller.start();
+ */
+export function createController(options: ControllerOptions): Controller {
+  return new Controller({ ...options, rules: CONTROLLER_RULES });
+}
+
+/**
+ * Computes the changes that a zone's controller would make, like `ovn-ic sync --dry-run`. Reads the four
+ * databases and reconciles copies of them in memory. Requests no lock and writes nothing.
+ *
+ * @param signal ends the wait for the databases; without it there is no timeout
+ * @throws `signal.reason` if the signal is aborted, and OvsdbError if a remote is invalid.
+ * @example const { rows } = await simulateZone({ remotes: { nb, sb, icNb, icSb } }, AbortSignal.timeout(10_000));
+ */
+export async function simulateZone(
+  options: Omit<ControllerConnectOptions, "readOnly" | "retry">,
+  signal?: AbortSignal,
+): Promise<Simulation> {
+  // Simulated writes can make any row relevant, so the tables are read without monitor conditions.
+  const rules = { ...CONTROLLER_RULES, conditions: [] };
+  const controller = new Controller({ ...options, rules, readOnly: true });
+  try {
+    controller.start();
+    await controller.waitUntil(() => controller.state !== "connecting" && controller.caughtUp, signal);
+    return await simulate(controller.sources, rules.reconcilers);
+  } finally {
+    await controller.close();
+  }
+}

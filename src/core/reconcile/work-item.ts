@@ -1,0 +1,76 @@
+/** Work items, the transactions that are planned for them, and the outcomes of those transactions. */
+import type { DatabaseName, ZoneView } from "../model/index.ts";
+import { splitKey } from "../model/index.ts";
+import type { PlannedOperation } from "./operations.ts";
+import type { Reconciler } from "./reconciler.ts";
+
+/** One object that a reconciler manages. */
+export interface WorkItem {
+  readonly reconciler: Reconciler;
+  readonly key: string;
+}
+
+/** The operations of one work item on one database. */
+export interface WorkItemOperations {
+  readonly item: WorkItem;
+  readonly operations: readonly PlannedOperation[];
+}
+
+/** Changes to one database that are committed atomically. `describeRows` lists them. */
+export interface PlannedTransaction {
+  /** The database that is written. */
+  readonly database: DatabaseName;
+  /** @internal */
+  readonly parts: readonly WorkItemOperations[];
+}
+
+/** The result of a commit. */
+export interface CommitOutcome {
+  /** As in the client's `CommitResult`. `unavailable` means that the server currently accepts no writes. */
+  readonly status: "unchanged" | "committed" | "tryAgain" | "notLocked" | "unknown" | "unavailable" | "error";
+  /** The error message, if any. */
+  readonly text?: string;
+  /** Whether the server stays unavailable until an administrator intervenes. */
+  readonly persistent?: boolean;
+}
+
+/** A work item that cannot be planned, or whose operations the server rejects. */
+export interface WorkItemProblem {
+  /** @internal */
+  readonly item: WorkItem;
+  /** The display name of the work item. Empty if its reconciler has only one. */
+  readonly name: string;
+  /** The error message. */
+  readonly text: string;
+}
+
+/** Hooks around the planning of each work item, for example to attribute diagnostics or to measure time. */
+export interface PlanObserver {
+  readonly beforePlan?: (item: WorkItem) => void;
+  /** Also called if the reconciler throws. */
+  readonly afterPlan?: (item: WorkItem) => void;
+}
+
+/** Calls `plan` between the observers' hooks. */
+export function runWithObservers(observers: readonly PlanObserver[], item: WorkItem, plan: () => void): void {
+  for (const { beforePlan } of observers) beforePlan?.(item);
+  try {
+    plan();
+  } finally {
+    for (const { afterPlan } of observers) afterPlan?.(item);
+  }
+}
+
+/** Returns the display name of a work item, such as "ts1 10.66.2.1/24". */
+export function formatWorkItemName({ reconciler, key }: WorkItem, view: ZoneView): string {
+  return reconciler.formatKey?.(key, view) ?? splitKey(key).join(" ");
+}
+
+/**
+ * Formats a problem as one line: "RECONCILER: NAME: MESSAGE".
+ *
+ * @example for (const problem of controller.status.problems) console.error(describeProblem(problem));
+ */
+export function describeProblem({ item, name, text }: WorkItemProblem): string {
+  return [item.reconciler.name, name, text].filter((part) => part !== "").join(": ");
+}

@@ -1,0 +1,38 @@
+import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
+import type { DatabaseName } from "../model/index.ts";
+import type { Reconciler, WorkItem } from "../reconcile/index.ts";
+
+/** Units by planner and key, put aside until something happens that their feeds don't tell of. */
+export class ParkedItems {
+  readonly #keys = new Map<Reconciler, Set<string>>();
+
+  get isEmpty(): boolean {
+    return this.#keys.size === 0;
+  }
+
+  add({ reconciler, key }: WorkItem): void {
+    const keys = this.#keys.get(reconciler) ?? new Set();
+    this.#keys.set(reconciler, keys.add(key));
+  }
+
+  remove({ reconciler, key }: WorkItem): void {
+    this.#keys.get(reconciler)?.delete(key);
+  }
+
+  /** Takes out the units of some planners. */
+  take(isDue: (reconciler: Reconciler) => boolean): [Reconciler, Set<string>][] {
+    const due = [...this.#keys].filter(([reconciler]) => isDue(reconciler));
+    for (const [reconciler] of due) this.#keys.delete(reconciler);
+    return due;
+  }
+}
+
+const TABLES_WITH_KEYS = new Set(["Datapath_Binding", "Port_Binding"]);
+
+/**
+ * Whether changes may have given a tunnel key back: the row that did so feeds none of the units that found no
+ * free one.
+ */
+export function freesTunnelKeys<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): boolean {
+  return database === "icSb" && changes.some(({ table, old }) => old !== null && TABLES_WITH_KEYS.has(table));
+}

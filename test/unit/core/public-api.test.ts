@@ -1,0 +1,108 @@
+// Checks the declarations that are published as `ovn-ic-tools/core`. The compiler prints them in a fixed
+// layout, so regular expressions are enough to split them.
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, test } from "vitest";
+
+interface Declaration {
+  readonly file: string;
+  readonly name: string;
+  readonly kind: string;
+  readonly docstring: string;
+  /** The declaration and the docstrings of its members. */
+  readonly text: string;
+}
+
+const COMPILE_TIMEOUT_MS = 60_000;
+const COMMENT = String.raw`/\*\*(?:(?!\*/)[^])*\*/`;
+const IMPORT_OR_EXPORT = /^(?:import|export) (?:type )?\{([^}]*)\} from ["']([^"']+)["']/gm;
+const repository = join(import.meta.dirname, "../../..");
+const output = mkdtempSync(join(tmpdir(), "public-api-"));
+let exported: Declaration[] = [];
+
+function resolveModule(from: string, specifier: string): string | undefined {
+  if (specifier.startsWith("#core/")) return join(output, `${specifier.slice("#core/".length)}.d.ts`);
+  return specifier.startsWith(".") ? join(dirname(from), specifier.replace(/\.[jt]s$/, ".d.ts")) : undefined;
+}
+
+/** Lists the names that a file imports or re-exports. */
+function listImports(file: string): { name: string; original: string; source: string | undefined }[] {
+  return [...readFileSync(file, "utf8").matchAll(IMPORT_OR_EXPORT)].flatMap(([, names = "", from = ""]) =>
+    [...names.matchAll(/(?:type )?(\w+)(?: as (\w+))?/g)].map(([, original = "", name = original]) => ({
+      name,
+      original,
+      source: resolveModule(file, from),
+    })),
+  );
+}
+
+/** Resolves a name that a file uses. Returns undefined if this package does not declare it. */
+function findDeclaration(file: string | undefined, name: string): Declaration | undefined {
+  if (file === undefined) return undefined;
+  const head = String.raw`(?:export )?(?:declare )?(class|const|function|interface|type) ${name}\b`;
+  const pattern = new RegExp(String.raw`^(?:(${COMMENT})\n)?(${head}.*(?:\n[ }].*)*)`, "m");
+  const [, docstring = "", text, kind = ""] = pattern.exec(readFileSync(file, "utf8")) ?? [];
+  if (text !== undefined) return { file, name, kind, docstring, text };
+  const imported = listImports(file).find((entry) => entry.name === name);
+  return imported && findDeclaration(imported.source, imported.original);
+}
+
+/** Lists the package's types that a declaration names. */
+function listReferencedTypes({ file, text }: Declaration): Declaration[] {
+  const code = text.replace(new RegExp(`${COMMENT}|(?<!import\\()"[\\w -]*"`, "g"), "");
+  return [...code.matchAll(/(?:import\("([^"]+)"\)\.)?\b([A-Z]\w*)/g)]
+    .flatMap(([, from, name = ""]) => findDeclaration(from ? resolveModule(file, from) : file, name) ?? [])
+    .filter(({ kind }) => kind !== "const");
+}
+
+beforeAll(async () => {
+  const options = ["--noCheck", "--emitDeclarationOnly", "--customConditions", "source", "--outDir", output];
+  await promisify(execFile)("node_modules/.bin/tsc", ["-p", "src/core", ...options], { cwd: repository });
+  exported = listImports(join(output, "index.d.ts")).map(({ source, original }) => {
+    const declaration = findDeclaration(source, original);
+    if (declaration === undefined) throw new Error(`no declaration found for the export ${original}`);
+    return declaration;
+  });
+  expect(exported.map(({ name }) => name)).toContain("Controller");
+}, COMPILE_TIMEOUT_MS);
+afterAll(() => rmSync(output, { recursive: true, force: true }));
+
+test("every export has a docstring", () => {
+  const undocumented = exported.filter(({ docstring }) => docstring === "");
+  expect(undocumented.map(({ file, name }) => `${file.slice(output.length)} ${name}`)).toEqual([]);
+});
+
+test("every exported function, class and constant has an example", () => {
+  const values = exported.filter(({ kind }) => kind !== "interface" && kind !== "type");
+  expect(values.filter(({ docstring }) => !docstring.includes("@example")).map(({ name }) => name)).toEqual(
+    [],
+  );
+});
+
+test("every public member of an exported class or options type has a docstring", () => {
+  const undocumented = exported
+    .filter(({ kind, name }) => kind === "class" || name.endsWith("Options"))
+    .flatMap(({ name, text }) =>
+      [...text.matchAll(/(?<!\*\/)\n {4}(\w.*)/g)].map(([, member]) => `${name}: ${member}`),
+    );
+  expect(undocumented).toEqual([]);
+});
+
+test("every type in an exported signature is exported", () => {
+  const reachable = new Map(exported.map((type) => [`${type.file.slice(output.length)} ${type.name}`, type]));
+  for (const declaration of reachable.values())
+    for (const type of listReferencedTypes(declaration))
+      reachable.set(`${type.file.slice(output.length)} ${type.name}`, type);
+  expect([...reachable.keys()].slice(exported.length)).toEqual([]);
+});
+
+test("no scheduler, connection or reconciler type is exported", () => {
+  const internal = exported.filter(
+    ({ file, name }) =>
+      file.startsWith(join(output, "scheduler")) || /^(DatabaseConnections?|Reconciler|ZoneView)$/.test(name),
+  );
+  expect(internal.map(({ name }) => name)).toEqual([]);
+});
