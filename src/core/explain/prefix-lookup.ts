@@ -68,7 +68,8 @@ export function createLazyNetworks(fleet: FleetState, written?: ReadonlySet<stri
 }
 
 /** Not as they were read: a world can have other rows. */
-export function* listRoutePrefixes({ ic, zones }: FleetState): Generator<string, void, void> {
+export function* listRoutePrefixes(fleet: FleetState): Generator<string, void, void> {
+  const { ic, zones } = fleet;
   for (const route of ic.icSb.Route) yield route.ip_prefix;
   for (const { view } of zones.values())
     for (const route of view?.nb.Logical_Router_Static_Route ?? []) yield route.ip_prefix;

@@ -1,15 +1,12 @@
 import type { ZoneView } from "../model/index.ts";
 import type { Reconciler } from "../reconcile/index.ts";
 
-/** Units of one planner that a change may concern, and be a small one. */
+/** A change that affects at most this many keys of a reconciler is urgent. */
 const MAX_URGENT_KEYS = 50;
 
 type EnqueueKey = (reconciler: Reconciler, key: string, isUrgent: boolean) => void;
 
-/**
- * Units that are to be planned, but have not been named yet: all of a planner (a full pass), or those that
- * changes concern. A few are named at a time, for there may be 100,000 of them.
- */
+/** Enqueues the keys of full passes and of large changes incrementally, because there may be 100,000. */
 export class KeyEnumerator {
   readonly #view: ZoneView;
   readonly #enqueue: EnqueueKey;
@@ -22,7 +19,7 @@ export class KeyEnumerator {
     this.#enqueue = enqueue;
   }
 
-  /** Begins a full pass, anew if one is under way. What changes meanwhile is named by its feeds. */
+  /** Starts or restarts a full pass. Watches enqueue the keys that change in the meantime. */
   startFullPass(reconciler: Reconciler): void {
     this.#fullPasses.set(reconciler, reconciler.keys(this.#view)[Symbol.iterator]());
     if (reconciler.orphanKeys !== undefined)
@@ -30,10 +27,10 @@ export class KeyEnumerator {
   }
 
   /**
-   * Adds what a batch of changes concerns, and names so many at most. If some of an earlier batch have not
-   * been named yet, all are: nothing is planned before, and who changes much without end must not keep it so.
+   * Adds the keys that a batch of changes affects, and enqueues up to `limit` of them. If keys of an earlier
+   * batch remain, it enqueues all keys: planning waits for them, and constant changes must not starve it.
    *
-   * What a small change concerns is urgent: a withdrawal must not wait for 60,000 new routes of another zone.
+   * Small changes are urgent, so that a withdrawal does not wait for 60,000 new routes of another zone.
    */
   add(affected: readonly (readonly [Reconciler, Iterable<string>])[], limit: number): void {
     const budget = this.#affectedKeys.size > 0 ? Number.POSITIVE_INFINITY : limit;
@@ -48,7 +45,7 @@ export class KeyEnumerator {
     this.#take(this.#affectedKeys, budget);
   }
 
-  /** Whether some have not been named that can be. */
+  /** Whether `take` would make progress. */
   get pending(): boolean {
     return this.#fullPasses.size + this.#affectedKeys.size > 0 || this.#canScanOrphans;
   }
@@ -58,13 +55,13 @@ export class KeyEnumerator {
     return this.#orphanScans.size > 0 && !tables.some((table) => this.#view.incompleteTables.has(table));
   }
 
-  /** Names so many at most. */
+  /** Enqueues up to `limit` keys. */
   take(limit: number): void {
     const remaining = this.#take(this.#fullPasses, this.#take(this.#affectedKeys, limit));
     if (this.#canScanOrphans) this.#take(this.#orphanScans, remaining);
   }
 
-  /** Gives how many more might have been. */
+  /** Returns the unused part of `limit`. */
   #take(passes: Map<Reconciler, Iterator<string | null>>, limit: number): number {
     let remaining = limit;
     for (const [reconciler, keys] of passes) {
@@ -81,7 +78,7 @@ export class KeyEnumerator {
   }
 }
 
-/** Takes so many at most, and leaves the iterator open. */
+/** Takes up to `limit` keys and leaves the iterator open. */
 function takeFirst(keys: Iterator<string>, limit: number): string[] {
   const first: string[] = [];
   while (first.length < limit) {

@@ -2,7 +2,7 @@ import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
 import type { Reconciler, WorkItem } from "../reconcile/index.ts";
 
-/** Units by planner and key, put aside until something happens that their feeds don't tell of. */
+/** Work items that wait for an event which their watches do not report. */
 export class ParkedItems {
   readonly #keys = new Map<Reconciler, Set<string>>();
 
@@ -19,7 +19,7 @@ export class ParkedItems {
     this.#keys.get(reconciler)?.delete(key);
   }
 
-  /** Takes out the units of some planners. */
+  /** Removes and returns the items of the selected reconcilers. */
   take(isDue: (reconciler: Reconciler) => boolean): [Reconciler, Set<string>][] {
     const due = [...this.#keys].filter(([reconciler]) => isDue(reconciler));
     for (const [reconciler] of due) this.#keys.delete(reconciler);
@@ -29,10 +29,7 @@ export class ParkedItems {
 
 const TABLES_WITH_KEYS = new Set(["Datapath_Binding", "Port_Binding"]);
 
-/**
- * Whether changes may have given a tunnel key back: the row that did so feeds none of the units that found no
- * free one.
- */
+/** Whether the changes may have freed a tunnel key. The items that wait for a key do not watch those rows. */
 export function freesTunnelKeys<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): boolean {
   return database === "icSb" && changes.some(({ table, old }) => old !== null && TABLES_WITH_KEYS.has(table));
 }

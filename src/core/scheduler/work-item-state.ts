@@ -3,13 +3,13 @@
  * throws.
  *
  * Phases, and what leaves each. A unit that is not known is clean: nothing is to be done, and nothing kept.
- * - due: to be planned from some time on. An empty plan → clean; operations → in flight (`markSent`); nothing
- *   that may be written now → due later.
+ * - queued: to be planned from some time on. An empty plan → clean; operations → in flight (`markSent`);
+ *   nothing that may be written now → queued later.
  * - in flight: its operations are in transactions without an answer. What comes after them is noted
  *   meanwhile: from when it is due, and in what group it is quarantined. All answered (`markCompleted`) →
- *   quarantined or due: after a success too, since only an empty plan proves that it is done.
+ *   quarantined or queued: after a success too, since only an empty plan proves that it is done.
  * - quarantined: it was in a transaction that the server refused twice. It waits for the turn of its group,
- *   which is planned apart from all others (`backoff-queue.ts`). Its turn has come (`markPlanning`) → due.
+ *   which is planned apart from all others (`backoff-queue.ts`). Its turn has come (`markPlanning`) → queued.
  *
  * A changed row that feeds it makes it due at once, from any phase (`deferUntil` until 0).
  */
