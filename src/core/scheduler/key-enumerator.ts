@@ -1,0 +1,90 @@
+import type { ZoneView } from "../model/index.ts";
+import type { Reconciler } from "../reconcile/index.ts";
+
+/** A change that affects at most this many keys of a reconciler is urgent. */
+const MAX_URGENT_KEYS = 50;
+
+type EnqueueKey = (reconciler: Reconciler, key: string, isUrgent: boolean) => void;
+
+/** Enqueues the keys of full passes and of large changes incrementally, because there may be 100,000. */
+export class KeyEnumerator {
+  readonly #view: ZoneView;
+  readonly #enqueue: EnqueueKey;
+  readonly #fullPasses = new Map<Reconciler, Iterator<string>>();
+  readonly #orphanScans = new Map<Reconciler, Iterator<string | null>>();
+  readonly #affectedKeys = new Map<Reconciler, Iterator<string>>();
+
+  constructor(view: ZoneView, enqueue: EnqueueKey) {
+    this.#view = view;
+    this.#enqueue = enqueue;
+  }
+
+  /** Starts or restarts a full pass. Watches enqueue the keys that change in the meantime. */
+  startFullPass(reconciler: Reconciler): void {
+    this.#fullPasses.set(reconciler, reconciler.keys(this.#view)[Symbol.iterator]());
+    if (reconciler.orphanKeys !== undefined)
+      this.#orphanScans.set(reconciler, reconciler.orphanKeys(this.#view));
+  }
+
+  /**
+   * Adds the keys that a batch of changes affects, and enqueues up to `limit` of them. If keys of an earlier
+   * batch remain, it enqueues all keys: planning waits for them, and constant changes must not starve it.
+   *
+   * Small changes are urgent, so that a withdrawal does not wait for 60,000 new routes of another zone.
+   */
+  add(affected: readonly (readonly [Reconciler, Iterable<string>])[], limit: number): void {
+    const budget = this.#affectedKeys.size > 0 ? Number.POSITIVE_INFINITY : limit;
+    this.#take(this.#affectedKeys, budget);
+    for (const [reconciler, keys] of affected) {
+      const rest = keys[Symbol.iterator]();
+      const first = takeFirst(rest, MAX_URGENT_KEYS + 1);
+      const isSmall = first.length <= MAX_URGENT_KEYS;
+      for (const key of first) this.#enqueue(reconciler, key, isSmall);
+      if (!isSmall) this.#affectedKeys.set(reconciler, rest);
+    }
+    this.#take(this.#affectedKeys, budget);
+  }
+
+  /** Whether `take` would make progress. */
+  get pending(): boolean {
+    return this.#fullPasses.size + this.#affectedKeys.size > 0 || this.#canScanOrphans;
+  }
+
+  get #canScanOrphans(): boolean {
+    const tables = [...this.#orphanScans.keys()].flatMap(({ partialTables: partial = [] }) => partial);
+    return this.#orphanScans.size > 0 && !tables.some((table) => this.#view.incompleteTables.has(table));
+  }
+
+  /** Enqueues up to `limit` keys. */
+  take(limit: number): void {
+    const remaining = this.#take(this.#fullPasses, this.#take(this.#affectedKeys, limit));
+    if (this.#canScanOrphans) this.#take(this.#orphanScans, remaining);
+  }
+
+  /** Returns the unused part of `limit`. */
+  #take(passes: Map<Reconciler, Iterator<string | null>>, limit: number): number {
+    let remaining = limit;
+    for (const [reconciler, keys] of passes) {
+      for (; remaining > 0; remaining--) {
+        const next = keys.next();
+        if (next.done === true) {
+          passes.delete(reconciler);
+          break;
+        }
+        if (next.value !== null) this.#enqueue(reconciler, next.value, false);
+      }
+    }
+    return remaining;
+  }
+}
+
+/** Takes up to `limit` keys and leaves the iterator open. */
+function takeFirst(keys: Iterator<string>, limit: number): string[] {
+  const first: string[] = [];
+  while (first.length < limit) {
+    const next = keys.next();
+    if (next.done === true) break;
+    first.push(next.value);
+  }
+  return first;
+}

@@ -1,0 +1,35 @@
+import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
+import type { DatabaseName } from "../model/index.ts";
+import type { Reconciler, WorkItem } from "../reconcile/index.ts";
+
+/** Work items that wait for an event which their watches do not report. */
+export class ParkedItems {
+  readonly #keys = new Map<Reconciler, Set<string>>();
+
+  get isEmpty(): boolean {
+    return this.#keys.size === 0;
+  }
+
+  add({ reconciler, key }: WorkItem): void {
+    const keys = this.#keys.get(reconciler) ?? new Set();
+    this.#keys.set(reconciler, keys.add(key));
+  }
+
+  remove({ reconciler, key }: WorkItem): void {
+    this.#keys.get(reconciler)?.delete(key);
+  }
+
+  /** Removes and returns the items of the selected reconcilers. */
+  take(isDue: (reconciler: Reconciler) => boolean): [Reconciler, Set<string>][] {
+    const due = [...this.#keys].filter(([reconciler]) => isDue(reconciler));
+    for (const [reconciler] of due) this.#keys.delete(reconciler);
+    return due;
+  }
+}
+
+const TABLES_WITH_KEYS = new Set(["Datapath_Binding", "Port_Binding"]);
+
+/** Whether the changes may have freed a tunnel key. The items that wait for a key do not watch those rows. */
+export function freesTunnelKeys<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): boolean {
+  return database === "icSb" && changes.some(({ table, old }) => old !== null && TABLES_WITH_KEYS.has(table));
+}
