@@ -19,6 +19,7 @@ import { isUuid, parseConstantSchema } from "ovsdb-client-ts";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
 import type { DatabaseEdit } from "./edit.ts";
 import { PreconditionError } from "./edit.ts";
+import { isOwnedByZone, ZONE_OWNED_TABLES } from "../model/index.ts";
 
 export interface RestoreSource {
   readonly database: "icNb" | "icSb";
@@ -39,15 +40,10 @@ const ENCAP_TABLE = "Encap";
 
 /** Whether rows of a table come and go with the zone that has them. */
 export function isZoneOwnedTable(table: string): boolean {
-  return ZONE_OWNED_TABLES.has(table);
+  return RESTORED_WITH_ZONE.has(table);
 }
 
-const ZONE_OWNED_TABLES: ReadonlySet<string> = new Set([
-  ENCAP_TABLE,
-  ...Object.entries(SCHEMAS.icSb.tables).flatMap(([name, { columns }]) =>
-    "availability_zone" in columns || "source_availability_zone" in columns ? [name] : [],
-  ),
-]);
+const RESTORED_WITH_ZONE: ReadonlySet<string> = new Set([ENCAP_TABLE, ...ZONE_OWNED_TABLES]);
 
 /** What all zones share. */
 export function planSharedRestore(source: RestoreSource): DatabaseEdit {
@@ -121,7 +117,7 @@ class Restorer {
     if ([...this.#txn.rows(ZONE_TABLE)].some((one) => one._uuid === uuid || one["name"] === name)) return;
     const ownIn = (table: string): AnyRow[] =>
       [...rows.table(table)].filter(
-        (row) => row["availability_zone"] === uuid || row["source_availability_zone"] === name,
+        (row) => isOwnedByZone(row, { _uuid: uuid, name: String(name) }),
       );
     const gateways = ownIn("Gateway");
     const taken = new Set([...this.#txn.rows("Gateway")].map((gateway) => gateway["name"]));
@@ -133,7 +129,7 @@ class Restorer {
       ENCAP_TABLE,
       [...rows.table(ENCAP_TABLE)].filter((encap) => encaps.has(encap._uuid)),
     );
-    for (const table of ZONE_OWNED_TABLES)
+    for (const table of RESTORED_WITH_ZONE)
       if (table !== ENCAP_TABLE) this.#insertMissing(table, ownIn(table));
   }
 

@@ -1,7 +1,7 @@
 /** The life of a zone: what it takes to let it go, to rename it, and to give it back what is its own. */
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
-import { DRAINED_OPTION } from "../model/index.ts";
+import { DRAINED_OPTION, isOwnedByZone, ZONE_OWNED_TABLES } from "../model/index.ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
 import { PreconditionError } from "./edit.ts";
 
@@ -25,18 +25,12 @@ export function setZoneDrained(txn: NbTransaction, undo = false): void {
   }
 }
 
-/** All that belongs to a zone in the global southbound database, by table. */
-const ZONE_OWNED_TABLES = ["Gateway", "Port_Binding", "Route", "Address_Set"] as const;
-
 /** Deletes a zone with all that is its own there. Nothing to be done if there is none. */
 export function deleteZoneRows(txn: IcSbTransaction, name: string): void {
   const [zone] = txn.find("Availability_Zone", "name", name);
   if (zone === undefined) return;
   for (const table of ZONE_OWNED_TABLES)
-    for (const { _uuid, availability_zone } of txn.rows(table))
-      if (availability_zone === zone._uuid) txn.delete(table, _uuid);
-  for (const { _uuid, source_availability_zone } of txn.rows("Service_Monitor"))
-    if (source_availability_zone === name) txn.delete("Service_Monitor", _uuid);
+    for (const row of txn.rows(table)) if (isOwnedByZone(row, zone)) txn.delete(table, row._uuid);
   txn.delete("Availability_Zone", zone._uuid);
 }
 

@@ -2,10 +2,10 @@
  * What people see in rows: a zone has a gateway, a router has learned a route. Things are known by names,
  * never by uuids: a restored database has all others.
  */
-import type { AnyRow, ReplicaTable, Uuid } from "ovsdb-client-ts";
+import type { AnyRow, OvsSchema, ReplicaTable, Uuid } from "ovsdb-client-ts";
 import { ROUTE_TABLES } from "../explain/index.ts";
-import type { DatabaseName, RowOf, TableOf } from "../model/index.ts";
-import { findRoutersByStaticRoute, isLearnedRoute } from "../model/index.ts";
+import type { DatabaseName, RowOf, TableOf, ZoneOwnedTable, ZoneOwnerColumn } from "../model/index.ts";
+import { findRoutersByStaticRoute, isLearnedRoute, SCHEMAS, ZONE_OWNED_TABLES } from "../model/index.ts";
 import type { TableSelection } from "../state/database-dump.ts";
 import type { AnyRowSource, FleetState, ZoneState } from "../state/fleet-state.ts";
 import { getTable } from "../state/fleet-state.ts";
@@ -23,25 +23,29 @@ export interface Resource {
   readonly router?: string;
 }
 
-/** Whether a database can be read is told by who follows it. */
-export const RESOURCE_KIND_NAMES = [
-  "zone",
-  "transit switch",
-  "transit router",
-  "gateway",
-  "port",
-  "advertised route",
-  "option",
-  "router option",
-  "learned route",
-  "database",
-] as const;
-export type ResourceKindName = (typeof RESOURCE_KIND_NAMES)[number];
+/** `Address_Set` becomes `address set`. */
+type ToWords<T extends string> = T extends `${infer First}_${infer Rest}`
+  ? `${Lowercase<First>} ${ToWords<Rest>}`
+  : Lowercase<T>;
 
-/** What is read to tell of changes, and of what keeps routes back. */
+/** The `kind` of a difference or event. "database" reports that a database became reachable or unreachable. */
+export type ResourceKindName =
+  | "zone"
+  | "transit switch"
+  | "transit router"
+  | "port"
+  | "advertised route"
+  | ToWords<Exclude<ZoneOwnedTable, "Port_Binding" | "Route">>
+  | "option"
+  | "router option"
+  | "learned route"
+  | "database";
+
+/** The tables that are read to report changes and to explain withdrawn routes. */
 export const CHANGE_TABLES: TableSelection = {
   ...ROUTE_TABLES,
   icNb: { Transit_Switch: ["name"], Transit_Router: ["name"] },
+  icSb: { ...ROUTE_TABLES.icSb, ...Object.fromEntries(ZONE_OWNED_TABLES.map((table) => [table, true])) },
 };
 
 export interface ResourceKind {
@@ -81,6 +85,78 @@ const toNamedResource = ({ name }: { readonly name: string }) => [{ name, value:
 const toOptionResources = (options: ReadonlyMap<string, string>, prefix = "") =>
   [...options].map(([name, value]) => ({ name: `${prefix}${name}`, value }));
 
+/** Defines the kind for a zone-owned table, whose rows are one resource each. */
+function defineOwnedKind<T extends ZoneOwnedTable>(
+  name: ResourceKindName,
+  table: T,
+  describe: (row: RowOf<"icSb", T>, fleet: FleetState) => Omit<Resource, "zone">,
+): ResourceKind {
+  return defineKind(name, "icSb", table, (row, fleet) => [
+    { zone: getOwnerName(fleet, row as ZoneOwnerColumn), ...describe(row, fleet) },
+  ]);
+}
+
+function getOwnerName({ ic }: FleetState, row: ZoneOwnerColumn): string {
+  if ("source_availability_zone" in row) return row.source_availability_zone;
+  return ic.icSb.Availability_Zone.get(row.availability_zone)?.name ?? "?";
+}
+
+/** Zone-owned tables for which `defineDefaultKind` would be hard to read. */
+const CUSTOM_OWNED_KINDS: readonly ResourceKind[] = [
+  {
+    ...defineOwnedKind("gateway", "Gateway", ({ name, encaps }, fleet) => {
+      const endpoints = encaps.flatMap((uuid) => {
+        const encap = fleet.ic.icSb.Encap.get(uuid);
+        return encap === undefined ? [] : [`${encap.type} ${encap.ip}`];
+      });
+      return { name, value: endpoints.sort().join(", ") };
+    }),
+    children: {
+      table: "Encap",
+      findParents: (encap, { ic }) => ic.icSbIndexes.gatewayByEncap.find(encap).map(({ _uuid }) => _uuid),
+    },
+  },
+  defineOwnedKind("port", "Port_Binding", ({ logical_port, transit_switch: transitSwitch, gateway }) => ({
+    name: `${logical_port} on ${transitSwitch}`,
+    value: gateway === "" ? "no gateway" : gateway,
+    transitSwitch,
+  })),
+  defineOwnedKind("advertised route", "Route", (route) => {
+    const { ip_prefix: prefix, nexthop, transit_switch: transitSwitch, route_table } = route;
+    const table = route_table === "" ? "" : ` (table ${route_table})`;
+    return { name: `${prefix} via ${nexthop} on ${transitSwitch}${table}`, value: "", prefix, transitSwitch };
+  }),
+  defineOwnedKind("service monitor", "Service_Monitor", (monitor) => {
+    const { protocol, ip, port, logical_port, target_availability_zone: target, status } = monitor;
+    return {
+      name: `${ip} ${protocol ?? "tcp"}/${port} on ${logical_port} in ${target}`,
+      value: status ?? "unknown",
+    };
+  }),
+];
+
+/**
+ * Derives a kind from the schema. The table's unique index gives a resource its name, and the other columns its
+ * value. Maps are left out, and so are references, because a restored database has different UUIDs.
+ */
+function defineDefaultKind(table: ZoneOwnedTable): ResourceKind {
+  const { columns, indexes }: OvsSchema["tables"][string] = SCHEMAS.icSb.tables[table];
+  const shown = Object.entries(columns).flatMap(([column, { type }]) =>
+    column === "source_availability_zone" || /"uuid"|"value"/.test(JSON.stringify(type)) ? [] : [column],
+  );
+  const isKey = (column: string) => indexes?.[0]?.includes(column) ?? true;
+  const [keyColumns, valueColumns] = [shown.filter(isKey), shown.filter((column) => !isKey(column))];
+  const name = table.toLowerCase().replaceAll("_", " ") as ResourceKindName;
+  return defineOwnedKind(name, table, (row: Readonly<Record<string, unknown>>) => ({
+    name: keyColumns.flatMap((column) => row[column] ?? []).join(" "),
+    value: valueColumns.flatMap((column) => row[column] ?? []).join(", "),
+  }));
+}
+
+const ZONE_OWNED_KINDS = ZONE_OWNED_TABLES.map(
+  (table) => CUSTOM_OWNED_KINDS.find((kind) => kind.table === table) ?? defineDefaultKind(table),
+);
+
 /** Causes come before what they lead to. */
 export const RESOURCE_KINDS: readonly ResourceKind[] = [
   defineKind("option", "nb", "NB_Global", ({ options }) => toOptionResources(options)),
@@ -92,47 +168,7 @@ export const RESOURCE_KINDS: readonly ResourceKind[] = [
     { name, value: "", transitSwitch: name },
   ]),
   defineKind("transit router", "icNb", "Transit_Router", toNamedResource),
-  {
-    ...defineKind("gateway", "icSb", "Gateway", ({ name, availability_zone, encaps }, fleet) => {
-      const ends = encaps.flatMap((uuid) => {
-        const encap = fleet.ic.icSb.Encap.get(uuid);
-        return encap === undefined ? [] : [`${encap.type} ${encap.ip}`];
-      });
-      return [{ zone: getZoneName(fleet, availability_zone), name, value: ends.sort().join(", ") }];
-    }),
-    children: {
-      table: "Encap",
-      findParents: function* (encap, { ic }) {
-        for (const { _uuid, encaps } of ic.icSb.Gateway) if (encaps.some((one) => one === encap)) yield _uuid;
-      },
-    },
-  },
-  defineKind(
-    "port",
-    "icSb",
-    "Port_Binding",
-    ({ logical_port, transit_switch: transitSwitch, availability_zone, gateway }, fleet) => [
-      {
-        zone: getZoneName(fleet, availability_zone),
-        name: `${logical_port} on ${transitSwitch}`,
-        value: gateway === "" ? "no gateway" : gateway,
-        transitSwitch,
-      },
-    ],
-  ),
-  defineKind(
-    "advertised route",
-    "icSb",
-    "Route",
-    (
-      { availability_zone, ip_prefix: prefix, nexthop, transit_switch: transitSwitch, route_table },
-      fleet,
-    ) => {
-      const table = route_table === "" ? "" : ` (table ${route_table})`;
-      const name = `${prefix} via ${nexthop} on ${transitSwitch}${table}`;
-      return [{ zone: getZoneName(fleet, availability_zone), name, value: "", prefix, transitSwitch }];
-    },
-  ),
+  ...ZONE_OWNED_KINDS,
   defineKind("learned route", "nb", "Logical_Router_Static_Route", (route, fleet, zone) => {
     const view = zone === null ? null : fleet.zones.get(zone)?.view;
     if (!view || !isLearnedRoute(route)) return [];
@@ -146,9 +182,11 @@ export const RESOURCE_KINDS: readonly ResourceKind[] = [
   }),
 ];
 
-function getZoneName({ ic }: FleetState, uuid: Uuid): string {
-  return ic.icSb.Availability_Zone.get(uuid)?.name ?? "?";
-}
+/** All values of `ResourceKindName`. */
+export const RESOURCE_KIND_NAMES: readonly ResourceKindName[] = [
+  ...RESOURCE_KINDS.map(({ name }) => name),
+  "database",
+];
 
 /** A table in which there are things of a kind. */
 export interface ResourceTable {

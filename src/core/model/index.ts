@@ -128,5 +128,7 @@ export {
   STRICT_OPTION,
   zoneOptionRef,
 } from "./zone-options.ts";
+export type { ZoneOwnedTable, ZoneOwnerColumn } from "./zone-owned-rows.ts";
+export { isOwnedByZone, ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
 export type { ReconcileContext, ZoneSources } from "./zone-view.ts";
 export { isTrue, ZoneView } from "./zone-view.ts";

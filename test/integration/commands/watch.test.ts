@@ -1,7 +1,7 @@
 // `ovn-ic watch`, and what it has recorded, on real servers: what changes is told with its cause.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
@@ -11,6 +11,8 @@ import type { ProgramResult } from "#test/harness/programs/ic-daemon";
 import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { randomUUID } from "node:crypto";
 
 /** `ovn-ic watch` in the background, and its lines without the time. */
 async function startWatch(sandbox: Sandbox, ...args: string[]) {
@@ -114,5 +116,45 @@ test("a database goes away and comes back: that is told, and only what has chang
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts3"]);
   await says("database OVN_IC_Northbound can be read again", "transit switch ts3 was added");
   expect(lines).toHaveLength(4);
+  await end();
+});
+
+test("watch and snapshot diff report added, changed and removed service monitors and address sets", async () => {
+  const sandbox = await startTestSandbox({ azs: ["az1"], northd: false, schemas: writeNewestSchemas() });
+  const sbctl = (command: string) => sandbox.run("ovn-ic-sbctl", command.split(" "));
+  const zone = (await sbctl("create Availability_Zone name=az2")).trim();
+  const { says, end } = await startWatch(sandbox);
+  const snapshot = join(createTempDirectory(), "snapshot");
+  const expectReported = async (command: string, lines: readonly string[]) => {
+    rmSync(snapshot, { force: true });
+    await ovnIc(sandbox, "snapshot", "save", snapshot);
+    await sbctl(command);
+    await says(...lines);
+    expect((await ovnIc(sandbox, "snapshot", "diff", snapshot)).stdout).toBe(`${lines.join("\n")}\n`);
+    const { stdout } = await ovnIc(sandbox, "snapshot", "diff", snapshot, "--json");
+    expect(parseJsonOutput(stdout)).toMatchObject({
+      differences: [
+        { kind: "service monitor", zone: "az2" },
+        { kind: "address set", zone: "az2" },
+      ],
+    });
+  };
+  const monitor = "az2: service monitor 10.0.1.5 tcp/80 on vm1 in az1";
+  const monitorUuid = randomUUID();
+  await expectReported(
+    `--id=${monitorUuid} create Service_Monitor ip=10.0.1.5 port=80 protocol=tcp logical_port=vm1 ` +
+      "source_availability_zone=az2 target_availability_zone=az1 -- " +
+      `create Address_Set name=web addresses=10.0.2.1 availability_zone=${zone}`,
+    [`${monitor} (unknown) was added`, "az2: address set web (10.0.2.1) was added"],
+  );
+  const setUuid = (await sbctl("--bare --columns=_uuid list Address_Set")).trim();
+  await expectReported(
+    `set Service_Monitor ${monitorUuid} status=online -- add Address_Set ${setUuid} addresses 10.0.2.2`,
+    [`${monitor}: unknown -> online`, "az2: address set web: 10.0.2.1 -> 10.0.2.1, 10.0.2.2"],
+  );
+  await expectReported(`destroy Service_Monitor ${monitorUuid} -- destroy Address_Set ${setUuid}`, [
+    `${monitor} (online) was removed`,
+    "az2: address set web (10.0.2.1, 10.0.2.2) was removed",
+  ]);
   await end();
 });

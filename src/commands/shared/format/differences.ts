@@ -14,7 +14,7 @@ interface ChangeLabels {
   readonly removed: string;
 }
 
-const CHANGE_LABELS: Readonly<Record<ResourceKindName, ChangeLabels>> = {
+const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> = {
   zone: { one: "zone", added: "has registered", removed: "is gone" },
   "transit switch": {
     one: "transit switch",
@@ -22,7 +22,6 @@ const CHANGE_LABELS: Readonly<Record<ResourceKindName, ChangeLabels>> = {
     added: "was added",
     removed: "was removed",
   },
-  "transit router": { one: "transit router", added: "was added", removed: "was removed" },
   gateway: { one: "gateway", added: "has come", removed: "is gone" },
   port: { one: "port", added: "has come", removed: "is gone" },
   "advertised route": { one: "route", added: "is advertised", removed: "is withdrawn" },
@@ -33,7 +32,7 @@ const CHANGE_LABELS: Readonly<Record<ResourceKindName, ChangeLabels>> = {
 };
 
 export function formatDifference({ kind, zone, change, things }: ResourceDiff): string {
-  const words = CHANGE_LABELS[kind];
+  const words = CHANGE_LABELS[kind] ?? { one: kind, added: "was added", removed: "was removed" };
   const [first] = things;
   const zonePrefix = zone === null ? "" : `${toPrintable(zone)}: `;
   if (first === undefined) return zonePrefix;

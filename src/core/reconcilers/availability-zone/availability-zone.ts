@@ -7,6 +7,7 @@ import type { Plan, Reconciler } from "#core/reconcile/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/reconcile/index";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
 import { describeUnnamedZone, warnAboutFormerZone } from "./former-zone.ts";
+import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
 
 export const availabilityZoneReconciler: Reconciler = {
   name: "availability-zone",
@@ -17,13 +18,8 @@ export const availabilityZoneReconciler: Reconciler = {
     nb: { NB_Global: () => ALL_KEYS },
     icSb: {
       Availability_Zone: () => ALL_KEYS,
-      // What goes with our row, or follows its name: read, so that it has to be complete, but no reason to do
-      // anything.
-      Gateway: () => [],
-      Port_Binding: () => [],
-      Route: () => [],
-      Service_Monitor: () => [],
-      Address_Set: () => [],
+      // These tables must be complete before the zone is deleted or renamed, but their changes need no action.
+      ...Object.fromEntries(ZONE_OWNED_TABLES.map((table) => [table, () => []])),
     },
   },
   formatKey: (_key, view) => view.identity.name,
@@ -109,18 +105,8 @@ function deleteZoneRows(view: ZoneView, plan: Plan): void {
   const row = retired === null ? undefined : view.icSb.Availability_Zone.get(retired);
   if (row === undefined) return;
   const metadata = { why: `availability-zone: NB_Global.name is empty, ${row.name} takes no part any more` };
-  for (const route of view.icSbIndexes.routeByZone.find(row._uuid))
-    plan.delete("icSb", "Route", route, metadata);
-  for (const port of view.icSbIndexes.portByZone.find(row._uuid))
-    plan.delete("icSb", "Port_Binding", port, metadata);
-  for (const gateway of view.icSbIndexes.gatewayByZone.find(row._uuid))
-    plan.delete("icSb", "Gateway", gateway, metadata);
-  for (const set of view.icSb.Address_Set) {
-    if (set.availability_zone === row._uuid) plan.delete("icSb", "Address_Set", set, metadata);
-  }
-  for (const monitor of view.icSb.Service_Monitor) {
-    if (monitor.source_availability_zone === row.name)
-      plan.delete("icSb", "Service_Monitor", monitor, metadata);
-  }
+  for (const table of ZONE_OWNED_TABLES)
+    for (const owned of view.icSb[table])
+      if (isOwnedByZone(owned, row)) plan.delete("icSb", table, owned, metadata);
   plan.delete("icSb", "Availability_Zone", row, metadata);
 }

@@ -1,0 +1,26 @@
+/** The IC-SB rows that belong to a zone. The tables are derived from the schema, so a new one needs no entry. */
+import type { Uuid } from "ovsdb-client-ts";
+import type { RowOf, TableOf } from "./databases.ts";
+import { SCHEMAS } from "./databases.ts";
+
+/** The column that identifies a row's zone: a reference, or for service monitors the zone's name. */
+export type ZoneOwnerColumn =
+  | { readonly availability_zone: Uuid<"Availability_Zone"> }
+  | { readonly source_availability_zone: string };
+
+/** An IC-SB table in which each row belongs to one zone. */
+export type ZoneOwnedTable = {
+  [T in TableOf<"icSb">]: RowOf<"icSb", T> extends ZoneOwnerColumn ? T : never;
+}[TableOf<"icSb">];
+
+/** All zone-owned tables, in schema order. Encap is not listed: the server deletes its rows with their gateway. */
+export const ZONE_OWNED_TABLES: readonly ZoneOwnedTable[] = Object.entries(SCHEMAS.icSb.tables).flatMap(
+  ([table, { columns }]) =>
+    "availability_zone" in columns || "source_availability_zone" in columns ? [table as ZoneOwnedTable] : [],
+);
+
+/** Checks whether a row belongs to the zone with the given Availability_Zone row. */
+export function isOwnedByZone(row: object, zone: { readonly _uuid: Uuid; readonly name: string }): boolean {
+  if ("availability_zone" in row) return row.availability_zone === zone._uuid;
+  return "source_availability_zone" in row && row.source_availability_zone === zone.name;
+}

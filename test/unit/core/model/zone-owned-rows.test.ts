@@ -1,0 +1,40 @@
+import { readFileSync } from "node:fs";
+import { parseSchema } from "ovsdb-client-ts";
+import { expect, it } from "vitest";
+import { RESOURCE_KIND_NAMES, RESOURCE_KINDS } from "#core/events/resources";
+import { ZONE_OWNED_TABLES } from "#core/model/index";
+import { icSb } from "#core/schema/ic-sb";
+
+/** Root tables whose rows stay when a zone is deleted, and the table of the zones themselves. */
+const SHARED_TABLES = ["IC_SB_Global", "Availability_Zone", "Datapath_Binding"];
+
+const tables = [...parseSchema(icSb).tables.values()];
+
+it("every root table of the newest IC-SB schema is either zone-owned or known to be shared", () => {
+  const roots = tables.filter(({ isRoot }) => isRoot).map(({ name }) => name);
+  expect([...ZONE_OWNED_TABLES, ...SHARED_TABLES].sort()).toEqual(roots.sort());
+});
+
+it("every reference to Availability_Zone is the owner column of a zone-owned table", () => {
+  const references = tables.flatMap(({ name, columns }) =>
+    [...columns.values()]
+      .filter(({ key, value }) => [key.refTable, value?.refTable].includes("Availability_Zone"))
+      .map((column) => `${name}.${column.name}`),
+  );
+  expect(ZONE_OWNED_TABLES.map((table) => `${table}.availability_zone`)).toEqual(
+    expect.arrayContaining(references),
+  );
+});
+
+it("every zone-owned table is reported as a resource kind", () => {
+  const reported = RESOURCE_KINDS.filter(({ database }) => database === "icSb").map(({ table }) => table);
+  expect(reported).toEqual(["Availability_Zone", ...ZONE_OWNED_TABLES]);
+});
+
+it.each([
+  ["watch", RESOURCE_KIND_NAMES],
+  ["snapshot-diff", RESOURCE_KINDS.map(({ name }) => name)],
+])("json-schema/%s.json lists every resource kind", (file, kinds) => {
+  const text = readFileSync(new URL(`../../../../json-schema/${file}.json`, import.meta.url), "utf8");
+  expect(kinds.filter((kind) => !text.includes(`"${kind}"`))).toEqual([]);
+});
