@@ -4,7 +4,7 @@
  */
 import { Histogram, Registry } from "prom-client";
 import type { Controller } from "#core/controller/index";
-import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import { DATABASE_NAMES, SCHEMAS, SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import type { HttpRoutes } from "#daemon/http-server";
 import type { FindingTracker } from "../shared/finding-tracker.ts";
 import { BoundedMetrics } from "./bounded-metrics.ts";
@@ -211,7 +211,7 @@ function* listRouteLabels({ connections, view }: Controller) {
 }
 
 function* listConfigLag({ connections, view }: Controller) {
-  if (!view.supports("sequence numbers")) return;
+  if (!view.supports(SEQUENCE_NUMBERS_FEATURE)) return;
   const [global] = connections.icNb.replica.table("IC_NB_Global");
   for (const zone of connections.icSb.replica.table("Availability_Zone")) {
     yield [{ az: zone.name }, Number(global?.nb_ic_cfg ?? 0) - Number(zone.nb_ic_cfg)] as const;

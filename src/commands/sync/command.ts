@@ -126,7 +126,7 @@ async function runDryRun(
   record = new SyncRunLog(),
 ): Promise<SyncReport> {
   // What is needed later follows from what is written before: all is read at once.
-  const rules = { ...CONTROLLER_RULES, needs: [] };
+  const rules = { ...CONTROLLER_RULES, conditions: [] };
   const controller = new Controller({ ...buildConnectOptions(options), rules, readOnly: true });
   return runControllerUntil(
     options,

@@ -16,10 +16,9 @@ import type {
   Uuid,
 } from "ovsdb-client-ts";
 import { isUuid, parseConstantSchema } from "ovsdb-client-ts";
-import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
+import { isOwnedByZone, SCHEMAS, SERVER_CONFIG_TABLES, ZONE_OWNED_TABLES } from "../model/index.ts";
 import type { DatabaseEdit } from "./edit.ts";
 import { PreconditionError } from "./edit.ts";
-import { isOwnedByZone, ZONE_OWNED_TABLES } from "../model/index.ts";
 
 export interface RestoreSource {
   readonly database: "icNb" | "icSb";
@@ -116,9 +115,7 @@ class Restorer {
     const { _uuid: uuid, name } = zone;
     if ([...this.#txn.rows(ZONE_TABLE)].some((one) => one._uuid === uuid || one["name"] === name)) return;
     const ownIn = (table: string): AnyRow[] =>
-      [...rows.table(table)].filter(
-        (row) => isOwnedByZone(row, { _uuid: uuid, name: String(name) }),
-      );
+      [...rows.table(table)].filter((row) => isOwnedByZone(row, { _uuid: uuid, name: String(name) }));
     const gateways = ownIn("Gateway");
     const taken = new Set([...this.#txn.rows("Gateway")].map((gateway) => gateway["name"]));
     if (gateways.some((gateway) => taken.has(gateway["name"]))) return;

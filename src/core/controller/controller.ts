@@ -21,7 +21,12 @@
 import type { Lock } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, TableKey, ZoneSources, ZoneView } from "../model/index.ts";
-import { DATABASE_NAMES, describeOrphans, findMissingFeatures } from "../model/index.ts";
+import {
+  DATABASE_NAMES,
+  describeOrphans,
+  findMissingFeatures,
+  SEQUENCE_NUMBERS_FEATURE,
+} from "../model/index.ts";
 import type {
   CommitOutcome,
   ControllerRules,
@@ -218,7 +223,7 @@ export class Controller {
   }
 
   get #sequenceNumber(): number | bigint | null {
-    if (!this.view.supports("sequence numbers")) return null;
+    if (!this.view.supports(SEQUENCE_NUMBERS_FEATURE)) return null;
     return this.view.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? null;
   }
 
@@ -407,7 +412,9 @@ export class Controller {
   }
 
   #reportDisabledFeatures(): void {
-    const disabled = findMissingFeatures(this.view.schemas).map(({ text }) => text);
+    const disabled = findMissingFeatures(this.view.schemas, this.#options.rules.reconcilers).map(
+      ({ text }) => text,
+    );
     if (disabled.join() === this.#disabledFeatures) return;
     this.#disabledFeatures = disabled.join();
     if (disabled.length > 0) this.#options.onFeaturesDisabled?.(disabled);

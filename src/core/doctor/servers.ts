@@ -3,6 +3,7 @@
 import type { DoctorCheck, Finding, LoadedZone } from "../diagnostics/check.ts";
 import type { DatabaseName } from "../model/index.ts";
 import { DATABASE_NAMES, findMissingFeatures } from "../model/index.ts";
+import { RECONCILERS } from "../reconcilers/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { CERTIFICATE_CHECKS } from "./certificates.ts";
 import { CLUSTER_MEMBER_CHECKS } from "./cluster-members.ts";
@@ -57,7 +58,7 @@ function* findOutdatedSchemas(
   _planned: unknown,
   fleet: FleetState,
 ): Generator<Finding> {
-  const lacking = findMissingFeatures(view.schemas);
+  const lacking = findMissingFeatures(view.schemas, RECONCILERS);
   for (const database of DATABASE_NAMES) {
     const features = lacking.filter((one) => one.database === database);
     if (features.length === 0) continue;

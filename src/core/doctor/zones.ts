@@ -4,6 +4,7 @@ import { buildBackendZoneArgs } from "../diagnostics/backend-fix.ts";
 import type { DoctorCheck, Finding, Fix, LoadedZone } from "../diagnostics/check.ts";
 import { icSbctlFix, nbctlFix, quoteCtlValue, restartNorthdFix, syncOnceFix } from "../diagnostics/fixes.ts";
 import type { PlannedRowChange, ZoneDryRun } from "../diagnostics/zone-plan.ts";
+import { SEQUENCE_NUMBERS_FEATURE } from "../model/index.ts";
 import {
   FORMER_ZONE_REASON,
   findFormerZone,
@@ -75,7 +76,7 @@ export const ZONE_CHECKS: readonly DoctorCheck[] = [
     severity: "error",
     title: "a zone's controller does not answer",
     requires: ["icNb", "icSb"],
-    skipReason: ({ ic }) => (ic.supports("sequence numbers") ? null : NO_SEQUENCE_NUMBERS_REASON),
+    skipReason: ({ ic }) => (ic.supports(SEQUENCE_NUMBERS_FEATURE) ? null : NO_SEQUENCE_NUMBERS_REASON),
     find: findLaggingControllers,
   },
   {
@@ -196,7 +197,7 @@ export function* listDuplicateNamePairs({ zones }: FleetState): Generator<readon
 
 /** How far a controller is behind what it was asked; 0 if nobody can tell. */
 function getControllerLag({ ic }: FleetState, zone: string): number {
-  if (!ic.supports("sequence numbers")) return 0;
+  if (!ic.supports(SEQUENCE_NUMBERS_FEATURE)) return 0;
   const asked = Number(ic.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0);
   const answered = Number(ic.icSb.IC_SB_Global.first()?.nb_ic_cfg ?? 0);
   const seen = Number(ic.icSbIndexes.zoneByName.get(zone)?.nb_ic_cfg ?? asked);

@@ -1,44 +1,47 @@
-/**
- * What a controller can do only with newer servers: each feature, and the tables and columns without which it
- * is off.
- */
+/** Features that need newer schemas. Those that only one reconciler checks are declared in its directory. */
 import type { ColumnSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "./databases.ts";
 import { SCHEMAS } from "./databases.ts";
 
-interface SchemaRequirement {
+/** A feature that is disabled unless the servers have certain tables and columns. */
+export interface SchemaFeature {
+  /** A plural noun phrase for messages, e.g. "address sets". */
+  readonly name: string;
+  readonly requires: readonly SchemaRequirement[];
+}
+
+/** A table or column that a server's schema must have. */
+export interface SchemaRequirement {
   readonly database: DatabaseName;
   readonly table: string;
   /** undefined: the table is enough. */
   readonly column?: string;
 }
 
-export const FEATURES = {
-  "transit routers": [
+/** IC-NB transit routers and their ports. */
+export const TRANSIT_ROUTERS_FEATURE: SchemaFeature = {
+  name: "transit routers",
+  requires: [
     { database: "icNb", table: "Transit_Router" },
     { database: "icSb", table: "Datapath_Binding", column: "nb_ic_uuid" },
   ],
-  "transit switch ports": [{ database: "icNb", table: "Transit_Switch_Port" }],
-  "service monitors": [
-    { database: "icSb", table: "Service_Monitor" },
-    { database: "sb", table: "Service_Monitor", column: "ic_learned" },
-  ],
-  "address sets": [
-    { database: "icSb", table: "Address_Set" },
-    { database: "sb", table: "Address_Set", column: "options" },
-  ],
-  "encapsulations of ports": [
-    { database: "icSb", table: "Port_Binding", column: "nb_ic_uuid" },
-    { database: "sb", table: "Learned_Route" },
-  ],
-  "sequence numbers": [
+};
+
+/** Transit switch ports that are declared in IC-NB. */
+export const TRANSIT_SWITCH_PORTS_FEATURE: SchemaFeature = {
+  name: "transit switch ports",
+  requires: [{ database: "icNb", table: "Transit_Switch_Port" }],
+};
+
+/** The `nb_ic_cfg` counters behind `ovn-ic-nbctl --wait=sb`. */
+export const SEQUENCE_NUMBERS_FEATURE: SchemaFeature = {
+  name: "sequence numbers",
+  requires: [
     { database: "icNb", table: "IC_NB_Global", column: "nb_ic_cfg" },
     { database: "icSb", table: "IC_SB_Global", column: "nb_ic_cfg" },
     { database: "icSb", table: "Availability_Zone", column: "nb_ic_cfg" },
   ],
-} as const satisfies Readonly<Record<string, readonly SchemaRequirement[]>>;
-
-export type Feature = keyof typeof FEATURES;
+};
 
 /** The server's schema of a database, as far as features ask. */
 export interface ServerSchemas {
@@ -48,36 +51,33 @@ export interface ServerSchemas {
   columnOf(database: DatabaseName, table: string, column: string): ColumnSchema | undefined;
 }
 
-/** What a feature lacks; empty if it is on. */
-function findUnmetRequirements(schemas: ServerSchemas, feature: Feature): SchemaRequirement[] {
-  const requirements: readonly SchemaRequirement[] = FEATURES[feature];
-  return requirements.filter(({ database, table, column }) => !schemas.has(database, table, column));
+/** Returns the first table or column of a feature that the servers lack; undefined if the feature is supported. */
+export function findUnmetRequirement(
+  schemas: ServerSchemas,
+  feature: SchemaFeature,
+): SchemaRequirement | undefined {
+  return feature.requires.find(({ database, table, column }) => !schemas.has(database, table, column));
 }
 
-export function hasFeature(schemas: ServerSchemas, feature: Feature): boolean {
-  return findUnmetRequirements(schemas, feature).length === 0;
-}
-
-/** A feature that is off, and what of a server's schema it lacks. */
+/** A disabled feature. */
 export interface MissingFeature {
-  readonly feature: Feature;
+  /** The database whose schema is too old. */
   readonly database: DatabaseName;
-  /** For people. */
+  /** E.g. "transit routers are off: OVN_IC_Northbound 1.0.0 has no Transit_Router". */
   readonly text: string;
 }
 
-/**
- * The features that are off, and why.
- *
- * @example findMissingFeatures(view.schemas)[0]?.text; // "transit routers are off: OVN_IC_Northbound 1.0.0 has no Transit_Router"
- */
-export function findMissingFeatures(schemas: ServerSchemas): MissingFeature[] {
-  return (Object.keys(FEATURES) as Feature[]).flatMap((feature) => {
-    const [first] = findUnmetRequirements(schemas, feature);
-    if (first === undefined) return [];
-    const { database, table, column } = first;
-    const what = column === undefined ? table : `${table}.${column}`;
-    const text = `${feature} are off: ${SCHEMAS[database].name} ${schemas.version(database)} has no ${what}`;
-    return [{ feature, database, text }];
+/** Returns the features of `reconcilers` that the servers' schemas do not support. */
+export function findMissingFeatures(
+  schemas: ServerSchemas,
+  reconcilers: readonly { readonly features?: readonly SchemaFeature[] }[],
+): MissingFeature[] {
+  return [...new Set(reconcilers.flatMap(({ features = [] }) => features))].flatMap((feature) => {
+    const unmet = findUnmetRequirement(schemas, feature);
+    if (unmet === undefined) return [];
+    const { database, table, column } = unmet;
+    const missing = column === undefined ? table : `${table}.${column}`;
+    const text = `${feature.name} are off: ${SCHEMAS[database].name} ${schemas.version(database)} has no ${missing}`;
+    return [{ database, text }];
   });
 }

@@ -5,6 +5,7 @@
  */
 import { summarizeNames } from "../util/summarize-names.ts";
 import type { Diagnostic } from "./diagnostic.ts";
+import { TRANSIT_ROUTERS_FEATURE, TRANSIT_SWITCH_PORTS_FEATURE } from "./features.ts";
 import { memoizePerPass } from "./memoize.ts";
 import { nbGlobalRef } from "./zone-options.ts";
 import type { ZoneView } from "./zone-view.ts";
@@ -30,11 +31,11 @@ export const findOrphans = memoizePerPass((view: ZoneView): OrphanedResources | 
   const { icNbIndexes: ic, nbIndexes: local } = view;
   const switches = findMissingNames(local.switchByTransitSwitch, ic.transitSwitchByName);
   // What a schema has no place for is left alone anyhow.
-  const hasRouters = view.supports("transit routers");
+  const hasRouters = view.supports(TRANSIT_ROUTERS_FEATURE);
   const routers = hasRouters ? findMissingNames(local.routerByTransitRouter, ic.transitRouterByName) : [];
   const ports = [
     ...(hasRouters ? findMissingNames(local.routerPortByTransitRouterPort, ic.transitRouterPortByName) : []),
-    ...(view.supports("transit switch ports")
+    ...(view.supports(TRANSIT_SWITCH_PORTS_FEATURE)
       ? findMissingNames(local.switchPortByTransitSwitchPort, ic.transitSwitchPortByName)
       : []),
   ];

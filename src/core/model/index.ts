@@ -9,7 +9,13 @@ export type { RowSource } from "./counted-tables.ts";
 export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
 export { DATA_PLANE_COLUMNS, DATABASE_NAMES, SCHEMAS, SERVER_CONFIG_TABLES } from "./databases.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
-export { findMissingFeatures } from "./features.ts";
+export type { SchemaFeature } from "./features.ts";
+export {
+  findMissingFeatures,
+  SEQUENCE_NUMBERS_FEATURE,
+  TRANSIT_ROUTERS_FEATURE,
+  TRANSIT_SWITCH_PORTS_FEATURE,
+} from "./features.ts";
 export {
   describeGeneratedSet,
   listPortGroupSetNames,
@@ -28,15 +34,11 @@ export {
   isIcNbReplaced,
   isIcSbReplaced,
 } from "./ic-database-reset.ts";
-export { listLocalPortAddresses } from "./indexes.ts";
 export {
   addressKey,
-  backendKey,
   getLearnedRouteSource,
   isLearnedRoute,
   joinKey,
-  monitorHostKey,
-  monitorKey,
   networkKey,
   prefixKey,
   splitKey,
@@ -131,4 +133,4 @@ export {
 export type { ZoneOwnedTable, ZoneOwnerColumn } from "./zone-owned-rows.ts";
 export { isOwnedByZone, ZONE_OWNED_TABLES } from "./zone-owned-rows.ts";
 export type { ReconcileContext, ZoneSources } from "./zone-view.ts";
-export { isTrue, ZoneView } from "./zone-view.ts";
+export { defineIndexes, isTrue, ZoneView } from "./zone-view.ts";

@@ -1,7 +1,6 @@
 /** Keys of units and indexes. */
 import type { Uuid } from "ovsdb-client-ts";
 import { toUuid } from "ovsdb-client-ts";
-import { hostKey } from "../net/port-addresses.ts";
 import {
   canonicalizePrefix,
   clearHostBits,
@@ -75,38 +74,4 @@ export function getLearnedRouteSource(route: {
 
 export function isLearnedRoute(route: { readonly external_ids: ReadonlyMap<string, string> }): boolean {
   return getLearnedRouteSource(route) !== undefined;
-}
-
-/** What a service monitor is known by in all databases. */
-export function monitorKey(monitor: {
-  readonly logical_port: string;
-  readonly port: number | bigint;
-  readonly type: string | null;
-  readonly ip: string;
-  readonly src_ip: string;
-  readonly protocol: string | null;
-}): string {
-  const { logical_port, port, ip, src_ip } = monitor;
-  // Older schemas have no type, since there was only one.
-  const type = monitor.type ?? "load-balancer";
-  return joinKey(logical_port, String(port), type, ip, src_ip, monitor.protocol ?? "");
-}
-
-/**
- * The key of an address of a service monitor; northd may write it as in a load balancer, where an IPv6
- * address is in brackets.
- */
-export function monitorHostKey(text: string): string | null {
-  return hostKey(text.replace(/^\[(.*)\]$/, "$1"));
-}
-
-/** By what SB knows a monitor: one row for a backend, whoever asks. */
-export function backendKey(monitor: {
-  readonly logical_port: string;
-  readonly port: number | bigint;
-  readonly ip: string;
-  readonly protocol: string | null;
-}): string {
-  const { logical_port, port, ip, protocol } = monitor;
-  return joinKey(logical_port, ip, String(port), protocol ?? "");
 }

@@ -13,10 +13,10 @@ import { sb } from "../schema/sb.ts";
 import type { CountedTables, ReadCounter, RowSource } from "./counted-tables.ts";
 import { createCountedTables } from "./counted-tables.ts";
 import type { DatabaseName, Schemas, TableKey, TableOf } from "./databases.ts";
-import type { Feature, ServerSchemas } from "./features.ts";
-import { hasFeature } from "./features.ts";
+import type { SchemaFeature, ServerSchemas } from "./features.ts";
+import { findUnmetRequirement } from "./features.ts";
 import { createIcNbIndexes, createIcSbIndexes, createNbIndexes, createSbIndexes } from "./indexes.ts";
-import { memoizePerPass, PassCache } from "./memoize.ts";
+import { memoizeByRow, memoizePerPass, PassCache } from "./memoize.ts";
 import type { ZoneOwnedRow } from "./reassigned-rows.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
 import type { ZoneIdentity } from "./zone-identity.ts";
@@ -268,8 +268,8 @@ export class ZoneView {
   }
 
   /** Whether all servers have what a feature needs. */
-  supports(feature: Feature): boolean {
-    return hasFeature(this.schemas, feature);
+  supports(feature: SchemaFeature): boolean {
+    return findUnmetRequirement(this.schemas, feature) === undefined;
   }
 
   /** Whether tunnels between zones are VXLAN, which leaves few bits for keys. */
@@ -288,6 +288,15 @@ export class ZoneView {
     this.#prefixLists.set(text, list);
     return list;
   }
+}
+
+/**
+ * Declares indexes outside of `model`. Returns a function that creates them once for each view.
+ *
+ * @example const getIndexes = defineIndexes(({ icSb }) => ({ setByName: icSb.Address_Set.index("name") }));
+ */
+export function defineIndexes<I extends object>(create: (view: ZoneView) => I): (view: ZoneView) => I {
+  return memoizeByRow(create);
 }
 
 const getZoneOptions = memoizePerPass(

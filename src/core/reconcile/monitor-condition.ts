@@ -1,4 +1,10 @@
-/** Which rows of a large table planners need: what is said of one table. */
+/**
+ * Monitor conditions select the rows of large tables that reconcilers need: a zone may have 100,000 ports that
+ * are unrelated to interconnection. Conditions are computed from replicated rows, in steps: transit switches
+ * lead to switch ports, those to their bindings, and those to their peers.
+ *
+ * A plan must not depend on unselected rows, because a row that stops matching looks like a deleted row.
+ */
 import type { Where } from "ovsdb-client-ts";
 import type { DatabaseName, RowChange, RowOf, TableKey, TableOf, ZoneView } from "../model/index.ts";
 

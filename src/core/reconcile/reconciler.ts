@@ -15,6 +15,7 @@ import type {
   DatabaseName,
   RowChange,
   RowOf,
+  SchemaFeature,
   TableKey,
   TableOf,
   ZoneView,
@@ -57,6 +58,13 @@ export interface Reconciler {
   /** Whether it makes a difference to the units who holds the global lock. */
   readonly dependsOnLeader: boolean;
   readonly watches: Watches;
+  /**
+   * Monitor conditions for large tables; a table without one is replicated in full. A table can have only one
+   * condition, which must select the rows that every reconciler needs.
+   */
+  readonly conditions?: readonly MonitorCondition[];
+  /** Schema features that the reconciler checks with `view.supports`. Unsupported ones are reported to the user. */
+  readonly features?: readonly SchemaFeature[];
   /**
    * Whether what its units write has nothing to do with one another: then it doesn't matter which of them a
    * server has committed when others are planned.
@@ -109,7 +117,7 @@ export interface FailoverReconciler extends Reconciler {
 export interface ControllerRules {
   /** In the order in which they are planned. */
   readonly reconcilers: readonly Reconciler[];
-  /** Of all tables that are not read whole, or not at once, in the order in which one leads to another. */
+  /** At most one for each table. Tables without a condition are replicated in full. */
   readonly conditions: readonly MonitorCondition[];
   /** Reconcilers for gateway failover. Without them, moves wait for the scheduler and all four databases. */
   readonly failover?: {

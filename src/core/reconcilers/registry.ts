@@ -1,11 +1,10 @@
-/** All planners, in the order of one pass, and the rows that they need. */
+/** The list of reconcilers. Each one declares its own watches, monitor conditions and schema features. */
 
 import type { ControllerRules, Reconciler } from "../reconcile/index.ts";
 import { addressSetReconciler } from "./address-sets/address-sets.ts";
 import { availabilityZoneReconciler } from "./availability-zone/availability-zone.ts";
 import { gatewayReconciler } from "./gateways/gateways.ts";
 import { icNbUuidReconciler, icSbUuidReconciler } from "./interconnection/ic-database-uuids.ts";
-import { MONITOR_CONDITIONS } from "./monitor-conditions.ts";
 import { gatewayMoveReconciler, newGatewayReconciler } from "./ports/gateway-failover.ts";
 import { portBindingReconciler } from "./ports/port-bindings.ts";
 import { transitRouterPortReconciler } from "./ports/transit-router-ports.ts";
@@ -36,6 +35,6 @@ export const RECONCILERS: readonly Reconciler[] = [
 /** For controllers of ours, which note something for themselves, too. */
 export const CONTROLLER_RULES: ControllerRules = {
   reconcilers: [...RECONCILERS, icNbUuidReconciler, icSbUuidReconciler],
-  conditions: MONITOR_CONDITIONS,
+  conditions: [...new Set(RECONCILERS.flatMap(({ conditions = [] }) => conditions))],
   failover: { moves: gatewayMoveReconciler, gateways: newGatewayReconciler },
 };

@@ -16,6 +16,7 @@ import {
   isStrict,
   isTrue,
   nbGlobalRef,
+  SEQUENCE_NUMBERS_FEATURE,
 } from "../model/index.ts";
 import { isLoopback, isUnicast, parseAddress } from "../net/prefix.ts";
 import { findFormerZone } from "../reconcilers/index.ts";
@@ -184,7 +185,7 @@ export function computeStatus(
   const { icNb, icSb } = fleet.ic;
   // Who holds a zone's lock would tell whether its controller runs, and to ask for that is to take it if
   // nobody does. So without sequence numbers there is no such rung.
-  const hasNumbers = !isDatabaseDump(fleet.dumps.icNb) || fleet.ic.supports("sequence numbers");
+  const hasNumbers = !isDatabaseDump(fleet.dumps.icNb) || fleet.ic.supports(SEQUENCE_NUMBERS_FEATURE);
   const stages = STATUS_STAGES.filter((stage) => hasNumbers || stage !== "controller");
   const zones = [...fleet.zones.values()].map((zone): ZoneStatus => {
     const steps = stages.map(
@@ -203,7 +204,9 @@ export function computeStatus(
     transitSwitches: icNb.Transit_Switch.size,
     transitRouters: icNb.Transit_Router.size,
     routes: counted ? icSb.Route.size : null,
-    asked: fleet.ic.supports("sequence numbers") ? Number(icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0) : null,
+    asked: fleet.ic.supports(SEQUENCE_NUMBERS_FEATURE)
+      ? Number(icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0)
+      : null,
   };
   return { zones, global, unreachable };
 }

@@ -1,5 +1,6 @@
 // `ovn-ic watch`, and what it has recorded, on real servers: what changes is told with its cause.
 import { spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,10 +10,9 @@ import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import type { ProgramResult } from "#test/harness/programs/ic-daemon";
 import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
-import { writeNewestSchemas } from "#test/harness/schemas/newest";
-import { randomUUID } from "node:crypto";
 
 /** `ovn-ic watch` in the background, and its lines without the time. */
 async function startWatch(sandbox: Sandbox, ...args: string[]) {

@@ -20,9 +20,12 @@ import type { AddressSet as IcAddressSet } from "#core/schema/ic-sb";
 import type { AddressSet } from "#core/schema/nb";
 import type { Rejection } from "../shared/rejection.ts";
 import { describeRejection } from "../shared/rejection.ts";
+import { ADDRESS_SET_CONDITIONS, ADDRESS_SETS_FEATURE, getAddressSetIndexes } from "./tables.ts";
 
 export const addressSetReconciler: Reconciler = {
   name: "address-sets",
+  features: [ADDRESS_SETS_FEATURE],
+  conditions: ADDRESS_SET_CONDITIONS,
   writes: ["icSb", "nb"],
   dependsOnLeader: false,
   watches: {
@@ -33,14 +36,17 @@ export const addressSetReconciler: Reconciler = {
           : [],
       Address_Set: (change, view) =>
         oldAndNewRows(change).flatMap((set) =>
-          isLearnedSet(set) || view.icSbIndexes.addressSetByName.has(set.name) ? [set.name] : [],
+          isLearnedSet(set) || getAddressSetIndexes(view).icSbAddressSetByName.has(set.name)
+            ? [set.name]
+            : [],
         ),
       Port_Group: (change) => oldAndNewRows(change).flatMap(({ name }) => listPortGroupSetNames(name)),
     },
     sb: {
       Address_Set: (change, view) =>
         oldAndNewRows(change).some(
-          ({ name, options }) => options.has("ic-adv") || view.icSbIndexes.addressSetByName.has(name),
+          ({ name, options }) =>
+            options.has("ic-adv") || getAddressSetIndexes(view).icSbAddressSetByName.has(name),
         )
           ? oldAndNewRows(change).map(({ name }) => name)
           : [],
@@ -50,11 +56,11 @@ export const addressSetReconciler: Reconciler = {
   *keys(view) {
     for (const set of view.sb.Address_Set) if (set.options.has("ic-adv")) yield set.name;
     for (const set of view.nb.Address_Set) if (isLearnedSet(set)) yield set.name;
-    for (const name of view.icSbIndexes.addressSetByName.keys()) yield String(name);
+    for (const name of getAddressSetIndexes(view).icSbAddressSetByName.keys()) yield String(name);
   },
   plan(name, view, plan) {
-    if (view.zone === null || !view.supports("address sets")) return;
-    const known = [...view.icSbIndexes.addressSetByName.find(name)];
+    if (view.zone === null || !view.supports(ADDRESS_SETS_FEATURE)) return;
+    const known = [...getAddressSetIndexes(view).icSbAddressSetByName.find(name)];
     planAdvertised(
       view,
       plan,

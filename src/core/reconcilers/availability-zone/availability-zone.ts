@@ -3,11 +3,11 @@
  * with all that hangs on it when that name becomes empty. One unit.
  */
 import type { ZoneView } from "#core/model/index";
+import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
 import type { Plan, Reconciler } from "#core/reconcile/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/reconcile/index";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
 import { describeUnnamedZone, warnAboutFormerZone } from "./former-zone.ts";
-import { isOwnedByZone, ZONE_OWNED_TABLES } from "#core/model/index";
 
 export const availabilityZoneReconciler: Reconciler = {
   name: "availability-zone",

@@ -2,6 +2,7 @@
 import type { Diagnostic, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
   addressKey,
+  defineIndexes,
   getZoneFilter,
   isColumnChanged,
   isStrict,
@@ -19,6 +20,13 @@ import type { Chassis } from "#core/schema/sb";
 import { Quota } from "../shared/quota.ts";
 import type { Rejection } from "../shared/rejection.ts";
 import { warnInvalidFilterEntries } from "../shared/rejection.ts";
+
+/** Returns the indexes that only this directory uses. */
+export const getGatewayIndexes = defineIndexes(({ sb, icSb }) => ({
+  sbChassisByEncap: sb.Chassis.index("encaps"),
+  sbEncapByAddress: sb.Encap.indexBy("address", (row) => addressKey(row.ip)),
+  icSbEncapByAddress: icSb.Encap.indexBy("address", (row) => addressKey(row.ip)),
+}));
 
 export const ENCAP_FILTER_OPTION = "ic-encap-filter";
 
@@ -96,11 +104,13 @@ function findEncapProblem(view: ZoneView, encap: TunnelEndpoint): EncapProblem |
 
 /** Returns whether a local chassis has the same type and IP, which violates the unique index of SB Encap. */
 function collidesWithLocalEncap(view: ZoneView, { type, ip }: TunnelEndpoint): boolean {
-  return view.sbIndexes.encapByAddress
-    .find(addressKey(ip))
+  return getGatewayIndexes(view)
+    .sbEncapByAddress.find(addressKey(ip))
     .filter((encap) => encap.type === type && encap.ip === ip)
     .some((encap) =>
-      view.sbIndexes.chassisByEncap.find(encap._uuid).some((chassis) => !isRemoteChassis(chassis)),
+      getGatewayIndexes(view)
+        .sbChassisByEncap.find(encap._uuid)
+        .some((chassis) => !isRemoteChassis(chassis)),
     );
 }
 
@@ -126,7 +136,7 @@ type TunnelEndpoint = Pick<IcEncap, "type" | "ip">;
 
 /** Who has a tunnel address of the global database, written exactly so. */
 function findExactEncaps(view: ZoneView, { type, ip }: TunnelEndpoint): IcEncap[] {
-  return [...view.icSbIndexes.encapByAddress.find(addressKey(ip))].filter(
+  return [...getGatewayIndexes(view).icSbEncapByAddress.find(addressKey(ip))].filter(
     (encap) => encap.type === type && encap.ip === ip,
   );
 }
@@ -159,8 +169,8 @@ export function findGatewaysByTunnelAddress(
   encaps: readonly Pick<IcEncap, "ip">[],
 ): string[] {
   return encaps.flatMap(({ ip }) =>
-    view.icSbIndexes.encapByAddress
-      .find(addressKey(ip))
+    getGatewayIndexes(view)
+      .icSbEncapByAddress.find(addressKey(ip))
       .flatMap((encap) => view.icSbIndexes.gatewayByEncap.find(encap._uuid).map(({ name }) => name)),
   );
 }
@@ -201,9 +211,13 @@ export function isTunnelEndpointFree(
 /** The chassis that have one of these tunnel addresses. */
 export function findChassisByTunnelAddress(view: ZoneView, encaps: readonly Pick<IcEncap, "ip">[]): string[] {
   return encaps.flatMap(({ ip }) =>
-    view.sbIndexes.encapByAddress
-      .find(addressKey(ip))
-      .flatMap((encap) => view.sbIndexes.chassisByEncap.find(encap._uuid).map(({ name }) => name)),
+    getGatewayIndexes(view)
+      .sbEncapByAddress.find(addressKey(ip))
+      .flatMap((encap) =>
+        getGatewayIndexes(view)
+          .sbChassisByEncap.find(encap._uuid)
+          .map(({ name }) => name),
+      ),
   );
 }
 

@@ -19,6 +19,7 @@ import {
   findGatewaysAffectedByChassis,
   findGatewaysByTunnelAddress,
   GATEWAY_QUOTA,
+  getGatewayIndexes,
   isRemoteChassis,
   isTunnelEndpointFree,
 } from "./gateway-guards.ts";
@@ -47,7 +48,9 @@ export const gatewayReconciler: Reconciler = {
       ],
       Encap: (change, view) => [
         ...listNames(
-          oldAndNewRows(change).flatMap((encap) => [...view.sbIndexes.chassisByEncap.find(encap._uuid)]),
+          oldAndNewRows(change).flatMap((encap) => [
+            ...getGatewayIndexes(view).sbChassisByEncap.find(encap._uuid),
+          ]),
         ),
         ...findGatewaysByTunnelAddress(view, oldAndNewRows(change)),
       ],

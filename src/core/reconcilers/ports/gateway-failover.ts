@@ -15,6 +15,7 @@ import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import { isRemoteChassis } from "../gateways/gateway-guards.ts";
 import { gatewayReconciler } from "../gateways/gateways.ts";
+import { getPortIndexes, PORT_ENCAPS_FEATURE } from "./tables.ts";
 
 /** Publishes the gateway of each local transit port, and applies that of each remote port. Keys: port names. */
 export const gatewayMoveReconciler: FailoverReconciler = {
@@ -143,7 +144,7 @@ export function getGatewayColumns(
   bound: PortBinding | undefined,
 ): { readonly gateway: string; readonly encap?: Uuid<"Encap"> | null } {
   const gateway = (bound?.chassis == null ? undefined : view.sb.Chassis.get(bound.chassis))?.name ?? "";
-  if (!view.supports("encapsulations of ports")) return { gateway };
+  if (!view.supports(PORT_ENCAPS_FEATURE)) return { gateway };
   const chosen = bound?.encap == null ? undefined : view.sb.Encap.get(bound.encap);
   if (chosen === undefined || gateway === "") return { gateway, encap: null };
   const encap = view.icSbIndexes.gatewayByName
@@ -168,11 +169,13 @@ export function stripRedirectPrefix({ logical_port: name }: PortBinding): string
 
 /** Returns the names of the ports that an SB binding affects: its own, and those of its peers. */
 export function listPortsAffectedByBinding(view: ZoneView, port: PortBinding): string[] {
-  const peers = view.sbIndexes.portByPeer.find(stripRedirectPrefix(port));
+  const peers = getPortIndexes(view).sbPortByPeer.find(stripRedirectPrefix(port));
   return [port.logical_port, ...peers.map((peer) => peer.logical_port)];
 }
 
 /** Returns the names of the IC-SB ports that are bound to a gateway. */
 export function listPortsOnGateway(view: ZoneView, gateway: string): string[] {
-  return view.icSbIndexes.portByGateway.find(gateway).map((port) => port.logical_port);
+  return getPortIndexes(view)
+    .icSbPortByGateway.find(gateway)
+    .map((port) => port.logical_port);
 }

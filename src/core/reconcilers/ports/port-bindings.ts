@@ -41,11 +41,14 @@ import {
   mayAffectAddresses,
 } from "./remote-port-addresses.ts";
 import { planRemotePort, warnPortNameTaken } from "./remote-ports.ts";
+import { getPortIndexes, PORT_CONDITIONS, PORT_ENCAPS_FEATURE } from "./tables.ts";
 
 const LOCAL_PORT_TYPES = new Set(["router", "switch"]);
 
 export const portBindingReconciler: Reconciler = {
   name: "port-bindings",
+  features: [PORT_ENCAPS_FEATURE],
+  conditions: PORT_CONDITIONS,
   writes: ["icSb", "nb", "sb"],
   dependsOnLeader: false,
   watches: {
@@ -94,7 +97,9 @@ export const portBindingReconciler: Reconciler = {
       Encap: (change, view) =>
         oldAndNewRows(change).flatMap((encap) => [
           ...listPortsOnGateway(view, encap.chassis_name),
-          ...view.sbIndexes.portByEncap.find(encap._uuid).flatMap((port) => keysForSbBinding(view, port)),
+          ...getPortIndexes(view)
+            .sbPortByEncap.find(encap._uuid)
+            .flatMap((port) => keysForSbBinding(view, port)),
         ]),
       Port_Binding: (change, view) => oldAndNewRows(change).flatMap((port) => keysForSbBinding(view, port)),
       Datapath_Binding: (change, view) =>
@@ -132,7 +137,9 @@ export const portBindingReconciler: Reconciler = {
           ...view.icSbIndexes.gatewayByEncap
             .find(encap._uuid)
             .flatMap(({ name }) => listPortsOnGateway(view, name)),
-          ...view.icSbIndexes.portByEncap.find(encap._uuid).map((port) => port.logical_port),
+          ...getPortIndexes(view)
+            .icSbPortByEncap.find(encap._uuid)
+            .map((port) => port.logical_port),
         ]),
       // A port counts only with a gateway of its own zone, and is reached by an encapsulation of that
       // gateway.

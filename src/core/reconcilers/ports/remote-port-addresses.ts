@@ -6,7 +6,6 @@ import {
   isOptionChanged,
   isStrict,
   isTrue,
-  listLocalPortAddresses,
   memoizePerPass,
   zoneOptionRef,
 } from "#core/model/index";
@@ -15,6 +14,7 @@ import type { Plan } from "#core/reconcile/index";
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Rejection } from "../shared/rejection.ts";
+import { getPortIndexes, listLocalPortAddresses } from "./tables.ts";
 
 /** Characters of an address that are taken: some hundred IP addresses. */
 const MAX_ADDRESS_CHARS = 4096;
@@ -74,7 +74,7 @@ export function checkPortAddress(
 const indexAddressOwners = memoizePerPass((view: ZoneView, key: string) => {
   const routerPorts = view.nbIndexes.routerPortByAddress.find(key);
   const ports = [
-    ...view.nbIndexes.localPortByAddress.find(key),
+    ...getPortIndexes(view).nbLocalPortByAddress.find(key),
     ...routerPorts.flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name)),
   ];
   return new Map(ports.reverse().map((port) => [view.nbIndexes.switchByPort.get(port._uuid)?._uuid, port]));

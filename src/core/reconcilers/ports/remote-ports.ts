@@ -10,6 +10,7 @@ import { describeRejection } from "../shared/rejection.ts";
 import { findRemoteChassis } from "./gateway-failover.ts";
 import { checkPortName, PORT_QUOTA } from "./port-guards.ts";
 import { checkPortAddress, sanitizeRemoteAddresses } from "./remote-port-addresses.ts";
+import { PORT_ENCAPS_FEATURE } from "./tables.ts";
 
 /** Where a switch port is. */
 export interface SwitchPortLocation {
@@ -126,7 +127,7 @@ function getEncapMapKeys(
   const mark = port?.external_ids.get(ENCAP_MARKER_KEY) ?? null;
   const ip = binding?.encap == null ? null : (view.icSb.Encap.get(binding.encap)?.ip ?? null);
   const requested = port?.options.get(REQUESTED_ENCAP_OPTION) ?? null;
-  if (!view.supports("encapsulations of ports") || (mark === null && ip === null))
+  if (!view.supports(PORT_ENCAPS_FEATURE) || (mark === null && ip === null))
     return { options: {}, external_ids: {} };
   if (requested !== null && requested !== mark)
     return { options: {}, external_ids: { [ENCAP_MARKER_KEY]: null } };

@@ -12,6 +12,7 @@ import {
   oldAndNewRows,
   routerPortRef,
   symmetricDifference,
+  TRANSIT_ROUTERS_FEATURE,
 } from "#core/model/index";
 import type { DesiredRow, Plan, Reconciler } from "#core/reconcile/index";
 import { reconcileRows } from "#core/reconcile/index";
@@ -27,9 +28,11 @@ import {
   planIcPortBinding,
 } from "./ic-nb-ports.ts";
 import { checkPortName, namesReservedBy } from "./port-guards.ts";
+import { getPortIndexes } from "./tables.ts";
 
 export const transitRouterPortReconciler: Reconciler = {
   name: "transit-router-ports",
+  features: [TRANSIT_ROUTERS_FEATURE],
   writes: ["icSb", "nb"],
   dependsOnLeader: false,
   watches: {
@@ -74,7 +77,7 @@ export const transitRouterPortReconciler: Reconciler = {
       if (binding.type === "transit-router-port") yield binding.logical_port;
   },
   plan(name, view, plan) {
-    if (view.zone === null || !view.supports("transit routers")) return;
+    if (view.zone === null || !view.supports(TRANSIT_ROUTERS_FEATURE)) return;
     if (view.pendingPorts.has(name)) return plan.waitForRows();
     const icNbPort = view.icNbIndexes.transitRouterPortByName.get(name);
     const router = icNbPort && view.icNbIndexes.transitRouterByPort.get(icNbPort._uuid);
@@ -102,7 +105,7 @@ function filterRequestedNames(view: ZoneView, names: readonly string[]): string[
 }
 
 function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string, void, void> {
-  for (const port of view.icNbIndexes.transitRouterPortByChassis.find(chassis)) yield port.name;
+  for (const port of getPortIndexes(view).icNbTransitRouterPortByChassis.find(chassis)) yield port.name;
 }
 
 /**

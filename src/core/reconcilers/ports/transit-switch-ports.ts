@@ -13,6 +13,7 @@ import {
   oldAndNewRows,
   switchPortRef,
   symmetricDifference,
+  TRANSIT_SWITCH_PORTS_FEATURE,
 } from "#core/model/index";
 import type { DesiredRow, Plan, Reconciler } from "#core/reconcile/index";
 import { reconcileRows } from "#core/reconcile/index";
@@ -28,9 +29,11 @@ import {
   planIcPortBinding,
 } from "./ic-nb-ports.ts";
 import { checkPortName, namesReservedBy } from "./port-guards.ts";
+import { getPortIndexes } from "./tables.ts";
 
 export const transitSwitchPortReconciler: Reconciler = {
   name: "transit-switch-ports",
+  features: [TRANSIT_SWITCH_PORTS_FEATURE],
   writes: ["icSb", "nb"],
   dependsOnLeader: true,
   watches: {
@@ -74,10 +77,10 @@ export const transitSwitchPortReconciler: Reconciler = {
     for (const name of view.nbIndexes.switchPortByTransitSwitchPort.keys()) yield String(name);
   },
   plan(name, view, plan) {
-    if (view.zone === null || !view.supports("transit switch ports")) return;
+    if (view.zone === null || !view.supports(TRANSIT_SWITCH_PORTS_FEATURE)) return;
     if (view.pendingPorts.has(name)) return plan.waitForRows();
     const requested = view.icNbIndexes.transitSwitchPortByName.get(name);
-    const transitSwitch = requested && view.icNbIndexes.transitSwitchByPort.get(requested._uuid);
+    const transitSwitch = requested && getPortIndexes(view).icNbTransitSwitchByPort.get(requested._uuid);
     if (requested === undefined || transitSwitch === undefined) {
       planSwitchPort(view, plan, name, undefined);
       return;
@@ -101,7 +104,7 @@ function isRequested(view: ZoneView, name: string): boolean {
 }
 
 function* listPortsOnChassis(view: ZoneView, chassis: string): Generator<string, void, void> {
-  for (const port of view.icNbIndexes.transitSwitchPortByChassis.find(chassis)) yield port.name;
+  for (const port of getPortIndexes(view).icNbTransitSwitchPortByChassis.find(chassis)) yield port.name;
 }
 
 /**

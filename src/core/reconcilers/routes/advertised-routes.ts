@@ -65,6 +65,7 @@ import {
 } from "./advertising-rules.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
 import { buildAdvertisement, getIcRouteKey, listRouteCandidates } from "./route-candidates.ts";
+import { getRouteIndexes, ROUTE_CONDITIONS } from "./tables.ts";
 
 /** What names a source in the warning about duplicates. */
 const SOURCE_NAMES: Readonly<Record<RouteSourceKind, string>> = {
@@ -76,6 +77,7 @@ const SOURCE_NAMES: Readonly<Record<RouteSourceKind, string>> = {
 
 export const advertisedRouteReconciler: Reconciler = {
   name: "advertised-routes",
+  conditions: ROUTE_CONDITIONS,
   writes: ["icSb"],
   dependsOnLeader: false,
   independent: true,
@@ -297,7 +299,7 @@ const keysForRouter = memoizePerPass((view: ZoneView, uuid: Uuid) =>
 /** The units that have routes of ours in the global database. */
 const keysForExistingRoutes = memoizePerPass((view: ZoneView, transitSwitch: string) =>
   lazyKeys(function* () {
-    for (const route of view.icSbIndexes.routeBySwitch.find(transitSwitch))
+    for (const route of getRouteIndexes(view).icSbRouteBySwitch.find(transitSwitch))
       if (route.availability_zone === view.zone) yield keyForIcRoute(route);
   }),
 );

@@ -35,6 +35,7 @@ import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { createKeyListMapper } from "../shared/quota.ts";
 import { keysForChangedOptions } from "./option-changes.ts";
 import { hasRouteGuard, ROUTE_QUOTA } from "./route-guards.ts";
+import { getRouteIndexes } from "./tables.ts";
 
 export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   nb: {
@@ -175,7 +176,7 @@ function findRoutersCheckingNexthops(view: ZoneView, binding: PortBinding): stri
 
 const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch: string) =>
   lazyKeys(function* () {
-    for (const route of view.icSbIndexes.routeBySwitch.find(transitSwitch))
+    for (const route of getRouteIndexes(view).icSbRouteBySwitch.find(transitSwitch))
       yield makeWorkKey(uuid, route.ip_prefix);
   }),
 );

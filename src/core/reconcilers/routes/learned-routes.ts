@@ -30,9 +30,11 @@ import { DISCARD_WARNINGS, describeRejection } from "../shared/rejection.ts";
 import { keysForOfferedRoutes, keysForOrphanRoutes, LEARNED_ROUTE_WATCHES } from "./learned-route-watches.ts";
 import { findLearnRejection } from "./learning-rules.ts";
 import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
+import { ROUTE_CONDITIONS } from "./tables.ts";
 
 export const learnedRouteReconciler: Reconciler = {
   name: "learned-routes",
+  conditions: ROUTE_CONDITIONS,
   writes: ["nb"],
   dependsOnLeader: false,
   independent: true,

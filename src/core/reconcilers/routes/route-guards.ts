@@ -22,6 +22,7 @@ import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
 import { Quota } from "../shared/quota.ts";
 import type { Rejection, WarningSink } from "../shared/rejection.ts";
+import { getRouteIndexes } from "./tables.ts";
 
 /** Nothing inside or over a network that the router is connected to. */
 const PROTECT_CONNECTED_OPTION = "ic-route-learn-protect-connected";
@@ -43,8 +44,8 @@ export const ROUTE_QUOTA = new Quota<Route>({
   listRows: (view, zone) => view.icSbIndexes.routeByZone.find(zone),
   identityColumns: ["ip_prefix"],
   isImported: (view, route) =>
-    view.nbIndexes.routeBySource
-      .find(route._uuid)
+    getRouteIndexes(view)
+      .nbRouteBySource.find(route._uuid)
       .some((own) => networkKey(own.ip_prefix) === networkKey(route.ip_prefix)),
 });
 
@@ -182,8 +183,8 @@ export function hasRouteGuard(
 }
 
 const findRoutersWithPortGuard = memoizePerPass((view: ZoneView, option: string) => {
-  const ports = view.nbIndexes.routerPortByGuard
-    .find(option)
+  const ports = getRouteIndexes(view)
+    .nbRouterPortByGuard.find(option)
     .filter((port) => isTrue(port.options.get(option)));
   return new Set(ports.map((port) => view.nbIndexes.routerByPort.get(port._uuid)));
 });

@@ -3,11 +3,14 @@
  * own is in place, and once all zones have said so, that is made known to who waits. One unit, which is
  * planned only when nothing else is left to be written.
  */
+
+import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import type { Reconciler } from "#core/reconcile/index";
 import { ALL_KEYS, updateRow } from "#core/reconcile/index";
 
 export const sequenceNumberReconciler: Reconciler = {
   name: "sequence-numbers",
+  features: [SEQUENCE_NUMBERS_FEATURE],
   writes: ["icNb", "icSb"],
   dependsOnLeader: false,
   runsLast: true,
@@ -17,7 +20,7 @@ export const sequenceNumberReconciler: Reconciler = {
   },
   keys: () => [""],
   plan(_key, view, plan) {
-    if (view.zone === null || !view.supports("sequence numbers")) return;
+    if (view.zone === null || !view.supports(SEQUENCE_NUMBERS_FEATURE)) return;
     const icNbGlobal = view.icNb.IC_NB_Global.first();
     const icSbGlobal = view.icSb.IC_SB_Global.first();
     const zone = view.icSb.Availability_Zone.get(view.zone);

@@ -7,8 +7,6 @@ import {
   getNumericZoneOption,
   isStrict,
   memoizePerPass,
-  monitorHostKey,
-  monitorKey,
   STRICT_OPTION,
   zoneOptionRef,
 } from "#core/model/index";
@@ -18,6 +16,7 @@ import type { ServiceMonitor } from "#core/schema/ic-sb";
 import type { PortBinding } from "#core/schema/sb";
 import type { Rejection } from "../shared/rejection.ts";
 import { warnInvalidNumber } from "../shared/rejection.ts";
+import { getMonitorIndexes, monitorHostKey, monitorKey } from "./tables.ts";
 
 const LEARN_OPTION = "ic-svc-monitor-learn";
 const DENY_OPTION = "ic-svc-monitor-deny";
@@ -109,7 +108,7 @@ function listPortIps({ mac }: PortBinding): string[] {
  */
 export function exceedsMonitorLimit(view: ZoneView, zone: string, removedCount: number): boolean {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
-  return limit !== null && view.icSbIndexes.monitorBySource.count(zone) + removedCount > limit;
+  return limit !== null && getMonitorIndexes(view).icSbMonitorBySource.count(zone) + removedCount > limit;
 }
 
 /** Whether a monitor that another zone asks for would be run here. */
@@ -130,7 +129,7 @@ export function checkMonitorGuards(view: ZoneView, monitor: ServiceMonitor): Rej
 function getRankOverLimit(view: ZoneView, monitor: ServiceMonitor): number | null {
   const limit = getNumericZoneOption(view, MAX_MONITORS_OPTION);
   const zone = monitor.source_availability_zone;
-  if (limit === null || view.icSbIndexes.monitorBySource.count(zone) <= limit) return null;
+  if (limit === null || getMonitorIndexes(view).icSbMonitorBySource.count(zone) <= limit) return null;
   const rank = rankMonitors(view, zone).get(monitorKey(monitor));
   // One that can't be run now takes nobody's place.
   return rank === undefined || rank < limit ? null : rank;
@@ -162,7 +161,7 @@ function isWithinLimit(view: ZoneView, plan: Plan, monitor: ServiceMonitor): boo
  */
 const rankMonitors = memoizePerPass((view: ZoneView, zone: string): ReadonlyMap<string, number> => {
   const keys = new Set<string>();
-  for (const monitor of view.icSbIndexes.monitorBySource.find(zone)) {
+  for (const monitor of getMonitorIndexes(view).icSbMonitorBySource.find(zone)) {
     const targetsThisZone = monitor.target_availability_zone === view.zoneName;
     if (
       targetsThisZone &&
@@ -172,7 +171,10 @@ const rankMonitors = memoizePerPass((view: ZoneView, zone: string): ReadonlyMap<
     )
       keys.add(monitorKey(monitor));
   }
-  const isRun = (key: string) => view.sbIndexes.monitorByKey.find(key).some((row) => row.ic_learned);
+  const isRun = (key: string) =>
+    getMonitorIndexes(view)
+      .sbMonitorByKey.find(key)
+      .some((row) => row.ic_learned);
   const [run, fresh] = [[...keys].filter(isRun), [...keys].filter((key) => !isRun(key))];
   return new Map([...run.sort(), ...fresh.sort()].map((key, rank) => [key, rank]));
 });

@@ -8,13 +8,11 @@
  */
 import type { ChangeBatchContext, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
-  backendKey,
   isColumnChanged,
   isOptionChanged,
   isStrict,
   joinKey,
   memoizePerPass,
-  monitorKey,
   oldAndNewRows,
   splitKey,
 } from "#core/model/index";
@@ -35,12 +33,21 @@ import {
   MONITOR_OPTIONS,
   SUPPORTED_MONITOR_TYPE,
 } from "./monitor-guards.ts";
+import {
+  backendKey,
+  getMonitorIndexes,
+  monitorKey,
+  SERVICE_MONITOR_CONDITIONS,
+  SERVICE_MONITORS_FEATURE,
+} from "./tables.ts";
 
 const PUSH = "push";
 const PULL = "pull";
 
 export const serviceMonitorReconciler: Reconciler = {
   name: "service-monitors",
+  features: [SERVICE_MONITORS_FEATURE],
+  conditions: SERVICE_MONITOR_CONDITIONS,
   writes: ["icSb", "sb"],
   dependsOnLeader: false,
   watches: {
@@ -49,8 +56,8 @@ export const serviceMonitorReconciler: Reconciler = {
       Logical_Router_Port: (change, view, { size }) =>
         isColumnChanged(change, "networks")
           ? hostKeys(oldAndNewRows(change).flatMap((port) => port.networks)).flatMap((address) =>
-              view.icSbIndexes.monitorBySourceAddress
-                .find(address)
+              getMonitorIndexes(view)
+                .icSbMonitorBySourceAddress.find(address)
                 .flatMap((one) => pullKeysForMonitor(view, one, size)),
             )
           : [],
@@ -63,7 +70,7 @@ export const serviceMonitorReconciler: Reconciler = {
         // What is run already comes before what isn't.
         ...(isColumnChanged(change, "ic_learned")
           ? oldAndNewRows(change)
-              .flatMap((row) => view.icSbIndexes.monitorByKey.find(monitorKey(row)))
+              .flatMap((row) => getMonitorIndexes(view).icSbMonitorByKey.find(monitorKey(row)))
               .flatMap((one) => pullKeysForMonitor(view, one, size))
           : []),
       ],
@@ -104,7 +111,7 @@ export const serviceMonitorReconciler: Reconciler = {
   },
   plan(workKey, view, plan) {
     const mac = view.sb.SB_Global.first()?.options.get("svc_monitor_mac");
-    if (view.zone === null || !view.supports("service monitors") || mac === undefined) return;
+    if (view.zone === null || !view.supports(SERVICE_MONITORS_FEATURE) || mac === undefined) return;
     const [direction, target = "", port = "", ...rest] = splitKey(workKey);
     const key = joinKey(port, ...rest);
     if (direction === PUSH) planPush(view, plan, target, key, mac);
@@ -117,7 +124,9 @@ export const serviceMonitorReconciler: Reconciler = {
 function isWaitingForPorts(view: ZoneView, port: string): boolean {
   if (view.pendingPorts.size === 0) return false;
   const isOverLimit = (one: IcServiceMonitor) => exceedsMonitorLimit(view, one.source_availability_zone, 0);
-  return view.pendingPorts.has(port) || view.icSbIndexes.monitorByPort.find(port).some(isOverLimit);
+  return (
+    view.pendingPorts.has(port) || getMonitorIndexes(view).icSbMonitorByPort.find(port).some(isOverLimit)
+  );
 }
 
 function makeWorkKey(direction: string, target: string, key: string): string {
@@ -140,8 +149,8 @@ function keysForPort(
   name: string,
   { size }: ChangeBatchContext,
 ): (string | readonly string[])[] {
-  return view.icSbIndexes.monitorByPort
-    .find(name)
+  return getMonitorIndexes(view)
+    .icSbMonitorByPort.find(name)
     .flatMap((monitor) => pullKeysForMonitor(view, monitor, size));
 }
 
@@ -160,13 +169,15 @@ function pullKeysForMonitor(
 }
 
 const pullKeysForZone = memoizePerPass((view: ZoneView, zone: string): readonly string[] =>
-  view.icSbIndexes.monitorBySource.find(zone).map((one) => makeWorkKey(PULL, "", monitorKey(one))),
+  getMonitorIndexes(view)
+    .icSbMonitorBySource.find(zone)
+    .map((one) => makeWorkKey(PULL, "", monitorKey(one))),
 );
 
 /** What else is asked of a backend: one row of SB serves all. */
 function pullKeysForBackend(view: ZoneView, monitor: Parameters<typeof backendKey>[0]): string[] {
-  return view.icSbIndexes.monitorByBackend
-    .find(backendKey(monitor))
+  return getMonitorIndexes(view)
+    .icSbMonitorByBackend.find(backendKey(monitor))
     .map((one) => makeWorkKey(PULL, "", monitorKey(one)));
 }
 
@@ -183,10 +194,10 @@ function isSameMonitor({ old, new: now }: RowChange<IcServiceMonitor>): boolean 
 /** What northd wants to know of a backend in another zone. */
 function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: string): void {
   const name = view.zoneName;
-  const requests = [...view.sbIndexes.monitorByKey.find(key)].filter(
+  const requests = [...getMonitorIndexes(view).sbMonitorByKey.find(key)].filter(
     (monitor) => monitor.remote && monitor.options.get("az-name") === target,
   );
-  const existing = [...view.icSbIndexes.monitorByKey.find(key)].filter(
+  const existing = [...getMonitorIndexes(view).icSbMonitorByKey.find(key)].filter(
     (monitor) => monitor.source_availability_zone === name && monitor.target_availability_zone === target,
   );
   const monitor = target === "" || target === name ? undefined : requests[0];
@@ -227,11 +238,13 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
 
 /** What other zones want to know of a backend here. */
 function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
-  const all = [...view.icSbIndexes.monitorByKey.find(key)]
+  const all = [...getMonitorIndexes(view).icSbMonitorByKey.find(key)]
     .filter((monitor) => monitor.target_availability_zone === view.zoneName)
     .sort((a, b) => (a._uuid < b._uuid ? -1 : 1));
   const requests = filterAcceptedMonitors(view, plan, all);
-  const localMonitors = [...view.sbIndexes.monitorByKey.find(key)].filter((monitor) => !monitor.remote);
+  const localMonitors = [...getMonitorIndexes(view).sbMonitorByKey.find(key)].filter(
+    (monitor) => !monitor.remote,
+  );
   // One that northd made for a load balancer of this zone is as good, and is only read.
   const own = localMonitors.find((monitor) => !monitor.ic_learned);
   const [first] = requests;
@@ -295,13 +308,15 @@ function findSharedBackendMonitor(
   request: IcServiceMonitor,
 ): { readonly row: ServiceMonitor | undefined } | null {
   const backend = backendKey(request);
-  const rows = view.sbIndexes.monitorByBackend.find(backend).filter((row) => !row.remote);
+  const rows = getMonitorIndexes(view)
+    .sbMonitorByBackend.find(backend)
+    .filter((row) => !row.remote);
   if (rows.length > 0) {
     const row = rows.find((one) => monitorKey(one) !== key);
     return row === undefined ? null : { row };
   }
   const isBefore = (one: IcServiceMonitor) => one._uuid < request._uuid && monitorKey(one) !== key;
-  const others = view.icSbIndexes.monitorByBackend.find(backend);
+  const others = getMonitorIndexes(view).icSbMonitorByBackend.find(backend);
   return others.some((one) => isBefore(one) && isMonitorAccepted(view, one)) ? { row: undefined } : null;
 }
 

@@ -9,6 +9,7 @@ import type { Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
+  defineIndexes,
   describeDuplicateClaim,
   findContendedTransitRouter,
   findRouterForTransitRouter,
@@ -17,6 +18,7 @@ import {
   resolveRouterClaims,
   routerRef,
   splitKey,
+  TRANSIT_ROUTERS_FEATURE,
 } from "#core/model/index";
 import type { DesiredRow, Plan, Reconciler } from "#core/reconcile/index";
 import {
@@ -31,11 +33,18 @@ import type { TransitRouter } from "#core/schema/ic-nb";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
 
+const getTransitRouterIndexes = defineIndexes(({ nb }) => ({
+  nbTransitRouterByKey: nb.Logical_Router.indexBy("key of a transit router", (row) =>
+    row.options.has("interconn-tr") ? row.options.get("requested-tnl-key") : undefined,
+  ),
+}));
+
 const ROUTER = "router";
 const DATAPATH = "datapath";
 
 export const transitRouterReconciler: Reconciler = {
   name: "transit-routers",
+  features: [TRANSIT_ROUTERS_FEATURE],
   writes: ["icSb", "nb"],
   dependsOnLeader: true,
   watches: {
@@ -87,7 +96,7 @@ export const transitRouterReconciler: Reconciler = {
     for (const uuid of view.icSbIndexes.datapathByTransitRouter.keys()) yield joinKey(DATAPATH, String(uuid));
   },
   plan(key, view, plan) {
-    if (view.zone === null || !view.supports("transit routers")) return;
+    if (view.zone === null || !view.supports(TRANSIT_ROUTERS_FEATURE)) return;
     const [kind, id = ""] = splitKey(key);
     if (kind === ROUTER) planRouter(view, plan, id);
     else if (view.leader) planDatapath(view, plan, id);
@@ -106,7 +115,9 @@ function keysForChangedDatapath(change: RowChange<DatapathBinding>, view: ZoneVi
 
 /** The datapaths of transit routers that may have waited for the key of another one. */
 function keysWaitingForTunnelKey(view: ZoneView, datapaths: readonly DatapathBinding[]): string[] {
-  const routers = datapaths.flatMap((row) => view.nbIndexes.transitRouterByKey.find(String(row.tunnel_key)));
+  const routers = datapaths.flatMap((row) =>
+    getTransitRouterIndexes(view).nbTransitRouterByKey.find(String(row.tunnel_key)),
+  );
   return routers.flatMap(({ options }) => {
     const router = view.icNbIndexes.transitRouterByName.get(options.get("interconn-tr") ?? "");
     return router === undefined ? [] : [joinKey(DATAPATH, router._uuid)];

@@ -4,8 +4,8 @@ import { summarizeRoutes } from "#core/insight";
 import type { Reconciler } from "#core/reconcile/index";
 import { ChangeBatch, collectAffectedKeys } from "#core/reconcile/index";
 import { gatewayReconciler } from "#core/reconcilers/gateways/gateways";
-import { MONITOR_CONDITIONS } from "#core/reconcilers/monitor-conditions";
 import { portBindingReconciler } from "#core/reconcilers/ports/port-bindings";
+import { CONTROLLER_RULES } from "#core/reconcilers/registry";
 import { advertisedRouteReconciler } from "#core/reconcilers/routes/advertised-routes";
 import { learnedRouteReconciler } from "#core/reconcilers/routes/learned-routes";
 import { toFleetState } from "#test/harness/memory/dumps";
@@ -295,12 +295,12 @@ it("ports to routers that are on no transit switch are nothing to what servers a
   });
   const asked = (count: number) => {
     const { view } = new MemoryZone(mergeRows(twoZones(), tenant(0), repeatRows(count, elsewhere)));
-    const wanted = MONITOR_CONDITIONS.map((condition) =>
+    const wanted = CONTROLLER_RULES.conditions.map((condition) =>
       "rows" in condition ? condition.rows(view) : condition.where(view),
     );
     const read = view.reads.rows;
     const doubted = [...view.nb.Logical_Switch_Port].filter((row) =>
-      MONITOR_CONDITIONS.some(({ watches }) =>
+      CONTROLLER_RULES.conditions.some(({ watches }) =>
         watches.nb?.Logical_Switch_Port?.({ old: null, new: row }, view),
       ),
     );

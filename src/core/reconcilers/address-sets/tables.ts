@@ -1,0 +1,91 @@
+/** Schema feature, indexes and monitor conditions of the address set reconciler. */
+import type { Condition } from "ovsdb-client-ts";
+import type { SchemaFeature, ZoneView } from "#core/model/index";
+import { defineIndexes, isColumnChanged, isTrue, parsePortGroupSetName } from "#core/model/index";
+import type { MonitorCondition } from "#core/reconcile/index";
+import { identityWatches, listOwnZoneUuids, matchAnyOf } from "../shared/monitor-conditions.ts";
+
+/** Advertising and learning of address sets. */
+export const ADDRESS_SETS_FEATURE: SchemaFeature = {
+  name: "address sets",
+  requires: [
+    { database: "icSb", table: "Address_Set" },
+    { database: "sb", table: "Address_Set", column: "options" },
+  ],
+};
+
+/** Returns the indexes that only this directory uses. */
+export const getAddressSetIndexes = defineIndexes(({ icSb }) => ({
+  icSbAddressSetByName: icSb.Address_Set.index("name"),
+}));
+
+const icAddressSetCondition: MonitorCondition = {
+  database: "icSb",
+  table: "Address_Set",
+  watches: {
+    ...identityWatches,
+    nb: { NB_Global: (change) => isColumnChanged(change, "options") || isColumnChanged(change, "name") },
+  },
+  where: (view) =>
+    isTrue(view.options.get("ic-as-learn")) ? true : matchAnyOf("availability_zone", listOwnZoneUuids(view)),
+};
+
+const nbAddressSetCondition: MonitorCondition = {
+  database: "nb",
+  table: "Address_Set",
+  watches: {
+    nb: { NB_Global: (change) => isColumnChanged(change, "options") },
+    icSb: { Address_Set: (change) => isColumnChanged(change, "name") },
+  },
+  where: (view) => {
+    if (!view.supports(ADDRESS_SETS_FEATURE)) return false;
+    const learned: Condition = ["external_ids", "includes", { "ic-learnt": "true" }];
+    return [
+      learned,
+      ...matchAnyOf(
+        "name",
+        [...view.icSb.Address_Set].map((row) => row.name),
+      ),
+    ];
+  },
+};
+
+/** Northd makes address sets of them, whose names are theirs with an end to it. */
+const nbPortGroupCondition: MonitorCondition = {
+  database: "nb",
+  table: "Port_Group",
+  watches: nbAddressSetCondition.watches,
+  where: (view) =>
+    matchAnyOf(
+      "name",
+      listLearnableSetNames(view).flatMap((name) => parsePortGroupSetName(name) ?? []),
+    ),
+};
+
+const sbAddressSetCondition: MonitorCondition = {
+  database: "sb",
+  table: "Address_Set",
+  watches: nbAddressSetCondition.watches,
+  where: (view) => {
+    if (!view.supports(ADDRESS_SETS_FEATURE)) return false;
+    const advertised = ["true", "True", "TRUE"].map(
+      (value): Condition => ["options", "includes", { "ic-adv": value }],
+    );
+    // Those that other zones have as well may be northd's own.
+    return [...advertised, ...matchAnyOf("name", listLearnableSetNames(view))];
+  },
+};
+
+/** Names of address sets that may be learnt from other zones. */
+function listLearnableSetNames(view: ZoneView): string[] {
+  if (!view.supports(ADDRESS_SETS_FEATURE) || !isTrue(view.options.get("ic-as-learn"))) return [];
+  return [...view.icSb.Address_Set].map((row) => row.name);
+}
+
+/** Selects the address sets that are advertised or learned, and the rows whose names conflict with them. */
+export const ADDRESS_SET_CONDITIONS: readonly MonitorCondition[] = [
+  icAddressSetCondition,
+  nbAddressSetCondition,
+  nbPortGroupCondition,
+  sbAddressSetCondition,
+];

@@ -1,0 +1,144 @@
+/** Indexes and monitor conditions of the route reconcilers. */
+import type { RowChange, RowOf, ZoneView } from "#core/model/index";
+import {
+  defineIndexes,
+  getLearnedRouteSource,
+  isColumnChanged,
+  listLoadBalancerUuids,
+} from "#core/model/index";
+import type { MonitorCondition } from "#core/reconcile/index";
+import {
+  identityWatches,
+  isRelevantPortChange,
+  isTransitSwitchChanged,
+  listLocalTransitPorts,
+  listOwnZoneUuids,
+  matchAnyOf,
+} from "../shared/monitor-conditions.ts";
+
+/** Returns the indexes that only this directory uses. */
+export const getRouteIndexes = defineIndexes(({ nb, icSb }) => ({
+  /**
+   * By the keys of options that begin so: as a rule there are none, and each would be about all routes of
+   * its router.
+   */
+  nbRouterPortByGuard: nb.Logical_Router_Port.indexBy("guard", (row) =>
+    [...row.options.keys()].filter((key) => key.startsWith("ic-route-learn-")),
+  ),
+  nbRouteBySource: nb.Logical_Router_Static_Route.indexBy("ic-learned-route", getLearnedRouteSource),
+  icSbRouteBySwitch: icSb.Route.index("transit_switch"),
+}));
+
+/**
+ * All of them, but later than what others follow from: then this server makes its dump of 100,000 rows while
+ * the global one does, which has to be told of which transit switches routes are needed.
+ */
+const nbStaticRouteCondition: MonitorCondition = {
+  database: "nb",
+  table: "Logical_Router_Static_Route",
+  watches: {},
+  where: () => true,
+};
+
+const icRouteCondition: MonitorCondition = {
+  database: "icSb",
+  table: "Route",
+  needsSyncLock: true,
+  watches: {
+    nb: {
+      Logical_Switch: isTransitSwitchChanged,
+      Logical_Switch_Port: isRelevantPortChange,
+      ...identityWatches.nb,
+    },
+    icSb: {
+      Port_Binding: (change, view) =>
+        [change.old, change.new].some((row) => row?.availability_zone === view.zone) &&
+        (isColumnChanged(change, "availability_zone") || isColumnChanged(change, "transit_switch")),
+      ...identityWatches.icSb,
+    },
+  },
+  where: (view) =>
+    listOwnZoneUuids(view).length > 0 && [
+      ...matchAnyOf("availability_zone", listOwnZoneUuids(view)),
+      ...matchAnyOf("transit_switch", listAttachedSwitchNames(view)),
+    ],
+};
+
+/**
+ * Transit switches with a router of this zone: also those where it is about to be made known, for then there
+ * is no need to ask again.
+ */
+function* listAttachedSwitchNames(view: ZoneView): Generator<string, void, void> {
+  if (view.zone === null) return;
+  for (const binding of view.icSbIndexes.portByZone.find(view.zone)) yield binding.transit_switch;
+  for (const { transitSwitch, row } of listLocalTransitPorts(view))
+    if (row?.type === "router") yield transitSwitch;
+}
+
+/** With more, all are read from then on: each new one would have the server compare all with a long list. */
+const MAX_LOAD_BALANCER_CLAUSES = 500;
+
+const nbLoadBalancerCondition: MonitorCondition = {
+  database: "nb",
+  table: "Load_Balancer",
+  byUuid: true,
+  watches: {
+    nb: {
+      Logical_Router: (change) =>
+        isColumnChanged(change, "load_balancer") || isColumnChanged(change, "load_balancer_group"),
+      Load_Balancer_Group: (change) => isColumnChanged(change, "load_balancer"),
+      ...identityWatches.nb,
+    },
+    icSb: { Port_Binding: isAttachedRouterChanged, ...identityWatches.icSb },
+  },
+  where: (view) => {
+    if (view.nb.Load_Balancer.size > MAX_LOAD_BALANCER_CLAUSES) return true;
+    const routers = listAttachedRouterIds(view).flatMap((uuid) => view.nb.Logical_Router.get(uuid) ?? []);
+    const uuids = new Set(routers.flatMap((router) => listLoadBalancerUuids(view, router)));
+    return uuids.size > MAX_LOAD_BALANCER_CLAUSES || matchAnyOf("_uuid", uuids);
+  },
+};
+
+const sbLearnedRouteCondition: MonitorCondition = {
+  database: "sb",
+  table: "Learned_Route",
+  watches: {
+    sb: {
+      Datapath_Binding: (change) =>
+        isColumnChanged(change, "nb_uuid") || isColumnChanged(change, "external_ids"),
+    },
+    nb: { ...identityWatches.nb },
+    icSb: { Port_Binding: isAttachedRouterChanged, ...identityWatches.icSb },
+  },
+  where: (view) => {
+    const datapaths = listAttachedRouterIds(view).flatMap((uuid) => [
+      ...view.sbIndexes.datapathByRouter.find(uuid),
+    ]);
+    return matchAnyOf(
+      "datapath",
+      datapaths.map((row) => row._uuid),
+    );
+  },
+};
+
+function isAttachedRouterChanged(change: RowChange<RowOf<"icSb", "Port_Binding">>, view: ZoneView): boolean {
+  if (![change.old, change.new].some((row) => row?.availability_zone === view.zone)) return false;
+  return isColumnChanged(change, "availability_zone") || isColumnChanged(change, "external_ids");
+}
+
+/** This zone's routers that have a port on a transit switch. */
+function listAttachedRouterIds(view: ZoneView): string[] {
+  const reassigned = [...view.reassignedRows.list(view.zone)].flatMap(
+    (uuid) => view.icSb.Port_Binding.get(uuid) ?? [],
+  );
+  const bindings = view.zone === null ? [] : [...view.icSbIndexes.portByZone.find(view.zone), ...reassigned];
+  return [...new Set(bindings.flatMap((row) => row.external_ids.get("router-id") ?? []))];
+}
+
+/** Selects the routes and load balancers that the attached routers advertise or learn. */
+export const ROUTE_CONDITIONS: readonly MonitorCondition[] = [
+  nbStaticRouteCondition,
+  icRouteCondition,
+  nbLoadBalancerCondition,
+  sbLearnedRouteCondition,
+];
