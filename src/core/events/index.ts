@@ -1,4 +1,4 @@
-/** What has changed, in the words of those who run zones. What others may use of it. */
+/** Turns row changes into the differences and events that `watch`, `replay` and `snapshot diff` report. */
 export type { ChangeCause } from "./causes.ts";
 export type { ChangedRowIds, DatabaseId } from "./change-tracker.ts";
 export { ChangeTracker } from "./change-tracker.ts";

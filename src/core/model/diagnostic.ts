@@ -1,5 +1,7 @@
 /** Rows and what is said about them, for people and for programs. */
 import type { Uuid } from "ovsdb-client-ts";
+import type { PortBinding as IcPortBinding, Route as IcRoute } from "../schema/ic-sb.ts";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { DatabaseName } from "./databases.ts";
 import type { ReasonCode } from "./reason-codes.ts";
 
@@ -25,4 +27,33 @@ export interface Diagnostic {
   readonly subject: RowRef;
   /** The row and the option that decided it. */
   readonly decidedBy?: DecidingRow;
+}
+
+export function switchRef(row: LogicalSwitch): RowRef {
+  return { database: "nb", table: "Logical_Switch", uuid: row._uuid, name: row.name };
+}
+
+export function routerRef(router: LogicalRouter): RowRef {
+  return { database: "nb", table: "Logical_Router", uuid: router._uuid, name: router.name };
+}
+
+export function routerPortRef(port: LogicalRouterPort): RowRef {
+  return { database: "nb", table: "Logical_Router_Port", uuid: port._uuid, name: port.name };
+}
+
+export function switchPortRef(port: LogicalSwitchPort): RowRef {
+  return { database: "nb", table: "Logical_Switch_Port", uuid: port._uuid, name: port.name };
+}
+
+export function icPortRef({ _uuid: uuid, logical_port: name }: IcPortBinding): RowRef {
+  return { database: "icSb", table: "Port_Binding", uuid, name };
+}
+
+export function icRouteRef(route: IcRoute): RowRef {
+  return {
+    database: "icSb",
+    table: "Route",
+    uuid: route._uuid,
+    name: `${route.ip_prefix} via ${route.nexthop}`,
+  };
 }

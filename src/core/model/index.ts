@@ -1,14 +1,19 @@
-/**
- * What is known: the rows of four databases, how they hang together, who we are, and what the servers can do.
- * What others may use of it.
- */
+/** The read-only view of a zone's NB and SB and the IC databases, and the queries that several features share. */
 
 export { groupByKeys } from "../util/group-by.ts";
 export { summarizeNames } from "../util/summarize-names.ts";
+export { formatReservationKey, listReservations } from "./address-reservations.ts";
 export type { RowSource } from "./counted-tables.ts";
 export type { DatabaseName, RowOf, Schemas, TableKey, TableOf } from "./databases.ts";
 export { DATA_PLANE_COLUMNS, DATABASE_NAMES, SCHEMAS, SERVER_CONFIG_TABLES } from "./databases.ts";
+export {
+  findOldAndNewRouterIds,
+  findRouterIdByDatapath,
+  findRoutesAffectedByDatapath,
+  listDynamicRoutes,
+} from "./datapaths.ts";
 export type { DecidingRow, Diagnostic, RowRef } from "./diagnostic.ts";
+export { icPortRef, icRouteRef, routerPortRef, routerRef, switchPortRef, switchRef } from "./diagnostic.ts";
 export type { SchemaFeature } from "./features.ts";
 export {
   findMissingFeatures,
@@ -76,55 +81,45 @@ export {
   oldAndNewRowsIfUpdated,
   symmetricDifference,
 } from "./row-changes.ts";
-export type { TransitPort } from "./topology.ts";
 export {
-  affectsRoutes,
   describeDuplicateClaim,
   findContendedTransitRouter,
   findContendedTransitSwitch,
-  findLocalRouterIds,
-  findOldAndNewRouterIds,
   findRouterForTransitRouter,
-  findRouterIdByDatapath,
+  findSwitchForTransitSwitch,
+  findTransitSwitchOfPort,
+  resolveRouterClaims,
+  resolveSwitchClaims,
+  sortByTunnelKey,
+} from "./transit-claims.ts";
+export type { TransitPort } from "./transit-ports.ts";
+export {
+  affectsRoutes,
+  findLocalRouterIds,
   findRouterIdsByRouterPort,
   findRoutersAffectedByPort,
   findRoutersAffectedBySwitch,
-  findRoutesAffectedByDatapath,
-  findSwitchForTransitSwitch,
-  findTransitSwitchOfPort,
   getTransitPortNetworks,
   hasRegisteredPeer,
   hasRemoteChassis,
-  icPortRef,
-  icRouteRef,
   isIcNbManagedPort,
   isLocalChassis,
   isPortLinkChanged,
   isTransitPort,
   listAttachedRouters,
   listAttachedTransitSwitches,
-  listDynamicRoutes,
   listTransitPorts,
-  resolveRouterClaims,
-  resolveSwitchClaims,
   resolveTransitPort,
-  routerPortRef,
-  routerRef,
-  sortByTunnelKey,
-  switchPortRef,
-  switchRef,
-} from "./topology.ts";
+} from "./transit-ports.ts";
 export { isSameIdentity } from "./zone-identity.ts";
 export type { OptionRef, PrefixFilter } from "./zone-options.ts";
 export {
   createPrefixFilter,
   DRAINED_OPTION,
-  formatReservationKey,
   getNumericZoneOption,
   getZoneFilter,
   isDrained,
   isStrict,
-  listReservations,
   nbGlobalRef,
   parseOptionNumber,
   STRICT_OPTION,

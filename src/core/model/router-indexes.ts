@@ -9,6 +9,7 @@ import type {
   LogicalRouterStaticRoute,
 } from "../schema/nb.ts";
 import type { LearnedRoute } from "../schema/sb.ts";
+import { findRouterIdByDatapath, listDynamicRoutes } from "./datapaths.ts";
 import { isLearnedRoute, joinKey, networkKey, prefixKey } from "./keys.ts";
 import {
   countVips,
@@ -17,7 +18,7 @@ import {
   listOwnerAndGroups,
 } from "./load-balancers.ts";
 import { MAX_LINEAR_SCAN_ROWS, RouterRowIndex } from "./router-row-index.ts";
-import { findRouterIdByDatapath, listAttachedTransitSwitches, listDynamicRoutes } from "./topology.ts";
+import { listAttachedTransitSwitches } from "./transit-ports.ts";
 import type { ZoneView } from "./zone-view.ts";
 
 /** Unlike a port, one static route may be several routers', and counts for each. */

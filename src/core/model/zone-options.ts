@@ -48,23 +48,6 @@ export function isStrict(view: ZoneView): boolean {
   return isTrue(view.options.get(STRICT_OPTION));
 }
 
-/** external_ids of a transit switch: `ovn-ic-address:169.254.100.3/24=az1/lr1`. */
-const RESERVATION_KEY_PREFIX = "ovn-ic-address:";
-
-/** The key of a transit switch's `external_ids` that reserves an address. */
-export function formatReservationKey(address: string): string {
-  return `${RESERVATION_KEY_PREFIX}${address}`;
-}
-
-/** Which addresses of a transit switch are reserved, and by whom: `ZONE/ROUTER`, if it was `attach`. */
-export function listReservations(
-  externalIds: ReadonlyMap<string, string>,
-): { address: string; by: string }[] {
-  return [...externalIds].flatMap(([key, by]) =>
-    key.startsWith(RESERVATION_KEY_PREFIX) ? [{ address: key.slice(RESERVATION_KEY_PREFIX.length), by }] : [],
-  );
-}
-
 /** An option of the zone that is a number: null if it isn't there, or is none. */
 export function getNumericZoneOption(view: ZoneView, option: string): number | null {
   return parseOptionNumber(view.options.get(option));

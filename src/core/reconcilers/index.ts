@@ -1,4 +1,4 @@
-/** What should exist, kind by kind, and the rows that this needs. What others may use of it. */
+/** The reconcilers, one directory per feature, and the rules that `doctor` and `route explain` reuse. */
 
 export {
   describeFormerZone,

@@ -10,6 +10,7 @@ import { joinKey, memoizePerPass, resolveTransitPort, summarizeNames } from "#co
 import type { Plan } from "#core/reconcile/index";
 import type { AvailabilityZone } from "#core/schema/ic-sb";
 import type { LogicalRouter } from "#core/schema/nb";
+import { shellQuote } from "#core/util/printable";
 
 /** A zone without a name takes no part. */
 export function describeUnnamedZone({ nb }: ZoneView): Diagnostic {
@@ -82,7 +83,7 @@ export function describeFormerZone(view: ZoneView, { row, gateways, ports }: For
   const { advice, command } = suggestFormerZoneFix(view, row);
   return {
     reason: FORMER_ZONE_REASON,
-    text: `${summary}. ${advice}: ${command.map(quoteShellWord).join(" ")}`,
+    text: `${summary}. ${advice}: ${shellQuote(command)}`,
     summary,
     subject: { database: "icSb", table: "Availability_Zone", uuid: row._uuid, name: row.name },
   };
@@ -110,9 +111,4 @@ export function suggestFormerZoneFix(
     advice: `If ${row.name} is this zone's former name, give the row the new one${emptied}`,
     command: ["ovn-ic-sbctl", ...destroy, "set", "Availability_Zone", row.name, `name=${name}`],
   };
-}
-
-/** A word of a shell's line. */
-function quoteShellWord(word: string): string {
-  return /^[\w.:=-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -8,8 +8,8 @@ import type { Plan, Reconciler } from "#core/reconcile/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/reconcile/index";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
 import type { Chassis, Encap } from "#core/schema/sb";
+import { reportReclaimedRow } from "../shared/diagnostics.ts";
 import { createKeyListMapper } from "../shared/quota.ts";
-import { reportReclaimedRow } from "../shared/reclaim.ts";
 import { describeRejection } from "../shared/rejection.ts";
 import {
   checkTunnelAddress,

@@ -8,7 +8,7 @@
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";
-import { isColumnChanged, isIcNbManagedPort, oldAndNewRows } from "#core/model/index";
+import { findRouterIdByDatapath, isColumnChanged, isIcNbManagedPort, oldAndNewRows } from "#core/model/index";
 import type { FailoverReconciler } from "#core/reconcile/index";
 import { updateRow } from "#core/reconcile/index";
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
@@ -158,8 +158,7 @@ export function getGatewayColumns(
 export function findPeerRouterId(view: ZoneView, southbound: PortBinding): string | undefined {
   const peerName = southbound.options.get("peer");
   const peer = peerName === undefined ? undefined : view.sbIndexes.portByName.get(peerName);
-  const datapath = peer === undefined ? undefined : view.sb.Datapath_Binding.get(peer.datapath);
-  return datapath?.nb_uuid ?? datapath?.external_ids.get("logical-router");
+  return peer && findRouterIdByDatapath(view, peer.datapath);
 }
 
 /** Returns the name of the router port for a `cr-` binding, and the binding's own name otherwise. */

@@ -23,8 +23,8 @@ import { ALL_KEYS, reconcileRows, updateRow } from "#core/reconcile/index";
 import type { PortBinding as IcPortBinding } from "#core/schema/ic-sb";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
+import { reportReclaimedRow } from "../shared/diagnostics.ts";
 import { createKeyListMapper } from "../shared/quota.ts";
-import { reportReclaimedRow } from "../shared/reclaim.ts";
 import {
   findPeerRouterId,
   getGatewayColumns,

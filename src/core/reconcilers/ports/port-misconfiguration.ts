@@ -2,11 +2,12 @@
  * The commonest mistakes with a router's port on a transit switch. None of them keeps the port from being
  * made known, and each of them keeps packets from getting through.
  */
-import type { Diagnostic, ReasonCode, ZoneView } from "#core/model/index";
+import type { ReasonCode, ZoneView } from "#core/model/index";
 import { isTrue, routerPortRef, switchPortRef } from "#core/model/index";
 import type { Plan } from "#core/reconcile/index";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
+import { prefixWithZone } from "../shared/diagnostics.ts";
 
 interface Misconfiguration {
   readonly reason: ReasonCode;
@@ -54,12 +55,6 @@ export function reportPortMisconfiguration(
       ...(routerPort === undefined ? {} : { decidedBy: routerPortRef(routerPort) }),
     }),
   );
-}
-
-/** A note that says which zone it is about. */
-export function prefixWithZone(view: ZoneView, diagnostic: Diagnostic): Diagnostic {
-  const { text, summary = text } = diagnostic;
-  return { ...diagnostic, text: `zone ${view.zoneName || view.identity.name}: ${text}`, summary };
 }
 
 function describeRouterPort(view: ZoneView, routerPort: LogicalRouterPort, switchPort: string): string {

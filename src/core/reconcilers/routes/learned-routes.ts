@@ -24,7 +24,7 @@ import { reconcileRows } from "#core/reconcile/index";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { listFormerZonePorts } from "../availability-zone/former-zone.ts";
-import { prefixWithZone } from "../ports/port-misconfiguration.ts";
+import { prefixWithZone } from "../shared/diagnostics.ts";
 import type { Rejection } from "../shared/rejection.ts";
 import { DISCARD_WARNINGS, describeRejection } from "../shared/rejection.ts";
 import { keysForOfferedRoutes, keysForOrphanRoutes, LEARNED_ROUTE_WATCHES } from "./learned-route-watches.ts";

@@ -1,8 +1,12 @@
-/**
- * Rows of ours that somebody else has given to another zone, and that planners take back: see `ReassignedRowTracker`.
- */
-import type { RowRef, ZoneOwnedRow, ZoneView } from "#core/model/index";
+/** Diagnostics that several reconcilers report. */
+import type { Diagnostic, RowRef, ZoneOwnedRow, ZoneView } from "#core/model/index";
 import type { Plan } from "#core/reconcile/index";
+
+/** Prefixes the text of a diagnostic with the zone's name. */
+export function prefixWithZone(view: ZoneView, diagnostic: Diagnostic): Diagnostic {
+  const { text, summary = text } = diagnostic;
+  return { ...diagnostic, text: `zone ${view.zoneName || view.identity.name}: ${text}`, summary };
+}
 
 /**
  * Says that somebody else has given a row of ours to another zone, that it is taken back, and why it is ours.

@@ -1,0 +1,18 @@
+/** Addresses on a transit switch that are reserved in its IC-NB `external_ids`. */
+
+/** external_ids of a transit switch: `ovn-ic-address:169.254.100.3/24=az1/lr1`. */
+const RESERVATION_KEY_PREFIX = "ovn-ic-address:";
+
+/** The key of a transit switch's `external_ids` that reserves an address. */
+export function formatReservationKey(address: string): string {
+  return `${RESERVATION_KEY_PREFIX}${address}`;
+}
+
+/** Which addresses of a transit switch are reserved, and by whom: `ZONE/ROUTER`, if it was `attach`. */
+export function listReservations(
+  externalIds: ReadonlyMap<string, string>,
+): { address: string; by: string }[] {
+  return [...externalIds].flatMap(([key, by]) =>
+    key.startsWith(RESERVATION_KEY_PREFIX) ? [{ address: key.slice(RESERVATION_KEY_PREFIX.length), by }] : [],
+  );
+}

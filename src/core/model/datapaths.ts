@@ -1,0 +1,44 @@
+/** Maps SB datapaths to NB logical routers and their dynamic routes. */
+import type { Uuid } from "ovsdb-client-ts";
+import type { LogicalRouter } from "../schema/nb.ts";
+import type { DatapathBinding, LearnedRoute } from "../schema/sb.ts";
+import type { ChangeBatchContext, RowChange } from "./row-changes.ts";
+import type { ZoneView } from "./zone-view.ts";
+
+/** The router that a datapath of SB stands for. */
+export function findRouterIdByDatapath(view: ZoneView, uuid: Uuid): Uuid | undefined {
+  const datapath = view.sb.Datapath_Binding.get(uuid);
+  return datapath === undefined ? undefined : getDatapathRouterId(datapath);
+}
+
+/** The router that a datapath stands for, and the one that it stood for before some changes. */
+export function findOldAndNewRouterIds(view: ZoneView, batch: ChangeBatchContext, uuid: Uuid): Uuid[] {
+  const rows = [view.sb.Datapath_Binding.get(uuid), batch.getOldRow("sb", "Datapath_Binding", uuid)];
+  return [...new Set(rows.flatMap((row) => (row === undefined ? [] : (getDatapathRouterId(row) ?? []))))];
+}
+
+function getDatapathRouterId({ nb_uuid, external_ids }: DatapathBinding): Uuid | undefined {
+  return nb_uuid ?? external_ids.get("logical-router");
+}
+
+/**
+ * The routers, and the prefixes of what northd has learned for them, of a datapath that stands for another
+ * router now.
+ */
+export function findRoutesAffectedByDatapath(
+  view: ZoneView,
+  { old, new: now }: RowChange<DatapathBinding>,
+): { readonly router: Uuid; readonly prefix: string }[] {
+  const routers = [old, now].map((row) => (row === null ? undefined : getDatapathRouterId(row)));
+  if (routers[0] === routers[1]) return [];
+  const routes = view.sbIndexes.learnedRouteByDatapath.find((old ?? now)?._uuid ?? "");
+  return routers.flatMap((router) =>
+    router === undefined ? [] : routes.map(({ ip_prefix: prefix }) => ({ router, prefix })),
+  );
+}
+
+/** The routes that northd learned for a router, by dynamic routing. */
+export function listDynamicRoutes(view: ZoneView, router: LogicalRouter): LearnedRoute[] {
+  const datapaths = [...view.sbIndexes.datapathByRouter.find(router._uuid)];
+  return datapaths.flatMap((datapath) => [...view.sbIndexes.learnedRouteByDatapath.find(datapath._uuid)]);
+}
