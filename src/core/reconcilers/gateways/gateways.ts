@@ -8,8 +8,8 @@ import type { Plan, Reconciler } from "#core/reconcile/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/reconcile/index";
 import type { Gateway, Encap as IcEncap } from "#core/schema/ic-sb";
 import type { Chassis, Encap } from "#core/schema/sb";
+import { reportReclaimedRow } from "../shared/diagnostics.ts";
 import { createKeyListMapper } from "../shared/quota.ts";
-import { reportReclaimedRow } from "../shared/reclaim.ts";
 import { describeRejection } from "../shared/rejection.ts";
 import {
   checkTunnelAddress,
@@ -19,6 +19,7 @@ import {
   findGatewaysAffectedByChassis,
   findGatewaysByTunnelAddress,
   GATEWAY_QUOTA,
+  getGatewayIndexes,
   isRemoteChassis,
   isTunnelEndpointFree,
 } from "./gateway-guards.ts";
@@ -47,7 +48,9 @@ export const gatewayReconciler: Reconciler = {
       ],
       Encap: (change, view) => [
         ...listNames(
-          oldAndNewRows(change).flatMap((encap) => [...view.sbIndexes.chassisByEncap.find(encap._uuid)]),
+          oldAndNewRows(change).flatMap((encap) => [
+            ...getGatewayIndexes(view).sbChassisByEncap.find(encap._uuid),
+          ]),
         ),
         ...findGatewaysByTunnelAddress(view, oldAndNewRows(change)),
       ],

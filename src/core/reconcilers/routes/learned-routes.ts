@@ -24,15 +24,17 @@ import { reconcileRows } from "#core/reconcile/index";
 import type { Route } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { listFormerZonePorts } from "../availability-zone/former-zone.ts";
-import { prefixWithZone } from "../ports/port-misconfiguration.ts";
+import { prefixWithZone } from "../shared/diagnostics.ts";
 import type { Rejection } from "../shared/rejection.ts";
 import { DISCARD_WARNINGS, describeRejection } from "../shared/rejection.ts";
 import { keysForOfferedRoutes, keysForOrphanRoutes, LEARNED_ROUTE_WATCHES } from "./learned-route-watches.ts";
 import { findLearnRejection } from "./learning-rules.ts";
 import { checkNexthopNotOwn, overridesConnected, ROUTE_QUOTA } from "./route-guards.ts";
+import { ROUTE_CONDITIONS } from "./tables.ts";
 
 export const learnedRouteReconciler: Reconciler = {
   name: "learned-routes",
+  conditions: ROUTE_CONDITIONS,
   writes: ["nb"],
   dependsOnLeader: false,
   independent: true,
