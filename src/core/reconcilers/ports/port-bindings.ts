@@ -77,9 +77,9 @@ export const portBindingReconciler: Reconciler = {
               ...keysForRouterPort(view, name),
             ])),
       ],
-      Logical_Switch_Port: (change, view) => [
+      Logical_Switch_Port: (change, view, batch) => [
         ...oldAndNewRows(change).map((port) => port.name),
-        ...keysForPorts(view, findReplacementPorts(view, change)),
+        ...keysForPorts(view, ...findQuotaCompetitors(view, change, batch)),
         ...(mayAffectAddresses(change) ? findRemotePortsSharingAddress(view, oldAndNewRows(change)) : []),
         ...findContendedTransitSwitch(view, change).flatMap((name) => keysForTransitSwitch(view, name)),
       ],
@@ -123,10 +123,10 @@ export const portBindingReconciler: Reconciler = {
         return oldAndNewRows(change).flatMap(({ name }) => keysForTransitSwitch(view, name));
       },
       // A port that INB asks for takes no place.
-      Transit_Switch_Port: (change, view) =>
+      Transit_Switch_Port: (change, view, batch) =>
         oldAndNewRows(change).flatMap(({ name }) => {
           const binding = view.icSbIndexes.portByName.get(name);
-          return [name, ...keysForPorts(view, PORT_QUOTA.findReplacements(view, binding))];
+          return [name, ...keysForPorts(view, PORT_QUOTA.findReplacements(view, binding, batch))];
         }),
     },
     icSb: {
@@ -188,13 +188,21 @@ export const portBindingReconciler: Reconciler = {
 
 const keysForPorts = createKeyListMapper((_, port: IcPortBinding) => [port.logical_port]);
 
-/** The ports of another zone that may take the place of one that somebody has removed here. */
-function findReplacementPorts(
+/** Returns lists of the IC-SB ports whose admission under `ic-max-ports` depends on a switch port's change. */
+function findQuotaCompetitors(
   view: ZoneView,
-  { old, new: now }: RowChange<LogicalSwitchPort>,
-): readonly IcPortBinding[] {
-  if (old?.type !== "remote" || (now?.type === "remote" && now.name === old.name)) return [];
-  return PORT_QUOTA.findReplacements(view, view.icSbIndexes.portByName.get(old.name));
+  change: RowChange<LogicalSwitchPort>,
+  batch: ChangeBatchContext,
+): (readonly IcPortBinding[])[] {
+  if (!PORT_QUOTA.isSet(view)) return [];
+  const [before, after] = [change.old, change.new].map((port) =>
+    port?.type === "remote" ? view.icSbIndexes.portByName.get(port.name) : undefined,
+  );
+  if (before === after) return [];
+  return [
+    PORT_QUOTA.findReplacements(view, before, batch),
+    ...PORT_QUOTA.findRowsAffectedByImport(view, after, batch),
+  ];
 }
 
 /** Ports that came to a switch or left it; all, if it stands for another transit switch now, or may do so. */

@@ -57,11 +57,11 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
         const affectsAllRoutes = hasRegisteredPeer(view, port) || hasRouteGuard(view, router, "connected");
         return affectsAllRoutes ? [...peerKeys, keysForRouter(view, router._uuid)] : peerKeys;
       }),
-    Logical_Router_Static_Route: (change, view) => [
+    Logical_Router_Static_Route: (change, view, batch) => [
       ...oldAndNewRowsIfUpdated(change).flatMap((route) =>
         findRoutersByStaticRoute(view, route).map((router) => makeWorkKey(router._uuid, route.ip_prefix)),
       ),
-      ...keysForIcRoutes(view, findReplacementRoutes(view, change)),
+      ...keysForIcRoutes(view, ...findQuotaCompetitors(view, change, batch)),
     ],
     Load_Balancer: (change, view) =>
       diffVips(change).flatMap((loadBalancer) => {
@@ -120,14 +120,22 @@ function keysForIcRoute(view: ZoneView, route: Route): string[] {
 
 const keysForIcRoutes = createKeyListMapper(keysForIcRoute);
 
-/** The routes of another zone that may take the place of one that somebody has removed here. */
-function findReplacementRoutes(
+/** Returns lists of the IC-SB routes whose admission under `ic-max-routes` depends on a static route's change. */
+function findQuotaCompetitors(
   view: ZoneView,
-  { old, new: now }: RowChange<LogicalRouterStaticRoute>,
-): readonly Route[] {
-  const uuid = old === null ? undefined : getLearnedRouteSource(old);
-  if (uuid === undefined || (now !== null && getLearnedRouteSource(now) === uuid)) return [];
-  return ROUTE_QUOTA.findReplacements(view, view.icSb.Route.get(uuid));
+  change: RowChange<LogicalRouterStaticRoute>,
+  batch: ChangeBatchContext,
+): (readonly Route[])[] {
+  if (!ROUTE_QUOTA.isSet(view)) return [];
+  const [before, after] = [change.old, change.new].map((row) => {
+    const uuid = row === null ? undefined : getLearnedRouteSource(row);
+    return uuid === undefined ? undefined : view.icSb.Route.get(uuid);
+  });
+  if (before === after && !isColumnChanged(change, "ip_prefix")) return [];
+  return [
+    ROUTE_QUOTA.findReplacements(view, before, batch),
+    ...ROUTE_QUOTA.findRowsAffectedByImport(view, after, batch),
+  ];
 }
 
 /** Everything that a router has learned or could learn. */

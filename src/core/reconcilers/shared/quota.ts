@@ -90,26 +90,32 @@ export class Quota<R extends ZoneRow> {
         : [];
     // One that comes from another zone may be here already, and then takes somebody's place.
     const displaced = now === null ? [] : this.listCompetingRows(view, now.availability_zone);
-    return [displaced, this.#findAdmissibleRows(view, zone, size)];
+    return [displaced, this.#mayExceed(view, zone, size) ? this.#listRowsNearLimit(view, zone, size) : []];
   }
 
-  /** The same, of a row that is in the global database still, and has nothing here any more. */
-  findReplacements(view: ZoneView, row: R | undefined): readonly R[] {
-    return row === undefined ? [] : this.#findAdmissibleRows(view, row.availability_zone, 0);
+  /** Returns the rows that may be admitted because `row`, which is still in IC-SB, is no longer imported. */
+  findReplacements(view: ZoneView, row: R | undefined, { size }: ChangeBatchContext): readonly R[] {
+    if (row === undefined || !this.#mayExceed(view, row.availability_zone)) return [];
+    return this.#listRowsNearLimit(view, row.availability_zone, size);
+  }
+
+  /**
+   * Returns lists of the rows whose admission may have changed because `row` is now imported. Another writer can
+   * import a row that was not admitted, which admits that row and displaces a later one.
+   */
+  findRowsAffectedByImport(
+    view: ZoneView,
+    row: R | undefined,
+    { size }: ChangeBatchContext,
+  ): (readonly R[])[] {
+    if (row === undefined || !this.#mayExceed(view, row.availability_zone)) return [];
+    return [[row], this.#listDisplacedRows(view, row.availability_zone, size)];
   }
 
   /** All rows of a zone that has more than it may have; none of another one. */
   readonly listCompetingRows = memoizePerPass((view: ZoneView, zone: ZoneUuid): readonly R[] =>
     this.#mayExceed(view, zone) ? this.#spec.listRows(view, zone) : [],
   );
-
-  /**
-   * @param removedCount how many rows the zone may have lost just now: until then it may have had more than it may
-   *   have
-   */
-  #findAdmissibleRows(view: ZoneView, zone: ZoneUuid, removedCount: number): readonly R[] {
-    return this.#mayExceed(view, zone, removedCount) ? this.#admissibleRows(view, zone) : [];
-  }
 
   #limit(view: ZoneView): number | null {
     return getNumericZoneOption(view, this.option);
@@ -121,28 +127,46 @@ export class Quota<R extends ZoneRow> {
     return limit !== null && zone !== view.zone && this.#spec.countRows(view, zone) + removedCount > limit;
   }
 
-  /** The rows of a zone that are not here and for which there is room. */
-  readonly #admissibleRows = memoizePerPass((view: ZoneView, zone: ZoneUuid): readonly R[] => {
-    const { here: imported, waiting } = this.#partitionRows(view, this.#spec.listRows(view, zone));
-    return waiting.slice(0, Math.max((this.#limit(view) ?? 0) - imported.length, 0));
-  });
+  /**
+   * Lists the waiting rows that have room, and the imported rows that a batch may have moved across the limit:
+   * each change shifts them by at most one position. An imported route matters because another router may not
+   * have learned it yet.
+   */
+  readonly #listRowsNearLimit = memoizePerPass(
+    (view: ZoneView, zone: ZoneUuid, batchSize: number): readonly R[] => {
+      const { imported, waiting } = this.#partitionRows(view, zone);
+      const limit = this.#limit(view) ?? 0;
+      return [
+        ...imported.slice(Math.max(limit - batchSize, 0), limit + batchSize),
+        ...waiting.slice(0, Math.max(limit - imported.length, 0)),
+      ];
+    },
+  );
+
+  /** Lists the imported rows that a batch may have pushed over the limit. */
+  readonly #listDisplacedRows = memoizePerPass(
+    (view: ZoneView, zone: ZoneUuid, batchSize: number): readonly R[] => {
+      const limit = this.#limit(view) ?? 0;
+      return this.#partitionRows(view, zone).imported.slice(limit, limit + batchSize);
+    },
+  );
 
   /** null if all rows of the zone may be here. */
   readonly #admitted = memoizePerPass((view: ZoneView, zone: ZoneUuid): ReadonlySet<Uuid> | null => {
-    const rows = this.#spec.listRows(view, zone);
+    const { imported, waiting } = this.#partitionRows(view, zone);
     const limit = this.#limit(view);
-    if (limit === null || rows.length <= limit) return null;
-    const { here: imported, waiting } = this.#partitionRows(view, rows);
+    if (limit === null || imported.length + waiting.length <= limit) return null;
     return new Set([...imported, ...waiting].slice(0, limit).map((row) => row._uuid));
   });
 
   /** Rows that have become something here, and those that haven't. */
-  #partitionRows(view: ZoneView, rows: readonly R[]) {
+  readonly #partitionRows = memoizePerPass((view: ZoneView, zone: ZoneUuid) => {
     const imported: R[] = [];
     const waiting: R[] = [];
-    for (const row of rows) (this.#spec.isImported(view, row) ? imported : waiting).push(row);
-    return { here: imported, waiting };
-  }
+    for (const row of this.#spec.listRows(view, zone))
+      (this.#spec.isImported(view, row) ? imported : waiting).push(row);
+    return { imported, waiting };
+  });
 
   #describe(view: ZoneView, zone: ZoneUuid): Diagnostic {
     const { resource } = this.#spec;

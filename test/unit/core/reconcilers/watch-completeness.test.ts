@@ -9,14 +9,26 @@ import { describe, expect, it } from "vitest";
 import { getWatchedTables } from "#core/reconcile/index";
 import { RECONCILERS } from "#core/reconcilers/index";
 import { SEED } from "#test/harness/random";
-import type { MissedUpdate } from "./random/random-walk.ts";
-import { runRandomWalk } from "./random/random-walk.ts";
+import type { RandomChange } from "./random/change-generator.ts";
+import type { MissedUpdate, WalkResult } from "./random/random-walk.ts";
+import { runDirectedWalk, runRandomWalk } from "./random/random-walk.ts";
 
 /** Worlds in which each feed is needed; where planners have changed, a test names those to be added. */
 const COVERING_SEEDS = [
   5, 755, 530, 635, 388, 176, 790, 404, 321, 464, 219, 697, 8, 191, 10, 13, 11, 12, 19, 31, 46, 569, 978, 931,
   1002, 4,
 ];
+/** Seeds that exposed missed updates under `ic-max-routes`. */
+const REGRESSION_SEEDS = [124, 776];
+/** Scenarios for the watches that random changes rarely need. They do not depend on the value generators. */
+const DIRECTED_SCENARIOS: Readonly<Record<string, readonly RandomChange[]>> = {
+  // The missing gateway chassis is reported only while the router is enabled.
+  "port-bindings nb.Logical_Router": [
+    { database: "nb", edits: [{ update: "Logical_Router", uuid: "lr1", row: { enabled: false } }] },
+    { database: "sb", edits: [{ update: "Port_Binding", uuid: "cr-lr1-ts2", row: { chassis: null } }] },
+    { database: "nb", edits: [{ update: "Logical_Router", uuid: "lr1", row: { enabled: true } }] },
+  ],
+};
 /** How many others are tried for that. */
 const MAX_SEARCH_SEEDS = 1000;
 const RANDOM_SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 5);
@@ -75,8 +87,9 @@ describe("what a unit reads", () => {
   );
   const idle = () => all.filter((watch) => !needed.has(watch) && !PASSIVE_WATCHES.has(watch));
 
-  function runSeed(seed: number): void {
-    const result = runRandomWalk(seed, STEPS, RECONCILERS);
+  const runSeed = (seed: number) => record(runRandomWalk(seed, STEPS, RECONCILERS));
+
+  function record(result: WalkResult): void {
     const { tracker, view } = result;
     missedUpdates.push(...result.missedUpdates);
     for (const watch of tracker.soleTriggerCounts.keys()) needed.add(watch);
@@ -88,7 +101,8 @@ describe("what a unit reads", () => {
   }
 
   it("feeds it", { timeout: 300_000 }, () => {
-    for (const seed of COVERING_SEEDS) runSeed(seed);
+    for (const changes of Object.values(DIRECTED_SCENARIOS)) record(runDirectedWalk(0, changes, RECONCILERS));
+    for (const seed of [...COVERING_SEEDS, ...REGRESSION_SEEDS]) runSeed(seed);
     for (let seed = 0; idle().length > 0 && seed < MAX_SEARCH_SEEDS; seed++) {
       const before = idle().length;
       runSeed(seed);
@@ -109,7 +123,7 @@ describe("what a unit reads", () => {
   });
 
   it("is shown so by the chosen worlds; to look for others takes a minute", () => {
-    expect(missingSeeds, "add these to CHOSEN").toEqual([]);
+    expect(missingSeeds, "add these to COVERING_SEEDS").toEqual([]);
   });
 
   it("is of tables that feed its planner, which so are known whole before anything is planned", () => {

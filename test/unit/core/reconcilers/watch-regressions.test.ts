@@ -483,6 +483,82 @@ describe("what waits for a place is planned again when one is free", () => {
   ]);
 });
 
+describe("rows that are already imported are enqueued when they cross a limit", () => {
+  const limited = twoZones({ "ic-max-ports": "1", "ic-max-routes": "1" });
+  const learnedFrom = (route: string) => ({ "ic-learned-route": fixtureUuid("icSb", "Route", route) });
+  /** az2 advertises r2 and then r3. Router lr2 has learned r3, and has the static route s2 to r2's prefix. */
+  const routes = (s2: Record<string, string>): FixtureRows =>
+    mergeRows(limited, attachedRouter, icRows, {
+      nb: {
+        Logical_Router: [{ name: "lr2", static_routes: ["s2", "s3"] }],
+        Logical_Router_Static_Route: [
+          { _uuid: "s2", ip_prefix: "10.2.0.0/24", external_ids: s2 },
+          { _uuid: "s3", ip_prefix: "10.3.0.0/24", external_ids: learnedFrom("r3") },
+        ],
+      },
+      icSb: {
+        Route: [
+          {
+            _uuid: "r3",
+            transit_switch: "ts1",
+            availability_zone: "az2",
+            ip_prefix: "10.3.0.0/24",
+            origin: "static",
+          },
+        ],
+      },
+    });
+  itEnqueues(learnedRouteReconciler, [
+    {
+      name: "a route, when another writer marks a static route as learned from an earlier route",
+      given: routes({}),
+      change: (memoryZone) =>
+        memoryZone.change("nb", {
+          update: "Logical_Router_Static_Route",
+          uuid: "s2",
+          row: { external_ids: learnedFrom("r2") },
+        }),
+      enqueues: ["10.2.0.0/24 of router lr1", "10.2.0.0/24 of router lr2", "10.3.0.0/24 of router lr1"],
+    },
+    {
+      name: "a route, when the learned copy of an earlier route gets another prefix",
+      given: routes(learnedFrom("r2")),
+      change: (memoryZone) =>
+        memoryZone.change("nb", {
+          update: "Logical_Router_Static_Route",
+          uuid: "s2",
+          row: { ip_prefix: "10.9.0.0/24" },
+        }),
+      enqueues: [
+        "10.2.0.0/24 of router lr1",
+        "10.2.0.0/24 of router lr2",
+        "10.3.0.0/24 of router lr1",
+        "10.9.0.0/24 of router lr2",
+      ],
+    },
+  ]);
+  itEnqueues(portBindingReconciler, [
+    {
+      name: "a port, when another writer creates the remote port of an earlier binding",
+      given: mergeRows(limited, {
+        nb: {
+          Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["p2", "p3"] }],
+          Logical_Switch_Port: [{ name: "p2" }, { name: "p3", type: "remote" }],
+        },
+        icSb: {
+          Port_Binding: [
+            { logical_port: "p2", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 2 },
+            { logical_port: "p3", transit_switch: "ts1", availability_zone: "az2", tunnel_key: 3 },
+          ],
+        },
+      }),
+      change: (memoryZone) =>
+        memoryZone.change("nb", { update: "Logical_Switch_Port", uuid: "p2", row: { type: "remote" } }),
+      enqueues: ["p2", "p3"],
+    },
+  ]);
+});
+
 describe("a route that is denied is planned again", () => {
   const former = { "ic-route-learn": "true", "ic-route-blacklist": "10.2.0.0/16" };
   const options = { ...former, "ic-route-denylist": "10.2.0.0/16" };

@@ -10,6 +10,7 @@ import type { MissedItem } from "../support/dependency-tracker.ts";
 import { DependencyTracker } from "../support/dependency-tracker.ts";
 import { planItem } from "../support/plan-summary.ts";
 import { ReadRecorder } from "../support/read-recorder.ts";
+import type { RandomChange } from "./change-generator.ts";
 import { ChangeGenerator, describeChange } from "./change-generator.ts";
 import { generateInitialRows } from "./initial-state.ts";
 import { OperationConverter } from "./operation-converter.ts";
@@ -35,6 +36,20 @@ export function runRandomWalk(seed: number, steps: number, reconcilers: readonly
   const walker = new RandomWalker(seed, reconcilers);
   walker.settle();
   for (let i = 0; i < steps; i++) walker.step();
+  return walker;
+}
+
+/** Applies fixed changes to the initial state of a seed, and lets the reconcilers settle before each change. */
+export function runDirectedWalk(
+  seed: number,
+  changes: readonly RandomChange[],
+  reconcilers: readonly Reconciler[],
+): WalkResult {
+  const walker = new RandomWalker(seed, reconcilers);
+  for (const change of changes) {
+    walker.settle();
+    walker.apply(change);
+  }
   return walker;
 }
 
@@ -82,7 +97,10 @@ class RandomWalker implements WalkResult {
       this.#applyPlan(reconciler, key);
       return;
     }
-    const change = this.#changes.next();
+    this.apply(this.#changes.next());
+  }
+
+  apply(change: RandomChange): void {
     this.#change(change.database, change.edits, describeChange(change));
   }
 
