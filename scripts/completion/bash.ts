@@ -268,7 +268,7 @@ _ovn_ic_value() {
     ${remotes}) _ovn_ic_offer "unix: tcp: ssl:" ;;
     ${files}) _ovn_ic_files -f ;;
     --dir | --ovn-root | --schemas | --env | --stop) _ovn_ic_files -d ;;
-    --controller) _ovn_ic_offer "none c ours" ;;
+    --controller) _ovn_ic_offer "none c builtin" ;;
     --check | --skip | --explain) _ovn_ic_offer "${checks}" ;;
 ${[...new Map(named)].map(([option, offer]) => `    ${option}) ${offer} ;;`).join("\n")}
     --fail-on) _ovn_ic_offer "info warning error never" ;;

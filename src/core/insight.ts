@@ -43,7 +43,7 @@ export {
   isPropagationPending,
   listFailedRules,
   listRoutes,
-  listUnreadDatabases,
+  listUnavailableDatabases,
   PARTICIPATION_RULES,
   PREFIX_TABLES,
   ROUTE_STATES,

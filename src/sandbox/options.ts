@@ -7,7 +7,7 @@ import type { OvnProgram } from "./installation.ts";
 import type { SandboxProcess } from "./processes.ts";
 
 /** Who interconnects an AZ: the C `ovn-ic`, or this package's `ovn-ic sync --watch`. */
-export type ControllerKind = "c" | "ours";
+export type ControllerKind = "c" | "builtin";
 
 export interface SandboxOptions {
   /** A new or empty directory; default: a temporary one. */
@@ -24,7 +24,7 @@ export interface SandboxOptions {
   ovnRoot?: string;
   /** Directory of the .ovsschema files; default: the installation's. */
   schemas?: string;
-  /** The command that is this package's `ovn-ic`; needed for controllers of kind "ours". */
+  /** The command that is this package's `ovn-ic`; needed for controllers of kind "builtin". */
   ovnIc?: readonly string[];
   /** The servers outlive this process; default false: they end with it, however it ends. */
   keep?: boolean;
@@ -48,9 +48,9 @@ export function validateSandboxOptions(options: SandboxOptions, azs: readonly st
   checkShellNames(azs);
   for (const [az, kind] of options.controllers ?? []) {
     if (!azs.includes(az)) throw new SandboxError(`--controller ${az}=${kind}: there is no AZ ${az}`);
-    if (kind === "ours" && options.ovnIc === undefined) {
+    if (kind === "builtin" && options.ovnIc === undefined) {
       throw new SandboxError(
-        `--controller ${az}=ours: the path of this package's ovn-ic isn't known (ovnIc)`,
+        `--controller ${az}=builtin: the path of this package's ovn-ic isn't known (ovnIc)`,
       );
     }
   }

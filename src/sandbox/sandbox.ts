@@ -234,7 +234,7 @@ class RunningSandbox implements Sandbox {
     if (kind === "c") return [this.#command("ovn-ic")];
     const { ovnIc } = this.#options;
     if (ovnIc === undefined)
-      throw new SandboxError('a controller of kind "ours" needs the path of our ovn-ic');
+      throw new SandboxError('a controller of kind "builtin" needs the path of our ovn-ic');
     return [...ovnIc];
   }
 

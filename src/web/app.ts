@@ -145,9 +145,9 @@ export class WebApp {
   #setTopology(topology: Topology): void {
     this.#topologyIndex = new TopologyIndex(topology);
     this.#search.search = new TopologySearch(this.#topologyIndex);
-    const { taken, changes } = topology;
+    const { timestamp, changes } = topology;
     this.#footer.replaceChildren(
-      ...(taken === null ? [] : [h("span", {}, `Read ${formatUtcDate(taken)}`)]),
+      ...(timestamp === null ? [] : [h("span", {}, `Read ${formatUtcDate(timestamp)}`)]),
       ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "What has changed")]),
       renderLink({ view: "findings", code: null }, "Findings"),
       h(
@@ -256,5 +256,5 @@ function renderBreadcrumbs(target: ViewLocation, kind: string): HTMLElement {
   const parent = getParentLocation(target);
   const above = parent.view === "zone" ? [renderLink(parent, parent.zone)] : [];
   const links = target.view === "overview" ? [] : [renderLink(OVERVIEW_LOCATION, "All zones"), ...above];
-  return h("nav", { class: "trail", "aria-label": "Where this is" }, ...links, h("span", {}, kind));
+  return h("nav", { class: "breadcrumbs", "aria-label": "Where this is" }, ...links, h("span", {}, kind));
 }

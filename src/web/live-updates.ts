@@ -30,7 +30,7 @@ function subscribeToEvents(topology: Topology, since: string, app: WebApp): void
     current = applyPatch(current, patch) as Topology;
     app.update(current);
   });
-  on<readonly ActivityEntry[]>("news", (news) => app.appendEvents(news));
+  on<readonly ActivityEntry[]>("activity", (entries) => app.appendEvents(entries));
   // The server has begun anew, or this page was away for too long.
   on("stale", () => location.reload());
   events.addEventListener("open", () => {

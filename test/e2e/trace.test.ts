@@ -91,7 +91,7 @@ interface TracePrediction extends DeliveryResult {
 
 interface TraceOutput {
   readonly verdict: string;
-  readonly ways: readonly { readonly obstacles: readonly { readonly cause: string }[] }[];
+  readonly paths: readonly { readonly obstacles: readonly { readonly cause: string }[] }[];
 }
 
 async function runTrace(from: VmName, target: string, ...options: string[]): Promise<TracePrediction> {
@@ -111,7 +111,7 @@ async function runTrace(from: VmName, target: string, ...options: string[]): Pro
   return {
     arrives: output.forward.verdict === "reachable",
     answered: output.verdict === "reachable",
-    causes: [output.forward, output.return].map(({ ways }) => ways[0]?.obstacles[0]?.cause),
+    causes: [output.forward, output.return].map(({ paths }) => paths[0]?.obstacles[0]?.cause),
   };
 }
 
@@ -228,7 +228,7 @@ test("all is well", () => compareTraceWithPackets([undefined, undefined]));
 
 test.each(Object.entries(TRACE_CASES))(
   "%s",
-  async (_, { breakCommands: breaks, fixCommands: mends, causes, address, asleep }) => {
+  async (_, { breakCommands: breaks, fixCommands: fixes, causes, address, asleep }) => {
     const controller = zones.sandbox.processes.get(`${asleep}/ovn-ic`);
     controller?.kill("SIGSTOP");
     try {
@@ -236,7 +236,7 @@ test.each(Object.entries(TRACE_CASES))(
       await compareTraceWithPackets(causes, address);
     } finally {
       controller?.kill("SIGCONT");
-      await applyCommands(mends);
+      await applyCommands(fixes);
     }
   },
 );

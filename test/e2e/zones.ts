@@ -102,7 +102,7 @@ export async function addTopology(sandbox: Sandbox, n: number, gateways: readonl
  * both. Till then they have those that northd has chosen, and {@link waitForFlows} would come too early.
  */
 export async function startControllers(sandbox: Sandbox): Promise<void> {
-  await Promise.all(ZONES.map((zone) => sandbox.startController(zone, "ours")));
+  await Promise.all(ZONES.map((zone) => sandbox.startController(zone, "builtin")));
   await waitForTunnelKeys(sandbox);
 }
 

@@ -28,16 +28,16 @@ export function collectRouteEvaluations(fleet: FleetState): RouteEvaluation[] {
         {
           name,
           zone: path.zone,
-          results: path.ladder,
+          results: path.checks,
           isInstalled: path.advertised !== null,
           isReached: true,
         },
-        ...path.arrivals.map((arrival) => ({
-          name: `${name} to ${arrival.router} ${arrival.port}`,
-          zone: arrival.zone,
-          results: arrival.ladder,
-          isInstalled: arrival.learned !== null,
-          isReached: arrival.state !== "not-reached",
+        ...path.learnResults.map((learnResult) => ({
+          name: `${name} to ${learnResult.router} ${learnResult.port}`,
+          zone: learnResult.zone,
+          results: learnResult.checks,
+          isInstalled: learnResult.learned !== null,
+          isReached: learnResult.state !== "not-reached",
         })),
       ];
     }),
@@ -64,7 +64,7 @@ export function findFixableEvaluations(
 ): { readonly evaluation: RouteEvaluation; readonly stop: FailedRule }[] {
   return evaluations.flatMap((evaluation) => {
     const [stop] = listFailedRules(evaluation.results);
-    return evaluation.isReached && stop?.mend !== undefined ? [{ evaluation, stop }] : [];
+    return evaluation.isReached && stop?.fix !== undefined ? [{ evaluation, stop }] : [];
   });
 }
 

@@ -21,14 +21,14 @@ export function howRoutesFare(
   const found = summarizeRoutes(world, from, over);
   if (found.length === 0)
     return { said: toPrintable(`${zone}/${router} has no route to advertise yet.`), status: EXIT_STATUS.ok };
-  const explain = ({ asked: text }: RouteSummary) => explainRoute(world, { text, from, to: null, over });
+  const explain = ({ query: text }: RouteSummary) => explainRoute(world, { text, from, to: null, over });
   const underWay = found.find(isPropagationPending);
   if (underWay !== undefined) return formatRouteVerdict(explain(underWay)).replace(/\.$/, "");
   // What a zone keeps to itself, as it does default routes, nobody waits for; unless it is all.
   const offered = found.filter(({ paths }) => paths.some(({ advertised }) => advertised !== null));
   const told = offered.length > 0 ? offered : found;
-  const stopped = told.filter(({ verdict }) => verdict === "stopped");
-  const first = [...stopped, ...told.filter(({ verdict }) => verdict !== "stopped")]
+  const stopped = told.filter(({ verdict }) => verdict === "rejected");
+  const first = [...stopped, ...told.filter(({ verdict }) => verdict !== "rejected")]
     .slice(0, MAX_LISTED_NAMES)
     .map(explain);
   const more = told.length - first.length;
@@ -39,7 +39,7 @@ export function howRoutesFare(
       : []),
     ...new Set(first.flatMap(suggestRouteCommands)),
   ];
-  const isUnknown = told.some(({ verdict }) => verdict === "undetermined");
+  const isUnknown = told.some(({ verdict }) => verdict === "unknown");
   const status =
     stopped.length > 0 ? EXIT_STATUS.unsatisfiable : isUnknown ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
   return { said: lines.join("\n"), status };

@@ -80,7 +80,7 @@ async function readColumnValues(
   name: string,
 ) {
   const tables: DatabaseSelection = { [table]: [name] };
-  const dump = await dumpDatabase(database, remotes, { tls, needs: tables });
+  const dump = await dumpDatabase(database, remotes, { tls, selection: tables });
   const rows = isDatabaseDump(dump) ? (dump.tables[table] ?? []) : [];
   return rows.flatMap((row) => {
     const value = typeof row === "object" && row !== null && name in row ? Object(row)[name] : undefined;

@@ -10,7 +10,7 @@ import { CommandError } from "../shared/index.ts";
 import { EXIT_STATUS, print, printJson, shellQuote } from "../shared/output.ts";
 import { formatFix } from "./format.ts";
 
-const STEP_LABELS = { done: "done", todo: "TODO", undetermined: "?   " } as const;
+const STEP_LABELS = { done: "done", todo: "TODO", unknown: "?   " } as const;
 
 export async function runJoinChecklist(
   name: string,
@@ -27,7 +27,7 @@ export async function runJoinChecklist(
     );
   const steps = buildJoinChecklist(fleet, zone);
   const left = steps.filter(({ state }) => state === "todo").length;
-  const unclear = steps.some(({ state }) => state === "undetermined");
+  const unclear = steps.some(({ state }) => state === "unknown");
   if (asJson) printJson("doctor join", { zone: name, steps });
   else {
     const palette = await selectPalette(process.stdout, process.env);

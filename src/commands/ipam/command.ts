@@ -110,14 +110,14 @@ function listAllocations(name: string, options: IpamOptions): Promise<number> {
   return withIcDatabases(options, async (ic) => {
     const { pool } = requireAddressPool(ic, name);
     const networks = pool.networks.map(formatPrefix);
-    const taken = [...pool.taken].sort((a, b) => {
+    const allocations = [...pool.allocations].sort((a, b) => {
       const [one, other] = [parsePrefix(a.address), parsePrefix(b.address)];
       // What is no address was written by hand.
       return one && other ? compareAddresses(one, other) : Number(one === null) - Number(other === null);
     });
-    if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, taken });
+    if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, allocations });
     else {
-      const rows = taken.map(({ address, by, reserved }) => [address, reserved ? "reserved" : "port", by]);
+      const rows = allocations.map(({ address, owner, reserved }) => [address, reserved ? "reserved" : "port", owner]);
       print(`${toPrintable(name)}: ${networks.join(", ") || "no network"}\n`);
       if (rows.length > 0) print(`\n${formatTextTable(["ADDRESS", "", "BY"], rows, process.stdout)}`);
     }
@@ -129,8 +129,8 @@ function releaseReservation(name: string, what: string, options: IpamOptions): P
   return withIcDatabases(options, (ic) => {
     const fill: DatabaseEdit<"icNb">["fill"] = (transaction) => {
       const { ts, pool } = requireAddressPool(ic, name);
-      for (const { address, by, reserved } of pool.taken)
-        if (reserved && (by === what || address === what || address.startsWith(`${what}/`)))
+      for (const { address, owner, reserved } of pool.allocations)
+        if (reserved && (owner === what || address === what || address.startsWith(`${what}/`)))
           transaction.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
     };
     return confirmAndApply(

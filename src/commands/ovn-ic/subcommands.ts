@@ -102,7 +102,7 @@ const HIDDEN_SUBCOMMANDS: Readonly<Record<string, Subcommand>> = {
     description: "what there is of a kind, for completion",
     load: async () => (await import("../completion-names/command.ts")).completionNamesCommand(),
   },
-  "page-server": {
+  "web-server": {
     description: "the page of a running controller",
     load: async () => (await import("../web-server/command.ts")).webServerCommand(),
   },

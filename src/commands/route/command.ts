@@ -76,7 +76,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
     const palette = await selectPalette(process.stdout, process.env);
     print(formatRouteExplanation(found, options.verbose === true, palette));
   }
-  if (found.verdict === "undetermined") return EXIT_STATUS.unknown;
-  const isWrong = found.verdict === "stopped" || found.verdict === "not-seen";
+  if (found.verdict === "unknown") return EXIT_STATUS.unknown;
+  const isWrong = found.verdict === "rejected" || found.verdict === "not-found";
   return isWrong && meetsFailThreshold("error", options.failOn) ? EXIT_STATUS.findings : EXIT_STATUS.ok;
 }

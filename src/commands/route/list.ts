@@ -5,7 +5,7 @@ import type { ListedRoute, RouteState } from "#core/insight";
 import {
   formatCountedNoun,
   listRoutes,
-  listUnreadDatabases,
+  listUnavailableDatabases,
   ROUTE_STATES,
   ROUTE_TABLES,
 } from "#core/insight";
@@ -59,8 +59,8 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     (route) => is(state, route.state) && is(zone, route.zone) && is(origin, route.origin),
   );
   const firstFiltered = routes.find((route) => route.state === "filtered");
-  const unread = listUnreadDatabases(fleet);
-  if (json === true) printJson("route list", { routes, unread });
+  const unavailable = listUnavailableDatabases(fleet);
+  if (json === true) printJson("route list", { routes, unavailable });
   else {
     const palette = await selectPalette(process.stdout, process.env);
     print(`${formatRouteSummary(routes)}\n`);
@@ -70,8 +70,8 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
       print(`\n${palette.heading(`Next: ${next}`)}\n`);
     }
   }
-  for (const reason of new Set(unread.map((one) => one.reason))) {
-    const zoneNames = unread
+  for (const reason of new Set(unavailable.map((one) => one.reason))) {
+    const zoneNames = unavailable
       .filter((one) => one.reason === reason)
       .map((one) => one.zone ?? "global databases");
     writeEscaped(2, `ovn-ic route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);

@@ -73,7 +73,7 @@ export function sandboxCommand(): Command {
     .option("--az <NAME>", "an availability zone; may be repeated (default: az1 and az2)", collect)
     .addOption(
       new Option(
-        "--controller <[AZ=]none|c|ours>",
+        "--controller <[AZ=]none|c|builtin>",
         "interconnect all AZs, or one, by the C ovn-ic or by ours; may be repeated (default: none)",
       ).argParser(parseController),
     )
@@ -100,8 +100,8 @@ function collect(value: string, previous: string[] = []): string[] {
 function parseController(value: string, previous: ControllerChoice[] = []): ControllerChoice[] {
   const equals = value.lastIndexOf("=");
   const kind = value.slice(equals + 1);
-  if (kind !== "none" && kind !== "c" && kind !== "ours") {
-    throw new InvalidArgumentError(`"${kind}": must be none, c or ours`);
+  if (kind !== "none" && kind !== "c" && kind !== "builtin") {
+    throw new InvalidArgumentError(`"${kind}": must be none, c or builtin`);
   }
   return [...previous, { az: equals < 0 ? undefined : value.slice(0, equals), kind }];
 }
@@ -176,7 +176,7 @@ function buildSandboxOptions(
 ): Parameters<typeof startSandbox>[0] {
   const azs = options.az ?? ["az1", "az2"];
   const example = options.example ?? false;
-  const implied: ControllerChoice[] = example ? [{ az: undefined, kind: "ours" }] : [];
+  const implied: ControllerChoice[] = example ? [{ az: undefined, kind: "builtin" }] : [];
   const controllers = resolveControllerKinds(azs, [...implied, ...(options.controller ?? [])]);
   if (example && controllers.size < azs.length) throw new Error("--example needs a controller in each AZ");
   if (example && azs.length > MAX_EXAMPLE_ZONES)

@@ -49,16 +49,16 @@ export function snapshotCommand(): Command {
 
 async function showSnapshot(file: string, { table, report, json }: ShowOptions): Promise<number> {
   const bytes = readInputFile(file);
-  const { dumps, reports, taken } = await readSnapshot(bytes).catch((error: unknown) => {
+  const { dumps, reports, timestamp } = await readSnapshot(bytes).catch((error: unknown) => {
     throw error instanceof SnapshotError ? new CommandError(`${file}: ${error.message}`) : error;
   });
   if (table !== undefined) return showTable(dumps, table);
   if (report !== undefined) return showReport(reports, report);
   const databases = flattenDumps(dumps).map(([zone, dump]) => summarizeDump(zone, dump));
   if (json === true)
-    printJson("snapshot show", { taken, sha256: sha256(bytes), databases, reports: [...reports.keys()] });
+    printJson("snapshot show", { timestamp, sha256: sha256(bytes), databases, reports: [...reports.keys()] });
   else {
-    print(`Taken ${toPrintable(taken)}, SHA-256 ${sha256(bytes)}\n\n`);
+    print(`Taken ${toPrintable(timestamp)}, SHA-256 ${sha256(bytes)}\n\n`);
     const rows = databases.map(({ zone, database, schemaVersion, remote, rows, reason }) => [
       zone ?? "",
       database,
@@ -110,12 +110,12 @@ function summarizeDump(zone: string | null, dump: DumpResult) {
   const rows = Object.entries(dump.tables).flatMap(([name, list]) =>
     list.length === 0 ? [] : [[name, list.length] as const],
   );
-  const { schema, taken, server } = dump;
+  const { schema, timestamp, server } = dump;
   return {
     zone,
     database,
     remote,
-    taken,
+    timestamp,
     server,
     schemaVersion: typeof schema["version"] === "string" ? schema["version"] : null,
     rows: Object.fromEntries(rows),

@@ -44,8 +44,8 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
 function formatSnapshotDiff({ differences, unknown }: FleetComparison, verbose: boolean): string {
   const lines = differences.flatMap((difference) => [
     formatDifference(difference),
-    ...(verbose && difference.things.length > 1
-      ? difference.things.map((resource) => `  ${formatChangedResource(resource)}`)
+    ...(verbose && difference.resources.length > 1
+      ? difference.resources.map((resource) => `  ${formatChangedResource(resource)}`)
       : []),
   ]);
   if (lines.length === 0)

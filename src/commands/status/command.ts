@@ -64,7 +64,7 @@ export function statusCommand(): Command {
 
 const SEVERITY_BY_STATE: Readonly<Record<StageState, Severity | null>> = {
   failed: "error",
-  undetermined: "warning",
+  unknown: "warning",
   off: "info",
   ok: null,
 };
@@ -86,7 +86,7 @@ interface StatusOutput {
 
 async function collectStatus(names: readonly string[], options: StatusCommandOptions): Promise<StatusOutput> {
   const isDetailed = options.verbose === true || names.length > 0;
-  const echoes = options.probe === true ? await probeControllers(options) : undefined;
+  const pings = options.probe === true ? await probeControllers(options) : undefined;
   const tables = isDetailed ? COUNTED_STATUS_TABLES : STATUS_TABLES;
   const first = await readWorld(options, process.env, tables);
   const fleet = requiresPortDetails(first)
@@ -97,7 +97,7 @@ async function collectStatus(names: readonly string[], options: StatusCommandOpt
     const known = [...fleet.zones.keys()].join(", ") || "none";
     throw new CommandError(`there is no zone ${toPrintable(unknown)}: there are ${toPrintable(known)}`);
   }
-  const all = computeStatus(fleet, { counted: isDetailed, ...(echoes === undefined ? {} : { echoes }) });
+  const all = computeStatus(fleet, { counted: isDetailed, ...(pings === undefined ? {} : { pings }) });
   const zones = names.length === 0 ? all.zones : all.zones.filter(({ zone }) => names.includes(zone));
   const shown: FleetStatus = { ...all, zones };
   const palette = await selectPalette(process.stdout, process.env);
@@ -182,7 +182,7 @@ function formatHeadline({ zones, unreachable }: FleetStatus): string {
   if (unreachable.length > 0 && failed === 0)
     return `It can't be told: ${unreachable.length === 1 ? "a global database" : "the global databases"} could not be read.`;
   if (zones.length === 0) return "No availability zone has registered yet.";
-  const unclear = zones.filter(({ state }) => state === "undetermined").length;
+  const unclear = zones.filter(({ state }) => state === "unknown").length;
   if (failed > 0)
     return zones.length === 1
       ? `Zone ${toPrintable(zones[0]?.zone ?? "")} is not in order.`
@@ -200,13 +200,13 @@ const STATE_LABELS: Readonly<Record<StageState, string>> = {
   ok: "ok",
   failed: "FAILED",
   off: "off",
-  undetermined: "?",
+  unknown: "?",
 };
 
 function formatOverviewTable(zones: readonly ZoneStatus[]): string {
   const rows = zones.map((zone) => {
     const step = findDecisiveStage(zone.steps);
-    const text = step === undefined ? summarizeZone(zone) : `${step.rung}: ${step.text}`;
+    const text = step === undefined ? summarizeZone(zone) : `${step.stage}: ${step.text}`;
     return [zone.zone, STATE_LABELS[zone.state], text];
   });
   return formatTextTable(["ZONE", "STATE", ""], rows, process.stdout);
@@ -214,20 +214,20 @@ function formatOverviewTable(zones: readonly ZoneStatus[]): string {
 
 /** What of a zone in order is worth a line. */
 function summarizeZone({ steps }: ZoneStatus): string {
-  const summarySteps = steps.filter(({ rung }) =>
-    ["gateways", "ports", "advertised-routes", "learned-routes"].includes(rung),
+  const summarySteps = steps.filter(({ stage }) =>
+    ["gateways", "ports", "advertised-routes", "learned-routes"].includes(stage),
   );
   return summarySteps.map(({ text }) => text).join(", ");
 }
 
 function formatDetailTable(zones: readonly ZoneStatus[]): string {
   const rows = zones.flatMap(({ zone, steps }) =>
-    steps.map(({ rung, state, text }, i) => [i === 0 ? zone : "", rung, STATE_LABELS[state], text]),
+    steps.map(({ stage, state, text }, i) => [i === 0 ? zone : "", stage, STATE_LABELS[state], text]),
   );
   return formatTextTable(["ZONE", "STEP", "STATE", ""], rows, process.stdout);
 }
 
-function formatIcSummary({ global, unreachable }: FleetStatus): string {
+function formatIcSummary({ ic: global, unreachable }: FleetStatus): string {
   if (unreachable.length > 0) return "Not all of the global databases could be read.";
   const { transitSwitches, transitRouters, routes } = global;
   const counts = [
@@ -236,14 +236,14 @@ function formatIcSummary({ global, unreachable }: FleetStatus): string {
     ...(routes === null ? [] : [formatCountedNoun(routes, "route")]),
   ];
   const missing =
-    global.asked === null
+    global.nbIcCfg === null
       ? "\nWhether controllers run can't be told: databases of OVN before 24.03 don't show it. Ask each, in its zone:\n`ovn-appctl -t ovn-ic status`."
       : "";
   return `${counts.join(", ")}.${missing}`;
 }
 
 /** What to type next. */
-function suggestCommands({ zones, global, unreachable }: FleetStatus, live: boolean): string[] {
+function suggestCommands({ zones, ic: global, unreachable }: FleetStatus, live: boolean): string[] {
   if (unreachable.length > 0) {
     if (!live) return [];
     // Both are looked for on this machine, and aren't there: most likely nobody has said where they are.
@@ -268,7 +268,7 @@ function suggestCommands({ zones, global, unreachable }: FleetStatus, live: bool
   if (fixes.length > 0) return fixes;
   // Where there are ports on some, a database without any is not the one that they come from.
   const hasPorts = zones.some(({ steps }) =>
-    steps.some(({ rung, state }) => rung === "ports" && state === "ok"),
+    steps.some(({ stage, state }) => stage === "ports" && state === "ok"),
   );
   if (global.transitSwitches + global.transitRouters === 0 && !hasPorts)
     return ["Next: ovn-ic-nbctl ts-add ts1"];

@@ -13,7 +13,7 @@ import { PLAIN_PALETTE } from "../shared/colours.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 
 /** How a run ended. */
-export type SyncStatus = "in-sync" | "changes" | "moved" | "standby" | "not-converged" | "error";
+export type SyncStatus = "in-sync" | "changes" | "conflict" | "standby" | "not-converged" | "error";
 
 export interface SyncReport {
   readonly zone: string;
@@ -43,9 +43,9 @@ export function formatSyncJson(report: SyncReport, withRows: boolean): string {
     tables: counts,
     ...(withRows ? { rows } : {}),
     notes: [...notes, ...findings],
-    problems: problems.map(({ item: unit, name, text }) => ({
-      planner: unit.reconciler.name,
-      unit: name,
+    problems: problems.map(({ item, name, text }) => ({
+      reconciler: item.reconciler.name,
+      item: name,
       text,
     })),
   });

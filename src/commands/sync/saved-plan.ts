@@ -39,7 +39,7 @@ export async function applySavedPlan(
       ...formatRowList("no more to be written", difference.gone),
       ...formatRowList("not in the plan", difference.added),
     ].join("; ");
-    return { ...now, status: "moved", message, transactions: 0, rows: [] };
+    return { ...now, status: "conflict", message, transactions: 0, rows: [] };
   }
   const permit = new PlanAllowlist(plan.rows);
   const unplannedRows = new Map<string, RowDescription>();
@@ -52,7 +52,7 @@ export async function applySavedPlan(
   const message = formatRowList("rows have moved meanwhile; not in the plan, and not written", [
     ...unplannedRows.values(),
   ]);
-  return { ...report, status: "moved", message: message.join() };
+  return { ...report, status: "conflict", message: message.join() };
 }
 
 const NOT_IN_PLAN_MESSAGE = "it is not in the plan";

@@ -55,7 +55,7 @@ async function topology(options: Options): Promise<number> {
     ...(transits === undefined ? {} : { transits }),
   });
   await PRINT[format](wanted);
-  const away = wanted.unread.filter((one) => one.zone === null);
+  const away = wanted.unavailable.filter((one) => one.zone === null);
   for (const { reason } of away)
     writeEscaped(2, `ovn-ic topology: global databases: ${toPrintable(reason)}\n`);
   return away.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;

@@ -30,8 +30,8 @@ export function renderTree(topology: Topology, palette: TerminalPalette): string
   return `${parts.join("\n\n")}\n`;
 }
 
-function formatSummary({ zones, transits, routes, unread }: Topology): string {
-  if (unread.some(({ zone }) => zone === null)) return "Not all of the global databases could be read.";
+function formatSummary({ zones, transits, routes, unavailable }: Topology): string {
+  if (unavailable.some(({ zone }) => zone === null)) return "Not all of the global databases could be read.";
   const several = transits.some(({ kind }) => kind === "router")
     ? formatCountedNoun(transits.length, "transit switch or router", "transit switches and routers")
     : formatCountedNoun(transits.length, "transit switch", "transit switches");

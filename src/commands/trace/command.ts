@@ -2,7 +2,7 @@
 
 import { Command, InvalidArgumentError } from "commander";
 import type { FleetState } from "#core/insight";
-import { listUnreadDatabases } from "#core/insight";
+import { listUnavailableDatabases } from "#core/insight";
 import type { TraceEndpoint, TraceResult, TraceService } from "#core/trace/index";
 import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/trace/index";
 import { toPrintable } from "#core/util/printable";
@@ -75,7 +75,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
     print(formatTrace(found, { source, target }, options.verbose === true, palette));
     if (compared !== null) print(`\n${formatOvnTraceComparison(compared)}`);
   }
-  if (found.verdict === "undetermined" || compared?.some(({ agrees }) => !agrees)) return EXIT_STATUS.unknown;
+  if (found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees)) return EXIT_STATUS.unknown;
   return found.verdict !== "reachable" && meetsFailThreshold("error", options.failOn)
     ? EXIT_STATUS.findings
     : EXIT_STATUS.ok;
@@ -105,14 +105,14 @@ function parseServiceOptions({ tcp, udp }: TraceCommandOptions): TraceService | 
 function requireTraceEndpoint(fleet: FleetState, text: string): TraceEndpoint {
   const [first, ...others] = findTraceEndpoints(fleet, text);
   if (first === undefined) {
-    const unread = listUnreadDatabases(fleet).map(
+    const unavailable = listUnavailableDatabases(fleet).map(
       ({ zone, reason }) => `${zone ?? "global databases"} (${reason})`,
     );
     throw new CommandError(
       toPrintable(
-        unread.length === 0
+        unavailable.length === 0
           ? `no port or router is called ${text}`
-          : `it can't be told where ${text} is, for not all could be read: ${unread.join(", ")}`,
+          : `it can't be told where ${text} is, for not all could be read: ${unavailable.join(", ")}`,
       ),
     );
   }

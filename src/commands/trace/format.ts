@@ -57,7 +57,7 @@ function formatHeadline(
     formatEndpointName(target, forward.destination),
   ];
   const broken = forward.verdict === "reachable" ? back : forward;
-  const [reason] = broken.ways.flatMap(({ obstacles }) => findDecisiveObstacle(obstacles) ?? []);
+  const [reason] = broken.paths.flatMap(({ obstacles }) => findDecisiveObstacle(obstacles) ?? []);
   const where = reason === undefined || reason.zone === null ? "" : `in ${reason.zone}, `;
   const because = reason === undefined ? "" : `: ${toPrintable(where + reason.text)}`;
   const subject = forward.verdict === "reachable" ? `${from} reaches ${to}` : `${from} to ${to}`;
@@ -70,7 +70,7 @@ function formatHeadline(
         : `${from} doesn't reach ${to}${because}.`;
     case "ambiguous":
       return `${subject}: it depends on the way that packets take. Some of them get lost${because}.`;
-    case "undetermined":
+    case "unknown":
       return `${subject}: it can't be told${because}.`;
   }
 }
@@ -86,11 +86,11 @@ function findDecisiveObstacle(obstacles: readonly TraceObstacle[]): TraceObstacl
 
 function formatDirectionRows(
   title: string,
-  { ways, source, destination }: TraceDirection,
+  { paths, source, destination }: TraceDirection,
   verbose: boolean,
 ): string[][] {
-  const shown = verbose ? ways : selectDistinctPaths(ways);
-  const more = ways.length - shown.length;
+  const shown = verbose ? paths : selectDistinctPaths(paths);
+  const more = paths.length - shown.length;
   return [
     ["", title, `${source} to ${destination}`],
     ...shown.flatMap((path, i) => [
@@ -161,7 +161,7 @@ function formatHop(step: TraceStep): [what: string, how: string] {
       return ["ACL", `${step.action}: ${name}`];
     case "policy":
       return ["policy", `${step.action}: ${name}`];
-    case "arrival":
+    case "delivery":
       return [
         step.row.table === "Logical_Router" ? `router ${name}` : `port ${name}`,
         `arrived${formatChassisSuffix(step.chassis)}`,
@@ -174,8 +174,8 @@ function formatChassisSuffix(chassis: string | null): string {
 }
 
 /** What mends the first obstacle of a direction. */
-function suggestCommands({ ways }: TraceDirection): string[] {
-  return selectDistinctPaths(ways).flatMap(({ obstacles }) => {
+function suggestCommands({ paths }: TraceDirection): string[] {
+  return selectDistinctPaths(paths).flatMap(({ obstacles }) => {
     const first = findDecisiveObstacle(obstacles);
     if (first?.explanation !== undefined)
       return [`Route: ${formatRouteVerdict(first.explanation)}`, ...suggestRouteCommands(first.explanation)];

@@ -33,8 +33,8 @@ export async function compareWithOvnTrace(
   { findSbEndpoint, timeout }: OvnTraceOptions,
 ): Promise<OvnTraceComparison[]> {
   const compared: OvnTraceComparison[] = [];
-  for (const passages of groupByPacket(found).slice(0, MAX_COMPARED_PACKETS)) {
-    const [{ zone, microflow, isReply }] = passages;
+  for (const segments of groupByPacket(found).slice(0, MAX_COMPARED_PACKETS)) {
+    const [{ zone, microflow, isReply }] = segments;
     const endpoint = findSbEndpoint(zone);
     if (endpoint === null) continue;
     // Each time that a flow asks for the state of its connection, the next one of these is the answer.
@@ -42,7 +42,7 @@ export async function compareWithOvnTrace(
     const server = [`--db=${endpoint.remotes}`, "--no-leader-only", ...formatTlsArguments(endpoint)];
     const argv = ["ovn-trace", "--minimal", ...server, ...states, microflow];
     const ports = parseOutputPorts(await execOvnTrace(argv, timeout));
-    const expected = [...new Set(passages.map(({ port }) => port))];
+    const expected = [...new Set(segments.map(({ port }) => port))];
     const agrees =
       ports.length === 0 ? expected.includes(null) : ports.every((one) => expected.includes(one));
     compared.push({ zone, argv, expected, found: ports, agrees });
@@ -55,13 +55,13 @@ type ZoneTraversals = readonly [ZoneSegment, ...ZoneSegment[]];
 /** What becomes of each packet, on all ways that it can take; without those of which somebody can't tell. */
 function groupByPacket({ forward, return: back }: TraceResult): ZoneTraversals[] {
   const packets = new Map<string, ZoneTraversals>();
-  for (const { passages } of [...forward.ways, ...back.ways])
-    for (const passage of passages) {
-      const key = `${passage.zone} ${passage.isReply} ${passage.microflow}`;
+  for (const { segments } of [...forward.paths, ...back.paths])
+    for (const segment of segments) {
+      const key = `${segment.zone} ${segment.isReply} ${segment.microflow}`;
       const known = packets.get(key);
-      packets.set(key, known === undefined ? [passage] : [...known, passage]);
+      packets.set(key, known === undefined ? [segment] : [...known, segment]);
     }
-  return [...packets.values()].filter((passages) => passages.every(({ certain }) => certain));
+  return [...packets.values()].filter((segments) => segments.every(({ certain }) => certain));
 }
 
 function formatTlsArguments({ tls: { privateKey, certificate, caCert } }: DatabaseEndpoint): string[] {

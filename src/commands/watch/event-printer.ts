@@ -49,23 +49,23 @@ export class EventPrinter {
     return stabilized.every((event) => this.#printLine(at, formatDifference(event), "it has come to rest"));
   }
 
-  #printJson({ at, kind, zone, change, things }: ChangeEvent): boolean {
-    return things.every((resource) =>
+  #printJson({ at, kind, zone, change, resources }: ChangeEvent): boolean {
+    return resources.every((resource) =>
       print(formatJsonOutput(this.#command, { at, kind, zone, change, ...resource })),
     );
   }
 
   #printText(event: ChangeEvent): boolean {
     const stable: ExplainedChange[] = [];
-    for (const resource of event.things) {
-      const one = { ...event, things: [resource] };
+    for (const resource of event.resources) {
+      const one = { ...event, resources: [resource] };
       const key = [event.kind, event.zone, resource.name].join("\0");
       const state = this.#flapDamper.recordChange(key, one, Date.parse(event.at));
       if (state === "steady") stable.push(resource);
       const note = "it comes and goes: no more is told of it until it rests";
-      if (state === "begins to flap" && !this.#printLine(event.at, formatDifference(one), note)) return false;
+      if (state === "started-flapping" && !this.#printLine(event.at, formatDifference(one), note)) return false;
     }
-    return formatEventLines({ ...event, things: stable }, this.#options.verbose).every(({ text, why }) =>
+    return formatEventLines({ ...event, resources: stable }, this.#options.verbose).every(({ text, why }) =>
       this.#printLine(event.at, text, why),
     );
   }

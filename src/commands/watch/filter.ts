@@ -75,8 +75,8 @@ export function filterEvent(
   const isWanted =
     matchesFilter(kind, (one) => one === event.kind) && matchesFilter(zone, (one) => one === name);
   if (!isWanted) return null;
-  const things = event.things.filter((resource) => matchesResource(resource, options));
-  return things.length === 0 ? null : { ...event, things };
+  const resources = event.resources.filter((resource) => matchesResource(resource, options));
+  return resources.length === 0 ? null : { ...event, resources };
 }
 
 function matchesResource(

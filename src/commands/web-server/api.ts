@@ -2,7 +2,7 @@
 
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import type { FleetState } from "#core/insight";
-import { computeStatus, explainRoute, listRoutes, listUnreadDatabases } from "#core/insight";
+import { computeStatus, explainRoute, listRoutes, listUnavailableDatabases } from "#core/insight";
 import { parsePrefix } from "#core/net/prefix";
 import type { Topology } from "#core/topology/index";
 import { buildTopology } from "#core/topology/index";
@@ -44,7 +44,7 @@ export class WebApi {
         const fleet = this.#fleet();
         return formatJsonOutput("route list", {
           routes: listRoutes(fleet),
-          unread: listUnreadDatabases(fleet),
+          unavailable: listUnavailableDatabases(fleet),
         });
       }),
       "/api/v1/doctor": this.#cached(() => {

@@ -20,9 +20,9 @@ import type { WebServerMessage } from "./ipc-messages.ts";
 import { isIdleMessage } from "./ipc-messages.ts";
 
 /** The subcommand that this process runs. */
-export const WEB_SERVER_SUBCOMMAND = "page-server";
+export const WEB_SERVER_SUBCOMMAND = "web-server";
 
-/** News that are kept for who comes later. */
+/** Number of activity entries kept for browsers that connect later. */
 const MAX_ACTIVITY_ENTRIES = 100;
 
 /** Connections that may wait to be handed on; each takes as long as the other process needs to look up. */
@@ -66,11 +66,11 @@ export class WebServerProcess {
     const child = this.#child ?? this.#start();
     if (!child.connected || this.#pendingCount >= MAX_PENDING_CONNECTIONS)
       return textResponse(503, "too much to do: ask again later\n");
-    const lastEvent = fields.get("last-event-id") ?? null;
+    const lastEventId = fields.get("last-event-id") ?? null;
     this.#forwardedCount++;
     this.#pendingCount++;
-    const asked: WebServerMessage = { kind: "request", asked: { method, path, query, lastEvent } };
-    child.send(asked, socket, {}, () => {
+    const message: WebServerMessage = { kind: "request", request: { method, path, query, lastEventId } };
+    child.send(message, socket, {}, () => {
       this.#pendingCount--;
     });
     return null;
@@ -78,10 +78,10 @@ export class WebServerProcess {
 
   /** The controller has written something. */
   recordCommit(transaction: PlannedTransaction): void {
-    const news = summarizeCommit(transaction, this.#options.zone());
-    this.#activity = [...this.#activity, ...news].slice(-MAX_ACTIVITY_ENTRIES);
+    const entries = summarizeCommit(transaction, this.#options.zone());
+    this.#activity = [...this.#activity, ...entries].slice(-MAX_ACTIVITY_ENTRIES);
     // One that doesn't listen gets no more to remember.
-    if (this.#pendingCount < MAX_PENDING_CONNECTIONS) this.#send({ kind: "news", news });
+    if (this.#pendingCount < MAX_PENDING_CONNECTIONS) this.#send({ kind: "activity", entries });
   }
 
   close(): void {
@@ -120,8 +120,8 @@ export class WebServerProcess {
       nb: endpoint("nb"),
       sb: endpoint("sb"),
     };
-    this.#send({ kind: "begin", places: endpoints, zone: zone(), maxMessageSize });
-    this.#send({ kind: "news", news: this.#activity });
+    this.#send({ kind: "init", endpoints, zone: zone(), maxMessageSize });
+    this.#send({ kind: "activity", entries: this.#activity });
     return child;
   }
 }

@@ -56,9 +56,9 @@ async function runWebServer(): Promise<number> {
   let server: WebServer | null = null;
   process.on("message", (message: unknown, socket: unknown) => {
     if (!isWebServerMessage(message)) return;
-    if (message.kind === "begin") server = new WebServer(message);
-    else if (message.kind === "news") server?.publishActivity(message.news);
-    else void server?.handleRequest(message.asked, socket instanceof AnySocket ? socket : null);
+    if (message.kind === "init") server = new WebServer(message);
+    else if (message.kind === "activity") server?.publishActivity(message.entries);
+    else void server?.handleRequest(message.request, socket instanceof AnySocket ? socket : null);
   });
   await new Promise<void>((resolve) => process.once("disconnect", resolve));
   process.exit(EXIT_STATUS.ok);
@@ -77,10 +77,10 @@ function lowerProcessPriority(): void {
     }
 }
 
-type InitMessage = Extract<WebServerMessage, { kind: "begin" }>;
+type InitMessage = Extract<WebServerMessage, { kind: "init" }>;
 
 /** The controller's zone, and the others that a config knows: as commands do that are run here. */
-function resolveServerEndpoints({ places: { icNb, icSb, nb, sb }, zone }: InitMessage): FleetEndpoints {
+function resolveServerEndpoints({ endpoints: { icNb, icSb, nb, sb }, zone }: InitMessage): FleetEndpoints {
   let known: FleetEndpoints["zones"] = [];
   try {
     known = resolveFleetEndpoints({}, process.env).zones;
@@ -123,7 +123,7 @@ class WebServer {
 
   /** @param socket null if the connection has ended meanwhile */
   async handleRequest(
-    { method, path, query, lastEvent }: ForwardedRequest,
+    { method, path, query, lastEventId }: ForwardedRequest,
     socket: Socket | null,
   ): Promise<void> {
     this.#requests++;
@@ -148,7 +148,7 @@ class WebServer {
     try {
       await this.#ready;
       if (path === "/api/v1/events" && !this.#sseClients.isFull) {
-        this.#subscribe(socket, lastEvent ?? new URLSearchParams(query).get("since") ?? "");
+        this.#subscribe(socket, lastEventId ?? new URLSearchParams(query).get("since") ?? "");
         socket.off("close", onFinished);
         return onFinished();
       }
@@ -163,8 +163,8 @@ class WebServer {
   }
 
   /** Something has happened. */
-  publishActivity(news: readonly ActivityEntry[]): void {
-    if (news.length > 0) this.#sseClients.broadcast(this.#history.addActivity(news));
+  publishActivity(entries: readonly ActivityEntry[]): void {
+    if (entries.length > 0) this.#sseClients.broadcast(this.#history.addActivity(entries));
   }
 
   #handleApiRequest(path: string) {

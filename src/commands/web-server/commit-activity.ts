@@ -9,7 +9,7 @@ import { formatTruncatedNames, MAX_LISTED_NAMES } from "../shared/format/route-e
 const OPERATION_LABELS = { insert: "added", update: "changed", delete: "removed" } as const;
 
 interface OperationGroup {
-  readonly what: string;
+  readonly description: string;
   readonly why: string;
   readonly names: string[];
   count: number;
@@ -24,7 +24,7 @@ export function summarizeCommit({ database, parts }: PlannedTransaction, zone: s
       const { kind, table, why } = operation;
       const key = `${kind} ${table} ${why}`;
       const group = groups.get(key) ?? {
-        what: `${OPERATION_LABELS[kind]} ${table}`,
+        description: `${OPERATION_LABELS[kind]} ${table}`,
         why,
         names: [],
         count: 0,
@@ -35,10 +35,10 @@ export function summarizeCommit({ database, parts }: PlannedTransaction, zone: s
         group.names.push(getRowName(kind === "insert" ? operation.columns : operation.old));
     }
   const at = new Date().toISOString();
-  return [...groups.values()].map(({ what, why, names, count }) => ({
+  return [...groups.values()].map(({ description, why, names, count }) => ({
     at,
-    kind: "written",
-    text: `${zone}: ${what} ${formatTruncatedNames(names, count)} in ${SCHEMAS[database].name}`,
+    kind: "committed",
+    text: `${zone}: ${description} ${formatTruncatedNames(names, count)} in ${SCHEMAS[database].name}`,
     why,
   }));
 }

@@ -1,7 +1,7 @@
 // The topology as it is now, and what leads to it from earlier ones; and what has happened. Who was away for
 // a while gets what they have missed.
 //
-// An event's id says how much of both somebody has: BEGINNING-REVISION-NEWS. Another process has another
+// An event's id says how much of both somebody has: BEGINNING-REVISION-ACTIVITY. Another process has another
 // beginning, and nobody's earlier topology.
 
 import type { ActivityEntry } from "#core/topology/activity";
@@ -26,7 +26,7 @@ export class EventHistory {
     return `${this.#epoch}-${this.#revision}-${this.#activityCount}`;
   }
 
-  /** Of a page that has the topology, and no news yet. */
+  /** Event ID for a browser that has the topology but no activity entries. */
   get initialEventId(): string {
     return `${this.#epoch}-${this.#revision}-0`;
   }
@@ -35,7 +35,7 @@ export class EventHistory {
   updateTopology(now: Topology): SseEvent | null {
     const before = this.#topology;
     const patch = before === null ? [] : createPatch(before, now);
-    if (before !== null && patch.every(({ path }) => path === "/taken")) return null;
+    if (before !== null && patch.every(({ path }) => path === "/timestamp")) return null;
     this.#topology = now;
     this.#revision++;
     this.#patches = [...this.#patches, patch].slice(-MAX_HISTORY_ENTRIES);
@@ -45,7 +45,7 @@ export class EventHistory {
   addActivity(entries: readonly ActivityEntry[]): SseEvent {
     this.#activity = [...this.#activity, ...entries].slice(-MAX_HISTORY_ENTRIES);
     this.#activityCount += entries.length;
-    return { id: this.id, name: "news", data: entries };
+    return { id: this.id, name: "activity", data: entries };
   }
 
   /**
@@ -62,7 +62,7 @@ export class EventHistory {
     const isLost = (id !== "" && !isSameEpoch) || !(missed >= 0 && missed <= this.#patches.length);
     const patches = missed === 0 || isLost ? [] : this.#patches.slice(-missed);
     return [
-      ...(entries.length === 0 ? [] : [{ id: null, name: "news", data: entries }]),
+      ...(entries.length === 0 ? [] : [{ id: null, name: "activity", data: entries }]),
       ...patches.map((data) => ({ id: null, name: "topology", data })),
       { id: this.id, name: isLost ? "stale" : "current", data: {} },
     ];

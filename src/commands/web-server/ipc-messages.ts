@@ -8,21 +8,21 @@ import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 /** What of a request decides its answer. */
 export interface ForwardedRequest extends Pick<HttpRequest, "method" | "path" | "query"> {
   /** The last event that a browser had before its connection broke. */
-  readonly lastEvent: string | null;
+  readonly lastEventId: string | null;
 }
 
 export type WebServerMessage =
   | {
-      readonly kind: "begin";
+      readonly kind: "init";
       /** The databases of the controller. */
-      readonly places: Readonly<Record<DatabaseName, DatabaseEndpoint>>;
+      readonly endpoints: Readonly<Record<DatabaseName, DatabaseEndpoint>>;
       /** What its zone is called; "" if that is not known yet. */
       readonly zone: string;
       readonly maxMessageSize: number | null;
     }
   /** With the connection on which it is to be answered. */
-  | { readonly kind: "request"; readonly asked: ForwardedRequest }
-  | { readonly kind: "news"; readonly news: readonly ActivityEntry[] };
+  | { readonly kind: "request"; readonly request: ForwardedRequest }
+  | { readonly kind: "activity"; readonly entries: readonly ActivityEntry[] };
 
 /** Nobody has asked for a while. `requests`: how many there were until then. */
 export interface IdleMessage {
@@ -32,7 +32,7 @@ export interface IdleMessage {
 
 /** Both are the same program, so that a message of a kind is as it should be. */
 export function isWebServerMessage(message: unknown): message is WebServerMessage {
-  return ["begin", "request", "news"].includes(getMessageKind(message));
+  return ["init", "request", "activity"].includes(getMessageKind(message));
 }
 
 export function isIdleMessage(message: unknown): message is IdleMessage {

@@ -14,13 +14,13 @@ import type { PortBinding } from "../schema/ic-sb.ts";
 export interface AddressAllocation {
   readonly address: string;
   /** Who has it: a port, or whoever has reserved it. */
-  readonly by: string;
+  readonly owner: string;
   readonly reserved: boolean;
 }
 
 export class AddressPool {
   readonly networks: readonly Prefix[];
-  readonly taken: readonly AddressAllocation[];
+  readonly allocations: readonly AddressAllocation[];
   readonly #hosts: ReadonlySet<string>;
 
   /** @param ports those on the switch, of all zones */
@@ -28,28 +28,28 @@ export class AddressPool {
     const reserved = listReservations(external_ids).map(
       (one): AddressAllocation => ({ ...one, reserved: true }),
     );
-    const bound = ports.flatMap(({ address, logical_port: by }): AddressAllocation[] =>
-      parseAddresses(address).map((one) => ({ address: one, by, reserved: false })),
+    const bound = ports.flatMap(({ address, logical_port: owner }): AddressAllocation[] =>
+      parseAddresses(address).map((one) => ({ address: one, owner, reserved: false })),
     );
-    this.taken = [...bound, ...reserved];
+    this.allocations = [...bound, ...reserved];
     this.#hosts = new Set([
       ...hostKeys(ports.map(({ address }) => address)),
       ...reserved.flatMap(({ address }) => hostKey(address) ?? []),
     ]);
     const subnets = (other_config.get("subnet") ?? external_ids.get("subnet") ?? "").split(/[\s,]+/);
     const named = subnets.flatMap((text) => parsePrefix(text) ?? []);
-    this.networks = named.length > 0 ? named.map(clearHostBits) : findMostUsedNetworks(this.taken);
+    this.networks = named.length > 0 ? named.map(clearHostBits) : findMostUsedNetworks(this.allocations);
   }
 
   /** What somebody has reserved, in the order of the networks. */
   reservedBy(owner: string): string[] {
-    return this.taken.flatMap(({ address, by, reserved }) => (reserved && by === owner ? [address] : []));
+    return this.allocations.filter((entry) => entry.reserved && entry.owner === owner).map(({ address }) => address);
   }
 
   /** Who has an address, whatever the length of its network; null: nobody. */
   findOwner(address: string): string | null {
     const host = hostKey(address);
-    return this.taken.find((one) => hostKey(one.address) === host)?.by ?? null;
+    return this.allocations.find((one) => hostKey(one.address) === host)?.owner ?? null;
   }
 
   /** The lowest free address of each network; null where there is none. */
@@ -76,8 +76,8 @@ function parseAddresses(text: string): string[] {
 }
 
 /** The network that most ports are in, of each family. */
-function findMostUsedNetworks(taken: readonly AddressAllocation[]): Prefix[] {
-  const addresses = taken.flatMap(({ address }) => parsePrefix(address) ?? []);
+function findMostUsedNetworks(allocations: readonly AddressAllocation[]): Prefix[] {
+  const addresses = allocations.flatMap(({ address }) => parsePrefix(address) ?? []);
   const networks = rankNetworksByUsage(addresses.filter((address) => !isMulticast(address)));
   return ([4, 6] as const).flatMap((family) => networks.find((one) => one.family === family) ?? []);
 }

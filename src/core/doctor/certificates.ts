@@ -62,9 +62,9 @@ function* findCertificateProblems(
   fleet: FleetState,
   validate: (certificate: CertificateInfo, now: number) => string | null,
 ): Generator<Finding> {
-  for (const { zone, survey } of listProbedDatabases(fleet)) {
+  for (const { zone, probe } of listProbedDatabases(fleet)) {
     const observed = [
-      ...survey.servers.flatMap(({ remote, certificates }) =>
+      ...probe.servers.flatMap(({ remote, certificates }) =>
         certificates.map(
           // Behind its own come those that it was signed by.
           (certificate, i): ObservedCertificate => ({
@@ -74,7 +74,7 @@ function* findCertificateProblems(
           }),
         ),
       ),
-      ...survey.files.flatMap(({ option, file, certificates }) =>
+      ...probe.files.flatMap(({ option, file, certificates }) =>
         certificates.map(
           (certificate): ObservedCertificate => ({
             certificate,
@@ -85,7 +85,7 @@ function* findCertificateProblems(
       ),
     ];
     for (const { certificate, source, whose } of observed) {
-      const problem = validate(certificate, Date.parse(survey.taken));
+      const problem = validate(certificate, Date.parse(probe.timestamp));
       if (problem === null) continue;
       const { subject, until } = certificate;
       yield {
@@ -111,9 +111,9 @@ function renewCertificateFix(): Fix {
 }
 
 function* findUnverifiedServers(fleet: FleetState): Generator<Finding> {
-  for (const { zone, survey } of listProbedDatabases(fleet)) {
-    if (!survey.unverified) continue;
-    const remotes = survey.servers.map(({ remote }) => remote).filter((remote) => remote.startsWith("ssl:"));
+  for (const { zone, probe } of listProbedDatabases(fleet)) {
+    if (!probe.unverified) continue;
+    const remotes = probe.servers.map(({ remote }) => remote).filter((remote) => remote.startsWith("ssl:"));
     yield {
       zone,
       text: `${remotes.join(", ")}: --ca-cert is none, so whoever answers there is believed, and could be anybody`,

@@ -39,7 +39,7 @@ export const CLUSTER_MEMBER_CHECKS: readonly DoctorCheck[] = [
 
 function* findUnreachableServers(fleet: FleetState): Generator<Finding> {
   for (const database of listProbedDatabases(fleet)) {
-    const { servers } = database.survey;
+    const { servers } = database.probe;
     const missing = servers.filter(({ reason }) => reason !== null);
     const left = servers.length - missing.length;
     // That none is there is what every other check says.
@@ -86,7 +86,7 @@ function convertToStandaloneFix(): Fix {
 
 function* findLaggingServers(fleet: FleetState): Generator<Finding> {
   for (const database of listProbedDatabases(fleet)) {
-    const { servers, index } = database.survey;
+    const { servers, index } = database.probe;
     for (const { remote, state } of servers) {
       const lag = (index ?? 0) - (state?.index ?? index ?? 0);
       // One that has lost the others is behind, too.

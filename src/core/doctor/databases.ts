@@ -25,10 +25,10 @@ export function* listDatabases({ dumps, rows, zones }: FleetState): Generator<Co
 /** Those whose servers were asked, too. */
 export function* listProbedDatabases(
   fleet: FleetState,
-): Generator<ConfiguredDatabase & { readonly survey: ProbeReport }> {
+): Generator<ConfiguredDatabase & { readonly probe: ProbeReport }> {
   for (const database of listDatabases(fleet)) {
-    const { survey } = database.reading;
-    if (survey !== undefined) yield { ...database, survey };
+    const { probe } = database.reading;
+    if (probe !== undefined) yield { ...database, probe };
   }
 }
 
@@ -41,9 +41,9 @@ export function skipUnlessProbed(fleet: FleetState): string | null {
 export function listServerStates(
   dumpResult: DumpResult,
 ): { readonly remote: string; readonly state: ServerState }[] {
-  const { survey } = dumpResult;
-  if (survey !== undefined)
-    return survey.servers.flatMap(({ remote, state }) => (state === null ? [] : [{ remote, state }]));
+  const { probe } = dumpResult;
+  if (probe !== undefined)
+    return probe.servers.flatMap(({ remote, state }) => (state === null ? [] : [{ remote, state }]));
   // A snapshot of an older program knows the one server that was read.
   return isDatabaseDump(dumpResult) && dumpResult.server !== null
     ? [{ remote: dumpResult.remote, state: dumpResult.server }]

@@ -21,7 +21,7 @@ import { renameZoneFix } from "./zones.ts";
 
 export interface JoinStep {
   readonly name: string;
-  readonly state: "done" | "todo" | "undetermined";
+  readonly state: "done" | "todo" | "unknown";
   /** For people. */
   readonly text: string;
   /** What does it; empty if it is done. */
@@ -163,7 +163,7 @@ export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): JoinStep
   const isInconsistent = findInconsistentZones(fleet).has(zone.name);
   const reached: JoinStep = {
     name: "databases",
-    state: view === null || isInconsistent ? "undetermined" : "done",
+    state: view === null || isInconsistent ? "unknown" : "done",
     text: isInconsistent
       ? "these databases don't belong together: ovn-ic doctor says which"
       : away === undefined || isDatabaseDump(away)
@@ -174,7 +174,7 @@ export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): JoinStep
   if (view === null || isInconsistent)
     return [
       reached,
-      ...JOIN_STEPS.map(({ name, text }) => ({ name, text, state: "undetermined" as const, fix: [] })),
+      ...JOIN_STEPS.map(({ name, text }) => ({ name, text, state: "unknown" as const, fix: [] })),
     ];
   const known = { ...zone, view };
   const target = findJoinTarget(known);

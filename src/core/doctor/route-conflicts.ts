@@ -147,9 +147,9 @@ function* findShadowedStaticRoutes({ name: zone, view }: LoadedZone): Generator<
       const network = networkKey(own.ip_prefix);
       // As a rule nobody has learned it, and then there is nothing to compare.
       if (view.nbIndexes.routeByNetwork.count(network) < 2) continue;
-      const { contenders, northd } = selectBestRoute(view, router, network);
-      const winner = contenders.find(({ kind, wins }) => kind === "learned" && wins);
-      const loses = contenders.some(({ row, wins }) => row.uuid === uuid && !wins);
+      const { candidates: contenders, northd } = selectBestRoute(view, router, network);
+      const winner = contenders.find(({ kind, best: wins }) => kind === "learned" && wins);
+      const loses = contenders.some(({ row, best: wins }) => row.uuid === uuid && !wins);
       const learned = view.nb.Logical_Router_Static_Route.get(winner?.row.uuid ?? "");
       if (!northd.certain || !loses || learned === undefined) continue;
       const row: RowRef = {

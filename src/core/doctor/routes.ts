@@ -225,8 +225,8 @@ function isBestRoute(
   router: LogicalRouter,
   { _uuid, ip_prefix }: LogicalRouterStaticRoute,
 ): boolean {
-  const { contenders } = selectBestRoute(view, router, networkKey(ip_prefix));
-  return contenders.some(({ row, wins }) => wins && row.uuid === _uuid);
+  const { candidates: contenders } = selectBestRoute(view, router, networkKey(ip_prefix));
+  return contenders.some(({ row, best: wins }) => wins && row.uuid === _uuid);
 }
 
 function covers(network: Prefix, prefix: Prefix): boolean {

@@ -183,7 +183,7 @@ function excludeLostSwitchRows(rows: readonly RowRef[], { view }: LoadedZone): R
 }
 
 /** Whether a route doesn't get out, and nobody wants it so. */
-function isAdvertisementPending({ transitSwitch, advertised, ladder }: AdvertiseResult): boolean {
+function isAdvertisementPending({ transitSwitch, advertised, checks: ladder }: AdvertiseResult): boolean {
   return (
     transitSwitch !== null &&
     advertised === null &&

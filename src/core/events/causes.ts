@@ -57,10 +57,10 @@ function explainLearnedRouteRemoval(
 
 /** That a controller has not got to it yet is no reason for what it did. */
 function findFirstRejection(
-  results: readonly { readonly ladder: readonly RuleResult[] }[],
+  results: readonly { readonly checks: readonly RuleResult[] }[],
 ): ChangeCause | null {
-  const [stop] = results.flatMap(({ ladder }) =>
-    listFailedRules(ladder).filter(({ rule }) => rule !== "controller"),
+  const [stop] = results.flatMap(({ checks }) =>
+    listFailedRules(checks).filter(({ rule }) => rule !== "controller"),
   );
   if (stop === undefined) return null;
   const { reason, decidedBy } = stop;

@@ -18,7 +18,7 @@ export interface ResourceDiff {
   readonly kind: ResourceKindName;
   readonly zone: string | null;
   readonly change: "added" | "removed" | "changed";
-  readonly things: readonly ResourceChange[];
+  readonly resources: readonly ResourceChange[];
 }
 
 export interface FleetComparison {
@@ -86,7 +86,7 @@ export function diffResources(
       changed: pairs.map(([former, resource]) => toResourceChange(resource, former, resource)),
     };
     return (["added", "removed", "changed"] as const).flatMap((change): ResourceDiff[] =>
-      all[change].length === 0 ? [] : [{ kind, zone, change, things: all[change] }],
+      all[change].length === 0 ? [] : [{ kind, zone, change, resources: all[change] }],
     );
   });
 }

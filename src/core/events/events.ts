@@ -12,7 +12,7 @@ export interface ExplainedChange extends ResourceChange {
 export interface ChangeEvent extends ResourceDiff {
   /** ISO 8601, UTC. */
   readonly at: string;
-  readonly things: readonly ExplainedChange[];
+  readonly resources: readonly ExplainedChange[];
 }
 
 /** Of so many at once the causes are told; others are told of as a storm, and nobody reads each of them. */
@@ -26,7 +26,7 @@ export function buildChangeEvents(
   return differences.map((difference) => ({
     at,
     ...difference,
-    things: difference.things.map((resource, i) => {
+    resources: difference.resources.map((resource, i) => {
       const cause = i < MAX_EXPLAINED_CHANGES ? findChangeCause(fleet, difference, resource) : null;
       return cause === null ? resource : { ...resource, cause };
     }),

@@ -8,13 +8,13 @@ const SUPPRESS_THRESHOLD = 4;
 const REUSE_THRESHOLD = 1;
 const EXPIRY_THRESHOLD = 0.1;
 
-export type FlapState = "steady" | "begins to flap" | "flaps";
+export type FlapState = "steady" | "started-flapping" | "flapping";
 
 interface FlapHistory<T> {
   last: T;
-  charge: number;
+  penalty: number;
   at: number;
-  flaps: boolean;
+  isFlapping: boolean;
 }
 
 /** @typeParam T what is remembered of the last change of a thing */
@@ -30,37 +30,37 @@ export class FlapDampener<T> {
   /** A thing has changed. @param at milliseconds, of any clock that doesn't go back */
   recordChange(resource: string, last: T, at: number): FlapState {
     if (this.#halfLifeMs === 0) return "steady";
-    const known = this.#histories.get(resource) ?? { last, charge: 0, at, flaps: false };
+    const known = this.#histories.get(resource) ?? { last, penalty: 0, at, isFlapping: false };
     // Several things may have one name, and change together.
-    const charge = known.at === at ? Math.max(known.charge, 1) : this.#penaltyAt(known, at) + 1;
-    const flaps = known.flaps || charge > SUPPRESS_THRESHOLD;
-    this.#histories.set(resource, { last, charge, at, flaps });
-    return !flaps ? "steady" : known.flaps ? "flaps" : "begins to flap";
+    const penalty = known.at === at ? Math.max(known.penalty, 1) : this.#penaltyAt(known, at) + 1;
+    const flaps = known.isFlapping || penalty > SUPPRESS_THRESHOLD;
+    this.#histories.set(resource, { last, penalty, at, isFlapping: flaps });
+    return !flaps ? "steady" : known.isFlapping ? "flapping" : "started-flapping";
   }
 
   /** The last changes of those that have flapped, and have come to rest since this was asked last. */
   takeStabilized(at: number): T[] {
     const rested: T[] = [];
     for (const [resource, known] of this.#histories) {
-      const charge = this.#penaltyAt(known, at);
-      if (known.flaps && charge < REUSE_THRESHOLD) {
-        known.flaps = false;
+      const penalty = this.#penaltyAt(known, at);
+      if (known.isFlapping && penalty < REUSE_THRESHOLD) {
+        known.isFlapping = false;
         rested.push(known.last);
       }
-      if (charge < EXPIRY_THRESHOLD) this.#histories.delete(resource);
+      if (penalty < EXPIRY_THRESHOLD) this.#histories.delete(resource);
     }
     return rested;
   }
 
   /** When `takeStabilized` will have more to say; null if never. */
   nextReuseTime(): number | null {
-    const ends = [...this.#histories.values()].flatMap(({ charge, at, flaps }) =>
-      flaps ? [at + this.#halfLifeMs * Math.log2(charge / REUSE_THRESHOLD)] : [],
+    const ends = [...this.#histories.values()].flatMap(({ penalty, at, isFlapping: flaps }) =>
+      flaps ? [at + this.#halfLifeMs * Math.log2(penalty / REUSE_THRESHOLD)] : [],
     );
     return ends.length === 0 ? null : ends.reduce((a, b) => Math.min(a, b));
   }
 
-  #penaltyAt({ charge, at }: Pick<FlapHistory<T>, "charge" | "at">, now: number): number {
-    return charge * 2 ** ((at - now) / this.#halfLifeMs);
+  #penaltyAt({ penalty, at }: Pick<FlapHistory<T>, "charge" | "at">, now: number): number {
+    return penalty * 2 ** ((at - now) / this.#halfLifeMs);
   }
 }

@@ -10,7 +10,7 @@ import type { Recording, RecordingEntry } from "../state/recording.ts";
 import type { ChangeTracker, DatabaseId } from "./index.ts";
 
 interface ReplayedDatabase {
-  readonly reading: DumpResult;
+  readonly dump: DumpResult;
   readonly rows: MemoryDatabase<OvsSchema>;
 }
 
@@ -23,13 +23,13 @@ export class RecordingPlayer {
   }
 
   /** Makes a change. @returns whether a whole database has come or gone: then all that it has is new */
-  applyEntry({ where, reading, rows = {} }: RecordingEntry, tracker: ChangeTracker | null): boolean {
+  applyEntry({ where, dump, rows = {} }: RecordingEntry, tracker: ChangeTracker | null): boolean {
     const key = databaseKey(where);
-    if (reading !== undefined) {
+    if (dump !== undefined) {
       const description: OvsSchema = SCHEMAS[where.database];
       this.#states.set(key, {
-        reading,
-        rows: isDatabaseDump(reading) ? loadDump(description, reading) : new MemoryDatabase(description),
+        dump,
+        rows: isDatabaseDump(dump) ? loadDump(description, dump) : new MemoryDatabase(description),
       });
       return true;
     }
@@ -51,7 +51,7 @@ export class RecordingPlayer {
 
   fleet(): FleetState {
     const at = (database: DatabaseName, zone: number | null): DumpResult =>
-      this.#states.get(databaseKey({ database, zone }))?.reading ?? {
+      this.#states.get(databaseKey({ database, zone }))?.dump ?? {
         database,
         remote: null,
         reason: "not recorded",
@@ -59,7 +59,7 @@ export class RecordingPlayer {
     const rows = <D extends DatabaseName>(database: D, zone: number | null): RowSource<Schemas[D]> => {
       const state = this.#states.get(databaseKey({ database, zone }));
       // It was made of that database's description.
-      return state !== undefined && isDatabaseDump(state.reading)
+      return state !== undefined && isDatabaseDump(state.dump)
         ? (state.rows as unknown as RowSource<Schemas[D]>)
         : createEmptyRowSource(database);
     };

@@ -29,7 +29,7 @@ export interface AdvertiseResult {
   readonly source: RowRef;
   readonly transitSwitch: string | null;
   /** Empty if the zone's own databases were not read. */
-  readonly ladder: readonly RuleResult[];
+  readonly checks: readonly RuleResult[];
   /** Its row in the global southbound database; null if there is none. */
   readonly advertised: RowRef | null;
 }
@@ -93,7 +93,7 @@ function listSourcelessRoutes(
 function createSourcelessResult(
   { name }: ZoneState,
   route: Route,
-  ladder: readonly RuleResult[],
+  checks: readonly RuleResult[],
 ): AdvertisedCandidate {
   const subject = icRouteRef(route);
   const { ip_prefix: prefix, origin, transit_switch: transitSwitch } = route;
@@ -104,7 +104,7 @@ function createSourcelessResult(
     origin,
     source: subject,
     transitSwitch,
-    ladder,
+    checks,
     advertised: subject,
   };
   return { advertisement, route };
@@ -140,7 +140,7 @@ function createCandidateResult(
   const { source, origin, port } = candidate;
   const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...evaluations];
   const last = evaluateControllerRule(all, written, "not-advertised-yet", view);
-  const ladder = buildRuleResults(view, [...all, last], { prefix });
+  const checks = buildRuleResults(view, [...all, last], { prefix });
   const advertisement: AdvertiseResult = {
     zone: name,
     router: router.name,
@@ -148,7 +148,7 @@ function createCandidateResult(
     origin,
     source,
     transitSwitch: port.transitSwitch,
-    ladder,
+    checks,
     advertised: written && route !== null ? icRouteRef(route) : null,
   };
   return { advertisement, route };
@@ -162,7 +162,7 @@ function createRejectedResult(
   transitSwitch: string | null,
   rejection: Rejection,
 ): AdvertisedCandidate {
-  const ladder = buildRuleResults(view, [evaluateRegistration(view), { rule: "transit-port", rejection }], {
+  const checks = buildRuleResults(view, [evaluateRegistration(view), { rule: "transit-port", rejection }], {
     prefix,
   });
   const source: RowRef = { database: "nb", table: "Logical_Router", uuid: router._uuid, name: router.name };
@@ -173,7 +173,7 @@ function createRejectedResult(
     origin: null,
     source,
     transitSwitch,
-    ladder,
+    checks,
     advertised: null,
   };
   return { advertisement, route: null };

@@ -26,15 +26,15 @@ export interface CompetingRoute {
   /** The route table that it is for; null: all of them. */
   readonly routeTable: string | null;
   /** Whether no other one goes before it. Of several that win one is taken, or all in turn. */
-  readonly wins: boolean;
+  readonly best: boolean;
 }
 
 export interface BestRouteSelection {
   readonly northd: NorthdRelease;
-  readonly contenders: readonly CompetingRoute[];
+  readonly candidates: readonly CompetingRoute[];
 }
 
-interface RankedRoute extends Omit<CompetingRoute, "wins"> {
+interface RankedRoute extends Omit<CompetingRoute, "best"> {
   readonly rank: number;
 }
 
@@ -53,14 +53,14 @@ export function selectBestRoute(
   ].filter(({ routeTable }) => table === undefined || routeTable === null || routeTable === table);
   const sharesRouteTable = (a: RankedRoute, b: RankedRoute) =>
     a.routeTable === null || b.routeTable === null || a.routeTable === b.routeTable;
-  const contenders = all.map(({ rank, ...one }): CompetingRoute => {
+  const candidates = all.map(({ rank, ...one }): CompetingRoute => {
     const isBeaten = all.some(
       (other) => isInstalled(other) && other.rank > rank && sharesRouteTable(other, { rank, ...one }),
     );
-    const wins = isInstalled(one) && !isBeaten;
-    return { ...one, wins };
+    const best = isInstalled(one) && !isBeaten;
+    return { ...one, best };
   });
-  return { northd, contenders };
+  return { northd, candidates };
 }
 
 /** What a static route says instead of a next hop, if it is there to drop packets. */

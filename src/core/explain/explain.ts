@@ -6,8 +6,8 @@ import { groupByKeys, joinKey, networkKey } from "../model/index.ts";
 import { parseAddress } from "../net/prefix.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { withMemoization } from "../state/memoization.ts";
-import type { UnreadDatabase } from "../state/unread-databases.ts";
-import { listUnreadDatabases } from "../state/unread-databases.ts";
+import type { UnavailableDatabase } from "../state/unread-databases.ts";
+import { listUnavailableDatabases } from "../state/unread-databases.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { BestRouteSelection } from "./best-route.ts";
@@ -28,9 +28,9 @@ import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
 
 /**
  * `learned`: by all routers that could, as far as they are known. `advertised`: there is no other router that
- * could learn it. `not-seen`: no zone has it. `undetermined`: what it takes to tell could not be read.
+ * could learn it. `not-found`: no zone has it. `unknown`: what it takes to tell could not be read.
  */
-export type RouteVerdict = "learned" | "advertised" | "stopped" | "not-seen" | "undetermined";
+export type RouteVerdict = "learned" | "advertised" | "rejected" | "not-found" | "unknown";
 
 export interface RouteQuery {
   /** A prefix or an address. */
@@ -43,11 +43,11 @@ export interface RouteQuery {
 
 /** One way from a row of one zone over one transit switch. */
 export interface RoutePath extends AdvertiseResult {
-  readonly arrivals: readonly LearnResult[];
+  readonly learnResults: readonly LearnResult[];
 }
 
 export interface RouteExplanation {
-  readonly asked: string;
+  readonly query: string;
   /** The network that is explained; null if there is none that covers the address. */
   readonly prefix: string | null;
   readonly verdict: RouteVerdict;
@@ -55,9 +55,9 @@ export interface RouteExplanation {
   /** How each router fares, by its best way. */
   readonly routers: readonly RouterOutcome[];
   /** If nobody has it: what there is instead. */
-  readonly near: readonly NearbyPrefix[];
+  readonly nearby: readonly NearbyPrefix[];
   /** What was not read, and could have to do with it. */
-  readonly unread: readonly UnreadDatabase[];
+  readonly unavailable: readonly UnavailableDatabase[];
 }
 
 export interface RouterOutcome {
@@ -65,9 +65,9 @@ export interface RouterOutcome {
   readonly router: string | null;
   readonly state: LearnState;
   /** Which of its routes to the network takes the packets; null if the zone's databases were not read. */
-  readonly choice: BestRouteSelection | null;
+  readonly bestRoute: BestRouteSelection | null;
   /** What takes packets for the network another way, where it is learned. */
-  readonly detours: readonly RouteOverride[];
+  readonly overrides: readonly RouteOverride[];
   /** Whether the route leaves it by a routing protocol; null if the router speaks none. */
   readonly redistribution: Redistribution | null;
 }
@@ -96,24 +96,24 @@ export function explainRoute(
         ? new Set<string>()
         : findSubnets(written ?? listRoutePrefixes(fleet), network);
     const routers = network === null ? [] : buildRouterOutcomes(fleet, network, paths, parts);
-    const unread = listUnreadDatabases(fleet);
+    const unavailable = listUnavailableDatabases(fleet);
     return {
-      asked: text,
+      query: text,
       prefix: network,
       verdict: computeVerdict(
         paths,
-        unread.some(({ zone }) => zone === null || matchesSelector(from, zone, null)),
+        unavailable.some(({ zone }) => zone === null || matchesSelector(from, zone, null)),
       ),
       paths,
       routers,
-      near: paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network),
-      unread,
+      nearby: paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network),
+      unavailable,
     };
   });
 }
 
 /** How far a network gets, without what routers do with it. */
-export type RouteSummary = Pick<RouteExplanation, "asked" | "verdict" | "paths">;
+export type RouteSummary = Pick<RouteExplanation, "query" | "verdict" | "paths">;
 
 /**
  * The outlines of all networks that a router has for a transit switch. To explain each would take a look at
@@ -129,7 +129,7 @@ export function summarizeRoutes(fleet: FleetState, from: RouterSelector, over: s
     const networks = groupByKeys(buildRoutePaths(fleet, own, { from, to: null, over }), ({ prefix }) => [
       networkKey(prefix),
     ]);
-    return [...networks].map(([asked, paths]) => ({ asked, paths, verdict: computeVerdict(paths, false) }));
+    return [...networks].map(([query, paths]) => ({ query, paths, verdict: computeVerdict(paths, false) }));
   });
 }
 
@@ -145,7 +145,7 @@ function buildRoutePaths(
     )
     .map(({ advertisement, route }) => ({
       ...advertisement,
-      arrivals:
+      learnResults:
         route === null
           ? []
           : [...fleet.zones.values()].flatMap((zone) =>
@@ -154,12 +154,12 @@ function buildRoutePaths(
     }));
 }
 
-const LEARN_STATE_ORDER: readonly LearnState[] = ["learned", "undetermined", "stopped", "not-reached"];
+const LEARN_STATE_ORDER: readonly LearnState[] = ["learned", "unknown", "rejected", "not-reached"];
 
 /** One for each router. */
 function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
   const best = new Map<string, LearnResult>();
-  for (const learnResult of paths.flatMap(({ arrivals }) => arrivals)) {
+  for (const learnResult of paths.flatMap(({ learnResults }) => learnResults)) {
     const key = joinKey(learnResult.zone, learnResult.router ?? "");
     const known = best.get(key);
     if (
@@ -185,18 +185,18 @@ function buildRouterOutcomes(
       zone,
       router: name,
       state,
-      choice: isKnown ? selectBestRoute(view, router, network) : null,
-      detours: isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts) : [],
+      bestRoute: isKnown ? selectBestRoute(view, router, network) : null,
+      overrides: isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts) : [],
       redistribution: isKnown ? findRedistribution(view, router, network) : null,
     };
   });
 }
 
-function computeVerdict(paths: readonly RoutePath[], isPartlyUnread: boolean): RouteVerdict {
-  if (paths.length === 0) return isPartlyUnread ? "undetermined" : "not-seen";
+function computeVerdict(paths: readonly RoutePath[], isPartlyUnavailable: boolean): RouteVerdict {
+  if (paths.length === 0) return isPartlyUnavailable ? "unknown" : "not-found";
   const states = new Set(selectBestLearnResults(paths).map(({ state }) => state));
-  if (states.has("stopped") || states.has("not-reached")) return "stopped";
+  if (states.has("rejected") || states.has("not-reached")) return "rejected";
   if (states.has("learned")) return "learned";
-  if (states.has("undetermined")) return "undetermined";
-  return paths.some(({ advertised }) => advertised !== null) ? "advertised" : "stopped";
+  if (states.has("unknown")) return "unknown";
+  return paths.some(({ advertised }) => advertised !== null) ? "advertised" : "rejected";
 }

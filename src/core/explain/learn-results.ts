@@ -18,9 +18,9 @@ import { buildRuleResults, evaluateControllerRule, listFailedRules } from "./rul
 import { listTransitLinks } from "./transit-links.ts";
 
 /**
- * `not-reached`: the route doesn't get out of its zone. `undetermined`: the zone's databases were not read.
+ * `not-reached`: the route doesn't get out of its zone. `unknown`: the zone's databases were not read.
  */
-export type LearnState = "learned" | "stopped" | "not-reached" | "undetermined";
+export type LearnState = "learned" | "rejected" | "not-reached" | "unknown";
 
 export interface LearnResult {
   readonly zone: string;
@@ -29,7 +29,7 @@ export interface LearnResult {
   /** The router's port by which it comes. */
   readonly port: string | null;
   readonly state: LearnState;
-  readonly ladder: readonly RuleResult[];
+  readonly checks: readonly RuleResult[];
   /** What was learned: its row in the zone's northbound database. */
   readonly learned: RowRef | null;
 }
@@ -69,7 +69,7 @@ export function evaluateLearning(
     const isThere = ports.some((port) => port.availability_zone === zone.row?._uuid);
     const isOwn = route.availability_zone === zone.row?._uuid;
     if (isOwn || (!isThere && to === null)) return [];
-    return [{ zone: name, router: null, port: null, state: "undetermined", ladder: [], learned: null }];
+    return [{ zone: name, router: null, port: null, state: "unknown", checks: [], learned: null }];
   }
   // Nobody wonders that a router doesn't learn from itself, unless it is asked for by name.
   const isSelected = (router: LogicalRouter) =>
@@ -102,9 +102,9 @@ function evaluateLearningAtRouter(
   return evaluateOffers(view, router, route).map(({ port, evaluations }) => {
     const all = [evaluateRegistration(view), { rule: "transit-port", rejection: null }, ...evaluations];
     const last = evaluateControllerRule(all, !written || learned !== null, "not-learned-yet", view);
-    const ladder = buildRuleResults(view, [...all, last], toRejectedRoute(view, route), written);
-    const state = !written ? "not-reached" : listFailedRules(ladder).length === 0 ? "learned" : "stopped";
-    return { zone, router: router.name, port: port.routerPort.name, state, ladder, learned };
+    const checks = buildRuleResults(view, [...all, last], toRejectedRoute(view, route), written);
+    const state = !written ? "not-reached" : listFailedRules(checks).length === 0 ? "learned" : "rejected";
+    return { zone, router: router.name, port: port.routerPort.name, state, checks, learned };
   });
 }
 
@@ -120,7 +120,7 @@ function createUnattachedResult(
     ({ transitSwitch }) => transitSwitch === route.transit_switch,
   );
   const rejection = link?.drop ?? { reason: "no-transit-port", decidedBy: routerRef(router) };
-  const ladder = buildRuleResults(
+  const checks = buildRuleResults(
     view,
     [evaluateRegistration(view), { rule: "transit-port", rejection }],
     toRejectedRoute(view, route),
@@ -130,8 +130,8 @@ function createUnattachedResult(
     zone,
     router: router.name,
     port: null,
-    state: written ? "stopped" : "not-reached",
-    ladder,
+    state: written ? "rejected" : "not-reached",
+    checks,
     learned: null,
   };
 }

@@ -30,8 +30,8 @@ export interface ListedRoute {
 export function listRoutes(fleet: FleetState): ListedRoute[] {
   return withMemoization(fleet, () => {
     const routes: ListedRoute[] = [];
-    for (const { advertisement, transitSwitch, learnResults: arrivals } of listRoutePropagations(fleet))
-      for (const step of [advertisement, ...arrivals])
+    for (const { advertisement, transitSwitch, learnResults } of listRoutePropagations(fleet))
+      for (const step of [advertisement, ...learnResults])
         routes.push(toListedRoute(advertisement, transitSwitch, step));
     return routes;
   });
@@ -42,7 +42,7 @@ export function getRouteState(step: AdvertiseResult | LearnResult): RouteState {
   if ("learned" in step) {
     if (step.learned !== null) return "learned";
   } else if (step.advertised !== null) return "advertised";
-  const [stop] = listFailedRules(step.ladder);
+  const [stop] = listFailedRules(step.checks);
   return stop === undefined || stop.rule === "controller" ? "pending" : "filtered";
 }
 
@@ -51,8 +51,8 @@ function toListedRoute(
   transitSwitch: string,
   step: AdvertiseResult | LearnResult,
 ): ListedRoute {
-  const { zone, router, ladder } = step;
-  const { reason, decidedBy } = listFailedRules(ladder)[0] ?? {};
+  const { zone, router, checks } = step;
+  const { reason, decidedBy } = listFailedRules(checks)[0] ?? {};
   return {
     zone,
     router,

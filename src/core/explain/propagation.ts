@@ -28,10 +28,10 @@ export function* listRoutePropagations(fleet: FleetState): Generator<RoutePropag
       // A router without a port on any has nothing to do with other zones.
       if (transitSwitch === null) continue;
       const isOffered = advertised !== null && route !== null;
-      const arrivals = isOffered
+      const learnResults = isOffered
         ? read.flatMap((zone) => evaluateLearning(fleet, zone, route, true, null))
         : [];
-      yield { advertisement, transitSwitch, route, learnResults: arrivals };
+      yield { advertisement, transitSwitch, route, learnResults };
     }
   }
 }

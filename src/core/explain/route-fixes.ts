@@ -27,7 +27,7 @@ const optionChange = (key: string, value: string | null): ColumnChange => ({ col
 
 type OptionDecision = DecidingRow & { readonly option: string };
 
-/** What is stopped. */
+/** The route that a rule rejected. */
 export interface RejectedRoute {
   readonly prefix: string;
   /** How many routes its zone has in the global database. */
@@ -72,9 +72,9 @@ function splitEntries(value: string | undefined): string[] {
 export function suggestRouteFix(
   view: ZoneView,
   { reason, decidedBy }: Rejection,
-  stopped: RejectedRoute,
+  rejected: RejectedRoute,
 ): RouteFix | null {
-  const prefix = parsePrefix(stopped.prefix);
+  const prefix = parsePrefix(rejected.prefix);
   if (decidedBy === undefined || decidedBy.database !== "nb" || prefix === null) return null;
   const { table, uuid, option: name } = decidedBy;
   const change =
@@ -82,7 +82,7 @@ export function suggestRouteFix(
       ? { column: "enabled", key: null, value: "true" }
       : name === undefined
         ? null
-        : (FIXES_BY_REASON[reason]?.({ ...decidedBy, option: name }, prefix, stopped.routes ?? 0) ?? null);
+        : (FIXES_BY_REASON[reason]?.({ ...decidedBy, option: name }, prefix, rejected.routes ?? 0) ?? null);
   if (change === null) return null;
   const isWithdrawn = reason === "advertising-off" && isDrained(view.options);
   const command = isWithdrawn ? undrainFix(decidedBy.name).argv : buildFixCommand(view, decidedBy, change);

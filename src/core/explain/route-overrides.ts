@@ -57,7 +57,7 @@ export function findRouteOverrides(
 }
 
 function listBestRoutes(view: ZoneView, router: LogicalRouter, network: string): CompetingRoute[] {
-  return selectBestRoute(view, router, network).contenders.filter(({ wins }) => wins);
+  return selectBestRoute(view, router, network).candidates.filter(({ best }) => best);
 }
 
 function findPolicyOverrides(

@@ -8,9 +8,9 @@ import type { RejectedRoute, RouteFix } from "./route-fixes.ts";
 import { suggestRouteFix } from "./route-fixes.ts";
 
 export interface RuleResult {
-  /** The rule: unique in its ladder. */
+  /** Rule name, unique within one evaluation. */
   readonly rule: string;
-  readonly state: "passed" | "stopped" | "not-reached";
+  readonly state: "passed" | "rejected" | "not-reached";
   /**
    * Why it stops here, for programs; of a rule that is not reached, why it would if nothing before it did.
    */
@@ -18,9 +18,9 @@ export interface RuleResult {
   /** The row that decides, and its option if that does. */
   readonly decidedBy?: DecidingRow;
   /** Entries of a list that allows only a part of the prefix: they are longer than somebody meant. */
-  readonly near?: readonly string[];
+  readonly moreSpecific?: readonly string[];
   /** What would let it pass, if one value does. */
-  readonly mend?: RouteFix;
+  readonly fix?: RouteFix;
 }
 
 const internedResults = {
@@ -28,7 +28,7 @@ const internedResults = {
   "not-reached": new Map<string, RuleResult>(),
 };
 
-/** Of a rule that stops nothing. All such rungs are one: there are millions where there are many routes. */
+/** Results of rules that passed are shared, because a large route table produces millions of them. */
 function internRuleResult(rule: string, state: keyof typeof internedResults): RuleResult {
   const known = internedResults[state].get(rule);
   if (known !== undefined) return known;
@@ -47,23 +47,23 @@ export function buildRuleResults(
   let isReached = reached;
   return evaluations.map(({ rule, rejection }): RuleResult => {
     if (rejection === null) return internRuleResult(rule, isReached ? "passed" : "not-reached");
-    const state = isReached ? "stopped" : "not-reached";
+    const state = isReached ? "rejected" : "not-reached";
     isReached = false;
     const { reason, decidedBy } = rejection;
-    const mend = suggestRouteFix(view, rejection, route);
-    const near = reason === "allow-list" ? findMoreSpecificEntries(route.prefix, decidedBy?.value) : [];
+    const fix = suggestRouteFix(view, rejection, route);
+    const moreSpecific = reason === "allow-list" ? findMoreSpecificEntries(route.prefix, decidedBy?.value) : [];
     return {
       rule,
       state,
       reason,
       ...(decidedBy === undefined ? {} : { decidedBy }),
-      ...(near.length === 0 ? {} : { near }),
-      ...(mend === null ? {} : { mend }),
+      ...(moreSpecific.length === 0 ? {} : { moreSpecific }),
+      ...(fix === null ? {} : { fix }),
     };
   });
 }
 
-/** The last rung: that the zone's controller does what nothing else keeps it from. */
+/** Builds the last check: whether the zone's controller has written a route that no rule rejects. */
 export function evaluateControllerRule(
   evaluations: readonly RuleEvaluation[],
   done: boolean,
@@ -80,20 +80,20 @@ function isFailedRule(result: RuleResult): result is FailedRule {
   return result.reason !== undefined;
 }
 
-/** The rungs that stop a route, or would: the first one does. */
+/** Lists the failed rules in order. The first one rejects the route. */
 export function listFailedRules(checks: readonly RuleResult[]): FailedRule[] {
   return checks.filter(isFailedRule);
 }
 
-/** What stops a route once its first stop is mended: one value may mend several. */
+/** Finds the rule that still fails after the first failure is fixed. One fix can satisfy several rules. */
 export function findNextFailedRule(checks: readonly RuleResult[], first: FailedRule): FailedRule | undefined {
-  const { mend } = first;
+  const { fix } = first;
   const isFixed = (stop: FailedRule) =>
     stop === first ||
-    (mend !== undefined &&
+    (fix !== undefined &&
       stop.reason === first.reason &&
-      stop.mend?.uuid === mend.uuid &&
-      stop.mend.key === mend.key);
+      stop.fix?.uuid === fix.uuid &&
+      stop.fix.key === fix.key);
   return listFailedRules(checks).find((stop) => !isFixed(stop));
 }
 

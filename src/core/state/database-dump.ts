@@ -18,13 +18,13 @@ export interface DatabaseDump {
   /** Where it was read. */
   readonly remote: string;
   /** When: ISO 8601, UTC. */
-  readonly taken: string;
+  readonly timestamp: string;
   /** The server's schema (RFC 7047 §3.2). */
   readonly schema: JsonObject;
   /** null if nobody asked, or the server has nothing to say. */
   readonly server: ServerState | null;
   /** What is to be said of all its servers, if somebody has asked. */
-  readonly survey?: ProbeReport;
+  readonly probe?: ProbeReport;
   /** Rows as `select` gives them, by table; those that this program knows and the server has. */
   readonly tables: Readonly<Record<string, readonly JsonValue[]>>;
 }
@@ -35,7 +35,7 @@ export interface UnreachableDatabase {
   /** Where it should be; null if nobody said. */
   readonly remote: string | null;
   readonly reason: string;
-  readonly survey?: ProbeReport;
+  readonly probe?: ProbeReport;
 }
 
 export type DumpResult = DatabaseDump | UnreachableDatabase;
@@ -75,7 +75,7 @@ export interface DumpOptions {
    * What is needed: tables, and columns of each. Default: all that this program knows, and what each server
    * has to say.
    */
-  readonly needs?: DatabaseSelection;
+  readonly selection?: DatabaseSelection;
   readonly maxMessageSize?: number;
 }
 
@@ -94,7 +94,7 @@ export async function dumpDatabase(
   remotes: string,
   options: DumpOptions = {},
 ): Promise<DumpResult> {
-  const { tls = {}, timeout = REQUEST_TIMEOUT_MS, needs: selection } = options;
+  const { tls = {}, timeout = REQUEST_TIMEOUT_MS, selection } = options;
   const probeOptions = { tls, timeout: Math.min(timeout, PROBE_TIMEOUT_MS) };
   const isFullDump = selection === undefined;
   const hasSeveral = remotes.includes(",");
@@ -109,9 +109,9 @@ export async function dumpDatabase(
     pendingProbe,
   ]);
   if (probe === undefined || !isFullDump) return dumpResult;
-  if (!isDatabaseDump(dumpResult)) return { ...dumpResult, survey: probe };
+  if (!isDatabaseDump(dumpResult)) return { ...dumpResult, probe };
   const server = probe.servers.find(({ remote }) => remote === dumpResult.remote)?.state ?? null;
-  return { ...dumpResult, server, survey: probe };
+  return { ...dumpResult, server, probe };
 }
 
 async function fetchTables(
@@ -119,7 +119,7 @@ async function fetchTables(
   remotes: string,
   options: DumpOptions,
 ): Promise<DumpResult> {
-  const { tls, timeout = REQUEST_TIMEOUT_MS, needs: selection, maxMessageSize = MAX_MESSAGE_BYTES } = options;
+  const { tls, timeout = REQUEST_TIMEOUT_MS, selection, maxMessageSize = MAX_MESSAGE_BYTES } = options;
   const description: OvsSchema = SCHEMAS[database];
   const session = new Session({
     remotes,
@@ -134,7 +134,7 @@ async function fetchTables(
   try {
     session.start();
     await session.whenUp({ timeout });
-    const taken = new Date().toISOString();
+    const timestamp = new Date().toISOString();
     const schema = await session.request("get_schema", [description.name], { timeout });
     if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is no schema");
     const served = parseConstantSchema(schema).tables;
@@ -151,7 +151,7 @@ async function fetchTables(
     const tables: Record<string, readonly JsonValue[]> = Object.fromEntries(names.map((name) => [name, []]));
     for (const [i, { table }] of selects.entries())
       tables[table] = [...(tables[table] ?? []), ...extractRows(reply, i, table)];
-    return { database, remote: session.remote ?? remotes, taken, schema, server: null, tables };
+    return { database, remote: session.remote ?? remotes, timestamp, schema, server: null, tables };
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     return { database, remote: remotes, reason: error.message };

@@ -11,10 +11,10 @@ import type {
 
 /** undefined if there is none, or none that can be read. */
 export function decodeProbeReport(json: JsonValue | undefined): ProbeReport | undefined {
-  const taken = getString(json, "taken");
-  if (taken === null || Number.isNaN(Date.parse(taken))) return undefined;
+  const timestamp = getString(json, "timestamp");
+  if (timestamp === null || Number.isNaN(Date.parse(timestamp))) return undefined;
   return {
-    taken,
+    timestamp,
     servers: getArray(json, "servers").flatMap(decodeProbedServer),
     index: getNumber(json, "index"),
     files: getArray(json, "files").flatMap(decodeCertificateFile),

@@ -145,12 +145,12 @@ export class MonitoredDatabase implements DatabaseId {
   get dumpResult(): DumpResult {
     const { database, unavailableReason: trouble } = this;
     const remote = this.#client?.session.remote ?? null;
-    const probeField = this.#probe === null ? {} : { survey: this.#probe };
+    const probeField = this.#probe === null ? {} : { probe: this.#probe };
     if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no answer yet", ...probeField };
     return {
       database,
       remote: remote ?? "",
-      taken: new Date().toISOString(),
+      timestamp: new Date().toISOString(),
       schema: this.#schema ?? {},
       server: this.#probe?.servers.find((server) => server.remote === remote)?.state ?? null,
       ...probeField,

@@ -58,7 +58,7 @@ export type CertificateFile = {
 
 export type ProbeReport = {
   /** ISO 8601, UTC. */
-  readonly taken: string;
+  readonly timestamp: string;
   readonly servers: readonly ProbedServer[];
   /**
    * The last entry that any server had when all were asked first. Those behind it had some time to get there.
@@ -107,7 +107,7 @@ export async function probeServers(
   const { tls = {} } = options;
   // A server that connects to us is none that could be asked.
   const names = [...new Set(parseRemotes(remotes).map(formatRemote))].filter((name) => !name.startsWith("p"));
-  const taken = new Date().toISOString();
+  const timestamp = new Date().toISOString();
   const probes = await Promise.all(names.map((remote) => openProbe(database, remote, options)));
   const indexes = probes.flatMap(({ state }) => state()?.index ?? []);
   const index = indexes.length === 0 ? null : indexes.reduce((a, b) => Math.max(a, b));
@@ -121,7 +121,7 @@ export async function probeServers(
   );
   const usesTls = names.some((name) => name.startsWith("ssl:"));
   return {
-    taken,
+    timestamp,
     servers,
     index,
     files: usesTls ? readCertificateFiles(tls) : [],

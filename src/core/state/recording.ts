@@ -30,13 +30,13 @@ export interface RecordingEntry {
   readonly at: string;
   readonly where: DatabaseId;
   /** All of it, or why it can't be read: at the beginning, and when it could be read for the first time. */
-  readonly reading?: DumpResult;
+  readonly dump?: DumpResult;
   readonly rows?: ChangedRows;
 }
 
 export interface Recording {
   /** When it begins: ISO 8601, UTC. */
-  readonly taken: string;
+  readonly timestamp: string;
   /** As whoever recorded them called the zones; null: as they call themselves. */
   readonly zones: readonly (string | null)[];
   /** When it was written to last. */
@@ -44,12 +44,12 @@ export interface Recording {
   readonly entries: Iterable<RecordingEntry>;
 }
 
-export function encodeRecordingHeader(taken: string, zones: Recording["zones"]): string {
-  return `${stringifyJson({ format: FORMAT, version: VERSION, taken, zones: [...zones] })}\n`;
+export function encodeRecordingHeader(timestamp: string, zones: Recording["zones"]): string {
+  return `${stringifyJson({ format: FORMAT, version: VERSION, timestamp, zones: [...zones] })}\n`;
 }
 
 export function encodeDumpEntry(at: string, { database, zone }: DatabaseId, dumpResult: DumpResult): string {
-  return `${stringifyJson({ at, database, zone, reading: encodeDumpResult(dumpResult) })}\n`;
+  return `${stringifyJson({ at, database, zone, dump: encodeDumpResult(dumpResult) })}\n`;
 }
 
 /** The rows of a database that were touched, as they are now. */
@@ -87,8 +87,8 @@ export async function readRecording(bytes: Buffer): Promise<Recording> {
   const text = await decompress(bytes);
   const [head] = parseLines(text);
   if (!isJsonObject(head) || head.format !== FORMAT) throw new SnapshotError("it is no recording");
-  const { version, taken, zones } = head;
-  if (typeof version !== "number" || typeof taken !== "string" || !Array.isArray(zones))
+  const { version, timestamp, zones } = head;
+  if (typeof version !== "number" || typeof timestamp !== "string" || !Array.isArray(zones))
     throw new SnapshotError("it is no recording: its head is incomplete");
   if (version > VERSION)
     throw new SnapshotError(`it has version ${version}, and this program knows ${VERSION}: use a newer one`);
@@ -103,7 +103,7 @@ export async function readRecording(bytes: Buffer): Promise<Recording> {
       }
     },
   };
-  return { taken, zones: names, end: findLastTimestamp(text) ?? taken, entries };
+  return { timestamp, zones: names, end: findLastTimestamp(text) ?? timestamp, entries };
 }
 
 /** A recording that is being written, or whose writer was killed, has no end. */
@@ -138,7 +138,7 @@ function findLastTimestamp(text: Buffer): string | null {
 
 /** null: it only says that time has passed. */
 function decodeEntry(line: JsonValue, zones: number): RecordingEntry | null {
-  const { at, database: name, zone, reading, rows } = isJsonObject(line) ? line : {};
+  const { at, database: name, zone, dump, rows } = isJsonObject(line) ? line : {};
   if (typeof at === "string" && name === undefined) return null;
   const database = DATABASE_NAMES.find((one) => one === name);
   const isOwn = database === "nb" || database === "sb";
@@ -146,7 +146,7 @@ function decodeEntry(line: JsonValue, zones: number): RecordingEntry | null {
   if (typeof at !== "string" || database === undefined || !isKnown)
     throw new SnapshotError("it is damaged: a change of no database");
   const where = { database, zone: typeof zone === "number" ? zone : null };
-  if (reading !== undefined) return { at, where, reading: decodeDumpResult(reading) };
+  if (dump !== undefined) return { at, where, dump: decodeDumpResult(dump) };
   return { at, where, rows: isJsonObject(rows) ? decodeChangedRows(rows) : {} };
 }
 
@@ -160,13 +160,13 @@ function decodeChangedRows(tables: JsonObject): ChangedRows {
 }
 
 /** What could have been read at some time. @throws SnapshotError if that is before its beginning */
-export function reconstructDumpsAt({ taken, zones, entries }: Recording, time: Date): FleetDumps {
-  if (time < new Date(taken)) throw new SnapshotError(`it begins at ${taken}`);
-  const states = new Map<string, { reading: DumpResult; tables: Map<string, Map<string, JsonValue>> }>();
+export function reconstructDumpsAt({ timestamp, zones, entries }: Recording, time: Date): FleetDumps {
+  if (time < new Date(timestamp)) throw new SnapshotError(`it begins at ${timestamp}`);
+  const states = new Map<string, { dump: DumpResult; tables: Map<string, Map<string, JsonValue>> }>();
   const keyOf = ({ database, zone }: DatabaseId) => `${zone ?? ""}/${database}`;
-  for (const { at, where, reading, rows } of entries) {
+  for (const { at, where, dump, rows } of entries) {
     if (new Date(at) > time) break;
-    if (reading !== undefined) states.set(keyOf(where), { reading, tables: indexRowsByUuid(reading) });
+    if (dump !== undefined) states.set(keyOf(where), { dump, tables: indexRowsByUuid(dump) });
     const tables = states.get(keyOf(where))?.tables;
     for (const [name, changed] of Object.entries(rows ?? {})) {
       const table = tables?.get(name) ?? new Map<string, JsonValue>();
@@ -179,10 +179,10 @@ export function reconstructDumpsAt({ taken, zones, entries }: Recording, time: D
   const at = (database: DatabaseId["database"], zone: number | null): DumpResult => {
     const state = states.get(keyOf({ database, zone }));
     if (state === undefined) return { database, remote: null, reason: "it was not read then" };
-    const { reading, tables } = state;
-    if (!isDatabaseDump(reading)) return reading;
+    const { dump, tables } = state;
+    if (!isDatabaseDump(dump)) return dump;
     const now = [...tables].map(([name, rows]) => [name, [...rows.values()]] as const);
-    return { ...reading, taken: time.toISOString(), tables: Object.fromEntries(now) };
+    return { ...dump, timestamp: time.toISOString(), tables: Object.fromEntries(now) };
   };
   return {
     icNb: at("icNb", null),

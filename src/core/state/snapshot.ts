@@ -32,7 +32,7 @@ export type SnapshotReports = ReadonlyMap<string, string>;
 /** @returns the bytes of the file. */
 export async function writeSnapshot(
   dumps: FleetDumps,
-  taken: string,
+  timestamp: string,
   reports: SnapshotReports = new Map(),
 ): Promise<Buffer> {
   const hash = createHash("sha256");
@@ -41,7 +41,7 @@ export async function writeSnapshot(
   const write = async (text: string) => {
     if (!zip.write(text)) await once(zip, "drain");
   };
-  for (const text of encodeLines(dumps, taken, reports)) {
+  for (const text of encodeLines(dumps, timestamp, reports)) {
     hash.update(text);
     await write(text);
   }
@@ -53,10 +53,10 @@ export async function writeSnapshot(
 /** All lines but the last, in pieces. */
 function* encodeLines(
   { icNb, icSb, zones }: FleetDumps,
-  taken: string,
+  timestamp: string,
   reports: SnapshotReports,
 ): Generator<string> {
-  yield `${stringifyJson({ format: FORMAT, version: VERSION, taken })}\n`;
+  yield `${stringifyJson({ format: FORMAT, version: VERSION, timestamp })}\n`;
   for (const dumpResult of [icNb, icSb]) yield* encodeDumpLine(null, dumpResult);
   for (const { name, nb, sb } of zones)
     for (const dumpResult of [nb, sb]) yield* encodeDumpLine(name ?? "", dumpResult);
@@ -68,12 +68,12 @@ const ROWS_PER_CHUNK = 1000;
 
 function* encodeDumpLine(zone: string | null, dumpResult: DumpResult): Generator<string> {
   if (!isDatabaseDump(dumpResult)) {
-    yield `${stringifyJson({ zone, reading: encodeDumpResult(dumpResult) })}\n`;
+    yield `${stringifyJson({ zone, dump: encodeDumpResult(dumpResult) })}\n`;
     return;
   }
   // The rows come last, where the text of one without any ends.
   const end = "}}}";
-  yield stringifyJson({ zone, reading: encodeDumpResult({ ...dumpResult, tables: {} }) }).slice(
+  yield stringifyJson({ zone, dump: encodeDumpResult({ ...dumpResult, tables: {} }) }).slice(
     0,
     -end.length,
   );
@@ -90,26 +90,26 @@ export interface Snapshot {
   readonly dumps: FleetDumps;
   readonly reports: SnapshotReports;
   /** ISO 8601, UTC. */
-  readonly taken: string;
+  readonly timestamp: string;
 }
 
 /** @throws SnapshotError */
 export async function readSnapshot(bytes: Buffer): Promise<Snapshot> {
   const [head, ...lines] = await decodeLines(bytes);
-  const taken = validateHeader(head);
+  const timestamp = validateHeader(head);
   const reports = new Map(lines.flatMap(decodeReport));
   const databases = lines.filter((line) => getJsonMember(line, "report") === undefined);
   const dumps = databases.map((line) => ({
     zone: decodeZoneName(line),
-    reading: decodeDumpResult(getJsonMember(line, "reading")),
+    dump: decodeDumpResult(getJsonMember(line, "dump")),
   }));
   const findIcDump = (database: DatabaseName) => {
-    const found = dumps.find(({ zone, reading }) => zone === null && reading.database === database);
+    const found = dumps.find(({ zone, dump }) => zone === null && dump.database === database);
     if (found === undefined) throw new SnapshotError(`it has no ${database}`);
-    return found.reading;
+    return found.dump;
   };
   return {
-    taken,
+    timestamp,
     reports,
     dumps: { icNb: findIcDump("icNb"), icSb: findIcDump("icSb"), zones: groupDumpsByZone(dumps) },
   };
@@ -171,12 +171,12 @@ async function* decompress(bytes: Buffer): AsyncGenerator<Buffer, void, void> {
 
 function validateHeader(head: JsonValue | undefined): string {
   const version = getJsonMember(head, "version");
-  const taken = getJsonMember(head, "taken");
-  if (getJsonMember(head, "format") !== FORMAT || typeof version !== "number" || typeof taken !== "string")
+  const timestamp = getJsonMember(head, "timestamp");
+  if (getJsonMember(head, "format") !== FORMAT || typeof version !== "number" || typeof timestamp !== "string")
     throw new SnapshotError("it is no snapshot");
   if (version > VERSION)
     throw new SnapshotError(`it has version ${version}, and this program knows ${VERSION}: use a newer one`);
-  return taken;
+  return timestamp;
 }
 
 function decodeReport(line: JsonValue): [name: string, text: string][] {
@@ -191,15 +191,15 @@ function decodeZoneName(line: JsonValue): string | null {
 }
 
 function groupDumpsByZone(
-  dumps: readonly { readonly zone: string | null; readonly reading: DumpResult }[],
+  dumps: readonly { readonly zone: string | null; readonly dump: DumpResult }[],
 ): ZoneDumps[] {
   const zones: ZoneDumps[] = [];
-  let pending: { readonly zone: string; readonly reading: DumpResult } | null = null;
-  for (const { zone, reading } of dumps) {
+  let pending: { readonly zone: string; readonly dump: DumpResult } | null = null;
+  for (const { zone, dump } of dumps) {
     if (zone === null) continue;
-    if (pending === null) pending = { zone, reading };
+    if (pending === null) pending = { zone, dump };
     else {
-      const [nb, sb] = [pending.reading, reading];
+      const [nb, sb] = [pending.dump, dump];
       if (pending.zone !== zone || nb.database !== "nb" || sb.database !== "sb")
         throw new SnapshotError(`it is no snapshot: zone ${zone} has not both databases`);
       zones.push({ name: zone || null, nb, sb });
@@ -224,19 +224,19 @@ export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
   const database = DATABASE_NAMES.find((one) => one === name);
   if (database === undefined)
     throw new SnapshotError(`it is no snapshot: there is no database ${String(name)}`);
-  const [remote, reason, taken] = [
+  const [remote, reason, timestamp] = [
     getJsonMember(json, "remote"),
     getJsonMember(json, "reason"),
-    getJsonMember(json, "taken"),
+    getJsonMember(json, "timestamp"),
   ];
-  const survey = decodeProbeReport(getJsonMember(json, "survey"));
-  const known = survey === undefined ? {} : { survey };
+  const probe = decodeProbeReport(getJsonMember(json, "probe"));
+  const known = probe === undefined ? {} : { probe };
   if (typeof reason === "string")
     return { database, reason, remote: typeof remote === "string" ? remote : null, ...known };
   const [schema, tables] = [getJsonMember(json, "schema"), getJsonMember(json, "tables")];
   if (
     typeof remote !== "string" ||
-    typeof taken !== "string" ||
+    typeof timestamp !== "string" ||
     !isJsonObject(schema) ||
     !isJsonObject(tables)
   )
@@ -247,6 +247,6 @@ export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
     return [table, list];
   });
   const server = decodeServerState(getJsonMember(json, "server"));
-  const read = { database, remote, taken, schema, server, tables: Object.fromEntries(rows) };
+  const read = { database, remote, timestamp, schema, server, tables: Object.fromEntries(rows) };
   return { ...read, ...known } satisfies DatabaseDump;
 }

@@ -3,14 +3,14 @@ import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { FleetState } from "./fleet-state.ts";
 
-export interface UnreadDatabase {
+export interface UnavailableDatabase {
   /** null: a global database, which all zones have to do with. */
   readonly zone: string | null;
   readonly reason: string;
 }
 
-export function listUnreadDatabases({ dumps, zones }: FleetState): UnreadDatabase[] {
-  const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnreadDatabase[] =>
+export function listUnavailableDatabases({ dumps, zones }: FleetState): UnavailableDatabase[] {
+  const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnavailableDatabase[] =>
     all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
   return [
     ...reasonsOf(null, [dumps.icNb, dumps.icSb]),

@@ -1,6 +1,6 @@
 /**
- * How far each zone has come: a ladder from "it is registered" to "it has learned routes". Each rung stands
- * for itself; the first one that is not reached is what to look at.
+ * Zone status as a sequence of stages, from registration to learned routes. Stages are evaluated
+ * independently; the first one that is not healthy determines the state of the zone.
  */
 
 import { listGatewayChassis } from "../diagnostics/fixes.ts";
@@ -38,11 +38,11 @@ export const STATUS_STAGES = [
 ] as const;
 export type StatusStage = (typeof STATUS_STAGES)[number];
 
-/** `off`: somebody wants it so. `undetermined`: what it takes to tell could not be read. */
-export type StageState = "ok" | "failed" | "off" | "undetermined";
+/** `off`: somebody wants it so. `unknown`: what it takes to tell could not be read. */
+export type StageState = "ok" | "failed" | "off" | "unknown";
 
 export interface StageResult {
-  readonly rung: StatusStage;
+  readonly stage: StatusStage;
   readonly state: StageState;
   /** What is, or what is missing, for people. */
   readonly text: string;
@@ -66,12 +66,12 @@ export interface IcStatus {
   /** null: nobody counted them. */
   readonly routes: number | null;
   /** The sequence number that zones are asked to acknowledge; null if the schemas have none. */
-  readonly asked: number | null;
+  readonly nbIcCfg: number | null;
 }
 
 export interface FleetStatus {
   readonly zones: readonly ZoneStatus[];
-  readonly global: IcStatus;
+  readonly ic: IcStatus;
   /** Global databases that could not be read. */
   readonly unreachable: readonly UnreachableDatabase[];
 }
@@ -163,14 +163,14 @@ export function requiresPortDetails(fleet: FleetState): boolean {
 
 export interface StatusOptions {
   /** How fast zones have just answered, if they were asked. */
-  readonly echoes?: PingResults;
+  readonly pings?: PingResults;
   /** Whether routes are counted; default: yes. Without that `STATUS_TABLES` is enough. */
   readonly counted?: boolean;
 }
 
 /** The step by which a zone is judged: the first that failed, or else the first that is not in order. */
 export function findDecisiveStage(steps: readonly StageResult[]): StageResult | undefined {
-  for (const state of ["failed", "undetermined", "off"] as const) {
+  for (const state of ["failed", "unknown", "off"] as const) {
     const found = steps.find((step) => step.state === state);
     if (found !== undefined) return found;
   }
@@ -179,19 +179,19 @@ export function findDecisiveStage(steps: readonly StageResult[]): StageResult | 
 
 export function computeStatus(
   fleet: FleetState,
-  { echoes: pings, counted = true }: StatusOptions = {},
+  { pings, counted = true }: StatusOptions = {},
 ): FleetStatus {
   const { icNb, icSb } = fleet.ic;
   // Who holds a zone's lock would tell whether its controller runs, and to ask for that is to take it if
-  // nobody does. So without sequence numbers there is no such rung.
+  // nobody does. So without sequence numbers there is no such stage.
   const hasNumbers = !isDatabaseDump(fleet.dumps.icNb) || fleet.ic.supports("sequence numbers");
   const stages = STATUS_STAGES.filter((stage) => hasNumbers || stage !== "controller");
   const zones = [...fleet.zones.values()].map((zone): ZoneStatus => {
     const steps = stages.map(
-      (rung): StageResult => ({
-        rung,
-        ...((rung === "controller" ? checkPingResult(zone, pings) : null) ??
-          STAGE_CHECKS[rung](fleet, zone, counted)),
+      (stage): StageResult => ({
+        stage,
+        ...((stage === "controller" ? checkPingResult(zone, pings) : null) ??
+          STAGE_CHECKS[stage](fleet, zone, counted)),
       }),
     );
     return { zone: zone.name, state: findDecisiveStage(steps)?.state ?? "ok", steps };
@@ -203,12 +203,12 @@ export function computeStatus(
     transitSwitches: icNb.Transit_Switch.size,
     transitRouters: icNb.Transit_Router.size,
     routes: counted ? icSb.Route.size : null,
-    asked: fleet.ic.supports("sequence numbers") ? Number(icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0) : null,
+    nbIcCfg: fleet.ic.supports("sequence numbers") ? Number(icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0) : null,
   };
-  return { zones, global, unreachable };
+  return { zones, ic: global, unreachable };
 }
 
-type StageOutcome = Omit<StageResult, "rung">;
+type StageOutcome = Omit<StageResult, "stage">;
 type StageCheck<Z> = (fleet: FleetState, zone: Z, counted: boolean) => StageOutcome;
 
 const STAGE_CHECKS: Readonly<Record<StatusStage, StageCheck<ZoneState>>> = {
@@ -227,7 +227,7 @@ const failed = (text: string, more: Partial<StageOutcome> = {}): StageOutcome =>
   text,
   ...more,
 });
-const undetermined = (text: string): StageOutcome => ({ state: "undetermined", text });
+const unknown = (text: string): StageOutcome => ({ state: "unknown", text });
 
 /** A zone that has a row in the global southbound database. */
 type RegisteredZone = ZoneState & { readonly row: NonNullable<ZoneState["row"]> };
@@ -236,15 +236,15 @@ type RegisteredZone = ZoneState & { readonly row: NonNullable<ZoneState["row"]> 
 function requireRegistered(step: StageCheck<RegisteredZone>): StageCheck<ZoneState> {
   return (fleet, zone, counted) => {
     const { icSb } = fleet.dumps;
-    if (!isDatabaseDump(icSb)) return undetermined(describeUnreachable(icSb));
+    if (!isDatabaseDump(icSb)) return unknown(describeUnreachable(icSb));
     const { row } = zone;
-    return row === undefined ? undetermined("it is not registered") : step(fleet, { ...zone, row }, counted);
+    return row === undefined ? unknown("it is not registered") : step(fleet, { ...zone, row }, counted);
   };
 }
 
 function checkRegistered(fleet: FleetState, zone: ZoneState): StageOutcome {
   const { icSb } = fleet.dumps;
-  if (!isDatabaseDump(icSb)) return undetermined(describeUnreachable(icSb));
+  if (!isDatabaseDump(icSb)) return unknown(describeUnreachable(icSb));
   const former = zone.view === null ? null : findFormerZone(zone.view);
   if (former !== null)
     return failed(
@@ -266,7 +266,7 @@ function checkRegistered(fleet: FleetState, zone: ZoneState): StageOutcome {
 }
 
 function checkDatabases(fleet: FleetState, { dumps, view }: ZoneState): StageOutcome {
-  if (dumps === null) return undetermined("nobody said where its databases are");
+  if (dumps === null) return unknown("nobody said where its databases are");
   const away = [dumps.nb, dumps.sb].flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [dumpResult]));
   if (away.length > 0) return failed(away.map(describeUnreachable).join("; "));
   if (isDatabaseDump(fleet.dumps.icNb) && view !== null && findOrphans(view) !== null)
@@ -278,7 +278,7 @@ function checkDatabases(fleet: FleetState, { dumps, view }: ZoneState): StageOut
 
 function checkController(fleet: FleetState, { row }: RegisteredZone): StageOutcome {
   const { ic } = fleet;
-  if (!isDatabaseDump(fleet.dumps.icNb)) return undetermined(describeUnreachable(fleet.dumps.icNb));
+  if (!isDatabaseDump(fleet.dumps.icNb)) return unknown(describeUnreachable(fleet.dumps.icNb));
   const asked = Number(ic.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0);
   const answered = Number(ic.icSb.IC_SB_Global.first()?.nb_ic_cfg ?? 0);
   const seen = Number(row.nb_ic_cfg);
@@ -354,7 +354,7 @@ function checkPorts(fleet: FleetState, zone: RegisteredZone): StageOutcome {
 /** To have no port is a fault only of a zone that has asked for one: others may join later, or never. */
 function checkZoneWithoutPort({ ic }: FleetState, { row, view }: RegisteredZone): StageOutcome {
   const text = "no port on a transit switch or router";
-  if (view === null) return undetermined(`${text}, and whether it asks for one can't be told`);
+  if (view === null) return unknown(`${text}, and whether it asks for one can't be told`);
   const fix = ic.icNb.Transit_Switch.size === 0 ? {} : { fix: ["ovn-ic", "doctor", "--join", row.name] };
   const port = findRequestedPort(view);
   if (port === null) return { state: "off", text: `${text}, and none is asked for`, ...fix };
@@ -416,7 +416,7 @@ function checkAdvertisedRoutes(fleet: FleetState, zone: RegisteredZone, counted:
 
 function checkLearnedRoutes(fleet: FleetState, zone: RegisteredZone, counted: boolean): StageOutcome {
   const { view } = zone;
-  if (view === null) return undetermined("its databases could not be read");
+  if (view === null) return unknown("its databases could not be read");
   let learned = 0;
   // Where routes are not counted, their origin is all that is known of them: only learned ones have any.
   for (const route of view.nb.Logical_Router_Static_Route)

@@ -3,7 +3,7 @@ export interface ActivityEntry {
   /** ISO 8601, UTC. */
   readonly at: string;
   /** What this zone's controller has written, or what was seen to change, whoever did it. */
-  readonly kind: "written" | "changed";
+  readonly kind: "committed" | "changed";
   readonly text: string;
   /** "" if it is not known. */
   readonly why: string;

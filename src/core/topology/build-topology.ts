@@ -1,7 +1,7 @@
 /** The topology of a world, live or from a file. */
 
 import type { DoctorReport } from "../doctor/index.ts";
-import { listUnreadDatabases } from "../explain/index.ts";
+import { listUnavailableDatabases } from "../explain/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { iterateDumps } from "../state/fleet-state.ts";
 import type { ZoneStatus } from "../status/status.ts";
@@ -18,15 +18,15 @@ export function buildTopology(fleet: FleetState, { problems }: Pick<DoctorReport
   const problemIndex = new ProblemIndex(problems);
   const zones = computeStatus(fleet).zones.map((status) => buildZone(fleet, status, problemIndex));
   const transits = buildTransits(fleet, problemIndex);
-  const { routes, ladders } = buildTransitRoutes(fleet, transits);
-  const taken = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.taken).sort();
+  const { routes, ruleChains } = buildTransitRoutes(fleet, transits);
+  const timestamp = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.timestamp).sort();
   return {
-    taken: taken.at(-1) ?? null,
+    timestamp: timestamp.at(-1) ?? null,
     ...arrangeTopology(zones, transits),
-    ladders,
+    ruleChains,
     routes: routes.toSorted(byPrefix),
     problems,
-    unread: listUnreadDatabases(fleet),
+    unavailable: listUnavailableDatabases(fleet),
   };
 }
 
@@ -44,7 +44,7 @@ function buildZone(
   });
   return {
     name,
-    read: view != null,
+    loaded: view != null,
     state,
     steps,
     gateways: gateways.sort((a, b) => byName(a, b)),

@@ -59,7 +59,7 @@ function diffArrays(
 }
 
 /** What things are called, and where they are; all else of them can change. */
-const IDENTITY_KEYS = ["id", "name", "rung", "prefix", "zone", "router", "transitSwitch"] as const;
+const IDENTITY_KEYS = ["id", "name", "stage", "prefix", "zone", "router", "transitSwitch"] as const;
 
 function indexByIdentity(list: readonly unknown[]): Map<string, unknown> {
   const known = new Map<string, unknown>();

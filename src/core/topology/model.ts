@@ -27,7 +27,7 @@ export interface TopologyGateway {
 export interface TopologyZone extends TopologyElement {
   readonly name: string;
   /** Whether its own databases were read: what it learns, and why not, is known only then. */
-  readonly read: boolean;
+  readonly loaded: boolean;
   readonly state: StageState;
   /** How far it has come; see `computeStatus`. */
   readonly steps: readonly StageResult[];
@@ -61,7 +61,7 @@ export interface TransitDatapath extends TopologyElement {
 /** What routers that could learn a route have made of it: those of which the same can be said. */
 export interface LearnOutcome {
   readonly state: RouteState;
-  readonly ladder: number;
+  readonly ruleChain: number;
   /** The names of their ports. */
   readonly ports: readonly string[];
 }
@@ -76,8 +76,8 @@ export interface TransitRoute {
   /** The port by which packets get to it; null if the router has none there. */
   readonly port: string | null;
   readonly state: RouteState;
-  /** Its place in `ladders`; null if its zone's databases were not read. */
-  readonly ladder: number | null;
+  /** Its place in `ruleChains`; null if its zone's databases were not read. */
+  readonly ruleChain: number | null;
   /** Of zones whose own databases were read. */
   readonly outcomes: readonly LearnOutcome[];
   readonly change?: TopologyChangeKind;
@@ -85,8 +85,8 @@ export interface TransitRoute {
 
 /** The rules that a route has to pass, in order, and how it fared. Many fare alike. */
 export interface RuleChain {
-  readonly rungs: readonly RuleResult[];
-  /** The rule that would stop it once the first stop is mended. */
+  readonly checks: readonly RuleResult[];
+  /** The rule that would reject the route after the first rejection is fixed. */
   readonly next?: string;
 }
 
@@ -100,15 +100,15 @@ export interface TopologyChanges {
 
 export interface Topology {
   /** When it was read, ISO 8601: the last of the databases; null if none could be. */
-  readonly taken: string | null;
+  readonly timestamp: string | null;
   /** Zones and transits are in an order that puts beside each other what has much in common. */
   readonly zones: readonly TopologyZone[];
   readonly transits: readonly TransitDatapath[];
   readonly routes: readonly TransitRoute[];
-  readonly ladders: readonly RuleChain[];
+  readonly ruleChains: readonly RuleChain[];
   readonly problems: readonly DoctorProblem[];
   /** What could not be read, and so is no part of this. */
-  readonly unread: readonly { readonly zone: string | null; readonly reason: string }[];
+  readonly unavailable: readonly { readonly zone: string | null; readonly reason: string }[];
   readonly changes?: TopologyChanges;
 }
 

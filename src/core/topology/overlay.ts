@@ -11,7 +11,7 @@ import type {
 
 /** @param comparison what `compare` says of the same two worlds */
 export function overlayTopologies(before: Topology, now: Topology, comparison: FleetComparison): Topology {
-  const shift = now.ladders.length;
+  const shift = now.ruleChains.length;
   return {
     ...now,
     zones: mergeElements(before.zones, now.zones, ({ name }) => name, zoneSignature),
@@ -23,8 +23,8 @@ export function overlayTopologies(before: Topology, now: Topology, comparison: F
         JSON.stringify([zone, router, transitSwitch, prefix, origin, port]),
       routeSignature,
     ),
-    ladders: [...now.ladders, ...before.ladders] satisfies RuleChain[],
-    changes: { since: before.taken, ...comparison },
+    ruleChains: [...now.ruleChains, ...before.ruleChains] satisfies RuleChain[],
+    changes: { since: before.timestamp, ...comparison },
   };
 }
 
@@ -82,11 +82,11 @@ const routeSignature = ({ state, outcomes }: TransitRoute) => [
   outcomes.map((outcome) => [outcome.state, outcome.ports]),
 ];
 
-/** The ladders of before come after those of now. */
+/** Shifts rule chain indexes: the earlier topology's chains are appended to the current ones. */
 function shiftRuleChainIndexes(route: TransitRoute, shift: number): TransitRoute {
   return {
     ...route,
-    ladder: route.ladder === null ? null : route.ladder + shift,
-    outcomes: route.outcomes.map((outcome) => ({ ...outcome, ladder: outcome.ladder + shift })),
+    ruleChain: route.ruleChain === null ? null : route.ruleChain + shift,
+    outcomes: route.outcomes.map((outcome) => ({ ...outcome, ruleChain: outcome.ruleChain + shift })),
   };
 }

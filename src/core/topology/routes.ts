@@ -14,18 +14,18 @@ import type { LearnOutcome, RuleChain, TopologyPort, TransitDatapath, TransitRou
 
 export interface TopologyRoutes {
   readonly routes: readonly TransitRoute[];
-  readonly ladders: readonly RuleChain[];
+  readonly ruleChains: readonly RuleChain[];
 }
 
 export function buildTransitRoutes(fleet: FleetState, transits: readonly TransitDatapath[]): TopologyRoutes {
-  const ladders = new RuleChainTable();
+  const ruleChains = new RuleChainTable();
   const ports = new PortFinder(transits);
   const routes = withMemoization(fleet, () => {
     const found: TransitRoute[] = [];
-    for (const { advertisement, transitSwitch, route, learnResults: arrivals } of listRoutePropagations(
+    for (const { advertisement, transitSwitch, route, learnResults } of listRoutePropagations(
       fleet,
     )) {
-      const { prefix, origin, zone, router, ladder } = advertisement;
+      const { prefix, origin, zone, router, checks } = advertisement;
       found.push({
         prefix,
         origin,
@@ -34,49 +34,49 @@ export function buildTransitRoutes(fleet: FleetState, transits: readonly Transit
         transitSwitch,
         port: ports.findNexthopPort(transitSwitch, zone, router, route?.nexthop),
         state: getRouteState(advertisement),
-        ladder: fleet.zones.get(zone)?.view == null ? null : ladders.intern(ladder),
-        outcomes: groupLearnOutcomes(arrivals, ladders, (learnResult) =>
+        ruleChain: fleet.zones.get(zone)?.view == null ? null : ruleChains.intern(checks),
+        outcomes: groupLearnOutcomes(learnResults, ruleChains, (learnResult) =>
           ports.findLearningPort(transitSwitch, learnResult),
         ),
       });
     }
     return found;
   });
-  return { routes, ladders: ladders.all };
+  return { routes, ruleChains: ruleChains.all };
 }
 
 /** What can be said of several routers is said once. */
 function groupLearnOutcomes(
-  arrivals: readonly LearnResult[],
-  ladders: RuleChainTable,
+  learnResults: readonly LearnResult[],
+  ruleChains: RuleChainTable,
   portOf: (learnResult: LearnResult) => string | undefined,
 ): LearnOutcome[] {
   const outcomes = new Map<string, LearnOutcome & { readonly ports: string[] }>();
-  for (const learnResult of arrivals) {
+  for (const learnResult of learnResults) {
     const port = portOf(learnResult);
     if (port === undefined) continue;
-    const [state, ladder] = [getRouteState(learnResult), ladders.intern(learnResult.ladder)];
-    const key = `${state} ${ladder}`;
+    const [state, ruleChain] = [getRouteState(learnResult), ruleChains.intern(learnResult.checks)];
+    const key = `${state} ${ruleChain}`;
     const known = outcomes.get(key);
-    if (known === undefined) outcomes.set(key, { state, ladder, ports: [port] });
+    if (known === undefined) outcomes.set(key, { state, ruleChain, ports: [port] });
     else known.ports.push(port);
   }
   return [...outcomes.values()];
 }
 
-/** Ladders, each once. */
+/** Deduplicated rule chains, referenced by index. */
 class RuleChainTable {
   readonly all: RuleChain[] = [];
   readonly #indexes = new Map<string, number>();
 
-  intern(rungs: readonly RuleResult[]): number {
-    const key = JSON.stringify(rungs);
+  intern(checks: readonly RuleResult[]): number {
+    const key = JSON.stringify(checks);
     const known = this.#indexes.get(key);
     if (known !== undefined) return known;
     const index = this.all.length;
-    const [first] = listFailedRules(rungs);
-    const next = first === undefined ? undefined : findNextFailedRule(rungs, first)?.rule;
-    this.all.push({ rungs, ...(next === undefined ? {} : { next }) });
+    const [first] = listFailedRules(checks);
+    const next = first === undefined ? undefined : findNextFailedRule(checks, first)?.rule;
+    this.all.push({ checks, ...(next === undefined ? {} : { next }) });
     this.#indexes.set(key, index);
     return index;
   }

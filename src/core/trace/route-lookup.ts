@@ -28,8 +28,8 @@ export function lookupRoutes(
 ): ForwardingChoice[] {
   for (let length = destination.family === 4 ? 32 : 128; length >= 0; length--) {
     const network = formatPrefix(clearHostBits({ ...destination, length }));
-    const { contenders } = selectBestRoute(view, router, network, table);
-    const chosen = contenders.filter(({ wins }) => wins);
+    const { candidates } = selectBestRoute(view, router, network, table);
+    const chosen = candidates.filter(({ best }) => best);
     if (chosen.length > 0)
       return chosen.map(({ kind, row, nexthop, port }) => ({
         port: port === null ? null : (view.nbIndexes.routerPortByName.get(port) ?? null),

@@ -65,7 +65,7 @@ export function routePacket(
   const row = routerRef(router);
   const destination = formatAddress(packet.destination);
   if (hostKeys(listRouterPorts(view, router).flatMap(({ networks }) => networks)).includes(destination)) {
-    const step = { kind: "arrival", zone: name, row, chassis: trail.chassis?.name ?? null } as const;
+    const step = { kind: "delivery", zone: name, row, chassis: trail.chassis?.name ?? null } as const;
     return endTrace({ ...addSteps(trail, step), deliveredTo: row });
   }
   const visitKey = `${router._uuid} ${port?._uuid} ${destination}`;

@@ -44,7 +44,7 @@ type StepDetails = {
   readonly acl: { readonly action: string };
   readonly policy: { readonly action: string };
   /** It has arrived at a port or a router. */
-  readonly arrival: { readonly chassis: string | null };
+  readonly delivery: { readonly chassis: string | null };
 };
 
 export type TraceStepKind = keyof StepDetails;
@@ -93,7 +93,7 @@ export const OBSTACLE_CAUSES = [
   "duplicate-mac",
   "remote-port-missing",
   "zone-unavailable",
-  "outside",
+  "leaves-ovn",
   "duplicate-address",
   "address-unknown",
 ] as const;

@@ -51,7 +51,7 @@ function forwardOnSwitch(
   if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
   // An address that only the other zone knows of has to be asked for there: ovn-trace(8) doesn't.
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
-  const known = isKnown ? entered : { ...entered, passage: null };
+  const known = isKnown ? entered : { ...entered, openSegment: null };
   const { trail: crossed, port: there } = crossTransitSwitch(fleet, known, ls, port, out);
   const other = there === null ? undefined : findPortSwitch(crossed.zone.view, there);
   // What is said of ports that a packet leaves by is done where they are.
@@ -79,7 +79,7 @@ function leaveSwitchPort(
   if (port.type !== "" || !isSameAddress(nexthop, left.packet.destination))
     return endTrace(
       addObstacle(left, {
-        cause: "outside",
+        cause: "leaves-ovn",
         text: `whoever is behind port ${port.name} on ${ls.name} has to send it on`,
         row,
         certain: false,
@@ -89,7 +89,7 @@ function leaveSwitchPort(
   const chassis = findBoundChassis(view, binding);
   const moved = chassis === undefined ? reportUnboundPort(left, port) : moveToChassis(left, chassis, binding);
   const there = reverseRewrites(moved, ls._uuid);
-  const arrived = addSteps(there, { kind: "arrival", zone, row, chassis: chassis?.name ?? null });
+  const arrived = addSteps(there, { kind: "delivery", zone, row, chassis: chassis?.name ?? null });
   return endTrace({ ...arrived, deliveredTo: row });
 }
 

@@ -35,8 +35,8 @@ export interface TraceState {
   /** What was done to the question, if this is the answer. */
   readonly requestRewrites: readonly AddressRewrite[];
   /** What it has done in each zone. */
-  readonly passages: readonly ZoneSegment[];
-  readonly passage: OpenZoneSegment | null;
+  readonly segments: readonly ZoneSegment[];
+  readonly openSegment: OpenZoneSegment | null;
   /** Where it has been, to find out that it goes round in a circle. */
   readonly visited: readonly string[];
   /** The port or router where it has arrived. */
@@ -73,13 +73,13 @@ export function addObstacle(
   }: Omit<TraceObstacle, "certain" | "zone" | "after"> & { readonly certain?: boolean },
   zone: string | null = trail.zone.name,
 ): TraceState {
-  const { passage, obstacles, steps } = trail;
+  const { openSegment, obstacles, steps } = trail;
   const met = { ...obstacle, zone, after: steps.length, certain };
   const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);
   return {
     ...trail,
     obstacles: isKnown ? obstacles : [...obstacles, met],
-    passage: passage && { ...passage, obstacles: [...passage.obstacles, met] },
+    openSegment: openSegment && { ...openSegment, obstacles: [...openSegment.obstacles, met] },
   };
 }
 
@@ -98,15 +98,15 @@ export function enterZone(
   const microflow = buildMicroflow(packet, port, from, to);
   if (microflow === null) return trail;
   const begun = { zone: zone.name, microflow, isReply: packet.isReply, obstacles: [] };
-  return { ...trail, passage: { ...begun, rewritten: rewritten.length } };
+  return { ...trail, openSegment: { ...begun, rewritten: rewritten.length } };
 }
 
 /** @param port by which it leaves, or arrives; null: it gets to none */
 export function leaveZone(trail: TraceState, port: string | null): TraceState {
-  const { passage, passages, rewritten } = trail;
-  if (passage === null) return trail;
-  const ended = closeSegment(passage, rewritten.length, port);
-  return { ...trail, passage: null, passages: [...passages, ended] };
+  const { openSegment, segments, rewritten } = trail;
+  if (openSegment === null) return trail;
+  const ended = closeSegment(openSegment, rewritten.length, port);
+  return { ...trail, openSegment: null, segments: [...segments, ended] };
 }
 
 /** The packet goes to another chassis of the zone, or stays where it is. */

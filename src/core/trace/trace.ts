@@ -6,8 +6,8 @@ import type { RowRef } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress } from "../net/prefix.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import type { UnreadDatabase } from "../state/unread-databases.ts";
-import { listUnreadDatabases } from "../state/unread-databases.ts";
+import type { UnavailableDatabase } from "../state/unread-databases.ts";
+import { listUnavailableDatabases } from "../state/unread-databases.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import type { TracePacket, TraceService } from "./packet.ts";
 import { reversePacket } from "./packet.ts";
@@ -17,10 +17,10 @@ import { walkPaths } from "./walk.ts";
 import type { ZoneSegment } from "./zone-segments.ts";
 
 /**
- * `ambiguous`: some of the ways that it can take lead there, and others don't. `undetermined`: what it takes
+ * `ambiguous`: some of the ways that it can take lead there, and others don't. `unknown`: what it takes
  * to tell could not be read, or isn't in the databases.
  */
-export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "undetermined"] as const;
+export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "unknown"] as const;
 export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
 
 /** One of the ways that a packet can take: several routes may be as good as one another. */
@@ -30,14 +30,14 @@ export interface PacketPath {
   /** In the order in which it meets them: what is behind the first one counts once that is out of the way. */
   readonly obstacles: readonly TraceObstacle[];
   /** What becomes of it in each zone, to be compared with what ovn-trace(8) says. */
-  readonly passages: readonly ZoneSegment[];
+  readonly segments: readonly ZoneSegment[];
 }
 
 export interface TraceDirection {
   readonly verdict: TraceVerdict;
   readonly source: string;
   readonly destination: string;
-  readonly ways: readonly PacketPath[];
+  readonly paths: readonly PacketPath[];
 }
 
 export interface TraceResult {
@@ -48,7 +48,7 @@ export interface TraceResult {
   readonly forward: TraceDirection;
   /** Of the answer; it is followed even if nothing arrives that could be answered. */
   readonly return: TraceDirection;
-  readonly unread: readonly UnreadDatabase[];
+  readonly unavailable: readonly UnavailableDatabase[];
 }
 
 /** @returns null if there is no family of addresses that both have. */
@@ -82,7 +82,7 @@ export function tracePacket(
     to: to.at?.row ?? null,
     forward,
     return: backward,
-    unread: listUnreadDatabases(fleet),
+    unavailable: listUnavailableDatabases(fleet),
   };
 }
 
@@ -111,8 +111,8 @@ function traceFrom(
     obstacles: [],
     rewritten: [],
     requestRewrites,
-    passages: [],
-    passage: null,
+    segments: [],
+    openSegment: null,
     visited: [],
     deliveredTo: null,
   };
@@ -123,11 +123,11 @@ function traceFrom(
 function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
   const found = new Map<string, TraceState>();
   for (const trail of trails) {
-    const { deliveredTo: arrival, packet, rewritten } = trail;
-    if (arrival === null) continue;
+    const { deliveredTo, packet, rewritten } = trail;
+    if (deliveredTo === null) continue;
     const changes = rewritten.map(({ place, side }) => `${place} ${side}`);
     const key = [
-      arrival.uuid,
+      deliveredTo.uuid,
       formatAddress(packet.source),
       formatAddress(packet.destination),
       ...changes,
@@ -146,65 +146,65 @@ function buildPacketPaths(
   if (from !== null && from.at === null) {
     const text = "nobody is known to have the address that it comes from";
     return [
-      toPacketPath({ steps: [], passages: [] }, [
+      toPacketPath({ steps: [], segments: [] }, [
         { cause: "address-unknown", certain: false, zone: null, after: 0, text },
       ]),
     ];
   }
   return trails.map((trail) => {
-    const { steps, obstacles, deliveredTo: arrival } = trail;
-    if (arrival === null || isDeliveredTo(trail, to)) return toPacketPath(trail, obstacles);
-    const text = `${arrival.name} in zone ${trail.zone.name} gets it: it has the same address`;
+    const { steps, obstacles, deliveredTo } = trail;
+    if (deliveredTo === null || isDeliveredTo(trail, to)) return toPacketPath(trail, obstacles);
+    const text = `${deliveredTo.name} in zone ${trail.zone.name} gets it: it has the same address`;
     const other = {
       cause: "duplicate-address",
       certain: true,
       zone: trail.zone.name,
       after: steps.length,
       text,
-      row: arrival,
+      row: deliveredTo,
     } as const;
     return toPacketPath(trail, [...obstacles, other]);
   });
 }
 
 /** A router is meant by each of its ports, too. */
-function isDeliveredTo({ zone, deliveredTo: arrival }: TraceState, { at }: TraceEndpoint): boolean {
-  if (at === null || arrival === null) return true;
-  const ports: readonly string[] = zone.view.nb.Logical_Router.get(arrival.uuid)?.ports ?? [];
-  return at.zone === zone.name && [arrival.uuid, ...ports].includes(at.row.uuid);
+function isDeliveredTo({ zone, deliveredTo }: TraceState, { at }: TraceEndpoint): boolean {
+  if (at === null || deliveredTo === null) return true;
+  const ports: readonly string[] = zone.view.nb.Logical_Router.get(deliveredTo.uuid)?.ports ?? [];
+  return at.zone === zone.name && [deliveredTo.uuid, ...ports].includes(at.row.uuid);
 }
 
 function toPacketPath(
-  { steps, passages }: Pick<PacketPath, "steps" | "passages">,
+  { steps, segments }: Pick<PacketPath, "steps" | "segments">,
   obstacles: readonly TraceObstacle[],
 ): PacketPath {
   const isCertain = obstacles.some(({ certain }) => certain);
-  const verdict = isCertain ? "unreachable" : obstacles.length > 0 ? "undetermined" : "reachable";
-  return { verdict, steps, obstacles, passages };
+  const verdict = isCertain ? "unreachable" : obstacles.length > 0 ? "unknown" : "reachable";
+  return { verdict, steps, obstacles, segments };
 }
 
 function summarizeDirection(
   { source, destination }: TracePacket,
-  ways: readonly PacketPath[],
+  paths: readonly PacketPath[],
 ): TraceDirection {
-  const verdicts = new Set(ways.map(({ verdict }) => verdict));
-  const [only = "undetermined"] = verdicts;
+  const verdicts = new Set(paths.map(({ verdict }) => verdict));
+  const [only = "unknown"] = verdicts;
   const verdict =
     verdicts.size <= 1
       ? only
       : verdicts.has("reachable") && verdicts.has("unreachable")
         ? "ambiguous"
-        : "undetermined";
-  return { verdict, source: formatAddress(source), destination: formatAddress(destination), ways };
+        : "unknown";
+  return { verdict, source: formatAddress(source), destination: formatAddress(destination), paths };
 }
 
 const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = [
   "unreachable",
   "ambiguous",
-  "undetermined",
+  "unknown",
   "reachable",
 ];
 
 function worstVerdict(...verdicts: readonly TraceVerdict[]): TraceVerdict {
-  return VERDICTS_WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? "undetermined";
+  return VERDICTS_WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? "unknown";
 }

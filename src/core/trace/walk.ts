@@ -37,8 +37,8 @@ export function walkPaths(fleet: FleetState, trail: TraceState, row: RowRef): Tr
 }
 
 /** null: a router answers itself, and ovn-trace(8) follows that answer. */
-function getDeliveryPort({ deliveredTo: arrival }: TraceState): string | null {
-  return arrival?.table === "Logical_Switch_Port" ? arrival.name : null;
+function getDeliveryPort({ deliveredTo }: TraceState): string | null {
+  return deliveredTo?.table === "Logical_Switch_Port" ? deliveredTo.name : null;
 }
 
 function startWalk(fleet: FleetState, trail: TraceState, { table, uuid }: RowRef): NextStage[] {

@@ -1,7 +1,7 @@
 /** From one zone to another, over a transit switch or inside of a transit router. */
 
 import type { Fix, LoadedZone } from "../diagnostics/check.ts";
-import { listUnreadDatabases } from "../explain/index.ts";
+import { listUnavailableDatabases } from "../explain/index.ts";
 import type { RowRef } from "../model/index.ts";
 import { icPortRef, routerRef, switchPortRef, switchRef } from "../model/index.ts";
 import { hostKey, hostKeys, isMacKey } from "../net/port-addresses.ts";
@@ -68,7 +68,7 @@ export function crossTransitSwitch(
   const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding);
   if (!isLoaded(owner)) {
     const known = gateway === undefined ? reportUnboundRemotePort(fleet, sent, owner, port) : sent;
-    const reason = listUnreadDatabases(fleet).find((one) => one.zone === owner.name)?.reason ?? "";
+    const reason = listUnavailableDatabases(fleet).find((one) => one.zone === owner.name)?.reason ?? "";
     const text = `the databases of zone ${owner.name} were not read: ${reason}`;
     return lost(addObstacle(known, { cause: "zone-unavailable", text, certain: false }, owner.name));
   }
@@ -120,7 +120,7 @@ export function crossTransitRouter(
       : moveToChassis(entered, gateway, binding);
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
   // ovn-trace(8) can't begin inside of a router.
-  return { trail: { ...sent, zone: owner, chassis: chassis ?? null, passage: null }, port };
+  return { trail: { ...sent, zone: owner, chassis: chassis ?? null, openSegment: null }, port };
 }
 
 /** Rows that are not as another zone has them are up to a zone's controller. */

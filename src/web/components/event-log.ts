@@ -13,7 +13,7 @@ export class EventLog {
   /** Not there unless the page is a live one. */
   readonly element = h(
     "section",
-    { class: "news", hidden: true },
+    { class: "event-log", hidden: true },
     h("h2", {}, "Live", this.#state),
     h("div", { role: "log", "aria-label": "What happens" }, this.#list),
     this.#moreButton,
@@ -29,7 +29,7 @@ export class EventLog {
 
   set connected(isConnected: boolean) {
     this.element.hidden = false;
-    this.element.classList.toggle("away", !isConnected);
+    this.element.classList.toggle("disconnected", !isConnected);
     const time = new Date().toLocaleTimeString("en-GB");
     this.#state.textContent = isConnected ? "" : `no connection since ${time}: this is how it was then`;
   }

@@ -6,14 +6,14 @@ import type { Palette } from "../draw/palette.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 
 const STATE_LEGEND: readonly (readonly [text: string, looks: MarkerState])[] = [
-  ["advertises routes", { state: "advertising", found: false, change: undefined }],
-  ["bound, advertises nothing", { state: "bound", found: false, change: undefined }],
-  ["bound to no gateway", { state: "idle", found: false, change: undefined }],
-  ["doctor has findings", { state: "bound", found: true, change: undefined }],
+  ["advertises routes", { state: "advertising", hasFindings: false, change: undefined }],
+  ["bound, advertises nothing", { state: "bound", hasFindings: false, change: undefined }],
+  ["bound to no gateway", { state: "unbound", hasFindings: false, change: undefined }],
+  ["doctor has findings", { state: "bound", hasFindings: true, change: undefined }],
 ];
 const CHANGE_LEGEND: typeof STATE_LEGEND = [
-  ["new", { state: "bound", found: false, change: "added" }],
-  ["gone", { state: "bound", found: false, change: "removed" }],
+  ["new", { state: "bound", hasFindings: false, change: "added" }],
+  ["gone", { state: "bound", hasFindings: false, change: "removed" }],
 ];
 
 export function renderMatrixLegend({ topology }: TopologyIndex, palette: Palette): HTMLElement {

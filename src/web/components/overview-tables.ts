@@ -27,10 +27,10 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
 }
 
 export function renderZoneTable(index: TopologyIndex): HTMLElement {
-  const renderState = ({ read, state, steps }: TopologyZone) => {
+  const renderState = ({ loaded: read, state, steps }: TopologyZone) => {
     if (state === "failed")
       return [icon("failed"), ` ${steps.find((step) => step.state === "failed")?.text ?? "not in order"}`];
-    return read ? [icon("ok"), " in order"] : [icon("undetermined"), " databases not read"];
+    return read ? [icon("ok"), " in order"] : [icon("unknown"), " databases not read"];
   };
   return renderHtmlTable("Zones", index.topology.zones, [
     {

@@ -12,7 +12,7 @@ const STATE_ICONS: Readonly<Record<RouteState, IconName>> = {
   advertised: "ok",
   learned: "ok",
   filtered: "failed",
-  pending: "undetermined",
+  pending: "unknown",
 };
 const STATE_LABELS: Readonly<Record<RouteState, string>> = {
   advertised: "advertised",
@@ -21,14 +21,14 @@ const STATE_LABELS: Readonly<Record<RouteState, string>> = {
   pending: "not done yet",
 };
 
-/** @param evaluationIndex the ladder that says why */
+/** @param evaluationIndex index into `Topology.ruleChains` */
 export function renderRouteState(
   index: TopologyIndex,
   state: RouteState,
   evaluationIndex: number | null,
 ): Child[] {
-  const results = evaluationIndex === null ? undefined : index.topology.ladders[evaluationIndex]?.rungs;
-  const stop = results?.find((result) => result.state === "stopped");
+  const results = evaluationIndex === null ? undefined : index.topology.ruleChains[evaluationIndex]?.checks;
+  const stop = results?.find((result) => result.state === "rejected");
   const why =
     state === "filtered" && stop?.reason !== undefined ? `: ${stop.reason.replaceAll("-", " ")}` : "";
   return [h("span", { class: `state ${state}` }, icon(STATE_ICONS[state]), `${STATE_LABELS[state]}${why}`)];
@@ -58,7 +58,7 @@ export function renderOutgoingRoutes(
       ...scopeColumns[common],
       {
         title: "State",
-        cell: ({ state, ladder: evaluationIndex }) => renderRouteState(index, state, evaluationIndex),
+        cell: ({ state, ruleChain: evaluationIndex }) => renderRouteState(index, state, evaluationIndex),
       },
       { title: "Origin", cell: ({ origin }) => origin ?? "" },
     ],
@@ -89,7 +89,7 @@ export function renderIncomingRoutes(
       { title: "From", cell: ({ route: { zone } }) => renderLink({ view: "zone", zone }, zone) },
       { title: "Over", cell: ({ route }) => TRANSIT_SWITCH_COLUMN.cell(route) },
       ...(common === "zone" ? [into] : []),
-      { title: "State", cell: ({ outcome }) => renderRouteState(index, outcome.state, outcome.ladder) },
+      { title: "State", cell: ({ outcome }) => renderRouteState(index, outcome.state, outcome.ruleChain) },
     ],
     ({ route }) => route.change,
   );

@@ -5,17 +5,17 @@ import { shellQuote } from "#core/util/printable";
 import { h, icon } from "../dom.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 
-const STATE_ICONS = { passed: "ok", stopped: "failed", "not-reached": "off" } as const;
-const STATE_LABELS = { passed: "passed", stopped: "stopped here", "not-reached": "not reached" } as const;
+const STATE_ICONS = { passed: "ok", rejected: "failed", "not-reached": "off" } as const;
+const STATE_LABELS = { passed: "passed", rejected: "stopped here", "not-reached": "not reached" } as const;
 
-/** @param evaluationIndex that of the ladder in the topology */
+/** @param evaluationIndex index into `Topology.ruleChains` */
 export function renderRuleEvaluation(
   index: TopologyIndex,
   evaluationIndex: number | null,
 ): HTMLElement | null {
-  const found = evaluationIndex === null ? undefined : index.topology.ladders[evaluationIndex];
+  const found = evaluationIndex === null ? undefined : index.topology.ruleChains[evaluationIndex];
   if (found === undefined) return null;
-  const { rungs: results, next } = found;
+  const { checks: results, next } = found;
   const stops = results.some(({ reason }) => reason !== undefined);
   const after =
     next === undefined
@@ -23,13 +23,13 @@ export function renderRuleEvaluation(
       : `After this is mended the next stop would be: ${humanizeCode(next)}.`;
   return h(
     "div",
-    { class: "ladder" },
+    { class: "rule-evaluation" },
     h("ol", {}, ...results.map(renderRuleResult)),
     stops ? h("p", { class: "next" }, after) : null,
   );
 }
 
-function renderRuleResult({ rule, state, reason, decidedBy, near, mend: fix }: RuleResult): HTMLElement {
+function renderRuleResult({ rule, state, reason, decidedBy, moreSpecific: near, fix }: RuleResult): HTMLElement {
   const { table, name, uuid, option, value } = decidedBy ?? {};
   const row = decidedBy === undefined ? null : `${table} ${name || uuid}`;
   const set =
@@ -45,7 +45,7 @@ function renderRuleResult({ rule, state, reason, decidedBy, near, mend: fix }: R
       reason === undefined || reason === rule ? null : h("span", { class: "reason" }, humanizeCode(reason)),
       row === null ? null : h("span", { class: "row" }, row, set === null ? null : " ", set),
       near === undefined ? null : h("span", { class: "row" }, `it allows only ${near.join(", ")} of it`),
-      fix === undefined || state !== "stopped"
+      fix === undefined || state !== "rejected"
         ? null
         : h("p", { class: "command" }, h("code", {}, new Text(shellQuote(fix.command)))),
     ),

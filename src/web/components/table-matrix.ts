@@ -90,7 +90,7 @@ function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palet
   const [port] = ports;
   const single = ports.length === 1 ? port : undefined;
   const facts =
-    change === "removed" ? "gone" : state === "idle" ? "no gateway" : formatQuantity(routes, "route");
+    change === "removed" ? "gone" : state === "unbound" ? "no gateway" : formatQuantity(routes, "route");
   return h(
     "a",
     { class: "port", href: formatLocationHash(getCellLocation(matrixCell)) },

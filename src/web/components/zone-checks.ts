@@ -3,10 +3,10 @@ import type { TopologyZone } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
 import { h, icon } from "../dom.ts";
 
-const STATE_LABELS = { ok: "in order", failed: "failed", off: "off", undetermined: "can't be told" } as const;
+const STATE_LABELS = { ok: "in order", failed: "failed", off: "off", unknown: "can't be told" } as const;
 
 export function renderZoneChecks({ steps: all }: Pick<TopologyZone, "steps">): HTMLElement {
-  const items = all.map(({ rung: check, state, text, fix }) =>
+  const items = all.map(({ stage: check, state, text, fix }) =>
     h(
       "li",
       { class: state },

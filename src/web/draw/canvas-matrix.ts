@@ -30,7 +30,7 @@ export class CanvasMatrix implements Diagram {
   readonly #canvas = h("canvas");
   readonly #sheet = h("div", { class: "sheet" }, this.#canvas);
   readonly #frame: HTMLElement;
-  readonly #statusLine = h("p", { class: "told", role: "status" });
+  readonly #statusLine = h("p", { class: "status-line", role: "status" });
   /** By row, as far as they were in sight. */
   readonly #cellsByRow = new Map<number, readonly MatrixCell[]>();
   #paintContext: MatrixPaintContext | null = null;
@@ -41,7 +41,7 @@ export class CanvasMatrix implements Diagram {
     this.#topologyIndex = index;
     const about = "Zones and the transit switches that they are on. The tables below say the same.";
     const label = `${about} Arrow keys move from one to the next, Enter opens it.`;
-    this.#frame = h("div", { class: "dots", role: "group", tabindex: 0, "aria-label": label }, this.#sheet);
+    this.#frame = h("div", { class: "canvas-matrix", role: "group", tabindex: 0, "aria-label": label }, this.#sheet);
     this.#frame.addEventListener("scroll", () => this.#scheduleDraw(), { passive: true });
     this.#frame.addEventListener("pointermove", (event) => this.#setCursor(this.#hitTest(event)));
     this.#frame.addEventListener("pointerleave", () => this.#setCursor(null));
@@ -120,7 +120,7 @@ export class CanvasMatrix implements Diagram {
   #setCursor(position: MatrixPosition | null): void {
     if (position?.row === this.#cursor?.row && position?.column === this.#cursor?.column) return;
     this.#cursor = position;
-    this.#frame.classList.toggle("over", this.#resolveLocation(position) !== null);
+    this.#frame.classList.toggle("hover", this.#resolveLocation(position) !== null);
     this.#statusLine.textContent = position === null ? "" : this.#describePosition(position);
     this.#scheduleDraw();
   }
@@ -136,12 +136,12 @@ export class CanvasMatrix implements Diagram {
     const matrixCell = this.#findCell(position);
     const names = [zones[position.column ?? -1]?.name, transits[position.row ?? -1]?.name];
     if (matrixCell === undefined) return names.every(Boolean) ? `${names[0]} is not on ${names[1]}` : "";
-    const { ports, state, routes, change, found } = matrixCell;
+    const { ports, state, routes, change, hasFindings: found } = matrixCell;
     const facts = [
       ports.flatMap(({ addresses }) => addresses[0] ?? []).join(", "),
       change === "removed"
         ? "gone"
-        : state === "idle"
+        : state === "unbound"
           ? "bound to no gateway"
           : formatQuantity(routes, "route"),
       found ? "with findings" : "",

@@ -53,7 +53,7 @@ export class GraphDiagram implements Diagram {
     group.addEventListener("wheel", (event) => this.#onWheel(event), { passive: false });
     this.element = h(
       "figure",
-      { class: "picture" },
+      { class: "diagram" },
       group,
       h("figcaption", {}, renderLegend(this.#scene), tools),
     );
@@ -116,10 +116,10 @@ export class GraphDiagram implements Diagram {
 
 /** `plain` lines need no word. */
 const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
-  open: "has a route, the way the arrow points",
-  stopped: "has no route",
+  reachable: "has a route, the way the arrow points",
+  noRoute: "has no route",
   unknown: "not read",
-  idle: "bound to no gateway",
+  unbound: "bound to no gateway",
   added: "new",
   removed: "gone",
 };

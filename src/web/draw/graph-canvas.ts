@@ -31,8 +31,8 @@ export function drawGraph(container: HTMLElement, scene: Scene, palette: Palette
   canvas.on("tap", "node", ({ target }) => {
     location.hash = target.data("hash");
   });
-  canvas.on("mouseover", "node", () => container.classList.add("over"));
-  canvas.on("mouseout", "node", () => container.classList.remove("over"));
+  canvas.on("mouseover", "node", () => container.classList.add("hover"));
+  canvas.on("mouseout", "node", () => container.classList.remove("hover"));
   return canvas;
 }
 
@@ -82,14 +82,14 @@ function buildStylesheet(palette: Palette): StylesheetJson {
       },
     },
     ...BOX_KINDS.map((kind, i) => {
-      const { fill, border, ink, radius, weight, size } = getBoxStyle(kind, palette);
+      const { fill, border, foreground, radius, weight, size } = getBoxStyle(kind, palette);
       const style = {
         "background-opacity": fill === null ? 0 : 1,
-        "background-color": fill ?? ink,
+        "background-color": fill ?? foreground,
         "border-width": border === null ? 0 : 1,
-        "border-color": border ?? ink,
+        "border-color": border ?? foreground,
         "corner-radius": `${radius}px`,
-        color: ink,
+        color: foreground,
         "font-size": size,
         "font-weight": weight,
         "z-index": i,

@@ -68,7 +68,7 @@ export interface GraphSides {
 }
 
 function getDefaultLinkStatus({ port: { gateway, change } }: AttachedPort): LinkStatus {
-  const state = change === "added" || change === "removed" ? change : gateway === null ? "idle" : "plain";
+  const state = change === "added" || change === "removed" ? change : gateway === null ? "unbound" : "default";
   return { state, toRouter: false, toTransit: false };
 }
 

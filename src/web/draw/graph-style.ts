@@ -8,7 +8,7 @@ export interface BoxStyle {
   /** null: a text on something else. */
   readonly fill: string | null;
   readonly border: string | null;
-  readonly ink: string;
+  readonly foreground: string;
   readonly radius: number;
   readonly weight: number;
   readonly size: number;
@@ -25,18 +25,18 @@ const BASE_BOX_STYLE = {
 } as const;
 
 export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
-  const { surface, line, soft, ink, accent, ground, bad } = palette;
+  const { surface, line, muted, foreground, accent, background, danger } = palette;
   const styles: Readonly<Record<BoxKind, BoxStyle>> = {
-    card: { ...BASE_BOX_STYLE, fill: surface, border: line, ink, radius: 9 },
-    zone: { ...BASE_BOX_STYLE, ink, weight: 600, size: 13.5 },
-    router: { ...BASE_BOX_STYLE, ink: soft, align: "end" },
-    port: { ...BASE_BOX_STYLE, ink },
-    key: { ...BASE_BOX_STYLE, ink: soft, align: "end" },
-    badge: { fill: bad, border: ground, ink: ground, radius: 9, weight: 700, size: 10, align: "middle" },
+    card: { ...BASE_BOX_STYLE, fill: surface, border: line, foreground, radius: 9 },
+    zone: { ...BASE_BOX_STYLE, foreground, weight: 600, size: 13.5 },
+    router: { ...BASE_BOX_STYLE, foreground: muted, align: "end" },
+    port: { ...BASE_BOX_STYLE, foreground },
+    key: { ...BASE_BOX_STYLE, foreground: muted, align: "end" },
+    badge: { fill: danger, border: background, foreground: background, radius: 9, weight: 700, size: 10, align: "middle" },
     transit: {
       fill: accent,
       border: accent,
-      ink: palette["on-accent"],
+      foreground: palette["on-accent"],
       radius: 19,
       weight: 600,
       size: 13.5,
@@ -53,15 +53,15 @@ export interface LineStyle {
 }
 
 /** Each state has its own dashes: colours only help. */
-export function getLineStyle(state: SceneEdge["state"], { faint, soft, accent, bad }: Palette): LineStyle {
+export function getLineStyle(state: SceneEdge["state"], { faint, muted, accent, danger }: Palette): LineStyle {
   const styles: Readonly<Record<SceneEdge["state"], LineStyle>> = {
-    plain: { colour: faint, width: 1.5, dashes: [] },
-    idle: { colour: bad, width: 1.5, dashes: [2, 4] },
-    open: { colour: accent, width: 2.2, dashes: [] },
-    stopped: { colour: bad, width: 1.8, dashes: [7, 5] },
-    unknown: { colour: soft, width: 1.5, dashes: [1, 5] },
+    default: { colour: faint, width: 1.5, dashes: [] },
+    unbound: { colour: danger, width: 1.5, dashes: [2, 4] },
+    reachable: { colour: accent, width: 2.2, dashes: [] },
+    noRoute: { colour: danger, width: 1.8, dashes: [7, 5] },
+    unknown: { colour: muted, width: 1.5, dashes: [1, 5] },
     added: { colour: accent, width: 2.5, dashes: [] },
-    removed: { colour: soft, width: 1.5, dashes: [7, 5] },
+    removed: { colour: muted, width: 1.5, dashes: [7, 5] },
   };
   return styles[state];
 }

@@ -17,12 +17,12 @@ export function renderSceneSvg({ boxes, lines, width, height }: Scene, palette: 
 export function createSvgDocument(
   width: number,
   height: number,
-  { ground, font }: Palette,
+  { background, font }: Palette,
   parts: readonly Node[],
 ): SVGSVGElement {
   const [w, h] = [width + 2 * MARGIN_PX, height + 2 * MARGIN_PX];
   const box = `${-MARGIN_PX} ${-MARGIN_PX} ${w} ${h}`;
-  const back = s("rect", { x: -MARGIN_PX, y: -MARGIN_PX, width: w, height: h, fill: ground });
+  const back = s("rect", { x: -MARGIN_PX, y: -MARGIN_PX, width: w, height: h, fill: background });
   return s(
     "svg",
     { xmlns: "http://www.w3.org/2000/svg", viewBox: box, width: w, height: h, "font-family": font },
@@ -33,7 +33,7 @@ export function createSvgDocument(
 
 function renderBox(box: SceneBox, palette: Palette): SVGElement {
   const { x, y, width, height } = box;
-  const { fill, border, ink, radius, weight, size, align } = getBoxStyle(box.kind, palette);
+  const { fill, border, foreground, radius, weight, size, align } = getBoxStyle(box.kind, palette);
   const { text, width: wide, shift } = layoutLabel(box, palette);
   // Anchored where it is aligned, so that other letters keep it in its box.
   const anchor = align === "middle" ? 0 : ((align === "start" ? -1 : 1) * wide) / 2;
@@ -44,7 +44,7 @@ function renderBox(box: SceneBox, palette: Palette): SVGElement {
     {},
     box.label === text ? null : s("title", {}, box.label),
     fill === null ? null : s("rect", frame),
-    text === "" ? null : s("text", { ...at, fill: ink, "font-size": size, "font-weight": weight }, text),
+    text === "" ? null : s("text", { ...at, fill: foreground, "font-size": size, "font-weight": weight }, text),
   );
 }
 

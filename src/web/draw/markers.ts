@@ -3,7 +3,7 @@ import { s } from "../dom.ts";
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import type { Palette } from "./palette.ts";
 
-export type MarkerState = Pick<MatrixCell, "state" | "found" | "change">;
+export type MarkerState = Pick<MatrixCell, "state" | "hasFindings" | "change">;
 
 /** A shape around 0, 0. */
 export interface MarkerShape {
@@ -26,16 +26,16 @@ function circlePath(r: number): string {
   return `M${r} 0A${r} ${r} 0 1 1 ${-r} 0A${r} ${r} 0 1 1 ${r} 0Z`;
 }
 
-export function getMarkerShapes({ state, found, change }: MarkerState, palette: Palette): MarkerShape[] {
-  const { accent, bad, soft, ground } = palette;
-  const plain = { fill: ground, width: 2, dashes: [] };
-  if (change === "removed") return [{ ...plain, d: DISC, stroke: soft, dashes: [2.5, 2.5] }];
+export function getMarkerShapes({ state, hasFindings: found, change }: MarkerState, palette: Palette): MarkerShape[] {
+  const { accent, danger, muted, background } = palette;
+  const plain = { fill: background, width: 2, dashes: [] };
+  if (change === "removed") return [{ ...plain, d: DISC, stroke: muted, dashes: [2.5, 2.5] }];
   const ring = { d: RING, fill: "none", width: 1.6, dashes: [] };
   return [
-    state === "idle"
-      ? { ...plain, d: DIAMOND, stroke: bad }
-      : { ...plain, d: DISC, stroke: accent, fill: state === "advertising" ? accent : ground },
-    ...(found ? [{ ...ring, stroke: bad }] : []),
+    state === "unbound"
+      ? { ...plain, d: DIAMOND, stroke: danger }
+      : { ...plain, d: DISC, stroke: accent, fill: state === "advertising" ? accent : background },
+    ...(found ? [{ ...ring, stroke: danger }] : []),
     ...(change === "added" && !found ? [{ ...ring, stroke: accent, dashes: [2, 3] }] : []),
   ];
 }

@@ -12,9 +12,9 @@ const [CELL_SIZE_PX, HEADER_SIZE_PX, FONT_SIZE_PX] = [26, 190, 12];
 
 export function renderMatrixSvg(index: TopologyIndex, palette: Palette): SVGSVGElement {
   const { zones, transits } = index.topology;
-  const { ink, font } = palette;
+  const { foreground, font } = palette;
   const short = (text: string) => truncateToWidth(text, `${FONT_SIZE_PX}px ${font}`, HEADER_SIZE_PX - 14);
-  const style = { fill: ink, "font-size": FONT_SIZE_PX };
+  const style = { fill: foreground, "font-size": FONT_SIZE_PX };
   const heads = zones.map(({ name }, column) => {
     const [x, y] = [HEADER_SIZE_PX + (column + 0.5) * CELL_SIZE_PX + FONT_SIZE_PX / 3, HEADER_SIZE_PX - 10];
     return s("text", { x, y, transform: `rotate(-90 ${x} ${y})`, ...style }, short(name));

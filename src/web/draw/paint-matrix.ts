@@ -75,11 +75,11 @@ export function paintMatrix(
   // Names lie on what has moved below them.
   const pen = { context, grid, palette };
   for (const one of visibleRows) {
-    context.fillStyle = one === row ? palette.tint : palette.ground;
+    context.fillStyle = one === row ? palette.tint : palette.background;
     context.fillRect(0, y(one) - line / 2, names - 4, line);
     paintLabel(pen, rows[one], 0, y(one), "row", one === row);
   }
-  context.fillStyle = palette.ground;
+  context.fillStyle = palette.background;
   context.fillRect(0, 0, viewport.width, head - 4);
   for (const one of visibleColumns)
     paintLabel(
@@ -90,7 +90,7 @@ export function paintMatrix(
       grid.rotateColumnLabels ? "upright" : "column",
       one === column,
     );
-  context.fillStyle = palette.ground;
+  context.fillStyle = palette.background;
   context.fillRect(0, 0, names - 4, head - 4);
 }
 
@@ -127,7 +127,7 @@ export class MarkerSpriteCache {
   }
 
   draw(context: CanvasRenderingContext2D, marker: MarkerState, x: number, y: number): void {
-    const key = `${marker.state} ${marker.found} ${marker.change} ${devicePixelRatio}`;
+    const key = `${marker.state} ${marker.hasFindings} ${marker.change} ${devicePixelRatio}`;
     const sprite = this.#sprites.get(key) ?? this.#renderSprite(marker);
     this.#sprites.set(key, sprite);
     context.drawImage(
@@ -184,7 +184,7 @@ function paintLabel(
   context.translate(x, y);
   if (orientation === "upright") context.rotate(-Math.PI / 2);
   context.font = `${isHighlighted ? 600 : 400} ${size}px ${palette.font}`;
-  context.fillStyle = name.isPresent ? palette.ink : palette.soft;
+  context.fillStyle = name.isPresent ? palette.foreground : palette.muted;
   context.textAlign = orientation === "column" ? "center" : "left";
   const below = orientation === "column" ? size - head : size * 0.35;
   context.fillText(name.text, orientation === "upright" ? LABEL_MARGIN_PX - 4 : 0, below);
@@ -193,7 +193,7 @@ function paintLabel(
     const [at = 0, up = 0] = places[orientation];
     context.beginPath();
     context.arc(at, up, 3, 0, 2 * Math.PI);
-    context.fillStyle = palette.bad;
+    context.fillStyle = palette.danger;
     context.fill();
   }
   context.restore();

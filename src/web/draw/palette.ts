@@ -1,17 +1,17 @@
 /** The colours and the letters of the page, for pictures that no style sheet reaches. */
 
 const COLOURS = [
-  "ink",
-  "soft",
+  "foreground",
+  "muted",
   "faint",
   "line",
-  "ground",
+  "background",
   "surface",
   "shade",
   "accent",
   "on-accent",
   "tint",
-  "bad",
+  "danger",
 ] as const;
 type Colour = (typeof COLOURS)[number];
 

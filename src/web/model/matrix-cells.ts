@@ -5,7 +5,7 @@ import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation, isPresent } from "./topology-index.ts";
 
 /** `idle`: none of its ports is bound to a gateway, so no packets get through. */
-export type MatrixCellState = "advertising" | "bound" | "idle";
+export type MatrixCellState = "advertising" | "bound" | "unbound";
 
 export interface MatrixCell {
   readonly transit: TransitDatapath;
@@ -16,7 +16,7 @@ export interface MatrixCell {
   readonly state: MatrixCellState;
   readonly routes: number;
   /** Whether doctor has found something that is wrong with one of the ports. */
-  readonly found: boolean;
+  readonly hasFindings: boolean;
   readonly change: TopologyChangeKind | undefined;
 }
 
@@ -39,9 +39,9 @@ export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): 
         column,
         zone,
         ports,
-        state: !isBound ? "idle" : routes > 0 ? "advertising" : "bound",
+        state: !isBound ? "unbound" : routes > 0 ? "advertising" : "bound",
         routes,
-        found: index.getErrorsAndWarnings(...ports).length > 0,
+        hasFindings: index.getErrorsAndWarnings(...ports).length > 0,
         // Of several ports that are there, one may have come; gone it is when all are.
         change: ports.some(isPresent) ? ports.find(isPresent)?.change : "removed",
       },

@@ -7,7 +7,7 @@ export interface PeerReachability {
   readonly attached: AttachedPort;
   /** `unknown`: its zone's databases were not read. */
   readonly forwardRoute: "yes" | "no" | "unknown";
-  /** The ladder that says so. */
+  /** Index into `Topology.ruleChains`. */
   readonly evaluationIndex: number | null;
   /** Routes that the network's router has learned from the one behind this port; null: it can't be told. */
   readonly returnRoutes: number | null;
@@ -36,12 +36,12 @@ export function computeReachability(
   const peers = index.getPeerPorts(sources).map((attached): PeerReachability => {
     const { zone, router, name } = attached.port;
     const outcome = outcomes.get(name);
-    const isRead = index.zones.get(zone)?.read === true;
+    const isRead = index.zones.get(zone)?.loaded === true;
     return {
       attached,
       forwardRoute:
         outcome === undefined ? (isRead ? "no" : "unknown") : outcome.state === "learned" ? "yes" : "no",
-      evaluationIndex: outcome?.ladder ?? null,
+      evaluationIndex: outcome?.ruleChain ?? null,
       returnRoutes:
         returnRouteCounts?.get(JSON.stringify([zone, router])) ?? (returnRouteCounts === null ? null : 0),
     };
@@ -54,7 +54,7 @@ function countLearnedRoutesByRouter(
   index: TopologyIndex,
   ports: readonly AttachedPort[],
 ): Map<string, number> | null {
-  if (!ports.some(({ port }) => index.zones.get(port.zone)?.read)) return null;
+  if (!ports.some(({ port }) => index.zones.get(port.zone)?.loaded)) return null;
   const counts = new Map<string, number>();
   for (const { route, outcome } of index.getIncomingRoutes(ports)) {
     if (outcome.state !== "learned" || route.change === "removed") continue;
@@ -68,7 +68,7 @@ function countLearnedRoutesByRouter(
  * How packets fare between a router and a transit switch. `idle`: the port is bound to no gateway; `open`,
  * `stopped` and `unknown`: as far as one route is concerned; the last two: since an earlier look.
  */
-export const LINK_STATES = ["plain", "idle", "open", "stopped", "unknown", "added", "removed"] as const;
+export const LINK_STATES = ["default", "unbound", "reachable", "noRoute", "unknown", "added", "removed"] as const;
 
 export interface LinkStatus {
   readonly state: (typeof LINK_STATES)[number];
@@ -90,7 +90,7 @@ export function createLinkStatusLookup({
       const own = open.filter(({ attached: { transit } }) => transit === attached.transit);
       const isOpen = own.length > 0 && sources.includes(attached);
       return {
-        state: isOpen ? "open" : "plain",
+        state: isOpen ? "reachable" : "default",
         toRouter: isOpen,
         toTransit: own.some(({ returnRoutes }) => (returnRoutes ?? 0) > 0),
       };
@@ -98,7 +98,7 @@ export function createLinkStatusLookup({
     const { forwardRoute, returnRoutes } = peer;
     // A line that is no way there has no arrow for the way back, which the table has.
     if (forwardRoute !== "yes")
-      return { state: forwardRoute === "no" ? "stopped" : "unknown", toTransit: false, toRouter: false };
-    return { state: "open", toTransit: true, toRouter: (returnRoutes ?? 0) > 0 };
+      return { state: forwardRoute === "no" ? "noRoute" : "unknown", toTransit: false, toRouter: false };
+    return { state: "reachable", toTransit: true, toRouter: (returnRoutes ?? 0) > 0 };
   };
 }

@@ -7,11 +7,11 @@ import { formatQuantity, h } from "../dom.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import type { WebView } from "./view.ts";
 
-type ChangedResource = ResourceDiff["things"][number];
+type ChangedResource = ResourceDiff["resources"][number];
 
 export function buildChangesView({ topology }: TopologyIndex): WebView {
   const { since = null, differences = [], unknown = [] } = topology.changes ?? {};
-  const number = differences.reduce((sum, { things: resources }) => sum + resources.length, 0);
+  const number = differences.reduce((sum, { resources }) => sum + resources.length, 0);
   return {
     kind: "Compared with a snapshot",
     title: number === 0 ? "Nothing has changed" : formatQuantity(number, "change"),
@@ -26,7 +26,7 @@ export function buildChangesView({ topology }: TopologyIndex): WebView {
   };
 }
 
-function renderDifference({ kind, zone, change, things: resources }: ResourceDiff): HTMLElement {
+function renderDifference({ kind, zone, change, resources }: ResourceDiff): HTMLElement {
   const title = `${kind}${zone === null ? "" : ` of ${zone}`}: ${resources.length} ${change}`;
   const before: HtmlTableColumn<ChangedResource> = {
     title: "Before",

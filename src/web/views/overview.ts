@@ -26,14 +26,14 @@ function createMatrixDiagram(index: TopologyIndex): Diagram {
 }
 
 export function buildOverview(index: TopologyIndex): WebView {
-  const { transits, routes, problems, unread, changes } = index.topology;
+  const { transits, routes, problems, unavailable, changes } = index.topology;
   const zones = index.topology.zones.filter(isPresent);
   const switches = transits.filter((transit) => transit.kind === "switch" && isPresent(transit)).length;
   const routers = transits.filter((transit) => transit.kind === "router" && isPresent(transit)).length;
   const ports = [...index.ports.values()].filter(({ port }) => isPresent(port)).length;
   const errorsAndWarnings = problems.filter(({ severity }) => severity !== "info");
   const more = errorsAndWarnings.length - MAX_OVERVIEW_FINDINGS;
-  const unreadZones = [...new Set(unread.flatMap(({ zone }) => zone ?? []))];
+  const unreadZones = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
   const diagram = transits.length === 0 ? null : createMatrixDiagram(index);
   return {
     kind: "OVN Interconnection",
@@ -46,12 +46,12 @@ export function buildOverview(index: TopologyIndex): WebView {
     ],
     diagram,
     sections: [
-      ...unread.flatMap(({ zone, reason }) =>
+      ...unavailable.flatMap(({ zone, reason }) =>
         zone === null
           ? [h("p", { class: "none" }, `A database of all zones could not be read: ${reason}`)]
           : [],
       ),
-      transits.length === 0 && unread.every(({ zone }) => zone !== null)
+      transits.length === 0 && unavailable.every(({ zone }) => zone !== null)
         ? h(
             "p",
             {},

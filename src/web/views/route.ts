@@ -57,7 +57,7 @@ function summarizeReachability({ sources, peers }: NetworkReachability): string[
 const ROUTE_STATUS_CELLS = {
   yes: () => [icon("ok"), "has a route"],
   no: () => [icon("failed"), "no route"],
-  unknown: () => [icon("undetermined"), "not read"],
+  unknown: () => [icon("unknown"), "not read"],
 } as const;
 
 function renderReachabilityTable(network: string, peers: readonly PeerReachability[]): HTMLElement {
@@ -119,15 +119,15 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
       ` of ${zone}${router === null ? "" : ` / ${router}`} on ${transitSwitch}`,
       renderChangeBadge(change),
     ),
-    step("Out", route.ladder, state !== "advertised", renderRouteState(index, state, route.ladder)),
+    step("Out", route.ruleChain, state !== "advertised", renderRouteState(index, state, route.ruleChain)),
     ...outcomes.map((outcome) => {
       const more = outcome.ports.length - 3;
       const title = `Into ${formatRouters(outcome.ports).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
       return step(
         title,
-        outcome.ladder,
+        outcome.ruleChain,
         outcome.state !== "learned",
-        renderRouteState(index, outcome.state, outcome.ladder),
+        renderRouteState(index, outcome.state, outcome.ruleChain),
       );
     }),
   );

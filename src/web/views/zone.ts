@@ -24,7 +24,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
     facts: [
       formatQuantity(gateways.length, "gateway"),
       formatQuantity(ports.length, "port"),
-      ...(zone.read ? [] : ["its own databases were not read"]),
+      ...(zone.loaded ? [] : ["its own databases were not read"]),
       ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
     ],
     diagram: createPortDiagram(index, ports, name),

@@ -339,7 +339,7 @@ export class Lab {
   /** The zones that take part, as the commands see them that only look. */
   async readFleetState(): Promise<FleetState> {
     const read = (name: DatabaseName, database: DatabaseId) =>
-      dumpDatabase(name, this.#databases.remote(database), { needs: ROUTE_TABLES[name] });
+      dumpDatabase(name, this.#databases.remote(database), { selection: ROUTE_TABLES[name] });
     const [icNb, icSb, ...zones] = await Promise.all([
       read("icNb", "ic.nb"),
       read("icSb", "ic.sb"),

@@ -26,7 +26,7 @@ export function toDatabaseDump<S extends OvsSchema>(database: FixtureDatabase<S>
   return {
     database: database.name,
     remote: "",
-    taken: "",
+    timestamp: "",
     // Without what JSON doesn't have.
     schema: parseJson(JSON.stringify(database.serverSchemaJson)) as JsonObject,
     server: null,

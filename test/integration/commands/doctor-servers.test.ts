@@ -79,7 +79,7 @@ test("a server that hangs holds up nobody who can ask another one", async () => 
   await follower?.kill("SIGSTOP");
   const began = performance.now();
   for (const remotes of [cluster.remotes, cluster.remotes.split(",").reverse().join(",")])
-    expect(await dumpDatabase("icSb", remotes, { needs: {} })).toMatchObject({ tables: {} });
+    expect(await dumpDatabase("icSb", remotes, { selection: {} })).toMatchObject({ tables: {} });
   expect(performance.now() - began).toBeLessThan(20_000);
   await follower?.kill("SIGCONT");
 }, 30_000);
@@ -92,7 +92,7 @@ test("a server that takes longer than a second to answer is there all the same",
   const own = { privateKey: tls.clientKey, certificate: tls.clientCert, caCert: tls.ca };
   expect(await dumpDatabase("icNb", remote, { tls: own })).toMatchObject({
     remote,
-    survey: { servers: [{ remote, reason: null, state: { model: "standalone" } }] },
+    probe: { servers: [{ remote, reason: null, state: { model: "standalone" } }] },
   });
 });
 

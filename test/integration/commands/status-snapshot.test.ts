@@ -47,11 +47,11 @@ test("live and from a file it says the same; nobody else may read the file", asy
     zones: [
       {
         zone: "az1",
-        steps: expect.arrayContaining([expect.objectContaining({ rung: "learned-routes", state: "ok" })]),
+        steps: expect.arrayContaining([expect.objectContaining({ stage: "learned-routes", state: "ok" })]),
       },
       { zone: "az2" },
     ],
-    global: { transitSwitches: 1, routes: 2 },
+    ic: { transitSwitches: 1, routes: 2 },
     unreachable: [],
   });
 });

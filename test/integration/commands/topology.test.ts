@@ -32,7 +32,7 @@ describe("six zones on five transit switches", () => {
 
   it("json is what its schema says, compared with an earlier snapshot as well", async () => {
     const { stdout } = await runTopologyFromSnapshot("--format=json");
-    expect(parseJsonOutput(stdout)).toMatchObject({ command: "topology", unread: [] });
+    expect(parseJsonOutput(stdout)).toMatchObject({ command: "topology", unavailable: [] });
     const compared = parseJsonOutput(
       (await runTopologyFromSnapshot("--format=json", "--compare", demoFleet.snapshot)).stdout,
     );

@@ -62,6 +62,6 @@ test("what can't be told, or was not said clearly, is no verdict", async () => {
   await sandbox.processes.get("az2/nb")?.stop();
   const { status, stdout } = await ovnIc(sandbox, "trace", "az1/lr1", "10.0.2.1", "--json");
   expect(status).toBe(2);
-  expect(parseJsonOutput(stdout)).toMatchObject({ return: { verdict: "undetermined" } });
+  expect(parseJsonOutput(stdout)).toMatchObject({ return: { verdict: "unknown" } });
   expect(await refused("az1/lr1", "vm2")).toMatch(/: it can't be told where vm2 is, .* az2 \(/);
 });

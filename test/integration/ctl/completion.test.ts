@@ -41,7 +41,7 @@ const cases: readonly (readonly [line: string, offered: readonly string[]])[] = 
   ["ovn-ic sync --onc", ["--once"]],
   ["ovn-ic sync --ic-nb-db t", ["tcp:"]],
   ["ovn-ic sync --ic-nb-db=u", ["unix:"]],
-  ["ovn-ic sandbox --controller o", ["ours"]],
+  ["ovn-ic sandbox --controller b", ["builtin"]],
   ["ovn-ic --ovnn", ["--ovnnb-db="]],
   ["ovn-ic --log-f", ["--log-file", "--log-format="]],
   ["ovn-ic --detach --pid", ["--pidfile"]],

@@ -356,7 +356,7 @@ test("wrong options of a sandbox are errors with a status of 1, without a stack 
   const file = join(createTestDirectory(), "sandbox.json");
   writeFileSync(file, "[]");
   const wrong: [string[], string][] = [
-    [["--controller", "maybe"], '"maybe": must be none, c or ours'],
+    [["--controller", "maybe"], '"maybe": must be none, c or builtin'],
     [["--controller", "az9=c"], "ovn-ic: --controller az9=c: there is no AZ az9"],
     [["--stop", join(file, "..")], "not written by this program"],
     [["--stop", "/a", "--env", "/b"], "cannot be used with"],

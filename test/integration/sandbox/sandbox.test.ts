@@ -100,7 +100,7 @@ test.each([
   [{ azs: ["a.b", "a-b"] }, "--az a-b: shell variables end in _a_b for this AZ and for a.b: rename one"],
   [{ azs: [] }, "a sandbox needs at least one AZ"],
   [{ controllers: new Map([["az3", "c"]]) }, "--controller az3=c: there is no AZ az3"],
-  [{ controllers: new Map([["az1", "ours"]]) }, "ovnIc"],
+  [{ controllers: new Map([["az1", "builtin"]]) }, "ovnIc"],
   [{ ovnRoot: "/nonexistent" }, "--ovn-root /nonexistent: there is no such directory"],
   [{ schemas: "/nonexistent" }, "--schemas /nonexistent: there is no such directory"],
   [{ dir: `/tmp/${"x".repeat(90)}` }, "too long for unix sockets by 15 bytes: use a shorter path"],
@@ -192,7 +192,7 @@ test("a controller that ends at once fails with its own words", async () => {
   writeFileSync(script, 'console.error("called with", process.argv.slice(2).join(" ")); process.exit(1);');
   const sandbox = await start({ azs: ["az1"], northd: false, ovnIc: [process.execPath, script] });
   const { nb, sb } = sandbox.azs.get("az1") ?? {};
-  await expect(sandbox.startController("az1", "ours")).rejects.toThrow(
+  await expect(sandbox.startController("az1", "builtin")).rejects.toThrow(
     `called with --ovnnb-db=${nb} --ovnsb-db=${sb} --ic-nb-db=${sandbox.icNb} --ic-sb-db=${sandbox.icSb}`,
   );
 });

@@ -129,7 +129,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(json.status).toBe(1);
     expect(parseJsonOutput(json.stdout)).toMatchObject({
       status: "error",
-      problems: [{ planner: "gateways" }],
+      problems: [{ reconciler: "gateways" }],
     });
   });
 

@@ -46,14 +46,14 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   page.on("pageerror", (error) => complaints.push(error.message));
   page.on("console", (message) => complaints.push(message.text()));
   const titled = (text: string) => page.locator("h1", { hasText: text }).waitFor();
-  const told = (kind: string, text: string) => page.locator(`.news li.${kind}`, { hasText: text }).waitFor();
+  const waitForEvent = (kind: string, text: string) => page.locator(`.event-log li.${kind}`, { hasText: text }).waitFor();
 
   await page.goto(address);
   await titled("2 zones on 1 transit switch");
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   await titled("2 zones on 2 transit switches");
-  await told("changed", "transit switch ts2 was added");
-  await told("written", "az1: added Logical_Switch ts2 in OVN_Northbound");
+  await waitForEvent("changed", "transit switch ts2 was added");
+  await waitForEvent("committed", "az1: added Logical_Switch ts2 in OVN_Northbound");
 
   // A view that the change has nothing to do with is not drawn again.
   await page.goto(`${address}#/zone/az2`);
@@ -67,7 +67,7 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   }, "the page knows of it");
   expect(await page.locator("h1").getAttribute("data-seen")).toBe("");
   await page.goto(`${address}#/`);
-  await told("changed", "transit switch ts3 was added");
+  await waitForEvent("changed", "transit switch ts3 was added");
 
   await page.addScriptTag({ path: createRequire(import.meta.url).resolve("axe-core") });
   const violations = await page.evaluate(async () => {
@@ -113,7 +113,7 @@ test("each path has the JSON of its command", async () => {
 /** When rows were read is another time for each. */
 function timeOf(text: string): object {
   const output: unknown = JSON.parse(text);
-  return typeof output === "object" && output !== null && "taken" in output ? { taken: output.taken } : {};
+  return typeof output === "object" && output !== null && "timestamp" in output ? { timestamp: output.timestamp } : {};
 }
 
 test("with a token only who knows it is answered; without one nobody else can reach it", async () => {

@@ -163,7 +163,7 @@ test("a prefix shows who gets there and who doesn't, and the rule that is to bla
   const rowOf = (name: string) => page.getByRole("row", { name }).first().textContent();
   expect(await rowOf("mad1 / edge")).toContain("no route");
   expect(await rowOf("fra1 / edge")).toContain("has a route");
-  const stop = page.locator(".ladder .stopped").first();
+  const stop = page.locator(".rule-evaluation .rejected").first();
   expect(await stop.textContent()).toContain("ic-route-denylist=10.6.0.0/16");
   expect(await stop.locator("code").last().textContent()).toMatch(/^ovn-nbctl remove NB_Global /);
   // The picture says the same by its lines.

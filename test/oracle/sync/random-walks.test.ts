@@ -42,7 +42,7 @@ async function expectAccurateExplanations(lab: Lab, seed: number): Promise<void>
   );
   if (choices.length === 0) return;
   const { evaluation, stop } = pickRandom(createRandom(seed), choices);
-  const [, ...words] = stop.mend?.command ?? [];
+  const [, ...words] = stop.fix?.command ?? [];
   await lab.run([`${evaluation.zone} ${shellQuote(words)}`]);
   await lab.settle();
   const expected = predictStopsAfterFix(evaluations, evaluation, stop);

@@ -57,7 +57,7 @@ function splitTimeSuffix(name: string): { readonly file: string; readonly time: 
 async function readRecordingAt(file: string, last: Recording, text: string): Promise<FleetDumps> {
   const time = parseRecordingTime(text, last.end);
   let recording = last;
-  for (let n = 1; time < new Date(recording.taken) && existsSync(`${file}.${n}`); n++)
+  for (let n = 1; time < new Date(recording.timestamp) && existsSync(`${file}.${n}`); n++)
     recording = await readRecording(readInputFile(`${file}.${n}`));
   return reconstructDumpsAt(recording, time);
 }

@@ -33,7 +33,7 @@ export class OutageEventSource {
       if (trouble === null) {
         this.#outages.delete(database);
         return outage?.reported === true
-          ? [{ ...event, change: "added", things: [{ name: SCHEMA_NAMES[name] }] }]
+          ? [{ ...event, change: "added", resources: [{ name: SCHEMA_NAMES[name] }] }]
           : [];
       }
       const since = outage?.since ?? Date.parse(at);
@@ -41,7 +41,7 @@ export class OutageEventSource {
       this.#outages.set(database, { since, reported: isLong });
       if (!isLong || outage?.reported === true) return [];
       return [
-        { ...event, change: "removed", things: [{ name: SCHEMA_NAMES[name], cause: { reason: trouble } }] },
+        { ...event, change: "removed", resources: [{ name: SCHEMA_NAMES[name], cause: { reason: trouble } }] },
       ];
     });
   }

@@ -63,7 +63,7 @@ export async function readDatabases(
     return dumpDatabase(database, place.remotes, {
       tls: place.tls,
       timeout: toTimeoutMs(options.timeout),
-      ...(needs === undefined ? {} : { needs: needs[database] }),
+      ...(needs === undefined ? {} : { selection: needs[database] }),
       ...(options.maxMessageSize === undefined ? {} : { maxMessageSize: options.maxMessageSize }),
     });
   };

@@ -28,12 +28,12 @@ export async function saveSnapshot(
 ): Promise<number> {
   checkOverwrite(file, options.force === true);
   const dumps = await readDatabases(options, process.env);
-  const unreachable = flattenDumps(dumps).filter(([, reading]) => !isDatabaseDump(reading));
-  for (const [zone, reading] of unreachable) {
-    if (!isDatabaseDump(reading))
+  const unreachable = flattenDumps(dumps).filter(([, dump]) => !isDatabaseDump(dump));
+  for (const [zone, dump] of unreachable) {
+    if (!isDatabaseDump(dump))
       writeEscaped(
         2,
-        `ovn-ic ${command}: ${formatDatabaseName(zone, reading)} is left out: ${toPrintable(reading.reason)}\n`,
+        `ovn-ic ${command}: ${formatDatabaseName(zone, dump)} is left out: ${toPrintable(dump.reason)}\n`,
       );
   }
   const successfulDumps = [...iterateDumps(dumps)];

@@ -14,15 +14,15 @@ const MAX_INDIVIDUAL_LINES = 3;
 
 /** @param all whether many have a line each, too */
 export function formatEventLines(event: ChangeEvent, all = false): EventLine[] {
-  const { things } = event;
-  if (all || things.length <= MAX_INDIVIDUAL_LINES)
-    return things.map((resource) => ({
-      text: formatDifference({ ...event, things: [resource] }),
+  const { resources } = event;
+  if (all || resources.length <= MAX_INDIVIDUAL_LINES)
+    return resources.map((resource) => ({
+      text: formatDifference({ ...event, resources: [resource] }),
       why: resource.cause === undefined ? "" : formatCause(resource.cause),
     }));
-  const causes = new Set(things.flatMap(({ cause }) => (cause === undefined ? [] : formatCause(cause))));
+  const causes = new Set(resources.flatMap(({ cause }) => (cause === undefined ? [] : formatCause(cause))));
   const names = formatTruncatedNames(
-    things.map((resource) => resource.prefix ?? formatChangedResource(resource)),
+    resources.map((resource) => resource.prefix ?? formatChangedResource(resource)),
   );
   return [
     {

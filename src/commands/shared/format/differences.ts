@@ -4,7 +4,7 @@ import type { ResourceDiff, ResourceKindName } from "#core/insight";
 import { formatCountedNoun } from "#core/insight";
 import { toPrintable } from "#core/util/printable";
 
-type ChangedResource = ResourceDiff["things"][number];
+type ChangedResource = ResourceDiff["resources"][number];
 
 /** How a kind of thing is told of: the one thing by its name, several by how many there are. */
 interface ChangeLabels {
@@ -32,14 +32,14 @@ const CHANGE_LABELS: Readonly<Record<ResourceKindName, ChangeLabels>> = {
   "learned route": { one: "route", added: "is learned", removed: "is learned no more" },
 };
 
-export function formatDifference({ kind, zone, change, things }: ResourceDiff): string {
+export function formatDifference({ kind, zone, change, resources }: ResourceDiff): string {
   const words = CHANGE_LABELS[kind];
-  const [first] = things;
+  const [first] = resources;
   const zonePrefix = zone === null ? "" : `${toPrintable(zone)}: `;
   if (first === undefined) return zonePrefix;
-  if (things.length === 1)
+  if (resources.length === 1)
     return `${zonePrefix}${words.one} ${formatChangedResource(first, change === "changed" ? "" : words[change])}`;
-  const many = formatCountedNoun(things.length, words.one, words.several);
+  const many = formatCountedNoun(resources.length, words.one, words.several);
   return `${zonePrefix}${many} ${change === "changed" ? "changed" : pluralizeVerb(words[change])}`;
 }
 

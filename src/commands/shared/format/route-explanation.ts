@@ -28,7 +28,7 @@ export function formatRouteExplanation(
   const choices = found.routers.flatMap(formatRouterRows);
   if (choices.length > 0)
     parts.push(formatTextTable(["ROUTER", "PACKETS", "ROUTE"], choices, process.stdout));
-  const near = found.near.map(({ prefix, relation }) => [prefix, relation.replace("-", " ")]);
+  const near = found.nearby.map(({ prefix, relation }) => [prefix, relation.replace("-", " ")]);
   if (near.length > 0) parts.push(formatTextTable(["THERE IS", ""], near, process.stdout));
   const next = suggestRouteCommands(found);
   if (next.length > 0) parts.push(`${next.map((line) => palette.heading(line)).join("\n")}\n`);
@@ -41,31 +41,31 @@ const MAX_DISPLAYED_PATHS = 8;
 /** Those that say most: on which something stops the route. */
 function selectRelevantPaths(paths: readonly RoutePath[]): readonly RoutePath[] {
   const stops = (path: RoutePath) =>
-    [path, ...path.arrivals].some(({ ladder }) => ladder.some(({ state }) => state === "stopped"));
+    [path, ...path.learnResults].some(({ checks }) => checks.some(({ state }) => state === "rejected"));
   if (paths.length <= MAX_DISPLAYED_PATHS) return paths;
   return [...paths].sort((a, b) => Number(stops(b)) - Number(stops(a))).slice(0, MAX_DISPLAYED_PATHS);
 }
 
 /** What has become of a route, in a sentence. */
 export function formatRouteVerdict(found: RouteExplanation): string {
-  const { asked, prefix, verdict, routers, unread } = found;
-  if (prefix === null && verdict !== "undetermined")
-    return `${toPrintable(asked)}: no prefix that anybody has covers it.`;
-  const what = toPrintable(prefix === null || asked === prefix ? asked : `${asked} (${prefix})`);
+  const { query, prefix, verdict, routers, unavailable } = found;
+  if (prefix === null && verdict !== "unknown")
+    return `${toPrintable(query)}: no prefix that anybody has covers it.`;
+  const what = toPrintable(prefix === null || query === prefix ? query : `${query} (${prefix})`);
   const learners = routers.filter(({ state }) => state === "learned").map(formatRouterName);
   switch (verdict) {
     case "learned":
       return `${what} is learned by ${formatTruncatedNames(learners)}${formatUnusedRouteSuffix(routers)}.`;
     case "advertised":
       return `${what} is advertised by ${formatTruncatedNames([...new Set(found.paths.map(formatRouterName))])}, and there is no other router that could learn it.`;
-    case "not-seen":
+    case "not-found":
       return `${what}: no router of any zone has it, and no zone advertises it.`;
-    case "undetermined": {
-      const [first] = unread;
+    case "unknown": {
+      const [first] = unavailable;
       const reason = first === undefined ? "" : ` (${first.zone ?? "global"}: ${first.reason})`;
       return `${what}: it can't be told, for not all that it takes could be read${toPrintable(reason)}.`;
     }
-    case "stopped": {
+    case "rejected": {
       const some = learners.length === 0 ? "" : ` It is learned by ${formatTruncatedNames(learners)}.`;
       return `${what} ${toPrintable(describeRejection(found))}.${some}`;
     }
@@ -74,12 +74,12 @@ export function formatRouteVerdict(found: RouteExplanation): string {
 
 /** That a router has the route doesn't mean that packets take it. */
 function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
-  const isUnused = ({ choice }: RouterOutcome) => {
-    const learned = choice?.contenders.filter(({ kind }) => kind === "learned") ?? [];
-    return learned.length > 0 && learned.every(({ wins }) => !wins);
+  const isUnused = ({ bestRoute }: RouterOutcome) => {
+    const learned = bestRoute?.candidates.filter(({ kind }) => kind === "learned") ?? [];
+    return learned.length > 0 && learned.every(({ best }) => !best);
   };
   const unused = routers.filter(isUnused);
-  const partly = routers.filter((router) => !isUnused(router) && router.detours.length > 0);
+  const partly = routers.filter((router) => !isUnused(router) && router.overrides.length > 0);
   const isOnly = routers.filter(({ state }) => state === "learned").length === 1;
   const formatClause = (some: readonly RouterOutcome[], what: string) =>
     some.length === 0
@@ -90,17 +90,17 @@ function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
 
 function describeRejection({ paths, routers }: RouteExplanation): string {
   // A router may have learned it all the same, over another switch.
-  const missing = new Set(routers.filter(({ state }) => state === "stopped").map(formatRouterName));
+  const missing = new Set(routers.filter(({ state }) => state === "rejected").map(formatRouterName));
   for (const path of paths)
-    for (const learnResult of path.arrivals)
-      if (learnResult.state === "stopped" && missing.has(formatRouterName(learnResult)))
-        return `of ${formatRouterName(path)} is not learned by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.ladder)[0] ?? {})}`;
+    for (const learnResult of path.learnResults)
+      if (learnResult.state === "rejected" && missing.has(formatRouterName(learnResult)))
+        return `of ${formatRouterName(path)} is not learned by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.checks)[0] ?? {})}`;
   // The one that got furthest is what somebody is likely to ask about.
   const stopped = paths.filter(({ advertised }) => advertised === null);
-  const passed = ({ ladder }: RoutePath) => ladder.filter(({ state }) => state === "passed").length;
+  const passed = ({ checks }: RoutePath) => checks.filter(({ state }) => state === "passed").length;
   const [furthest] = stopped.sort((a, b) => passed(b) - passed(a));
   if (furthest === undefined) return "is not learned";
-  return `is not advertised by ${formatRouterName(furthest)}: ${formatCause(listFailedRules(furthest.ladder)[0] ?? {})}`;
+  return `is not advertised by ${formatRouterName(furthest)}: ${formatCause(listFailedRules(furthest.checks)[0] ?? {})}`;
 }
 
 function formatRouterName({
@@ -143,44 +143,44 @@ function truncateValue(text: string): string {
 }
 
 function formatPathRows(path: RoutePath, verbose: boolean): string[][] {
-  const { prefix, source, transitSwitch, advertised, ladder } = path;
+  const { prefix, source, transitSwitch, advertised, checks } = path;
   const where =
     transitSwitch === null ? formatRouterName(path) : `${formatRouterName(path)} to ${transitSwitch}`;
   const from = `${prefix}, ${path.origin ?? ""} ${source.table} ${source.name || source.uuid}`;
   const end = advertised === null ? [] : [["", "advertised", advertised.name]];
-  const [first] = listFailedRules(ladder);
-  const rows = [[where, "from", from], ...formatRuleRows(ladder, first, verbose), ...end];
-  return [...rows, ...path.arrivals.flatMap((learnResult) => formatLearnRows(path, learnResult, verbose))];
+  const [first] = listFailedRules(checks);
+  const rows = [[where, "from", from], ...formatRuleRows(checks, first, verbose), ...end];
+  return [...rows, ...path.learnResults.flatMap((learnResult) => formatLearnRows(path, learnResult, verbose))];
 }
 
 function formatLearnRows(path: RoutePath, learnResult: LearnResult, verbose: boolean): string[][] {
-  const { transitSwitch, ladder } = path;
+  const { transitSwitch, checks } = path;
   const where = `${transitSwitch ?? ""} to ${formatRouterName(learnResult)}`;
-  if (learnResult.state === "undetermined") return [[where, "?", "its databases were not read"]];
+  if (learnResult.state === "unknown") return [[where, "?", "its databases were not read"]];
   const end =
     learnResult.learned === null
       ? []
       : [["", "learned", `${learnResult.learned.table} ${learnResult.learned.name}`]];
-  const [stop] = listFailedRules(learnResult.state === "not-reached" ? ladder : learnResult.ladder);
-  const [top = ["", "", ""], ...rest] = [...formatRuleRows(learnResult.ladder, stop, verbose), ...end];
+  const [stop] = listFailedRules(learnResult.state === "not-reached" ? checks : learnResult.checks);
+  const [top = ["", "", ""], ...rest] = [...formatRuleRows(learnResult.checks, stop, verbose), ...end];
   return [[where, ...top.slice(1)], ...rest];
 }
 
 /** What somebody has to know besides: who else has the prefix there, and where else it goes. */
 function formatRouterRows(router: RouterOutcome): string[][] {
-  const { choice, detours, redistribution } = router;
-  const contenders = choice?.contenders ?? [];
-  const { release, certain } = choice?.northd ?? { release: "", certain: true };
+  const { bestRoute, overrides, redistribution } = router;
+  const candidates = bestRoute?.candidates ?? [];
+  const { release, certain } = bestRoute?.northd ?? { release: "", certain: true };
   const northd = release === "" ? "" : ` (northd ${release}${certain ? "" : ", guessed by the schema"})`;
-  const rows = contenders.map(({ kind, row, nexthop, wins }) => [
-    wins ? "take" : "don't take",
+  const rows = candidates.map(({ kind, row, nexthop, best }) => [
+    best ? "take" : "don't take",
     `${kind} ${row.name}${nexthop === null ? "" : ` via ${nexthop}`}`,
   ]);
   const allRows = [
-    ...(contenders.length > 1 ? rows : []),
-    ...detours.slice(0, MAX_LISTED_NAMES).map(({ text }) => ["elsewhere", text]),
-    ...(detours.length > MAX_LISTED_NAMES
-      ? [["elsewhere", `${detours.length - MAX_LISTED_NAMES} more, which --json shows`]]
+    ...(candidates.length > 1 ? rows : []),
+    ...overrides.slice(0, MAX_LISTED_NAMES).map(({ text }) => ["elsewhere", text]),
+    ...(overrides.length > MAX_LISTED_NAMES
+      ? [["elsewhere", `${overrides.length - MAX_LISTED_NAMES} more, which --json shows`]]
       : []),
     ...(redistribution === null ? [] : [["", describeRedistribution(redistribution)]]),
   ];
@@ -208,13 +208,13 @@ function formatRuleRows(
   const formatRule = (result: RuleResult) => {
     if (result.reason === undefined) return result.rule;
     const near =
-      result.near === undefined ? "" : `: it allows only ${formatTruncatedNames(result.near)} of it`;
+      result.moreSpecific === undefined ? "" : `: it allows only ${formatTruncatedNames(result.moreSpecific)} of it`;
     const reason = `${formatCause(result)}${near}`;
     return reason.startsWith(result.rule) ? reason : `${result.rule}: ${reason}`;
   };
   if (verbose) return results.map((result) => ["", RULE_STATE_LABELS[result.state], formatRule(result)]);
   const passed = results.filter(({ state }) => state === "passed").length;
-  const stopped = results.filter(({ state }) => state === "stopped");
+  const stopped = results.filter(({ state }) => state === "rejected");
   const next = first === undefined ? undefined : findNextFailedRule(results, first);
   return [
     ...(passed === 0 ? [] : [["", RULE_STATE_LABELS.passed, formatCountedNoun(passed, "rule")]]),
@@ -237,16 +237,16 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 
 /** What to type next, as lines. */
 export function suggestRouteCommands({ paths, routers, verdict, prefix }: RouteExplanation): string[] {
-  if (verdict === "not-seen" || prefix === null) return ["Next: ovn-ic route list"];
+  if (verdict === "not-found" || prefix === null) return ["Next: ovn-ic route list"];
   // doctor has the command that lets packets pass before the policy is asked.
-  if (verdict === "learned" && routers.some(({ detours }) => detours.some(({ kind }) => kind === "policy")))
+  if (verdict === "learned" && routers.some(({ overrides }) => overrides.some(({ kind }) => kind === "policy")))
     return ["Next: ovn-ic doctor --check IC0616"];
-  if (verdict !== "stopped") return [];
+  if (verdict !== "rejected") return [];
   const steps = paths.flatMap((path) =>
-    [path, ...path.arrivals].flatMap(({ zone, ladder }) => {
-      const stop = ladder.find(({ state }) => state === "stopped");
-      if (stop?.mend !== undefined)
-        return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.mend.command)}`];
+    [path, ...path.learnResults].flatMap(({ zone, checks }) => {
+      const stop = checks.find(({ state }) => state === "rejected");
+      if (stop?.fix !== undefined)
+        return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.fix.command)}`];
       if (stop === undefined) return [];
       const isUpToZone = PARTICIPATION_RULES.includes(stop.rule) && stop.rule !== "controller";
       if (isUpToZone) return [`Next: ${shellQuote(["ovn-ic", "status", zone])}`];

@@ -32,7 +32,7 @@ test("who doesn't read is dropped when too much waits, and others hear all", asy
   const data = "x".repeat(2 ** 19);
   let told = 0;
   while (!deaf.serverSide.destroyed && told < 200) {
-    clients.broadcast({ id: String(++told), name: "news", data });
+    clients.broadcast({ id: String(++told), name: "activity", data });
     await waitUntil(() => heard > told * data.length, "who reads has heard it");
   }
   expect(deaf.serverSide.destroyed).toBe(true);

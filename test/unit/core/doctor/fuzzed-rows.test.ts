@@ -101,7 +101,7 @@ function randomDumps(chance: RandomSource, malformed: boolean): FleetDumps {
 function runAllDiagnostics(world: Insight): void {
   expect(computeStatus(world).zones.length).toBeGreaterThan(0);
   for (const text of ["10.2.0.0/24", "10.2.0.9", "::/0", "nonsense"])
-    expect(explainRoute(world, { text, from: null, to: null }).asked).toBe(text);
+    expect(explainRoute(world, { text, from: null, to: null }).query).toBe(text);
   expect(listRoutes(world)).toBeInstanceOf(Array);
   expect(runChecks(world, DOCTOR_CHECKS).checks.length).toBe(DOCTOR_CHECKS.length);
   expect(compareFleets(world, world).differences).toEqual([]);
@@ -114,7 +114,7 @@ function runAllDiagnostics(world: Insight): void {
   for (const from of ends)
     for (const to of ends) {
       const found = tracePacket(world, from, to, null);
-      if (found !== null) expect(found.forward.ways.length + found.return.ways.length).toBeGreaterThan(0);
+      if (found !== null) expect(found.forward.paths.length + found.return.paths.length).toBeGreaterThan(0);
     }
 }
 

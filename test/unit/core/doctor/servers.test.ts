@@ -8,8 +8,8 @@ import { nextUuid } from "../state/dump-fixtures.ts";
 import { DUMP_TIME, FleetFixture } from "./fleet-fixture.ts";
 
 const { icSb, ...others } = new FleetFixture().dumps;
-if (!isDatabaseDump(icSb) || icSb.survey === undefined) throw new Error("not captured");
-const { survey } = icSb;
+if (!isDatabaseDump(icSb) || icSb.probe === undefined) throw new Error("not captured");
+const { probe } = icSb;
 
 const findProblems = (change: object): readonly DoctorProblem[] =>
   runChecks(new FleetState({ ...others, icSb: { ...icSb, ...change } }), DOCTOR_CHECKS).problems;
@@ -42,14 +42,14 @@ const cluster = (
   ...servers: readonly (ReturnType<typeof server> | ReturnType<typeof unreachableServer>)[]
 ) => ({
   remote: a,
-  survey: { ...survey, index: 70, servers },
+  probe: { ...probe, index: 70, servers },
 });
 
 /** A server that presents a certificate. */
 const withCertificate = (from: string, until: string) => {
   const certificates = [{ subject: "CN=db", from, until }];
   const servers = ["ssl:a:6646", "ssl:b:6646"].map((remote) => ({ ...server(remote), certificates }));
-  return { survey: { ...survey, index: 70, servers } };
+  return { probe: { ...probe, index: 70, servers } };
 };
 
 /** Rows as an older server has them: what was in force there is no longer. */
@@ -69,7 +69,7 @@ delete oldSchema.tables.Address_Set;
 const CASES: readonly (readonly [code: string, wrong: object, text: string, almost: object])[] = [
   [
     "IC0901",
-    { schema: { ...oldSchema, version: "2.4.0" }, survey: undefined, server: null },
+    { schema: { ...oldSchema, version: "2.4.0" }, probe: undefined, server: null },
     "address sets are off: OVN_IC_Southbound 2.4.0 has no Address_Set",
     {},
   ],
@@ -105,9 +105,9 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
   ],
   [
     "IC0906",
-    { survey: { ...survey, unverified: true, servers: [server("ssl:a:6646")] } },
+    { probe: { ...probe, unverified: true, servers: [server("ssl:a:6646")] } },
     "ssl:a:6646: --ca-cert is none, so whoever answers there is believed, and could be anybody",
-    { survey: { ...survey, servers: [server("ssl:a:6646")] } },
+    { probe: { ...probe, servers: [server("ssl:a:6646")] } },
   ],
   [
     "IC0907",
@@ -168,9 +168,9 @@ test("each check of servers has its case; that of releases is among those of row
 });
 
 test("a snapshot that says nothing of servers: that can't be told", () => {
-  const without = new FleetState({ icNb: others.icNb, icSb: { ...icSb, survey: undefined }, zones: [] });
+  const without = new FleetState({ icNb: others.icNb, icSb: { ...icSb, probe: undefined }, zones: [] });
   const { dumps } = without;
-  const { survey: _, ...icNb } = dumps.icNb;
+  const { probe: _, ...icNb } = dumps.icNb;
   const { undetermined } = runChecks(new FleetState({ ...dumps, icNb }), DOCTOR_CHECKS);
   expect(undetermined.map(({ reason }) => reason)).toContain("what was read says nothing of servers");
 });

@@ -43,13 +43,13 @@ it("a gateway that moves, routes that are withdrawn, an option that is set", () 
     kind: "gateway",
     zone: "az2",
     change: "changed",
-    things: [{ name: "gw2", old: "geneve 10.0.0.1", new: "geneve 10.0.0.9" }],
+    resources: [{ name: "gw2", old: "geneve 10.0.0.1", new: "geneve 10.0.0.9" }],
   });
   expect(differences).toContainEqual({
     kind: "advertised route",
     zone: "az2",
     change: "removed",
-    things: [
+    resources: [
       { name: "10.1.0.0/16 via 169.254.0.2 on ts1", old: "", prefix: "10.1.0.0/16", transitSwitch: "ts1" },
     ],
   });
@@ -75,7 +75,7 @@ it("a router doesn't hide what has changed in another one of its name", () => {
     return new FleetState(buildFleetDumps({ nb: { Logical_Router: routers } }));
   };
   const changed = (now: FleetState) =>
-    compareFleets(having("8", "8"), now).differences.flatMap(({ things }) => things);
+    compareFleets(having("8", "8"), now).differences.flatMap(({ resources }) => resources);
   const resource = { name: "lr ic-route-learn-min-plen", router: "lr", old: "8", new: "24" };
   expect(changed(having("24", "8"))).toEqual([resource]);
   expect(changed(having("8", "24"))).toEqual([resource]);

@@ -7,7 +7,7 @@ const MINUTE_MS = 60_000;
 it("five changes within a moment are one too many; after three half-lives it rests, and that is told once", () => {
   const flaps = new FlapDampener<string>(MINUTE_MS);
   const states = [0, 1, 2, 3, 4, 5].map((n) => flaps.recordChange("ts1", `change ${n}`, n * 1000));
-  expect(states).toEqual(["steady", "steady", "steady", "steady", "begins to flap", "flaps"]);
+  expect(states).toEqual(["steady", "steady", "steady", "steady", "started-flapping", "flapping"]);
   expect(flaps.takeStabilized(5000)).toEqual([]);
   const next = flaps.nextReuseTime() ?? 0;
   expect(next / MINUTE_MS).toBeCloseTo(2.6, 1);

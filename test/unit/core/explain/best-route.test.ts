@@ -74,7 +74,7 @@ function loadRouter(given: FixtureRows) {
 }
 
 describe("packets take", () => {
-  it.each<[release: string, routes: readonly StaticRoute[], wins: readonly string[]]>([
+  it.each<[release: string, routes: readonly StaticRoute[], best: readonly string[]]>([
     ["23.03.1", [learnedRoute("static")], ["connected"]],
     ["23.03.1", [learnedRoute("connected")], ["connected", "learned n0"]],
     ["23.03.1", [learnedRoute("connected"), {}], ["connected"]],
@@ -91,19 +91,19 @@ describe("packets take", () => {
       ],
       ["static n1"],
     ],
-  ])("with northd %s, of routes %j: %j", (release, routes, wins) => {
-    const choice = loadRouter(buildRouterRows(routes, `${release}-1`))?.choice;
+  ])("with northd %s, of routes %j: %j", (release, routes, best) => {
+    const choice = loadRouter(buildRouterRows(routes, `${release}-1`))?.bestRoute;
     expect(choice?.northd).toEqual({ release: release.slice(0, 5), certain: true });
-    const taken = choice?.contenders.filter((one) => one.wins) ?? [];
+    const taken = choice?.candidates.filter((one) => one.best) ?? [];
     expect(
       taken.map(({ kind, nexthop }) =>
         nexthop === null ? kind : `${kind} ${nexthop.replace(NETWORK, "n")}`,
       ),
-    ).toEqual(wins);
+    ).toEqual(best);
   });
 
   it("as the newest northd has it, where only the schema tells its release", () => {
-    expect(loadRouter(buildRouterRows([], "?"))?.choice?.northd.certain).toBe(false);
+    expect(loadRouter(buildRouterRows([], "?"))?.bestRoute?.northd.certain).toBe(false);
   });
 });
 
@@ -112,7 +112,7 @@ describe("some packets don't take the learned route", () => {
   const none: Policy = { match: "ip4.dst == 10.3.0.0/16", action: "drop" };
   const elsewhere = { ip_prefix: "10.2.0.0/25", nexthop: "169.254.1.109" };
 
-  it.each<[route: StaticRoute, policy: Policy, detours: readonly string[]]>([
+  it.each<[route: StaticRoute, policy: Policy, overrides: readonly string[]]>([
     [elsewhere, none, ["10.2.0.0/25: static via 169.254.1.109"]],
     [{ ...elsewhere, nexthop: "169.254.1.100" }, none, []],
     [{ ...elsewhere, nexthop: "192.0.2.1" }, none, []],
@@ -127,7 +127,7 @@ describe("some packets don't take the learned route", () => {
       { match: "ip4.dst == 10.2.0.0/16", action: "drop" },
       ["all: policy 100 (ip4.dst == 10.2.0.0/16) drops"],
     ],
-  ])("%j %j", (route, policy, detours) => {
+  ])("%j %j", (route, policy, overrides) => {
     const given = buildRouterRows([learnedRoute("connected"), route], "24.09.1", { policies: ["p1"] });
     const nb = {
       ...given.nb,
@@ -137,7 +137,7 @@ describe("some packets don't take the learned route", () => {
         { name: "lrp2", networks: ["10.1.0.1/24"] },
       ],
     };
-    expect(loadRouter({ ...given, nb })?.detours.map(({ text }) => text)).toEqual(detours);
+    expect(loadRouter({ ...given, nb })?.overrides.map(({ text }) => text)).toEqual(overrides);
   });
 });
 

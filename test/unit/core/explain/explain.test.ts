@@ -69,7 +69,7 @@ class RandomFleet {
   }
 
   /** Returns what takes it back. */
-  mend({ table, uuid, column, key, value }: NonNullable<RuleResult["mend"]>): () => void {
+  applyFix({ table, uuid, column, key, value }: NonNullable<RuleResult["fix"]>): () => void {
     const now = this.#world.databases.nb.store(table).get(uuid)?.[column];
     const map = new Map<unknown, unknown>(now instanceof Map ? now : []);
     if (value === null) map.delete(key);
@@ -83,15 +83,15 @@ class RandomFleet {
 
 test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))("random world %i", (seed) => {
   const world = new RandomFleet(seed);
-  const ladders = collectRouteEvaluations(world.settle());
-  expect(findInconsistentEvaluations(ladders)).toEqual([]);
-  const choices = findFixableEvaluations(ladders);
+  const evaluations = collectRouteEvaluations(world.settle());
+  expect(findInconsistentEvaluations(evaluations)).toEqual([]);
+  const choices = findFixableEvaluations(evaluations);
   for (let i = 0; i < MAX_FIXES && choices.length > 0; i++) {
-    const { evaluation: ladder, stop } = world.chance.pickOne(choices);
-    if (stop.mend === undefined) continue;
-    const takeBack = world.mend(stop.mend);
+    const { evaluation, stop } = world.chance.pickOne(choices);
+    if (stop.fix === undefined) continue;
+    const takeBack = world.applyFix(stop.fix);
     const after = collectRouteEvaluations(world.settle());
-    const expected = predictStopsAfterFix(ladders, ladder, stop);
+    const expected = predictStopsAfterFix(evaluations, evaluation, stop);
     expect([stop.reason, getCurrentStops(after, expected.keys())]).toEqual([stop.reason, expected]);
     takeBack();
     world.settle();

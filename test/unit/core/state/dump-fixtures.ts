@@ -23,11 +23,11 @@ export function buildDump(database: DatabaseName, rows: Rows): DatabaseDump {
     table,
     list.map((row) => ({ _uuid: ["uuid", nextUuid()], ...row })),
   ]);
-  const taken = "2026-11-29T00:00:00.000Z";
+  const timestamp = "2026-11-29T00:00:00.000Z";
   return {
     database,
     remote: `unix:${database}.sock`,
-    taken,
+    timestamp,
     schema,
     server: null,
     tables: Object.fromEntries(tables),

@@ -11,8 +11,8 @@ const compress = promisify(gzip);
 
 test("what is read from a file is what was read from servers", async () => {
   const dumps = { ...buildFleetDumps(), icNb: buildUnreachable("icNb", "Connection refused") };
-  const { dumps: again, taken } = await readSnapshot(await writeSnapshot(dumps, DUMP_TIME));
-  expect(taken).toBe(DUMP_TIME);
+  const { dumps: again, timestamp } = await readSnapshot(await writeSnapshot(dumps, DUMP_TIME));
+  expect(timestamp).toBe(DUMP_TIME);
   expect(again).toEqual(dumps);
   expect(computeStatus(new FleetState(again))).toEqual(computeStatus(new FleetState(dumps)));
 });
@@ -58,7 +58,7 @@ describe("a file that is none", () => {
 
   test("one of a newer program says so", async () => {
     const { createHash } = await import("node:crypto");
-    const body = `${JSON.stringify({ format: "ovn-ic snapshot", version: 2, taken: DUMP_TIME })}\n`;
+    const body = `${JSON.stringify({ format: "ovn-ic snapshot", version: 2, timestamp: DUMP_TIME })}\n`;
     const sum = createHash("sha256").update(body).digest("hex");
     const bytes = await compress(`${body}${JSON.stringify({ sha256: sum })}\n`);
     await expect(readSnapshot(bytes)).rejects.toThrow(/version 2, and this program knows 1: use a newer one/);

@@ -20,7 +20,7 @@ function getStages(
   zone = "az1",
 ): Readonly<Record<string, Pick<StageResult, "state" | "text">>> {
   const found = computeStatus(new FleetState(dumps)).zones.find((one) => one.zone === zone);
-  return Object.fromEntries((found?.steps ?? []).map(({ rung, state, text }) => [rung, { state, text }]));
+  return Object.fromEntries((found?.steps ?? []).map(({ stage, state, text }) => [stage, { state, text }]));
 }
 
 const getStageStates = (dumps: FleetDumps, zone = "az1") =>
@@ -42,12 +42,12 @@ test("a zone in order: each step says what there is", () => {
 test("of a zone whose databases nobody named, what the global ones have is told, and the rest is undetermined", () => {
   expect(getStageStates(buildFleetDumps(), "az2")).toEqual([
     "ok",
-    "undetermined",
+    "unknown",
     "ok",
     "failed",
-    "undetermined",
+    "unknown",
     "ok",
-    "undetermined",
+    "unknown",
   ]);
   expect(getStages(buildFleetDumps(), "az2")["databases"]?.text).toBe("nobody said where its databases are");
 });
@@ -66,7 +66,7 @@ function portOnSwitch(type: string): Rows {
 }
 
 describe("what is missing is named", () => {
-  test.each<[rung: string, state: string, text: string, change: Parameters<typeof buildFleetDumps>[0]]>([
+  test.each<[stage: string, state: string, text: string, change: Parameters<typeof buildFleetDumps>[0]]>([
     [
       "gateways",
       "failed",
@@ -147,8 +147,8 @@ describe("what is missing is named", () => {
       "nothing was asked yet",
       { icNb: { IC_NB_Global: [{ nb_ic_cfg: 7 }] }, icSb: { IC_SB_Global: [{ nb_ic_cfg: 7 }] } },
     ],
-  ])("%s is %s: %s", (rung, state, text, change) => {
-    expect(getStages(buildFleetDumps(change))[rung]).toEqual({ state, text });
+  ])("%s is %s: %s", (stage, state, text, change) => {
+    expect(getStages(buildFleetDumps(change))[stage]).toEqual({ state, text });
   });
 
   test("a port that no gateway has, and how many more there are", () => {
@@ -317,15 +317,15 @@ test("without sequence numbers nobody can tell whether a controller runs, and no
   const { IC_NB_Global: _, ...tables } = SCHEMAS.icNb.tables;
   const schema = JSON.parse(JSON.stringify({ ...SCHEMAS.icNb, tables }));
   const old = { ...others, icNb: { ...icNb, schema } };
-  const { zones, global: ic } = computeStatus(new FleetState(old));
-  expect(zones[0]?.steps.map(({ rung }) => rung)).not.toContain("controller");
-  expect([zones[0]?.state, ic.asked]).toEqual(["ok", null]);
+  const { zones, ic } = computeStatus(new FleetState(old));
+  expect(zones[0]?.steps.map(({ stage }) => stage)).not.toContain("controller");
+  expect([zones[0]?.state, ic.nbIcCfg]).toEqual(["ok", null]);
 });
 
 describe("what could not be read is never a verdict", () => {
   test("the global southbound database", () => {
     const dumps = { ...buildFleetDumps(), icSb: buildUnreachable("icSb", "Connection refused") };
-    expect(new Set(getStageStates(dumps))).toEqual(new Set(["undetermined", "ok"]));
+    expect(new Set(getStageStates(dumps))).toEqual(new Set(["unknown", "ok"]));
     expect(computeStatus(new FleetState(dumps)).unreachable).toEqual([
       buildUnreachable("icSb", "Connection refused"),
     ]);
@@ -333,7 +333,7 @@ describe("what could not be read is never a verdict", () => {
 
   test("the global northbound database", () => {
     const dumps = { ...buildFleetDumps(), icNb: buildUnreachable("icNb") };
-    expect(getStages(dumps)["controller"]?.state).toBe("undetermined");
+    expect(getStages(dumps)["controller"]?.state).toBe("unknown");
     expect(getStages(dumps)["gateways"]?.state).toBe("ok");
   });
 
@@ -347,19 +347,19 @@ describe("what could not be read is never a verdict", () => {
       state: "failed",
       text: "SB: unix:sb.sock: no answer",
     });
-    expect(getStages(dumps)["learned-routes"]?.state).toBe("undetermined");
+    expect(getStages(dumps)["learned-routes"]?.state).toBe("unknown");
   });
 });
 
 test("a zone is judged by what failed; then by what nobody can tell, and then by what is off", () => {
-  const step = (rung: StageResult["rung"], state: StageResult["state"]): StageResult => ({
-    rung,
+  const step = (stage: StageResult["stage"], state: StageResult["state"]): StageResult => ({
+    stage,
     state,
     text: "",
   });
   const [off, unclear, failed] = [
     step("learned-routes", "off"),
-    step("controller", "undetermined"),
+    step("controller", "unknown"),
     step("ports", "failed"),
   ];
   expect(findDecisiveStage([step("registered", "ok"), off, unclear, failed])).toBe(failed);

@@ -42,8 +42,8 @@ describe("two zones that are in order", () => {
 
   it("have learned each other's route, as `route list` says", () => {
     expect(topology.routes.map(({ port, outcomes }) => [port, outcomes])).toEqual([
-      ["ts1-az1", [{ state: "learned", ladder: expect.any(Number), ports: ["ts1-az2"] }]],
-      ["ts1-az2", [{ state: "learned", ladder: expect.any(Number), ports: ["ts1-az1"] }]],
+      ["ts1-az1", [{ state: "learned", ruleChain: expect.any(Number), ports: ["ts1-az2"] }]],
+      ["ts1-az2", [{ state: "learned", ruleChain: expect.any(Number), ports: ["ts1-az1"] }]],
     ]);
     const told = topology.routes.flatMap(({ prefix, state, outcomes }) => [
       `${prefix} ${state}`,
@@ -62,10 +62,10 @@ test("a route that is kept back leads to the ladder that says why", () => {
     .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-denylist": "10.0.1.0/24" } })
     .drop("az2.nb", "Logical_Router_Static_Route");
   fixture.set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
-  const { routes, ladders } = buildFixtureTopology(fixture);
+  const { routes, ruleChains } = buildFixtureTopology(fixture);
   const [outcome] = routes.find(({ prefix }) => prefix === "10.0.1.1/24")?.outcomes ?? [];
   expect(outcome).toMatchObject({ state: "filtered", ports: ["ts1-az2"] });
-  expect(ladders[outcome?.ladder ?? -1]?.rungs.find(({ state }) => state === "stopped")).toMatchObject({
+  expect(ruleChains[outcome?.ruleChain ?? -1]?.checks.find(({ state }) => state === "rejected")).toMatchObject({
     rule: "deny-list",
     decidedBy: { option: "ic-route-denylist" },
   });
@@ -86,15 +86,15 @@ test("databases that could not be read are named, and nothing is said of what th
   const [az1, az2] = dumps.zones;
   if (az1 === undefined || az2 === undefined) throw new Error("two zones");
   const away = { database: "nb", remote: null, reason: "no server" } as const;
-  const { zones, routes, unread } = buildFleetTopology(
+  const { zones, routes, unavailable } = buildFleetTopology(
     new FleetState({ ...dumps, zones: [az1, { ...az2, nb: away }] }),
   );
-  expect(zones.map(({ name, read }) => [name, read])).toEqual([
+  expect(zones.map(({ name, loaded: read }) => [name, read])).toEqual([
     ["az1", true],
     ["az2", false],
   ]);
-  expect(unread).toEqual([{ zone: "az2", reason: expect.stringContaining("no server") }]);
-  expect(routes.map(({ ladder, outcomes }) => [ladder === null, outcomes.length])).toEqual([
+  expect(unavailable).toEqual([{ zone: "az2", reason: expect.stringContaining("no server") }]);
+  expect(routes.map(({ ruleChain, outcomes }) => [ruleChain === null, outcomes.length])).toEqual([
     [false, 0],
     [true, 1],
   ]);
@@ -136,9 +136,9 @@ describe("laid over an earlier look", () => {
         ["ts1-az2", "removed"],
       ]),
     );
-    for (const { ladder, outcomes } of now.routes)
-      for (const place of [ladder, ...outcomes.map((outcome) => outcome.ladder)])
-        if (place !== null) expect(now.ladders[place]).toBeDefined();
+    for (const { ruleChain, outcomes } of now.routes)
+      for (const place of [ruleChain, ...outcomes.map((outcome) => outcome.ruleChain)])
+        if (place !== null) expect(now.ruleChains[place]).toBeDefined();
   });
 });
 

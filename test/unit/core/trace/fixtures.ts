@@ -53,8 +53,8 @@ export function runTrace(
 }
 
 /** The verdict, and what is in the way of each way: `-` if nothing is, and `?` if it may be. */
-export function summarizeVerdict({ verdict, ways }: TraceDirection): string {
-  const causes = ways.map(({ obstacles }) =>
+export function summarizeVerdict({ verdict, paths }: TraceDirection): string {
+  const causes = paths.map(({ obstacles }) =>
     obstacles.map(({ cause, certain }) => `${cause}${certain ? "" : "?"}`).join("+"),
   );
   return [verdict, ...causes.map((text) => text || "-")].join(" ");

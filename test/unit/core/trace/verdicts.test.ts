@@ -275,22 +275,22 @@ test("a missing route is explained by what keeps it away", () => {
   const fixture = addRoutes(createFleetWithVms()).set("az1.nb", "NB_Global", "az1", {
     options: { "ic-route-denylist": "10.0.2.0/24" },
   });
-  const [way] = runTrace(fixture.dumps).forward.ways;
+  const [way] = runTrace(fixture.dumps).forward.paths;
   const explanation = way?.obstacles[0]?.explanation;
-  expect(explanation).toMatchObject({ prefix: "10.0.2.0/24", verdict: "stopped" });
-  const reasons = explanation?.paths.flatMap(({ arrivals }) => arrivals.flatMap(({ ladder }) => ladder));
-  expect(reasons?.find(({ state }) => state === "stopped")?.reason).toBe("deny-list");
+  expect(explanation).toMatchObject({ prefix: "10.0.2.0/24", verdict: "rejected" });
+  const reasons = explanation?.paths.flatMap(({ learnResults }) => learnResults.flatMap(({ checks }) => checks));
+  expect(reasons?.find(({ state }) => state === "rejected")?.reason).toBe("deny-list");
 });
 
 test("a static route to an address that nobody has can be given another one", () => {
   const fixture = addRoutes(createFleetWithVms(), route("10.0.2.0/24", UNUSED_NEXTHOP));
-  const [way] = runTrace(fixture.dumps).forward.ways;
+  const [way] = runTrace(fixture.dumps).forward.paths;
   expect(way?.obstacles[0]?.fix).toMatchObject({
     zone: "az1",
     argv: ["ovn-nbctl", "set", "Logical_Router_Static_Route", expect.any(String), "nexthop=ADDRESS"],
     fill: ["ADDRESS"],
   });
-  const [other] = runTrace(createFleetWithVms().dumps, "vm1", "10.0.2.99").forward.ways;
+  const [other] = runTrace(createFleetWithVms().dumps, "vm1", "10.0.2.99").forward.paths;
   expect(other?.obstacles[0]).toMatchObject({ cause: "no-neighbour" });
   expect(other?.obstacles[0]).not.toHaveProperty("fix");
 });
@@ -299,21 +299,21 @@ test("of a zone that was not read nothing is said but that", () => {
   const { zones, ...ic } = createFleetWithVms().dumps;
   const [az1, az2] = zones;
   if (az1 === undefined || az2 === undefined) throw new Error("two zones");
-  const unread = { ...az2, nb: buildUnreachable("nb"), sb: buildUnreachable("sb") };
-  const { verdict, forward, unread: reasons } = runTrace({ ...ic, zones: [az1, unread] }, "vm1", "10.0.2.10");
-  expect([verdict, summarizeVerdict(forward)]).toEqual(["undetermined", "undetermined zone-unavailable?"]);
+  const unavailable = { ...az2, nb: buildUnreachable("nb"), sb: buildUnreachable("sb") };
+  const { verdict, forward, unavailable: reasons } = runTrace({ ...ic, zones: [az1, unavailable] }, "vm1", "10.0.2.10");
+  expect([verdict, summarizeVerdict(forward)]).toEqual(["unknown", "undetermined zone-unavailable?"]);
   expect(reasons.map(({ zone }) => zone)).toContain("az2");
 });
 
 test("each hop has its tunnel, with the keys that both zones know, and what it adds", () => {
-  const [way] = runTrace(createFleetWithVms().dumps).forward.ways;
+  const [way] = runTrace(createFleetWithVms().dumps).forward.paths;
   expect(way?.steps.map(({ kind, zone }) => `${zone} ${kind}`)).toEqual([
     "az1 port",
     "az1 router",
     "az1 transit",
     "az1 tunnel",
     "az2 router",
-    "az2 arrival",
+    "az2 delivery",
   ]);
   expect(way?.steps.find(({ kind }) => kind === "tunnel")).toMatchObject({
     type: "geneve",
@@ -357,12 +357,12 @@ test("a transit router takes it to a switch of the other zone", () => {
   });
   const { forward } = runTrace(fixture.dumps);
   expect(summarizeVerdict(forward)).toBe(REACHABLE);
-  expect(forward.ways[0]?.steps.map(({ kind, zone }) => `${zone} ${kind}`)).toEqual([
+  expect(forward.paths[0]?.steps.map(({ kind, zone }) => `${zone} ${kind}`)).toEqual([
     "az1 port",
     "az1 router",
     "az1 transit",
     "az1 tunnel",
-    "az2 arrival",
+    "az2 delivery",
   ]);
 });
 
@@ -399,7 +399,7 @@ test("a route whose next hop does not answer by BFD is named, and not looked for
     dst_ip: VALID_NEXTHOP,
     logical_port: "lr1-ts1",
   });
-  const obstacle = runTrace(fixture.dumps).forward.ways[0]?.obstacles[0];
+  const obstacle = runTrace(fixture.dumps).forward.paths[0]?.obstacles[0];
   expect(obstacle?.text).toBe(
     "router lr1 does not use its route to 10.0.2.0/24, as 169.254.100.2 does not answer by BFD",
   );
@@ -409,7 +409,7 @@ test("a route whose next hop does not answer by BFD is named, and not looked for
 test("a port that goes by a route table of its own: that is said, and not that the route is learned", () => {
   const fixture = addRoutes(createFleetWithVms(), route("10.0.2.0/24", VALID_NEXTHOP));
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { options: { route_table: "blue" } });
-  const obstacle = runTrace(fixture.dumps).forward.ways[0]?.obstacles[0];
+  const obstacle = runTrace(fixture.dumps).forward.paths[0]?.obstacles[0];
   expect(obstacle?.text).toBe(
     "router lr1 has no route to 10.0.2.10 in route table blue, by which port lr1-ls1 goes",
   );

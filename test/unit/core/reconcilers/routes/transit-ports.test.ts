@@ -55,7 +55,7 @@ describe("the network of a router port that IC-SB does not link to its router", 
       from: null,
       to: null,
     });
-    expect(paths.flatMap(({ ladder }) => ladder.flatMap(({ reason }) => reason ?? []))).toEqual([
+    expect(paths.flatMap(({ checks }) => checks.flatMap(({ reason }) => reason ?? []))).toEqual([
       "transit-network",
     ]);
   });

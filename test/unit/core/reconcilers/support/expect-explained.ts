@@ -15,8 +15,8 @@ export function expectExplained(memoryZone: MemoryZone, messages: readonly strin
   const prefixes = new Set(listRoutes(insight).map(({ prefix }) => prefix));
   const explained = [...prefixes].flatMap((text) =>
     explainRoute(insight, { text, from: null, to: { zone: "az1", router: "lr1" } }).paths.flatMap((path) => [
-      ...formatRejections(path.source, path.ladder),
-      ...path.arrivals.flatMap(({ ladder: checks }) =>
+      ...formatRejections(path.source, path.checks),
+      ...path.learnResults.flatMap(({ checks }) =>
         formatRejections(path.advertised ?? path.source, checks),
       ),
     ]),
@@ -27,7 +27,7 @@ export function expectExplained(memoryZone: MemoryZone, messages: readonly strin
 function formatRejections(subject: RowRef, checks: readonly RuleResult[]): string[] {
   const text = "";
   return checks.flatMap(({ state, reason, decidedBy = subject }) =>
-    state === "stopped" && reason !== undefined
+    state === "rejected" && reason !== undefined
       ? [formatDiagnostic({ level: "explain", diagnostic: { reason, text, subject, decidedBy } })]
       : [],
   );
