@@ -4,16 +4,15 @@
  * It draws what it is given, and can be given something newer at any time.
  */
 
-import type { ActivityEntry } from "#core/topology/activity";
-import type { Topology } from "#core/topology/model";
+import type { ActivityEntry, Topology } from "#core/topology/model";
 import { EventLog } from "./components/event-log.ts";
-import { formatUtcDate } from "./components/format-date.ts";
 import { renderLink } from "./components/link.ts";
 import { SearchBox } from "./components/search-box.ts";
 import { initTheme, toggleTheme } from "./components/theme.ts";
 import { h, icon } from "./dom.ts";
 import type { Diagram } from "./draw/diagram.ts";
 import { NARROW_SCREEN } from "./draw/diagram.ts";
+import { formatUtcDate } from "./format.ts";
 import type { ViewLocation } from "./model/location.ts";
 import {
   formatLocationHash,

@@ -62,8 +62,3 @@ export function icon(name: IconName, label?: string): SVGElement {
   const path = s("path", { d: ICONS[name] });
   return s("svg", { class: `icon ${name}`, viewBox: "0 0 16 16", ...attributes }, path);
 }
-
-/** `1 route`, `2 routes`, `12,000 routes`. */
-export function formatQuantity(number: number, singular: string, plural = `${singular}s`): string {
-  return `${number.toLocaleString("en")} ${number === 1 ? singular : plural}`;
-}

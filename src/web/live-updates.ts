@@ -1,9 +1,8 @@
 /** A page that a running controller serves: it is told what changes, and shows it. */
 
-import type { ActivityEntry } from "#core/topology/activity";
 import type { PatchOperation } from "#core/topology/json-patch";
 import { applyPatch } from "#core/topology/json-patch";
-import type { Topology } from "#core/topology/model";
+import type { ActivityEntry, Topology } from "#core/topology/model";
 import type { WebApp } from "./app.ts";
 import { readLiveEventId } from "./model/embedded-data.ts";
 

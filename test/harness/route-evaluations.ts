@@ -2,8 +2,9 @@
  * What `ovn-ic route` says of all routes of a world, as ladders: each either ends at a rule that stops the
  * route, or the route is where it leads.
  */
-import type { FailedRule, FleetState, RouteExplanation, RuleResult } from "#core/insight";
-import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#core/insight";
+import type { FailedRule, RouteExplanation, RuleResult } from "#core/explain/index";
+import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#core/explain/index";
+import type { FleetState } from "#core/state/fleet-state";
 
 export interface RouteEvaluation {
   /** What it is of, for people, and to find it again. */

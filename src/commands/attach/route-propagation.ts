@@ -1,7 +1,9 @@
 // What has become of a router's routes on a transit switch: `attach --wait` ends with it.
 
-import type { FleetState, RouterSelector, RouteSummary } from "#core/insight";
-import { explainRoute, formatCountedNoun, isPropagationPending, summarizeRoutes } from "#core/insight";
+import type { RouterSelector, RouteSummary } from "#core/explain/index";
+import { explainRoute, isPropagationPending, summarizeRoutes } from "#core/explain/index";
+import type { FleetState } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { Ended } from "../shared/admin/convergence.ts";
 import {

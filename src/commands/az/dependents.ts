@@ -1,8 +1,9 @@
 // What depends on a zone: what would suffer if it went away.
 
-import type { FleetState } from "#core/insight";
-import { buildBackendZoneArgs, formatCountedNoun } from "#core/insight";
+import { buildBackendZoneArgs } from "#core/diagnostics/backend-fix";
 import { getLearnedRouteSource } from "#core/model/index";
+import type { FleetState } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
 
 export interface ZoneDependents {
   /** Routes that it advertises. */

@@ -1,7 +1,7 @@
 // What `ovn-ic az` answers without writing anything.
 
-import type { FleetState } from "#core/insight";
 import { isDrained } from "#core/model/index";
+import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { readWorld } from "../shared/databases/read-fleet.ts";
 import { CommandError } from "../shared/index.ts";

@@ -1,9 +1,9 @@
 // `ovn-ic names`: what there is of a kind, a name a line: completion asks for it, and nobody types it.
 
 import { Command } from "commander";
-import type { DatabaseSelection } from "#core/insight";
-import { dumpDatabase, isDatabaseDump } from "#core/insight";
 import type { DatabaseName } from "#core/model/index";
+import { dumpDatabase, isDatabaseDump } from "#core/state/database-dump";
+import type { DatabaseSelection } from "#core/state/table-selection";
 import { toPrintable } from "#core/util/printable";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoints.ts";

@@ -4,7 +4,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import type { DoctorCheck, DoctorReport, MuteState } from "#core/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, excludeBaseline, runChecks } from "#core/doctor/index";
-import type { FleetState } from "#core/insight";
+import type { FleetState } from "#core/state/fleet-state";
 import { selectPalette } from "../shared/colours.ts";
 import { resolveFleetEndpoints } from "../shared/databases/endpoints.ts";
 import type { WorldOptions } from "../shared/databases/read-fleet.ts";

@@ -1,9 +1,10 @@
 // What `ovn-ic doctor` prints for people.
 
+import type { Severity } from "#core/diagnostics/severity";
+import { SEVERITIES } from "#core/diagnostics/severity";
 import type { DoctorProblem, DoctorReport, Fix, MuteState, SkippedChecks } from "#core/doctor/index";
 import { DOCTOR_CHECKS } from "#core/doctor/index";
-import type { Severity } from "#core/insight";
-import { formatCountedNoun, SEVERITIES } from "#core/insight";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { shellQuote } from "../shared/output.ts";

@@ -3,7 +3,7 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { DoctorCheck, Mute } from "#core/doctor/index";
 import { matchesMute, runChecks } from "#core/doctor/index";
-import { formatCountedNoun } from "#core/insight";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { WorldOptions } from "../shared/databases/read-fleet.ts";
 import { addWorldOptions, readWorld } from "../shared/databases/read-fleet.ts";

@@ -1,8 +1,8 @@
 // What a command of ovn-ic-nbctl would bring about, without running it.
 
 import { TransactionError } from "ovsdb-client-ts";
-import type { FleetState } from "#core/insight";
-import { simulateIcChange } from "#core/insight";
+import { simulateIcChange } from "#core/admin/simulate-ic-change";
+import type { FleetState } from "#core/state/fleet-state";
 import { applyCommandText } from "../ctl/modes/external-transaction.ts";
 import { nbctl } from "../nbctl/program.ts";
 import { CommandError } from "../shared/index.ts";

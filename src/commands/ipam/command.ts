@@ -117,7 +117,11 @@ function listAllocations(name: string, options: IpamOptions): Promise<number> {
     });
     if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, allocations });
     else {
-      const rows = allocations.map(({ address, owner, reserved }) => [address, reserved ? "reserved" : "port", owner]);
+      const rows = allocations.map(({ address, owner, reserved }) => [
+        address,
+        reserved ? "reserved" : "port",
+        owner,
+      ]);
       print(`${toPrintable(name)}: ${networks.join(", ") || "no network"}\n`);
       if (rows.length > 0) print(`\n${formatTextTable(["ADDRESS", "", "BY"], rows, process.stdout)}`);
     }

@@ -1,8 +1,8 @@
 // `ovn-ic replay`: what `ovn-ic watch` would have said at the time.
 
 import { Command } from "commander";
-import type { Recording, RecordingEntry } from "#core/insight";
-import { buildChangeEvents, ChangeTracker, RecordingPlayer } from "#core/insight";
+import { buildChangeEvents, ChangeTracker, RecordingPlayer } from "#core/events/index";
+import type { Recording, RecordingEntry } from "#core/state/recording";
 import { selectPalette } from "../shared/colours.ts";
 import { openRecording, parseRecordingTime } from "../shared/databases/dump-files.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";

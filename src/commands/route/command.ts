@@ -1,8 +1,8 @@
 // `ovn-ic route`: where routes come from, where they get to, and what stops them.
 
 import { Command, InvalidArgumentError } from "commander";
-import type { RouteExplanation, RouterSelector } from "#core/insight";
-import { explainRoute } from "#core/insight";
+import type { RouteExplanation, RouterSelector } from "#core/explain/index";
+import { explainRoute } from "#core/explain/index";
 import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";

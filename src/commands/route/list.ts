@@ -1,14 +1,10 @@
 // `ovn-ic route list`: all routes of all zones, those that are kept back too.
 
 import { Command, Option } from "commander";
-import type { ListedRoute, RouteState } from "#core/insight";
-import {
-  formatCountedNoun,
-  listRoutes,
-  listUnavailableDatabases,
-  ROUTE_STATES,
-  ROUTE_TABLES,
-} from "#core/insight";
+import type { ListedRoute, RouteState } from "#core/explain/index";
+import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/explain/index";
+import { listUnavailableDatabases } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { WorldOptions } from "../shared/databases/read-fleet.ts";

@@ -74,7 +74,7 @@ export function sandboxCommand(): Command {
     .addOption(
       new Option(
         "--controller <[AZ=]none|c|builtin>",
-        "interconnect all AZs, or one, by the C ovn-ic or by ours; may be repeated (default: none)",
+        "interconnect all AZs, or one, by the C ovn-ic or the built-in controller; may be repeated (default: none)",
       ).argParser(parseController),
     )
     .option("--routes", "advertise and learn routes in every AZ")

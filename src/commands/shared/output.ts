@@ -3,8 +3,8 @@
 import type { WriteStream } from "node:tty";
 import Table from "cli-table3";
 import { Option } from "commander";
-import type { Severity } from "#core/insight";
-import { SEVERITIES } from "#core/insight";
+import type { Severity } from "#core/diagnostics/severity";
+import { SEVERITIES } from "#core/diagnostics/severity";
 import { toPrintable } from "#core/util/printable";
 import { writeStdio } from "#daemon/stdio";
 import { CommandError, keepCompiled, writeEscaped } from "./index.ts";

@@ -2,8 +2,13 @@
 
 import { createHash } from "node:crypto";
 import { Command } from "commander";
-import type { DumpResult, FleetDumps, SnapshotReports } from "#core/insight";
-import { isDatabaseDump, iterateDumps, readSnapshot, SnapshotError } from "#core/insight";
+import type { DumpResult } from "#core/state/database-dump";
+import { isDatabaseDump } from "#core/state/database-dump";
+import { SnapshotError } from "#core/state/dump-codec";
+import type { FleetDumps } from "#core/state/fleet-state";
+import { iterateDumps } from "#core/state/fleet-state";
+import type { SnapshotReports } from "#core/state/snapshot";
+import { readSnapshot } from "#core/state/snapshot";
 import { toPrintable, toPrintableJson } from "#core/util/printable";
 import { addWorldOptions } from "../shared/databases/read-fleet.ts";
 import type { SaveSnapshotOptions } from "../shared/databases/save-snapshot.ts";

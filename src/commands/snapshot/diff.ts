@@ -1,8 +1,8 @@
 // `ovn-ic snapshot diff`: what has become of it since, told by what it means.
 
 import { Command } from "commander";
-import type { FleetComparison } from "#core/insight";
-import { compareFleets } from "#core/insight";
+import type { FleetComparison } from "#core/events/index";
+import { compareFleets } from "#core/events/index";
 import { toPrintable } from "#core/util/printable";
 import type { WorldOptions } from "../shared/databases/read-fleet.ts";
 import { addWorldOptions, makeWorld, readDatabases } from "../shared/databases/read-fleet.ts";

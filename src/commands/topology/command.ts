@@ -2,8 +2,8 @@
 
 import { Command, Option } from "commander";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import type { FleetState } from "#core/insight";
-import { compareFleets } from "#core/insight";
+import { compareFleets } from "#core/events/index";
+import type { FleetState } from "#core/state/fleet-state";
 import type { Topology } from "#core/topology/index";
 import { buildTopology, filterTopology, overlayTopologies } from "#core/topology/index";
 import { toPrintable } from "#core/util/printable";

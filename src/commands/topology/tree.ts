@@ -1,7 +1,7 @@
 // The topology as a tree, for terminals: transit switches and routers, and who is on them.
 
-import { formatCountedNoun } from "#core/insight";
 import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 

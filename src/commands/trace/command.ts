@@ -1,8 +1,8 @@
 // `ovn-ic trace`: whether packets get from one place to another, and the answers back.
 
 import { Command, InvalidArgumentError } from "commander";
-import type { FleetState } from "#core/insight";
-import { listUnavailableDatabases } from "#core/insight";
+import type { FleetState } from "#core/state/fleet-state";
+import { listUnavailableDatabases } from "#core/state/fleet-state";
 import type { TraceEndpoint, TraceResult, TraceService } from "#core/trace/index";
 import { findTraceEndpoints, TRACE_TABLES, tracePacket } from "#core/trace/index";
 import { toPrintable } from "#core/util/printable";

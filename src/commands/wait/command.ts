@@ -2,16 +2,15 @@
 
 import { Command } from "commander";
 import { OvsdbError } from "ovsdb-client-ts";
-import type { IcClients, WaitCondition, WaitResult } from "#core/insight";
+import { explainRoute, findBlockingOption } from "#core/explain/index";
+import { parsePrefix } from "#core/net/prefix";
+import type { IcClients, WaitCondition, WaitResult } from "#core/status/wait-conditions";
 import {
-  explainRoute,
-  findBlockingOption,
   portBoundCondition,
   routePresentCondition,
   zoneAcknowledgedCondition,
   zoneRemovedCondition,
-} from "#core/insight";
-import { parsePrefix } from "#core/net/prefix";
+} from "#core/status/wait-conditions";
 import { toPrintable } from "#core/util/printable";
 import { ClientPool } from "../shared/databases/client-pool.ts";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";

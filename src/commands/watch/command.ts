@@ -1,14 +1,11 @@
 // `ovn-ic watch`: what changes, in words and with its cause, until it is told to end.
 
 import { Command, InvalidArgumentError } from "commander";
-import type { ChangeEvent, FleetMonitor, FleetState } from "#core/insight";
-import {
-  buildChangeEvents,
-  CHANGE_TABLES,
-  ChangeTracker,
-  compareFleets,
-  formatCountedNoun,
-} from "#core/insight";
+import type { ChangeEvent } from "#core/events/index";
+import { buildChangeEvents, CHANGE_TABLES, ChangeTracker, compareFleets } from "#core/events/index";
+import type { FleetMonitor } from "#core/state/fleet-monitor";
+import type { FleetState } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectPalette } from "../shared/colours.ts";
 import { ClientPool } from "../shared/databases/client-pool.ts";
 import type { EndpointOptions } from "../shared/databases/endpoints.ts";

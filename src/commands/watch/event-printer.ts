@@ -1,7 +1,7 @@
 // What has changed, told line by line: for people a storm is one line, and what flaps is told of once.
 
-import type { ChangeEvent, ExplainedChange } from "#core/insight";
-import { FlapDampener } from "#core/insight";
+import type { ChangeEvent, ExplainedChange } from "#core/events/index";
+import { FlapDampener } from "#core/events/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { formatEventLines } from "../shared/format/change-events.ts";
@@ -63,7 +63,8 @@ export class EventPrinter {
       const state = this.#flapDamper.recordChange(key, one, Date.parse(event.at));
       if (state === "steady") stable.push(resource);
       const note = "it comes and goes: no more is told of it until it rests";
-      if (state === "started-flapping" && !this.#printLine(event.at, formatDifference(one), note)) return false;
+      if (state === "started-flapping" && !this.#printLine(event.at, formatDifference(one), note))
+        return false;
     }
     return formatEventLines({ ...event, resources: stable }, this.#options.verbose).every(({ text, why }) =>
       this.#printLine(event.at, text, why),

@@ -2,8 +2,13 @@
 
 import { appendFileSync, existsSync, renameSync, statSync, writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import type { FleetMonitor } from "#core/insight";
-import { encodeDumpEntry, encodeHeartbeatEntry, encodeRecordingHeader, encodeRowsEntry } from "#core/insight";
+import type { FleetMonitor } from "#core/state/fleet-monitor";
+import {
+  encodeDumpEntry,
+  encodeHeartbeatEntry,
+  encodeRecordingHeader,
+  encodeRowsEntry,
+} from "#core/state/recording";
 import { describeErrno } from "#core/util/system-error";
 import type { FleetChangeBatch } from "../shared/databases/fleet-watcher.ts";
 import { CommandError } from "../shared/index.ts";

@@ -1,9 +1,11 @@
 // What is answered at which path: the same JSON that the commands print, of rows that are there already.
 
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import type { FleetState } from "#core/insight";
-import { computeStatus, explainRoute, listRoutes, listUnavailableDatabases } from "#core/insight";
+import { explainRoute, listRoutes } from "#core/explain/index";
 import { parsePrefix } from "#core/net/prefix";
+import type { FleetState } from "#core/state/fleet-state";
+import { listUnavailableDatabases } from "#core/state/fleet-state";
+import { computeStatus } from "#core/status/status";
 import type { Topology } from "#core/topology/index";
 import { buildTopology } from "#core/topology/index";
 import { toPrintable } from "#core/util/printable";

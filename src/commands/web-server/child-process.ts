@@ -8,7 +8,7 @@ import { spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import type { ControllerConnectOptions } from "#core/controller/index";
 import type { PlannedTransaction } from "#core/reconcile/index";
-import type { ActivityEntry } from "#core/topology/activity";
+import type { ActivityEntry } from "#core/topology/model";
 import type { HttpRequest } from "#daemon/http-request";
 import type { HttpResponse } from "#daemon/http-server";
 import { isLoopback, textResponse } from "#daemon/http-server";

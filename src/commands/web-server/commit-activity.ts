@@ -3,7 +3,7 @@
 import { SCHEMAS } from "#core/model/index";
 import type { PlannedTransaction } from "#core/reconcile/index";
 import { getRowName } from "#core/reconcile/index";
-import type { ActivityEntry } from "#core/topology/activity";
+import type { ActivityEntry } from "#core/topology/model";
 import { formatTruncatedNames, MAX_LISTED_NAMES } from "../shared/format/route-explanation.ts";
 
 const OPERATION_LABELS = { insert: "added", update: "changed", delete: "removed" } as const;

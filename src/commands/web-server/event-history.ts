@@ -4,10 +4,10 @@
 // An event's id says how much of both somebody has: BEGINNING-REVISION-ACTIVITY. Another process has another
 // beginning, and nobody's earlier topology.
 
-import type { ActivityEntry } from "#core/topology/activity";
 import type { Topology } from "#core/topology/index";
 import type { PatchOperation } from "#core/topology/json-patch";
 import { createPatch } from "#core/topology/json-patch";
+import type { ActivityEntry } from "#core/topology/model";
 import type { SseEvent } from "./sse-clients.ts";
 
 /** Steps that are kept. */

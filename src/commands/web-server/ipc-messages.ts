@@ -1,7 +1,7 @@
 // What a controller and the process that serves its page say to each other.
 
 import type { DatabaseName } from "#core/model/index";
-import type { ActivityEntry } from "#core/topology/activity";
+import type { ActivityEntry } from "#core/topology/model";
 import type { HttpRequest } from "#daemon/http-request";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 

@@ -43,7 +43,9 @@ export class AddressPool {
 
   /** What somebody has reserved, in the order of the networks. */
   reservedBy(owner: string): string[] {
-    return this.allocations.filter((entry) => entry.reserved && entry.owner === owner).map(({ address }) => address);
+    return this.allocations
+      .filter((entry) => entry.reserved && entry.owner === owner)
+      .map(({ address }) => address);
   }
 
   /** Who has an address, whatever the length of its network; null: nobody. */

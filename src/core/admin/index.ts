@@ -1,4 +1,4 @@
-/** Changes that somebody asks for. What others may use of it. */
+/** Administrative changes: attaching routers, allocating addresses, zone lifecycle and restore. */
 
 export { AddressPool, deriveMac } from "./address-pool.ts";
 export type { AttachmentPorts, AttachmentSpec } from "./attach.ts";

@@ -7,7 +7,7 @@ import { clearHostBits, formatPrefix } from "../net/prefix.ts";
 import { parseVip } from "../net/vips.ts";
 import type { LoadBalancer, LogicalRouter } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 
 interface AddressClaim {
   readonly zone: string;

@@ -3,7 +3,7 @@
 import type { DoctorCheck, Finding, Fix } from "../diagnostics/check.ts";
 import { SCHEMAS } from "../model/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import type { ConfiguredDatabase } from "./databases.ts";
 import { createServerFinding, listProbedDatabases, listServerStates, skipUnlessProbed } from "./databases.ts";
 

@@ -13,7 +13,7 @@ import {
   routerRef,
   STATIC_ROUTES_BY_NETWORK,
 } from "../model/index.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { defineRejectedRouteCheck } from "./rejected-route-check.ts";
 
 const SUPPRESSED_DUPLICATES = defineRejectedRouteCheck({

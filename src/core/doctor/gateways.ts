@@ -14,7 +14,7 @@ import { isLocalChassis, nbGlobalRef } from "../model/index.ts";
 import type { Gateway, PortBinding } from "../schema/ic-sb.ts";
 import type { Chassis } from "../schema/sb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { defineDiagnosticCheck } from "./diagnostic-check.ts";
 
 export const GATEWAY_CHECKS: readonly DoctorCheck[] = [

@@ -8,7 +8,7 @@ import type { ZoneView } from "../model/index.ts";
 import { isLearnedRoute, networkKey, routerRef } from "../model/index.ts";
 import { parseRoutePrefix } from "../net/prefix.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 
 /** What one policy takes from learned routes. */
 interface PolicyOverride {

@@ -4,7 +4,7 @@ import type { CheckMetadata, Fix, LoadedZone, ZoneCheck } from "../diagnostics/c
 import type { RejectionGroup } from "../diagnostics/zone-plan.ts";
 import type { ReasonCode } from "../model/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { toRowRef } from "./diagnostic-check.ts";
 
 interface RejectedRouteCheckSpec extends CheckMetadata {

@@ -26,8 +26,8 @@ import { hostKey } from "../net/port-addresses.ts";
 import { parseNexthop } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { formatCountedNoun } from "../status/status.ts";
 import { findPortByAddress, findPortSwitch, findPortWithUnknownAddresses } from "../trace/port-lookup.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { findDuplicateExternalAddresses, findVipsInLearnedNetworks } from "./address-conflicts.ts";
 import { findOverridingPolicies } from "./policy-overrides.ts";
 

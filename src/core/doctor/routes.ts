@@ -30,7 +30,7 @@ import {
 } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { defineDiagnosticCheck } from "./diagnostic-check.ts";
 import { DYNAMIC_ROUTING_CHECKS } from "./dynamic-routing.ts";
 import { findDuplicatePrefixes, findOverlappingPrefixes } from "./prefix-overlaps.ts";

@@ -8,7 +8,7 @@ import { SCHEMAS } from "../model/index.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { getTable } from "../state/fleet-state.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { createServerFinding, listDatabases, listServerStates } from "./databases.ts";
 
 export const CONVERSION_CHECKS: readonly DoctorCheck[] = [

@@ -11,11 +11,12 @@ import {
 } from "../diagnostics/fixes.ts";
 import type { PlannedRowChange } from "../diagnostics/zone-plan.ts";
 import type { AdvertiseResult } from "../explain/index.ts";
-import { evaluateAdvertising, listFailedRules, withMemoization } from "../explain/index.ts";
+import { evaluateAdvertising, listFailedRules } from "../explain/index.ts";
 import type { DatabaseName, RowRef } from "../model/index.ts";
 import { isTrue, networkKey } from "../model/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { withMemoization } from "../state/fleet-state.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { isTransitSwitchMissingLocally } from "./detached-zones.ts";
 
 interface StaleRowCheckSpec extends CheckMetadata {

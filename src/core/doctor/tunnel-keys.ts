@@ -13,7 +13,7 @@ import {
 } from "../model/index.ts";
 import { getDatapathKeyUsage } from "../reconcile/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { defineDiagnosticCheck } from "./diagnostic-check.ts";
 
 export const TUNNEL_KEY_CHECKS: readonly DoctorCheck[] = [

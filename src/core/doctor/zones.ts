@@ -12,7 +12,7 @@ import {
 } from "../reconcilers/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { configLag } from "../status/config-lag.ts";
-import { formatCountedNoun } from "../status/status.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { findLostTransitSwitches } from "./detached-zones.ts";
 import { defineDiagnosticCheck } from "./diagnostic-check.ts";
 import { findForeignIcDatabases } from "./foreign-ic-database.ts";

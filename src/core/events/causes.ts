@@ -1,9 +1,10 @@
 /** Why a route is not there any more: asked of the planners, as `explainRoute` does. */
 
 import type { RuleResult } from "../explain/index.ts";
-import { evaluateAdvertising, evaluateLearning, listFailedRules, withMemoization } from "../explain/index.ts";
+import { evaluateAdvertising, evaluateLearning, listFailedRules } from "../explain/index.ts";
 import { networkKey } from "../model/index.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import { withMemoization } from "../state/fleet-state.ts";
 import type { ResourceChange, ResourceDiff } from "./compare.ts";
 
 export interface ChangeCause extends Pick<RuleResult, "decidedBy"> {

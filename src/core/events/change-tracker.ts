@@ -7,21 +7,12 @@
  * Invariant: after `takeDifferences` it knows of each row the things that were told of it last.
  */
 import type { Uuid } from "ovsdb-client-ts";
-import type { DatabaseName } from "../model/index.ts";
+import type { ChangedRowIds, DatabaseId } from "../state/fleet-monitor.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { ResourceDiff } from "./compare.ts";
 import { diffResources } from "./compare.ts";
 import type { Resource, ResourceKind } from "./resources.ts";
 import { findResourceTables, RESOURCE_KINDS } from "./resources.ts";
-
-/** A database that is followed: a zone's own, by its place among those that were read, or a global one. */
-export interface DatabaseId {
-  readonly database: DatabaseName;
-  readonly zone: number | null;
-}
-
-/** Rows of a database that have come, gone or changed, by table. */
-export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
 
 const NO_RESOURCES: readonly Resource[] = [];
 

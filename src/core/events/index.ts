@@ -1,11 +1,11 @@
-/** What has changed, in the words of those who run zones. What others may use of it. */
+/** Describes row changes as changes to zones, gateways, ports and routes. */
 export type { ChangeCause } from "./causes.ts";
-export type { ChangedRowIds, DatabaseId } from "./change-tracker.ts";
 export { ChangeTracker } from "./change-tracker.ts";
 export type { FleetComparison, ResourceDiff } from "./compare.ts";
 export { compareFleets } from "./compare.ts";
 export type { ChangeEvent, ExplainedChange } from "./events.ts";
 export { buildChangeEvents } from "./events.ts";
 export { FlapDampener } from "./flap-dampener.ts";
+export { RecordingPlayer } from "./replay.ts";
 export type { ResourceKindName } from "./resources.ts";
 export { CHANGE_TABLES, RESOURCE_KIND_NAMES } from "./resources.ts";

@@ -7,7 +7,8 @@ import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump, loadDump } from "../state/database-dump.ts";
 import { createEmptyRowSource, FleetState } from "../state/fleet-state.ts";
 import type { Recording, RecordingEntry } from "../state/recording.ts";
-import type { ChangeTracker, DatabaseId } from "./index.ts";
+import { databaseKey } from "../state/recording.ts";
+import type { ChangeTracker } from "./change-tracker.ts";
 
 interface ReplayedDatabase {
   readonly dump: DumpResult;
@@ -76,8 +77,4 @@ export class RecordingPlayer {
       },
     );
   }
-}
-
-function databaseKey({ database, zone }: DatabaseId): string {
-  return `${zone ?? ""}/${database}`;
 }

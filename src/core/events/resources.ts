@@ -6,9 +6,9 @@ import type { AnyRow, ReplicaTable, Uuid } from "ovsdb-client-ts";
 import { ROUTE_TABLES } from "../explain/index.ts";
 import type { DatabaseName, RowOf, TableOf } from "../model/index.ts";
 import { findRoutersByStaticRoute, isLearnedRoute } from "../model/index.ts";
-import type { TableSelection } from "../state/database-dump.ts";
 import type { AnyRowSource, FleetState, ZoneState } from "../state/fleet-state.ts";
 import { getTable } from "../state/fleet-state.ts";
+import type { TableSelection } from "../state/table-selection.ts";
 
 /** Something that can come, go or change. */
 export interface Resource {

@@ -4,10 +4,8 @@
  */
 import { groupByKeys, joinKey, networkKey } from "../model/index.ts";
 import { parseAddress } from "../net/prefix.ts";
-import type { FleetState } from "../state/fleet-state.ts";
-import { withMemoization } from "../state/memoization.ts";
-import type { UnavailableDatabase } from "../state/unread-databases.ts";
-import { listUnavailableDatabases } from "../state/unread-databases.ts";
+import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
+import { listUnavailableDatabases, withMemoization } from "../state/fleet-state.ts";
 import type { AdvertisedCandidate, AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { BestRouteSelection } from "./best-route.ts";

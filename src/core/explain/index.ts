@@ -1,7 +1,5 @@
-/** Where routes come from, where they get to, and what stops them. What others may use of it. */
+/** Explains where a route is advertised and learned, and which rule rejects it. */
 
-export { withMemoization } from "../state/memoization.ts";
-export { listUnavailableDatabases } from "../state/unread-databases.ts";
 export type { AdvertiseResult } from "./advertise-results.ts";
 export { evaluateAdvertising } from "./advertise-results.ts";
 export { isInAllRouteTables, selectBestRoute } from "./best-route.ts";

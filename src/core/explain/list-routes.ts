@@ -1,7 +1,7 @@
 /** All routes of all zones, on their way out and on their way in: those that are kept back, too. */
 import type { DecidingRow } from "../model/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { withMemoization } from "../state/memoization.ts";
+import { withMemoization } from "../state/fleet-state.ts";
 import type { AdvertiseResult } from "./advertise-results.ts";
 import type { LearnResult } from "./learn-results.ts";
 import { listRoutePropagations } from "./propagation.ts";

@@ -51,7 +51,8 @@ export function buildRuleResults(
     isReached = false;
     const { reason, decidedBy } = rejection;
     const fix = suggestRouteFix(view, rejection, route);
-    const moreSpecific = reason === "allow-list" ? findMoreSpecificEntries(route.prefix, decidedBy?.value) : [];
+    const moreSpecific =
+      reason === "allow-list" ? findMoreSpecificEntries(route.prefix, decidedBy?.value) : [];
     return {
       rule,
       state,

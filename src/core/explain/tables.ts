@@ -5,10 +5,10 @@
 import { networkKey } from "../model/index.ts";
 import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
 import { ROUTE_QUOTA } from "../reconcilers/index.ts";
-import type { RowSelection, TableSelection } from "../state/database-dump.ts";
 import { listColumnStrings } from "../state/database-dump.ts";
 import type { FleetDumps, FleetState } from "../state/fleet-state.ts";
 import { iterateDumps } from "../state/fleet-state.ts";
+import type { RowSelection, TableSelection } from "../state/table-selection.ts";
 import { findSubnets } from "./route-overrides.ts";
 
 /** All that planners of routes look at, and who a zone is. */

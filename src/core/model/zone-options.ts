@@ -61,7 +61,9 @@ export function listReservations(
   externalIds: ReadonlyMap<string, string>,
 ): { address: string; owner: string }[] {
   return [...externalIds].flatMap(([key, owner]) =>
-    key.startsWith(RESERVATION_KEY_PREFIX) ? [{ address: key.slice(RESERVATION_KEY_PREFIX.length), owner }] : [],
+    key.startsWith(RESERVATION_KEY_PREFIX)
+      ? [{ address: key.slice(RESERVATION_KEY_PREFIX.length), owner }]
+      : [],
   );
 }
 

@@ -12,6 +12,8 @@ import type { DatabaseName } from "../model/index.ts";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
 import type { ProbeReport, ServerState } from "./probe-servers.ts";
 import { probeServers } from "./probe-servers.ts";
+import type { DatabaseSelection } from "./table-selection.ts";
+import { applyRowSelection, toRowSelection } from "./table-selection.ts";
 
 export interface DatabaseDump {
   readonly database: DatabaseName;
@@ -51,21 +53,6 @@ export function describeUnreachable({ database, remote, reason }: UnreachableDat
     ? `${name}: ${reason}`
     : `${name}: ${remote}: ${reason}`;
 }
-
-/** A part of a table that is long. */
-export interface RowSelection {
-  readonly columns: readonly string[] | true;
-  /** Only rows that have one of these values in a column. */
-  readonly where?: { readonly column: string; readonly values: readonly (string | boolean)[] };
-  /** Only which values the columns have, each once: not in which rows, and not in how many. */
-  readonly distinct?: true;
-}
-
-/** What is read, by table: all, some columns, or less. Tables that are not named are not read. */
-export type DatabaseSelection = Readonly<Record<string, true | readonly string[] | RowSelection>>;
-
-/** What is read of each database. */
-export type TableSelection = Readonly<Record<DatabaseName, DatabaseSelection>>;
 
 export interface DumpOptions {
   readonly tls?: TlsOptions;
@@ -164,10 +151,6 @@ interface SelectOperation extends JsonObject {
   readonly table: string;
 }
 
-function toRowSelection(wanted: DatabaseSelection[string]): RowSelection {
-  return wanted !== true && "columns" in wanted ? wanted : { columns: wanted };
-}
-
 /** A server takes one value for each condition: as many selects as there are values. */
 function buildSelects(
   table: string,
@@ -206,24 +189,6 @@ export function filterDump(dump: DumpResult, selection: DatabaseSelection): Dump
       : [[table, wanted === true ? rows : applyRowSelection(rows, wanted)] as const];
   });
   return { ...dump, tables: Object.fromEntries(kept) };
-}
-
-function applyRowSelection(
-  rows: readonly JsonValue[],
-  wanted: Exclude<DatabaseSelection[string], true>,
-): JsonValue[] {
-  const { columns, where, distinct } = toRowSelection(wanted);
-  const values = new Set<unknown>(where?.values);
-  const found = rows
-    .filter(isJsonObject)
-    .filter((row) => where === undefined || values.has(row[where.column]));
-  if (columns === true) return found;
-  const names = distinct === true ? columns : ["_uuid", ...columns];
-  const chosen = found.map(
-    (row): JsonObject =>
-      Object.fromEntries(names.flatMap((name) => (row[name] === undefined ? [] : [[name, row[name]]]))),
-  );
-  return distinct === true ? [...new Map(chosen.map((row) => [JSON.stringify(row), row])).values()] : chosen;
 }
 
 /** What a column of texts has, in the rows as they were read. */

@@ -12,15 +12,25 @@ import type {
   Uuid,
 } from "ovsdb-client-ts";
 import { isJsonObject, ProtocolError } from "ovsdb-client-ts";
-import type { DatabaseId } from "../events/index.ts";
 import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
-import type { DatabaseSelection, DumpResult, TableSelection } from "./database-dump.ts";
+import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { FleetDumps, FleetRows } from "./fleet-state.ts";
 import { createEmptyRowSource, FleetState } from "./fleet-state.ts";
 import type { ProbeOptions, ProbeReport } from "./probe-servers.ts";
 import { probeServers } from "./probe-servers.ts";
+import type { DatabaseSelection, TableSelection } from "./table-selection.ts";
+
+/** Identifies a monitored database. */
+export interface DatabaseId {
+  readonly database: DatabaseName;
+  /** Index into the list of configured zones; null for an IC database. */
+  readonly zone: number | null;
+}
+
+/** UUIDs of the inserted, updated and deleted rows of one database, by table. */
+export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
 
 type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;
 

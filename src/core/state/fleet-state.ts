@@ -10,8 +10,9 @@ import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas, ZoneSources } from "../model/index.ts";
 import { SCHEMAS, ZoneView } from "../model/index.ts";
 import type { AvailabilityZone } from "../schema/ic-sb.ts";
-import type { DatabaseDump, DumpResult, TableSelection } from "./database-dump.ts";
+import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
+import type { TableSelection } from "./table-selection.ts";
 
 /** A zone's own databases. */
 export interface ZoneDumps {
@@ -174,4 +175,33 @@ export function* iterateDumps({
   for (const dumpResult of [icNb, icSb]) if (isDatabaseDump(dumpResult)) yield [null, dumpResult];
   for (const { name, nb, sb } of zones)
     for (const dumpResult of [nb, sb]) if (isDatabaseDump(dumpResult)) yield [name, dumpResult];
+}
+
+/** Runs `work` with values derived from rows memoized in every zone. The rows must not change meanwhile. */
+export function withMemoization<R>({ zones }: FleetState, work: () => R): R {
+  return [...zones.values()].reduce(
+    (inner, { view }) => (view === null ? inner : () => view.passCache.run(inner)),
+    work,
+  )();
+}
+
+/** A database that is unreachable or not configured. */
+export interface UnavailableDatabase {
+  /** null for an IC database. */
+  readonly zone: string | null;
+  readonly reason: string;
+}
+
+/** Lists the databases whose contents are missing from the fleet state. */
+export function listUnavailableDatabases({ dumps, zones }: FleetState): UnavailableDatabase[] {
+  const reasonsOf = (zone: string | null, all: readonly DumpResult[]): UnavailableDatabase[] =>
+    all.flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [{ zone, reason: dumpResult.reason }]));
+  return [
+    ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
+    ...[...zones.values()].flatMap(({ name, dumps: own }) =>
+      own === null
+        ? [{ zone: name, reason: "nobody said where its databases are" }]
+        : reasonsOf(name, [own.nb, own.sb]),
+    ),
+  ];
 }

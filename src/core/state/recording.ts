@@ -10,13 +10,13 @@ import { promisify } from "node:util";
 import { constants, gunzip, gunzipSync } from "node:zlib";
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, parseJson, stringifyJson } from "ovsdb-client-ts";
-import type { ChangedRowIds, DatabaseId } from "../events/index.ts";
 import { DATABASE_NAMES } from "../model/index.ts";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
-import type { MonitoredDatabase } from "./fleet-monitor.ts";
+import { decodeDumpResult, encodeDumpResult, SnapshotError } from "./dump-codec.ts";
+import type { ChangedRowIds, DatabaseId, MonitoredDatabase } from "./fleet-monitor.ts";
 import type { FleetDumps } from "./fleet-state.ts";
-import { decodeDumpResult, encodeDumpResult, MAX_SNAPSHOT_BYTES, SnapshotError } from "./snapshot.ts";
+import { MAX_SNAPSHOT_BYTES } from "./snapshot.ts";
 
 const FORMAT = "ovn-ic recording";
 const VERSION = 1;
@@ -163,11 +163,10 @@ function decodeChangedRows(tables: JsonObject): ChangedRows {
 export function reconstructDumpsAt({ timestamp, zones, entries }: Recording, time: Date): FleetDumps {
   if (time < new Date(timestamp)) throw new SnapshotError(`it begins at ${timestamp}`);
   const states = new Map<string, { dump: DumpResult; tables: Map<string, Map<string, JsonValue>> }>();
-  const keyOf = ({ database, zone }: DatabaseId) => `${zone ?? ""}/${database}`;
   for (const { at, where, dump, rows } of entries) {
     if (new Date(at) > time) break;
-    if (dump !== undefined) states.set(keyOf(where), { dump, tables: indexRowsByUuid(dump) });
-    const tables = states.get(keyOf(where))?.tables;
+    if (dump !== undefined) states.set(databaseKey(where), { dump, tables: indexRowsByUuid(dump) });
+    const tables = states.get(databaseKey(where))?.tables;
     for (const [name, changed] of Object.entries(rows ?? {})) {
       const table = tables?.get(name) ?? new Map<string, JsonValue>();
       tables?.set(name, table);
@@ -177,7 +176,7 @@ export function reconstructDumpsAt({ timestamp, zones, entries }: Recording, tim
     }
   }
   const at = (database: DatabaseId["database"], zone: number | null): DumpResult => {
-    const state = states.get(keyOf({ database, zone }));
+    const state = states.get(databaseKey({ database, zone }));
     if (state === undefined) return { database, remote: null, reason: "it was not read then" };
     const { dump, tables } = state;
     if (!isDatabaseDump(dump)) return dump;
@@ -203,4 +202,9 @@ function indexRowsByUuid(dumpResult: DumpResult): Map<string, Map<string, JsonVa
 function getRowUuid(row: JsonValue): string {
   const uuid = isJsonObject(row) ? row._uuid : undefined;
   return Array.isArray(uuid) ? String(uuid[1]) : "";
+}
+
+/** Returns a map key that is unique for each database of a recording. */
+export function databaseKey({ database, zone }: DatabaseId): string {
+  return `${zone ?? ""}/${database}`;
 }

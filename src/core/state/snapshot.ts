@@ -9,22 +9,18 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { buffer } from "node:stream/consumers";
 import { createGunzip, createGzip } from "node:zlib";
-import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { Framer, isJsonObject, ProtocolError, stringifyJson } from "ovsdb-client-ts";
+import type { JsonValue } from "ovsdb-client-ts";
+import { Framer, ProtocolError, stringifyJson } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
-import { DATABASE_NAMES } from "../model/index.ts";
-import type { DatabaseDump, DumpResult } from "./database-dump.ts";
+import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
-import { decodeProbeReport, decodeServerState, getJsonMember } from "./decode-probe.ts";
+import { decodeDumpResult, encodeDumpResult, getJsonMember, SnapshotError } from "./dump-codec.ts";
 import type { FleetDumps, ZoneDumps } from "./fleet-state.ts";
 
 const FORMAT = "ovn-ic snapshot";
 const VERSION = 1;
 /** What a file may become: it must not take all memory. */
 export const MAX_SNAPSHOT_BYTES = 1024 * 1024 * 1024;
-
-/** A file that is no snapshot, or none that can be read. */
-export class SnapshotError extends Error {}
 
 /** What programs have said besides, by a name: the diagnosis, versions, a controller's answers. */
 export type SnapshotReports = ReadonlyMap<string, string>;
@@ -73,10 +69,7 @@ function* encodeDumpLine(zone: string | null, dumpResult: DumpResult): Generator
   }
   // The rows come last, where the text of one without any ends.
   const end = "}}}";
-  yield stringifyJson({ zone, dump: encodeDumpResult({ ...dumpResult, tables: {} }) }).slice(
-    0,
-    -end.length,
-  );
+  yield stringifyJson({ zone, dump: encodeDumpResult({ ...dumpResult, tables: {} }) }).slice(0, -end.length);
   for (const [i, [table, rows]] of Object.entries(dumpResult.tables).entries()) {
     yield `${i === 0 ? "" : ","}${JSON.stringify(table)}:[`;
     for (let n = 0; n < rows.length; n += ROWS_PER_CHUNK)
@@ -172,7 +165,11 @@ async function* decompress(bytes: Buffer): AsyncGenerator<Buffer, void, void> {
 function validateHeader(head: JsonValue | undefined): string {
   const version = getJsonMember(head, "version");
   const timestamp = getJsonMember(head, "timestamp");
-  if (getJsonMember(head, "format") !== FORMAT || typeof version !== "number" || typeof timestamp !== "string")
+  if (
+    getJsonMember(head, "format") !== FORMAT ||
+    typeof version !== "number" ||
+    typeof timestamp !== "string"
+  )
     throw new SnapshotError("it is no snapshot");
   if (version > VERSION)
     throw new SnapshotError(`it has version ${version}, and this program knows ${VERSION}: use a newer one`);
@@ -209,44 +206,4 @@ function groupDumpsByZone(
   if (pending !== null)
     throw new SnapshotError(`it is no snapshot: zone ${pending.zone} has not both databases`);
   return zones;
-}
-
-/** A reading as a line of such a file has it. */
-export function encodeDumpResult(dumpResult: DumpResult): JsonObject {
-  if (!isDatabaseDump(dumpResult)) return { ...dumpResult };
-  const { server, tables, ...rest } = dumpResult;
-  return { ...rest, server: server === null ? null : { ...server }, tables: { ...tables } };
-}
-
-/** @throws SnapshotError */
-export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
-  const name = getJsonMember(json, "database");
-  const database = DATABASE_NAMES.find((one) => one === name);
-  if (database === undefined)
-    throw new SnapshotError(`it is no snapshot: there is no database ${String(name)}`);
-  const [remote, reason, timestamp] = [
-    getJsonMember(json, "remote"),
-    getJsonMember(json, "reason"),
-    getJsonMember(json, "timestamp"),
-  ];
-  const probe = decodeProbeReport(getJsonMember(json, "probe"));
-  const known = probe === undefined ? {} : { probe };
-  if (typeof reason === "string")
-    return { database, reason, remote: typeof remote === "string" ? remote : null, ...known };
-  const [schema, tables] = [getJsonMember(json, "schema"), getJsonMember(json, "tables")];
-  if (
-    typeof remote !== "string" ||
-    typeof timestamp !== "string" ||
-    !isJsonObject(schema) ||
-    !isJsonObject(tables)
-  )
-    throw new SnapshotError(`it is no snapshot: ${database} is incomplete`);
-  const rows = Object.entries(tables).map(([table, list]): [string, readonly JsonValue[]] => {
-    if (!Array.isArray(list))
-      throw new SnapshotError(`it is no snapshot: ${database} ${table} is no list of rows`);
-    return [table, list];
-  });
-  const server = decodeServerState(getJsonMember(json, "server"));
-  const read = { database, remote, timestamp, schema, server, tables: Object.fromEntries(rows) };
-  return { ...read, ...known } satisfies DatabaseDump;
 }

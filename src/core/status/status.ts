@@ -20,12 +20,14 @@ import {
 import { isLoopback, isUnicast, parseAddress } from "../net/prefix.ts";
 import { findFormerZone } from "../reconcilers/index.ts";
 import type { Gateway } from "../schema/ic-sb.ts";
-import type { RowSelection, TableSelection, UnreachableDatabase } from "../state/database-dump.ts";
+import type { UnreachableDatabase } from "../state/database-dump.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import { formatCountedNoun } from "../util/counted-noun.ts";
 import { configLag } from "./config-lag.ts";
 import type { PingResults } from "./ping-controllers.ts";
 import { findDisabledPortIssue, findDuplicateAddressIssue } from "./port-issues.ts";
+import { LOCAL_PORT_TYPES } from "./tables.ts";
 
 export const STATUS_STAGES = [
   "registered",
@@ -76,79 +78,6 @@ export interface FleetStatus {
   readonly unreachable: readonly UnreachableDatabase[];
 }
 
-/** Of ports only those that are switched off: as a rule there are none. */
-const selectDisabledRows = (...columns: readonly string[]): RowSelection => ({
-  columns: ["name", "enabled", ...columns],
-  where: { column: "enabled", values: [false] },
-});
-
-/** What a status is made of if routes are counted, of which there may be 100,000. */
-export const COUNTED_STATUS_TABLES: TableSelection = {
-  icNb: { IC_NB_Global: true, Transit_Switch: ["name"], Transit_Router: ["name"] },
-  icSb: {
-    IC_SB_Global: true,
-    Availability_Zone: true,
-    Gateway: true,
-    Encap: true,
-    Port_Binding: [
-      "logical_port",
-      "transit_switch",
-      "availability_zone",
-      "address",
-      "gateway",
-      "external_ids",
-    ],
-    Route: ["availability_zone"],
-  },
-  nb: {
-    NB_Global: true,
-    Logical_Router: ["name", "enabled"],
-    Logical_Router_Port: selectDisabledRows("mac"),
-    Logical_Switch_Port: selectDisabledRows(),
-    Logical_Router_Static_Route: ["external_ids"],
-  },
-  sb: { SB_Global: true, Chassis: true, Encap: true },
-};
-
-/**
- * What tells whether there are routes. All zones share the server of the global database, which has something
- * else to do than to list 100,000 rows each time that somebody looks whether all is well.
- */
-export const STATUS_TABLES: TableSelection = {
-  ...COUNTED_STATUS_TABLES,
-  icSb: { ...COUNTED_STATUS_TABLES.icSb, Route: { columns: ["availability_zone"], distinct: true } },
-  nb: {
-    ...COUNTED_STATUS_TABLES.nb,
-    Logical_Router_Static_Route: { columns: ["options"], distinct: true },
-  },
-};
-
-/**
- * What tells, besides, whether a zone without a port has asked for one, and whether the northbound
- * interconnection database lacks what a zone has from another. A zone may have many switches, so that this is
- * read only if there is such a zone (`requiresPortDetails`).
- */
-export function withPortDetailTables(selection: TableSelection): TableSelection {
-  const port = ["name", "chassis"];
-  return {
-    ...selection,
-    icNb: { ...selection.icNb, Transit_Switch_Port: port, Transit_Router_Port: port },
-    nb: {
-      ...selection.nb,
-      Logical_Switch: ["other_config", "ports"],
-      Logical_Router: ["name", "enabled", "options"],
-      Logical_Router_Port: ["name", "peer", "options"],
-      Logical_Switch_Port: {
-        columns: ["name", "type", "options", "enabled"],
-        where: { column: "type", values: LOCAL_PORT_TYPES },
-      },
-    },
-  };
-}
-
-/** Of ports that a zone's own people have put on a transit switch. */
-const LOCAL_PORT_TYPES = ["router", "switch"];
-
 /**
  * Whether other zones know no port of some zone whose databases were read, or it has noted another
  * interconnection than this one.
@@ -177,10 +106,7 @@ export function findDecisiveStage(steps: readonly StageResult[]): StageResult | 
   return undefined;
 }
 
-export function computeStatus(
-  fleet: FleetState,
-  { pings, counted = true }: StatusOptions = {},
-): FleetStatus {
+export function computeStatus(fleet: FleetState, { pings, counted = true }: StatusOptions = {}): FleetStatus {
   const { icNb, icSb } = fleet.ic;
   // Who holds a zone's lock would tell whether its controller runs, and to ask for that is to take it if
   // nobody does. So without sequence numbers there is no such stage.
@@ -458,9 +384,4 @@ function checkRouteOptionOff(
     subject: nbGlobalRef(view),
     fix: ["ovn-nbctl", "set", "NB_Global", ".", `options:${option}=true`],
   };
-}
-
-/** `1 route`, `2 routes`. */
-export function formatCountedNoun(number: number, what: string, several = `${what}s`): string {
-  return `${number} ${number === 1 ? what : several}`;
 }

@@ -1,9 +1,8 @@
 /** The topology of a world, live or from a file. */
 
 import type { DoctorReport } from "../doctor/index.ts";
-import { listUnavailableDatabases } from "../explain/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { iterateDumps } from "../state/fleet-state.ts";
+import { iterateDumps, listUnavailableDatabases } from "../state/fleet-state.ts";
 import type { ZoneStatus } from "../status/status.ts";
 import { computeStatus } from "../status/status.ts";
 import { compareNatural } from "../util/natural-order.ts";

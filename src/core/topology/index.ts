@@ -1,7 +1,4 @@
-/**
- * What zones have built between them, as one model from which all pictures are made. What others may use of
- * it.
- */
+/** The topology model behind `ovn-ic topology` and the web UI. */
 export { buildTopology } from "./build-topology.ts";
 export { filterTopology } from "./filter.ts";
 export type {

@@ -6,10 +6,10 @@ import {
   getRouteState,
   listFailedRules,
   listRoutePropagations,
-  withMemoization,
 } from "../explain/index.ts";
 import { addressKey, joinKey } from "../model/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
+import { withMemoization } from "../state/fleet-state.ts";
 import type { LearnOutcome, RuleChain, TopologyPort, TransitDatapath, TransitRoute } from "./model.ts";
 
 export interface TopologyRoutes {
@@ -22,9 +22,7 @@ export function buildTransitRoutes(fleet: FleetState, transits: readonly Transit
   const ports = new PortFinder(transits);
   const routes = withMemoization(fleet, () => {
     const found: TransitRoute[] = [];
-    for (const { advertisement, transitSwitch, route, learnResults } of listRoutePropagations(
-      fleet,
-    )) {
+    for (const { advertisement, transitSwitch, route, learnResults } of listRoutePropagations(fleet)) {
       const { prefix, origin, zone, router, checks } = advertisement;
       found.push({
         prefix,

@@ -3,8 +3,9 @@
 import type { Fix } from "../diagnostics/check.ts";
 import { changeNexthopFix, nbctlFix, restartNorthdFix } from "../diagnostics/fixes.ts";
 import { listLoadBalancers, switchPortRef, switchRef } from "../model/index.ts";
-import type { Address } from "../net/prefix.ts";
-import { formatAddress, isSameAddress } from "../net/prefix.ts";
+import { hostKey, parsePortAddresses } from "../net/port-addresses.ts";
+import type { Address, Prefix } from "../net/prefix.ts";
+import { clearHostBits, formatAddress, formatPrefix, isSameAddress, prefixContains } from "../net/prefix.ts";
 import type { LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { AclStage } from "./acls.ts";
@@ -17,7 +18,6 @@ import {
   findPortWithUnknownAddresses,
   listPortAddresses,
 } from "./port-lookup.ts";
-import { isAllowedByPortSecurity } from "./port-security.ts";
 import type { NextStage, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps, endTrace, moveToChassis } from "./trace-state.ts";
 import { findBoundChassis } from "./tunnels.ts";
@@ -175,4 +175,24 @@ function suggestNexthopFix({ steps, zone }: TraceState, nexthop: Address): Fix |
   const sent = steps.findLast((step) => step.kind === "router");
   if (sent?.route?.kind !== "static" || sent.nexthop !== formatAddress(nexthop)) return undefined;
   return changeNexthopFix(zone.name, sent.route.row.uuid);
+}
+
+/** By ovn-nb(5), Logical_Switch_Port.port_security. */
+function isAllowedByPortSecurity({ addresses, port_security }: LogicalSwitchPort, address: Address): boolean {
+  const [own, allowed] = [addresses, port_security].map((texts) =>
+    texts.flatMap((text) => parsePortAddresses(text) ?? []),
+  );
+  if (allowed === undefined || allowed.length === 0) return true;
+  const macs = (own ?? []).map(({ mac }) => hostKey(mac));
+  return allowed.some(({ mac, ipv4, ipv6 }) => {
+    const all = [...ipv4, ...ipv6];
+    const isOwn = macs.length === 0 || macs.includes(hostKey(mac));
+    return isOwn && (all.length === 0 || all.some((prefix) => entryCoversAddress(prefix, address)));
+  });
+}
+
+/** A network stands for all that is in it, and an address with a length for itself. */
+function entryCoversAddress(prefix: Prefix, address: Address): boolean {
+  const isNetwork = formatPrefix(clearHostBits(prefix)) === formatPrefix(prefix);
+  return isNetwork ? prefixContains(prefix, address) : isSameAddress(prefix, address);
 }

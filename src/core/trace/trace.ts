@@ -2,12 +2,14 @@
  * Whether packets get from one place to another, and the answers back: told from the rows of all zones,
  * without sending any.
  */
-import type { RowRef } from "../model/index.ts";
+
+import { ROUTE_TABLES } from "../explain/index.ts";
+import type { DatabaseName, RowRef } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
 import { formatAddress } from "../net/prefix.ts";
-import type { FleetState } from "../state/fleet-state.ts";
-import type { UnavailableDatabase } from "../state/unread-databases.ts";
-import { listUnavailableDatabases } from "../state/unread-databases.ts";
+import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
+import { listUnavailableDatabases } from "../state/fleet-state.ts";
+import type { DatabaseSelection } from "../state/table-selection.ts";
 import type { TraceEndpoint } from "./endpoints.ts";
 import type { TracePacket, TraceService } from "./packet.ts";
 import { reversePacket } from "./packet.ts";
@@ -198,13 +200,22 @@ function summarizeDirection(
   return { verdict, source: formatAddress(source), destination: formatAddress(destination), paths };
 }
 
-const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = [
-  "unreachable",
-  "ambiguous",
-  "unknown",
-  "reachable",
-];
+const VERDICTS_WORST_FIRST: readonly TraceVerdict[] = ["unreachable", "ambiguous", "unknown", "reachable"];
 
 function worstVerdict(...verdicts: readonly TraceVerdict[]): TraceVerdict {
   return VERDICTS_WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? "unknown";
 }
+
+/** What is read to follow packets: all that decides about routes, and what else can stop or change them. */
+export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
+  ...ROUTE_TABLES,
+  nb: {
+    ...ROUTE_TABLES.nb,
+    Logical_Switch_Port: true,
+    Logical_Router_Policy: true,
+    NAT: true,
+    ACL: true,
+    Port_Group: true,
+  },
+  sb: { ...ROUTE_TABLES.sb, Port_Binding: true, Address_Set: ["name", "addresses"] },
+};

@@ -1,5 +1,5 @@
 /** What happens, as it happens: on a page that a running controller serves. */
-import type { ActivityEntry } from "#core/topology/activity";
+import type { ActivityEntry } from "#core/topology/model";
 import { h } from "../dom.ts";
 
 /** So many are shown, and so many more if somebody asks. */

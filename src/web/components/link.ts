@@ -1,6 +1,7 @@
 /** Links to places in the page. */
 import type { TopologyChangeKind, TopologyElement } from "#core/topology/model";
-import { formatQuantity, h, icon } from "../dom.ts";
+import { h, icon } from "../dom.ts";
+import { CHANGE_LABELS, formatQuantity } from "../format.ts";
 import type { ViewLocation } from "../model/location.ts";
 import { formatLocationHash } from "../model/location.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
@@ -12,12 +13,6 @@ export function renderLink(
 ): HTMLElement {
   return h("a", { href: formatLocationHash(target), ...attributes }, text);
 }
-
-const CHANGE_LABELS: Readonly<Record<TopologyChangeKind, string>> = {
-  added: "new",
-  removed: "gone",
-  changed: "changed",
-};
 
 /** What has become of something since the snapshot that is compared with. */
 export function renderChangeBadge(change: TopologyChangeKind | undefined): HTMLElement | null {

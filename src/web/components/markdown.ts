@@ -4,7 +4,11 @@ import { h } from "../dom.ts";
 /** @param level that of the page's own title */
 export function renderMarkdown(markdown: string, level: 3 | 4): HTMLElement {
   const blocks = markdown.trim().split(/\n{2,}/);
-  return h("div", { class: "markdown" }, ...mergeCodeBlocks(blocks).map((block) => renderBlock(block, level)));
+  return h(
+    "div",
+    { class: "markdown" },
+    ...mergeCodeBlocks(blocks).map((block) => renderBlock(block, level)),
+  );
 }
 
 /** An example may have empty lines. */

@@ -1,6 +1,7 @@
 /** All zones, and all transit switches and routers, with what the matrix says of them. */
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
-import { formatQuantity, icon } from "../dom.ts";
+import { icon } from "../dom.ts";
+import { formatQuantity } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
 import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";

@@ -29,7 +29,14 @@ export function renderRuleEvaluation(
   );
 }
 
-function renderRuleResult({ rule, state, reason, decidedBy, moreSpecific: near, fix }: RuleResult): HTMLElement {
+function renderRuleResult({
+  rule,
+  state,
+  reason,
+  decidedBy,
+  moreSpecific: near,
+  fix,
+}: RuleResult): HTMLElement {
   const { table, name, uuid, option, value } = decidedBy ?? {};
   const row = decidedBy === undefined ? null : `${table} ${name || uuid}`;
   const set =

@@ -3,12 +3,13 @@
  * there. It is a table, so it needs no other one beside it.
  */
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
-import { formatQuantity, h, icon } from "../dom.ts";
+import { h, icon } from "../dom.ts";
 import type { Diagram } from "../draw/diagram.ts";
 import { renderMarkerIcon } from "../draw/markers.ts";
 import { renderMatrixSvg } from "../draw/matrix-svg.ts";
 import type { Palette } from "../draw/palette.ts";
 import { readPalette } from "../draw/palette.ts";
+import { formatQuantity } from "../format.ts";
 import { formatLocationHash } from "../model/location.ts";
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import { buildMatrixRow, getCellLocation } from "../model/matrix-cells.ts";

@@ -2,7 +2,9 @@
  * Any number of zones and transit switches: a line for each switch, and a mark where a zone is on it. Only
  * what is in sight is drawn, whenever it moves.
  */
-import { formatQuantity, h } from "../dom.ts";
+
+import { h } from "../dom.ts";
+import { formatQuantity } from "../format.ts";
 import type { ViewLocation } from "../model/location.ts";
 import { formatLocationHash } from "../model/location.ts";
 import type { MatrixCell } from "../model/matrix-cells.ts";
@@ -41,7 +43,11 @@ export class CanvasMatrix implements Diagram {
     this.#topologyIndex = index;
     const about = "Zones and the transit switches that they are on. The tables below say the same.";
     const label = `${about} Arrow keys move from one to the next, Enter opens it.`;
-    this.#frame = h("div", { class: "canvas-matrix", role: "group", tabindex: 0, "aria-label": label }, this.#sheet);
+    this.#frame = h(
+      "div",
+      { class: "canvas-matrix", role: "group", tabindex: 0, "aria-label": label },
+      this.#sheet,
+    );
     this.#frame.addEventListener("scroll", () => this.#scheduleDraw(), { passive: true });
     this.#frame.addEventListener("pointermove", (event) => this.#setCursor(this.#hitTest(event)));
     this.#frame.addEventListener("pointerleave", () => this.#setCursor(null));

@@ -1,6 +1,7 @@
 /** A picture in a view: drawn when there is room for it, and ready to be saved and printed. */
 import type { Core } from "cytoscape";
-import { formatQuantity, h, icon, s } from "../dom.ts";
+import { h, icon, s } from "../dom.ts";
+import { formatQuantity } from "../format.ts";
 import type { LinkStatus } from "../model/reachability.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { drawGraph } from "./graph-canvas.ts";

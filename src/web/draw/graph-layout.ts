@@ -1,9 +1,4 @@
-/**
- * What a picture shows, and where: at both sides routers, each a card with its ports, and between them the
- * transit switches that these are on. Places follow from the order of the topology, which was computed when
- * the page was written.
- */
-import type { TopologyChangeKind } from "#core/topology/model";
+import { CHANGE_LABELS } from "../format.ts";
 import type { ViewLocation } from "../model/location.ts";
 import type { LinkStatus } from "../model/reachability.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
@@ -68,7 +63,8 @@ export interface GraphSides {
 }
 
 function getDefaultLinkStatus({ port: { gateway, change } }: AttachedPort): LinkStatus {
-  const state = change === "added" || change === "removed" ? change : gateway === null ? "unbound" : "default";
+  const state =
+    change === "added" || change === "removed" ? change : gateway === null ? "unbound" : "default";
   return { state, toRouter: false, toTransit: false };
 }
 
@@ -211,12 +207,6 @@ function computeCardHeight(ports: readonly AttachedPort[]): number {
 function getPortLabel({ port: { addresses, name } }: AttachedPort): string {
   return addresses[0]?.split("/")[0] ?? name;
 }
-
-const CHANGE_LABELS: Readonly<Record<TopologyChangeKind, string>> = {
-  added: "new",
-  removed: "gone",
-  changed: "changed",
-};
 
 function getPortAnnotation({ port: { key, change } }: AttachedPort): string {
   return change === undefined ? `key ${key}` : CHANGE_LABELS[change];

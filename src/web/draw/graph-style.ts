@@ -32,7 +32,15 @@ export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
     router: { ...BASE_BOX_STYLE, foreground: muted, align: "end" },
     port: { ...BASE_BOX_STYLE, foreground },
     key: { ...BASE_BOX_STYLE, foreground: muted, align: "end" },
-    badge: { fill: danger, border: background, foreground: background, radius: 9, weight: 700, size: 10, align: "middle" },
+    badge: {
+      fill: danger,
+      border: background,
+      foreground: background,
+      radius: 9,
+      weight: 700,
+      size: 10,
+      align: "middle",
+    },
     transit: {
       fill: accent,
       border: accent,
@@ -53,7 +61,10 @@ export interface LineStyle {
 }
 
 /** Each state has its own dashes: colours only help. */
-export function getLineStyle(state: SceneEdge["state"], { faint, muted, accent, danger }: Palette): LineStyle {
+export function getLineStyle(
+  state: SceneEdge["state"],
+  { faint, muted, accent, danger }: Palette,
+): LineStyle {
   const styles: Readonly<Record<SceneEdge["state"], LineStyle>> = {
     default: { colour: faint, width: 1.5, dashes: [] },
     unbound: { colour: danger, width: 1.5, dashes: [2, 4] },

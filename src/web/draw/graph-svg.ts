@@ -44,7 +44,9 @@ function renderBox(box: SceneBox, palette: Palette): SVGElement {
     {},
     box.label === text ? null : s("title", {}, box.label),
     fill === null ? null : s("rect", frame),
-    text === "" ? null : s("text", { ...at, fill: foreground, "font-size": size, "font-weight": weight }, text),
+    text === ""
+      ? null
+      : s("text", { ...at, fill: foreground, "font-size": size, "font-weight": weight }, text),
   );
 }
 

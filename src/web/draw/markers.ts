@@ -26,7 +26,10 @@ function circlePath(r: number): string {
   return `M${r} 0A${r} ${r} 0 1 1 ${-r} 0A${r} ${r} 0 1 1 ${r} 0Z`;
 }
 
-export function getMarkerShapes({ state, hasFindings: found, change }: MarkerState, palette: Palette): MarkerShape[] {
+export function getMarkerShapes(
+  { state, hasFindings: found, change }: MarkerState,
+  palette: Palette,
+): MarkerShape[] {
   const { accent, danger, muted, background } = palette;
   const plain = { fill: background, width: 2, dashes: [] };
   if (change === "removed") return [{ ...plain, d: DISC, stroke: muted, dashes: [2.5, 2.5] }];

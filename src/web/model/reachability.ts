@@ -68,7 +68,15 @@ function countLearnedRoutesByRouter(
  * How packets fare between a router and a transit switch. `idle`: the port is bound to no gateway; `open`,
  * `stopped` and `unknown`: as far as one route is concerned; the last two: since an earlier look.
  */
-export const LINK_STATES = ["default", "unbound", "reachable", "noRoute", "unknown", "added", "removed"] as const;
+export const LINK_STATES = [
+  "default",
+  "unbound",
+  "reachable",
+  "noRoute",
+  "unknown",
+  "added",
+  "removed",
+] as const;
 
 export interface LinkStatus {
   readonly state: (typeof LINK_STATES)[number];

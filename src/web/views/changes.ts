@@ -1,9 +1,9 @@
 import type { ResourceDiff } from "#core/topology/model";
-import { formatUtcDate } from "../components/format-date.ts";
 import { renderChangeBadge } from "../components/link.ts";
 import type { HtmlTableColumn } from "../components/table.ts";
 import { renderHtmlTable } from "../components/table.ts";
-import { formatQuantity, h } from "../dom.ts";
+import { h } from "../dom.ts";
+import { formatQuantity, formatUtcDate } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import type { WebView } from "./view.ts";
 

@@ -1,5 +1,5 @@
 import { renderFindings } from "../components/findings.ts";
-import { formatQuantity } from "../dom.ts";
+import { formatQuantity } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import type { WebView } from "./view.ts";
 

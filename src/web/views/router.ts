@@ -1,7 +1,7 @@
 import { renderFindings } from "../components/findings.ts";
 import { renderPortTable } from "../components/port-table.ts";
 import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
-import { formatQuantity } from "../dom.ts";
+import { formatQuantity } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName } from "../model/topology-index.ts";
 import type { WebView } from "./view.ts";

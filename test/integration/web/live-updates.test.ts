@@ -46,7 +46,8 @@ test("a change arrives in the browser, with what the controller wrote and why; w
   page.on("pageerror", (error) => complaints.push(error.message));
   page.on("console", (message) => complaints.push(message.text()));
   const titled = (text: string) => page.locator("h1", { hasText: text }).waitFor();
-  const waitForEvent = (kind: string, text: string) => page.locator(`.event-log li.${kind}`, { hasText: text }).waitFor();
+  const waitForEvent = (kind: string, text: string) =>
+    page.locator(`.event-log li.${kind}`, { hasText: text }).waitFor();
 
   await page.goto(address);
   await titled("2 zones on 1 transit switch");
@@ -113,7 +114,9 @@ test("each path has the JSON of its command", async () => {
 /** When rows were read is another time for each. */
 function timeOf(text: string): object {
   const output: unknown = JSON.parse(text);
-  return typeof output === "object" && output !== null && "timestamp" in output ? { timestamp: output.timestamp } : {};
+  return typeof output === "object" && output !== null && "timestamp" in output
+    ? { timestamp: output.timestamp }
+    : {};
 }
 
 test("with a token only who knows it is answered; without one nobody else can reach it", async () => {

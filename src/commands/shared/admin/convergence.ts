@@ -1,7 +1,7 @@
 // Waiting until what was written has had its effect in all zones.
 
-import type { FleetState } from "#core/insight";
-import { CHANGE_TABLES } from "#core/insight";
+import { CHANGE_TABLES } from "#core/events/index";
+import type { FleetState } from "#core/state/fleet-state";
 import { toPrintable } from "#core/util/printable";
 import { ClientPool } from "../databases/client-pool.ts";
 import type { EndpointOptions } from "../databases/endpoints.ts";

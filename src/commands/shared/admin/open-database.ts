@@ -2,10 +2,10 @@
 
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbError, TimeoutError } from "ovsdb-client-ts";
-import type { DatabaseSelection } from "#core/insight";
-import { buildTableRequests } from "#core/insight";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
+import { buildTableRequests } from "#core/state/fleet-monitor";
+import type { DatabaseSelection } from "#core/state/table-selection";
 import type { ClientPool } from "../databases/client-pool.ts";
 import type { DatabaseEndpoint } from "../databases/config-file.ts";
 import { CommandError } from "../index.ts";

@@ -1,6 +1,6 @@
 // The zone whose own databases a command writes to.
 
-import type { DatabaseSelection } from "#core/insight";
+import type { DatabaseSelection } from "#core/state/table-selection";
 import type { Environment } from "#core/util/default-remotes";
 import type { ClientPool } from "../databases/client-pool.ts";
 import type { FleetEndpoints, ZoneEndpoints } from "../databases/endpoints.ts";

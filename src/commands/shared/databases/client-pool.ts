@@ -1,9 +1,10 @@
 // Clients of the databases that a command follows, each made when it is needed.
 
 import { OvsdbClient } from "ovsdb-client-ts";
-import type { FleetClients, IcClients } from "#core/insight";
 import type { DatabaseName, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
+import type { FleetClients } from "#core/state/fleet-monitor";
+import type { IcClients } from "#core/status/wait-conditions";
 import type { DatabaseEndpoint } from "./config-file.ts";
 import type { EndpointOptions, FleetEndpoints } from "./endpoints.ts";
 import { resolveFleetEndpoints } from "./endpoints.ts";

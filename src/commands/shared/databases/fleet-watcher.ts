@@ -2,8 +2,9 @@
 
 import type { Uuid } from "ovsdb-client-ts";
 import { onAbort } from "ovsdb-client-ts";
-import type { ChangedRowIds, FleetClients, MonitoredDatabase, TableSelection } from "#core/insight";
-import { FleetMonitor } from "#core/insight";
+import type { ChangedRowIds, FleetClients, MonitoredDatabase } from "#core/state/fleet-monitor";
+import { FleetMonitor } from "#core/state/fleet-monitor";
+import type { TableSelection } from "#core/state/table-selection";
 
 /** Milliseconds in which what follows from a change is likely to have happened, too. */
 const BATCH_WINDOW_MS = 300;

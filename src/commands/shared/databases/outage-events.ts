@@ -1,6 +1,8 @@
 // Which databases can't be read: said when they have been away for a while, and when they are back.
 
-import type { ChangeEvent, FleetState, MonitoredDatabase } from "#core/insight";
+import type { ChangeEvent } from "#core/events/index";
+import type { MonitoredDatabase } from "#core/state/fleet-monitor";
+import type { FleetState } from "#core/state/fleet-state";
 
 /** Milliseconds: a leader that moves is no trouble. */
 const OUTAGE_GRACE_MS = 3000;
@@ -41,7 +43,11 @@ export class OutageEventSource {
       this.#outages.set(database, { since, reported: isLong });
       if (!isLong || outage?.reported === true) return [];
       return [
-        { ...event, change: "removed", resources: [{ name: SCHEMA_NAMES[name], cause: { reason: trouble } }] },
+        {
+          ...event,
+          change: "removed",
+          resources: [{ name: SCHEMA_NAMES[name], cause: { reason: trouble } }],
+        },
       ];
     });
   }

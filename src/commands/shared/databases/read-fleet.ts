@@ -2,9 +2,12 @@
 
 import type { Command } from "commander";
 import { setUpV8 } from "#commands/ovn-ic/v8";
-import type { DumpResult, FleetDumps, TableSelection, ZoneDumps } from "#core/insight";
-import { dumpDatabase, FleetState, filterFleetDumps, isDatabaseDump } from "#core/insight";
 import type { DatabaseName } from "#core/model/index";
+import type { DumpResult } from "#core/state/database-dump";
+import { dumpDatabase, isDatabaseDump } from "#core/state/database-dump";
+import type { FleetDumps, ZoneDumps } from "#core/state/fleet-state";
+import { FleetState, filterFleetDumps } from "#core/state/fleet-state";
+import type { TableSelection } from "#core/state/table-selection";
 import type { Environment } from "#core/util/default-remotes";
 import { CommandError } from "../index.ts";
 import { parseSeconds, toTimeoutMs } from "../seconds.ts";

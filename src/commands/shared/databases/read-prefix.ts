@@ -1,14 +1,15 @@
 // Reading what has to do with one network: of 100,000 routes, a few.
 
-import type { FleetState, TableSelection } from "#core/insight";
 import {
   collectStoredPrefixes,
-  filterFleetDumps,
   hasRouteLimit,
   PREFIX_TABLES,
   ROUTE_TABLES,
   selectTablesForNetwork,
-} from "#core/insight";
+} from "#core/explain/index";
+import type { FleetState } from "#core/state/fleet-state";
+import { filterFleetDumps } from "#core/state/fleet-state";
+import type { TableSelection } from "#core/state/table-selection";
 import type { WorldOptions } from "./read-fleet.ts";
 import { makeWorld, readDatabases } from "./read-fleet.ts";
 

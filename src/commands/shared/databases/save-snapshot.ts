@@ -1,7 +1,11 @@
 // Writing a snapshot: all that can be read, whole or not at all.
 
-import type { DumpResult, FleetDumps, SnapshotReports } from "#core/insight";
-import { isDatabaseDump, iterateDumps, writeSnapshot } from "#core/insight";
+import type { DumpResult } from "#core/state/database-dump";
+import { isDatabaseDump } from "#core/state/database-dump";
+import type { FleetDumps } from "#core/state/fleet-state";
+import { iterateDumps } from "#core/state/fleet-state";
+import type { SnapshotReports } from "#core/state/snapshot";
+import { writeSnapshot } from "#core/state/snapshot";
 import { toPrintable } from "#core/util/printable";
 import { CommandError, writeEscaped } from "../index.ts";
 import { EXIT_STATUS, print } from "../output.ts";

@@ -1,6 +1,6 @@
 // A change in words: a few things with which the same has happened have a line each, and many have one.
 
-import type { ChangeEvent } from "#core/insight";
+import type { ChangeEvent } from "#core/events/index";
 import { formatChangedResource, formatDifference } from "./differences.ts";
 import { formatCause, formatTruncatedNames } from "./route-explanation.ts";
 

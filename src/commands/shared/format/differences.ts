@@ -1,7 +1,7 @@
 // How differences are told to people: a gateway has come, 14 routes are withdrawn.
 
-import type { ResourceDiff, ResourceKindName } from "#core/insight";
-import { formatCountedNoun } from "#core/insight";
+import type { ResourceDiff, ResourceKindName } from "#core/events/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 
 type ChangedResource = ResourceDiff["resources"][number];

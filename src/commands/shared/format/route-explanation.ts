@@ -1,15 +1,16 @@
 // What `ovn-ic route explain` says to people: the verdict, the rules that led to it, and what to do next.
 
+import type { ChangeCause } from "#core/events/index";
 import type {
-  ChangeCause,
   FailedRule,
   LearnResult,
   RouteExplanation,
   RoutePath,
   RouterOutcome,
   RuleResult,
-} from "#core/insight";
-import { findNextFailedRule, formatCountedNoun, listFailedRules, PARTICIPATION_RULES } from "#core/insight";
+} from "#core/explain/index";
+import { findNextFailedRule, listFailedRules, PARTICIPATION_RULES } from "#core/explain/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../colours.ts";
 import { formatTextTable, shellQuote } from "../output.ts";
@@ -150,7 +151,10 @@ function formatPathRows(path: RoutePath, verbose: boolean): string[][] {
   const end = advertised === null ? [] : [["", "advertised", advertised.name]];
   const [first] = listFailedRules(checks);
   const rows = [[where, "from", from], ...formatRuleRows(checks, first, verbose), ...end];
-  return [...rows, ...path.learnResults.flatMap((learnResult) => formatLearnRows(path, learnResult, verbose))];
+  return [
+    ...rows,
+    ...path.learnResults.flatMap((learnResult) => formatLearnRows(path, learnResult, verbose)),
+  ];
 }
 
 function formatLearnRows(path: RoutePath, learnResult: LearnResult, verbose: boolean): string[][] {
@@ -208,7 +212,9 @@ function formatRuleRows(
   const formatRule = (result: RuleResult) => {
     if (result.reason === undefined) return result.rule;
     const near =
-      result.moreSpecific === undefined ? "" : `: it allows only ${formatTruncatedNames(result.moreSpecific)} of it`;
+      result.moreSpecific === undefined
+        ? ""
+        : `: it allows only ${formatTruncatedNames(result.moreSpecific)} of it`;
     const reason = `${formatCause(result)}${near}`;
     return reason.startsWith(result.rule) ? reason : `${result.rule}: ${reason}`;
   };
@@ -239,14 +245,16 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 export function suggestRouteCommands({ paths, routers, verdict, prefix }: RouteExplanation): string[] {
   if (verdict === "not-found" || prefix === null) return ["Next: ovn-ic route list"];
   // doctor has the command that lets packets pass before the policy is asked.
-  if (verdict === "learned" && routers.some(({ overrides }) => overrides.some(({ kind }) => kind === "policy")))
+  if (
+    verdict === "learned" &&
+    routers.some(({ overrides }) => overrides.some(({ kind }) => kind === "policy"))
+  )
     return ["Next: ovn-ic doctor --check IC0616"];
   if (verdict !== "rejected") return [];
   const steps = paths.flatMap((path) =>
     [path, ...path.learnResults].flatMap(({ zone, checks }) => {
       const stop = checks.find(({ state }) => state === "rejected");
-      if (stop?.fix !== undefined)
-        return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.fix.command)}`];
+      if (stop?.fix !== undefined) return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.fix.command)}`];
       if (stop === undefined) return [];
       const isUpToZone = PARTICIPATION_RULES.includes(stop.rule) && stop.rule !== "controller";
       if (isUpToZone) return [`Next: ${shellQuote(["ovn-ic", "status", zone])}`];

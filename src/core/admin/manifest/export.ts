@@ -1,7 +1,8 @@
 /** What there is, as a file from which `apply` makes the same. */
-import type { FleetState, ZoneState } from "#core/insight";
-import { UNNAMED_ZONE } from "#core/insight";
+
 import type { TransitSwitch } from "#core/schema/ic-nb";
+import type { FleetState, ZoneState } from "#core/state/fleet-state";
+import { UNNAMED_ZONE } from "#core/state/fleet-state";
 import type { AttachmentManifest, Manifest, ZoneManifest } from "./manifest.ts";
 import { MANAGED_MARKER } from "./manifest.ts";
 

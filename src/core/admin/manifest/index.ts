@@ -1,4 +1,4 @@
-/** An interconnection as a file. What others may use of it. */
+/** Applies and exports the declarative interconnection manifest. */
 
 export { planIcApply, planIcPrune } from "./apply-ic.ts";
 export {

@@ -1,7 +1,7 @@
 // What a command would bring about, in all zones, without being run.
 import { describe, expect, it } from "vitest";
 import { simulateNbctlCommand } from "#commands/doctor/simulate-command";
-import { FleetState } from "#core/insight";
+import { FleetState } from "#core/state/fleet-state";
 import { FleetFixture } from "#test/unit/core/doctor/fleet-fixture";
 
 const listSwitchNames = (fleet: FleetState, zone: string) =>

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { DoctorProblem, Fix } from "#core/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import { FleetState } from "#core/insight";
+import { FleetState } from "#core/state/fleet-state";
 import { ROOT } from "#test/harness/programs/ic-daemon";
 import { PORT_CASES } from "./cases/ports.ts";
 import { ROUTE_CONFLICT_CASES } from "./cases/route-conflicts.ts";

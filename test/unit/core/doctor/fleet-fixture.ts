@@ -3,10 +3,10 @@
  * their names, as in test/harness/memory.
  */
 import type { OvsSchema } from "ovsdb-client-ts";
-import type { FleetDumps } from "#core/insight";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { DatabaseDump } from "#core/state/database-dump";
+import type { FleetDumps } from "#core/state/fleet-state";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { toDatabaseDump } from "#test/harness/memory/dumps";
 import { FixtureDatabase, labelToUuid } from "#test/harness/memory/fixture-database";

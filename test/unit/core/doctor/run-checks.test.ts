@@ -8,8 +8,8 @@ import {
   excludeBaseline,
   runChecks,
 } from "#core/doctor/index";
-import type { FleetDumps } from "#core/insight";
-import { FleetState } from "#core/insight";
+import type { FleetDumps } from "#core/state/fleet-state";
+import { FleetState } from "#core/state/fleet-state";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { buildUnreachable } from "../state/dump-fixtures.ts";
 import { FleetFixture } from "./fleet-fixture.ts";

@@ -3,7 +3,8 @@ import { isJsonObject } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
 import type { DoctorProblem } from "#core/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import { FleetState, isDatabaseDump } from "#core/insight";
+import { isDatabaseDump } from "#core/state/database-dump";
+import { FleetState } from "#core/state/fleet-state";
 import { nextUuid } from "../state/dump-fixtures.ts";
 import { DUMP_TIME, FleetFixture } from "./fleet-fixture.ts";
 

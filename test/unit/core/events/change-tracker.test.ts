@@ -5,7 +5,7 @@
  * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
  */
 import { expect, test } from "vitest";
-import { ChangeTracker, compareFleets } from "#core/insight";
+import { ChangeTracker, compareFleets } from "#core/events/index";
 import type { DatabaseName } from "#core/model/index";
 import { toFleetState } from "#test/harness/memory/dumps";
 import type { AnyEdit } from "#test/harness/memory/fixture-database";

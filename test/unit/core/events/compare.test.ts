@@ -1,6 +1,7 @@
 /** What is said to be different between two worlds. */
 import { expect, it } from "vitest";
-import { compareFleets, FleetState } from "#core/insight";
+import { compareFleets } from "#core/events/index";
+import { FleetState } from "#core/state/fleet-state";
 import { buildDump, buildFleetDumps, buildUnreachable, nextUuid } from "../state/dump-fixtures.ts";
 
 it("the same rows under other uuids are no difference", () => {

@@ -1,6 +1,6 @@
 /** What comes and goes again and again is told of once, until it has come to rest. */
 import { expect, it } from "vitest";
-import { FlapDampener } from "#core/insight";
+import { FlapDampener } from "#core/events/index";
 
 const MINUTE_MS = 60_000;
 

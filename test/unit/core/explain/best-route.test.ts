@@ -1,6 +1,6 @@
 // Which of a router's routes takes the packets, by northd's release, and what leaves it by another protocol.
 import { describe, expect, it } from "vitest";
-import { explainRoute } from "#core/insight";
+import { explainRoute } from "#core/explain/index";
 import { toFleetState } from "#test/harness/memory/dumps";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid, MemoryZone } from "#test/harness/memory/memory-zone";

@@ -5,12 +5,13 @@
  * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
  */
 import { expect, test } from "vitest";
-import type { FleetState as Insight, RuleResult } from "#core/insight";
+import type { RuleResult } from "#core/explain/index";
 import type { Reconciler } from "#core/reconcile/index";
 import { planFullPass } from "#core/reconcile/index";
 import { RECONCILERS } from "#core/reconcilers/index";
 import { advertisedRouteReconciler } from "#core/reconcilers/routes/advertised-routes";
 import { learnedRouteReconciler } from "#core/reconcilers/routes/learned-routes";
+import type { FleetState as Insight } from "#core/state/fleet-state";
 import { toFleetState } from "#test/harness/memory/dumps";
 import { FixtureError } from "#test/harness/memory/fixture-database";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
@@ -57,10 +58,10 @@ class RandomFleet {
   /** Has the zone's controller do all that there is to do; about routes, unless it is said. */
   settle(planners: readonly Reconciler[] = [advertisedRouteReconciler, learnedRouteReconciler]): Insight {
     for (let i = 0; i < 10; i++) {
-      const insight = toFleetState(this.#world);
-      const view = [...insight.zones.values()].find((zone) => zone.view !== null)?.view;
+      const fleet = toFleetState(this.#world);
+      const view = [...fleet.zones.values()].find((zone) => zone.view !== null)?.view;
       const transactions = view ? planFullPass(view, planners, { leader: true }) : [];
-      if (transactions.length === 0) return insight;
+      if (transactions.length === 0) return fleet;
       for (const { database, parts } of transactions)
         for (const { operations } of parts)
           this.#world.edit(database, this.#writer.toEdits(database, operations));

@@ -1,6 +1,6 @@
 /** What planners read and name must not grow faster than the world, or the change. */
 import { describe, expect, it } from "vitest";
-import { summarizeRoutes } from "#core/insight";
+import { summarizeRoutes } from "#core/explain/index";
 import type { Reconciler } from "#core/reconcile/index";
 import { ChangeBatch, collectAffectedKeys } from "#core/reconcile/index";
 import { gatewayReconciler } from "#core/reconcilers/gateways/gateways";

@@ -1,10 +1,10 @@
 /** Readings as servers give them, of rows that are written down here: no server is needed to read them. */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { parseJson } from "ovsdb-client-ts";
-import type { FleetDumps, ZoneDumps } from "#core/insight";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { DatabaseDump, UnreachableDatabase } from "#core/state/database-dump";
+import type { FleetDumps, ZoneDumps } from "#core/state/fleet-state";
 
 let uuidCounter = 0;
 

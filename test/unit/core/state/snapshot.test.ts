@@ -3,7 +3,10 @@ import { promisify } from "node:util";
 import { gunzipSync, gzip } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { computeStatus, FleetState, readSnapshot, SnapshotError, writeSnapshot } from "#core/insight";
+import { SnapshotError } from "#core/state/dump-codec";
+import { FleetState } from "#core/state/fleet-state";
+import { readSnapshot, writeSnapshot } from "#core/state/snapshot";
+import { computeStatus } from "#core/status/status";
 import { buildFleetDumps, buildUnreachable } from "./dump-fixtures.ts";
 
 const DUMP_TIME = "2026-11-29T00:00:00.000Z";

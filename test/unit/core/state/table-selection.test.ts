@@ -4,22 +4,20 @@
  * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
  */
 import { expect, test } from "vitest";
-import type { FleetDumps, TableSelection } from "#core/insight";
 import {
   collectStoredPrefixes,
-  computeStatus,
   explainRoute,
-  filterFleetDumps,
   hasRouteLimit,
-  FleetState as Insight,
   listRoutes,
   PREFIX_TABLES,
   ROUTE_TABLES,
-  requiresPortDetails,
-  STATUS_TABLES,
   selectTablesForNetwork,
-  withPortDetailTables,
-} from "#core/insight";
+} from "#core/explain/index";
+import type { FleetDumps } from "#core/state/fleet-state";
+import { filterFleetDumps, FleetState as Insight } from "#core/state/fleet-state";
+import type { TableSelection } from "#core/state/table-selection";
+import { computeStatus, requiresPortDetails } from "#core/status/status";
+import { STATUS_TABLES, withPortDetailTables } from "#core/status/tables";
 import { toDatabaseDump } from "#test/harness/memory/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { SEED } from "#test/harness/random";

@@ -1,16 +1,11 @@
 // How far a zone has come, from rows alone.
 import { describe, expect, test } from "vitest";
-import type { FleetDumps, StageResult } from "#core/insight";
-import {
-  computeStatus,
-  FleetState,
-  filterFleetDumps,
-  findDecisiveStage,
-  requiresPortDetails,
-  STATUS_TABLES,
-  withPortDetailTables,
-} from "#core/insight";
 import { SCHEMAS } from "#core/model/index";
+import type { FleetDumps } from "#core/state/fleet-state";
+import { FleetState, filterFleetDumps } from "#core/state/fleet-state";
+import type { StageResult } from "#core/status/status";
+import { computeStatus, findDecisiveStage, requiresPortDetails } from "#core/status/status";
+import { STATUS_TABLES, withPortDetailTables } from "#core/status/tables";
 import { FleetFixture } from "../doctor/fleet-fixture.ts";
 import type { Rows } from "../state/dump-fixtures.ts";
 import { buildDump, buildFleetDumps, buildUnreachable, nextUuid } from "../state/dump-fixtures.ts";

@@ -1,7 +1,9 @@
 // The topology of two zones: who is on what, what becomes of routes, and what is other than before.
 import { describe, expect, it, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import { compareFleets, FleetState, listRoutes } from "#core/insight";
+import { compareFleets } from "#core/events/index";
+import { listRoutes } from "#core/explain/index";
+import { FleetState } from "#core/state/fleet-state";
 import type { Topology } from "#core/topology/index";
 import { buildTopology, filterTopology, overlayTopologies } from "#core/topology/index";
 import { orderMatrix } from "#core/topology/matrix-order";
@@ -65,7 +67,9 @@ test("a route that is kept back leads to the ladder that says why", () => {
   const { routes, ruleChains } = buildFixtureTopology(fixture);
   const [outcome] = routes.find(({ prefix }) => prefix === "10.0.1.1/24")?.outcomes ?? [];
   expect(outcome).toMatchObject({ state: "filtered", ports: ["ts1-az2"] });
-  expect(ruleChains[outcome?.ruleChain ?? -1]?.checks.find(({ state }) => state === "rejected")).toMatchObject({
+  expect(
+    ruleChains[outcome?.ruleChain ?? -1]?.checks.find(({ state }) => state === "rejected"),
+  ).toMatchObject({
     rule: "deny-list",
     decidedBy: { option: "ic-route-denylist" },
   });

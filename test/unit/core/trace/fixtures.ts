@@ -1,7 +1,7 @@
 /** The two zones of doctor's tests, each with a network of its own, and a machine at its gateway. */
 
-import type { FleetDumps } from "#core/insight";
-import { FleetState } from "#core/insight";
+import type { FleetDumps } from "#core/state/fleet-state";
+import { FleetState } from "#core/state/fleet-state";
 import type { TraceDirection, TraceEndpoint, TraceResult, TraceService } from "#core/trace/index";
 import { findTraceEndpoints, tracePacket } from "#core/trace/index";
 import { labelToUuid } from "#test/harness/memory/fixture-database";

@@ -278,7 +278,9 @@ test("a missing route is explained by what keeps it away", () => {
   const [way] = runTrace(fixture.dumps).forward.paths;
   const explanation = way?.obstacles[0]?.explanation;
   expect(explanation).toMatchObject({ prefix: "10.0.2.0/24", verdict: "rejected" });
-  const reasons = explanation?.paths.flatMap(({ learnResults }) => learnResults.flatMap(({ checks }) => checks));
+  const reasons = explanation?.paths.flatMap(({ learnResults }) =>
+    learnResults.flatMap(({ checks }) => checks),
+  );
   expect(reasons?.find(({ state }) => state === "rejected")?.reason).toBe("deny-list");
 });
 
@@ -300,7 +302,11 @@ test("of a zone that was not read nothing is said but that", () => {
   const [az1, az2] = zones;
   if (az1 === undefined || az2 === undefined) throw new Error("two zones");
   const unavailable = { ...az2, nb: buildUnreachable("nb"), sb: buildUnreachable("sb") };
-  const { verdict, forward, unavailable: reasons } = runTrace({ ...ic, zones: [az1, unavailable] }, "vm1", "10.0.2.10");
+  const {
+    verdict,
+    forward,
+    unavailable: reasons,
+  } = runTrace({ ...ic, zones: [az1, unavailable] }, "vm1", "10.0.2.10");
   expect([verdict, summarizeVerdict(forward)]).toEqual(["unknown", "undetermined zone-unavailable?"]);
   expect(reasons.map(({ zone }) => zone)).toContain("az2");
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { explainRoute } from "#core/insight";
+import { explainRoute } from "#core/explain/index";
 import { advertisedRouteReconciler } from "#core/reconcilers/routes/advertised-routes";
 import { toFleetState } from "#test/harness/memory/dumps";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";

@@ -1,7 +1,7 @@
 /** That `ovn-ic route explain` gives the reasons by which planners leave routes out. */
 import { expect } from "vitest";
-import type { RuleResult } from "#core/insight";
-import { explainRoute, listRoutes } from "#core/insight";
+import type { RuleResult } from "#core/explain/index";
+import { explainRoute, listRoutes } from "#core/explain/index";
 import type { RowRef } from "#core/model/index";
 import { toFleetState } from "#test/harness/memory/dumps";
 import type { MemoryZone } from "#test/harness/memory/memory-zone";
@@ -11,14 +11,12 @@ import { formatDiagnostic } from "./plan-summary.ts";
 export function expectExplained(memoryZone: MemoryZone, messages: readonly string[]): void {
   const given = messages.filter((line) => line.startsWith("explain: "));
   if (given.length === 0) return;
-  const insight = toFleetState(memoryZone);
-  const prefixes = new Set(listRoutes(insight).map(({ prefix }) => prefix));
+  const fleet = toFleetState(memoryZone);
+  const prefixes = new Set(listRoutes(fleet).map(({ prefix }) => prefix));
   const explained = [...prefixes].flatMap((text) =>
-    explainRoute(insight, { text, from: null, to: { zone: "az1", router: "lr1" } }).paths.flatMap((path) => [
+    explainRoute(fleet, { text, from: null, to: { zone: "az1", router: "lr1" } }).paths.flatMap((path) => [
       ...formatRejections(path.source, path.checks),
-      ...path.learnResults.flatMap(({ checks }) =>
-        formatRejections(path.advertised ?? path.source, checks),
-      ),
+      ...path.learnResults.flatMap(({ checks }) => formatRejections(path.advertised ?? path.source, checks)),
     ]),
   );
   expect(explained).toEqual(expect.arrayContaining(given));

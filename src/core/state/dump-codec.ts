@@ -1,6 +1,9 @@
-/** What a snapshot has of a database's servers, read back; files of older programs have none of it. */
-import type { JsonValue } from "ovsdb-client-ts";
+/** JSON encoding of database dumps, shared by snapshots and recordings. */
+import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
+import { DATABASE_NAMES } from "../model/index.ts";
+import type { DatabaseDump, DumpResult } from "./database-dump.ts";
+import { isDatabaseDump } from "./database-dump.ts";
 import type {
   CertificateFile,
   CertificateInfo,
@@ -9,8 +12,51 @@ import type {
   ServerState,
 } from "./probe-servers.ts";
 
+/** A snapshot or recording file is invalid or cannot be read. */
+export class SnapshotError extends Error {}
+
+/** Encodes a dump for a line of a snapshot or recording. */
+export function encodeDumpResult(dumpResult: DumpResult): JsonObject {
+  if (!isDatabaseDump(dumpResult)) return { ...dumpResult };
+  const { server, tables, ...rest } = dumpResult;
+  return { ...rest, server: server === null ? null : { ...server }, tables: { ...tables } };
+}
+
+/** @throws SnapshotError */
+export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
+  const name = getJsonMember(json, "database");
+  const database = DATABASE_NAMES.find((one) => one === name);
+  if (database === undefined)
+    throw new SnapshotError(`it is no snapshot: there is no database ${String(name)}`);
+  const [remote, reason, timestamp] = [
+    getJsonMember(json, "remote"),
+    getJsonMember(json, "reason"),
+    getJsonMember(json, "timestamp"),
+  ];
+  const probe = decodeProbeReport(getJsonMember(json, "probe"));
+  const known = probe === undefined ? {} : { probe };
+  if (typeof reason === "string")
+    return { database, reason, remote: typeof remote === "string" ? remote : null, ...known };
+  const [schema, tables] = [getJsonMember(json, "schema"), getJsonMember(json, "tables")];
+  if (
+    typeof remote !== "string" ||
+    typeof timestamp !== "string" ||
+    !isJsonObject(schema) ||
+    !isJsonObject(tables)
+  )
+    throw new SnapshotError(`it is no snapshot: ${database} is incomplete`);
+  const rows = Object.entries(tables).map(([table, list]): [string, readonly JsonValue[]] => {
+    if (!Array.isArray(list))
+      throw new SnapshotError(`it is no snapshot: ${database} ${table} is no list of rows`);
+    return [table, list];
+  });
+  const server = decodeServerState(getJsonMember(json, "server"));
+  const read = { database, remote, timestamp, schema, server, tables: Object.fromEntries(rows) };
+  return { ...read, ...known } satisfies DatabaseDump;
+}
+
 /** undefined if there is none, or none that can be read. */
-export function decodeProbeReport(json: JsonValue | undefined): ProbeReport | undefined {
+function decodeProbeReport(json: JsonValue | undefined): ProbeReport | undefined {
   const timestamp = getString(json, "timestamp");
   if (timestamp === null || Number.isNaN(Date.parse(timestamp))) return undefined;
   return {
@@ -22,7 +68,7 @@ export function decodeProbeReport(json: JsonValue | undefined): ProbeReport | un
   };
 }
 
-export function decodeServerState(json: JsonValue | undefined): ServerState | null {
+function decodeServerState(json: JsonValue | undefined): ServerState | null {
   if (!isJsonObject(json)) return null;
   return {
     model: getString(json, "model") ?? "",

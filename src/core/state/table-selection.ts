@@ -1,0 +1,43 @@
+/** The tables, columns and rows that a read-only command fetches. */
+import type { JsonObject, JsonValue } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts";
+import type { DatabaseName } from "../model/index.ts";
+
+/** A part of a table that is long. */
+export interface RowSelection {
+  readonly columns: readonly string[] | true;
+  /** Only rows that have one of these values in a column. */
+  readonly where?: { readonly column: string; readonly values: readonly (string | boolean)[] };
+  /** Only which values the columns have, each once: not in which rows, and not in how many. */
+  readonly distinct?: true;
+}
+
+/** What is read, by table: all, some columns, or less. Tables that are not named are not read. */
+export type DatabaseSelection = Readonly<Record<string, true | readonly string[] | RowSelection>>;
+
+/** What is read of each database. */
+export type TableSelection = Readonly<Record<DatabaseName, DatabaseSelection>>;
+
+/** Expands the short forms of a table entry. */
+export function toRowSelection(wanted: DatabaseSelection[string]): RowSelection {
+  return wanted !== true && "columns" in wanted ? wanted : { columns: wanted };
+}
+
+/** Filters dumped rows the way the server would have for this selection. */
+export function applyRowSelection(
+  rows: readonly JsonValue[],
+  wanted: Exclude<DatabaseSelection[string], true>,
+): JsonValue[] {
+  const { columns, where, distinct } = toRowSelection(wanted);
+  const values = new Set<unknown>(where?.values);
+  const found = rows
+    .filter(isJsonObject)
+    .filter((row) => where === undefined || values.has(row[where.column]));
+  if (columns === true) return found;
+  const names = distinct === true ? columns : ["_uuid", ...columns];
+  const chosen = found.map(
+    (row): JsonObject =>
+      Object.fromEntries(names.flatMap((name) => (row[name] === undefined ? [] : [[name, row[name]]]))),
+  );
+  return distinct === true ? [...new Map(chosen.map((row) => [JSON.stringify(row), row])).values()] : chosen;
+}

@@ -1,0 +1,21 @@
+import type { TopologyChangeKind } from "#core/topology/model";
+
+/** @param time ISO 8601 @returns `18 December 2026, 06:12 UTC`: whoever gets a link may be elsewhere. */
+export function formatUtcDate(time: string): string {
+  const date = new Date(time);
+  if (Number.isNaN(date.getTime())) return time;
+  const text = date.toLocaleString("en-GB", { dateStyle: "long", timeStyle: "short", timeZone: "UTC" });
+  return `${text.replace(" at ", ", ")} UTC`;
+}
+
+/** `1 route`, `2 routes`, `12,000 routes`. */
+export function formatQuantity(number: number, singular: string, plural = `${singular}s`): string {
+  return `${number.toLocaleString("en")} ${number === 1 ? singular : plural}`;
+}
+
+/** Labels for elements that differ from the earlier snapshot. */
+export const CHANGE_LABELS: Readonly<Record<TopologyChangeKind, string>> = {
+  added: "new",
+  removed: "gone",
+  changed: "changed",
+};
