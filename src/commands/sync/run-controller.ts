@@ -29,7 +29,7 @@ import {
 const SYNC_EXIT_STATUS: Readonly<Record<SyncStatus, number>> = {
   "in-sync": 0,
   changes: 2,
-  moved: 2,
+  conflict: 2,
   standby: 3,
   "not-converged": 4,
   error: 1,

@@ -60,7 +60,7 @@ export class FlapDampener<T> {
     return ends.length === 0 ? null : ends.reduce((a, b) => Math.min(a, b));
   }
 
-  #penaltyAt({ penalty, at }: Pick<FlapHistory<T>, "charge" | "at">, now: number): number {
+  #penaltyAt({ penalty, at }: Pick<FlapHistory<T>, "penalty" | "at">, now: number): number {
     return penalty * 2 ** ((at - now) / this.#halfLifeMs);
   }
 }

@@ -2,11 +2,9 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { SCHEMAS } from "#core/model/index";
-import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
-import type { ProgramResult } from "#test/harness/programs/ic-daemon";
-import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import {
   addRouter,
@@ -19,9 +17,6 @@ import {
   writeDatabase,
 } from "#test/harness/zones/zones";
 
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
-  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
-
 const NO_CHANGES = { stdout: "Nothing is left to be done.\n", stderr: "", status: 0 };
 
 /** What a plan says to type. */
@@ -30,7 +25,7 @@ const getPlanCommands = (plan: string): string => plan.split("\n").slice(1).join
 test("a database that isn't there is said at once", { timeout: 20_000 }, async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   const nowhere = ["--ic-nb-db=unix:/nowhere.sock", "--timeout=60"];
-  expect(await ovnIc(sandbox, "attach", "az1/lr1", "ts1", ...nowhere)).toEqual({
+  expect(await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", ...nowhere)).toEqual({
     stdout: "",
     stderr: "ovn-ic attach: unix:/nowhere.sock: No such file or directory\n",
     status: 1,
@@ -41,25 +36,25 @@ test("two routers are attached: each learns the other's routes; again there is n
   const { sandbox } = await startTwoZones();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   const args = ["az1/lr1", "ts2"];
-  const planned = await ovnIc(sandbox, "attach", ...args, "--dry-run");
+  const planned = await runOvnIc(sandbox, "attach", ...args, "--dry-run");
   expect(planned).toMatchObject({ stderr: "", status: 2 });
   expect(planned.stdout).toContain("--id=@new1 create Logical_Router_Port name=lrp-lr1-ts2");
-  expect(await ovnIc(sandbox, "attach", ...args)).toMatchObject({
+  expect(await runOvnIc(sandbox, "attach", ...args)).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("see --yes"),
   });
-  expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toMatchObject({ stderr: "", status: 0 });
-  expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
-  const alone = await ovnIc(sandbox, "attach", ...args, "--yes", "--wait");
+  expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toMatchObject({ stderr: "", status: 0 });
+  expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
+  const alone = await runOvnIc(sandbox, "attach", ...args, "--yes", "--wait");
   expect(alone.stdout).toMatch(
     /\n10\.0\.1\.0\/24 is advertised by az1\/lr1, and there is no other router that could learn it\.\n$/,
   );
   expect(alone.status).toBe(0);
-  const second = await ovnIc(sandbox, "attach", "az2/lr1", "ts2", "--yes", "--wait");
+  const second = await runOvnIc(sandbox, "attach", "az2/lr1", "ts2", "--yes", "--wait");
   expect(second.stdout).toMatch(/Done\.\n10\.0\.2\.0\/24 is learned by az1\/lr1\.\n$/);
   expect(second.status).toBe(0);
   const json = parseJsonOutput(
-    (await ovnIc(sandbox, "attach", ...args, "--mac=0a:00:00:00:00:99", "--dry-run", "--json")).stdout,
+    (await runOvnIc(sandbox, "attach", ...args, "--mac=0a:00:00:00:00:99", "--dry-run", "--json")).stdout,
   );
   expect(json).toEqual({
     version: 1,
@@ -72,14 +67,14 @@ test("two routers are attached: each learns the other's routes; again there is n
       },
     ],
   });
-  expect(await ovnIc(sandbox, "detach", ...args, "--yes")).toMatchObject({ stderr: "", status: 0 });
-  expect(await ovnIc(sandbox, "detach", ...args, "--yes")).toEqual(NO_CHANGES);
+  expect(await runOvnIc(sandbox, "detach", ...args, "--yes")).toMatchObject({ stderr: "", status: 0 });
+  expect(await runOvnIc(sandbox, "detach", ...args, "--yes")).toEqual(NO_CHANGES);
 });
 
 test("what goes without saying can be said; another address takes the place of the one that was reserved", async () => {
   const { sandbox } = await startTwoZones();
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
-  const attach = (...options: string[]) => ovnIc(sandbox, "attach", "az1/lr1", "ts2", "--yes", ...options);
+  const attach = (...options: string[]) => runOvnIc(sandbox, "attach", "az1/lr1", "ts2", "--yes", ...options);
   const port = async () =>
     (await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "name,networks,mac,options")).find(
       ([name]) => name === "lrp-lr1-ts2",
@@ -111,15 +106,15 @@ test("what is shown can be typed, and does the same", async () => {
     "other_config:subnet=169.254.7.0/24,fd00:7::/64",
   ]);
   const args = ["az1/lr1", "ts2", "--gateway=gw1:7", "--advertise=10.0.0.0/8", "--tag=a b"];
-  const { stdout } = await ovnIc(sandbox, "attach", ...args, "--dry-run");
+  const { stdout } = await runOvnIc(sandbox, "attach", ...args, "--dry-run");
   const type = (script: string) =>
     execFileSync("in_az1", ["bash", "-ec", script], { env: { ...process.env, ...sandbox.env } });
   type(getPlanCommands(stdout));
-  expect(await ovnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
-  const away = await ovnIc(sandbox, "detach", "az1/lr1", "ts2", "--dry-run");
+  expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toEqual(NO_CHANGES);
+  const away = await runOvnIc(sandbox, "detach", "az1/lr1", "ts2", "--dry-run");
   expect(away.stdout).toContain("--id=@old1 get Logical_Router_Port lrp-lr1-ts2 \\\n");
   type(getPlanCommands(away.stdout));
-  expect(await ovnIc(sandbox, "detach", "az1/lr1", "ts2", "--yes")).toEqual(NO_CHANGES);
+  expect(await runOvnIc(sandbox, "detach", "az1/lr1", "ts2", "--yes")).toEqual(NO_CHANGES);
 });
 
 test("20 callers at once get 20 addresses, and each its own again", async () => {
@@ -135,14 +130,14 @@ test("20 callers at once get 20 addresses, and each its own again", async () => 
   ]);
   const callers = Array.from({ length: 20 }, (_, i) => `caller ${i}`);
   const ask = () =>
-    Promise.all(callers.map((caller) => ovnIc(sandbox, "ipam", "next", "ts1", "--for", caller)));
+    Promise.all(callers.map((caller) => runOvnIc(sandbox, "ipam", "next", "ts1", "--for", caller)));
   const answers = await ask();
   expect(new Set(answers.map(({ stdout }) => stdout)).size).toBe(20);
   expect(answers.every(({ status }) => status === 0)).toBe(true);
   expect(await ask()).toEqual(answers);
-  const full = Array.from({ length: 10 }, () => ovnIc(sandbox, "ipam", "next", "ts1"));
+  const full = Array.from({ length: 10 }, () => runOvnIc(sandbox, "ipam", "next", "ts1"));
   expect(await Promise.all(full)).toHaveLength(10);
-  expect(await ovnIc(sandbox, "ipam", "next", "ts1")).toEqual({
+  expect(await runOvnIc(sandbox, "ipam", "next", "ts1")).toEqual({
     stdout: "",
     stderr: "ovn-ic ipam next: 169.254.1.0/27 has no free address\n",
     status: 1,
@@ -155,7 +150,7 @@ test("what can't be done is said in one line, and nothing is written", async () 
   az1.start();
   await addRouter(sandbox, "az1", 1);
   await settle(sandbox, az1);
-  const output = async (...args: string[]) => (await ovnIc(sandbox, ...args)).stderr;
+  const output = async (...args: string[]) => (await runOvnIc(sandbox, ...args)).stderr;
   // Which zone is meant follows from the router, if only one has it.
   for (const router of ["lr1", "az1/lr1"])
     expect(await output("attach", router, "ts1", "--yes")).toMatch(
@@ -212,7 +207,7 @@ test("it makes the same rows as the commands of OVN's tutorial", async () => {
     "remove NB_Global . options ic-route-adv ic-route-learn",
   );
   expect(await all()).toEqual(before);
-  expect(await ovnIc(sandbox, "attach", "lr1", "ts1", "--mac=aa:aa:aa:aa:aa:01", "--yes")).toMatchObject({
+  expect(await runOvnIc(sandbox, "attach", "lr1", "ts1", "--mac=aa:aa:aa:aa:aa:01", "--yes")).toMatchObject({
     status: 0,
     stderr: "",
   });
@@ -225,9 +220,9 @@ test("routers that are attached at once get an address each; other switches have
   for (const router of routers) await sandbox.run("ovn-nbctl", ["lr-add", router], "az1");
   for (const ts of ["ts1", "ts2"]) await sandbox.run("ovn-ic-nbctl", ["ts-add", ts]);
   await syncOnce(sandbox, "az1");
-  const all = await Promise.all(routers.map((router) => ovnIc(sandbox, "attach", router, "ts1", "--yes")));
+  const all = await Promise.all(routers.map((router) => runOvnIc(sandbox, "attach", router, "ts1", "--yes")));
   expect(all.map(({ status }) => status)).toEqual([0, 0, 0, 0]);
-  expect(await ovnIc(sandbox, "attach", "r1", "ts2", "--yes")).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, "attach", "r1", "ts2", "--yes")).toMatchObject({ status: 0 });
   const networks = await selectRows(sandbox, "az1.nb", "Logical_Router_Port", "networks");
   const expected = [100, 100, 100, 100, 101].map((third, i) => [`169.254.${third}.${(i % 4) + 1}/24`]);
   expect(networks).toEqual(expected);
@@ -236,7 +231,7 @@ test("routers that are attached at once get an address each; other switches have
 test("what a router can't have is refused before anything is written", async () => {
   const { sandbox } = await startTwoZones();
   const output = async (option: string) =>
-    (await ovnIc(sandbox, "attach", "az1/lr1", "ts1", option, "--dry-run")).stderr;
+    (await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", option, "--dry-run")).stderr;
   expect(await output("--mac=nonsense")).toContain("it is no Ethernet address");
   expect(await output("--gateway=gw1:99999")).toContain("up to 32767");
   expect(await output("--gateway=gw9")).toContain("zone az1 has no chassis gw9");
@@ -252,7 +247,7 @@ test("switches are attached to a transit router: each zone has the ports of all,
     txn.insert("Transit_Router", { name: "tr1" });
   });
   const attach = (zone: string, ...options: string[]) =>
-    ovnIc(sandbox, "attach", `${zone}/ls1`, "tr1", "--yes", ...options);
+    runOvnIc(sandbox, "attach", `${zone}/ls1`, "tr1", "--yes", ...options);
   expect((await attach("az1")).stderr).toContain("tr1 needs an address in the switch's network");
   for (const n of [1, 2])
     expect(await attach(`az${n}`, `--address=10.0.${n}.254/24`)).toMatchObject({ status: 0, stderr: "" });
@@ -273,8 +268,11 @@ test("switches are attached to a transit router: each zone has the ports of all,
     "az1",
   );
   expect(trace).toContain("icmp4.type = 0");
-  expect(await ovnIc(sandbox, "detach", "az1/ls1", "tr1", "--yes")).toMatchObject({ status: 0, stderr: "" });
-  expect(await ovnIc(sandbox, "detach", "az1/ls1", "tr1", "--yes")).toEqual(NO_CHANGES);
+  expect(await runOvnIc(sandbox, "detach", "az1/ls1", "tr1", "--yes")).toMatchObject({
+    status: 0,
+    stderr: "",
+  });
+  expect(await runOvnIc(sandbox, "detach", "az1/ls1", "tr1", "--yes")).toEqual(NO_CHANGES);
   await settled();
   const left = await selectRows(sandbox, "az2.nb", "Logical_Router_Port", "name");
   expect(left.flat().filter((name) => String(name).startsWith("trp-"))).toEqual(["trp-tr1-az2-ls1"]);
@@ -283,7 +281,7 @@ test("switches are attached to a transit router: each zone has the ports of all,
 test("what others don't take is said, with what keeps it away", async () => {
   const { sandbox, nbctl } = await startTwoZones();
   await nbctl("az1", "set", "Logical_Router_Port", "lr1-ts1", "options:ic-route-filter-learn=192.0.2.0/24");
-  const { stdout, status } = await ovnIc(sandbox, "attach", "az2/lr1", "ts1", "--yes", "--wait");
+  const { stdout, status } = await runOvnIc(sandbox, "attach", "az2/lr1", "ts1", "--yes", "--wait");
   expect(stdout).toContain("\n10.0.2.0/24 of az2/lr1 is not learned by az1/lr1: allow-list (");
   expect(status).toBe(5);
 });
@@ -294,7 +292,7 @@ test("routers are attached to a transit router: their ports are peers, and contr
     txn.insert("Transit_Router", { name: "tr1" });
   });
   const run = (command: string, zone: string, ...options: string[]) =>
-    ovnIc(sandbox, command, `${zone}/lr1`, "tr1", "--yes", ...options);
+    runOvnIc(sandbox, command, `${zone}/lr1`, "tr1", "--yes", ...options);
   expect((await run("attach", "az1", "--wait")).stderr).toContain("nobody advertises or learns routes over");
   expect((await run("attach", "az1", "--address=10.9.9.9/32")).stderr).toContain("has no second address");
   const both = await Promise.all(["az1", "az2"].map((zone) => run("attach", zone)));

@@ -1,18 +1,13 @@
 // `ovn-ic route`, as somebody types it, on real servers: live, from a file, and what it tells to type next.
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
-import type { ProgramResult } from "#test/harness/programs/ic-daemon";
-import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTwoZones } from "#test/harness/zones/zones";
-
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
-  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
 
 test("a route that is kept back is followed to where it stops, and what is said to do lets it through", async () => {
   const { sandbox, nbctl, settled } = await startTwoZones();
-  const learned = await ovnIc(sandbox, "route", "explain", "10.0.1.7");
+  const learned = await runOvnIc(sandbox, "route", "explain", "10.0.1.7");
   expect(learned).toMatchObject({ status: 0, stderr: "" });
   expect(learned.stdout).toMatch(/^10\.0\.1\.7 \(10\.0\.1\.0\/24\) is learned by az2\/lr1\.\n/);
 
@@ -20,7 +15,7 @@ test("a route that is kept back is followed to where it stops, and what is said 
   await nbctl("az2", "set", "Logical_Router", "lr1", "options:ic-route-filter-learn=10.0.1.0/25");
   await settled();
   const asked = ["route", "explain", "10.0.1.0/24", "--source=az1/lr1", "--to=az2"];
-  const kept = await ovnIc(sandbox, ...asked);
+  const kept = await runOvnIc(sandbox, ...asked);
   expect(kept.status).toBe(2);
   expect(kept.stdout).toMatch(
     /^10\.0\.1\.0\/24 of az1\/lr1 is not learned by az2\/lr1: deny-list \(NB_Global /,
@@ -28,7 +23,7 @@ test("a route that is kept back is followed to where it stops, and what is said 
   expect(kept.stdout).toMatch(/next stop +allow-list \(.*\): it allows only 10\.0\.1\.0\/25 of it$/m);
 
   const file = join(createTempDirectory(), "a.snap");
-  expect(await ovnIc(sandbox, "snapshot", "save", file)).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, "snapshot", "save", file)).toMatchObject({ status: 0 });
   const questions = [
     asked,
     [...asked, "--json"],
@@ -37,7 +32,7 @@ test("a route that is kept back is followed to where it stops, and what is said 
     ["route", "list", "--json"],
   ];
   for (const args of questions) {
-    const live = await ovnIc(sandbox, ...args);
+    const live = await runOvnIc(sandbox, ...args);
     expect(
       await runProgram([...OVN_IC_COMMAND, ...args, "--from", file], { PATH: process.env["PATH"] }),
     ).toEqual(live);
@@ -49,13 +44,13 @@ test("a route that is kept back is followed to where it stops, and what is said 
     "ic-route-denylist=192.0.2.0/24",
     'ic-route-filter-learn="10.0.1.0/25,10.0.1.0/24"',
   ]) {
-    const { stdout } = await ovnIc(sandbox, ...asked);
+    const { stdout } = await runOvnIc(sandbox, ...asked);
     const [, command = ""] = /^Next, in az2: ovn-nbctl (.*)$/m.exec(stdout) ?? [];
     expect(command).toContain(`options:${option}`);
     await nbctl("az2", ...command.replaceAll("'", "").split(" "));
     await settled();
   }
-  expect(await ovnIc(sandbox, ...asked)).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, ...asked)).toMatchObject({ status: 0 });
 });
 
 test("what no option mends leads to doctor; what the servers have no place for is said", async () => {
@@ -64,29 +59,29 @@ test("what no option mends leads to doctor; what the servers have no place for i
   await nbctl("az1", "set", "NB_Global", ".", "options:ic-route-adv-lb=true");
   await nbctl("az2", "set", "Logical_Router_Port", "lr1-ts1", "networks=192.168.9.2/24");
   await settled();
-  const loadBalancer = await ovnIc(sandbox, "route", "explain", "192.0.2.10");
+  const loadBalancer = await runOvnIc(sandbox, "route", "explain", "192.0.2.10");
   expect(loadBalancer.stdout).toMatch(/^192\.0\.2\.10 .* is not advertised by az1\/lr1: schema-too-old/);
-  const { stdout } = await ovnIc(sandbox, "route", "explain", "10.0.1.0/24", "--to=az2");
+  const { stdout } = await runOvnIc(sandbox, "route", "explain", "10.0.1.0/24", "--to=az2");
   expect(stdout).toMatch(/^10\.0\.1\.0\/24 .*: nexthop-not-on-network .*^Next: ovn-ic doctor$/ms);
 });
 
 test("nobody has it, or nobody can tell: these are verdicts of their own", async () => {
   const { sandbox } = await startTwoZones();
-  const none = await ovnIc(sandbox, "route", "explain", "10.0.0.0/16");
+  const none = await runOvnIc(sandbox, "route", "explain", "10.0.0.0/16");
   expect(none.status).toBe(2);
   expect(none.stdout).toMatch(
     /^10\.0\.0\.0\/16: no router of any zone has it, and no zone advertises it\.\n/,
   );
   expect(none.stdout).toMatch(/^10\.0\.1\.0\/24 +more specific$/m);
   await sandbox.processes.get("az2/nb")?.stop();
-  const unclear = await ovnIc(sandbox, "route", "explain", "10.9.0.0/16", "--source=az2");
+  const unclear = await runOvnIc(sandbox, "route", "explain", "10.9.0.0/16", "--source=az2");
   expect(unclear.status).toBe(1);
   expect(unclear.stdout).toMatch(/^10\.9\.0\.0\/16: it can't be told, /);
-  expect(await ovnIc(sandbox, "route", "explain", "10.9.0.0/16", "--to=az9")).toMatchObject({
+  expect(await runOvnIc(sandbox, "route", "explain", "10.9.0.0/16", "--to=az9")).toMatchObject({
     status: 1,
     stderr: "ovn-ic route explain: there is no zone az9: there are az1, az2\n",
   });
-  expect(await ovnIc(sandbox, "route", "explain", "nonsense")).toMatchObject({
+  expect(await runOvnIc(sandbox, "route", "explain", "nonsense")).toMatchObject({
     status: 1,
     stderr: "ovn-ic route explain: nonsense is neither a prefix nor an address\n",
   });

@@ -1,19 +1,14 @@
 // `ovn-ic trace`, as somebody types it, on real servers: live, from a file, and what it tells to type next.
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
-import type { ProgramResult } from "#test/harness/programs/ic-daemon";
-import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { startTwoZones } from "#test/harness/zones/zones";
-
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
-  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
 
 test("what it says to do makes the way free, and a file answers as the databases do", async () => {
   const { sandbox, nbctl, settled } = await startTwoZones();
   const asked = ["trace", "az1/lr1", "az2/lr1"];
-  const stopped = await ovnIc(sandbox, ...asked);
+  const stopped = await runOvnIc(sandbox, ...asked);
   expect(stopped).toMatchObject({ status: 2, stderr: "" });
   expect(stopped.stdout).toMatch(
     /^az1\/lr1 \(10\.0\.1\.1\) doesn't reach az2\/lr1 \(10\.0\.2\.1\): in az1, port lr1-ts1 of a router: /,
@@ -26,9 +21,9 @@ test("what it says to do makes the way free, and a file answers as the databases
   for (const n of [1, 2]) await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lr1-ts1", `gw${n}`], `az${n}`);
   await settled();
   const file = join(createTempDirectory(), "a.snap");
-  expect(await ovnIc(sandbox, "snapshot", "save", file)).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, "snapshot", "save", file)).toMatchObject({ status: 0 });
   for (const more of [[], ["-v"], ["--json"], ["--json", "--tcp=443"]]) {
-    const live = await ovnIc(sandbox, ...asked, ...more);
+    const live = await runOvnIc(sandbox, ...asked, ...more);
     expect(live).toMatchObject({ status: 0, stderr: "" });
     if (more.includes("--json")) expect(parseJsonOutput(live.stdout)).toMatchObject({ verdict: "reachable" });
     const saved = [...OVN_IC_COMMAND, ...asked, ...more, "--from", file];
@@ -38,7 +33,7 @@ test("what it says to do makes the way free, and a file answers as the databases
   // A route that is missing is explained.
   await nbctl("az1", "set", "NB_Global", ".", "options:ic-route-denylist=10.0.2.0/24");
   await settled();
-  const { stdout, status } = await ovnIc(sandbox, ...asked);
+  const { stdout, status } = await runOvnIc(sandbox, ...asked);
   expect(status).toBe(2);
   expect(stdout).toMatch(
     /^Route: 10\.0\.2\.1 \(10\.0\.2\.0\/24\) .* is not learned by az1\/lr1: deny-list /m,
@@ -49,7 +44,7 @@ test("what it says to do makes the way free, and a file answers as the databases
 test("what can't be told, or was not said clearly, is no verdict", async () => {
   const { sandbox } = await startTwoZones();
   const refused = async (...args: string[]) => {
-    const { status, stderr, stdout } = await ovnIc(sandbox, "trace", ...args);
+    const { status, stderr, stdout } = await runOvnIc(sandbox, "trace", ...args);
     expect([status, stdout]).toEqual([1, ""]);
     return stderr;
   };
@@ -60,7 +55,7 @@ test("what can't be told, or was not said clearly, is no verdict", async () => {
   expect(await refused("az1/lr1", "fd00::1")).toMatch(/have no addresses of one family/);
   expect(await refused("az1/lr1", "az2/lr1", "--ovn-trace", "--from=a.snap")).toMatch(/needs live databases/);
   await sandbox.processes.get("az2/nb")?.stop();
-  const { status, stdout } = await ovnIc(sandbox, "trace", "az1/lr1", "10.0.2.1", "--json");
+  const { status, stdout } = await runOvnIc(sandbox, "trace", "az1/lr1", "10.0.2.1", "--json");
   expect(status).toBe(2);
   expect(parseJsonOutput(stdout)).toMatchObject({ return: { verdict: "unknown" } });
   expect(await refused("az1/lr1", "vm2")).toMatch(/: it can't be told where vm2 is, .* az2 \(/);

@@ -2,28 +2,23 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
-import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
-import type { ProgramResult } from "#test/harness/programs/ic-daemon";
-import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
-
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
-  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
 
 test("what is there already: at once; what is not: named, status 4", async () => {
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az1", "gateway=gw1"]);
-  const there = await ovnIc(
+  const there = await runOvnIc(
     sandbox,
     ...["wait", "--all", "az1", "--route", "10.0.2.0/24@az1/lr1", "--port", "ts1-az1", "--gone=az9"],
   );
   expect(there).toMatchObject({ status: 0, stderr: "" });
   expect(there.stdout).toMatch(/^Reached after \d\.\d s:\n {2}zone az1 is registered, .*\n {2}zone az2 /);
   const [json, late] = await Promise.all([
-    ovnIc(sandbox, "wait", "az1", "--gone=az2", "--timeout=0.5", "--json"),
-    ovnIc(sandbox, "wait", "az9", "--gone=az2", "--route=10.9.9.0/24@az2", "--timeout=0.5"),
+    runOvnIc(sandbox, "wait", "az1", "--gone=az2", "--timeout=0.5", "--json"),
+    runOvnIc(sandbox, "wait", "az9", "--gone=az2", "--route=10.9.9.0/24@az2", "--timeout=0.5"),
   ]);
   expect(parseJsonOutput(json.stdout)).toMatchObject({
     met: false,
@@ -37,14 +32,14 @@ test("what is there already: at once; what is not: named, status 4", async () =>
     "ovn-ic wait: zone az2 is still there",
     "ovn-ic wait: zone az9 is not registered",
   ]);
-  expect(await ovnIc(sandbox, "wait", "--any", "az9", "az1")).toMatchObject({ status: 0 });
+  expect(await runOvnIc(sandbox, "wait", "--any", "az9", "az1")).toMatchObject({ status: 0 });
 });
 
 test("a port of a transit router never has a gateway in the interconnection database: its zone has made it", async () => {
   const sandbox = await startTwoSyncedZones({ schemas: writeNewestSchemas() });
-  const wait = () => ovnIc(sandbox, "wait", "--port=ts1-az1", "--timeout=1");
+  const wait = () => runOvnIc(sandbox, "wait", "--port=ts1-az1", "--timeout=1");
   expect(await wait()).toMatchObject({ status: 4 });
-  await ovnIc(sandbox, "sbctl", "set", "Port_Binding", "ts1-az1", "type=transit-router-port");
+  await runOvnIc(sandbox, "sbctl", "set", "Port_Binding", "ts1-az1", "type=transit-router-port");
   expect(await wait()).toMatchObject({
     status: 0,
     stdout: expect.stringContaining("port ts1-az1 of a transit router"),
@@ -53,7 +48,7 @@ test("a port of a transit router never has a gateway in the interconnection data
 
 test("it ends as soon as the route comes, which is said to be missing until then", async () => {
   const sandbox = await startTwoSyncedZones();
-  const waiting = ovnIc(sandbox, "wait", "--route=172.16.0.0/16@az2/lr1", "--timeout=60");
+  const waiting = runOvnIc(sandbox, "wait", "--route=172.16.0.0/16@az2/lr1", "--timeout=60");
   await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"], "az2");
   expect(await waiting).toMatchObject({
     status: 0,
@@ -69,7 +64,7 @@ test("a route that a filter keeps back is not waited for: status 5, and the opti
     "az1",
   );
   await sandbox.run("ovn-nbctl", ["lr-route-del", "lr1"], "az1");
-  const { status, stderr } = await ovnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", "--timeout=60");
+  const { status, stderr } = await runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", "--timeout=60");
   expect(status).toBe(5);
   expect(stderr).toContain(
     "10.0.2.0/24@az1 will not come, as it is set: deny-list (Logical_Router lr1 ic-route-deny-learn=10.0.0.0/8)\n",
@@ -79,7 +74,8 @@ test("a route that a filter keeps back is not waited for: status 5, and the opti
 test("nor one that is kept back only after a while", async () => {
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-nbctl", ["lr-route-del", "lr1"], "az1");
-  const wait = (seconds: number) => ovnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", `--timeout=${seconds}`);
+  const wait = (seconds: number) =>
+    runOvnIc(sandbox, "wait", "--route=10.0.2.0/24@az1", `--timeout=${seconds}`);
   const waiting = wait(0);
   expect(await wait(2)).toMatchObject({ status: 4 });
   await sandbox.run("ovn-nbctl", ["set", "NB_Global", ".", "options:ic-route-denylist=10.0.0.0/8"], "az1");
@@ -89,12 +85,12 @@ test("nor one that is kept back only after a while", async () => {
 test("a database that can't be read is named, and no verdict", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
   await sandbox.processes.get("ic-sb")?.stop();
-  const result = await ovnIc(sandbox, "wait", "az1", "--timeout=1.5");
+  const result = await runOvnIc(sandbox, "wait", "az1", "--timeout=1.5");
   expect(result.status).toBe(1);
   expect(result.stderr).toMatch(/^ovn-ic wait: OVN_IC_Southbound: .*\n/m);
-  const soon = await ovnIc(sandbox, "wait", "az1", "--timeout=0.3");
+  const soon = await runOvnIc(sandbox, "wait", "az1", "--timeout=0.3");
   expect(soon.stderr).toMatch(/^ovn-ic wait: OVN_IC_Southbound: .*\n$/);
-  const all = await ovnIc(sandbox, "wait", "--all", "--timeout=0.5");
+  const all = await runOvnIc(sandbox, "wait", "--all", "--timeout=0.5");
   expect(all).toMatchObject({
     status: 1,
     stderr: expect.stringMatching(/^ovn-ic wait: --all: OVN_IC_South/),
@@ -114,7 +110,7 @@ test.each<[what: string, args: string[], said: RegExp]>([
   ["--except without --all", ["--except=az1"], /--except leaves a zone out of --all/],
 ])("%s: an error, status 1", async (_, args, output) => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false });
-  const result = await ovnIc(sandbox, "wait", ...args);
+  const result = await runOvnIc(sandbox, "wait", ...args);
   expect(result).toMatchObject({ status: 1, stdout: "" });
   expect(result.stderr).toMatch(output);
 });

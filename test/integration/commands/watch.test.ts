@@ -7,8 +7,7 @@ import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
-import type { ProgramResult } from "#test/harness/programs/ic-daemon";
-import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
@@ -35,9 +34,6 @@ async function startWatch(sandbox: Sandbox, ...args: string[]) {
   return { lines, says, end };
 }
 
-const ovnIc = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
-  runProgram([...OVN_IC_COMMAND, ...args], { ...process.env, ...sandbox.env });
-
 const WITHDRAWN = [
   "az2: option lr1 ic-route-deny-adv (10.0.0.0/8) is set",
   "az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 is withdrawn: deny-list (Logical_Router lr1 ic-route-deny-adv=10.0.0.0/8)",
@@ -54,20 +50,20 @@ test("a filter is set: what follows is told with its cause, and again from the r
   await nbctl("az2", "set", "Logical_Router", "lr1", "options:ic-route-deny-adv=10.0.0.0/8");
   await says(...WITHDRAWN);
   await settled();
-  const live = await ovnIc(sandbox, "route", "list", "--json");
+  const live = await runOvnIc(sandbox, "route", "list", "--json");
   await end();
-  const replayed = await ovnIc(sandbox, "replay", file);
+  const replayed = await runOvnIc(sandbox, "replay", file);
   expect(replayed).toMatchObject({ stderr: "", status: 0 });
   expect(replayed.stdout.replaceAll(/^\d\d:\d\d:\d\d /gm, "").split("\n")).toEqual([...lines, ""]);
   // What was recorded is what there is.
-  expect(await ovnIc(sandbox, "route", "list", "--json", "--from", file)).toEqual(live);
-  const events = (await ovnIc(sandbox, "replay", file, "--json", "--kind=advertised-route")).stdout;
+  expect(await runOvnIc(sandbox, "route", "list", "--json", "--from", file)).toEqual(live);
+  const events = (await runOvnIc(sandbox, "replay", file, "--json", "--kind=advertised-route")).stdout;
   expect(events.trimEnd().split("\n").map(parseJsonOutput)).toMatchObject([
     { kind: "advertised route", zone: "az2", change: "removed", cause: { reason: "deny-list" } },
   ]);
   const at = JSON.parse(events).at;
   const before = new Date(Date.parse(at) - 1).toISOString();
-  const diff = await ovnIc(sandbox, "snapshot", "diff", `${file}@${before}`, `${file}@${at}`);
+  const diff = await runOvnIc(sandbox, "snapshot", "diff", `${file}@${before}`, `${file}@${at}`);
   expect(diff.stdout).toContain("az2: route 10.0.2.1/24 via 169.254.100.2 on ts1 is withdrawn\n");
 });
 
@@ -91,7 +87,7 @@ test("a recording that was cut off tells what was written whole; at any place", 
       [size + 5, i],
     ] as const) {
       writeFileSync(cut, whole.subarray(0, length));
-      const { stdout, stderr, status } = await ovnIc(sandbox, "replay", cut);
+      const { stdout, stderr, status } = await runOvnIc(sandbox, "replay", cut);
       expect([stdout.split("\n").length - 1, stderr, status], `${length} bytes`).toEqual([count, "", 0]);
     }
   }

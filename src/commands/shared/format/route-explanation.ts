@@ -199,7 +199,7 @@ function describeRedistribution({ token, ports }: NonNullable<RouterOutcome["red
 
 const RULE_STATE_LABELS: Readonly<Record<RuleResult["state"], string>> = {
   passed: "passed",
-  stopped: "STOPPED",
+  rejected: "STOPPED",
   "not-reached": "not reached",
 };
 
@@ -224,7 +224,7 @@ function formatRuleRows(
   const next = first === undefined ? undefined : findNextFailedRule(results, first);
   return [
     ...(passed === 0 ? [] : [["", RULE_STATE_LABELS.passed, formatCountedNoun(passed, "rule")]]),
-    ...stopped.map((result) => ["", RULE_STATE_LABELS.stopped, formatRule(result)]),
+    ...rejected.map((result) => ["", RULE_STATE_LABELS.stopped, formatRule(result)]),
     ...(first === undefined
       ? []
       : [["", "next stop", next === undefined ? "none, once this is mended" : formatRule(next)]]),

@@ -249,6 +249,6 @@ function buildDump(database: DatabaseName, given: Tables): DatabaseDump {
   const remote = `unix:${database}.sock`;
   const server = { ...SERVER_STATE, schemaVersion: schema.version };
   const servers = [{ remote, state: server, reason: null, certificates: [] }];
-  const probe = { taken: DUMP_TIME, servers, index: null, files: [], unverified: false };
+  const probe = { timestamp: DUMP_TIME, servers, index: null, files: [], unverified: false };
   return { ...toDatabaseDump(memory), remote, server, probe };
 }

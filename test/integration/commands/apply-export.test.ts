@@ -1,0 +1,105 @@
+// `ovn-ic apply` and `ovn-ic export` against real servers.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { selectRows, startTwoZones } from "#test/harness/zones/zones";
+
+const MANIFEST = `version: 1
+transit_switches:
+  ts2: { other_config: { subnet: 169.254.2.0/24 } }
+  ts3:
+zones:
+  az1:
+    options: { ic-route-denylist: 192.0.2.0/24 }
+    routers:
+      lr1:
+        transit_switches:
+          ts2: { networks: [169.254.2.1/24], gateway_chassis: { gw1: 5 } }
+  az2:
+    routers:
+      lr1:
+        transit_switches:
+          ts2: { networks: [169.254.2.2/24], switch_port: lsp-ts2-az2, gateway_chassis: { gw2: 5 } }
+`;
+
+test("a file is applied, drift is noticed, and what is in it no more goes", async () => {
+  const { sandbox, nbctl } = await startTwoZones();
+  const file = join(createTempDirectory(), "ic.yaml");
+  writeFileSync(file, MANIFEST);
+  expect(await runOvnIc(sandbox, "apply", file, "--yes")).toMatchObject({ status: 0, stderr: "" });
+  const check = () => runOvnIc(sandbox, "apply", file, "--check");
+  expect(await check()).toEqual({ stdout: "", stderr: "", status: 0 });
+  await nbctl("az2", "lrp-del", "lrp-lr1-ts2");
+  expect(await check()).toMatchObject({
+    stdout: expect.stringContaining("az2: Logical_Router_Port lrp-lr1-ts2 is missing\n"),
+    status: 2,
+  });
+  writeFileSync(file, "version: 1\nzones: { az1: , az2: }\n");
+  expect(await runOvnIc(sandbox, "apply", file, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
+  expect(await sandbox.run("ovn-ic-nbctl", ["ts-list"])).toMatch(/^\S+ \(ts1\)\n$/);
+});
+
+test("what no file has made stays, and so does the switch that it is on", async () => {
+  const { sandbox, nbctl } = await startTwoZones();
+  const file = join(createTempDirectory(), "ic.yaml");
+  const apply = (text: string, ...args: string[]) => {
+    writeFileSync(file, text);
+    return runOvnIc(sandbox, "apply", file, ...args);
+  };
+  const port = "{ networks: [169.254.2.1/24], ha_chassis_group: edge }";
+  const made = `version: 1
+transit_switches: { ts2: }
+zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } }, routers: { lr1: { transit_switches: { ts2: ${port} } } } } }
+`;
+  expect(await apply(made, "--yes")).toMatchObject({ status: 0, stderr: "" });
+  await nbctl("az1", "lr-add", "own");
+  expect(await runOvnIc(sandbox, "attach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
+  const nothing = "version: 1\nzones: { az1: }\n";
+  expect(await apply(nothing, "--prune", "--yes")).toEqual({
+    stdout: "",
+    stderr: "ovn-ic apply: ts2 is not in the file, but router own of az1 stays on it: see ovn-ic detach\n",
+    status: 1,
+  });
+  expect(await runOvnIc(sandbox, "detach", "az1/own", "ts2", "--yes")).toMatchObject({ status: 0 });
+  expect(await apply(nothing, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
+  expect(await apply(nothing, "--prune", "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  expect(await selectRows(sandbox, "az1.nb", "HA_Chassis_Group", "name")).toEqual([]);
+});
+
+test("what is exported is what there is; a mistake in a file is told with its place", async () => {
+  const { sandbox } = await startTwoZones();
+  const directory = createTempDirectory();
+  const exported = await runOvnIc(sandbox, "export");
+  const file = join(directory, "all.yaml");
+  writeFileSync(file, exported.stdout);
+  expect(await runOvnIc(sandbox, "apply", file, "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+  const wrong = join(directory, "wrong.yaml");
+  writeFileSync(wrong, "version: 1\ntransit_switches:\n  ts1: { subnet: 1 }\n");
+  expect(await runOvnIc(sandbox, "apply", wrong)).toEqual({
+    stdout: "",
+    stderr: `ovn-ic apply: ${wrong}:3:10: transit_switches.ts1: there is no subnet here\n`,
+    status: 1,
+  });
+  writeFileSync(wrong, "what is this?\n");
+  expect((await runOvnIc(sandbox, "apply", wrong)).stderr).toBe(
+    `ovn-ic apply: ${wrong}:1:1: must have names with what belongs to them, as \`ovn-ic export\` prints it\n`,
+  );
+});
+
+test("of two who apply a file at once one does it, and the other has nothing left to do", async () => {
+  const { sandbox } = await startTwoZones();
+  const file = join(createTempDirectory(), "ic.yaml");
+  writeFileSync(
+    file,
+    "version: 1\ntransit_switches: { ts5: , ts6: }\nzones:\n  az1: { options: { ic-route-denylist: 192.0.2.0/24 } }\n",
+  );
+  const both = await Promise.all([1, 2].map(() => runOvnIc(sandbox, "apply", file, "--yes")));
+  expect(both.map(({ status }) => status)).toEqual([0, 0]);
+  expect((await sandbox.run("ovn-ic-nbctl", ["ts-list"])).match(/ts[156]/g)?.sort()).toEqual([
+    "ts1",
+    "ts5",
+    "ts6",
+  ]);
+  expect(await runOvnIc(sandbox, "apply", file, "--check")).toEqual({ stdout: "", stderr: "", status: 0 });
+});
