@@ -223,23 +223,23 @@ function formatDetailTable(zones: readonly ZoneStatus[]): string {
   return formatTextTable(["ZONE", "STEP", "STATE", ""], rows, process.stdout);
 }
 
-function formatIcSummary({ ic: global, unreachable }: FleetStatus): string {
+function formatIcSummary({ ic, unreachable }: FleetStatus): string {
   if (unreachable.length > 0) return "Not all of the global databases could be read.";
-  const { transitSwitches, transitRouters, routes } = global;
+  const { transitSwitches, transitRouters, routes } = ic;
   const counts = [
     formatCountedNoun(transitSwitches, "transit switch", "transit switches"),
     formatCountedNoun(transitRouters, "transit router"),
     ...(routes === null ? [] : [formatCountedNoun(routes, "route")]),
   ];
   const missing =
-    global.nbIcCfg === null
+    ic.nbIcCfg === null
       ? "\nWhether controllers run can't be told: databases of OVN before 24.03 don't show it. Ask each, in its zone:\n`ovn-appctl -t ovn-ic status`."
       : "";
   return `${counts.join(", ")}.${missing}`;
 }
 
 /** What to type next. */
-function suggestCommands({ zones, ic: global, unreachable }: FleetStatus, live: boolean): string[] {
+function suggestCommands({ zones, ic, unreachable }: FleetStatus, live: boolean): string[] {
   if (unreachable.length > 0) {
     if (!live) return [];
     // Both are looked for on this machine, and aren't there: most likely nobody has said where they are.
@@ -266,7 +266,7 @@ function suggestCommands({ zones, ic: global, unreachable }: FleetStatus, live: 
   const hasPorts = zones.some(({ steps }) =>
     steps.some(({ stage, state }) => stage === "ports" && state === "ok"),
   );
-  if (global.transitSwitches + global.transitRouters === 0 && !hasPorts)
+  if (ic.transitSwitches + ic.transitRouters === 0 && !hasPorts)
     return ["Next: ovn-ic-nbctl ts-add ts1"];
   const isFailed = zones.some(({ state }) => state === "failed");
   return [isFailed ? "Next: ovn-ic doctor" : "If packets don't arrive all the same: ovn-ic doctor"];

@@ -33,9 +33,9 @@ export class FlapDampener<T> {
     const known = this.#histories.get(resource) ?? { last, penalty: 0, at, isFlapping: false };
     // Several things may have one name, and change together.
     const penalty = known.at === at ? Math.max(known.penalty, 1) : this.#penaltyAt(known, at) + 1;
-    const flaps = known.isFlapping || penalty > SUPPRESS_THRESHOLD;
-    this.#histories.set(resource, { last, penalty, at, isFlapping: flaps });
-    return !flaps ? "steady" : known.isFlapping ? "flapping" : "started-flapping";
+    const isFlapping = known.isFlapping || penalty > SUPPRESS_THRESHOLD;
+    this.#histories.set(resource, { last, penalty, at, isFlapping });
+    return !isFlapping ? "steady" : known.isFlapping ? "flapping" : "started-flapping";
   }
 
   /** The last changes of those that have flapped, and have come to rest since this was asked last. */
@@ -54,8 +54,8 @@ export class FlapDampener<T> {
 
   /** When `takeStabilized` will have more to say; null if never. */
   nextReuseTime(): number | null {
-    const ends = [...this.#histories.values()].flatMap(({ penalty, at, isFlapping: flaps }) =>
-      flaps ? [at + this.#halfLifeMs * Math.log2(penalty / REUSE_THRESHOLD)] : [],
+    const ends = [...this.#histories.values()].flatMap(({ penalty, at, isFlapping }) =>
+      isFlapping ? [at + this.#halfLifeMs * Math.log2(penalty / REUSE_THRESHOLD)] : [],
     );
     return ends.length === 0 ? null : ends.reduce((a, b) => Math.min(a, b));
   }

@@ -18,9 +18,9 @@ export function buildTopology(fleet: FleetState, { problems }: Pick<DoctorReport
   const zones = computeStatus(fleet).zones.map((status) => buildZone(fleet, status, problemIndex));
   const transits = buildTransits(fleet, problemIndex);
   const { routes, ruleChains } = buildTransitRoutes(fleet, transits);
-  const timestamp = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.timestamp).sort();
+  const timestamps = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.timestamp).sort();
   return {
-    timestamp: timestamp.at(-1) ?? null,
+    timestamp: timestamps.at(-1) ?? null,
     ...arrangeTopology(zones, transits),
     ruleChains,
     routes: routes.toSorted(byPrefix),

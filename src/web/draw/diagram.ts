@@ -115,7 +115,7 @@ export class GraphDiagram implements Diagram {
   }
 }
 
-/** `plain` lines need no word. */
+/** `default` lines need no word. */
 const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
   reachable: "has a route, the way the arrow points",
   noRoute: "has no route",

@@ -4,7 +4,7 @@ import type { ViewLocation } from "./location.ts";
 import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation, isPresent } from "./topology-index.ts";
 
-/** `idle`: none of its ports is bound to a gateway, so no packets get through. */
+/** `unbound`: none of its ports is bound to a gateway, so no packets get through. */
 export type MatrixCellState = "advertising" | "bound" | "unbound";
 
 export interface MatrixCell {

@@ -65,8 +65,8 @@ function countLearnedRoutesByRouter(
 }
 
 /**
- * How packets fare between a router and a transit switch. `idle`: the port is bound to no gateway; `open`,
- * `stopped` and `unknown`: as far as one route is concerned; the last two: since an earlier look.
+ * How packets fare between a router and a transit switch. `unbound`: the port is bound to no gateway; `reachable`,
+ * `noRoute` and `unknown`: as far as one route is concerned; the last two: since an earlier look.
  */
 export const LINK_STATES = [
   "default",
