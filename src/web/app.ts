@@ -4,16 +4,15 @@
  * It draws what it is given, and can be given something newer at any time.
  */
 
-import type { ActivityEntry } from "#core/topology/activity";
-import type { Topology } from "#core/topology/model";
+import type { ActivityEntry, Topology } from "#core/topology/model";
 import { EventLog } from "./components/event-log.ts";
-import { formatUtcDate } from "./components/format-date.ts";
 import { renderLink } from "./components/link.ts";
 import { SearchBox } from "./components/search-box.ts";
 import { initTheme, toggleTheme } from "./components/theme.ts";
 import { h, icon } from "./dom.ts";
 import type { Diagram } from "./draw/diagram.ts";
 import { NARROW_SCREEN } from "./draw/diagram.ts";
+import { formatUtcDate } from "./format.ts";
 import type { ViewLocation } from "./model/location.ts";
 import {
   formatLocationHash,
@@ -145,9 +144,9 @@ export class WebApp {
   #setTopology(topology: Topology): void {
     this.#topologyIndex = new TopologyIndex(topology);
     this.#search.search = new TopologySearch(this.#topologyIndex);
-    const { taken, changes } = topology;
+    const { timestamp, changes } = topology;
     this.#footer.replaceChildren(
-      ...(taken === null ? [] : [h("span", {}, `Read ${formatUtcDate(taken)}`)]),
+      ...(timestamp === null ? [] : [h("span", {}, `Read ${formatUtcDate(timestamp)}`)]),
       ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "What has changed")]),
       renderLink({ view: "findings", code: null }, "Findings"),
       h(
@@ -256,5 +255,5 @@ function renderBreadcrumbs(target: ViewLocation, kind: string): HTMLElement {
   const parent = getParentLocation(target);
   const above = parent.view === "zone" ? [renderLink(parent, parent.zone)] : [];
   const links = target.view === "overview" ? [] : [renderLink(OVERVIEW_LOCATION, "All zones"), ...above];
-  return h("nav", { class: "trail", "aria-label": "Where this is" }, ...links, h("span", {}, kind));
+  return h("nav", { class: "breadcrumbs", "aria-label": "Where this is" }, ...links, h("span", {}, kind));
 }

@@ -45,7 +45,7 @@ const ICONS = {
   failed: "M4 4l8 8M12 4l-8 8",
   warning: "M8 2.5l6 11H2zM8 7v3M8 11.8v.2",
   off: "M4 8h8",
-  undetermined: "M5.8 6a2.2 2.2 0 1 1 3 2c-.6.3-.8.7-.8 1.3M8 11.8v.2",
+  unknown: "M5.8 6a2.2 2.2 0 1 1 3 2c-.6.3-.8.7-.8 1.3M8 11.8v.2",
   search: "M7 2.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9M10.4 10.4l3.4 3.4",
   save: "M8 2.5v7.5M4.8 7L8 10.2 11.2 7M3 13.2h10",
   theme: "M8 2.5a5.5 5.5 0 1 0 0 11zM8 2.5a5.5 5.5 0 0 1 0 11",
@@ -61,9 +61,4 @@ export function icon(name: IconName, label?: string): SVGElement {
   const attributes = label === undefined ? { "aria-hidden": "true" } : { role: "img", "aria-label": label };
   const path = s("path", { d: ICONS[name] });
   return s("svg", { class: `icon ${name}`, viewBox: "0 0 16 16", ...attributes }, path);
-}
-
-/** `1 route`, `2 routes`, `12,000 routes`. */
-export function formatQuantity(number: number, singular: string, plural = `${singular}s`): string {
-  return `${number.toLocaleString("en")} ${number === 1 ? singular : plural}`;
 }

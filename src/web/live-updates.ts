@@ -1,9 +1,8 @@
 /** A page that a running controller serves: it is told what changes, and shows it. */
 
-import type { ActivityEntry } from "#core/topology/activity";
 import type { PatchOperation } from "#core/topology/json-patch";
 import { applyPatch } from "#core/topology/json-patch";
-import type { Topology } from "#core/topology/model";
+import type { ActivityEntry, Topology } from "#core/topology/model";
 import type { WebApp } from "./app.ts";
 import { readLiveEventId } from "./model/embedded-data.ts";
 
@@ -30,7 +29,7 @@ function subscribeToEvents(topology: Topology, since: string, app: WebApp): void
     current = applyPatch(current, patch) as Topology;
     app.update(current);
   });
-  on<readonly ActivityEntry[]>("news", (news) => app.appendEvents(news));
+  on<readonly ActivityEntry[]>("activity", (entries) => app.appendEvents(entries));
   // The server has begun anew, or this page was away for too long.
   on("stale", () => location.reload());
   events.addEventListener("open", () => {

@@ -2,8 +2,9 @@
  * What `ovn-ic route` says of all routes of a world, as ladders: each either ends at a rule that stops the
  * route, or the route is where it leads.
  */
-import type { FailedRule, FleetState, RouteExplanation, RuleResult } from "#core/insight";
-import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#core/insight";
+import type { FailedRule, RouteExplanation, RuleResult } from "#core/explain/index";
+import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#core/explain/index";
+import type { FleetState } from "#core/state/fleet-state";
 
 export interface RouteEvaluation {
   /** What it is of, for people, and to find it again. */
@@ -28,16 +29,16 @@ export function collectRouteEvaluations(fleet: FleetState): RouteEvaluation[] {
         {
           name,
           zone: path.zone,
-          results: path.ladder,
+          results: path.checks,
           isInstalled: path.advertised !== null,
           isReached: true,
         },
-        ...path.arrivals.map((arrival) => ({
-          name: `${name} to ${arrival.router} ${arrival.port}`,
-          zone: arrival.zone,
-          results: arrival.ladder,
-          isInstalled: arrival.learned !== null,
-          isReached: arrival.state !== "not-reached",
+        ...path.learnResults.map((learnResult) => ({
+          name: `${name} to ${learnResult.router} ${learnResult.port}`,
+          zone: learnResult.zone,
+          results: learnResult.checks,
+          isInstalled: learnResult.learned !== null,
+          isReached: learnResult.state !== "not-reached",
         })),
       ];
     }),
@@ -64,7 +65,7 @@ export function findFixableEvaluations(
 ): { readonly evaluation: RouteEvaluation; readonly stop: FailedRule }[] {
   return evaluations.flatMap((evaluation) => {
     const [stop] = listFailedRules(evaluation.results);
-    return evaluation.isReached && stop?.mend !== undefined ? [{ evaluation, stop }] : [];
+    return evaluation.isReached && stop?.fix !== undefined ? [{ evaluation, stop }] : [];
   });
 }
 

@@ -1,7 +1,9 @@
 // What has become of a router's routes on a transit switch: `attach --wait` ends with it.
 
-import type { FleetState, RouterSelector, RouteSummary } from "#core/insight";
-import { explainRoute, formatCountedNoun, isPropagationPending, summarizeRoutes } from "#core/insight";
+import type { RouterSelector, RouteSummary } from "#core/explain/index";
+import { explainRoute, isPropagationPending, summarizeRoutes } from "#core/explain/index";
+import type { FleetState } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { ConvergenceResult } from "../shared/admin/convergence.ts";
 import {
@@ -24,14 +26,14 @@ export function checkRoutePropagation(
       message: toPrintable(`${zone}/${router} has no route to advertise yet.`),
       status: EXIT_STATUS.ok,
     };
-  const explain = ({ asked: text }: RouteSummary) => explainRoute(fleet, { text, from, to: null, over });
+  const explain = ({ query: text }: RouteSummary) => explainRoute(fleet, { text, from, to: null, over });
   const pending = found.find(isPropagationPending);
   if (pending !== undefined) return formatRouteVerdict(explain(pending)).replace(/\.$/, "");
   // What a zone keeps to itself, as it does default routes, nobody waits for; unless it is all.
   const offered = found.filter(({ paths }) => paths.some(({ advertised }) => advertised !== null));
   const reported = offered.length > 0 ? offered : found;
-  const stopped = reported.filter(({ verdict }) => verdict === "stopped");
-  const first = [...stopped, ...reported.filter(({ verdict }) => verdict !== "stopped")]
+  const stopped = reported.filter(({ verdict }) => verdict === "rejected");
+  const first = [...stopped, ...reported.filter(({ verdict }) => verdict !== "rejected")]
     .slice(0, MAX_LISTED_NAMES)
     .map(explain);
   const more = reported.length - first.length;
@@ -42,7 +44,7 @@ export function checkRoutePropagation(
       : []),
     ...new Set(first.flatMap(suggestRouteCommands)),
   ];
-  const isUnknown = reported.some(({ verdict }) => verdict === "undetermined");
+  const isUnknown = reported.some(({ verdict }) => verdict === "unknown");
   const status =
     stopped.length > 0 ? EXIT_STATUS.unsatisfiable : isUnknown ? EXIT_STATUS.unknown : EXIT_STATUS.ok;
   return { message: lines.join("\n"), status };

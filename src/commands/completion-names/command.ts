@@ -1,9 +1,9 @@
 // `ovn-ic completion-names`: prints names from the databases, one per line, for the completion scripts.
 
 import { Command } from "commander";
-import type { DatabaseSelection } from "#core/insight";
-import { dumpDatabase, isDatabaseDump } from "#core/insight";
 import type { DatabaseName } from "#core/model/index";
+import { dumpDatabase, isDatabaseDump } from "#core/state/database-dump";
+import type { DatabaseSelection } from "#core/state/table-selection";
 import { toPrintable } from "#core/util/printable";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 import type { EndpointOptions, FleetEndpoints } from "../shared/databases/endpoints.ts";
@@ -79,7 +79,7 @@ async function readColumnValues(
   name: string,
 ) {
   const tables: DatabaseSelection = { [table]: [name] };
-  const dump = await dumpDatabase(database, remotes, { tls, needs: tables });
+  const dump = await dumpDatabase(database, remotes, { tls, selection: tables });
   const rows = isDatabaseDump(dump) ? (dump.tables[table] ?? []) : [];
   return rows.flatMap((row) => {
     const value = typeof row === "object" && row !== null && name in row ? Object(row)[name] : undefined;

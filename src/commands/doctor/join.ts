@@ -3,6 +3,9 @@
 import { buildJoinChecklist } from "#core/doctor/index";
 import { formatCountedNoun, UNNAMED_ZONE } from "#core/insight";
 import { shellQuote, toPrintable } from "#core/util/printable";
+import { UNNAMED_ZONE } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";
@@ -10,7 +13,7 @@ import { CommandError } from "../shared/index.ts";
 import { EXIT_STATUS, print, printJson } from "../shared/output.ts";
 import { formatFix } from "./format.ts";
 
-const STEP_LABELS = { done: "done", todo: "TODO", undetermined: "?   " } as const;
+const STEP_LABELS = { done: "done", todo: "TODO", unknown: "?   " } as const;
 
 export async function runJoinChecklist(
   name: string,
@@ -27,7 +30,7 @@ export async function runJoinChecklist(
     );
   const steps = buildJoinChecklist(fleet, zone);
   const left = steps.filter(({ state }) => state === "todo").length;
-  const unclear = steps.some(({ state }) => state === "undetermined");
+  const unclear = steps.some(({ state }) => state === "unknown");
   if (asJson) printJson("doctor join", { zone: name, steps });
   else {
     const palette = await selectPalette(process.stdout, process.env);

@@ -1,8 +1,8 @@
 // `ovn-ic route`: where routes come from, where they get to, and what stops them.
 
 import { Command, InvalidArgumentError } from "commander";
-import type { RouteExplanation, RouterSelector } from "#core/insight";
-import { explainRoute } from "#core/insight";
+import type { RouteExplanation, RouterSelector } from "#core/explain/index";
+import { explainRoute } from "#core/explain/index";
 import { parsePrefix } from "#core/net/prefix";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
@@ -75,7 +75,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
     const palette = await selectPalette(process.stdout, process.env);
     print(formatRouteExplanation(found, options.verbose === true, palette));
   }
-  if (found.verdict === "undetermined") return EXIT_STATUS.unknown;
-  const isWrong = found.verdict === "stopped" || found.verdict === "not-seen";
+  if (found.verdict === "unknown") return EXIT_STATUS.unknown;
+  const isWrong = found.verdict === "rejected" || found.verdict === "not-found";
   return isWrong && meetsFailThreshold("error", options.failOn) ? EXIT_STATUS.findings : EXIT_STATUS.ok;
 }

@@ -47,32 +47,32 @@ const MAX_DISPLAYED_PATHS = 8;
 /** Those that say most: on which something stops the route. */
 function selectRelevantPaths(paths: readonly RoutePath[]): readonly RoutePath[] {
   const stops = (path: RoutePath) =>
-    [path, ...path.arrivals].some(({ ladder }) => ladder.some(({ state }) => state === "stopped"));
+    [path, ...path.learnResults].some(({ checks }) => checks.some(({ state }) => state === "rejected"));
   if (paths.length <= MAX_DISPLAYED_PATHS) return paths;
   return [...paths].sort((a, b) => Number(stops(b)) - Number(stops(a))).slice(0, MAX_DISPLAYED_PATHS);
 }
 
 function formatPathRows(path: RoutePath, verbose: boolean): string[][] {
-  const { prefix, source, transitSwitch, advertised, ladder } = path;
+  const { prefix, source, transitSwitch, advertised, checks } = path;
   const where =
     transitSwitch === null ? formatRouterName(path) : `${formatRouterName(path)} to ${transitSwitch}`;
   const from = `${prefix}, ${path.origin ?? ""} ${source.table} ${source.name || source.uuid}`;
   const end = advertised === null ? [] : [["", "advertised", advertised.name]];
-  const [first] = listFailedRules(ladder);
-  const rows = [[where, "from", from], ...formatRuleRows(ladder, first, verbose), ...end];
-  return [...rows, ...path.arrivals.flatMap((learnResult) => formatLearnRows(path, learnResult, verbose))];
+  const [first] = listFailedRules(checks);
+  const rows = [[where, "from", from], ...formatRuleRows(checks, first, verbose), ...end];
+  return [...rows, ...path.learnResults.flatMap((learnResult) => formatLearnRows(path, learnResult, verbose))];
 }
 
 function formatLearnRows(path: RoutePath, learnResult: LearnResult, verbose: boolean): string[][] {
-  const { transitSwitch, ladder } = path;
+  const { transitSwitch, checks } = path;
   const where = `${transitSwitch ?? ""} to ${formatRouterName(learnResult)}`;
-  if (learnResult.state === "undetermined") return [[where, "?", "its databases were not read"]];
+  if (learnResult.state === "unknown") return [[where, "?", "its databases were not read"]];
   const end =
     learnResult.learned === null
       ? []
       : [["", "learned", `${learnResult.learned.table} ${learnResult.learned.name}`]];
-  const [stop] = listFailedRules(learnResult.state === "not-reached" ? ladder : learnResult.ladder);
-  const [top = ["", "", ""], ...rest] = [...formatRuleRows(learnResult.ladder, stop, verbose), ...end];
+  const [stop] = listFailedRules(learnResult.state === "not-reached" ? checks : learnResult.checks);
+  const [top = ["", "", ""], ...rest] = [...formatRuleRows(learnResult.checks, stop, verbose), ...end];
   return [[where, ...top.slice(1)], ...rest];
 }
 
@@ -124,7 +124,7 @@ function formatRuleRows(
   };
   if (verbose) return results.map((result) => ["", RULE_STATE_LABELS[result.state], formatRule(result)]);
   const passed = results.filter(({ state }) => state === "passed").length;
-  const stopped = results.filter(({ state }) => state === "stopped");
+  const stopped = results.filter(({ state }) => state === "rejected");
   const next = first === undefined ? undefined : findNextFailedRule(results, first);
   return [
     ...(passed === 0 ? [] : [["", RULE_STATE_LABELS.passed, formatCountedNoun(passed, "rule")]]),

@@ -10,6 +10,11 @@ import {
   ROUTE_TABLES,
 } from "#core/insight";
 import { shellQuote, toPrintable } from "#core/util/printable";
+import type { ListedRoute, RouteState } from "#core/explain/index";
+import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/explain/index";
+import { listUnavailableDatabases } from "#core/state/fleet-state";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
@@ -58,8 +63,8 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
     (route) => is(state, route.state) && is(zone, route.zone) && is(origin, route.origin),
   );
   const firstFiltered = routes.find((route) => route.state === "filtered");
-  const unread = listUnreadDatabases(fleet);
-  if (json === true) printJson("route list", { routes, unread });
+  const unavailable = listUnavailableDatabases(fleet);
+  if (json === true) printJson("route list", { routes, unavailable });
   else {
     const palette = await selectPalette(process.stdout, process.env);
     print(`${formatRouteSummary(routes)}\n`);

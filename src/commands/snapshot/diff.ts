@@ -1,8 +1,8 @@
 // `ovn-ic snapshot diff`: what has become of it since, told by what it means.
 
 import { Command } from "commander";
-import type { FleetComparison } from "#core/insight";
-import { compareFleets } from "#core/insight";
+import type { FleetComparison } from "#core/events/index";
+import { compareFleets } from "#core/events/index";
 import { toPrintable } from "#core/util/printable";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, buildFleetState, readDatabases } from "../shared/databases/read-fleet.ts";
@@ -44,8 +44,8 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
 function formatSnapshotDiff({ differences, unknown }: FleetComparison, verbose: boolean): string {
   const lines = differences.flatMap((difference) => [
     formatDifference(difference),
-    ...(verbose && difference.things.length > 1
-      ? difference.things.map((resource) => `  ${formatChangedResource(resource)}`)
+    ...(verbose && difference.resources.length > 1
+      ? difference.resources.map((resource) => `  ${formatChangedResource(resource)}`)
       : []),
   ]);
   if (lines.length === 0)

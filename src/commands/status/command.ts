@@ -13,6 +13,14 @@ import {
   STATUS_TABLES,
   withPortDetailTables,
 } from "#core/insight";
+import type { Severity } from "#core/diagnostics/severity";
+import { describeUnreachable } from "#core/state/database-dump";
+import type { PingResults } from "#core/status/ping-controllers";
+import { pingControllers } from "#core/status/ping-controllers";
+import type { FleetStatus, StageState, ZoneStatus } from "#core/status/status";
+import { computeStatus, findDecisiveStage, requiresPortDetails } from "#core/status/status";
+import { COUNTED_STATUS_TABLES, STATUS_TABLES, withPortDetailTables } from "#core/status/tables";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { ClientPool } from "../shared/databases/client-pool.ts";
@@ -59,7 +67,7 @@ export function statusCommand(): Command {
 
 const SEVERITY_BY_STATE: Readonly<Record<StageState, Severity | null>> = {
   failed: "error",
-  undetermined: "warning",
+  unknown: "warning",
   off: "info",
   ok: null,
 };
@@ -81,7 +89,7 @@ interface StatusOutput {
 
 async function collectStatus(names: readonly string[], options: StatusCommandOptions): Promise<StatusOutput> {
   const isDetailed = options.verbose === true || names.length > 0;
-  const echoes = options.probe === true ? await probeControllers(options) : undefined;
+  const pings = options.probe === true ? await probeControllers(options) : undefined;
   const tables = isDetailed ? COUNTED_STATUS_TABLES : STATUS_TABLES;
   const first = await readFleet(options, process.env, tables);
   const fleet = requiresPortDetails(first)
@@ -92,7 +100,7 @@ async function collectStatus(names: readonly string[], options: StatusCommandOpt
     const known = [...fleet.zones.keys()].join(", ") || "none";
     throw new CommandError(`there is no zone ${toPrintable(unknown)}: there are ${toPrintable(known)}`);
   }
-  const all = computeStatus(fleet, { counted: isDetailed, ...(echoes === undefined ? {} : { echoes }) });
+  const all = computeStatus(fleet, { counted: isDetailed, ...(pings === undefined ? {} : { pings }) });
   const zones = names.length === 0 ? all.zones : all.zones.filter(({ zone }) => names.includes(zone));
   const shown: FleetStatus = { ...all, zones };
   const palette = await selectPalette(process.stdout, process.env);

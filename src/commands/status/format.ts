@@ -33,7 +33,7 @@ function formatHeadline({ zones, unreachable }: FleetStatus): string {
   if (unreachable.length > 0 && failed === 0)
     return `It can't be told: ${unreachable.length === 1 ? "a global database" : "the global databases"} could not be read.`;
   if (zones.length === 0) return "No availability zone has registered yet.";
-  const unclear = zones.filter(({ state }) => state === "undetermined").length;
+  const unclear = zones.filter(({ state }) => state === "unknown").length;
   if (failed > 0)
     return zones.length === 1
       ? `Zone ${toPrintable(zones[0]?.zone ?? "")} is not in order.`
@@ -51,13 +51,13 @@ const STATE_LABELS: Readonly<Record<StageState, string>> = {
   ok: "ok",
   failed: "FAILED",
   off: "off",
-  undetermined: "?",
+  unknown: "?",
 };
 
 function formatOverviewTable(zones: readonly ZoneStatus[]): string {
   const rows = zones.map((zone) => {
     const step = findDecisiveStage(zone.steps);
-    const text = step === undefined ? summarizeZone(zone) : `${step.rung}: ${step.text}`;
+    const text = step === undefined ? summarizeZone(zone) : `${step.stage}: ${step.text}`;
     return [zone.zone, STATE_LABELS[zone.state], text];
   });
   return formatTextTable(["ZONE", "STATE", ""], rows, process.stdout);
@@ -65,15 +65,15 @@ function formatOverviewTable(zones: readonly ZoneStatus[]): string {
 
 /** What of a zone in order is worth a line. */
 function summarizeZone({ steps }: ZoneStatus): string {
-  const summarySteps = steps.filter(({ rung }) =>
-    ["gateways", "ports", "advertised-routes", "learned-routes"].includes(rung),
+  const summarySteps = steps.filter(({ stage }) =>
+    ["gateways", "ports", "advertised-routes", "learned-routes"].includes(stage),
   );
   return summarySteps.map(({ text }) => text).join(", ");
 }
 
 function formatDetailTable(zones: readonly ZoneStatus[]): string {
   const rows = zones.flatMap(({ zone, steps }) =>
-    steps.map(({ rung, state, text }, i) => [i === 0 ? zone : "", rung, STATE_LABELS[state], text]),
+    steps.map(({ stage, state, text }, i) => [i === 0 ? zone : "", stage, STATE_LABELS[state], text]),
   );
   return formatTextTable(["ZONE", "STEP", "STATE", ""], rows, process.stdout);
 }
@@ -119,7 +119,7 @@ function suggestCommands({ zones, global, unreachable }: FleetStatus, live: bool
   if (fixes.length > 0) return fixes;
   // Where there are ports on some, a database without any is not the one that they come from.
   const hasPorts = zones.some(({ steps }) =>
-    steps.some(({ rung, state }) => rung === "ports" && state === "ok"),
+    steps.some(({ stage, state }) => stage === "ports" && state === "ok"),
   );
   if (global.transitSwitches + global.transitRouters === 0 && !hasPorts)
     return ["Next: ovn-ic-nbctl ts-add ts1"];

@@ -13,7 +13,7 @@ import { PLAIN_PALETTE } from "../shared/colours.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 
 /** How a run ended. */
-export type SyncStatus = "in-sync" | "changes" | "moved" | "standby" | "not-converged" | "error";
+export type SyncStatus = "in-sync" | "changes" | "conflict" | "standby" | "not-converged" | "error";
 
 export interface SyncReport {
   readonly zone: string;

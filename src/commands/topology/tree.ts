@@ -1,7 +1,7 @@
 // The topology as a tree, for terminals: transit switches and routers, and who is on them.
 
-import { formatCountedNoun } from "#core/insight";
 import type { Topology, TopologyPort, TransitDatapath } from "#core/topology/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { measureColumns } from "../shared/format/table.ts";
@@ -31,8 +31,8 @@ export function renderTree(topology: Topology, palette: TerminalPalette): string
   return `${parts.join("\n\n")}\n`;
 }
 
-function formatSummary({ zones, transits, routes, unread }: Topology): string {
-  if (unread.some(({ zone }) => zone === null)) return "Not all of the global databases could be read.";
+function formatSummary({ zones, transits, routes, unavailable }: Topology): string {
+  if (unavailable.some(({ zone }) => zone === null)) return "Not all of the global databases could be read.";
   const several = transits.some(({ kind }) => kind === "router")
     ? formatCountedNoun(transits.length, "transit switch or router", "transit switches and routers")
     : formatCountedNoun(transits.length, "transit switch", "transit switches");

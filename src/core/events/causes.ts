@@ -1,9 +1,10 @@
 /** Why a route is not there any more: asked of the planners, as `explainRoute` does. */
 
 import type { RuleResult } from "../explain/index.ts";
-import { evaluateAdvertising, evaluateLearning, listFailedRules, withMemoization } from "../explain/index.ts";
+import { evaluateAdvertising, evaluateLearning, listFailedRules } from "../explain/index.ts";
 import { networkKey } from "../model/index.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import { withMemoization } from "../state/fleet-state.ts";
 import type { ResourceChange, ResourceDiff } from "./compare.ts";
 
 export interface ChangeCause extends Pick<RuleResult, "decidedBy"> {
@@ -57,10 +58,10 @@ function explainLearnedRouteRemoval(
 
 /** That a controller has not got to it yet is no reason for what it did. */
 function findFirstRejection(
-  results: readonly { readonly ladder: readonly RuleResult[] }[],
+  results: readonly { readonly checks: readonly RuleResult[] }[],
 ): ChangeCause | null {
-  const [stop] = results.flatMap(({ ladder }) =>
-    listFailedRules(ladder).filter(({ rule }) => rule !== "controller"),
+  const [stop] = results.flatMap(({ checks }) =>
+    listFailedRules(checks).filter(({ rule }) => rule !== "controller"),
   );
   if (stop === undefined) return null;
   const { reason, decidedBy } = stop;

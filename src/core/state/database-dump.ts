@@ -12,6 +12,8 @@ import type { DatabaseName } from "../model/index.ts";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
 import type { ProbeReport, ServerState } from "./probe-servers.ts";
 import { probeServers } from "./probe-servers.ts";
+import type { DatabaseSelection } from "./table-selection.ts";
+import { applyRowSelection, toRowSelection } from "./table-selection.ts";
 
 /** The contents of one database, read in a single transaction. */
 export interface DatabaseDump {
@@ -19,13 +21,13 @@ export interface DatabaseDump {
   /** Where it was read. */
   readonly remote: string;
   /** When: ISO 8601, UTC. */
-  readonly taken: string;
+  readonly timestamp: string;
   /** The server's schema (RFC 7047 §3.2). */
   readonly schema: JsonObject;
   /** null if nobody asked, or the server has nothing to say. */
   readonly server: ServerState | null;
   /** What is to be said of all its servers, if somebody has asked. */
-  readonly survey?: ProbeReport;
+  readonly probe?: ProbeReport;
   /** Rows as `select` gives them, by table; those that this program knows and the server has. */
   readonly tables: Readonly<Record<string, readonly JsonValue[]>>;
 }
@@ -36,7 +38,7 @@ export interface UnreachableDatabase {
   /** Where it should be; null if nobody said. */
   readonly remote: string | null;
   readonly reason: string;
-  readonly survey?: ProbeReport;
+  readonly probe?: ProbeReport;
 }
 
 /** A database's contents, or the reason why it could not be read. */
@@ -59,29 +61,13 @@ export function describeUnreachable({ database, remote, reason }: UnreachableDat
     : `${name}: ${remote}: ${reason}`;
 }
 
-/** A part of a table that is long. */
-export interface RowSelection {
-  readonly columns: readonly string[] | true;
-  /** Only rows that have one of these values in a column. */
-  readonly where?: { readonly column: string; readonly values: readonly (string | boolean)[] };
-  /** Only which values the columns have, each once: not in which rows, and not in how many. */
-  readonly distinct?: true;
-}
-
-/** What is read, by table: all, some columns, or less. Tables that are not named are not read. */
-export type DatabaseSelection = Readonly<Record<string, true | readonly string[] | RowSelection>>;
-
-/** What is read of each database. */
-export type TableSelection = Readonly<Record<DatabaseName, DatabaseSelection>>;
-
-/** Options of `dumpDatabase`. */
 export interface DumpOptions {
   /** Credentials for `ssl:` remotes. */
   readonly tls?: TlsOptions;
   /** Timeout of each request, in milliseconds. Default 30,000. */
   readonly timeout?: number;
   /** The tables and columns to read. Default: all that this package uses, and the status of each server. */
-  readonly needs?: DatabaseSelection;
+  readonly selection?: DatabaseSelection;
   /** Maximum size of a reply, in bytes. Default 128 MiB. */
   readonly maxMessageSize?: number;
 }
@@ -107,7 +93,7 @@ export async function dumpDatabase(
   remotes: string,
   options: DumpOptions = {},
 ): Promise<DumpResult> {
-  const { tls = {}, timeout = REQUEST_TIMEOUT_MS, needs: selection } = options;
+  const { tls = {}, timeout = REQUEST_TIMEOUT_MS, selection } = options;
   const probeOptions = { tls, timeout: Math.min(timeout, PROBE_TIMEOUT_MS) };
   const isFullDump = selection === undefined;
   const hasSeveral = remotes.includes(",");
@@ -122,9 +108,9 @@ export async function dumpDatabase(
     pendingProbe,
   ]);
   if (probe === undefined || !isFullDump) return dumpResult;
-  if (!isDatabaseDump(dumpResult)) return { ...dumpResult, survey: probe };
+  if (!isDatabaseDump(dumpResult)) return { ...dumpResult, probe };
   const server = probe.servers.find(({ remote }) => remote === dumpResult.remote)?.state ?? null;
-  return { ...dumpResult, server, survey: probe };
+  return { ...dumpResult, server, probe };
 }
 
 async function fetchTables(
@@ -132,7 +118,7 @@ async function fetchTables(
   remotes: string,
   options: DumpOptions,
 ): Promise<DumpResult> {
-  const { tls, timeout = REQUEST_TIMEOUT_MS, needs: selection, maxMessageSize = MAX_MESSAGE_BYTES } = options;
+  const { tls, timeout = REQUEST_TIMEOUT_MS, selection, maxMessageSize = MAX_MESSAGE_BYTES } = options;
   const description: OvsSchema = SCHEMAS[database];
   const session = new Session({
     remotes,
@@ -147,7 +133,7 @@ async function fetchTables(
   try {
     session.start();
     await session.whenUp({ timeout });
-    const taken = new Date().toISOString();
+    const timestamp = new Date().toISOString();
     const schema = await session.request("get_schema", [description.name], { timeout });
     if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is no schema");
     const served = parseConstantSchema(schema).tables;
@@ -164,7 +150,7 @@ async function fetchTables(
     const tables: Record<string, readonly JsonValue[]> = Object.fromEntries(names.map((name) => [name, []]));
     for (const [i, { table }] of selects.entries())
       tables[table] = [...(tables[table] ?? []), ...extractRows(reply, i, table)];
-    return { database, remote: session.remote ?? remotes, taken, schema, server: null, tables };
+    return { database, remote: session.remote ?? remotes, timestamp, schema, server: null, tables };
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     return { database, remote: remotes, reason: error.message };
@@ -175,10 +161,6 @@ async function fetchTables(
 
 interface SelectOperation extends JsonObject {
   readonly table: string;
-}
-
-function toRowSelection(wanted: DatabaseSelection[string]): RowSelection {
-  return wanted !== true && "columns" in wanted ? wanted : { columns: wanted };
 }
 
 /** A server takes one value for each condition: as many selects as there are values. */
@@ -219,24 +201,6 @@ export function filterDump(dump: DumpResult, selection: DatabaseSelection): Dump
       : [[table, wanted === true ? rows : applyRowSelection(rows, wanted)] as const];
   });
   return { ...dump, tables: Object.fromEntries(kept) };
-}
-
-function applyRowSelection(
-  rows: readonly JsonValue[],
-  wanted: Exclude<DatabaseSelection[string], true>,
-): JsonValue[] {
-  const { columns, where, distinct } = toRowSelection(wanted);
-  const values = new Set<unknown>(where?.values);
-  const found = rows
-    .filter(isJsonObject)
-    .filter((row) => where === undefined || values.has(row[where.column]));
-  if (columns === true) return found;
-  const names = distinct === true ? columns : ["_uuid", ...columns];
-  const chosen = found.map(
-    (row): JsonObject =>
-      Object.fromEntries(names.flatMap((name) => (row[name] === undefined ? [] : [[name, row[name]]]))),
-  );
-  return distinct === true ? [...new Map(chosen.map((row) => [JSON.stringify(row), row])).values()] : chosen;
 }
 
 /** What a column of texts has, in the rows as they were read. */

@@ -12,15 +12,25 @@ import type {
   Uuid,
 } from "ovsdb-client-ts";
 import { isJsonObject, ProtocolError } from "ovsdb-client-ts";
-import type { DatabaseId } from "../events/index.ts";
 import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "../model/index.ts";
-import type { DatabaseSelection, DumpResult, TableSelection } from "./database-dump.ts";
+import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { FleetDumps, FleetRows } from "./fleet-state.ts";
 import { createEmptyRowSource, FleetState } from "./fleet-state.ts";
 import type { ProbeOptions, ProbeReport } from "./probe-servers.ts";
 import { probeServers } from "./probe-servers.ts";
+import type { DatabaseSelection, TableSelection } from "./table-selection.ts";
+
+/** Identifies a monitored database. */
+export interface DatabaseId {
+  readonly database: DatabaseName;
+  /** Index into the list of configured zones; null for an IC database. */
+  readonly zone: number | null;
+}
+
+/** UUIDs of the inserted, updated and deleted rows of one database, by table. */
+export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
 
 type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;
 
@@ -145,12 +155,12 @@ export class MonitoredDatabase implements DatabaseId {
   get dumpResult(): DumpResult {
     const { database, unavailableReason: trouble } = this;
     const remote = this.#client?.session.remote ?? null;
-    const probeField = this.#probe === null ? {} : { survey: this.#probe };
+    const probeField = this.#probe === null ? {} : { probe: this.#probe };
     if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no answer yet", ...probeField };
     return {
       database,
       remote: remote ?? "",
-      taken: new Date().toISOString(),
+      timestamp: new Date().toISOString(),
       schema: this.#schema ?? {},
       server: this.#probe?.servers.find((server) => server.remote === remote)?.state ?? null,
       ...probeField,

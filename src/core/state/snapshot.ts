@@ -9,13 +9,12 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { buffer } from "node:stream/consumers";
 import { createGunzip, createGzip } from "node:zlib";
-import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { Framer, isJsonObject, ProtocolError, stringifyJson } from "ovsdb-client-ts";
+import type { JsonValue } from "ovsdb-client-ts";
+import { Framer, ProtocolError, stringifyJson } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
-import { DATABASE_NAMES } from "../model/index.ts";
-import type { DatabaseDump, DumpResult } from "./database-dump.ts";
+import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
-import { decodeProbeReport, decodeServerState, getJsonMember } from "./decode-probe.ts";
+import { decodeDumpResult, encodeDumpResult, getJsonMember, SnapshotError } from "./dump-codec.ts";
 import type { FleetDumps, ZoneDumps } from "./fleet-state.ts";
 
 const FORMAT = "ovn-ic snapshot";
@@ -23,20 +22,13 @@ const VERSION = 1;
 /** What a file may become: it must not take all memory. */
 export const MAX_SNAPSHOT_BYTES = 1024 * 1024 * 1024;
 
-/**
- * The file is not a snapshot, is corrupt, or has an unsupported version.
- *
- * @example if (error instanceof SnapshotError) console.error(`${file}: ${error.message}`);
- */
-export class SnapshotError extends Error {}
-
 /** What programs have said besides, by a name: the diagnosis, versions, a controller's answers. */
 export type SnapshotReports = ReadonlyMap<string, string>;
 
 /** @returns the bytes of the file. */
 export async function writeSnapshot(
   dumps: FleetDumps,
-  taken: string,
+  timestamp: string,
   reports: SnapshotReports = new Map(),
 ): Promise<Buffer> {
   const hash = createHash("sha256");
@@ -45,7 +37,7 @@ export async function writeSnapshot(
   const write = async (text: string) => {
     if (!zip.write(text)) await once(zip, "drain");
   };
-  for (const text of encodeLines(dumps, taken, reports)) {
+  for (const text of encodeLines(dumps, timestamp, reports)) {
     hash.update(text);
     await write(text);
   }
@@ -57,10 +49,10 @@ export async function writeSnapshot(
 /** All lines but the last, in pieces. */
 function* encodeLines(
   { icNb, icSb, zones }: FleetDumps,
-  taken: string,
+  timestamp: string,
   reports: SnapshotReports,
 ): Generator<string> {
-  yield `${stringifyJson({ format: FORMAT, version: VERSION, taken })}\n`;
+  yield `${stringifyJson({ format: FORMAT, version: VERSION, timestamp })}\n`;
   for (const dumpResult of [icNb, icSb]) yield* encodeDumpLine(null, dumpResult);
   for (const { name, nb, sb } of zones)
     for (const dumpResult of [nb, sb]) yield* encodeDumpLine(name ?? "", dumpResult);
@@ -72,15 +64,12 @@ const ROWS_PER_CHUNK = 1000;
 
 function* encodeDumpLine(zone: string | null, dumpResult: DumpResult): Generator<string> {
   if (!isDatabaseDump(dumpResult)) {
-    yield `${stringifyJson({ zone, reading: encodeDumpResult(dumpResult) })}\n`;
+    yield `${stringifyJson({ zone, dump: encodeDumpResult(dumpResult) })}\n`;
     return;
   }
   // The rows come last, where the text of one without any ends.
   const end = "}}}";
-  yield stringifyJson({ zone, reading: encodeDumpResult({ ...dumpResult, tables: {} }) }).slice(
-    0,
-    -end.length,
-  );
+  yield stringifyJson({ zone, dump: encodeDumpResult({ ...dumpResult, tables: {} }) }).slice(0, -end.length);
   for (const [i, [table, rows]] of Object.entries(dumpResult.tables).entries()) {
     yield `${i === 0 ? "" : ","}${JSON.stringify(table)}:[`;
     for (let n = 0; n < rows.length; n += ROWS_PER_CHUNK)
@@ -95,7 +84,7 @@ export interface Snapshot {
   readonly dumps: FleetDumps;
   readonly reports: SnapshotReports;
   /** ISO 8601, UTC. */
-  readonly taken: string;
+  readonly timestamp: string;
 }
 
 /**
@@ -106,20 +95,20 @@ export interface Snapshot {
  */
 export async function readSnapshot(bytes: Buffer): Promise<Snapshot> {
   const [head, ...lines] = await decodeLines(bytes);
-  const taken = validateHeader(head);
+  const timestamp = validateHeader(head);
   const reports = new Map(lines.flatMap(decodeReport));
   const databases = lines.filter((line) => getJsonMember(line, "report") === undefined);
   const dumps = databases.map((line) => ({
     zone: decodeZoneName(line),
-    reading: decodeDumpResult(getJsonMember(line, "reading")),
+    dump: decodeDumpResult(getJsonMember(line, "dump")),
   }));
   const findIcDump = (database: DatabaseName) => {
-    const found = dumps.find(({ zone, reading }) => zone === null && reading.database === database);
+    const found = dumps.find(({ zone, dump }) => zone === null && dump.database === database);
     if (found === undefined) throw new SnapshotError(`it has no ${database}`);
-    return found.reading;
+    return found.dump;
   };
   return {
-    taken,
+    timestamp,
     reports,
     dumps: { icNb: findIcDump("icNb"), icSb: findIcDump("icSb"), zones: groupDumpsByZone(dumps) },
   };
@@ -181,12 +170,16 @@ async function* decompress(bytes: Buffer): AsyncGenerator<Buffer, void, void> {
 
 function validateHeader(head: JsonValue | undefined): string {
   const version = getJsonMember(head, "version");
-  const taken = getJsonMember(head, "taken");
-  if (getJsonMember(head, "format") !== FORMAT || typeof version !== "number" || typeof taken !== "string")
+  const timestamp = getJsonMember(head, "timestamp");
+  if (
+    getJsonMember(head, "format") !== FORMAT ||
+    typeof version !== "number" ||
+    typeof timestamp !== "string"
+  )
     throw new SnapshotError("it is no snapshot");
   if (version > VERSION)
     throw new SnapshotError(`it has version ${version}, and this program knows ${VERSION}: use a newer one`);
-  return taken;
+  return timestamp;
 }
 
 function decodeReport(line: JsonValue): [name: string, text: string][] {
@@ -201,15 +194,15 @@ function decodeZoneName(line: JsonValue): string | null {
 }
 
 function groupDumpsByZone(
-  dumps: readonly { readonly zone: string | null; readonly reading: DumpResult }[],
+  dumps: readonly { readonly zone: string | null; readonly dump: DumpResult }[],
 ): ZoneDumps[] {
   const zones: ZoneDumps[] = [];
-  let pending: { readonly zone: string; readonly reading: DumpResult } | null = null;
-  for (const { zone, reading } of dumps) {
+  let pending: { readonly zone: string; readonly dump: DumpResult } | null = null;
+  for (const { zone, dump } of dumps) {
     if (zone === null) continue;
-    if (pending === null) pending = { zone, reading };
+    if (pending === null) pending = { zone, dump };
     else {
-      const [nb, sb] = [pending.reading, reading];
+      const [nb, sb] = [pending.dump, dump];
       if (pending.zone !== zone || nb.database !== "nb" || sb.database !== "sb")
         throw new SnapshotError(`it is no snapshot: zone ${zone} has not both databases`);
       zones.push({ name: zone || null, nb, sb });
@@ -219,44 +212,4 @@ function groupDumpsByZone(
   if (pending !== null)
     throw new SnapshotError(`it is no snapshot: zone ${pending.zone} has not both databases`);
   return zones;
-}
-
-/** A reading as a line of such a file has it. */
-export function encodeDumpResult(dumpResult: DumpResult): JsonObject {
-  if (!isDatabaseDump(dumpResult)) return { ...dumpResult };
-  const { server, tables, ...rest } = dumpResult;
-  return { ...rest, server: server === null ? null : { ...server }, tables: { ...tables } };
-}
-
-/** @throws SnapshotError */
-export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
-  const name = getJsonMember(json, "database");
-  const database = DATABASE_NAMES.find((one) => one === name);
-  if (database === undefined)
-    throw new SnapshotError(`it is no snapshot: there is no database ${String(name)}`);
-  const [remote, reason, taken] = [
-    getJsonMember(json, "remote"),
-    getJsonMember(json, "reason"),
-    getJsonMember(json, "taken"),
-  ];
-  const survey = decodeProbeReport(getJsonMember(json, "survey"));
-  const known = survey === undefined ? {} : { survey };
-  if (typeof reason === "string")
-    return { database, reason, remote: typeof remote === "string" ? remote : null, ...known };
-  const [schema, tables] = [getJsonMember(json, "schema"), getJsonMember(json, "tables")];
-  if (
-    typeof remote !== "string" ||
-    typeof taken !== "string" ||
-    !isJsonObject(schema) ||
-    !isJsonObject(tables)
-  )
-    throw new SnapshotError(`it is no snapshot: ${database} is incomplete`);
-  const rows = Object.entries(tables).map(([table, list]): [string, readonly JsonValue[]] => {
-    if (!Array.isArray(list))
-      throw new SnapshotError(`it is no snapshot: ${database} ${table} is no list of rows`);
-    return [table, list];
-  });
-  const server = decodeServerState(getJsonMember(json, "server"));
-  const read = { database, remote, taken, schema, server, tables: Object.fromEntries(rows) };
-  return { ...read, ...known } satisfies DatabaseDump;
 }

@@ -1,6 +1,6 @@
 /**
- * How far each zone has come: a ladder from "it is registered" to "it has learned routes". Each rung stands
- * for itself; the first one that is not reached is what to look at.
+ * Zone status as a sequence of stages, from registration to learned routes. Stages are evaluated
+ * independently; the first one that is not healthy determines the state of the zone.
  */
 
 import { listGatewayChassis } from "../diagnostics/fixes.ts";
@@ -21,13 +21,14 @@ import {
 import { isLoopback, isUnicast, parseAddress } from "../net/prefix.ts";
 import { findFormerZone } from "../reconcilers/index.ts";
 import type { Gateway } from "../schema/ic-sb.ts";
-import type { RowSelection, TableSelection, UnreachableDatabase } from "../state/database-dump.ts";
+import type { UnreachableDatabase } from "../state/database-dump.ts";
 import { describeUnreachable, isDatabaseDump } from "../state/database-dump.ts";
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import { formatCountedNoun } from "../util/counted-noun.ts";
 import { configLag } from "./config-lag.ts";
 import type { PingResults } from "./ping-controllers.ts";
 import { findDisabledPortIssue, findDuplicateAddressIssue } from "./port-issues.ts";
+import { LOCAL_PORT_TYPES } from "./tables.ts";
 
 export const STATUS_STAGES = [
   "registered",
@@ -41,12 +42,12 @@ export const STATUS_STAGES = [
 /** A stage that `computeStatus` evaluates for each zone. */
 export type StatusStage = (typeof STATUS_STAGES)[number];
 
-/** `off`: somebody wants it so. `undetermined`: what it takes to tell could not be read. */
-export type StageState = "ok" | "failed" | "off" | "undetermined";
+/** `off`: somebody wants it so. `unknown`: what it takes to tell could not be read. */
+export type StageState = "ok" | "failed" | "off" | "unknown";
 
 /** The result of one stage for one zone. */
 export interface StageResult {
-  readonly rung: StatusStage;
+  readonly stage: StatusStage;
   readonly state: StageState;
   /** What is, or what is missing, for people. */
   readonly text: string;
@@ -72,89 +73,16 @@ export interface IcStatus {
   /** null: nobody counted them. */
   readonly routes: number | null;
   /** The sequence number that zones are asked to acknowledge; null if the schemas have none. */
-  readonly asked: number | null;
+  readonly nbIcCfg: number | null;
 }
 
 /** The result of `computeStatus`. */
 export interface FleetStatus {
   readonly zones: readonly ZoneStatus[];
-  readonly global: IcStatus;
+  readonly ic: IcStatus;
   /** Global databases that could not be read. */
   readonly unreachable: readonly UnreachableDatabase[];
 }
-
-/** Of ports only those that are switched off: as a rule there are none. */
-const selectDisabledRows = (...columns: readonly string[]): RowSelection => ({
-  columns: ["name", "enabled", ...columns],
-  where: { column: "enabled", values: [false] },
-});
-
-/** What a status is made of if routes are counted, of which there may be 100,000. */
-export const COUNTED_STATUS_TABLES: TableSelection = {
-  icNb: { IC_NB_Global: true, Transit_Switch: ["name"], Transit_Router: ["name"] },
-  icSb: {
-    IC_SB_Global: true,
-    Availability_Zone: true,
-    Gateway: true,
-    Encap: true,
-    Port_Binding: [
-      "logical_port",
-      "transit_switch",
-      "availability_zone",
-      "address",
-      "gateway",
-      "external_ids",
-    ],
-    Route: ["availability_zone"],
-  },
-  nb: {
-    NB_Global: true,
-    Logical_Router: ["name", "enabled"],
-    Logical_Router_Port: selectDisabledRows("mac"),
-    Logical_Switch_Port: selectDisabledRows(),
-    Logical_Router_Static_Route: ["external_ids"],
-  },
-  sb: { SB_Global: true, Chassis: true, Encap: true },
-};
-
-/**
- * What tells whether there are routes. All zones share the server of the global database, which has something
- * else to do than to list 100,000 rows each time that somebody looks whether all is well.
- */
-export const STATUS_TABLES: TableSelection = {
-  ...COUNTED_STATUS_TABLES,
-  icSb: { ...COUNTED_STATUS_TABLES.icSb, Route: { columns: ["availability_zone"], distinct: true } },
-  nb: {
-    ...COUNTED_STATUS_TABLES.nb,
-    Logical_Router_Static_Route: { columns: ["options"], distinct: true },
-  },
-};
-
-/**
- * What tells, besides, whether a zone without a port has asked for one, and whether the northbound
- * interconnection database lacks what a zone has from another. A zone may have many switches, so that this is
- * read only if there is such a zone (`requiresPortDetails`).
- */
-export function withPortDetailTables(selection: TableSelection): TableSelection {
-  const port = ["name", "chassis"];
-  return {
-    ...selection,
-    icNb: { ...selection.icNb, Transit_Switch_Port: port, Transit_Router_Port: port },
-    nb: {
-      ...selection.nb,
-      Logical_Switch: ["other_config", "ports"],
-      Logical_Router: ["name", "enabled", "options"],
-      Logical_Router_Port: ["name", "peer", "options"],
-      Logical_Switch_Port: {
-        columns: ["name", "type", "options", "enabled"],
-        where: { column: "type", values: LOCAL_PORT_TYPES },
-      },
-    },
-  };
-}
-
-/** Of ports that a zone's own people have put on a transit switch. */
-const LOCAL_PORT_TYPES = ["router", "switch"];
 
 /**
  * Whether other zones know no port of some zone whose databases were read, or it has noted another
@@ -171,14 +99,14 @@ export function requiresPortDetails(fleet: FleetState): boolean {
 /** Options of `computeStatus`. */
 export interface StatusOptions {
   /** How fast zones have just answered, if they were asked. */
-  readonly echoes?: PingResults;
+  readonly pings?: PingResults;
   /** Whether routes are counted; default: yes. Without that `STATUS_TABLES` is enough. */
   readonly counted?: boolean;
 }
 
 /** The step by which a zone is judged: the first that failed, or else the first that is not in order. */
 export function findDecisiveStage(steps: readonly StageResult[]): StageResult | undefined {
-  for (const state of ["failed", "undetermined", "off"] as const) {
+  for (const state of ["failed", "unknown", "off"] as const) {
     const found = steps.find((step) => step.state === state);
     if (found !== undefined) return found;
   }
@@ -187,13 +115,13 @@ export function findDecisiveStage(steps: readonly StageResult[]): StageResult | 
 
 /**
  * Evaluates the stages of each zone, from registration to learned routes, like `ovn-ic status`. A stage that
- * needs an unreachable database is `undetermined`.
+ * needs an unreachable database is `unknown`.
  *
  * @example for (const { zone, state } of computeStatus(fleet).zones) console.log(zone, state);
  */
 export function computeStatus(
   fleet: FleetState,
-  { echoes: pings, counted = true }: StatusOptions = {},
+  { pings, counted = true }: StatusOptions = {},
 ): FleetStatus {
   const { icNb, icSb } = fleet.ic;
   // Who holds a zone's lock would tell whether its controller runs, and to ask for that is to take it if
@@ -202,10 +130,10 @@ export function computeStatus(
   const stages = STATUS_STAGES.filter((stage) => hasNumbers || stage !== "controller");
   const zones = [...fleet.zones.values()].map((zone): ZoneStatus => {
     const steps = stages.map(
-      (rung): StageResult => ({
-        rung,
-        ...((rung === "controller" ? checkPingResult(zone, pings) : null) ??
-          STAGE_CHECKS[rung](fleet, zone, counted)),
+      (stage): StageResult => ({
+        stage,
+        ...((stage === "controller" ? checkPingResult(zone, pings) : null) ??
+          STAGE_CHECKS[stage](fleet, zone, counted)),
       }),
     );
     return { zone: zone.name, state: findDecisiveStage(steps)?.state ?? "ok", steps };
@@ -217,14 +145,14 @@ export function computeStatus(
     transitSwitches: icNb.Transit_Switch.size,
     transitRouters: icNb.Transit_Router.size,
     routes: counted ? icSb.Route.size : null,
-    asked: fleet.ic.supports(SEQUENCE_NUMBERS_FEATURE)
+    nbIcCfg: fleet.ic.supports(SEQUENCE_NUMBERS_FEATURE)
       ? Number(icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0)
       : null,
   };
-  return { zones, global, unreachable };
+  return { zones, ic: global, unreachable };
 }
 
-type StageOutcome = Omit<StageResult, "rung">;
+type StageOutcome = Omit<StageResult, "stage">;
 type StageCheck<Z> = (fleet: FleetState, zone: Z, counted: boolean) => StageOutcome;
 
 const STAGE_CHECKS: Readonly<Record<StatusStage, StageCheck<ZoneState>>> = {
@@ -243,7 +171,7 @@ const failed = (text: string, more: Partial<StageOutcome> = {}): StageOutcome =>
   text,
   ...more,
 });
-const undetermined = (text: string): StageOutcome => ({ state: "undetermined", text });
+const unknown = (text: string): StageOutcome => ({ state: "unknown", text });
 
 /** A zone that has a row in the global southbound database. */
 type RegisteredZone = ZoneState & { readonly row: NonNullable<ZoneState["row"]> };
@@ -252,15 +180,15 @@ type RegisteredZone = ZoneState & { readonly row: NonNullable<ZoneState["row"]> 
 function requireRegistered(step: StageCheck<RegisteredZone>): StageCheck<ZoneState> {
   return (fleet, zone, counted) => {
     const { icSb } = fleet.dumps;
-    if (!isDatabaseDump(icSb)) return undetermined(describeUnreachable(icSb));
+    if (!isDatabaseDump(icSb)) return unknown(describeUnreachable(icSb));
     const { row } = zone;
-    return row === undefined ? undetermined("it is not registered") : step(fleet, { ...zone, row }, counted);
+    return row === undefined ? unknown("it is not registered") : step(fleet, { ...zone, row }, counted);
   };
 }
 
 function checkRegistered(fleet: FleetState, zone: ZoneState): StageOutcome {
   const { icSb } = fleet.dumps;
-  if (!isDatabaseDump(icSb)) return undetermined(describeUnreachable(icSb));
+  if (!isDatabaseDump(icSb)) return unknown(describeUnreachable(icSb));
   const former = zone.view === null ? null : findFormerZone(zone.view);
   if (former !== null)
     return failed(
@@ -282,7 +210,7 @@ function checkRegistered(fleet: FleetState, zone: ZoneState): StageOutcome {
 }
 
 function checkDatabases(fleet: FleetState, { dumps, view }: ZoneState): StageOutcome {
-  if (dumps === null) return undetermined("nobody said where its databases are");
+  if (dumps === null) return unknown("nobody said where its databases are");
   const away = [dumps.nb, dumps.sb].flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [dumpResult]));
   if (away.length > 0) return failed(away.map(describeUnreachable).join("; "));
   if (isDatabaseDump(fleet.dumps.icNb) && view !== null && findOrphans(view) !== null)
@@ -294,7 +222,7 @@ function checkDatabases(fleet: FleetState, { dumps, view }: ZoneState): StageOut
 
 function checkController(fleet: FleetState, { row }: RegisteredZone): StageOutcome {
   const { ic } = fleet;
-  if (!isDatabaseDump(fleet.dumps.icNb)) return undetermined(describeUnreachable(fleet.dumps.icNb));
+  if (!isDatabaseDump(fleet.dumps.icNb)) return unknown(describeUnreachable(fleet.dumps.icNb));
   const asked = Number(ic.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0);
   const answered = Number(ic.icSb.IC_SB_Global.first()?.nb_ic_cfg ?? 0);
   const seen = Number(row.nb_ic_cfg);
@@ -370,7 +298,7 @@ function checkPorts(fleet: FleetState, zone: RegisteredZone): StageOutcome {
 /** To have no port is a fault only of a zone that has asked for one: others may join later, or never. */
 function checkZoneWithoutPort({ ic }: FleetState, { row, view }: RegisteredZone): StageOutcome {
   const text = "no port on a transit switch or router";
-  if (view === null) return undetermined(`${text}, and whether it asks for one can't be told`);
+  if (view === null) return unknown(`${text}, and whether it asks for one can't be told`);
   const fix = ic.icNb.Transit_Switch.size === 0 ? {} : { fix: ["ovn-ic", "doctor", "--join", row.name] };
   const port = findRequestedPort(view);
   if (port === null) return { state: "off", text: `${text}, and none is asked for`, ...fix };
@@ -432,7 +360,7 @@ function checkAdvertisedRoutes(fleet: FleetState, zone: RegisteredZone, counted:
 
 function checkLearnedRoutes(fleet: FleetState, zone: RegisteredZone, counted: boolean): StageOutcome {
   const { view } = zone;
-  if (view === null) return undetermined("its databases could not be read");
+  if (view === null) return unknown("its databases could not be read");
   let learned = 0;
   // Where routes are not counted, their origin is all that is known of them: only learned ones have any.
   for (const route of view.nb.Logical_Router_Static_Route)

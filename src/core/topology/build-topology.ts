@@ -1,9 +1,8 @@
 /** The topology of a world, live or from a file. */
 
 import type { DoctorReport } from "../doctor/index.ts";
-import { listUnreadDatabases } from "../explain/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
-import { iterateDumps } from "../state/fleet-state.ts";
+import { iterateDumps, listUnavailableDatabases } from "../state/fleet-state.ts";
 import type { ZoneStatus } from "../status/status.ts";
 import { computeStatus } from "../status/status.ts";
 import { compareNatural } from "../util/natural-order.ts";
@@ -18,15 +17,15 @@ export function buildTopology(fleet: FleetState, { problems }: Pick<DoctorReport
   const problemIndex = new ProblemIndex(problems);
   const zones = computeStatus(fleet).zones.map((status) => buildZone(fleet, status, problemIndex));
   const transits = buildTransits(fleet, problemIndex);
-  const { routes, ladders } = buildTransitRoutes(fleet, transits);
-  const taken = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.taken).sort();
+  const { routes, ruleChains } = buildTransitRoutes(fleet, transits);
+  const timestamps = [...iterateDumps(fleet.dumps)].map(([, dump]) => dump.timestamp).sort();
   return {
-    taken: taken.at(-1) ?? null,
+    timestamp: timestamps.at(-1) ?? null,
     ...arrangeTopology(zones, transits),
-    ladders,
+    ruleChains,
     routes: routes.toSorted(byPrefix),
     problems,
-    unread: listUnreadDatabases(fleet),
+    unavailable: listUnavailableDatabases(fleet),
   };
 }
 
@@ -44,7 +43,7 @@ function buildZone(
   });
   return {
     name,
-    read: view != null,
+    loaded: view != null,
     state,
     steps,
     gateways: gateways.sort((a, b) => byName(a, b)),

@@ -2,11 +2,14 @@
 
 import type { Fix } from "../diagnostics/fixes.ts";
 import { listUnreadDatabases } from "../explain/index.ts";
+import type { Fix, LoadedZone } from "../diagnostics/check.ts";
 import type { RowRef } from "../model/index.ts";
 import { icPortRef, routerRef, switchPortRef, switchRef } from "../model/index.ts";
 import { hostKey, hostKeys, isMacKey } from "../net/port-addresses.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState, LoadedZone, ZoneState } from "../state/fleet-state.ts";
+import type { FleetState, ZoneState } from "../state/fleet-state.ts";
+import { listUnavailableDatabases } from "../state/fleet-state.ts";
 import { findPeerRouterPort, findPortOwner } from "./port-lookup.ts";
 import type { TraceState } from "./trace-state.ts";
 import {
@@ -68,7 +71,7 @@ export function crossTransitSwitch(
   const sent = gateway === undefined ? ready : moveToChassis(ready, gateway, binding);
   if (!isLoaded(owner)) {
     const known = gateway === undefined ? reportUnboundRemotePort(fleet, sent, owner, port) : sent;
-    const reason = listUnreadDatabases(fleet).find((one) => one.zone === owner.name)?.reason ?? "";
+    const reason = listUnavailableDatabases(fleet).find((one) => one.zone === owner.name)?.reason ?? "";
     const text = `the databases of zone ${owner.name} were not read: ${reason}`;
     return lost(addObstacle(known, { cause: "zone-unavailable", text, certain: false }, owner.name));
   }
@@ -120,7 +123,7 @@ export function crossTransitRouter(
       : moveToChassis(entered, gateway, binding);
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
   // ovn-trace(8) can't begin inside of a router.
-  return { trail: { ...sent, zone: owner, chassis: chassis ?? null, passage: null }, port };
+  return { trail: { ...sent, zone: owner, chassis: chassis ?? null, openSegment: null }, port };
 }
 
 /** Rows that are not as another zone has them are up to a zone's controller. */

@@ -1,6 +1,7 @@
 /** All zones, and all transit switches and routers, with what the matrix says of them. */
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
-import { formatQuantity, icon } from "../dom.ts";
+import { icon } from "../dom.ts";
+import { formatQuantity } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
 import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
@@ -27,10 +28,10 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
 }
 
 export function renderZoneTable(index: TopologyIndex): HTMLElement {
-  const renderState = ({ read, state, steps }: TopologyZone) => {
+  const renderState = ({ loaded: read, state, steps }: TopologyZone) => {
     if (state === "failed")
       return [icon("failed"), ` ${steps.find((step) => step.state === "failed")?.text ?? "not in order"}`];
-    return read ? [icon("ok"), " in order"] : [icon("undetermined"), " databases not read"];
+    return read ? [icon("ok"), " in order"] : [icon("unknown"), " databases not read"];
   };
   return renderHtmlTable("Zones", index.topology.zones, [
     {

@@ -1,6 +1,7 @@
 /** A picture in a view: drawn when there is room for it, and ready to be saved and printed. */
 import type { Core } from "cytoscape";
-import { formatQuantity, h, icon, s } from "../dom.ts";
+import { h, icon, s } from "../dom.ts";
+import { formatQuantity } from "../format.ts";
 import type { LinkStatus } from "../model/reachability.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { drawGraph } from "./graph-canvas.ts";
@@ -53,7 +54,7 @@ export class GraphDiagram implements Diagram {
     group.addEventListener("wheel", (event) => this.#onWheel(event), { passive: false });
     this.element = h(
       "figure",
-      { class: "picture" },
+      { class: "diagram" },
       group,
       h("figcaption", {}, renderLegend(this.#scene), tools),
     );
@@ -114,12 +115,12 @@ export class GraphDiagram implements Diagram {
   }
 }
 
-/** `plain` lines need no word. */
+/** `default` lines need no word. */
 const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
-  open: "has a route, the way the arrow points",
-  stopped: "has no route",
+  reachable: "has a route, the way the arrow points",
+  noRoute: "has no route",
   unknown: "not read",
-  idle: "bound to no gateway",
+  unbound: "bound to no gateway",
   added: "new",
   removed: "gone",
 };

@@ -3,11 +3,12 @@ import { renderLink } from "../components/link.ts";
 import { renderMatrixLegend } from "../components/matrix-legend.ts";
 import { renderTransitTable, renderZoneTable } from "../components/overview-tables.ts";
 import { TableMatrix } from "../components/table-matrix.ts";
-import { formatQuantity, h } from "../dom.ts";
+import { h } from "../dom.ts";
 import { CanvasMatrix } from "../draw/canvas-matrix.ts";
 import type { Diagram } from "../draw/diagram.ts";
 import { NARROW_SCREEN } from "../draw/diagram.ts";
 import { readPalette } from "../draw/palette.ts";
+import { formatQuantity } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { isAdvertised, isPresent } from "../model/topology-index.ts";
 import type { WebView } from "./view.ts";
@@ -26,14 +27,14 @@ function createMatrixDiagram(index: TopologyIndex): Diagram {
 }
 
 export function buildOverview(index: TopologyIndex): WebView {
-  const { transits, routes, problems, unread, changes } = index.topology;
+  const { transits, routes, problems, unavailable, changes } = index.topology;
   const zones = index.topology.zones.filter(isPresent);
   const switches = transits.filter((transit) => transit.kind === "switch" && isPresent(transit)).length;
   const routers = transits.filter((transit) => transit.kind === "router" && isPresent(transit)).length;
   const ports = [...index.ports.values()].filter(({ port }) => isPresent(port)).length;
   const errorsAndWarnings = problems.filter(({ severity }) => severity !== "info");
   const more = errorsAndWarnings.length - MAX_OVERVIEW_FINDINGS;
-  const unreadZones = [...new Set(unread.flatMap(({ zone }) => zone ?? []))];
+  const unreadZones = [...new Set(unavailable.flatMap(({ zone }) => zone ?? []))];
   const diagram = transits.length === 0 ? null : createMatrixDiagram(index);
   return {
     kind: "OVN Interconnection",
@@ -46,12 +47,12 @@ export function buildOverview(index: TopologyIndex): WebView {
     ],
     diagram,
     sections: [
-      ...unread.flatMap(({ zone, reason }) =>
+      ...unavailable.flatMap(({ zone, reason }) =>
         zone === null
           ? [h("p", { class: "none" }, `A database of all zones could not be read: ${reason}`)]
           : [],
       ),
-      transits.length === 0 && unread.every(({ zone }) => zone !== null)
+      transits.length === 0 && unavailable.every(({ zone }) => zone !== null)
         ? h(
             "p",
             {},

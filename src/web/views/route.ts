@@ -3,8 +3,9 @@ import { renderChangeBadge, renderLink } from "../components/link.ts";
 import { renderRouteState } from "../components/route-table.ts";
 import { renderRuleEvaluation } from "../components/rule-evaluation.ts";
 import { renderHtmlTable } from "../components/table.ts";
-import { formatQuantity, h, icon } from "../dom.ts";
+import { h, icon } from "../dom.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
+import { formatQuantity } from "../format.ts";
 import type { NetworkReachability, PeerReachability } from "../model/reachability.ts";
 import { computeReachability, createLinkStatusLookup } from "../model/reachability.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
@@ -57,7 +58,7 @@ function summarizeReachability({ sources, peers }: NetworkReachability): string[
 const ROUTE_STATUS_CELLS = {
   yes: () => [icon("ok"), "has a route"],
   no: () => [icon("failed"), "no route"],
-  unknown: () => [icon("undetermined"), "not read"],
+  unknown: () => [icon("unknown"), "not read"],
 } as const;
 
 function renderReachabilityTable(network: string, peers: readonly PeerReachability[]): HTMLElement {
@@ -119,15 +120,15 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
       ` of ${zone}${router === null ? "" : ` / ${router}`} on ${transitSwitch}`,
       renderChangeBadge(change),
     ),
-    step("Out", route.ladder, state !== "advertised", renderRouteState(index, state, route.ladder)),
+    step("Out", route.ruleChain, state !== "advertised", renderRouteState(index, state, route.ruleChain)),
     ...outcomes.map((outcome) => {
       const more = outcome.ports.length - 3;
       const title = `Into ${formatRouters(outcome.ports).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
       return step(
         title,
-        outcome.ladder,
+        outcome.ruleChain,
         outcome.state !== "learned",
-        renderRouteState(index, outcome.state, outcome.ladder),
+        renderRouteState(index, outcome.state, outcome.ruleChain),
       );
     }),
   );

@@ -4,8 +4,9 @@ import { renderPortTable } from "../components/port-table.ts";
 import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
 import { renderHtmlTable } from "../components/table.ts";
 import { renderZoneChecks } from "../components/zone-checks.ts";
-import { formatQuantity, h } from "../dom.ts";
+import { h } from "../dom.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
+import { formatQuantity } from "../format.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
@@ -24,7 +25,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
     facts: [
       formatQuantity(gateways.length, "gateway"),
       formatQuantity(ports.length, "port"),
-      ...(zone.read ? [] : ["its own databases were not read"]),
+      ...(zone.loaded ? [] : ["its own databases were not read"]),
       ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
     ],
     diagram: createPortDiagram(index, ports, name),

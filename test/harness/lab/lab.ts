@@ -7,11 +7,13 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { JsonValue } from "ovsdb-client-ts";
 import { Controller } from "#core/controller/controller";
-import { dumpDatabase, FleetState, ROUTE_TABLES } from "#core/insight";
+import { ROUTE_TABLES } from "#core/explain/index";
 import type { DatabaseName } from "#core/model/databases";
 import type { PlannedTransaction } from "#core/reconcile/work-item";
 import { CONTROLLER_RULES } from "#core/reconcilers/registry";
 import { simulate } from "#core/simulation/index";
+import { dumpDatabase } from "#core/state/database-dump";
+import { FleetState } from "#core/state/fleet-state";
 import { getZoneEnv } from "#sandbox/environment";
 import type { Sandbox, SandboxOptions, SandboxZone } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
@@ -340,7 +342,7 @@ export class Lab {
   /** The zones that take part, as the commands see them that only look. */
   async readFleetState(): Promise<FleetState> {
     const read = (name: DatabaseName, database: DatabaseId) =>
-      dumpDatabase(name, this.#databases.remote(database), { needs: ROUTE_TABLES[name] });
+      dumpDatabase(name, this.#databases.remote(database), { selection: ROUTE_TABLES[name] });
     const [icNb, icSb, ...zones] = await Promise.all([
       read("icNb", "ic.nb"),
       read("icSb", "ic.sb"),

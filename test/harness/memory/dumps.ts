@@ -2,8 +2,8 @@
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import { parseJson } from "ovsdb-client-ts";
 import { encodeDatum } from "#client/src/wire/datum";
-import { FleetState as Insight } from "#core/insight";
 import type { DatabaseDump } from "#core/state/database-dump";
+import { FleetState as Insight } from "#core/state/fleet-state";
 import type { FixtureDatabase } from "./fixture-database.ts";
 import type { MemoryZone } from "./memory-zone.ts";
 
@@ -26,7 +26,7 @@ export function toDatabaseDump<S extends OvsSchema>(database: FixtureDatabase<S>
   return {
     database: database.name,
     remote: "",
-    taken: "",
+    timestamp: "",
     // Without what JSON doesn't have.
     schema: parseJson(JSON.stringify(database.serverSchemaJson)) as JsonObject,
     server: null,

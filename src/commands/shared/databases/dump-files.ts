@@ -4,6 +4,11 @@ import { existsSync } from "node:fs";
 import type { FleetDumps, Recording } from "#core/insight";
 import { isRecording, readRecording, readSnapshot, reconstructDumpsAt, SnapshotError } from "#core/insight";
 import { readInputFile } from "../files.ts";
+import { SnapshotError } from "#core/state/dump-codec";
+import type { FleetDumps } from "#core/state/fleet-state";
+import type { Recording } from "#core/state/recording";
+import { isRecording, readRecording, reconstructDumpsAt } from "#core/state/recording";
+import { readSnapshot } from "#core/state/snapshot";
 import { CommandError } from "../index.ts";
 
 /**
@@ -57,7 +62,7 @@ function splitTimeSuffix(name: string): { readonly file: string; readonly time: 
 async function readRecordingAt(file: string, last: Recording, text: string): Promise<FleetDumps> {
   const time = parseRecordingTime(text, last.end);
   let recording = last;
-  for (let n = 1; time < new Date(recording.taken) && existsSync(`${file}.${n}`); n++)
+  for (let n = 1; time < new Date(recording.timestamp) && existsSync(`${file}.${n}`); n++)
     recording = await readRecording(readInputFile(`${file}.${n}`));
   return reconstructDumpsAt(recording, time);
 }

@@ -2,6 +2,9 @@
 
 import type { ChangeEvent, FleetState, MonitoredDatabase } from "#core/insight";
 import { SCHEMAS } from "#core/model/index";
+import type { ChangeEvent } from "#core/events/index";
+import type { MonitoredDatabase } from "#core/state/fleet-monitor";
+import type { FleetState } from "#core/state/fleet-state";
 
 /** Milliseconds: a leader that moves is no trouble. */
 const OUTAGE_GRACE_MS = 3000;
@@ -27,7 +30,7 @@ export class OutageEventSource {
       if (unavailableReason === null) {
         this.#outages.delete(database);
         return outage?.reported === true
-          ? [{ ...event, change: "added", things: [{ name: SCHEMAS[name].name }] }]
+          ? [{ ...event, change: "added", resources: [{ name: SCHEMAS[name].name }] }]
           : [];
       }
       const since = outage?.since ?? Date.parse(at);
@@ -38,7 +41,7 @@ export class OutageEventSource {
         {
           ...event,
           change: "removed",
-          things: [{ name: SCHEMAS[name].name, cause: { reason: unavailableReason } }],
+          resources: [{ name: SCHEMAS[name].name, cause: { reason: unavailableReason } }],
         },
       ];
     });

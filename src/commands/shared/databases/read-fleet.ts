@@ -3,7 +3,13 @@
 import type { Command } from "commander";
 import type { DumpResult, FleetDumps, TableSelection, ZoneDumps } from "#core/insight";
 import { dumpDatabase, FleetState, filterFleetDumps, isDatabaseDump } from "#core/insight";
+import { setUpV8 } from "#commands/ovn-ic/v8";
 import type { DatabaseName } from "#core/model/index";
+import type { DumpResult } from "#core/state/database-dump";
+import { dumpDatabase, isDatabaseDump } from "#core/state/database-dump";
+import type { FleetDumps, ZoneDumps } from "#core/state/fleet-state";
+import { FleetState, filterFleetDumps } from "#core/state/fleet-state";
+import type { TableSelection } from "#core/state/table-selection";
 import type { Environment } from "#core/util/default-remotes";
 import { setUpV8 } from "#platform/v8";
 import { CommandError } from "../index.ts";
@@ -63,7 +69,7 @@ export async function readDatabases(
     return dumpDatabase(database, endpoint.remotes, {
       tls: endpoint.tls,
       timeout: toTimeoutMs(options.timeout),
-      ...(tables === undefined ? {} : { needs: tables[database] }),
+      ...(tables === undefined ? {} : { selection: tables[database] }),
       ...(options.maxMessageSize === undefined ? {} : { maxMessageSize: options.maxMessageSize }),
     });
   };

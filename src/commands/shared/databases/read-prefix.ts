@@ -1,9 +1,7 @@
 // Reading what has to do with one network: of 100,000 routes, a few.
 
-import type { FleetState, TableSelection } from "#core/insight";
 import {
   collectStoredPrefixes,
-  filterFleetDumps,
   hasRouteLimit,
   PREFIX_TABLES,
   ROUTE_TABLES,

@@ -1,7 +1,11 @@
 // Writing a snapshot: all that can be read, whole or not at all.
 
-import type { DumpResult, FleetDumps, SnapshotReports } from "#core/insight";
-import { isDatabaseDump, iterateDumps, writeSnapshot } from "#core/insight";
+import type { DumpResult } from "#core/state/database-dump";
+import { isDatabaseDump } from "#core/state/database-dump";
+import type { FleetDumps } from "#core/state/fleet-state";
+import { iterateDumps } from "#core/state/fleet-state";
+import type { SnapshotReports } from "#core/state/snapshot";
+import { writeSnapshot } from "#core/state/snapshot";
 import { toPrintable } from "#core/util/printable";
 import { checkOverwrite, writeFileAtomically } from "../files.ts";
 import { CommandError, writeEscaped } from "../index.ts";
@@ -28,12 +32,12 @@ export async function saveSnapshot(
 ): Promise<number> {
   checkOverwrite(file, options.force === true);
   const dumps = await readDatabases(options, process.env);
-  const unreachable = flattenDumps(dumps).filter(([, reading]) => !isDatabaseDump(reading));
-  for (const [zone, reading] of unreachable) {
-    if (!isDatabaseDump(reading))
+  const unreachable = flattenDumps(dumps).filter(([, dump]) => !isDatabaseDump(dump));
+  for (const [zone, dump] of unreachable) {
+    if (!isDatabaseDump(dump))
       writeEscaped(
         2,
-        `ovn-ic ${command}: ${formatDatabaseName(zone, reading)} is left out: ${toPrintable(reading.reason)}\n`,
+        `ovn-ic ${command}: ${formatDatabaseName(zone, dump)} is left out: ${toPrintable(dump.reason)}\n`,
       );
   }
   const successfulDumps = [...iterateDumps(dumps)];

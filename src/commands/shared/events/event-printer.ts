@@ -3,6 +3,8 @@
 import type { Command } from "commander";
 import type { ChangeEvent, ExplainedChange } from "#core/insight";
 import { FlapDampener } from "#core/insight";
+import type { ChangeEvent, ExplainedChange } from "#core/events/index";
+import { FlapDampener } from "#core/events/index";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../colours.ts";
 import { formatEventLines } from "../format/change-events.ts";
@@ -64,24 +66,24 @@ export class EventPrinter {
     return stabilized.every((event) => this.#printLine(at, formatDifference(event), "it has come to rest"));
   }
 
-  #printJson({ at, kind, zone, change, things }: ChangeEvent): boolean {
-    return things.every((resource) =>
+  #printJson({ at, kind, zone, change, resources }: ChangeEvent): boolean {
+    return resources.every((resource) =>
       print(formatJsonOutput(this.#command, { at, kind, zone, change, ...resource })),
     );
   }
 
   #printText(event: ChangeEvent): boolean {
     const stable: ExplainedChange[] = [];
-    for (const resource of event.things) {
-      const singleEvent = { ...event, things: [resource] };
+    for (const resource of event.resources) {
+      const singleEvent = { ...event, resources: [resource] };
       const key = [event.kind, event.zone, resource.name].join("\0");
       const state = this.#flapDamper.recordChange(key, singleEvent, Date.parse(event.at));
       if (state === "steady") stable.push(resource);
       const note = "it comes and goes: no more is told of it until it rests";
-      if (state === "begins to flap" && !this.#printLine(event.at, formatDifference(singleEvent), note))
+      if (state === "started-flapping" && !this.#printLine(event.at, formatDifference(singleEvent), note))
         return false;
     }
-    return formatEventLines({ ...event, things: stable }, this.#options.verbose).every(({ text, why }) =>
+    return formatEventLines({ ...event, resources: stable }, this.#options.verbose).every(({ text, why }) =>
       this.#printLine(event.at, text, why),
     );
   }

@@ -2,8 +2,8 @@
 
 import type { Command } from "commander";
 import { InvalidArgumentError } from "commander";
-import type { ChangeEvent, ExplainedChange } from "#core/insight";
-import { RESOURCE_KIND_NAMES } from "#core/insight";
+import type { ChangeEvent, ExplainedChange } from "#core/events/index";
+import { RESOURCE_KIND_NAMES } from "#core/events/index";
 import type { Prefix } from "#core/net/prefix";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 
@@ -78,8 +78,8 @@ export function filterEvent(
   const isWanted =
     matchesFilter(kind, (value) => value === event.kind) && matchesFilter(zone, (value) => value === name);
   if (!isWanted) return null;
-  const things = event.things.filter((resource) => matchesResource(resource, options));
-  return things.length === 0 ? null : { ...event, things };
+  const resources = event.resources.filter((resource) => matchesResource(resource, options));
+  return resources.length === 0 ? null : { ...event, resources };
 }
 
 function matchesResource(

@@ -1,10 +1,10 @@
 // How differences are told to people: a gateway has come, 14 routes are withdrawn.
 
-import type { ResourceDiff, ResourceKindName } from "#core/insight";
-import { formatCountedNoun } from "#core/insight";
+import type { ResourceDiff, ResourceKindName } from "#core/events/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 
-type ChangedResource = ResourceDiff["things"][number];
+type ChangedResource = ResourceDiff["resources"][number];
 
 /** How a kind of thing is told of: the one thing by its name, several by how many there are. */
 interface ChangeLabels {
@@ -31,14 +31,14 @@ const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> =
   "learned route": { one: "route", added: "is learned", removed: "is learned no more" },
 };
 
-export function formatDifference({ kind, zone, change, things }: ResourceDiff): string {
+export function formatDifference({ kind, zone, change, resources }: ResourceDiff): string {
   const words = CHANGE_LABELS[kind] ?? { one: kind, added: "was added", removed: "was removed" };
-  const [first] = things;
+  const [first] = resources;
   const zonePrefix = zone === null ? "" : `${toPrintable(zone)}: `;
   if (first === undefined) return zonePrefix;
-  if (things.length === 1)
+  if (resources.length === 1)
     return `${zonePrefix}${words.one} ${formatChangedResource(first, change === "changed" ? "" : words[change])}`;
-  const many = formatCountedNoun(things.length, words.one, words.several);
+  const many = formatCountedNoun(resources.length, words.one, words.several);
   return `${zonePrefix}${many} ${change === "changed" ? "changed" : pluralizeVerb(words[change])}`;
 }
 

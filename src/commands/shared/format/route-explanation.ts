@@ -6,24 +6,24 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 
 /** What has become of a route, in a sentence. */
 export function formatRouteVerdict(found: RouteExplanation): string {
-  const { asked, prefix, verdict, routers, unread } = found;
-  if (prefix === null && verdict !== "undetermined")
-    return `${toPrintable(asked)}: no prefix that anybody has covers it.`;
-  const what = toPrintable(prefix === null || asked === prefix ? asked : `${asked} (${prefix})`);
+  const { query, prefix, verdict, routers, unavailable } = found;
+  if (prefix === null && verdict !== "unknown")
+    return `${toPrintable(query)}: no prefix that anybody has covers it.`;
+  const what = toPrintable(prefix === null || query === prefix ? query : `${query} (${prefix})`);
   const learners = routers.filter(({ state }) => state === "learned").map(formatRouterName);
   switch (verdict) {
     case "learned":
       return `${what} is learned by ${formatTruncatedNames(learners)}${formatUnusedRouteSuffix(routers)}.`;
     case "advertised":
       return `${what} is advertised by ${formatTruncatedNames([...new Set(found.paths.map(formatRouterName))])}, and there is no other router that could learn it.`;
-    case "not-seen":
+    case "not-found":
       return `${what}: no router of any zone has it, and no zone advertises it.`;
-    case "undetermined": {
-      const [first] = unread;
+    case "unknown": {
+      const [first] = unavailable;
       const reason = first === undefined ? "" : ` (${first.zone ?? "global"}: ${first.reason})`;
       return `${what}: it can't be told, for not all that it takes could be read${toPrintable(reason)}.`;
     }
-    case "stopped": {
+    case "rejected": {
       const some = learners.length === 0 ? "" : ` It is learned by ${formatTruncatedNames(learners)}.`;
       return `${what} ${toPrintable(describeRejection(found))}.${some}`;
     }
@@ -32,12 +32,12 @@ export function formatRouteVerdict(found: RouteExplanation): string {
 
 /** That a router has the route doesn't mean that packets take it. */
 function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
-  const isUnused = ({ choice }: RouterOutcome) => {
-    const learned = choice?.contenders.filter(({ kind }) => kind === "learned") ?? [];
-    return learned.length > 0 && learned.every(({ wins }) => !wins);
+  const isUnused = ({ bestRoute }: RouterOutcome) => {
+    const learned = bestRoute?.candidates.filter(({ kind }) => kind === "learned") ?? [];
+    return learned.length > 0 && learned.every(({ best }) => !best);
   };
   const unused = routers.filter(isUnused);
-  const partly = routers.filter((router) => !isUnused(router) && router.detours.length > 0);
+  const partly = routers.filter((router) => !isUnused(router) && router.overrides.length > 0);
   const isOnly = routers.filter(({ state }) => state === "learned").length === 1;
   const formatClause = (some: readonly RouterOutcome[], what: string) =>
     some.length === 0
@@ -48,17 +48,17 @@ function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
 
 function describeRejection({ paths, routers }: RouteExplanation): string {
   // A router may have learned it all the same, over another switch.
-  const missing = new Set(routers.filter(({ state }) => state === "stopped").map(formatRouterName));
+  const missing = new Set(routers.filter(({ state }) => state === "rejected").map(formatRouterName));
   for (const path of paths)
-    for (const learnResult of path.arrivals)
-      if (learnResult.state === "stopped" && missing.has(formatRouterName(learnResult)))
-        return `of ${formatRouterName(path)} is not learned by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.ladder)[0] ?? {})}`;
+    for (const learnResult of path.learnResults)
+      if (learnResult.state === "rejected" && missing.has(formatRouterName(learnResult)))
+        return `of ${formatRouterName(path)} is not learned by ${formatRouterName(learnResult)}: ${formatCause(listFailedRules(learnResult.checks)[0] ?? {})}`;
   // The one that got furthest is what somebody is likely to ask about.
   const stopped = paths.filter(({ advertised }) => advertised === null);
-  const passed = ({ ladder }: RoutePath) => ladder.filter(({ state }) => state === "passed").length;
+  const passed = ({ checks }: RoutePath) => checks.filter(({ state }) => state === "passed").length;
   const [furthest] = stopped.sort((a, b) => passed(b) - passed(a));
   if (furthest === undefined) return "is not learned";
-  return `is not advertised by ${formatRouterName(furthest)}: ${formatCause(listFailedRules(furthest.ladder)[0] ?? {})}`;
+  return `is not advertised by ${formatRouterName(furthest)}: ${formatCause(listFailedRules(furthest.checks)[0] ?? {})}`;
 }
 
 /** Formats a router as ZONE/ROUTER, or as ZONE if the router is unknown. */
@@ -113,16 +113,18 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 
 /** What to type next, as lines. */
 export function suggestRouteCommands({ paths, routers, verdict, prefix }: RouteExplanation): string[] {
-  if (verdict === "not-seen" || prefix === null) return ["Next: ovn-ic route list"];
+  if (verdict === "not-found" || prefix === null) return ["Next: ovn-ic route list"];
   // doctor has the command that lets packets pass before the policy is asked.
-  if (verdict === "learned" && routers.some(({ detours }) => detours.some(({ kind }) => kind === "policy")))
+  if (
+    verdict === "learned" &&
+    routers.some(({ overrides }) => overrides.some(({ kind }) => kind === "policy"))
+  )
     return ["Next: ovn-ic doctor --check IC0616"];
-  if (verdict !== "stopped") return [];
+  if (verdict !== "rejected") return [];
   const steps = paths.flatMap((path) =>
-    [path, ...path.arrivals].flatMap(({ zone, ladder }) => {
-      const stop = ladder.find(({ state }) => state === "stopped");
-      if (stop?.mend !== undefined)
-        return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.mend.command)}`];
+    [path, ...path.learnResults].flatMap(({ zone, checks }) => {
+      const stop = checks.find(({ state }) => state === "rejected");
+      if (stop?.fix !== undefined) return [`Next, in ${toPrintable(zone)}: ${shellQuote(stop.fix.command)}`];
       if (stop === undefined) return [];
       const isUpToZone = PARTICIPATION_RULES.includes(stop.rule) && stop.rule !== "controller";
       if (isUpToZone) return [`Next: ${shellQuote(["ovn-ic", "status", zone])}`];

@@ -3,10 +3,10 @@
  * their names, as in test/harness/memory.
  */
 import type { OvsSchema } from "ovsdb-client-ts";
-import type { FleetDumps } from "#core/insight";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { DatabaseDump } from "#core/state/database-dump";
+import type { FleetDumps } from "#core/state/fleet-state";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { toDatabaseDump } from "#test/harness/memory/dumps";
 import { FixtureDatabase, labelToUuid } from "#test/harness/memory/fixture-database";
@@ -249,6 +249,6 @@ function buildDump(database: DatabaseName, given: Tables): DatabaseDump {
   const remote = `unix:${database}.sock`;
   const server = { ...SERVER_STATE, schemaVersion: schema.version };
   const servers = [{ remote, state: server, reason: null, certificates: [] }];
-  const survey = { taken: DUMP_TIME, servers, index: null, files: [], unverified: false };
-  return { ...toDatabaseDump(memory), remote, server, survey };
+  const probe = { timestamp: DUMP_TIME, servers, index: null, files: [], unverified: false };
+  return { ...toDatabaseDump(memory), remote, server, probe };
 }

@@ -8,10 +8,13 @@ import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, ProtocolError } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
-import type { FleetDumps } from "#core/insight";
-import { compareFleets, computeStatus, explainRoute, FleetState as Insight, listRoutes } from "#core/insight";
+import { compareFleets } from "#core/events/index";
+import { explainRoute, listRoutes } from "#core/explain/index";
 import { DATABASE_NAMES } from "#core/model/index";
 import type { DatabaseDump } from "#core/state/database-dump";
+import type { FleetDumps } from "#core/state/fleet-state";
+import { FleetState as Insight } from "#core/state/fleet-state";
+import { computeStatus } from "#core/status/status";
 import { buildTopology } from "#core/topology/index";
 import { findTraceEndpoints, tracePacket } from "#core/trace/index";
 import { toDatabaseDump } from "#test/harness/memory/dumps";
@@ -101,7 +104,7 @@ function randomDumps(chance: RandomSource, malformed: boolean): FleetDumps {
 function runAllDiagnostics(world: Insight): void {
   expect(computeStatus(world).zones.length).toBeGreaterThan(0);
   for (const text of ["10.2.0.0/24", "10.2.0.9", "::/0", "nonsense"])
-    expect(explainRoute(world, { text, from: null, to: null }).asked).toBe(text);
+    expect(explainRoute(world, { text, from: null, to: null }).query).toBe(text);
   expect(listRoutes(world)).toBeInstanceOf(Array);
   expect(runChecks(world, DOCTOR_CHECKS).checks.length).toBe(DOCTOR_CHECKS.length);
   expect(compareFleets(world, world).differences).toEqual([]);
@@ -114,7 +117,7 @@ function runAllDiagnostics(world: Insight): void {
   for (const from of ends)
     for (const to of ends) {
       const found = tracePacket(world, from, to, null);
-      if (found !== null) expect(found.forward.ways.length + found.return.ways.length).toBeGreaterThan(0);
+      if (found !== null) expect(found.forward.paths.length + found.return.paths.length).toBeGreaterThan(0);
     }
 }
 

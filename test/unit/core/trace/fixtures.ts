@@ -1,7 +1,7 @@
 /** The two zones of doctor's tests, each with a network of its own, and a machine at its gateway. */
 
-import type { FleetDumps } from "#core/insight";
-import { FleetState } from "#core/insight";
+import type { FleetDumps } from "#core/state/fleet-state";
+import { FleetState } from "#core/state/fleet-state";
 import type { TraceDirection, TraceEndpoint, TraceResult, TraceService } from "#core/trace/index";
 import { findTraceEndpoints, tracePacket } from "#core/trace/index";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
@@ -53,8 +53,8 @@ export function runTrace(
 }
 
 /** The verdict, and what is in the way of each way: `-` if nothing is, and `?` if it may be. */
-export function summarizeVerdict({ verdict, ways }: TraceDirection): string {
-  const causes = ways.map(({ obstacles }) =>
+export function summarizeVerdict({ verdict, paths }: TraceDirection): string {
+  const causes = paths.map(({ obstacles }) =>
     obstacles.map(({ cause, certain }) => `${cause}${certain ? "" : "?"}`).join("+"),
   );
   return [verdict, ...causes.map((text) => text || "-")].join(" ");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { explainRoute } from "#core/insight";
+import { explainRoute } from "#core/explain/index";
 import { advertisedRouteReconciler } from "#core/reconcilers/routes/advertised-routes";
 import { toFleetState } from "#test/harness/memory/dumps";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
@@ -55,7 +55,7 @@ describe("the network of a router port that IC-SB does not link to its router", 
       from: null,
       to: null,
     });
-    expect(paths.flatMap(({ ladder }) => ladder.flatMap(({ reason }) => reason ?? []))).toEqual([
+    expect(paths.flatMap(({ checks }) => checks.flatMap(({ reason }) => reason ?? []))).toEqual([
       "transit-network",
     ]);
   });
