@@ -10,7 +10,9 @@
  */
 function layered(root, layers) {
   const rules = layers.flatMap((layer, index) =>
-    layer.map((name) => allow(`${root}/${name}/`, `${root}/(${[...layers.slice(0, index).flat(), name].join("|")})/`)),
+    layer.map((name) =>
+      allow(`${root}/${name}/`, `${root}/(${[...layers.slice(0, index).flat(), name].join("|")})/`),
+    ),
   );
   return [...rules, allow(`${root}/[^/]+$`, `${root}/`)];
 }

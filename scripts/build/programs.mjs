@@ -1,6 +1,6 @@
 // Bundles each program as ES modules: dist/NAME/main.mjs, plus chunks for its dynamic imports.
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join, relative } from "node:path";
+import { join, relative } from "node:path";
 import { build } from "esbuild";
 import { rememberBuild } from "./freshness.mjs";
 import { loadBuiltinsLazily } from "./lazy-builtins.mjs";

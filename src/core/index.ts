@@ -48,16 +48,10 @@ export type {
 } from "./reconcile/index.ts";
 export { describeProblem, describeRows } from "./reconcile/index.ts";
 export type { Simulation } from "./simulation/index.ts";
-export type {
-  DatabaseDump,
-  DatabaseSelection,
-  DumpOptions,
-  DumpResult,
-  RowSelection,
-  UnreachableDatabase,
-} from "./state/database-dump.ts";
+export type { DatabaseDump, DumpOptions, DumpResult, UnreachableDatabase } from "./state/database-dump.ts";
 export { dumpDatabase, isDatabaseDump } from "./state/database-dump.ts";
-export type { FleetDumps, ZoneDumps, ZoneState } from "./state/fleet-state.ts";
+export { SnapshotError } from "./state/dump-codec.ts";
+export type { FleetDumps, UnavailableDatabase, ZoneDumps, ZoneState } from "./state/fleet-state.ts";
 export { FleetState } from "./state/fleet-state.ts";
 export type {
   CertificateFile,
@@ -67,8 +61,8 @@ export type {
   ServerState,
 } from "./state/probe-servers.ts";
 export type { Snapshot, SnapshotReports } from "./state/snapshot.ts";
-export { readSnapshot, SnapshotError } from "./state/snapshot.ts";
-export type { UnreadDatabase } from "./state/unread-databases.ts";
+export { readSnapshot } from "./state/snapshot.ts";
+export type { DatabaseSelection, RowSelection } from "./state/table-selection.ts";
 export type { PingResults } from "./status/ping-controllers.ts";
 export type {
   FleetStatus,

@@ -1,6 +1,6 @@
 // What depends on a zone: what would suffer if it went away.
 
-import { buildBackendZoneArgs } from "#core/diagnostics/backend-fix";
+import { buildBackendZoneArgs } from "#core/diagnostics/fixes";
 import { getLearnedRouteSource } from "#core/model/index";
 import type { FleetState } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";

@@ -4,11 +4,9 @@
 import { OvsdbError, SchemaError } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/admin/index";
 import { adoptZoneRow, deleteZoneRows, setZoneDrained, setZoneName } from "#core/admin/index";
-import { formatCountedNoun, pingControllers } from "#core/insight";
-import { shellQuote, toPrintable } from "#core/util/printable";
 import { pingControllers } from "#core/status/ping-controllers";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import type { ConfirmAndApplyOptions } from "../shared/admin/confirm-and-apply.ts";
 import { confirmAndApply, createEditStep } from "../shared/admin/confirm-and-apply.ts";
 import { converged, waitForConvergence } from "../shared/admin/convergence.ts";

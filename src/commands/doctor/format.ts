@@ -4,11 +4,8 @@ import type { Severity } from "#core/diagnostics/severity";
 import { SEVERITIES } from "#core/diagnostics/severity";
 import type { DoctorProblem, DoctorReport, Fix, MuteState, SkippedChecks } from "#core/doctor/index";
 import { DOCTOR_CHECKS } from "#core/doctor/index";
-import type { Severity } from "#core/insight";
-import { formatCountedNoun, SEVERITIES } from "#core/insight";
-import { shellQuote, toPrintable } from "#core/util/printable";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 
 /** Problems of one kind that are shown unless somebody wants to see all. */

@@ -1,11 +1,9 @@
 // `ovn-ic doctor --join ZONE`: what the zone needs to take part, in order.
 
 import { buildJoinChecklist } from "#core/doctor/index";
-import { formatCountedNoun, UNNAMED_ZONE } from "#core/insight";
-import { shellQuote, toPrintable } from "#core/util/printable";
 import { UNNAMED_ZONE } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { readFleet } from "../shared/databases/read-fleet.ts";

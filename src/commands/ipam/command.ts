@@ -110,7 +110,7 @@ function listAllocations(name: string, options: IpamOptions): Promise<number> {
   return withIcDatabases(options, async (ic) => {
     const { pool } = requireAddressPool(ic, name);
     const networks = pool.networks.map(formatPrefix);
-    const taken = [...pool.taken].sort((a, b) => {
+    const allocations = [...pool.allocations].sort((a, b) => {
       const [left, right] = [parsePrefix(a.address), parsePrefix(b.address)];
       // What is no address was written by hand.
       return left && right ? compareAddresses(left, right) : Number(left === null) - Number(right === null);

@@ -7,8 +7,9 @@ import type {
   RoutePath,
   RouterOutcome,
   RuleResult,
-} from "#core/insight";
-import { findNextFailedRule, formatCountedNoun, listFailedRules } from "#core/insight";
+} from "#core/explain/index";
+import { findNextFailedRule, listFailedRules } from "#core/explain/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import type { TerminalPalette } from "../shared/colours.ts";
 import {
   formatCause,
@@ -34,7 +35,7 @@ export function formatRouteExplanation(
   const choices = found.routers.flatMap(formatRouterRows);
   if (choices.length > 0)
     parts.push(formatTextTable(["ROUTER", "PACKETS", "ROUTE"], choices, process.stdout));
-  const near = found.near.map(({ prefix, relation }) => [prefix, relation.replace("-", " ")]);
+  const near = found.nearby.map(({ prefix, relation }) => [prefix, relation.replace("-", " ")]);
   if (near.length > 0) parts.push(formatTextTable(["THERE IS", ""], near, process.stdout));
   const next = suggestRouteCommands(found);
   if (next.length > 0) parts.push(`${next.map((line) => palette.heading(line)).join("\n")}\n`);
@@ -60,7 +61,10 @@ function formatPathRows(path: RoutePath, verbose: boolean): string[][] {
   const end = advertised === null ? [] : [["", "advertised", advertised.name]];
   const [first] = listFailedRules(checks);
   const rows = [[where, "from", from], ...formatRuleRows(checks, first, verbose), ...end];
-  return [...rows, ...path.learnResults.flatMap((learnResult) => formatLearnRows(path, learnResult, verbose))];
+  return [
+    ...rows,
+    ...path.learnResults.flatMap((learnResult) => formatLearnRows(path, learnResult, verbose)),
+  ];
 }
 
 function formatLearnRows(path: RoutePath, learnResult: LearnResult, verbose: boolean): string[][] {
@@ -76,21 +80,21 @@ function formatLearnRows(path: RoutePath, learnResult: LearnResult, verbose: boo
   return [[where, ...top.slice(1)], ...rest];
 }
 
-/** Formats a router's competing routes, detours and redistribution. */
+/** Formats a router's competing routes, overrides and redistribution. */
 function formatRouterRows(router: RouterOutcome): string[][] {
-  const { choice, detours, redistribution } = router;
-  const contenders = choice?.contenders ?? [];
-  const { release, certain } = choice?.northd ?? { release: "", certain: true };
+  const { bestRoute, overrides, redistribution } = router;
+  const candidates = bestRoute?.candidates ?? [];
+  const { release, certain } = bestRoute?.northd ?? { release: "", certain: true };
   const northd = release === "" ? "" : ` (northd ${release}${certain ? "" : ", guessed by the schema"})`;
-  const rows = contenders.map(({ kind, row, nexthop, wins }) => [
-    wins ? "take" : "don't take",
+  const rows = candidates.map(({ kind, row, nexthop, best }) => [
+    best ? "take" : "don't take",
     `${kind} ${row.name}${nexthop === null ? "" : ` via ${nexthop}`}`,
   ]);
   const allRows = [
-    ...(contenders.length > 1 ? rows : []),
-    ...detours.slice(0, MAX_LISTED_NAMES).map(({ text }) => ["elsewhere", text]),
-    ...(detours.length > MAX_LISTED_NAMES
-      ? [["elsewhere", `${detours.length - MAX_LISTED_NAMES} more, which --json shows`]]
+    ...(candidates.length > 1 ? rows : []),
+    ...overrides.slice(0, MAX_LISTED_NAMES).map(({ text }) => ["elsewhere", text]),
+    ...(overrides.length > MAX_LISTED_NAMES
+      ? [["elsewhere", `${overrides.length - MAX_LISTED_NAMES} more, which --json shows`]]
       : []),
     ...(redistribution === null ? [] : [["", describeRedistribution(redistribution)]]),
   ];
@@ -105,7 +109,7 @@ function describeRedistribution({ token, ports }: NonNullable<RouterOutcome["red
 
 const RULE_STATE_LABELS: Readonly<Record<RuleResult["state"], string>> = {
   passed: "passed",
-  stopped: "STOPPED",
+  rejected: "STOPPED",
   "not-reached": "not reached",
 };
 
@@ -118,17 +122,19 @@ function formatRuleRows(
   const formatRule = (result: RuleResult) => {
     if (result.reason === undefined) return result.rule;
     const near =
-      result.near === undefined ? "" : `: it allows only ${formatTruncatedNames(result.near)} of it`;
+      result.moreSpecific === undefined
+        ? ""
+        : `: it allows only ${formatTruncatedNames(result.moreSpecific)} of it`;
     const reason = `${formatCause(result)}${near}`;
     return reason.startsWith(result.rule) ? reason : `${result.rule}: ${reason}`;
   };
   if (verbose) return results.map((result) => ["", RULE_STATE_LABELS[result.state], formatRule(result)]);
   const passed = results.filter(({ state }) => state === "passed").length;
-  const stopped = results.filter(({ state }) => state === "rejected");
+  const rejected = results.filter(({ state }) => state === "rejected");
   const next = first === undefined ? undefined : findNextFailedRule(results, first);
   return [
     ...(passed === 0 ? [] : [["", RULE_STATE_LABELS.passed, formatCountedNoun(passed, "rule")]]),
-    ...stopped.map((result) => ["", RULE_STATE_LABELS.stopped, formatRule(result)]),
+    ...rejected.map((result) => ["", RULE_STATE_LABELS.rejected, formatRule(result)]),
     ...(first === undefined
       ? []
       : [["", "next stop", next === undefined ? "none, once this is mended" : formatRule(next)]]),

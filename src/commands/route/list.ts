@@ -1,20 +1,11 @@
 // `ovn-ic route list`: all routes of all zones, those that are kept back too.
 
 import { Command, Option } from "commander";
-import type { ListedRoute, RouteState } from "#core/insight";
-import {
-  formatCountedNoun,
-  listRoutes,
-  listUnreadDatabases,
-  ROUTE_STATES,
-  ROUTE_TABLES,
-} from "#core/insight";
-import { shellQuote, toPrintable } from "#core/util/printable";
 import type { ListedRoute, RouteState } from "#core/explain/index";
 import { listRoutes, ROUTE_STATES, ROUTE_TABLES } from "#core/explain/index";
 import { listUnavailableDatabases } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
@@ -74,8 +65,8 @@ async function runRouteList(options: RouteListOptions): Promise<number> {
       print(`\n${palette.heading(`Next: ${next}`)}\n`);
     }
   }
-  for (const reason of new Set(unread.map((database) => database.reason))) {
-    const zoneNames = unread
+  for (const reason of new Set(unavailable.map((database) => database.reason))) {
+    const zoneNames = unavailable
       .filter((database) => database.reason === reason)
       .map((database) => database.zone ?? "global databases");
     writeEscaped(2, `ovn-ic route list: ${formatTruncatedNames(zoneNames)}: ${toPrintable(reason)}\n`);

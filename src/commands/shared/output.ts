@@ -1,11 +1,8 @@
 // Exit statuses, printing and error reporting for subcommands.
 
 import { Option } from "commander";
-import type { Severity } from "#core/insight";
-import { SEVERITIES } from "#core/insight";
 import type { Severity } from "#core/diagnostics/severity";
 import { SEVERITIES } from "#core/diagnostics/severity";
-import { toPrintable } from "#core/util/printable";
 import { writeStdio } from "#daemon/stdio";
 import { CommandError, writeEscaped } from "./index.ts";
 import { formatJsonOutput } from "./json-output.ts";

@@ -3,24 +3,13 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { Command } from "commander";
 import { OvsdbError, SchemaError } from "ovsdb-client-ts";
-import type { FleetStatus, PingResults, Severity, StageState } from "#core/insight";
-import {
-  COUNTED_STATUS_TABLES,
-  computeStatus,
-  describeUnreachable,
-  pingControllers,
-  requiresPortDetails,
-  STATUS_TABLES,
-  withPortDetailTables,
-} from "#core/insight";
 import type { Severity } from "#core/diagnostics/severity";
 import { describeUnreachable } from "#core/state/database-dump";
 import type { PingResults } from "#core/status/ping-controllers";
 import { pingControllers } from "#core/status/ping-controllers";
-import type { FleetStatus, StageState, ZoneStatus } from "#core/status/status";
-import { computeStatus, findDecisiveStage, requiresPortDetails } from "#core/status/status";
+import type { FleetStatus, StageState } from "#core/status/status";
+import { computeStatus, requiresPortDetails } from "#core/status/status";
 import { COUNTED_STATUS_TABLES, STATUS_TABLES, withPortDetailTables } from "#core/status/tables";
-import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { selectPalette } from "../shared/colours.ts";
 import { ClientPool } from "../shared/databases/client-pool.ts";

@@ -1,7 +1,8 @@
 // Text output of `ovn-ic status`.
 
-import type { FleetStatus, StageState, ZoneStatus } from "#core/insight";
-import { findDecisiveStage, formatCountedNoun } from "#core/insight";
+import type { FleetStatus, StageState, ZoneStatus } from "#core/status/status";
+import { findDecisiveStage } from "#core/status/status";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { formatTextTable } from "../shared/format/table.ts";
@@ -78,23 +79,23 @@ function formatDetailTable(zones: readonly ZoneStatus[]): string {
   return formatTextTable(["ZONE", "STEP", "STATE", ""], rows, process.stdout);
 }
 
-function formatIcSummary({ global, unreachable }: FleetStatus): string {
+function formatIcSummary({ ic, unreachable }: FleetStatus): string {
   if (unreachable.length > 0) return "Not all of the global databases could be read.";
-  const { transitSwitches, transitRouters, routes } = global;
+  const { transitSwitches, transitRouters, routes } = ic;
   const counts = [
     formatCountedNoun(transitSwitches, "transit switch", "transit switches"),
     formatCountedNoun(transitRouters, "transit router"),
     ...(routes === null ? [] : [formatCountedNoun(routes, "route")]),
   ];
   const missing =
-    global.asked === null
+    ic.nbIcCfg === null
       ? "\nWhether controllers run can't be told: databases of OVN before 24.03 don't show it. Ask each, in its zone:\n`ovn-appctl -t ovn-ic status`."
       : "";
   return `${counts.join(", ")}.${missing}`;
 }
 
 /** What to type next. */
-function suggestCommands({ zones, global, unreachable }: FleetStatus, live: boolean): string[] {
+function suggestCommands({ zones, ic, unreachable }: FleetStatus, live: boolean): string[] {
   if (unreachable.length > 0) {
     if (!live) return [];
     // If both local sockets are unreachable, the remotes are probably not configured.
@@ -121,8 +122,7 @@ function suggestCommands({ zones, global, unreachable }: FleetStatus, live: bool
   const hasPorts = zones.some(({ steps }) =>
     steps.some(({ stage, state }) => stage === "ports" && state === "ok"),
   );
-  if (global.transitSwitches + global.transitRouters === 0 && !hasPorts)
-    return ["Next: ovn-ic-nbctl ts-add ts1"];
+  if (ic.transitSwitches + ic.transitRouters === 0 && !hasPorts) return ["Next: ovn-ic-nbctl ts-add ts1"];
   const isFailed = zones.some(({ state }) => state === "failed");
   return [isFailed ? "Next: ovn-ic doctor" : "If packets don't arrive all the same: ovn-ic doctor"];
 }

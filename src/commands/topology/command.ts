@@ -55,7 +55,7 @@ async function topology(options: TopologyOptions): Promise<number> {
     ...(transits === undefined ? {} : { transits }),
   });
   await PRINTERS[format](wanted);
-  const unreachable = wanted.unread.filter((database) => database.zone === null);
+  const unreachable = wanted.unavailable.filter((database) => database.zone === null);
   for (const { reason } of unreachable)
     writeEscaped(2, `ovn-ic topology: global databases: ${toPrintable(reason)}\n`);
   return unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;

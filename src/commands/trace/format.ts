@@ -1,9 +1,8 @@
 // What `ovn-ic trace` says to people: the verdict, each way with what is on it, and what to do next.
 
 import type { PacketPath, TraceDirection, TraceObstacle, TraceResult, TraceStep } from "#core/trace/index";
-import { shellQuote, toPrintable } from "#core/util/printable";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colours.ts";
 import { formatRouteVerdict, suggestRouteCommands } from "../shared/format/route-explanation.ts";
 import { formatTextTable } from "../shared/format/table.ts";

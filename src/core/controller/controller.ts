@@ -1,6 +1,11 @@
 import { onAbort } from "ovsdb-client-ts";
 import type { DatabaseName, Diagnostic, TableKey, ZoneSources, ZoneView } from "../model/index.ts";
-import { DATABASE_NAMES, describeOrphans, findMissingFeatures, SEQUENCE_NUMBERS_FEATURE } from "../model/index.ts";
+import {
+  DATABASE_NAMES,
+  describeOrphans,
+  findMissingFeatures,
+  SEQUENCE_NUMBERS_FEATURE,
+} from "../model/index.ts";
 import type { CommitOutcome, FailoverReconciler, PlannedTransaction } from "../reconcile/index.ts";
 import { Scheduler } from "../scheduler/index.ts";
 import { commitPlanned } from "./commit.ts";
@@ -49,7 +54,7 @@ export class Controller {
   readonly view: ZoneView;
   /** @internal */
   readonly scheduler: Scheduler;
-  readonly #options: ControllerOptions;
+  readonly #options: ControllerConfig;
   readonly #sequenceBarrier: SequenceBarrier;
   readonly #probes: ProbeIntervalUpdater;
   readonly #conditions: ConditionManager;

@@ -6,9 +6,6 @@ import type { AnyRow, OvsSchema, ReplicaTable, Uuid } from "ovsdb-client-ts";
 import { ROUTE_TABLES } from "../explain/index.ts";
 import type { DatabaseName, RowOf, TableOf, ZoneOwnedTable, ZoneOwnerColumn } from "../model/index.ts";
 import { findRoutersByStaticRoute, isLearnedRoute, SCHEMAS, ZONE_OWNED_TABLES } from "../model/index.ts";
-import type { TableSelection } from "../state/database-dump.ts";
-import type { DatabaseName, RowOf, TableOf } from "../model/index.ts";
-import { findRoutersByStaticRoute, isLearnedRoute } from "../model/index.ts";
 import type { AnyRowSource, FleetState, ZoneState } from "../state/fleet-state.ts";
 import { getTable } from "../state/fleet-state.ts";
 import type { TableSelection } from "../state/table-selection.ts";
@@ -94,9 +91,11 @@ function defineOwnedKind<T extends ZoneOwnedTable>(
   table: T,
   describe: (row: RowOf<"icSb", T>, fleet: FleetState) => Omit<Resource, "zone">,
 ): ResourceKind {
-  return defineKind(name, "icSb", table, (row, fleet) => [
-    { zone: getOwnerName(fleet, row as ZoneOwnerColumn), ...describe(row, fleet) },
-  ]);
+  return defineKind(name, "icSb", table, (row, fleet) => {
+    const owned: object = row;
+    // `ZoneOwnedTable` admits only tables with an owner column, which TypeScript cannot see through `T`.
+    return [{ zone: getOwnerName(fleet, owned as ZoneOwnerColumn), ...describe(row, fleet) }];
+  });
 }
 
 function getOwnerName({ ic }: FleetState, row: ZoneOwnerColumn): string {

@@ -11,8 +11,10 @@ export function formatReservationKey(address: string): string {
 /** Which addresses of a transit switch are reserved, and by whom: `ZONE/ROUTER`, if it was `attach`. */
 export function listReservations(
   externalIds: ReadonlyMap<string, string>,
-): { address: string; by: string }[] {
-  return [...externalIds].flatMap(([key, by]) =>
-    key.startsWith(RESERVATION_KEY_PREFIX) ? [{ address: key.slice(RESERVATION_KEY_PREFIX.length), by }] : [],
+): { address: string; owner: string }[] {
+  return [...externalIds].flatMap(([key, owner]) =>
+    key.startsWith(RESERVATION_KEY_PREFIX)
+      ? [{ address: key.slice(RESERVATION_KEY_PREFIX.length), owner }]
+      : [],
   );
 }

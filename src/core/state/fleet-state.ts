@@ -9,8 +9,6 @@ import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "../model/index.ts";
 import { SCHEMAS, ZoneView } from "../model/index.ts";
-import type { DatabaseDump, DumpResult, TableSelection } from "./database-dump.ts";
-import type { AvailabilityZone } from "../schema/ic-sb.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { filterDump, isDatabaseDump, loadDump } from "./database-dump.ts";
 import type { TableSelection } from "./table-selection.ts";

@@ -119,10 +119,7 @@ export function findDecisiveStage(steps: readonly StageResult[]): StageResult | 
  *
  * @example for (const { zone, state } of computeStatus(fleet).zones) console.log(zone, state);
  */
-export function computeStatus(
-  fleet: FleetState,
-  { pings, counted = true }: StatusOptions = {},
-): FleetStatus {
+export function computeStatus(fleet: FleetState, { pings, counted = true }: StatusOptions = {}): FleetStatus {
   const { icNb, icSb } = fleet.ic;
   // Who holds a zone's lock would tell whether its controller runs, and to ask for that is to take it if
   // nobody does. So without sequence numbers there is no such rung.

@@ -1,14 +1,11 @@
 /** From one zone to another, over a transit switch or inside of a transit router. */
 
 import type { Fix } from "../diagnostics/fixes.ts";
-import { listUnreadDatabases } from "../explain/index.ts";
-import type { Fix, LoadedZone } from "../diagnostics/check.ts";
 import type { RowRef } from "../model/index.ts";
 import { icPortRef, routerRef, switchPortRef, switchRef } from "../model/index.ts";
 import { hostKey, hostKeys, isMacKey } from "../net/port-addresses.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 import type { FleetState, LoadedZone, ZoneState } from "../state/fleet-state.ts";
-import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import { listUnavailableDatabases } from "../state/fleet-state.ts";
 import { findPeerRouterPort, findPortOwner } from "./port-lookup.ts";
 import type { TraceState } from "./trace-state.ts";

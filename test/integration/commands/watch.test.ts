@@ -8,10 +8,8 @@ import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
-import type { ProgramResult } from "#test/harness/programs/ic-daemon";
-import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
-import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
+import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
 
@@ -125,11 +123,11 @@ test("watch and snapshot diff report added, changed and removed service monitors
   const snapshot = join(createTempDirectory(), "snapshot");
   const expectReported = async (command: string, lines: readonly string[]) => {
     rmSync(snapshot, { force: true });
-    await ovnIc(sandbox, "snapshot", "save", snapshot);
+    await runOvnIc(sandbox, "snapshot", "save", snapshot);
     await sbctl(command);
     await says(...lines);
-    expect((await ovnIc(sandbox, "snapshot", "diff", snapshot)).stdout).toBe(`${lines.join("\n")}\n`);
-    const { stdout } = await ovnIc(sandbox, "snapshot", "diff", snapshot, "--json");
+    expect((await runOvnIc(sandbox, "snapshot", "diff", snapshot)).stdout).toBe(`${lines.join("\n")}\n`);
+    const { stdout } = await runOvnIc(sandbox, "snapshot", "diff", snapshot, "--json");
     expect(parseJsonOutput(stdout)).toMatchObject({
       differences: [
         { kind: "service monitor", zone: "az2" },

@@ -6,12 +6,7 @@ import { describe, expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
-const PAGES = [
-  "CONTRIBUTING.md",
-  "docs/architecture.md",
-  "docs/build.md",
-  "test/harness/README.md",
-];
+const PAGES = ["CONTRIBUTING.md", "docs/architecture.md", "docs/build.md", "test/harness/README.md"];
 
 /** Made by commands, and not in the repository. */
 const GENERATED_PATHS = new Set(["docs/api", "packages/ovsdb-client-ts/dist"]);

@@ -73,11 +73,11 @@ export function buildReservationEdit(
     const { ts, pool } = requireAddressPool(context, name);
     const owner = getReservationOwner(context);
     txn.verify("Transit_Switch", ts._uuid, ["external_ids"]);
-    const taken = pool.taken.find(
-      ({ address, by }) => wanted.includes(address) && by !== owner && by !== port,
+    const taken = pool.allocations.find(
+      ({ address, owner: holder }) => wanted.includes(address) && holder !== owner && holder !== port,
     );
     if (taken !== undefined)
-      throw new ConflictError(`${taken.address} was taken by ${taken.by} meanwhile: run it again`);
+      throw new ConflictError(`${taken.address} was taken by ${taken.owner} meanwhile: run it again`);
     for (const address of pool.reservedBy(owner))
       if (!wanted.includes(address))
         txn.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));

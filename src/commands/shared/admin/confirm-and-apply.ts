@@ -6,13 +6,9 @@
 import { OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "#core/admin/index";
 import { ConflictError, commitEdit, PreconditionError, simulateEdit } from "#core/admin/index";
-import { formatCountedNoun } from "#core/insight";
-import type { DatabaseName } from "#core/model/index";
-import { shellQuote, toPrintable } from "#core/util/printable";
-import { ConflictError, commitEdit as makeEdit, PreconditionError, simulateEdit } from "#core/admin/index";
 import type { DatabaseName } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { toPrintable } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import { promptConfirmation } from "../confirm.ts";
 import { CommandError, writeEscaped } from "../index.ts";
 import { EXIT_STATUS, print, printJson } from "../output.ts";

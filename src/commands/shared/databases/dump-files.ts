@@ -1,14 +1,12 @@
 // Files that stand for databases: snapshots, and recordings at any time.
 
 import { existsSync } from "node:fs";
-import type { FleetDumps, Recording } from "#core/insight";
-import { isRecording, readRecording, readSnapshot, reconstructDumpsAt, SnapshotError } from "#core/insight";
-import { readInputFile } from "../files.ts";
 import { SnapshotError } from "#core/state/dump-codec";
 import type { FleetDumps } from "#core/state/fleet-state";
 import type { Recording } from "#core/state/recording";
 import { isRecording, readRecording, reconstructDumpsAt } from "#core/state/recording";
 import { readSnapshot } from "#core/state/snapshot";
+import { readInputFile } from "../files.ts";
 import { CommandError } from "../index.ts";
 
 /**

@@ -1,8 +1,7 @@
 // Which databases can't be read: said when they have been away for a while, and when they are back.
 
-import type { ChangeEvent, FleetState, MonitoredDatabase } from "#core/insight";
-import { SCHEMAS } from "#core/model/index";
 import type { ChangeEvent } from "#core/events/index";
+import { SCHEMAS } from "#core/model/index";
 import type { MonitoredDatabase } from "#core/state/fleet-monitor";
 import type { FleetState } from "#core/state/fleet-state";
 

@@ -1,9 +1,6 @@
 // Reading all that a command looks at: live, or from a file.
 
 import type { Command } from "commander";
-import type { DumpResult, FleetDumps, TableSelection, ZoneDumps } from "#core/insight";
-import { dumpDatabase, FleetState, filterFleetDumps, isDatabaseDump } from "#core/insight";
-import { setUpV8 } from "#commands/ovn-ic/v8";
 import type { DatabaseName } from "#core/model/index";
 import type { DumpResult } from "#core/state/database-dump";
 import { dumpDatabase, isDatabaseDump } from "#core/state/database-dump";

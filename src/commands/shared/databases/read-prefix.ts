@@ -6,7 +6,9 @@ import {
   PREFIX_TABLES,
   ROUTE_TABLES,
   selectTablesForNetwork,
-} from "#core/insight";
+} from "#core/explain/index";
+import { FleetState, filterFleetDumps } from "#core/state/fleet-state";
+import type { TableSelection } from "#core/state/table-selection";
 import type { FleetOptions } from "./read-fleet.ts";
 import { buildFleetState, readDatabases } from "./read-fleet.ts";
 

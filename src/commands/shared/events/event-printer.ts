@@ -1,8 +1,6 @@
 // What has changed, told line by line: for people a storm is one line, and what flaps is told of once.
 
 import type { Command } from "commander";
-import type { ChangeEvent, ExplainedChange } from "#core/insight";
-import { FlapDampener } from "#core/insight";
 import type { ChangeEvent, ExplainedChange } from "#core/events/index";
 import { FlapDampener } from "#core/events/index";
 import { toPrintable } from "#core/util/printable";

@@ -1,7 +1,8 @@
 // Verdicts, causes and suggested commands for a route, shared by `route`, `trace`, `wait` and others.
 
-import type { ChangeCause, RouteExplanation, RoutePath, RouterOutcome } from "#core/insight";
-import { listFailedRules, PARTICIPATION_RULES } from "#core/insight";
+import type { ChangeCause } from "#core/events/index";
+import type { RouteExplanation, RoutePath, RouterOutcome } from "#core/explain/index";
+import { listFailedRules, PARTICIPATION_RULES } from "#core/explain/index";
 import { shellQuote, toPrintable } from "#core/util/printable";
 
 /** What has become of a route, in a sentence. */

@@ -5,11 +5,6 @@ import type { ReasonCode } from "#core/model/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
-import type { CheckMetadata, Fix, LoadedZone, ZoneCheck } from "../diagnostics/check.ts";
-import type { RejectionGroup } from "../diagnostics/zone-plan.ts";
-import type { ReasonCode } from "../model/index.ts";
-import type { FleetState } from "../state/fleet-state.ts";
-import { formatCountedNoun } from "../util/counted-noun.ts";
 import { toRowRef } from "./diagnostic-check.ts";
 import type { RejectionGroup } from "./zone-dry-run.ts";
 

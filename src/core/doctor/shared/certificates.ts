@@ -22,9 +22,9 @@ export function* findCertificateProblems(
   fleet: FleetState,
   validate: (certificate: CertificateInfo, now: number) => string | null,
 ): Generator<Finding> {
-  for (const { zone, survey } of listProbedDatabases(fleet)) {
+  for (const { zone, probe } of listProbedDatabases(fleet)) {
     const observed = [
-      ...survey.servers.flatMap(({ remote, certificates }) =>
+      ...probe.servers.flatMap(({ remote, certificates }) =>
         certificates.map(
           // Behind its own come those that it was signed by.
           (certificate, i): ObservedCertificate => ({
@@ -34,7 +34,7 @@ export function* findCertificateProblems(
           }),
         ),
       ),
-      ...survey.files.flatMap(({ option, file, certificates }) =>
+      ...probe.files.flatMap(({ option, file, certificates }) =>
         certificates.map(
           (certificate): ObservedCertificate => ({
             certificate,
@@ -45,7 +45,7 @@ export function* findCertificateProblems(
       ),
     ];
     for (const { certificate, source, whose } of observed) {
-      const problem = validate(certificate, Date.parse(survey.taken));
+      const problem = validate(certificate, Date.parse(probe.timestamp));
       if (problem === null) continue;
       const { subject, until } = certificate;
       yield {

@@ -1,5 +1,6 @@
 import type { Fix } from "#core/diagnostics/fixes";
 import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
+import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { findFormerZone } from "#core/reconcilers/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { configLag } from "#core/status/config-lag";
@@ -35,7 +36,7 @@ export function* listDuplicateNamePairs({ zones }: FleetState): Generator<readon
 
 /** How far a controller is behind what it was asked; 0 if nobody can tell. */
 export function getControllerLag({ ic }: FleetState, zone: string): number {
-  if (!ic.supports("sequence numbers")) return 0;
+  if (!ic.supports(SEQUENCE_NUMBERS_FEATURE)) return 0;
   const asked = Number(ic.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0);
   const answered = Number(ic.icSb.IC_SB_Global.first()?.nb_ic_cfg ?? 0);
   const seen = Number(ic.icSbIndexes.zoneByName.get(zone)?.nb_ic_cfg ?? asked);

@@ -59,7 +59,7 @@ function sortByReservation(
     const ts = ic.icNbIndexes.transitSwitchByName.get(port.transit_switch);
     const own = hostKeys([port.address]);
     const isReserved = listReservations(ts?.external_ids ?? new Map()).some(
-      ({ address, by }) => by.startsWith(`${zoneOf(port)}/`) && own.includes(hostKey(address) ?? ""),
+      ({ address, owner }) => owner.startsWith(`${zoneOf(port)}/`) && own.includes(hostKey(address) ?? ""),
     );
     return `${isReserved ? 0 : 1} ${zoneOf(port)} ${port.logical_port}`;
   };

@@ -51,8 +51,8 @@ function isBestRoute(
   router: LogicalRouter,
   { _uuid, ip_prefix }: LogicalRouterStaticRoute,
 ): boolean {
-  const { contenders } = selectBestRoute(view, router, networkKey(ip_prefix));
-  return contenders.some(({ row, wins }) => wins && row.uuid === _uuid);
+  const { candidates } = selectBestRoute(view, router, networkKey(ip_prefix));
+  return candidates.some(({ row, best }) => best && row.uuid === _uuid);
 }
 
 function covers(network: Prefix, prefix: Prefix): boolean {

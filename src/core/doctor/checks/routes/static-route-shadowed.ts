@@ -18,9 +18,9 @@ export const staticRouteShadowed: ZoneCheck = {
         const network = networkKey(own.ip_prefix);
         // As a rule nobody has learned it, and then there is nothing to compare.
         if (view.nbIndexes.routeByNetwork.count(network) < 2) continue;
-        const { contenders, northd } = selectBestRoute(view, router, network);
-        const winner = contenders.find(({ kind, wins }) => kind === "learned" && wins);
-        const loses = contenders.some(({ row, wins }) => row.uuid === uuid && !wins);
+        const { candidates, northd } = selectBestRoute(view, router, network);
+        const winner = candidates.find(({ kind, best }) => kind === "learned" && best);
+        const loses = candidates.some(({ row, best }) => row.uuid === uuid && !best);
         const learned = view.nb.Logical_Router_Static_Route.get(winner?.row.uuid ?? "");
         if (!northd.certain || !loses || learned === undefined) continue;
         const row: RowRef = {

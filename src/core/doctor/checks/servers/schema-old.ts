@@ -1,6 +1,7 @@
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import type { DatabaseName } from "#core/model/index";
 import { DATABASE_NAMES, findMissingFeatures } from "#core/model/index";
+import { RECONCILERS } from "#core/reconcilers/index";
 
 const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nb.ovsschema",
@@ -16,7 +17,7 @@ export const schemaOld: ZoneCheck = {
   title: "a database's schema is old, which switches something off",
   brief: "schemas are older than this program, and some features are off",
   *findIn({ name, dumps, view }, _planned, fleet) {
-    const lacking = findMissingFeatures(view.schemas);
+    const lacking = findMissingFeatures(view.schemas, RECONCILERS);
     for (const database of DATABASE_NAMES) {
       const features = lacking.filter((one) => one.database === database);
       if (features.length === 0) continue;

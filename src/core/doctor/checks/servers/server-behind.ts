@@ -11,7 +11,7 @@ export const serverBehind: FleetCheck = {
   skipReason: skipUnlessProbed,
   *find(fleet) {
     for (const database of listProbedDatabases(fleet)) {
-      const { servers, index } = database.survey;
+      const { servers, index } = database.probe;
       for (const { remote, state } of servers) {
         const lag = (index ?? 0) - (state?.index ?? index ?? 0);
         // One that has lost the others is behind, too.

@@ -9,11 +9,9 @@ export const serverNotVerified: FleetCheck = {
   requires: [],
   skipReason: skipUnlessProbed,
   *find(fleet) {
-    for (const { zone, survey } of listProbedDatabases(fleet)) {
-      if (!survey.unverified) continue;
-      const remotes = survey.servers
-        .map(({ remote }) => remote)
-        .filter((remote) => remote.startsWith("ssl:"));
+    for (const { zone, probe } of listProbedDatabases(fleet)) {
+      if (!probe.unverified) continue;
+      const remotes = probe.servers.map(({ remote }) => remote).filter((remote) => remote.startsWith("ssl:"));
       yield {
         zone,
         text: `${remotes.join(", ")}: --ca-cert is none, so whoever answers there is believed, and could be anybody`,

@@ -13,7 +13,7 @@ export const serverUnreachable: FleetCheck = {
   skipReason: skipUnlessProbed,
   *find(fleet) {
     for (const database of listProbedDatabases(fleet)) {
-      const { servers } = database.survey;
+      const { servers } = database.probe;
       const missing = servers.filter(({ reason }) => reason !== null);
       const left = servers.length - missing.length;
       // That none is there is what every other check says.

@@ -1,10 +1,11 @@
 import { removeRouteFixes } from "#core/diagnostics/fixes";
 import { defineStaleRowCheck } from "#core/doctor/framework/stale-row-check";
 import type { AdvertiseResult } from "#core/explain/index";
-import { evaluateAdvertising, listFailedRules, withMemoization } from "#core/explain/index";
+import { evaluateAdvertising, listFailedRules } from "#core/explain/index";
 import type { RowRef } from "#core/model/index";
 import { isTrue, networkKey } from "#core/model/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
+import { withMemoization } from "#core/state/fleet-state";
 
 export const learnedRouteStale = defineStaleRowCheck({
   code: "IC0701",
@@ -49,10 +50,10 @@ function excludePendingRoutes(
 }
 
 /** Whether a route doesn't get out, and nobody wants it so. */
-function isAdvertisementPending({ transitSwitch, advertised, ladder }: AdvertiseResult): boolean {
+function isAdvertisementPending({ transitSwitch, advertised, checks }: AdvertiseResult): boolean {
   return (
     transitSwitch !== null &&
     advertised === null &&
-    listFailedRules(ladder).every(({ decidedBy }) => decidedBy?.option === undefined)
+    listFailedRules(checks).every(({ decidedBy }) => decidedBy?.option === undefined)
   );
 }
