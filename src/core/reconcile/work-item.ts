@@ -71,6 +71,7 @@ export function formatWorkItemName({ reconciler, key }: WorkItem, view: ZoneView
  *
  * @example for (const problem of controller.status.problems) console.error(describeProblem(problem));
  */
-export function describeProblem({ item, name, text }: WorkItemProblem): string {
+export function describeProblem(problem: WorkItemProblem): string {
+  const { item, name, text } = problem;
   return [item.reconciler.name, name, text].filter((part) => part !== "").join(": ");
 }

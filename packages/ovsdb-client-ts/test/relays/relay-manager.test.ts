@@ -82,7 +82,7 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     // A relay that is a second behind, on a busy machine, is not to be left for it.
     const client = await connect(remotes, relays, { probeInterval: 20_000 });
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
-    expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, relayed: true });
+    expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, isRelay: true });
     expect(client.session.remote).toBe(leader.remote);
     const names = () => new Set([...replica.table("Keeper")].map(({ name }) => name));
     for (let i = 0; i < 50; i++) {
@@ -102,9 +102,9 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     let count = 0;
     /** That server feeds the replica: it shows what is written now. */
-    const feeds = async (server: Server | undefined, relayed: boolean) => {
+    const feeds = async (server: Server | undefined, isRelay: boolean) => {
       await vi.waitFor(
-        () => expect(client.replicationSource).toMatchObject({ remote: server?.remote, relayed }),
+        () => expect(client.replicationSource).toMatchObject({ remote: server?.remote, isRelay }),
         WAIT_OPTIONS,
       );
       const name = `keeper ${++count}`;
@@ -141,7 +141,7 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     const [relay] = relays;
     const client = await connect(remotes, relays);
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
-    expect(client.replicationSource).toMatchObject({ remote: relay?.remote, relayed: true });
+    expect(client.replicationSource).toMatchObject({ remote: relay?.remote, isRelay: true });
     await ovsdbClient("convert", leader.remote, writeNewerSchema());
     await vi.waitFor(() => expect(client.serverSchema.version).toBe("1.1.0"), WAIT_OPTIONS);
     const txn = replica.transaction();
@@ -155,7 +155,7 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     if (kind === SOURCE_KINDS[0]) await leader.restart();
     await relay?.restart();
     await vi.waitFor(
-      () => expect(client.replicationSource).toMatchObject({ remote: relay?.remote, relayed: true }),
+      () => expect(client.replicationSource).toMatchObject({ remote: relay?.remote, isRelay: true }),
       WAIT_OPTIONS,
     );
     await replica.synced(WAIT_OPTIONS);
@@ -206,7 +206,7 @@ describe("a relay", () => {
     }
     over.abort();
     await writing;
-    expect(client.replicationSource).toMatchObject({ remote: relay.remote, relayed: true });
+    expect(client.replicationSource).toMatchObject({ remote: relay.remote, isRelay: true });
   });
 
   test("is not left for what its source does: a busy one would have to feed all besides", async () => {
@@ -217,10 +217,10 @@ describe("a relay", () => {
     await source.kill("SIGSTOP");
     onTestFinished(() => source.kill("SIGCONT"));
     await vi.waitFor(() => expect(client.connected).toBe(false), WAIT_OPTIONS);
-    expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, relayed: true });
+    expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, isRelay: true });
     await source.kill("SIGCONT");
     await replica.synced(WAIT_OPTIONS);
-    expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, relayed: true });
+    expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, isRelay: true });
   });
 
   test("sends each change once, though the source was lost in between", async () => {
@@ -256,7 +256,7 @@ describe("a relay", () => {
       await Promise.all([replica.setConditions({ Keeper: true }), client.sync()]);
       await replica.synced(WAIT_OPTIONS);
       expect(replica.table("Keeper").size).toBe(400);
-      expect(client.replicationSource).toMatchObject({ remote, relayed: true });
+      expect(client.replicationSource).toMatchObject({ remote, isRelay: true });
     },
   );
 
@@ -304,7 +304,7 @@ describe("a relay", () => {
     await transact(theirs.remote, "Zoo", { op: "insert", table: "Keeper", row: { name: "stranger" } });
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     expect([...replica.table("Keeper")]).toEqual([]);
-    expect(client.replicationSource).toMatchObject({ remote: ours.remote, relayed: false });
+    expect(client.replicationSource).toMatchObject({ remote: ours.remote, isRelay: false });
   });
 
   test("feeds who asks for a certain cluster", async () => {
@@ -315,7 +315,7 @@ describe("a relay", () => {
     const clusterId = (await source.members[0]?.appctl("cluster/cid", "Zoo"))?.trim();
     const client = await connect(source.remotes, [relay], { clusterId });
     await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
-    expect(client.replicationSource).toMatchObject({ remote: relay.remote, relayed: true });
+    expect(client.replicationSource).toMatchObject({ remote: relay.remote, isRelay: true });
   });
 
   test("is not waited for longer than the commit may take", async () => {
@@ -355,7 +355,7 @@ describe("a relay", () => {
     const path = join(source.dir, "relay");
     const client = await connect(source.remote, [{ remote: `unix:${path}` }], { probeInterval: 600_000 });
     await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
-    expect(client.replicationSource).toMatchObject({ remote: source.remote, relayed: false });
+    expect(client.replicationSource).toMatchObject({ remote: source.remote, isRelay: false });
     const listener = createServer().listen(path);
     onTestFinished(() => void listener.close());
     const [socket] = await once(listener, "connection");
