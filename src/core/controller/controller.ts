@@ -15,7 +15,7 @@ import { createConnections } from "./connections.ts";
 import type { FailoverRole } from "./failover-queue.ts";
 import { FailoverQueue } from "./failover-queue.ts";
 import { ControllerLocks } from "./locks.ts";
-import type { ControllerConfig, ControllerOptions, ControllerState, ControllerStatus } from "./options.ts";
+import type { ControllerConfig, ControllerState, ControllerStatus } from "./options.ts";
 import { ProbeIntervalUpdater } from "./probe-intervals.ts";
 import { SequenceBarrier } from "./sequence-barrier.ts";
 import type { ZoneLockLease } from "./zone-lock-lease.ts";

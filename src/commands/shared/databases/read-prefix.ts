@@ -7,7 +7,8 @@ import {
   ROUTE_TABLES,
   selectTablesForNetwork,
 } from "#core/explain/index";
-import { FleetState, filterFleetDumps } from "#core/state/fleet-state";
+import type { FleetState } from "#core/state/fleet-state";
+import { filterFleetDumps } from "#core/state/fleet-state";
 import type { TableSelection } from "#core/state/table-selection";
 import type { FleetOptions } from "./read-fleet.ts";
 import { buildFleetState, readDatabases } from "./read-fleet.ts";
