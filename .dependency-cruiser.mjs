@@ -34,7 +34,6 @@ export default {
   allowedSeverity: "error",
   allowed: [
     ...layered(CLIENT, [
-      ["errors"],
       ["support"],
       ["transport"],
       ["jsonrpc"],
@@ -64,12 +63,13 @@ export default {
     allow("src/daemon/", "src/(daemon|platform|core/util)/"),
     allow("src/sandbox/", "src/(sandbox|platform|core/util)/", CLIENT_API, `${CLIENT}/testing/index\\.ts`),
 
-    ...layered("src/web", [["dom", "model"], ["draw"], ["components"], ["views"]]),
+    ...layered("src/web", [["util", "model"], ["draw"], ["components"], ["views"]]),
     allow("src/web/", "src/core/(topology|net|util)/", packages("cytoscape")),
 
     { from: { path: "^src/commands/([^/]+)/" }, to: { path: "^src/commands/($1|shared)/" } },
     allow("src/commands/(ovn-ic/|[^/]+$)", "src/commands/"),
     allow("src/commands/(nbctl|sbctl)/", "src/commands/ctl/"),
+    allow("src/commands/doctor/simulate-command", "src/commands/(ctl|nbctl)/"),
     allow("src/commands/(daemon|sync)/", "src/commands/web-server/"),
     allow(
       "src/commands/",

@@ -9,7 +9,7 @@
  */
 import { spawn } from "node:child_process";
 import { closeSync, openSync, writeSync } from "node:fs";
-import { selfExecCommand } from "#platform/itself";
+import { selfExecCommand } from "#platform/self-exec";
 
 /** By this the child knows that it is one; the value is the pipe's descriptor. */
 const READINESS_FD_ENV = "OVN_IC_TOOLS_READINESS";

@@ -4,8 +4,8 @@
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
-import { closeInspector } from "#platform/debugger";
-import { selfExecCommand } from "#platform/itself";
+import { closeInspector } from "#platform/inspector";
+import { selfExecCommand } from "#platform/self-exec";
 import type { ReadinessPipe } from "./detach.ts";
 
 /** By this the daemon knows that it is the one being watched. */

@@ -1,7 +1,7 @@
 /** What every daemon does when it starts, with errors in the words of the C programs. */
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/native";
+import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/system-calls-koffi";
 import { Pidfile, PidfileHeldError } from "./pidfile.ts";
 import { strerror } from "./unixctl-client.ts";
 import type { UnixctlCommand } from "./unixctl-server.ts";

@@ -3,7 +3,7 @@
  * in the forms in which the C programs send them. What nobody takes is lost: a log must not hold up a daemon.
  */
 import { isIPv6 } from "node:net";
-import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/native";
+import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/system-calls-koffi";
 import type { LogLevel } from "./log-levels.ts";
 import type { LogRecord } from "./log-pattern.ts";
 import { formatLogRecord, syslogPriority } from "./log-pattern.ts";

@@ -1,7 +1,7 @@
 /** Tells systemd how a service is (sd_notify(3)), and that it is still alive (sd_watchdog_enabled(3)). */
 import { spawn } from "node:child_process";
-import { loadSyscalls } from "#platform/native";
 import type { Syscalls } from "#platform/system-calls";
+import { loadSyscalls } from "#platform/system-calls-koffi";
 
 export class SystemdNotifier {
   readonly #address: string;

@@ -26,7 +26,7 @@ export async function reexecWithRuntimeOptions(): Promise<void> {
   if (!process.connected && !names.some((name) => name in env)) {
     const variables = Object.entries({ ...env, ...RUNTIME_OPTIONS }).map((entry) => entry.join("="));
     try {
-      const { execProgram } = await import("./replace-bun.ts");
+      const { execProgram } = await import("./execve-bun.ts");
       await execProgram(execPath, [argv0, ...argv.slice(2)], variables);
     } catch {
       // The default settings work too.

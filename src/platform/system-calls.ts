@@ -1,4 +1,4 @@
-/** System calls that runtimes lack: see native.ts. */
+/** System calls that runtimes lack: see system-calls-koffi.ts. */
 export interface Syscalls {
   /**
    * Locks a file that is open for writing, from the descriptor's position on, as fcntl(2) does. False:

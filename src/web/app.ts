@@ -9,10 +9,8 @@ import { EventLog } from "./components/event-log.ts";
 import { renderLink } from "./components/link.ts";
 import { SearchBox } from "./components/search-box.ts";
 import { initTheme, toggleTheme } from "./components/theme.ts";
-import { h, icon } from "./dom.ts";
 import type { Diagram } from "./draw/diagram.ts";
 import { NARROW_SCREEN } from "./draw/diagram.ts";
-import { formatUtcDate } from "./format.ts";
 import type { ViewLocation } from "./model/location.ts";
 import {
   formatLocationHash,
@@ -22,6 +20,8 @@ import {
 } from "./model/location.ts";
 import { TopologySearch } from "./model/search.ts";
 import { TopologyIndex } from "./model/topology-index.ts";
+import { h, icon } from "./util/dom.ts";
+import { formatUtcDate } from "./util/format.ts";
 import { buildView } from "./views/registry.ts";
 import type { WebView } from "./views/view.ts";
 

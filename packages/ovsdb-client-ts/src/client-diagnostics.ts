@@ -3,9 +3,9 @@
  * can be made from these. One that nobody listens to costs no more than a look whether somebody does.
  */
 import { channel } from "node:diagnostics_channel";
-import type { OvsdbError } from "./errors.ts";
 import type { ChangeSet } from "./replica/changes.ts";
 import type { SessionState } from "./session/types.ts";
+import type { OvsdbError } from "./support/errors.ts";
 import type { CommitStatus, SentTransaction } from "./txn/commit-host.ts";
 
 interface MessageOrigin {

@@ -8,8 +8,6 @@
 
 import type { ClientStats } from "./client-diagnostics.ts";
 import { ClientDiagnostics } from "./client-diagnostics.ts";
-import type { OvsdbError } from "./errors.ts";
-import { asOvsdbError, ConnectionError, ProtocolError, SchemaError } from "./errors.ts";
 import type { Connection } from "./jsonrpc/connection.ts";
 import type { JsonValue } from "./jsonrpc/json.ts";
 import type { ReplicationSource } from "./relays/relay-manager.ts";
@@ -24,6 +22,8 @@ import type { Lock } from "./session/locks.ts";
 import { Session } from "./session/session.ts";
 import type { Log, SessionOptions, SessionParticipant } from "./session/types.ts";
 import { monotonicNow } from "./support/clock.ts";
+import type { OvsdbError } from "./support/errors.ts";
+import { asOvsdbError, ConnectionError, ProtocolError, SchemaError } from "./support/errors.ts";
 import type { WaitOptions } from "./support/wait.ts";
 import { waitFor, withRemainingTimeout } from "./support/wait.ts";
 import { formatRemote, parseRemotes } from "./transport/remote.ts";

@@ -12,7 +12,6 @@ export type {
   TransactMessage,
   UpdateMessage,
 } from "./client-diagnostics.ts";
-export * from "./errors.ts";
 export type { Connection, RequestOptions } from "./jsonrpc/connection.ts";
 export { Framer, type FramerOptions } from "./jsonrpc/framer.ts";
 export { isJsonObject, type JsonObject, type JsonValue, parseJson, stringifyJson } from "./jsonrpc/json.ts";
@@ -51,6 +50,7 @@ export type {
   SessionState,
 } from "./session/types.ts";
 export { onAbort } from "./support/abort.ts";
+export * from "./support/errors.ts";
 export type { WaitOptions } from "./support/wait.ts";
 export { type ConnectOptions, fetchPeerCertificates } from "./transport/connect.ts";
 export {

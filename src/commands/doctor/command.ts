@@ -11,6 +11,7 @@ import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { readInputFile } from "../shared/files.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
+import { getMuteFilePath, parseJsonFile, readMutes } from "../shared/mute-file.ts";
 import type { FailOnSeverity } from "../shared/output.ts";
 import {
   EXIT_STATUS,
@@ -24,7 +25,6 @@ import { confirmFixes, isFixable, runFixCommands } from "./fix.ts";
 import { formatDiagnosis } from "./format.ts";
 import { runJoinChecklist } from "./join.ts";
 import { muteCommands } from "./mute-command.ts";
-import { getMuteFilePath, parseJsonFile, readMutes } from "./mute-file.ts";
 import { parseCheck, parseChecks } from "./parse-checks.ts";
 
 interface Options extends FleetOptions {

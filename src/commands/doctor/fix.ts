@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { DoctorProblem, Fix } from "#core/doctor/index";
 import { shellQuote, toPrintable } from "#core/util/printable";
-import { selfExecCommand } from "#platform/itself";
+import { selfExecCommand } from "#platform/self-exec";
 import { promptConfirmation } from "../shared/confirm.ts";
 import type { FleetEndpoints } from "../shared/databases/endpoints.ts";
 import { TLS_OPTIONS, writeEscaped } from "../shared/index.ts";

@@ -8,8 +8,8 @@ import { toPrintable } from "#core/util/printable";
 import type { FleetOptions } from "../shared/databases/read-fleet.ts";
 import { addFleetOptions, readFleet } from "../shared/databases/read-fleet.ts";
 import { CommandError, writeEscaped } from "../shared/index.ts";
+import { getMuteFilePath, readMutes, writeMutes } from "../shared/mute-file.ts";
 import { EXIT_STATUS, runSubcommand } from "../shared/output.ts";
-import { getMuteFilePath, readMutes, writeMutes } from "./mute-file.ts";
 import { parseCheck } from "./parse-checks.ts";
 
 interface MuteTarget {

@@ -7,8 +7,8 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { closeInspector } from "#platform/debugger";
-import { selfExecCommand } from "#platform/itself";
+import { closeInspector } from "#platform/inspector";
+import { selfExecCommand } from "#platform/self-exec";
 import type { ControllerKind, Sandbox, SandboxLayout, SandboxProcess } from "#sandbox/index";
 import {
   formatShellExports,

@@ -6,7 +6,7 @@
  */
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { selfExecCommand } from "#platform/itself";
+import { selfExecCommand } from "#platform/self-exec";
 import type { Sandbox } from "#sandbox/index";
 
 /** Numbers are parts of addresses. */

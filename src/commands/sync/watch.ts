@@ -7,7 +7,7 @@ import { describeProblem, describeRows } from "#core/reconcile/index";
 import { CONTROLLER_RULES } from "#core/reconcilers/index";
 import { toPrintable, toPrintableJson } from "#core/util/printable";
 import { LogRateLimiter } from "#daemon/log-rate-limiter";
-import { closeInspector } from "#platform/debugger";
+import { closeInspector } from "#platform/inspector";
 import { FindingTracker } from "../shared/finding-tracker.ts";
 import type { TerminationSignals } from "../shared/termination-signals.ts";
 import type { WebUiListener } from "../web-server/listen.ts";

@@ -101,5 +101,5 @@ const PRINTERS: Readonly<Record<Format, (topology: Topology) => Promise<unknown>
   mermaid: async (all) => print((await import("./mermaid.ts")).renderMermaid(all)),
   svg: async (all) => print(await (await import("./svg.ts")).renderSvg(all)),
   json: async (all) => printJson("topology", all),
-  html: async (all) => print(await (await import("./html.ts")).renderHtml(all)),
+  html: async (all) => print(await (await import("../shared/format/topology-html.ts")).renderHtml(all)),
 };

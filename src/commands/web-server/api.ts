@@ -11,9 +11,9 @@ import { buildTopology } from "#core/topology/index";
 import { toPrintable } from "#core/util/printable";
 import type { HttpResponse } from "#daemon/http-server";
 import { textResponse } from "#daemon/http-server";
-import { getMuteFilePath, readMutes } from "../doctor/mute-file.ts";
 import type { FleetWatcher } from "../shared/databases/fleet-watcher.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
+import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 
 /** Milliseconds for which an answer is good, and how many times as long as it took to make. */
 const MIN_CACHE_TTL_MS = 1000;

@@ -13,7 +13,7 @@ import type { HttpRequest } from "#daemon/http-request";
 import type { HttpResponse } from "#daemon/http-server";
 import { isLoopback, textResponse } from "#daemon/http-server";
 import { HttpTokenAuth } from "#daemon/http-token";
-import { selfExecCommand } from "#platform/itself";
+import { selfExecCommand } from "#platform/self-exec";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 import { summarizeCommit } from "./commit-activity.ts";
 import type { WebServerMessage } from "./ipc-messages.ts";

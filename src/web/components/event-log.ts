@@ -1,6 +1,6 @@
 /** What happens, as it happens: on a page that a running controller serves. */
 import type { ActivityEntry } from "#core/topology/model";
-import { h } from "../dom.ts";
+import { h } from "../util/dom.ts";
 
 /** So many are shown, and so many more if somebody asks. */
 const INITIAL_VISIBLE_EVENTS = 6;

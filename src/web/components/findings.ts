@@ -1,8 +1,8 @@
 /** What doctor has found, why it matters, and what mends it. */
 import type { DoctorProblem } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
-import { h, icon } from "../dom.ts";
-import { formatQuantity } from "../format.ts";
+import { h, icon } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 import { renderMarkdown } from "./markdown.ts";
 
 /** Findings of one kind that are shown at once. */

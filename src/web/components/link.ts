@@ -1,10 +1,10 @@
 /** Links to places in the page. */
 import type { TopologyChangeKind, TopologyElement } from "#core/topology/model";
-import { h, icon } from "../dom.ts";
-import { CHANGE_LABELS, formatQuantity } from "../format.ts";
 import type { ViewLocation } from "../model/location.ts";
 import { formatLocationHash } from "../model/location.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
+import { h, icon } from "../util/dom.ts";
+import { CHANGE_LABELS, formatQuantity } from "../util/format.ts";
 
 export function renderLink(
   target: ViewLocation,

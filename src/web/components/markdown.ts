@@ -1,5 +1,5 @@
 /** The help pages of doctor's checks as elements: of Markdown, these use headings, paragraphs, examples and `code`. */
-import { h } from "../dom.ts";
+import { h } from "../util/dom.ts";
 
 /** @param level that of the page's own title */
 export function renderMarkdown(markdown: string, level: 3 | 4): HTMLElement {

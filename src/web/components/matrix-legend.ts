@@ -1,9 +1,10 @@
 /** What the marks of the matrix mean. */
-import { h } from "../dom.ts";
+
 import type { MarkerState } from "../draw/markers.ts";
 import { renderMarkerIcon } from "../draw/markers.ts";
 import type { Palette } from "../draw/palette.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
+import { h } from "../util/dom.ts";
 
 const STATE_LEGEND: readonly (readonly [text: string, looks: MarkerState])[] = [
   ["advertises routes", { state: "advertising", hasFindings: false, change: undefined }],

@@ -1,9 +1,9 @@
 /** All zones, and all transit switches and routers, with what the matrix says of them. */
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
-import { icon } from "../dom.ts";
-import { formatQuantity } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
+import { icon } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
 import { renderHtmlTable } from "./table.ts";
 

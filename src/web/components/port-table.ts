@@ -1,8 +1,8 @@
 /** Ports on transit switches and routers, with all that the picture says of them. */
 
-import { h } from "../dom.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
+import { h } from "../util/dom.ts";
 import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
 import type { HtmlTableColumn } from "./table.ts";
 import { renderHtmlTable } from "./table.ts";

@@ -1,9 +1,9 @@
 /** Routes that leave a router or come to it. */
 import type { RouteState, TransitRoute } from "#core/topology/model";
-import type { Child, IconName } from "../dom.ts";
-import { h, icon } from "../dom.ts";
 import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
 import { normalizePrefix } from "../model/topology-index.ts";
+import type { Child, IconName } from "../util/dom.ts";
+import { h, icon } from "../util/dom.ts";
 import { renderChangeBadge, renderLink } from "./link.ts";
 import type { HtmlTableColumn } from "./table.ts";
 import { renderHtmlTable } from "./table.ts";

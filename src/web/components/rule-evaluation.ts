@@ -2,8 +2,8 @@
 
 import type { RuleResult } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
-import { h, icon } from "../dom.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
+import { h, icon } from "../util/dom.ts";
 
 const STATE_ICONS = { passed: "ok", rejected: "failed", "not-reached": "off" } as const;
 const STATE_LABELS = { passed: "passed", rejected: "stopped here", "not-reached": "not reached" } as const;

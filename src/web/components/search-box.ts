@@ -1,8 +1,8 @@
 /** A box that looks while somebody types: names, addresses, and prefixes of which the way is shown then. */
 
-import { h, icon } from "../dom.ts";
 import { formatLocationHash } from "../model/location.ts";
 import type { SearchResult, TopologySearch } from "../model/search.ts";
+import { h, icon } from "../util/dom.ts";
 
 export class SearchBox {
   readonly element: HTMLElement;

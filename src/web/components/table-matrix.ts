@@ -3,18 +3,18 @@
  * there. It is a table, so it needs no other one beside it.
  */
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
-import { h, icon } from "../dom.ts";
 import type { Diagram } from "../draw/diagram.ts";
 import { renderMarkerIcon } from "../draw/markers.ts";
 import { renderMatrixSvg } from "../draw/matrix-svg.ts";
 import type { Palette } from "../draw/palette.ts";
 import { readPalette } from "../draw/palette.ts";
-import { formatQuantity } from "../format.ts";
 import { formatLocationHash } from "../model/location.ts";
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import { buildMatrixRow, getCellLocation } from "../model/matrix-cells.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getTransitLocation } from "../model/topology-index.ts";
+import { h, icon } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
 import { renderMatrixLegend } from "./matrix-legend.ts";
 

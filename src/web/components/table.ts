@@ -1,7 +1,7 @@
 /** Tables that begin short: nobody reads 10,000 rows, and a browser takes long to lay them out. */
-import type { Child } from "../dom.ts";
-import { h } from "../dom.ts";
-import { formatQuantity } from "../format.ts";
+import type { Child } from "../util/dom.ts";
+import { h } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 
 export interface HtmlTableColumn<T> {
   readonly title: string;

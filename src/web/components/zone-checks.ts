@@ -1,7 +1,7 @@
 /** How far a zone has come. */
 import type { TopologyZone } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
-import { h, icon } from "../dom.ts";
+import { h, icon } from "../util/dom.ts";
 
 const STATE_LABELS = { ok: "in order", failed: "failed", off: "off", unknown: "can't be told" } as const;
 

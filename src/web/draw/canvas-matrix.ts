@@ -3,14 +3,14 @@
  * what is in sight is drawn, whenever it moves.
  */
 
-import { h } from "../dom.ts";
-import { formatQuantity } from "../format.ts";
 import type { ViewLocation } from "../model/location.ts";
 import { formatLocationHash } from "../model/location.ts";
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import { buildMatrixRow, getCellLocation } from "../model/matrix-cells.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
+import { h } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 import type { Diagram } from "./diagram.ts";
 import type { MatrixLayout, MatrixPosition } from "./matrix-layout.ts";
 import { computeMatrixLayout } from "./matrix-layout.ts";

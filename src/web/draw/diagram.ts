@@ -1,9 +1,9 @@
 /** A picture in a view: drawn when there is room for it, and ready to be saved and printed. */
 import type { Core } from "cytoscape";
-import { h, icon, s } from "../dom.ts";
-import { formatQuantity } from "../format.ts";
 import type { LinkStatus } from "../model/reachability.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
+import { h, icon, s } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 import { drawGraph } from "./graph-canvas.ts";
 import type { GraphSides, Scene } from "./graph-layout.ts";
 import { layoutScene, NARROW_DIMENSIONS, WIDE_DIMENSIONS } from "./graph-layout.ts";

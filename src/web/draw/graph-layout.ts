@@ -1,8 +1,8 @@
-import { CHANGE_LABELS } from "../format.ts";
 import type { ViewLocation } from "../model/location.ts";
 import type { LinkStatus } from "../model/reachability.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
+import { CHANGE_LABELS } from "../util/format.ts";
 
 /** A card is a frame; `zone`, `router`, `port` and `key` are texts in it; a badge tells of findings. */
 export const BOX_KINDS = ["card", "zone", "router", "port", "key", "badge", "transit"] as const;

@@ -1,5 +1,5 @@
 /** A scene as SVG: what is saved, and what is printed. */
-import { s } from "../dom.ts";
+import { s } from "../util/dom.ts";
 import type { Scene, SceneBox, SceneEdge } from "./graph-layout.ts";
 import { computeCurve, getBoxStyle, getLineStyle, layoutLabel } from "./graph-style.ts";
 import type { Palette } from "./palette.ts";

@@ -1,6 +1,7 @@
 /** The marks of the matrix, wherever it is drawn: shapes first, for colours only help. */
-import { s } from "../dom.ts";
+
 import type { MatrixCell } from "../model/matrix-cells.ts";
+import { s } from "../util/dom.ts";
 import type { Palette } from "./palette.ts";
 
 export type MarkerState = Pick<MatrixCell, "state" | "hasFindings" | "change">;

@@ -1,8 +1,8 @@
 /** The matrix of zones and transit switches as SVG. */
 import type { TransitDatapath } from "#core/topology/model";
-import { s } from "../dom.ts";
 import { buildMatrixRow } from "../model/matrix-cells.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
+import { s } from "../util/dom.ts";
 import { createSvgDocument } from "./graph-svg.ts";
 import { renderMarkerAt } from "./markers.ts";
 import type { Palette } from "./palette.ts";

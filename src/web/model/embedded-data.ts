@@ -6,7 +6,7 @@ export function readLiveEventId(document: Document): string | null {
   return document.getElementById("topology")?.dataset.live ?? null;
 }
 
-/** Unpacks it: base64 of gzip of JSON, as src/commands/topology/html.ts has put it there. */
+/** Unpacks it: base64 of gzip of JSON, as src/commands/shared/format/topology-html.ts has put it there. */
 export async function readEmbeddedTopology(document: Document): Promise<Topology> {
   const text = document.getElementById("topology")?.textContent ?? "";
   const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0));

@@ -2,9 +2,9 @@ import type { ResourceDiff } from "#core/topology/model";
 import { renderChangeBadge } from "../components/link.ts";
 import type { HtmlTableColumn } from "../components/table.ts";
 import { renderHtmlTable } from "../components/table.ts";
-import { h } from "../dom.ts";
-import { formatQuantity, formatUtcDate } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
+import { h } from "../util/dom.ts";
+import { formatQuantity, formatUtcDate } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 
 type ChangedResource = ResourceDiff["resources"][number];

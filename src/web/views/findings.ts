@@ -1,6 +1,6 @@
 import { renderFindings } from "../components/findings.ts";
-import { formatQuantity } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
+import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 
 /** @param code of one check; null: of all */

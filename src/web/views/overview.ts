@@ -3,14 +3,14 @@ import { renderLink } from "../components/link.ts";
 import { renderMatrixLegend } from "../components/matrix-legend.ts";
 import { renderTransitTable, renderZoneTable } from "../components/overview-tables.ts";
 import { TableMatrix } from "../components/table-matrix.ts";
-import { h } from "../dom.ts";
 import { CanvasMatrix } from "../draw/canvas-matrix.ts";
 import type { Diagram } from "../draw/diagram.ts";
 import { NARROW_SCREEN } from "../draw/diagram.ts";
 import { readPalette } from "../draw/palette.ts";
-import { formatQuantity } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { isAdvertised, isPresent } from "../model/topology-index.ts";
+import { h } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 
 /** Findings that are told here; all others are a step away. */

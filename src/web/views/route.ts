@@ -3,13 +3,13 @@ import { renderChangeBadge, renderLink } from "../components/link.ts";
 import { renderRouteState } from "../components/route-table.ts";
 import { renderRuleEvaluation } from "../components/rule-evaluation.ts";
 import { renderHtmlTable } from "../components/table.ts";
-import { h, icon } from "../dom.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
-import { formatQuantity } from "../format.ts";
 import type { NetworkReachability, PeerReachability } from "../model/reachability.ts";
 import { computeReachability, createLinkStatusLookup } from "../model/reachability.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, normalizePrefix } from "../model/topology-index.ts";
+import { h, icon } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 

@@ -1,9 +1,9 @@
 import { renderFindings } from "../components/findings.ts";
 import { renderPortTable } from "../components/port-table.ts";
 import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
-import { formatQuantity } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName } from "../model/topology-index.ts";
+import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 import { createPortDiagram } from "./zone.ts";

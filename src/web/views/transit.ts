@@ -4,8 +4,8 @@ import { renderChangeBadge } from "../components/link.ts";
 import { renderPortTable } from "../components/port-table.ts";
 import { renderOutgoingRoutes } from "../components/route-table.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
-import { formatQuantity } from "../format.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
+import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 

@@ -1,6 +1,7 @@
 /** What a place in the page shows. */
-import { h } from "../dom.ts";
+
 import type { Diagram } from "../draw/diagram.ts";
+import { h } from "../util/dom.ts";
 
 export interface WebView {
   /** What kind of thing it is about. */

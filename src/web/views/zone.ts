@@ -4,10 +4,10 @@ import { renderPortTable } from "../components/port-table.ts";
 import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
 import { renderHtmlTable } from "../components/table.ts";
 import { renderZoneChecks } from "../components/zone-checks.ts";
-import { h } from "../dom.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
-import { formatQuantity } from "../format.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
+import { h } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 

@@ -1,9 +1,9 @@
 /** Where `generate` has a schema from: a file, or a server that is asked for it. */
 import { readFileSync } from "node:fs";
-import { OvsdbError, SchemaError } from "../errors.ts";
 import { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, parseJson } from "../jsonrpc/json.ts";
+import { OvsdbError, SchemaError } from "../support/errors.ts";
 import { connect } from "../transport/connect.ts";
 import { isPassive, parseRemotes } from "../transport/remote.ts";
 import type { TlsOptions } from "../transport/tls.ts";

@@ -1,8 +1,9 @@
 /** A database's schema as a TypeScript module, from which the types of its rows follow. */
-import { SchemaError } from "../errors.ts";
+
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { OvsSchema } from "../schema/schema.ts";
 import { parseSchema } from "../schema/schema.ts";
+import { SchemaError } from "../support/errors.ts";
 import type { Literal } from "./print-literal.ts";
 import { printComment, printLiteral } from "./print-literal.ts";
 import type { SchemaDocumentation } from "./xml-documentation.ts";

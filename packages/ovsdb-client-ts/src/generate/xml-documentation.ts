@@ -5,7 +5,7 @@
  * Only what a program's author wants to know at a glance is taken: the first paragraph of each description,
  * and of the keys of a map column the first sentence.
  */
-import { SchemaError } from "../errors.ts";
+import { SchemaError } from "../support/errors.ts";
 
 export interface SchemaDocumentation {
   /** By "TABLE" and "TABLE.COLUMN". */

@@ -2,7 +2,7 @@
  * Answers that say no more than that something was done. Who gives another one can't be talked to, which ends
  * the connection.
  */
-import { ProtocolError } from "../errors.ts";
+import { ProtocolError } from "../support/errors.ts";
 import type { JsonValue } from "./json.ts";
 import { isJsonArray, isJsonObject } from "./json.ts";
 

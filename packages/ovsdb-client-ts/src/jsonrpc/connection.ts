@@ -8,8 +8,14 @@
  * - Everything in flight is rejected when the connection closes, and `closed` is called exactly once.
  * - What the peer sends can close the connection with ProtocolError, and nothing worse.
  */
-import type { OvsdbError } from "../errors.ts";
-import { asConnectionError, asOvsdbError, ConnectionError, ProtocolError, RequestError } from "../errors.ts";
+import type { OvsdbError } from "../support/errors.ts";
+import {
+  asConnectionError,
+  asOvsdbError,
+  ConnectionError,
+  ProtocolError,
+  RequestError,
+} from "../support/errors.ts";
 import { onTimeoutOrAbort } from "../support/wait.ts";
 import type { ByteStream } from "../transport/byte-stream.ts";
 import { describeSocketError, END_OF_FILE } from "../transport/socket-errors.ts";

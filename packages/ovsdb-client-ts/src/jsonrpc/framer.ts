@@ -19,7 +19,7 @@
  * `#builder.depth` are in the spine, and `#start` lies in the last of them.
  */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
-import { ProtocolError } from "../errors.ts";
+import { ProtocolError } from "../support/errors.ts";
 import { parseJsonWithBigInt } from "./bigint-parser.ts";
 import type { JsonValue } from "./json.ts";
 import { LONG_INTEGER_DIGITS, parseJsonNative } from "./json.ts";

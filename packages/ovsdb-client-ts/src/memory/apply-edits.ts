@@ -5,13 +5,14 @@
  *
  * Only what the transaction has touched is looked at: a copy may lack rows and columns that nobody asked for.
  */
-import { TransactionError } from "../errors.ts";
+
 import { AnyChange } from "../replica/changes.ts";
 import type { IndexKey } from "../replica/row-index.ts";
 import type { AnyRow } from "../replica/row-layout.ts";
 import type { Atom, Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
 import type { DatabaseSchema, TableSchema } from "../schema/schema.ts";
+import { TransactionError } from "../support/errors.ts";
 import type { WritableTable } from "./copy-on-write-table.ts";
 import type { ReferenceColumn, ReferenceColumns } from "./reference-columns.ts";
 import { getReferencedUuids, getReferrerIndex, withoutReferences } from "./reference-columns.ts";

@@ -1,5 +1,5 @@
 /** `wait` (RFC 7047 §5.2.6) on rows in memory: whether what it waits for is so. */
-import { SchemaError } from "../errors.ts";
+
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import type { AnyRow } from "../replica/row-layout.ts";
@@ -7,6 +7,7 @@ import type { ReplicaTable } from "../replica/table.ts";
 import type { Datum } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
 import type { ColumnSchema, TableSchema } from "../schema/schema.ts";
+import { SchemaError } from "../support/errors.ts";
 import { evaluateCondition, findConditionColumn } from "../wire/condition.ts";
 import { decodeDatum } from "../wire/datum.ts";
 

@@ -1,5 +1,5 @@
 /** Rows without a server: of a snapshot, or of what a program would like to try before it does it. */
-import { OvsdbError, ProtocolError, SchemaError, TransactionError } from "../errors.ts";
+
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonObject } from "../jsonrpc/json.ts";
 import type { ChangeSet } from "../replica/changes.ts";
@@ -13,6 +13,7 @@ import { isUuid } from "../schema/atom.ts";
 import type { ColumnName, Row, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
 import { parseConstantSchema } from "../schema/schema.ts";
+import { OvsdbError, ProtocolError, SchemaError, TransactionError } from "../support/errors.ts";
 import { notifyListeners } from "../support/listeners.ts";
 import type { CommitResult } from "../txn/commit.ts";
 import type { TransactionPayload } from "../txn/commit-host.ts";

@@ -10,7 +10,7 @@
  * which they have all that the source had when both were. A relay that falls back by more than a probe
  * interval is left for the next one.
  */
-import { ConnectionError, ProtocolError, RequestError } from "../errors.ts";
+
 import { watchSchemaChanges } from "../replica/empty-monitor.ts";
 import type { OutstandingRequest } from "../replica/monitor.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
@@ -18,6 +18,7 @@ import { parseSchema } from "../schema/schema.ts";
 import type { Session } from "../session/session.ts";
 import type { SessionOptions, SessionState } from "../session/types.ts";
 import { monotonicNow, startTimer } from "../support/clock.ts";
+import { ConnectionError, ProtocolError, RequestError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { hasSameDatabase, waitForRelayCatchUp } from "./catch-up.ts";
 

@@ -7,13 +7,14 @@
  *
  * Invariant: `acknowledged` names a table only while no other condition of it may be in force at the server.
  */
-import { SchemaError } from "../errors.ts";
+
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Atom } from "../schema/atom.ts";
 import type { DatumInput } from "../schema/infer.ts";
 import type { TableSchema } from "../schema/schema.ts";
 import type { Deferred } from "../support/deferred.ts";
 import { deferred } from "../support/deferred.ts";
+import { SchemaError } from "../support/errors.ts";
 import type { Condition } from "../wire/condition.ts";
 import { encodeCondition, findConditionColumn } from "../wire/condition.ts";
 

@@ -1,9 +1,10 @@
 /** What a server tells only who has a monitor, asked by monitors of no rows. */
-import { ProtocolError } from "../errors.ts";
+
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray } from "../jsonrpc/json.ts";
 import type { DatabaseSchema } from "../schema/schema.ts";
+import { ProtocolError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 
 type Requester = Pick<Connection, "request">;

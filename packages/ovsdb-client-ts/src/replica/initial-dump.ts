@@ -6,12 +6,13 @@
  * not, and serves nobody else meanwhile. For a change of conditions it reads them where they are
  * (findings/monitor-copies-rows.sh).
  */
-import { ProtocolError, RequestError } from "../errors.ts";
+
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
+import { ProtocolError, RequestError } from "../support/errors.ts";
 
 export interface InitialDumpRequest {
   readonly monitor: string;

@@ -1,7 +1,8 @@
 /** A replica's table, whose rows can be followed one by one. */
-import { SchemaError } from "../errors.ts";
+
 import type { Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
+import { SchemaError } from "../support/errors.ts";
 import { callListener } from "../support/listeners.ts";
 import type { AnyChange } from "./changes.ts";
 import type { OrderedIndex } from "./ordered-index.ts";

@@ -15,7 +15,7 @@
  * earlier run leaves at the server is cancelled. Replies are processed in stream order with notifications
  * (`onResult`), so no update overtakes the dump that it builds on.
  */
-import { ConnectionError, isUnknownMethod, OvsdbError, ProtocolError } from "../errors.ts";
+
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -23,6 +23,7 @@ import { isJsonArray } from "../jsonrpc/json.ts";
 import type { PartialMessage } from "../jsonrpc/partial-json-builder.ts";
 import { ZERO_UUID } from "../schema/atom.ts";
 import type { DatabaseSchema, TableSchema } from "../schema/schema.ts";
+import { ConnectionError, isUnknownMethod, OvsdbError, ProtocolError } from "../support/errors.ts";
 import { findConditionColumn } from "../wire/condition.ts";
 import type { AnyChange } from "./changes.ts";
 import type { ConditionSet, SentConditions } from "./conditions.ts";

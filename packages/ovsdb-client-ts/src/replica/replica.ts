@@ -5,12 +5,13 @@
  * Invariants: rows are immutable, and unchanged rows stay the same objects, across reconnects too; a batch is
  * applied whole, indexes included, and then announced once; what was announced adds up to what is there.
  */
-import { ConnectionError, OvsdbError, SchemaError } from "../errors.ts";
+
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Datum, Uuid } from "../schema/atom.ts";
 import type { ColumnName, Row, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
+import { ConnectionError, OvsdbError, SchemaError } from "../support/errors.ts";
 import { notifyListeners } from "../support/listeners.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import type { AnyChange, ChangeSet } from "./changes.ts";

@@ -6,11 +6,12 @@
  * Invariants: every row has the same properties in the same order (`_uuid`, then the described columns),
  * whatever the server lacks; a row is never changed once made.
  */
-import { ProtocolError } from "../errors.ts";
+
 import type { JsonObject } from "../jsonrpc/json.ts";
 import type { Datum, Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
 import type { ColumnSchema, DatabaseSchema, TableSchema } from "../schema/schema.ts";
+import { ProtocolError } from "../support/errors.ts";
 import {
   applyDiff,
   decodeDatum,

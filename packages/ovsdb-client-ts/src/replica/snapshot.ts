@@ -1,8 +1,9 @@
 /** What a replica held at one moment. */
-import { SchemaError } from "../errors.ts";
+
 import type { Uuid } from "../schema/atom.ts";
 import type { ColumnName, Row, TableName } from "../schema/infer.ts";
 import type { OvsSchema } from "../schema/schema.ts";
+import { SchemaError } from "../support/errors.ts";
 import type { ReplicaTable, TableStore } from "./table.ts";
 
 /** A copy that stays as it is while the replica goes on. It can be the original of a `MemoryDatabase`. */

@@ -4,9 +4,9 @@
  * Invariant: between two batches an index holds exactly the rows of the table, once it was asked for some.
  */
 
-import { SchemaError } from "../errors.ts";
 import type { JsonObject } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";
+import { SchemaError } from "../support/errors.ts";
 import type { Index, IndexKey, KeyExtractor } from "./row-index.ts";
 import { createColumnKeyExtractor, createComputedKeyExtractor, RowIndex } from "./row-index.ts";
 import type { AnyRow, RowLayout } from "./row-layout.ts";

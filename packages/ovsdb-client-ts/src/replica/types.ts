@@ -1,9 +1,10 @@
 /** What a replica is asked for, and what it and its client say to each other. */
-import type { OvsdbError } from "../errors.ts";
+
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { ColumnName, TableName } from "../schema/infer.ts";
 import type { DatabaseSchema, OvsSchema, TableSchema } from "../schema/schema.ts";
+import type { OvsdbError } from "../support/errors.ts";
 import type { ChangeSet } from "./changes.ts";
 import type { Where } from "./conditions.ts";
 import type { MonitorMethod, OutstandingRequest, ReloadRequest } from "./monitor.ts";

@@ -8,9 +8,10 @@
  *
  * Invariant: decoding changes nothing. A batch that can't be decoded throws before any of it is applied.
  */
-import { ProtocolError } from "../errors.ts";
+
 import type { Uuid } from "../schema/atom.ts";
 import { toUuid } from "../schema/atom.ts";
+import { ProtocolError } from "../support/errors.ts";
 import { AnyChange } from "./changes.ts";
 import type { AnyRow, RowLayout } from "./row-layout.ts";
 import type { TableStore } from "./table.ts";

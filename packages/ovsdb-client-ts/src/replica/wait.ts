@@ -1,5 +1,5 @@
 /** Waiting for what a replica will hold: one condition, or one batch after the other. */
-import type { OvsdbError } from "../errors.ts";
+import type { OvsdbError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { waitFor } from "../support/wait.ts";
 

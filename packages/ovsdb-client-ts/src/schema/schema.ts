@@ -5,9 +5,10 @@
  * Invariant: a parsed schema is complete and consistent. Every default of the RFC is filled in, and whatever
  * the RFC forbids has been refused with a SchemaError that names the database, table and column.
  */
-import { SchemaError } from "../errors.ts";
+
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
+import { SchemaError } from "../support/errors.ts";
 import type { Atom } from "./atom.ts";
 
 /** The five atomic types of RFC 7047 §3.2. */

@@ -7,13 +7,13 @@
  * that led to no connection; after `ended` with `final` nothing follows.
  */
 import { setImmediate } from "node:timers";
-import type { OvsdbError } from "../errors.ts";
-import { asConnectionError, ConnectionError } from "../errors.ts";
 import { checkEchoReply } from "../jsonrpc/check-reply.ts";
 import { Connection } from "../jsonrpc/connection.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
 import { monotonicNow, startTimer } from "../support/clock.ts";
+import type { OvsdbError } from "../support/errors.ts";
+import { asConnectionError, ConnectionError } from "../support/errors.ts";
 import type { ByteStream } from "../transport/byte-stream.ts";
 import { connect } from "../transport/connect.ts";
 import type { Listener } from "../transport/listen.ts";

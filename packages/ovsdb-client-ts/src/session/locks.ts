@@ -13,11 +13,12 @@
  * notifications for a request that was taken back are recognized by `#generation`: it changes with each
  * `lock`, `steal` and `unlock`, and notifications count only when no `unlock` is unanswered.
  */
-import { asOvsdbError, ConnectionError, OvsdbError, ProtocolError } from "../errors.ts";
+
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonObject } from "../jsonrpc/json.ts";
+import { asOvsdbError, ConnectionError, OvsdbError, ProtocolError } from "../support/errors.ts";
 import { notifyListeners } from "../support/listeners.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { waitFor } from "../support/wait.ts";

@@ -7,11 +7,12 @@
  * tells of changes instead of dropping the connection, together with `get_schema`; then `monitor_cond`, or
  * `monitor` where that is unknown (`ovs-appctl ovsdb-server/disable-monitor-cond`).
  */
-import { isUnknownMethod, ProtocolError, RequestError } from "../errors.ts";
+
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
+import { isUnknownMethod, ProtocolError, RequestError } from "../support/errors.ts";
 import type { DatabaseStatus } from "./server-check.ts";
 import { decodeDatabaseStatus, STATUS_COLUMNS } from "./server-check.ts";
 

@@ -19,12 +19,12 @@
  * first, then the state changes, then participants hear of it, then state listeners.
  */
 
-import { asOvsdbError, ConnectionError, OvsdbError, UnsuitableServerError } from "../errors.ts";
 import { checkEchoReply } from "../jsonrpc/check-reply.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { monotonicNow } from "../support/clock.ts";
 import { deferred } from "../support/deferred.ts";
+import { asOvsdbError, ConnectionError, OvsdbError, UnsuitableServerError } from "../support/errors.ts";
 import { notifyListeners } from "../support/listeners.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { waitFor, withRemainingTimeout } from "../support/wait.ts";

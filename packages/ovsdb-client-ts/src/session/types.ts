@@ -1,7 +1,8 @@
 /** The types through which a Session is made and listened to. */
-import type { OvsdbError } from "../errors.ts";
+
 import type { Connection, RequestOptions } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
+import type { OvsdbError } from "../support/errors.ts";
 import type { TlsOptions } from "../transport/tls.ts";
 
 export type LogLevel = "debug" | "info" | "warn";

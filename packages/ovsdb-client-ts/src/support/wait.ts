@@ -1,7 +1,8 @@
 /** Waiting for what others bring about, until the time is up or a signal says to stop. */
-import { TimeoutError } from "../errors.ts";
+
 import { onAbort } from "./abort.ts";
 import { monotonicNow, startTimer } from "./clock.ts";
+import { TimeoutError } from "./errors.ts";
 
 /** How long to wait, and what ends the wait early. */
 export interface WaitOptions {

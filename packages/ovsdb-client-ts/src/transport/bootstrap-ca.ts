@@ -19,7 +19,7 @@ import {
 } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { TLSSocket } from "node:tls";
-import { ConnectionError } from "../errors.ts";
+import { ConnectionError } from "../support/errors.ts";
 import { getPeerCertificateChain } from "./certificate-chain.ts";
 import { describeSocketError } from "./socket-errors.ts";
 

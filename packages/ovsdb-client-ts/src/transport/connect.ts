@@ -8,7 +8,7 @@ import { basename, dirname } from "node:path";
 import { setImmediate } from "node:timers";
 import type { TLSSocket } from "node:tls";
 import { connect as connectTls } from "node:tls";
-import { ConnectionError } from "../errors.ts";
+import { ConnectionError } from "../support/errors.ts";
 import { waitFor } from "../support/wait.ts";
 import { findCaFileToBootstrap, saveBootstrapCa } from "./bootstrap-ca.ts";
 import type { SocketAddress } from "./bun-socket.ts";

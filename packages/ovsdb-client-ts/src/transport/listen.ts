@@ -5,7 +5,7 @@ import { lstatSync, unlinkSync } from "node:fs";
 import type { ListenOptions, Server, Socket } from "node:net";
 import { createServer } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
-import { ConnectionError } from "../errors.ts";
+import { ConnectionError } from "../support/errors.ts";
 import { findCaFileToBootstrap } from "./bootstrap-ca.ts";
 import type { ByteStream } from "./byte-stream.ts";
 import type { PassiveRemote } from "./remote.ts";

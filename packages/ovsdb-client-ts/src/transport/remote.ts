@@ -2,7 +2,7 @@
  * Remotes, the addresses of OVSDB: ovsdb(7), "Active Database Connection Methods" and "Passive Database
  * Connection Methods". Invariant: `parseRemote(formatRemote(r))` equals `r`.
  */
-import { ConnectionError } from "../errors.ts";
+import { ConnectionError } from "../support/errors.ts";
 
 /** The port that IANA assigned to OVSDB (RFC 7047 §6). */
 const DEFAULT_PORT = 6640;

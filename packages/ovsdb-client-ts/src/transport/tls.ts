@@ -12,7 +12,7 @@ import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import type { PeerCertificate, SecureContextOptions } from "node:tls";
 import { checkServerIdentity, DEFAULT_CIPHERS } from "node:tls";
-import { ConnectionError } from "../errors.ts";
+import { ConnectionError } from "../support/errors.ts";
 import { findCaFileToBootstrap } from "./bootstrap-ca.ts";
 import { describeSocketError } from "./socket-errors.ts";
 

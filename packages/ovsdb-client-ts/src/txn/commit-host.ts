@@ -1,8 +1,9 @@
 /** What committing needs of the client, and what the program can ask of it. */
-import type { OvsdbError } from "../errors.ts";
+
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";
+import type { OvsdbError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import type { PendingRow } from "./pending-row.ts";
 

@@ -5,14 +5,20 @@
  * operations were sent when the commit as a whole failed, as for a broken reference.
  */
 import { setImmediate } from "node:timers";
-import type { OvsdbError } from "../errors.ts";
-import { ConnectionError, ProtocolError, RequestError, TimeoutError, TransactionError } from "../errors.ts";
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import type { Integer, Uuid } from "../schema/atom.ts";
 import { isUuid } from "../schema/atom.ts";
 import { monotonicNow } from "../support/clock.ts";
+import type { OvsdbError } from "../support/errors.ts";
+import {
+  ConnectionError,
+  ProtocolError,
+  RequestError,
+  TimeoutError,
+  TransactionError,
+} from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { withRemainingTimeout } from "../support/wait.ts";
 import type { CommitHost, CommitOptions, CommitStatus, TransactionPayload } from "./commit-host.ts";

@@ -6,11 +6,12 @@
  * (with a value, in a map) or not there. Only where that depends on a value that was not seen are mutations
  * kept as they were asked for; these go first, and what is wanted for certain comes after them.
  */
-import { SchemaError } from "../errors.ts";
+
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Atom, Datum } from "../schema/atom.ts";
 import { makeMap, makeSet, setHas, toElementMap } from "../schema/atom.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
+import { SchemaError } from "../support/errors.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
 import { encodeDatum, symmetricDifference } from "../wire/datum.ts";
 

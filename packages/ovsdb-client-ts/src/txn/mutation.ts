@@ -1,9 +1,10 @@
 /**
  * The mutators of RFC 7047 §5.1 (`<mutation>`), as a transaction is told them, on what it does to a column.
  */
-import { SchemaError } from "../errors.ts";
+
 import { toElementMap } from "../schema/atom.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
+import { SchemaError } from "../support/errors.ts";
 import type { ArithmeticMutator } from "../wire/arithmetic.ts";
 import { normalizeDatum } from "../wire/datum.ts";
 import type { ColumnWrite } from "./column-write.ts";

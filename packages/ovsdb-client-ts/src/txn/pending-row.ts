@@ -3,12 +3,13 @@
  * an update of an inserted row goes into the insert, a deleted row forgets what was written to it, and an
  * inserted row that is deleted leaves no trace.
  */
-import { SchemaError } from "../errors.ts";
+
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { AnyRow } from "../replica/row-layout.ts";
 import type { Datum, Uuid } from "../schema/atom.ts";
 import type { DatumInput } from "../schema/infer.ts";
 import type { TableSchema } from "../schema/schema.ts";
+import { SchemaError } from "../support/errors.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
 import { defaultDatum, encodeDatum, normalizeDatum } from "../wire/datum.ts";
 import { ColumnWrite } from "./column-write.ts";

@@ -5,7 +5,7 @@
  * States: open (reads and writes) → committing → done. Writing to a transaction that is not open is a mistake
  * in the program, and throws.
  */
-import { OvsdbError, SchemaError } from "../errors.ts";
+
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import type { IndexKey } from "../replica/row-index.ts";
 import type { AnyRow } from "../replica/row-layout.ts";
@@ -26,6 +26,7 @@ import type {
   Update,
 } from "../schema/infer.ts";
 import type { OvsSchema, TableSchema } from "../schema/schema.ts";
+import { OvsdbError, SchemaError } from "../support/errors.ts";
 import type { ArithmeticMutator } from "../wire/arithmetic.ts";
 import type { Condition } from "../wire/condition.ts";
 import type { EncodeUuid } from "../wire/datum.ts";

@@ -1,8 +1,9 @@
 /** `wait` (RFC 7047 §5.2.6): what a commit depends on. */
-import { SchemaError } from "../errors.ts";
+
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { DatumInput } from "../schema/infer.ts";
 import type { TableSchema } from "../schema/schema.ts";
+import { SchemaError } from "../support/errors.ts";
 import type { Condition } from "../wire/condition.ts";
 import { encodeCondition, findConditionColumn } from "../wire/condition.ts";
 import { encodeDatum, normalizeDatum } from "../wire/datum.ts";

@@ -1,11 +1,11 @@
 /** A replica that can be written to: what it holds, and transactions that see it. */
 
-import { OvsdbError } from "../errors.ts";
 import { ReadReplica } from "../replica/replica.ts";
 import type { ReplicaHost, ReplicaOptions, TableRequests } from "../replica/types.ts";
 import type { Uuid } from "../schema/atom.ts";
 import type { OvsSchema } from "../schema/schema.ts";
 import { monotonicNow } from "../support/clock.ts";
+import { OvsdbError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { withRemainingTimeout } from "../support/wait.ts";
 import type { CommitResult } from "./commit.ts";

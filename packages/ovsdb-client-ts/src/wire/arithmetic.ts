@@ -2,10 +2,11 @@
  * The arithmetic mutators of RFC 7047 §5.1 on JavaScript values, so that a transaction can see what it will
  * have written.
  */
-import { SchemaError } from "../errors.ts";
+
 import type { Atom, Datum } from "../schema/atom.ts";
 import { makeSet, normalizeInteger } from "../schema/atom.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
+import { SchemaError } from "../support/errors.ts";
 
 export type ArithmeticMutator = "+=" | "-=" | "*=" | "/=" | "%=";
 

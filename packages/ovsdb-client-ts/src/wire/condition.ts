@@ -2,12 +2,13 @@
  * Conditions on rows (RFC 7047 §5.1 `<condition>`, and the booleans that ovsdb-server adds in
  * `monitor_cond`), as programs write them and on the wire.
  */
-import { SchemaError } from "../errors.ts";
+
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Atom, Datum } from "../schema/atom.ts";
 import { compareAtoms, datumEquals, makeSet, toElementMap } from "../schema/atom.ts";
 import type { DatumInput } from "../schema/infer.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
+import { SchemaError } from "../support/errors.ts";
 import type { EncodeUuid } from "./datum.ts";
 import { describeType, encodeDatum, encodeUuid, normalizeDatum } from "./datum.ts";
 

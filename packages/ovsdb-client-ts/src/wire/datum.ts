@@ -6,7 +6,7 @@
  * schema/atom.ts) and of the column's type; all else is refused. Ranges and enums are the server's business:
  * it has checked what it sends, and answers a bad write with a "constraint violation" that names the column.
  */
-import { ProtocolError, SchemaError } from "../errors.ts";
+
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Atom, Datum, Uuid } from "../schema/atom.ts";
 import {
@@ -22,6 +22,7 @@ import {
   ZERO_UUID,
 } from "../schema/atom.ts";
 import type { AtomicType, BaseType, ColumnSchema } from "../schema/schema.ts";
+import { ProtocolError, SchemaError } from "../support/errors.ts";
 
 const INT64_MIN = -(2n ** 63n);
 const INT64_MAX = 2n ** 63n - 1n;

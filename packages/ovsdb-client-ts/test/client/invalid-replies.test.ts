@@ -4,10 +4,10 @@
 
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { OvsdbClient } from "../../src/client.ts";
-import { RequestError } from "../../src/errors.ts";
 import type { JsonValue } from "../../src/jsonrpc/json.ts";
 import { isJsonArray, isJsonObject, parseJson } from "../../src/jsonrpc/json.ts";
 import type { MonitorMethod } from "../../src/replica/monitor.ts";
+import { RequestError } from "../../src/support/errors.ts";
 import type { Replica } from "../../src/txn/writable-replica.ts";
 import type { MessageRewriters, Server } from "../fixtures/index.ts";
 import { startRewritingProxy, startStandalone } from "../fixtures/index.ts";

@@ -1,7 +1,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { ConnectionError, ProtocolError } from "../../src/errors.ts";
 import { stringifyJson } from "../../src/jsonrpc/json.ts";
+import { ConnectionError, ProtocolError } from "../../src/support/errors.ts";
 import { createScriptedConnection } from "./scripted-connection.ts";
 
 test("3000 mutated messages do no worse than ending the connection", async () => {

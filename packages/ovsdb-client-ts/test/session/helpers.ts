@@ -1,10 +1,10 @@
 import { rmSync } from "node:fs";
 import { onTestFinished } from "vitest";
-import type { OvsdbError } from "../../src/errors.ts";
 import type { Connection } from "../../src/jsonrpc/connection.ts";
 import { stringifyJson } from "../../src/jsonrpc/json.ts";
 import { Session } from "../../src/session/session.ts";
 import type { SessionOptions, SessionParticipant, SessionState } from "../../src/session/types.ts";
+import type { OvsdbError } from "../../src/support/errors.ts";
 import { makeTempDirectory, startStandalone } from "../fixtures/index.ts";
 
 export const schema = {

@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { ConnectionError, OvsdbError } from "../../src/errors.ts";
 import type { Lock } from "../../src/session/locks.ts";
+import { ConnectionError, OvsdbError } from "../../src/support/errors.ts";
 import { startProxy, startStandalone } from "../fixtures/index.ts";
 import { attachRecorder, schema, startSession, TIMEOUT_MS } from "./helpers.ts";
 

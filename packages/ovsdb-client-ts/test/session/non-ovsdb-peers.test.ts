@@ -5,7 +5,7 @@ import type { Socket } from "node:net";
 import { createServer } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { OvsdbClient } from "../../src/client.ts";
-import { ConnectionError, OvsdbError, RequestError } from "../../src/errors.ts";
+import { ConnectionError, OvsdbError, RequestError } from "../../src/support/errors.ts";
 import { startRewritingProxy } from "../fixtures/index.ts";
 import { startSession, startTestServer, TIMEOUT_MS } from "./helpers.ts";
 

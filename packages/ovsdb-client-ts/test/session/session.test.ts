@@ -1,10 +1,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { ConnectionError, TimeoutError } from "../../src/errors.ts";
 import type { Connection } from "../../src/jsonrpc/connection.ts";
 import { Session } from "../../src/session/session.ts";
 import type { Log } from "../../src/session/types.ts";
+import { ConnectionError, TimeoutError } from "../../src/support/errors.ts";
 import {
   makeCertificates,
   openBlackholePort,

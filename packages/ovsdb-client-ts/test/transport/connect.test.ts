@@ -5,7 +5,7 @@ import type { Server as NetServer } from "node:net";
 import { connect as connectNet, createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { ConnectionError } from "../../src/errors.ts";
+import { ConnectionError } from "../../src/support/errors.ts";
 import type { ByteStream } from "../../src/transport/byte-stream.ts";
 import { connect } from "../../src/transport/connect.ts";
 import type { Listener } from "../../src/transport/listen.ts";

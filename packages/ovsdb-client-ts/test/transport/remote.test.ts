@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { ConnectionError } from "../../src/errors.ts";
+import { ConnectionError } from "../../src/support/errors.ts";
 import type { Remote } from "../../src/transport/remote.ts";
 import { formatRemote, isPassive, parseRemote, parseRemotes } from "../../src/transport/remote.ts";
 

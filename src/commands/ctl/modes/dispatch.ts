@@ -51,7 +51,7 @@ export async function dispatchMode(invocation: CtlInvocation, global: GlobalLine
   const log = openLog(invocation, settings);
   if (mode.kind === "batch") {
     return await runInForeground(invocation, settings, log, true, async (print) => {
-      const { runBatch } = await import("./batch/batch.ts");
+      const { runBatch } = await import("./batch.ts");
       return await runBatch({ program, settings, words, log }, mode, commands, print);
     });
   }

@@ -12,7 +12,7 @@ import { formatInternalError } from "#commands/shared/index";
 import { getRunDirectory } from "#core/util/default-remotes";
 import type { Logger } from "#daemon/logger";
 import { createExitCommand, createPidfile, openControlSocket } from "#daemon/startup";
-import { closeInspector } from "#platform/debugger";
+import { closeInspector } from "#platform/inspector";
 import type { CtlDaemonContext } from "./request-handler.ts";
 import { DaemonRequestHandler } from "./request-handler.ts";
 

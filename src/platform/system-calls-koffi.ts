@@ -4,7 +4,7 @@
  * what runs for long, since that takes some 10 ms.
  */
 import { endianness } from "node:os";
-import { IS_STANDALONE_EXECUTABLE } from "./itself.ts";
+import { IS_STANDALONE_EXECUTABLE } from "./self-exec.ts";
 import type { Syscalls } from "./system-calls.ts";
 
 /** What to tell a person who misses it. */
@@ -26,7 +26,8 @@ const MSG_DONTWAIT = 0x40;
 const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
 
 async function loadForRuntime(): Promise<Syscalls | null> {
-  if (IS_STANDALONE_EXECUTABLE) return (await import("./native-bun.ts")).loadBunSyscalls(encodeSockaddrUn);
+  if (IS_STANDALONE_EXECUTABLE)
+    return (await import("./system-calls-bun.ts")).loadBunSyscalls(encodeSockaddrUn);
   try {
     const { default: koffi } = await import("koffi");
     const library = koffi.load(null);

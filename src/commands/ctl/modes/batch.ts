@@ -6,22 +6,17 @@
  * The next line begins when the one before it is committed, since it sees what that one did.
  */
 import type { OvsdbClient } from "ovsdb-client-ts";
-import type { Command } from "#commands/ctl/command/index";
-import type { BatchSettings, OptionTable, ParsedCommand } from "#commands/ctl/command-line/index";
-import { buildOptionTable, parseBatchOptions, parseCommands } from "#commands/ctl/command-line/index";
-import type {
-  ExecutionHost,
-  LoadedCommandLine,
-  OutputWriter,
-  ParsedCommandLine,
-} from "#commands/ctl/run/index";
-import { connectToDatabase, executeCommandLine, loadHandlers, ReplicaCache } from "#commands/ctl/run/index";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { ProgressLine } from "#commands/shared/progress";
-import { runOneShot } from "../one-shot.ts";
-import type { InputLine } from "./input.ts";
-import { formatInputName, readLines } from "./input.ts";
-import { splitShellWords } from "./shell-words.ts";
+import type { Command } from "../command/index.ts";
+import type { BatchSettings, OptionTable, ParsedCommand } from "../command-line/index.ts";
+import { buildOptionTable, parseBatchOptions, parseCommands } from "../command-line/index.ts";
+import type { ExecutionHost, LoadedCommandLine, OutputWriter, ParsedCommandLine } from "../run/index.ts";
+import { connectToDatabase, executeCommandLine, loadHandlers, ReplicaCache } from "../run/index.ts";
+import type { InputLine } from "./batch/input.ts";
+import { formatInputName, readLines } from "./batch/input.ts";
+import { splitShellWords } from "./batch/shell-words.ts";
+import { runOneShot } from "./one-shot.ts";
 
 /** What all lines of a batch share. */
 export type CtlBatchContext = Omit<ParsedCommandLine, "commands">;

@@ -1,4 +1,4 @@
-/** The system calls of native.ts, where the runtime is Bun. */
+/** The system calls of system-calls-koffi.ts, where the runtime is Bun. */
 import { loadLibc } from "./bun-ffi.ts";
 import type { Syscalls } from "./system-calls.ts";
 

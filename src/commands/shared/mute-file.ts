@@ -5,9 +5,9 @@ import { dirname, join } from "node:path";
 import type { Mute } from "#core/doctor/index";
 import type { Environment } from "#core/util/default-remotes";
 import { describeErrno } from "#core/util/system-error";
-import { getDefaultConfigPath } from "../shared/databases/config-file.ts";
-import { writeFileAtomically } from "../shared/files.ts";
-import { CommandError } from "../shared/index.ts";
+import { getDefaultConfigPath } from "./databases/config-file.ts";
+import { writeFileAtomically } from "./files.ts";
+import { CommandError } from "./index.ts";
 
 /** Where it is, given what was said of the config. */
 export function getMuteFilePath(config: string | undefined, environment: Environment): string {
