@@ -421,3 +421,14 @@ test("a port that goes by a route table of its own: that is said, and not that t
   );
   expect(obstacle?.explanation).toBeUndefined();
 });
+
+test("reports a loop when two zones route a prefix to each other", () => {
+  const fixture = createFleetWithVms();
+  addRoutes(fixture, route("10.9.0.0/24", "169.254.100.2"));
+  const back = route("10.9.0.0/24", "169.254.100.1");
+  fixture
+    .drop("az2.nb", "Logical_Router_Static_Route")
+    .add("az2.nb", "Logical_Router_Static_Route", back)
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: [back._uuid] });
+  expect(summarizeVerdict(runTrace(fixture.dumps, "vm1", "10.9.0.1").forward)).toBe("unreachable loop");
+});
