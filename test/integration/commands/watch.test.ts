@@ -8,7 +8,13 @@ import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
+<<<<<<< ours
 import { createTempDirectory, OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
+=======
+import { programCommand } from "#test/harness/programs/built-programs";
+import type { ProgramResult } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
+>>>>>>> theirs
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";
@@ -117,7 +123,15 @@ test("a database goes away and comes back: that is told, and only what has chang
 
 test("watch and snapshot diff report added, changed and removed service monitors and address sets", async () => {
   const sandbox = await startTestSandbox({ azs: ["az1"], northd: false, schemas: writeNewestSchemas() });
-  const sbctl = (command: string) => sandbox.run("ovn-ic-sbctl", command.split(" "));
+  // The installed ovn-ic-sbctl may be older than these tables.
+  const sbctl = async (command: string) => {
+    const result = await runProgram([...programCommand("ovn-ic-sbctl"), ...command.split(" ")], {
+      ...process.env,
+      ...sandbox.env,
+    });
+    expect(result).toMatchObject({ stderr: "", status: 0 });
+    return result.stdout;
+  };
   const zone = (await sbctl("create Availability_Zone name=az2")).trim();
   const { says, end } = await startWatch(sandbox);
   const snapshot = join(createTempDirectory(), "snapshot");

@@ -3,12 +3,12 @@ import { parseSchema } from "ovsdb-client-ts";
 import { expect, it } from "vitest";
 import { RESOURCE_KIND_NAMES, RESOURCE_KINDS } from "#core/events/resources";
 import { ZONE_OWNED_TABLES } from "#core/model/index";
-import { icSb } from "#core/schema/ic-sb";
 
 /** Root tables whose rows stay when a zone is deleted, and the table of the zones themselves. */
 const SHARED_TABLES = ["IC_SB_Global", "Availability_Zone", "Datapath_Binding"];
 
-const tables = [...parseSchema(icSb).tables.values()];
+const newest = readFileSync(new URL("../../../harness/schemas/26.09-dev.json", import.meta.url), "utf8");
+const tables = [...parseSchema(JSON.parse(newest).icSb).tables.values()];
 
 it("every root table of the newest IC-SB schema is either zone-owned or known to be shared", () => {
   const roots = tables.filter(({ isRoot }) => isRoot).map(({ name }) => name);

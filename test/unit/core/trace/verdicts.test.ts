@@ -132,8 +132,8 @@ const CASES: readonly Case[] = [
         .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { mac })
         .set("az1.nb", "Logical_Switch_Port", "ts1-az2", { addresses: [address] });
     },
-    "undetermined duplicate-mac?",
-    "undetermined duplicate-mac?",
+    "unknown duplicate-mac?",
+    "unknown duplicate-mac?",
   ],
   [
     "gateways have no type of tunnel in common",
@@ -149,7 +149,7 @@ const CASES: readonly Case[] = [
         match: 'outport == "vm2" && ip4.src == $gone',
         action: "drop",
       }),
-    "undetermined acl?",
+    "unknown acl?",
     REACHABLE,
   ],
   [
@@ -201,7 +201,7 @@ const CASES: readonly Case[] = [
         { direction: "to-lport", match: "ip4", action: "allow", priority: 7 },
         { direction: "to-lport", match: 'outport == "vm2" && icmp', action: "drop", priority: 7 },
       ),
-    "undetermined acl?",
+    "unknown acl?",
     REACHABLE,
   ],
   [
@@ -239,7 +239,7 @@ const CASES: readonly Case[] = [
   [
     "a policy is about what isn't known",
     (fixture) => addPolicy(fixture, { match: "ip4.dst == 10.0.2.0/24 && pkt.mark == 7", action: "drop" }),
-    "undetermined policy?",
+    "unknown policy?",
     REACHABLE,
   ],
   [
@@ -258,7 +258,7 @@ const CASES: readonly Case[] = [
     "an address that nobody has",
     () => {},
     "unreachable no-neighbour",
-    "undetermined address-unknown?",
+    "unknown address-unknown?",
     "10.0.2.99",
   ],
 ];
@@ -307,7 +307,7 @@ test("of a zone that was not read nothing is said but that", () => {
     forward,
     unavailable: reasons,
   } = runTrace({ ...ic, zones: [az1, unavailable] }, "vm1", "10.0.2.10");
-  expect([verdict, summarizeVerdict(forward)]).toEqual(["unknown", "undetermined zone-unavailable?"]);
+  expect([verdict, summarizeVerdict(forward)]).toEqual(["unknown", "unknown zone-unavailable?"]);
   expect(reasons.map(({ zone }) => zone)).toContain("az2");
 });
 
@@ -354,7 +354,7 @@ test("a transit router takes it to a switch of the other zone", () => {
       });
   }
   const unclear = runTrace(fixture.dumps);
-  expect(summarizeVerdict(unclear.forward)).toBe("undetermined port-not-bound?");
+  expect(summarizeVerdict(unclear.forward)).toBe("unknown port-not-bound?");
   fixture.add("az1.sb", "Port_Binding", {
     logical_port: "trp2",
     datapath: "ls1",

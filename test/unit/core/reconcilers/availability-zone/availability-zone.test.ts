@@ -92,11 +92,11 @@ describe("the row of this zone", () => {
       after: (memoryZone) =>
         memoryZone.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "" } }),
       operations: [
-        "icSb - Route r1",
-        "icSb - Port_Binding p1",
         "icSb - Gateway gw1",
-        "icSb - Address_Set s1",
+        "icSb - Port_Binding p1",
+        "icSb - Route r1",
         "icSb - Service_Monitor m1",
+        "icSb - Address_Set s1",
         "icSb - Availability_Zone az1",
       ],
     },
