@@ -8,13 +8,8 @@ import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
-<<<<<<< ours
-import { createTempDirectory, OVN_IC_COMMAND, runOvnIc } from "#test/harness/programs/ic-daemon";
-=======
 import { programCommand } from "#test/harness/programs/built-programs";
-import type { ProgramResult } from "#test/harness/programs/ic-daemon";
-import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
->>>>>>> theirs
+import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 import { startTestSandbox, startTwoZones } from "#test/harness/zones/zones";

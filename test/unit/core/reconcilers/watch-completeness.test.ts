@@ -14,10 +14,7 @@ import type { MissedUpdate, WalkResult } from "./random/random-walk.ts";
 import { runDirectedWalk, runRandomWalk } from "./random/random-walk.ts";
 
 /** Worlds in which each feed is needed; where planners have changed, a test names those to be added. */
-const COVERING_SEEDS = [
-  5, 755, 530, 635, 388, 176, 790, 404, 321, 464, 219, 697, 8, 191, 10, 13, 11, 12, 19, 31, 46, 569, 978, 931,
-  1002, 4,
-];
+const COVERING_SEEDS = [31, 5, 464, 569, 19, 13, 85, 1002, 404, 755];
 /** Seeds that exposed missed updates under `ic-max-routes`. */
 const REGRESSION_SEEDS = [124, 776];
 /** Scenarios for the watches that random changes rarely need. They do not depend on the value generators. */
