@@ -3,14 +3,14 @@ import type { Fix } from "./fixes.ts";
 
 /** A problem that was found, with the rows involved and the suggested fix. */
 export interface Finding {
-  /** The zone that it was found in; null: in the interconnection databases. */
+  /** Affected zone; null for the IC databases. */
   readonly zone: string | null;
-  /** One sentence, for people: what is. */
+  /** One-sentence description of the problem. */
   readonly text: string;
-  /** What it is about, the row to blame first. */
+  /** Rows involved, starting with the cause. */
   readonly rows: readonly RowRef[];
-  /** In order. */
+  /** Commands to run, in order. */
   readonly fix: readonly Fix[];
-  /** By what it is known to be the same as what another zone shows of it; default: its first row. */
+  /** Deduplication key for a problem that is visible from several zones. Default: the zone and row UUIDs. */
   readonly key?: string;
 }

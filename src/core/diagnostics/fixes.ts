@@ -1,4 +1,4 @@
-/** The commands of which remedies are made. */
+/** Builders for the commands in suggested fixes. */
 
 import { isUuid } from "ovsdb-client-ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
@@ -7,30 +7,29 @@ import type { LogicalRouter } from "../schema/nb.ts";
 import type { Chassis, ServiceMonitor } from "../schema/sb.ts";
 import type { LoadedZone } from "../state/fleet-state.ts";
 
-/** A command that mends something, or a part of it. */
+/** One command of a suggested fix. */
 export interface Fix {
-  /** The zone whose databases it is about; null: those of the interconnection. */
+  /** Zone whose databases the command changes; null for the IC databases. */
   readonly zone: string | null;
   readonly argv: readonly string[];
-  /** Words in `argv`, in capitals, for which only the administrator has a value. */
+  /** Upper-case words in `argv` that the administrator must replace. */
   readonly placeholders?: readonly string[];
-  /** What must be so for it to be right, where only the administrator can tell. */
+  /** Precondition that the administrator must confirm. Completes the phrase "if ...". */
   readonly condition?: string;
-  /** Where it has to be typed, if it doesn't reach there by itself. */
+  /** Host to run the command on, if it cannot run remotely. Completes the phrase "on ...". */
   readonly host?: string;
 }
 
 type FixOptions = Pick<Fix, "placeholders">;
 
-/** The zone whose rows are to be changed. */
 type FixZone = Pick<LoadedZone, "name" | "view">;
 
-/** Something in a zone's northbound database. */
+/** Builds an `ovn-nbctl` command for a zone. */
 export function nbctlFix(zone: string, argv: readonly string[], options: FixOptions = {}): Fix {
   return { zone, argv: ["ovn-nbctl", ...argv], ...options };
 }
 
-/** Something in a zone's southbound database. */
+/** Builds an `ovn-sbctl` command for a zone. */
 export function sbctlFix(zone: string, ...argv: readonly string[]): Fix {
   return { zone, argv: ["ovn-sbctl", ...argv] };
 }
@@ -43,7 +42,7 @@ export function icSbctlFix(...argv: readonly string[]): Fix {
   return { zone: null, argv: ["ovn-ic-sbctl", ...argv] };
 }
 
-/** Something that a chassis says of itself: it has to be typed there. */
+/** Sets an Open vSwitch `external_ids` key. The command must run on the chassis. */
 export function chassisSettingFix(
   zone: string,
   { name, hostname }: Pick<Chassis, "name" | "hostname">,
@@ -51,42 +50,42 @@ export function chassisSettingFix(
   options: FixOptions = {},
 ): Fix {
   const argv = ["ovs-vsctl", "set", "Open_vSwitch", ".", `external_ids:${setting}`];
-  // There always is one: --fix runs what has none right here.
+  // Always set a host: --fix runs commands without one locally.
   return { zone, argv, host: hostname || name || "the gateway", ...options };
 }
 
-const NORTHD_HOST = "the host of ovn-northd";
+const NORTHD_HOST = "the ovn-northd host";
 
 export function startNorthdFix(zone: string): Fix {
   return { zone, argv: ["/usr/share/ovn/scripts/ovn-ctl", "start_northd"], host: NORTHD_HOST };
 }
 
 /**
- * Starts ovn-northd also where one hangs, which `start_northd` takes for one that runs. Without the option
- * the script would stop the zone's databases, too.
+ * Restarts ovn-northd. Unlike `start_northd`, this also replaces a hung process. `--ovn-manage-ovsdb=no`
+ * prevents the script from stopping the zone's databases.
  */
 export function restartNorthdFix(zone: string): Fix {
   const argv = ["/usr/share/ovn/scripts/ovn-ctl", "--ovn-manage-ovsdb=no", "restart_northd"];
   return { zone, argv, host: NORTHD_HOST };
 }
 
-/** Has ovn-northd forget what it has, and compute everything anew. */
+/** Forces a full recompute in ovn-northd. */
 export function recomputeNorthdFix(zone: string): Fix {
   return { zone, argv: ["ovn-appctl", "-t", "ovn-northd", "inc-engine/recompute"], host: NORTHD_HOST };
 }
 
-/** The script knows the controller under the name `ovn-ic`, whichever program it is. */
+/** Restarts a zone's controller. `ovn-ctl` manages both this controller and OVN's as `ovn-ic`. */
 export function restartControllerFix(zone: string): Fix {
   const argv = ["/usr/share/ovn/scripts/ovn-ctl", "restart_ic"];
-  return { zone, argv, host: "the host of ovn-ic" };
+  return { zone, argv, host: "the ovn-ic host" };
 }
 
-/** Has a zone's controller do once what is to be done. */
+/** Reconciles a zone once. */
 export function syncOnceFix(zone: string): Fix {
   return { zone, argv: ["ovn-ic", "sync", "--once"] };
 }
 
-/** Lets a zone advertise again that was drained. */
+/** Resumes route advertisement in a drained zone. */
 export function undrainFix(zone: string): Fix {
   return { zone: null, argv: ["ovn-ic", "az", "drain", zone, "--undo"] };
 }
@@ -104,7 +103,7 @@ export function removeOptionFix(zone: FixZone, row: RowRef, option: string): Fix
   return nbctlFix(zone.name, ["remove", ...formatRecordArgs(zone, row), "options", option]);
 }
 
-/** Table and record; a table's only row needs no name, and those of ports are unique. */
+/** Returns the table and record arguments for `ovn-nbctl`. Port names are unique; router names are not. */
 function formatRecordArgs({ view }: FixZone, { table, uuid, name }: RowRef): string[] {
   if (table === "NB_Global") return [table, "."];
   if (table === "Logical_Router")
@@ -112,7 +111,7 @@ function formatRecordArgs({ view }: FixZone, { table, uuid, name }: RowRef): str
   return [table, isPlainName(name) ? name : uuid];
 }
 
-/** A router or switch by its name, if no other one has that, and its uuid if not. */
+/** Returns the name of a router or switch if it is unambiguous, otherwise its UUID. */
 export function uniqueNameOrUuid(
   { _uuid: uuid, name }: { readonly _uuid: string; readonly name: string },
   all: Iterable<{ readonly name: string }>,
@@ -122,12 +121,12 @@ export function uniqueNameOrUuid(
   return matches === 1 && isPlainName(name) ? name : uuid;
 }
 
-/** Whether a name is nothing else: no uuid, and no option. */
+/** Returns whether a name cannot be mistaken for a UUID or a command-line option. */
 function isPlainName(name: string): boolean {
   return /^[A-Za-z_][\w.:-]*$/.test(name) && !isUuid(name);
 }
 
-/** Takes a static route away from the router that has it; of several, one may need it. */
+/** Removes a static route from its router. Returns no fix if several routers share the route. */
 export function removeRouteFixes(
   zone: string,
   view: ZoneView,
@@ -140,9 +139,7 @@ export function removeRouteFixes(
   return [{ ...nbctlFix(zone, ["remove", "Logical_Router", record, "static_routes", uuid]), ...options }];
 }
 
-/**
- * Has a router's ports on the transit switch of a global route deny a prefix, besides what they do already.
- */
+/** Appends a prefix to the deny list of each router port on the IC-SB route's transit switch. */
 export function denyRouteFixes(
   direction: "adv" | "learn",
   zone: string,
@@ -161,19 +158,19 @@ export function denyRouteFixes(
   });
 }
 
-/** A value as programs of OVN read it: in quotes if it isn't one plain word. Those of a shell come on top. */
+/** Quotes a value for OVN's ctl programs unless it is a plain word. Does not apply shell quoting. */
 export function quoteCtlValue(value: string): string {
   return /^[\w./-]+$/.test(value) ? value : JSON.stringify(value);
 }
 
-/** Gives a static route the address of somebody who is there. */
+/** Sets the next hop of a static route to a placeholder. */
 export function changeNexthopFix(zone: string, route: string): Fix {
   return nbctlFix(zone, ["set", "Logical_Router_Static_Route", route, "nexthop=ADDRESS"], {
     placeholders: ["ADDRESS"],
   });
 }
 
-/** The chassis of a zone that are interconnection gateways, by name. */
+/** Returns a zone's interconnection gateways, sorted by name. */
 export function listGatewayChassis({ view }: Pick<LoadedZone, "view">): Chassis[] {
   const isOn = (chassis: Chassis, key: string) => chassis.other_config.get(key)?.toLowerCase() === "true";
   return [...view.sb.Chassis]
@@ -181,7 +178,7 @@ export function listGatewayChassis({ view }: Pick<LoadedZone, "view">): Chassis[
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Names a gateway chassis for a router's port: one that is there, if there is any. */
+/** Assigns the zone's first gateway to a router port, or a placeholder if the zone has none. */
 export function setGatewayFix(zone: LoadedZone, routerPort: RowRef | undefined): Fix {
   const [chassis] = listGatewayChassis(zone);
   const argv = ["lrp-set-gateway-chassis", routerPort?.name ?? "PORT", chassis?.name ?? "CHASSIS"];
@@ -189,7 +186,7 @@ export function setGatewayFix(zone: LoadedZone, routerPort: RowRef | undefined):
 }
 
 /**
- * What ovn-nbctl is told so that a load balancer knows its backend in another zone.
+ * Builds the `ovn-nbctl` arguments that map a load balancer backend to a zone.
  *
  * @returns null if no load balancer has the backend
  */

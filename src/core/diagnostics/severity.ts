@@ -1,4 +1,4 @@
-/** How bad something is, from what is worth knowing to what keeps packets from getting through. */
+/** Severities in ascending order, from informational to traffic loss. */
 export const SEVERITIES = ["info", "warning", "error"] as const;
 
 export type Severity = (typeof SEVERITIES)[number];

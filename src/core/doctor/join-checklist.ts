@@ -1,4 +1,4 @@
-/** What a zone needs to take part, in the order in which it is to be done. */
+/** The ordered steps that connect a zone to the interconnection. */
 
 import type { Fix } from "../diagnostics/fixes.ts";
 import {
@@ -22,13 +22,12 @@ import { renameZoneFix } from "./shared/zones.ts";
 export interface JoinStep {
   readonly name: string;
   readonly state: "done" | "todo" | "unknown";
-  /** For people. */
+  /** Human-readable description. */
   readonly text: string;
-  /** What does it; empty if it is done. */
+  /** Commands that complete the step; empty if it is done. */
   readonly fix: readonly Fix[];
 }
 
-/** What of a step can be told of a zone whose databases are known. */
 interface JoinStepResult {
   readonly done: boolean;
   readonly fix: readonly Fix[];
@@ -40,7 +39,7 @@ interface JoinStepDefinition {
   readonly evaluate: (zone: LoadedZone, plan: JoinTarget) => JoinStepResult;
 }
 
-/** By what the zone joins: what is there already, or else what will be made. */
+/** The resources that connect the zone: the existing ones, or the names to create. */
 interface JoinTarget {
   readonly transitSwitch: string;
   readonly router: string;
@@ -50,16 +49,16 @@ interface JoinTarget {
 const JOIN_STEPS: readonly JoinStepDefinition[] = [
   {
     name: "name",
-    text: "the zone has a name that no other zone has",
+    text: "the zone has a unique name",
     evaluate: (zone) => ({
-      // One that calls itself as another one does goes by another name here.
+      // A zone with a duplicate `NB_Global.name` has a different name in the fleet state.
       done: zone.view.identity.name === zone.name,
       fix: [renameZoneFix(zone, zone.name === UNNAMED_ZONE ? null : zone.name)],
     }),
   },
   {
     name: "northd",
-    text: "ovn-northd runs",
+    text: "ovn-northd is running",
     evaluate: ({ name, view }) => {
       const hasRun = view.options.has("northd_internal_version") || view.sb.Datapath_Binding.size > 0;
       return {
@@ -70,7 +69,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
   },
   {
     name: "gateway",
-    text: "a chassis is an interconnection gateway",
+    text: "the zone has an interconnection gateway",
     evaluate: (zone) => ({
       done: listGatewayChassis(zone).length > 0,
       fix: [
@@ -84,7 +83,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
   },
   {
     name: "routes",
-    text: "routes are advertised and learned",
+    text: "route advertising and learning are enabled",
     evaluate: ({ name, view }) => {
       const off = ["ic-route-adv", "ic-route-learn"].filter((option) => !isTrue(view.options.get(option)));
       return {
@@ -95,7 +94,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
   },
   {
     name: "switch",
-    text: "there is a transit switch",
+    text: "a transit switch exists",
     evaluate: ({ view }, { transitSwitch }) => ({
       done: view.icNb.Transit_Switch.size > 0,
       fix: [icNbctlFix("ts-add", transitSwitch)],
@@ -103,7 +102,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
   },
   {
     name: "controller",
-    text: "the zone's controller has registered it, and made its end of the transit switch",
+    text: "the controller has registered the zone and created the transit switch in its NB",
     evaluate: ({ name, row, view }, { transitSwitch }) => ({
       done: row !== undefined && view.nbIndexes.switchByTransitSwitch.has(transitSwitch),
       fix: [runControllerFix(name)],
@@ -111,7 +110,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
   },
   {
     name: "router",
-    text: "there is a router",
+    text: "a logical router exists",
     evaluate: ({ name, view }, { router }) => ({
       done: view.nb.Logical_Router.size > 0,
       fix: [nbctlFix(name, ["lr-add", router])],
@@ -119,13 +118,13 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
   },
   {
     name: "port",
-    text: "the router has a port on the transit switch, with a gateway chassis",
+    text: "the router has a transit switch port with a gateway chassis",
     evaluate: ({ name, view }, { transitSwitch, router, ports }) => {
-      // A router's port stays when its transit switch is removed.
+      // The router port survives the deletion of its transit switch.
       const left = `${router}-${transitSwitch}`;
       const options =
         ports === null && view.nbIndexes.routerPortByName.has(left) ? ["--router-port", left] : [];
-      // Where northd doesn't run, that is the first thing to be done, and this is done already.
+      // Also check the NB, so that this step counts as done while ovn-northd is down.
       const own = view.nbIndexes.routerPortByName.get(ports?.router ?? "");
       return {
         done:
@@ -138,7 +137,7 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
   },
   {
     name: "registered-port",
-    text: "the controller has made the port known to other zones",
+    text: "the controller has registered the port in IC-SB",
     evaluate: ({ name, view }, { ports }) => ({
       done:
         view.zone !== null &&
@@ -148,27 +147,27 @@ const JOIN_STEPS: readonly JoinStepDefinition[] = [
   },
 ];
 
-/** A controller that runs does it by itself, and keeps others from doing it. */
+/** A running controller makes these changes itself, and its lock blocks `sync --once`. */
 function runControllerFix(zone: string): Fix {
-  return { ...syncOnceFix(zone), condition: "no controller (ovn-ic) runs there: one does it by itself" };
+  return { ...syncOnceFix(zone), condition: "ovn-ic is not already running in the zone" };
 }
 
-/** Each step with what does it, done or not: a later one may be done before an earlier one. */
+/** Evaluates every join step. Steps are independent: a later one can be done before an earlier one. */
 export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): JoinStep[] {
   const { view, dumps } = zone;
   const away = [fleet.dumps.icNb, fleet.dumps.icSb, dumps?.nb, dumps?.sb].find(
     (dumpResult) => dumpResult !== undefined && !isDatabaseDump(dumpResult),
   );
-  // What would be missing then is there, and the commands would take it away.
+  // With mismatched databases, completed steps look incomplete and their fixes would be destructive.
   const isInconsistent = findInconsistentZones(fleet).has(zone.name);
   const reached: JoinStep = {
     name: "databases",
     state: view === null || isInconsistent ? "unknown" : "done",
     text: isInconsistent
-      ? "these databases don't belong together: ovn-ic doctor says which"
+      ? "the databases do not belong together; run ovn-icctl doctor for details"
       : away === undefined || isDatabaseDump(away)
-        ? "the interconnection databases and the zone's own can be reached"
-        : `a database can't be reached: ${describeUnreachable(away)}`,
+        ? "the IC databases and the zone's NB and SB are reachable"
+        : `a database is unreachable: ${describeUnreachable(away)}`,
     fix: [],
   };
   if (view === null || isInconsistent)
@@ -185,7 +184,7 @@ export function buildJoinChecklist(fleet: FleetState, zone: ZoneState): JoinStep
   return [reached, ...steps];
 }
 
-/** What the zone has already of all that it takes. */
+/** Returns the zone's existing transit switch attachment, or default names if it has none. */
 function findJoinTarget({ view }: LoadedZone): JoinTarget {
   const names = [...view.icNb.Transit_Switch].map((row) => row.name).sort();
   for (const transitSwitch of names) {

@@ -1,33 +1,33 @@
-/** Problems that somebody knows of already: muted for some time, or there in an earlier diagnosis. */
+/** Suppression of known problems. */
 
 import type { DoctorProblem, DoctorReport } from "./run-checks.ts";
 
-/** What is not to be told for some time. */
+/** A rule that hides the problems of one check. */
 export interface Mute {
   readonly code: string;
-  /** The uuid or name of a row; null: whatever it is about. */
+  /** Row UUID or name; null matches any row. */
   readonly row: string | null;
-  /** ISO 8601; null: for good. */
+  /** Expiry time in ISO 8601; null never expires. */
   readonly until: string | null;
-  /** How many problems there were then: with more it is a new one that somebody has to hear of. */
+  /** Number of matching problems when the mute was created. The mute ends if that number is exceeded. */
   readonly problems: number;
 }
 
 export interface MuteState {
   readonly mute: Mute;
-  /** `active`: it holds something back. `idle`: there is nothing of the kind. `ended`: it has got worse. */
+  /** `active`: hides problems. `idle`: matches nothing. `ended`: matches more problems than it allows. */
   readonly state: "active" | "idle" | "ended";
-  /** How many problems it is about now. */
+  /** Current number of matching problems. */
   readonly problems: number;
 }
 
-/** Whether a mute is about a problem. */
+/** Returns whether a mute applies to a problem. */
 export function matchesMute({ code, row }: Pick<Mute, "code" | "row">, problem: DoctorProblem): boolean {
   if (code !== problem.code) return false;
   return row === null || problem.rows.some(({ uuid, name }) => uuid === row || name === row);
 }
 
-/** Leaves out what is muted, and says what has become of each mute that is not over. */
+/** Removes muted problems from a report and returns the state of each unexpired mute. */
 export function applyMutes(
   diagnosis: DoctorReport,
   mutes: readonly Mute[],

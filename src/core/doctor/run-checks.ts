@@ -1,4 +1,3 @@
-/** Makes checks of all that is known, and says which of them could not tell. */
 
 import type { Finding } from "../diagnostics/finding.ts";
 import type { Severity } from "../diagnostics/severity.ts";
@@ -22,7 +21,7 @@ export const DOCTOR_CHECKS: readonly DoctorCheck[] = Object.values(registry).sor
 
 /** A finding, with the check that found it. */
 export interface DoctorProblem extends Omit<Finding, "key"> {
-  /** The same for as long as it is the same problem, whatever its text says. */
+  /** Identifier that is stable across runs and independent of the message text. */
   readonly id: string;
   readonly code: CheckCode;
   readonly name: string;
@@ -30,18 +29,18 @@ export interface DoctorProblem extends Omit<Finding, "key"> {
   readonly severity: Severity;
 }
 
-/** Checks that could not tell. */
+/** Checks that were skipped for the same reason. */
 export interface SkippedChecks {
-  /** Where; null: anywhere. */
+  /** Affected zone; null for all zones. */
   readonly zone: string | null;
   readonly reason: string;
-  /** Whether somebody said where to look, and nobody answered there. */
+  /** True if a configured database was unreachable or inconsistent; false if the checks did not apply. */
   readonly failed: boolean;
   readonly checks: readonly CheckCode[];
 }
 
 export interface DoctorReport {
-  /** The worst first, each once. */
+  /** Deduplicated problems, most severe first. */
   readonly problems: readonly DoctorProblem[];
   readonly checks: readonly CheckCode[];
   readonly skipped: readonly SkippedChecks[];
@@ -49,7 +48,7 @@ export interface DoctorReport {
 
 const IC_DATABASES = ["icNb", "icSb"] as const;
 
-/** The first of some global databases that could not be read. */
+/** Returns the first of the named IC databases that could not be read. */
 function findUnreachableIcDatabase(
   { dumps }: FleetState,
   names: readonly (typeof IC_DATABASES)[number][],
@@ -57,6 +56,7 @@ function findUnreachableIcDatabase(
   return names.map((name) => dumps[name]).find((one): one is UnreachableDatabase => !isDatabaseDump(one));
 }
 
+/** Runs `checks` on a fleet. A check that lacks the data it needs is reported as skipped. */
 export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]): DoctorReport {
   const inconsistent = findInconsistentZones(rawFleet);
   const names = new Set(inconsistent.keys());
@@ -75,10 +75,10 @@ export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]):
     planned.set(zone, known);
     return known;
   };
-  // Rows of one would be taken for leftovers of the other, and the advice would be to delete them.
+  // Skip zones that share a name: each would report the other's rows as stale.
   const shared = new Set([...listDuplicateNamePairs(fleet)].flatMap((pair) => pair.map(({ name }) => name)));
   for (const check of checks) {
-    // Without the global databases nothing is known of any zone.
+    // Zone checks need both IC databases.
     const away = findUnreachableIcDatabase(fleet, isFleetCheck(check) ? check.requires : IC_DATABASES);
     if (away !== undefined) skip(check, null, describeUnreachable(away), true);
     else if (isFleetCheck(check)) {
@@ -103,14 +103,14 @@ export function runChecks(rawFleet: FleetState, checks: readonly DoctorCheck[]):
 }
 
 const DUPLICATE_NAME_REASON =
-  "another deployment has the same name (IC0202): it can't be told what belongs to which";
+  "another deployment has the same zone name (IC0202), so row ownership is ambiguous";
 
 function isLoaded(zone: ZoneState): zone is LoadedZone {
   return zone.view !== null;
 }
 
 function describeNotLoaded({ dumps }: ZoneState): [reason: string, failed: boolean] {
-  if (dumps === null) return ["nobody said where its databases are", false];
+  if (dumps === null) return ["its databases are not configured", false];
   const away = [dumps.nb, dumps.sb].find((one): one is UnreachableDatabase => !isDatabaseDump(one));
   return [away === undefined ? "" : describeUnreachable(away), true];
 }
@@ -129,7 +129,7 @@ function collectFindings(
   }
 }
 
-/** Of problems that are as bad, a cause comes before what follows from it. */
+/** Orders problems by severity, then causes before their effects. */
 function createProblemComparator(
   checks: readonly DoctorCheck[],
 ): (a: DoctorProblem, b: DoctorProblem) => number {

@@ -3,7 +3,7 @@ import type { Severity } from "#core/diagnostics/severity";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import type { ZoneDryRun } from "./zone-dry-run.ts";
 
-/** The groups, in the order of their codes: those about gateways begin with IC01. */
+/** Check groups in code order: `IC01xx` is `gateways`, `IC02xx` is `zones`, and so on. */
 export const CHECK_GROUPS = [
   "gateways",
   "zones",
@@ -22,7 +22,7 @@ export type CheckCode = `IC0${number}`;
 
 export function getCheckGroup(code: CheckCode): CheckGroup {
   const group = CHECK_GROUPS[Number(code.slice(2, 4)) - 1];
-  if (group === undefined) throw new RangeError(`${code} is in no group`);
+  if (group === undefined) throw new RangeError(`check code ${code} does not belong to a group`);
   return group;
 }
 
@@ -31,25 +31,25 @@ export interface CheckMetadata {
   readonly code: CheckCode;
   readonly name: string;
   readonly severity: Severity;
-  /** What it finds, in a few words. */
+  /** One-line description of the problem. */
   readonly title: string;
-  /** The first check that may find what follows from this: the cause is told before that. */
+  /** The first check that can report an effect of this problem. This check is listed before it. */
   readonly leadsTo?: CheckCode;
-  /** What people are told instead of each finding, unless they want to see all. */
+  /** Summary that replaces the individual findings in non-verbose output. */
   readonly brief?: string;
 }
 
-/** A check of the interconnection databases, and of whatever else is known. */
+/** A check that runs once, on the IC databases and all loaded zones. */
 export interface FleetCheck extends CheckMetadata {
-  /** Without these it can't tell. */
+  /** Databases without which the check is skipped. */
   readonly requires: readonly ("icNb" | "icSb")[];
-  /** Why it can't tell, though all could be read; null if it can. */
+  /** Returns any other reason to skip the check, or null to run it. */
   readonly skipReason?: (fleet: FleetState) => string | null;
   /** `rawFleet` also has views of the zones that `findInconsistentZones` excludes from `fleet`. */
   readonly find: (fleet: FleetState, rawFleet: FleetState) => Iterable<Finding>;
 }
 
-/** A check of one zone, made of each whose databases could be read. */
+/** A check that runs once for each loaded zone. */
 export interface ZoneCheck extends CheckMetadata {
   readonly findIn: (zone: LoadedZone, planned: ZoneDryRun, fleet: FleetState) => Iterable<Finding>;
 }

@@ -1,4 +1,4 @@
-/** Checks that pass on what planners say: these know what is wrong, and we how bad it is and what to do. */
+/** Checks that add a severity and a fix to reconciler diagnostics. */
 
 import type { Fix } from "#core/diagnostics/fixes";
 import type { Diagnostic, ReasonCode, RowRef } from "#core/model/index";
@@ -6,12 +6,12 @@ import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import type { CheckMetadata, ZoneCheck } from "./check.ts";
 
 interface DiagnosticCheckSpec extends CheckMetadata {
-  /** The planners' reasons that it is about. */
+  /** Diagnostic reasons that the check reports. */
   readonly reasons: readonly ReasonCode[];
   readonly fix: (diagnostic: Diagnostic, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
-  /** Whether a note says what is not so, or follows from something else; default: never. */
+  /** Returns true for a diagnostic that is misleading or caused by another problem. Default: report all. */
   readonly shouldIgnore?: (diagnostic: Diagnostic, zone: LoadedZone) => boolean;
-  /** What is said instead of the fact, which a zone's controller says to its own people. */
+  /** Rewrites the message, which the reconciler phrases from its own zone's point of view. */
   readonly formatMessage?: (fact: string, diagnostic: Diagnostic, zone: LoadedZone) => string;
   /** See `Finding.key`. */
   readonly getKey?: (diagnostic: Diagnostic) => string;
@@ -43,7 +43,7 @@ export function defineDiagnosticCheck({
   };
 }
 
-/** The row of a decision, without what decided in it. */
+/** Returns only the `RowRef` fields of a larger object. */
 export function toRowRef({ database, table, uuid, name }: RowRef): RowRef {
   return { database, table, uuid, name };
 }

@@ -1,4 +1,4 @@
-/** Checks of routes that planners leave out for some reason: one finding for all that one row decides. */
+/** Checks that report rejected routes, with one finding for each row or option that rejects them. */
 
 import type { Fix } from "#core/diagnostics/fixes";
 import type { ReasonCode } from "#core/model/index";
@@ -9,15 +9,15 @@ import { toRowRef } from "./diagnostic-check.ts";
 import type { RejectionGroup } from "./zone-dry-run.ts";
 
 interface RejectedRouteCheckSpec extends CheckMetadata {
-  /** The planners' reasons that it is about. */
+  /** Rejection reasons that the check reports. */
   readonly reasons: readonly ReasonCode[];
-  /** The option that must have decided, where a reason is given for several. */
+  /** Restricts the check to rejections by this option, for reasons that several options share. */
   readonly option?: string;
-  /** Whether it is worth a word in this zone; default: always. */
+  /** Returns whether the check applies to a zone. Default: always. */
   readonly appliesTo?: (zone: LoadedZone, fleet: FleetState) => boolean;
-  /** Whether what decided is a mistake, not a matter of time; default: always. */
+  /** Returns whether the rejection is a misconfiguration rather than transient. Default: always. */
   readonly isPersistent?: (dropped: RejectionGroup, zone: LoadedZone) => boolean;
-  /** Why, as the end of a sentence. */
+  /** Returns the explanation that ends the message. */
   readonly because: (dropped: RejectionGroup) => string;
   readonly fix: (dropped: RejectionGroup, zone: LoadedZone) => readonly Fix[];
 }

@@ -20,14 +20,15 @@ const STALE_ROW_TABLES = {
 
 interface StaleRowCheckSpec extends CheckMetadata {
   readonly table: keyof typeof STALE_ROW_TABLES;
-  /** `learned route`, and in which way it is left over. */
+  /** Singular noun for a row, e.g. `learned route`. */
   readonly what: string;
+  /** Phrase that follows the noun and explains why the row is stale. Must fit singular and plural. */
   readonly why: string;
-  /** Whether all zones have it in common: whichever leads takes it away. */
+  /** True if the rows belong to no zone and the leader deletes them. */
   readonly isShared?: boolean;
-  /** Those that are left over for good; default: all. */
+  /** Selects the rows to report. Default: all. */
   readonly filterRows?: (rows: readonly RowRef[], zone: LoadedZone, fleet: FleetState) => RowRef[];
-  /** The command that takes one away. */
+  /** Returns the commands that delete a row. */
   readonly remove: (row: RowRef, zone: LoadedZone, fleet: FleetState) => readonly Fix[];
 }
 
@@ -37,7 +38,7 @@ export function isStaleRowDeletion({ database, table, action }: PlannedRowChange
   return action === "delete" && databases[table] === database;
 }
 
-/** Rows for which there is a command each. */
+/** Above this number of rows, the fix is one `sync --once` instead of a command per row. */
 const MAX_LISTED_ROWS = 20;
 
 /** Creates a check that reports the rows of one table that the zone's controller would delete. */
@@ -59,7 +60,7 @@ export function defineStaleRowCheck(spec: StaleRowCheckSpec): ZoneCheck {
       const several = what.endsWith("switch") ? `${what}es` : what === "chassis" ? what : `${what}s`;
       yield {
         zone: isShared ? null : zone.name,
-        text: `${isShared ? "there is" : `zone ${zone.name} has`} ${formatCountedNoun(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
+        text: `${isShared ? "IC-SB" : `zone ${zone.name}`} has ${formatCountedNoun(rows.length, what, several)} ${why}: ${names.join(", ")}${more}`,
         rows: rows.slice(0, MAX_LISTED_ROWS),
         key: isShared ? "" : zone.name,
         fix:

@@ -4,22 +4,22 @@ import type { RowDescription } from "#core/reconcile/index";
 import { describeRows, planFullPass } from "#core/reconcile/index";
 import { RECONCILERS } from "#core/reconcilers/index";
 
-/** What is left out for one reason, by one row or option: there may be 100,000 routes of it. */
+/** Routes rejected for the same reason by the same row or option. Grouped because there can be 100,000. */
 export interface RejectionGroup {
   readonly reason: ReasonCode;
   readonly decidedBy: Diagnostic["decidedBy"];
-  /** The first of them. */
+  /** The first rejection in the group. */
   readonly example: Diagnostic;
   count: number;
 }
 
-/** What the controller would do to a row. */
+/** A row change that the controller would make. */
 export interface PlannedRowChange extends Omit<RowDescription, "database"> {
   readonly database: DatabaseName;
 }
 
 export interface ZoneDryRun {
-  /** Warnings, and what is most likely a mistake. */
+  /** Warnings and likely misconfigurations. */
   readonly diagnostics: readonly Diagnostic[];
   readonly rejections: readonly RejectionGroup[];
   readonly changes: readonly PlannedRowChange[];
@@ -37,7 +37,7 @@ export function dryRunZone(view: ZoneView): ZoneDryRun {
     if (known === undefined) rejections.set(key, { reason, decidedBy, example: diagnostic, count: 1 });
     else known.count++;
   };
-  // What only the leader writes belongs to what is to be found, whoever that is.
+  // Plan as the leader, so that leader-only changes are included.
   const transactions = planFullPass(view, RECONCILERS, { warn: keep, finding: keep, explain, leader: true });
   const changes = transactions.flatMap((transaction) =>
     describeRows([transaction]).map((row) => ({ ...row, database: transaction.database })),

@@ -4,10 +4,10 @@ import { clearHostBits, isDefaultRoute, parseRoutePrefix } from "#core/net/prefi
 import type { Route } from "#core/schema/ic-sb";
 import type { FleetState } from "#core/state/fleet-state";
 
-/** Prefixes that are named one by one. */
+/** Maximum number of prefixes that a check reports. */
 export const MAX_FINDINGS = 20;
 
-/** Which zones advertise a network, with a route of each. */
+/** An advertised network, with one route for each advertising zone, keyed by zone UUID. */
 export interface AdvertisedNetwork {
   readonly prefix: Prefix;
   readonly routes: ReadonlyMap<string, Route>;
@@ -15,7 +15,7 @@ export interface AdvertisedNetwork {
 
 const networkCache = new WeakMap<FleetState, ReadonlyMap<string, AdvertisedNetwork>>();
 
-/** By network; without default routes, which any zone may have. */
+/** Returns the advertised networks by network key. Omits default routes, which any zone may advertise. */
 export function getAdvertisedNetworks(fleet: FleetState): ReadonlyMap<string, AdvertisedNetwork> {
   const networks = networkCache.get(fleet) ?? indexAdvertisedNetworks(fleet);
   networkCache.set(fleet, networks);

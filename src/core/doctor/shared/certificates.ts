@@ -11,13 +11,13 @@ export function formatDate(time: string): string {
 
 interface ObservedCertificate {
   readonly certificate: CertificateInfo;
-  /** Where it was seen: a server, or a file of ours. */
+  /** Server remote or local file that contains the certificate. */
   readonly source: string;
-  /** What stands before `certificate …`. */
-  readonly whose: string;
+  /** Word that precedes "certificate" in the message. */
+  readonly role: "server" | "client" | "CA";
 }
 
-/** Each certificate once, though several databases may be behind it. */
+/** Reports the certificates that `validate` rejects, keyed so that each is listed once. */
 export function* findCertificateProblems(
   fleet: FleetState,
   validate: (certificate: CertificateInfo, now: number) => string | null,
@@ -26,11 +26,11 @@ export function* findCertificateProblems(
     const observed = [
       ...probe.servers.flatMap(({ remote, certificates }) =>
         certificates.map(
-          // Behind its own come those that it was signed by.
+          // The server's certificate comes first, followed by its issuers.
           (certificate, i): ObservedCertificate => ({
             certificate,
             source: remote,
-            whose: i === 0 ? "the server's" : "the authority's",
+            role: i === 0 ? "server" : "CA",
           }),
         ),
       ),
@@ -39,33 +39,33 @@ export function* findCertificateProblems(
           (certificate): ObservedCertificate => ({
             certificate,
             source: file,
-            whose: option === "certificate" ? "our own" : "the authority's",
+            role: option === "certificate" ? "client" : "CA",
           }),
         ),
       ),
     ];
-    for (const { certificate, source, whose } of observed) {
+    for (const { certificate, source, role } of observed) {
       const problem = validate(certificate, Date.parse(probe.timestamp));
       if (problem === null) continue;
       const { subject, until } = certificate;
       yield {
         zone,
-        text: `${source}: ${whose} certificate ${subject} ${problem}`,
+        text: `${source}: ${role} certificate ${subject} ${problem}`,
         rows: [],
         key: `${subject} ${until}`,
-        fix: whose === "the authority's" ? [] : [renewCertificateFix()],
+        fix: role === "CA" ? [] : [renewCertificateFix()],
       };
     }
   }
 }
 
-/** With the tool that Open vSwitch has for it: whoever has another authority knows its ways. */
+/** Renews a certificate with `ovs-pki`. Other CAs have their own procedures. */
 function renewCertificateFix(): Fix {
   return {
     zone: null,
     argv: ["ovs-pki", "req+sign", "NAME", "AUTHORITY"],
     placeholders: ["NAME", "AUTHORITY"],
-    host: "the host that has the authority",
-    condition: "it was made by ovs-pki",
+    host: "the CA host",
+    condition: "ovs-pki issued the certificate",
   };
 }

@@ -7,13 +7,13 @@ import type { AnyRowSource, FleetState } from "#core/state/fleet-state";
 import type { ProbeReport, ServerState } from "#core/state/probe-servers";
 
 export interface ConfiguredDatabase {
-  /** The zone that it is of; null: all have it in common. */
+  /** Owning zone; null for an IC database. */
   readonly zone: string | null;
   readonly reading: DumpResult;
   readonly rows: AnyRowSource;
 }
 
-/** All that somebody said where to find. */
+/** Yields every configured database. */
 export function* listDatabases({ dumps, rows, zones }: FleetState): Generator<ConfiguredDatabase> {
   for (const name of ["icNb", "icSb"] as const) yield { zone: null, reading: dumps[name], rows: rows[name] };
   for (const { name: zone, dumps: own, rows: found } of zones.values())
@@ -21,7 +21,7 @@ export function* listDatabases({ dumps, rows, zones }: FleetState): Generator<Co
       for (const name of ["nb", "sb"] as const) yield { zone, reading: own[name], rows: found[name] };
 }
 
-/** Those whose servers were asked, too. */
+/** Yields the databases whose servers were probed. */
 export function* listProbedDatabases(
   fleet: FleetState,
 ): Generator<ConfiguredDatabase & { readonly probe: ProbeReport }> {
@@ -31,25 +31,25 @@ export function* listProbedDatabases(
   }
 }
 
-/** Why nothing can be said of servers; null if it can. */
+/** Returns a skip reason if no server was probed, otherwise null. */
 export function skipUnlessProbed(fleet: FleetState): string | null {
-  return listProbedDatabases(fleet).next().done === true ? "what was read says nothing of servers" : null;
+  return listProbedDatabases(fleet).next().done === true ? "no server information was collected" : null;
 }
 
-/** What each of a database's servers says, with where it is. */
+/** Returns the remote and reported state of each server of a database. */
 export function listServerStates(
   dumpResult: DumpResult,
 ): { readonly remote: string; readonly state: ServerState }[] {
   const { probe } = dumpResult;
   if (probe !== undefined)
     return probe.servers.flatMap(({ remote, state }) => (state === null ? [] : [{ remote, state }]));
-  // A snapshot of an older program knows the one server that was read.
+  // Older snapshots record only the server that was dumped.
   return isDatabaseDump(dumpResult) && dumpResult.server !== null
     ? [{ remote: dumpResult.remote, state: dumpResult.server }]
     : [];
 }
 
-/** What is to be said of a database, and the servers that it is about. */
+/** Creates a finding of the form `DATABASE: REMOTES TEXT`. */
 export function createServerFinding(
   { zone, reading: { database } }: Pick<ConfiguredDatabase, "zone" | "reading">,
   remotes: readonly string[],

@@ -28,30 +28,31 @@ export function detectForeignIcDatabases({ zones }: FleetState): ForeignIcDataba
 }
 
 /**
- * Transit switches and routers are gone that a zone has from another database: its controller has noted
- * which. Where it hasn't, since it is one of C, all of them must be gone, while others' gateways are there.
+ * Detects an IC-NB that differs from the recorded one and lacks the zone's transit switches or routers. OVN's
+ * ovn-ic records no IC-NB. In that case all transit switches must be missing while the zone still has remote
+ * gateways or learned routes.
  */
 function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
   const { name, view } = zone;
   const lacks = getRecordedIcNbUuid(view) === null ? findOrphansIfAllMissing(view) : findOrphans(view);
   if (lacks === null) return null;
   const { switches, routers, ports } = lacks;
-  const condition = "it is the right one, and was made anew";
+  const condition = "the database is correct and was recreated";
   const forget = nbctlFix(name, ["remove", "NB_Global", ".", "external_ids", IC_NB_UUID_KEY]);
   return {
     zone,
     database: "icNb",
-    text: `it lacks ${formatOrphans(lacks)} of zone ${name}`,
+    text: `missing ${formatOrphans(lacks)} of zone ${name}`,
     fix: [
       ...switches.map((one) => ({ ...icNbctlFix("ts-add", one), condition })),
       ...routers.map((one) => ({ ...icNbctlFix("tr-add", one), condition })),
       ...ports.flatMap((one) => addRouterPortFixes(view, one)).map((fix) => ({ ...fix, condition })),
-      ...(getRecordedIcNbUuid(view) === null ? [] : [{ ...forget, condition: "they are to be deleted" }]),
+      ...(getRecordedIcNbUuid(view) === null ? [] : [{ ...forget, condition: "the zone should delete the missing resources" }]),
     ],
   };
 }
 
-/** The command that made a transit router's port: all of it is in each zone, unlike those of switches. */
+/** Recreates a transit router port from the zone's copy, which is complete (unlike that of a switch port). */
 function addRouterPortFixes({ nbIndexes }: ZoneView, name: string): Fix[] {
   const port = nbIndexes.routerPortByTransitRouterPort.get(name);
   if (port === undefined) return [];
@@ -75,12 +76,12 @@ function detectForeignIcSb(zone: LoadedZone): ForeignIcDatabase | null {
   return {
     zone,
     database: "icSb",
-    text: `zone ${name} has learned of other zones, and none is there`,
-    fix: [{ ...syncOnceFix(name), condition: "it is the right one, and was made anew" }],
+    text: `it contains no zones, but zone ${name} has routes or gateways from other zones`,
+    fix: [{ ...syncOnceFix(name), condition: "the database is correct and was recreated" }],
   };
 }
 
-/** Whether a zone has routes or gateways of other ones. */
+/** Returns whether a zone has learned routes or remote chassis. */
 function hasRemoteState(view: ZoneView): boolean {
   return hasRemoteChassis(view) || [...view.nb.Logical_Router_Static_Route].some(isLearnedRoute);
 }

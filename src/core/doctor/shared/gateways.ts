@@ -4,20 +4,20 @@ import type { Diagnostic, RowRef } from "#core/model/index";
 import type { Chassis } from "#core/schema/sb";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
-/** Whoever asks may see all zones, and "another one" is any of them. */
+/** Replaces "another zone" in a diagnostic with the name of the zone that owns the gateway. */
 export function insertZoneName(fact: string, { subject }: Diagnostic, { view }: LoadedZone): string {
   const owner = view.icSbIndexes.gatewayByName.get(subject.name)?.availability_zone;
   const zone = view.icSb.Availability_Zone.get(owner ?? "")?.name;
   return zone === undefined ? fact : fact.replace(" of another zone:", ` of zone ${zone}:`);
 }
 
-/** What a zone has as gateways, if none of them is known to other zones. */
+/** Returns a registered zone's gateways if none of them is in IC-SB, otherwise an empty list. */
 export function listUnregisteredGateways({ row, view }: LoadedZone): Chassis[] {
   const isKnown = row === undefined || view.icSbIndexes.gatewayByZone.has(row._uuid);
   return isKnown ? [] : listGatewayChassis({ view });
 }
 
-/** Gives a gateway, of this zone or of another one, another tunnel address. */
+/** Changes the encap IP of a local or remote gateway. */
 export function changeEncapIpFix({ ic }: FleetState, zone: LoadedZone, { database, name }: RowRef): Fix {
   const options = { placeholders: ["ADDRESS"] };
   const setting = "ovn-encap-ip=ADDRESS";

@@ -1,7 +1,7 @@
 import type { RowRef, ZoneView } from "#core/model/index";
 import type { LoadedZone } from "#core/state/fleet-state";
 
-/** Whether a transit switch is there for all, and not in this zone. */
+/** Returns whether a transit switch exists in IC-NB but not in the zone's NB. */
 export function isTransitSwitchMissingLocally(
   { icNbIndexes, nbIndexes }: ZoneView,
   transitSwitch: string,
@@ -11,7 +11,7 @@ export function isTransitSwitchMissingLocally(
   );
 }
 
-/** Routes and ports but for those whose transit switch the zone has lost, and is to get again. */
+/** Omits routes and ports whose transit switch is missing from the zone's NB, which IC0212 reports. */
 export function excludeLostSwitchRows(rows: readonly RowRef[], { view }: LoadedZone): RowRef[] {
   const { Route: routes, Port_Binding: ports } = view.icSb;
   return rows.filter(

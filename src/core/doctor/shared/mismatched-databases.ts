@@ -4,7 +4,7 @@ import { listTranslatedDatapaths } from "./northd-progress.ts";
 /** A zone whose configured SB does not belong to its NB. Other checks would report its rows as stale. */
 interface DatabaseMismatch {
   readonly zone: LoadedZone;
-  /** Whose southbound database it is; null: that of no zone that was read. */
+  /** Zone that the SB belongs to; null if it matches no loaded zone. */
   readonly owner: string | null;
 }
 
@@ -18,7 +18,7 @@ export function detectDatabaseMismatches({ zones }: FleetState): DatabaseMismatc
       [...made].some((uuid) => nb.Logical_Switch.get(uuid) ?? nb.Logical_Router.get(uuid));
     if (made.size === 0 || isMadeOf(zone)) return [];
     const owner = read.find(isMadeOf)?.name ?? null;
-    // Of a zone from which all was deleted just now, ovn-northd may have the rest.
+    // If the NB was just emptied, ovn-northd may not have cleaned up the SB yet.
     const { Logical_Switch: switches, Logical_Router: routers } = zone.view.nb;
     return owner === null && switches.size + routers.size === 0 ? [] : [{ zone, owner }];
   });

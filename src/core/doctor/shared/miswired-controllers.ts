@@ -3,16 +3,16 @@ import { detectDatabaseMismatches } from "./mismatched-databases.ts";
 
 /** A controller that uses one zone's NB and another zone's SB, and so registers gateways in the wrong zone. */
 interface MiswiredController {
-  /** Whose gateway it is. */
+  /** Zone that owns the gateway. */
   readonly zone: LoadedZone;
-  /** Under whose name it is registered. */
+  /** Zone under which the gateway is registered. */
   readonly other: LoadedZone;
   readonly gateway: string;
 }
 
 export function detectMiswiredControllers(fleet: FleetState): MiswiredController[] {
   const { zones, ic } = fleet;
-  // Whoever asks may have mixed them up, and not a controller.
+  // In these zones the doctor's own configuration may be wrong, rather than a controller's.
   const mixed = new Set(detectDatabaseMismatches(fleet).map(({ zone }) => zone.name));
   const read = [...zones.values()].flatMap((zone) =>
     zone.view === null || mixed.has(zone.name) ? [] : [{ ...zone, view: zone.view }],
@@ -20,7 +20,7 @@ export function detectMiswiredControllers(fleet: FleetState): MiswiredController
   return read.flatMap((zone) =>
     [...zone.view.listOwnGatewaysByZone()].flatMap(([uuid, [gateway = ""]]): MiswiredController[] => {
       const name = ic.icSb.Availability_Zone.get(uuid)?.name;
-      // A name that no other zone has may be this one's former one (IC0203).
+      // A name that no other zone uses may be this zone's former name (IC0203).
       const other = read.find(({ view }) => view !== zone.view && view.identity.name === name);
       return other === undefined || zone.view.identity.name === name ? [] : [{ zone, other, gateway }];
     }),

@@ -1,10 +1,10 @@
-/** What ovn-northd has made of a zone's northbound database, and what not yet. */
+/** Detects NB rows that ovn-northd has not yet translated to the SB. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
 import { routerPortRef, routerRef, switchRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 
-/** Switches and routers that are in the southbound database, by their uuids in the northbound one. */
+/** Returns the NB UUIDs of the switches and routers that have an SB datapath. */
 export function listTranslatedDatapaths({ sb }: ZoneView): Set<string> {
   const made = [...sb.Datapath_Binding].flatMap(
     ({ nb_uuid: uuid, external_ids: ids }) =>
@@ -13,12 +13,12 @@ export function listTranslatedDatapaths({ sb }: ZoneView): Set<string> {
   return new Set(made);
 }
 
-/** Switches, routers, and routers' ports of which the gateway is to be made. */
+/** Returns the switches, routers and gateway ports that have no SB binding yet. */
 export function listPendingNorthdRows(view: ZoneView): RowRef[] {
   const made = listTranslatedDatapaths(view);
   return [
     ...[...view.nb.Logical_Switch].map(switchRef),
-    // northd leaves out routers that are switched off.
+    // ovn-northd skips disabled routers.
     ...[...view.nb.Logical_Router].filter(({ enabled }) => enabled !== false).map(routerRef),
   ]
     .filter(({ uuid }) => !made.has(uuid))
@@ -29,11 +29,11 @@ export function listPendingNorthdRows(view: ZoneView): RowRef[] {
     );
 }
 
-/** Whether a router's port has been given a gateway chassis, and northd doesn't know it yet. */
+/** Returns whether a router port has a gateway chassis but no chassis-redirect binding yet. */
 export function isGatewayBindingPending(view: ZoneView, port: LogicalRouterPort): boolean {
   if (!hasGatewayChassis(port) || view.sbIndexes.portByName.has(`cr-${port.name}`)) return false;
   const router = view.nbIndexes.routerByPort.get(port._uuid);
-  // It makes none on routers that are switched off, or at one chassis as a whole.
+  // ovn-northd creates no such binding for disabled routers or gateway routers.
   return router !== undefined && router.enabled !== false && !router.options.has("chassis");
 }
 

@@ -21,7 +21,7 @@ export function getPortFilter(view: ZoneView, row: LogicalRouterPort, option: st
   return createPrefixFilter(view, routerPortRef(row), option, row.options.get(option));
 }
 
-/** All lists that a zone has under some names of options. */
+/** Yields the filters that are set: `zoneWide` on NB_Global, and `options` on routers and router ports. */
 export function* listFilters(
   view: ZoneView,
   options: readonly string[],
@@ -39,7 +39,7 @@ export function* listFilters(
   for (const filter of all) if (filter.list.exists) yield filter;
 }
 
-/** The same list with a place for each entry that is no prefix. */
+/** Rewrites a filter with a placeholder for each invalid entry. */
 export function replaceInvalidEntriesFix(
   zone: Pick<LoadedZone, "name" | "view">,
   { subject, option, value, list }: PrefixFilter,
@@ -50,8 +50,7 @@ export function replaceInvalidEntriesFix(
 }
 
 export function describeFilter({ subject, option, value }: PrefixFilter): string {
-  const where = subject.table === "NB_Global" ? "the zone's" : `${subject.name}'s`;
-  return `${where} ${option} (${value})`;
+  return `${option}=${value} on ${subject.table === "NB_Global" ? subject.table : subject.name}`;
 }
 
 export function createFilterFinding(

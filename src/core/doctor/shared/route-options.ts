@@ -3,7 +3,7 @@ import { setOptionFix, undrainFix } from "#core/diagnostics/fixes";
 import { isDrained, isTrue, nbGlobalRef } from "#core/model/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 
-/** All options about routes, of whatever table: of this program's controller, and of OVN's. */
+/** Route options in any table that this controller or OVN's ovn-ic reads. */
 export const ROUTE_OPTIONS = [
   "ic-route-adv",
   "ic-route-adv-default",
@@ -27,19 +27,19 @@ export const ROUTE_OPTIONS = [
   "ic-route-tag",
 ];
 
-/** An option that is off by default, and lets some routes pass. */
+/** Returns the explanation and fix for routes that are rejected because an opt-in option is not set. */
 export const enableOptionSpec = (option: string) => ({
-  because: () => `${option} is not true`,
+  because: () => `${option} is not enabled`,
   fix: (_dropped: unknown, zone: LoadedZone): Fix[] => {
     const fix =
       option === "ic-route-adv" && isDrained(zone.view.options)
         ? undrainFix(zone.name)
         : setOptionFix(zone, nbGlobalRef(zone.view), option, "true");
-    return [{ ...fix, condition: "they are wanted" }];
+    return [{ ...fix, condition: "the routes are needed" }];
   },
 });
 
-/** Whether another zone is set to learn what this one keeps back. */
+/** Returns a predicate that tests whether another zone enables both `ic-route-learn` and `option`. */
 export function isLearnedByPeer(option: string) {
   return (zone: LoadedZone, { zones }: FleetState): boolean =>
     [...zones.values()].some(

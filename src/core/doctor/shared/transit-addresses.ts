@@ -5,7 +5,7 @@ import type { Prefix } from "#core/net/prefix";
 import { formatAddress, formatPrefix } from "#core/net/prefix";
 import type { PortBinding } from "#core/schema/ic-sb";
 
-/** The other ports on a transit switch. */
+/** Returns the ports on a transit switch, except the named one. */
 export function listOtherPorts(
   view: ZoneView,
   transitSwitch: string,
@@ -21,8 +21,8 @@ function listIpv4Addresses(ports: readonly PortBinding[]): Prefix[] {
 }
 
 /**
- * An IPv4 address that a port could have: a free one in the network that most ports are in; null if they
- * don't tell. Of networks with as many ports it is the first by name, so that all zones are told the same.
+ * Suggests a free IPv4 address in the network that most ports on the switch use, or null if there is none.
+ * Ties are broken by name, so every zone gets the same suggestion.
  */
 export function suggestFreeAddress(view: ZoneView, transitSwitch: string, port: string): string | null {
   const taken = new Set(listIpv4Addresses(listOtherPorts(view, transitSwitch, port)).map(formatAddress));

@@ -5,7 +5,7 @@ import { findFormerZone } from "#core/reconcilers/index";
 import type { FleetState, LoadedZone } from "#core/state/fleet-state";
 import { configLag } from "#core/status/config-lag";
 
-/** Gives a zone a name: the one by which whoever asks calls it, unless that is another zone's. */
+/** Sets `NB_Global.name` to `name`, or to a placeholder if `name` is null or belongs to another zone. */
 export function renameZoneFix({ name: zone, view }: LoadedZone, name: string | null): Fix {
   const owner = name === null ? undefined : view.icSbIndexes.zoneByName.get(name);
   const isFree = owner === undefined || view.listOwnGatewaysByZone().has(owner._uuid);
@@ -14,7 +14,7 @@ export function renameZoneFix({ name: zone, view }: LoadedZone, name: string | n
     : nbctlFix(zone, ["set", "NB_Global", ".", "name=NAME"], { placeholders: ["NAME"] });
 }
 
-/** Deployments that have one name, by twos. */
+/** Yields pairs of deployments that have the same zone name. */
 export function* listDuplicateNamePairs({ zones }: FleetState): Generator<readonly [LoadedZone, LoadedZone]> {
   const zonesByName = new Map<string, LoadedZone>();
   for (const zone of zones.values()) {
@@ -26,15 +26,15 @@ export function* listDuplicateNamePairs({ zones }: FleetState): Generator<readon
       zonesByName.set(nbGlobal.name, { ...zone, view });
       continue;
     }
-    // The same databases by another way.
+    // The same database, configured under two remotes.
     if (first.view.nb.NB_Global.first()?._uuid === nbGlobal._uuid) continue;
-    // One of them was renamed, and that is told with the way back.
+    // One of the zones was renamed, which IC0203 reports.
     if ([view, first.view].some((one) => findFormerZone(one) !== null)) continue;
     yield [first, { ...zone, view }];
   }
 }
 
-/** How far a controller is behind what it was asked; 0 if nobody can tell. */
+/** Returns how far a zone's `nb_ic_cfg` is behind the requested value; 0 if unknown. */
 export function getControllerLag({ ic }: FleetState, zone: string): number {
   if (!ic.supports(SEQUENCE_NUMBERS_FEATURE)) return 0;
   const asked = Number(ic.icNb.IC_NB_Global.first()?.nb_ic_cfg ?? 0);

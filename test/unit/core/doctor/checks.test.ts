@@ -1,4 +1,4 @@
-// Each check: rows that make it speak, what it proposes, and rows that almost make it speak.
+// Tests each check with rows that trigger it and with similar rows that must not.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -18,12 +18,12 @@ const CASES = [...ZONE_CASES, ...PORT_CASES, ...ROUTE_CASES, ...ROUTE_CONFLICT_C
 const findProblems = (fixture: FleetFixture): readonly DoctorProblem[] =>
   runChecks(new FleetState(fixture.dumps), DOCTOR_CHECKS).problems;
 
-/** `az1: ovn-nbctl …`, with `?` behind what only somebody else can complete or decide. */
+/** Formats a fix as `az1: ovn-nbctl ...`, with a trailing `?` if it has a placeholder or condition. */
 function formatFix({ zone, argv, placeholders, condition }: Fix): string {
   return `${zone ?? "ic"}: ${argv.join(" ")}${placeholders === undefined && condition === undefined ? "" : " ?"}`;
 }
 
-test("two zones in order: nothing is found", () => {
+test("finds no problems in two healthy zones", () => {
   expect(findProblems(new FleetFixture())).toEqual([]);
 });
 
@@ -36,7 +36,7 @@ test.each(CASES)("%s", (code, wrong, fix, almost) => {
   expect(findProblems(good).filter((problem) => problem.code === code)).toEqual([]);
 });
 
-test("two ports in two networks: one is told to move, and not both", () => {
+test("suggests readdressing only one of two ports in different subnets", () => {
   const fixture = new FleetFixture();
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { networks: ["169.254.101.1/24"] });
   fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "aa:aa:aa:aa:aa:01 169.254.101.1/24" });
@@ -48,7 +48,7 @@ test("two ports in two networks: one is told to move, and not both", () => {
   ]);
 });
 
-test("a router that is switched off has no ports, and is not told to get a gateway", () => {
+test("reports a disabled router as disabled, not as missing a gateway", () => {
   const fixture = new FleetFixture();
   fixture.set("az1.nb", "Logical_Router", "lr1", { enabled: false });
   fixture.drop("az1.sb", "Port_Binding", "lr1-ts1", "cr-lr1-ts1");
@@ -57,7 +57,7 @@ test("a router that is switched off has no ports, and is not told to get a gatew
   expect(ofPorts.map(({ code }) => code)).toEqual(["IC0412"]);
 });
 
-test("a list that denies 0.0.0.0/0 denies all: that entry is told to go, and the others stay", () => {
+test("suggests removing only the zero-length entry from a deny list", () => {
   const fixture = new FleetFixture();
   fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "0.0.0.0/0, 172.16.0.0/12" } });
   fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-deny-learn": "::/0" } });
@@ -68,7 +68,7 @@ test("a list that denies 0.0.0.0/0 denies all: that entry is told to go, and the
   ]);
 });
 
-test("options about routes that the manual knows are known", () => {
+test("recognizes every route option in the manual page", () => {
   const page = readFileSync(join(ROOT, "src/commands/daemon/manual.mdoc"), "utf8");
   const options = [...new Set(page.match(/\bic-route-[a-z0-9-]+/g))];
   expect(options.length).toBeGreaterThan(10);
@@ -79,7 +79,7 @@ test("options about routes that the manual knows are known", () => {
   expect(findProblems(fixture).filter(({ code }) => code === "IC0509")).toEqual([]);
 });
 
-test("each check has its case; those of servers are in servers.test.ts", () => {
+test("every check has a case, except the server checks in servers.test.ts", () => {
   const codes = DOCTOR_CHECKS.map(({ code }) => code).filter(
     (code) => !code.startsWith("IC09") || code === "IC0912",
   );

@@ -1,6 +1,5 @@
 /**
- * Two zones that are in order, as rows to be changed: what doctor says then is tested. Rows are called by
- * their names, as in test/harness/memory.
+ * A healthy two-zone fleet that doctor tests mutate. Rows are identified by name, as in test/harness/memory.
  */
 import type { OvsSchema } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/index";
@@ -149,7 +148,7 @@ function buildIcTables(): { readonly icNb: Tables; readonly icSb: Tables } {
   };
 }
 
-/** The rows of six databases. */
+/** Rows of the two IC databases and each zone's NB and SB. */
 export class FleetFixture {
   readonly #tables: ReadonlyMap<DatabaseId, Tables>;
 
@@ -166,7 +165,7 @@ export class FleetFixture {
     ]);
   }
 
-  /** Changes columns of a row; of maps only the keys that are named. */
+  /** Updates columns of a row. Maps are merged. */
   set(database: DatabaseId, table: string, name: string, columns: Row): this {
     const rows = this.#rows(database, table);
     const at = rows.findIndex((row) => getRowName(row) === name);
@@ -185,7 +184,7 @@ export class FleetFixture {
     return this;
   }
 
-  /** Takes rows away: those of some names, or all. */
+  /** Deletes the named rows, or all rows if no name is given. */
   drop(database: DatabaseId, table: string, ...names: readonly string[]): this {
     const rows = this.#rows(database, table);
     const kept = rows.filter((row) => names.length > 0 && !names.includes(String(getRowName(row))));
@@ -200,7 +199,7 @@ export class FleetFixture {
     return rows;
   }
 
-  /** As if all had been read from servers. */
+  /** The rows as database dumps. */
   get dumps(): FleetDumps {
     const read = (database: DatabaseId, name: DatabaseName) =>
       buildDump(name, this.#tables.get(database) ?? {});
@@ -224,12 +223,12 @@ function isMap(value: unknown): value is Row {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Keys that are to go are written as undefined. */
+/** Merges maps. An undefined value deletes the key. */
 function omitRemovedKeys(map: Row): Row {
   return Object.fromEntries(Object.entries(map).filter(([, value]) => value !== undefined));
 }
 
-/** When all servers were asked. */
+/** Timestamp of the server probes. */
 export const DUMP_TIME = "2026-12-18T00:00:00.000Z";
 
 const SERVER_STATE = {
@@ -241,7 +240,7 @@ const SERVER_STATE = {
   index: null,
 };
 
-/** What a server with the newest schema would have answered. */
+/** Builds the dump that a server with the newest schema would return. */
 function buildDump(database: DatabaseName, given: Tables): DatabaseDump {
   const schema: OvsSchema = SCHEMAS[database];
   const memory = new FixtureDatabase<OvsSchema>(database, schema);

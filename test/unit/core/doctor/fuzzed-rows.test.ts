@@ -1,8 +1,8 @@
 /**
- * Rows are other people's: whatever they say, each question about them is answered, and rows that no server
- * could have are refused as such.
+ * Fuzzes database rows. Every query must handle any valid row, and rows that violate the schema must be
+ * rejected or harmless.
  *
- * `OVSDB_TEST_SEED` chooses the worlds, `OVSDB_TEST_WORLDS` how many there are.
+ * `OVSDB_TEST_SEED` selects the generated fleets and `OVSDB_TEST_WORLDS` sets their number.
  */
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject, ProtocolError } from "ovsdb-client-ts";
@@ -24,7 +24,7 @@ import { generateInitialRows } from "../reconcilers/random/initial-state.ts";
 import { RandomSource } from "../reconcilers/random/random-source.ts";
 
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
-/** Values that are changed in each world. */
+/** Number of values to mutate in each fleet. */
 const CHANGES = 25;
 
 const TEXTS = [
@@ -47,7 +47,7 @@ const TEXTS = [
 ];
 const NUMBERS: readonly JsonValue[] = [0, -1, 65_536, 16_777_216, 9_223_372_036_854_775_807n];
 const DANGLING_UUID = ["uuid", "00000000-0000-4000-8000-00000000dead"];
-/** What no column can have, or few. */
+/** Values that are invalid for most or all columns. */
 const MALFORMED_VALUES: readonly JsonValue[] = [
   null,
   {},
@@ -59,7 +59,7 @@ const MALFORMED_VALUES: readonly JsonValue[] = [
   1.5,
 ];
 
-/** Another value of the same kind, as a server would send it. */
+/** Returns a different value of the same type, in OVSDB wire format. */
 function mutateValue(chance: RandomSource, value: JsonValue | undefined): JsonValue {
   if (typeof value === "string") return chance.pickOne(TEXTS);
   if (typeof value === "number" || typeof value === "bigint") return chance.pickOne(NUMBERS);
@@ -100,7 +100,7 @@ function randomDumps(chance: RandomSource, malformed: boolean): FleetDumps {
   return { ...ic, zones: [{ name: "az1", nb: ownNb, sb: ownSb }] };
 }
 
-/** Asks all that can be asked. */
+/** Runs every query on a fleet. */
 function runAllDiagnostics(world: Insight): void {
   expect(computeStatus(world).zones.length).toBeGreaterThan(0);
   for (const text of ["10.2.0.0/24", "10.2.0.9", "::/0", "nonsense"])
@@ -127,11 +127,11 @@ function* listRouters({ zones }: Insight): Generator<string> {
 
 const seeds = Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i);
 
-test.each(seeds)("any text, number and reference has an answer: world %i", (seed) => {
+test.each(seeds)("handles arbitrary strings, numbers and references (seed %i)", (seed) => {
   runAllDiagnostics(new Insight(randomDumps(new RandomSource(seed), false)));
 });
 
-test.each(seeds)("a value that no server can have is refused, or does no harm: world %i", (seed) => {
+test.each(seeds)("rejects or tolerates values that violate the schema (seed %i)", (seed) => {
   const dumps = randomDumps(new RandomSource(seed), true);
   let world: Insight;
   try {

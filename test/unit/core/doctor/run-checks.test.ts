@@ -1,4 +1,4 @@
-// What is told of findings: each once, what could not be read, what is known already.
+// Tests deduplication, ordering, skipped checks, mutes and the join checklist.
 import { describe, expect, test } from "vitest";
 import type { DoctorReport } from "#core/doctor/index";
 import {
@@ -17,8 +17,8 @@ import { FleetFixture } from "./fleet-fixture.ts";
 const diagnose = (dumps: FleetDumps): DoctorReport => runChecks(new FleetState(dumps), DOCTOR_CHECKS);
 const codes = ({ problems }: DoctorReport) => problems.map(({ code }) => code);
 
-describe("what could not be read is never a finding", () => {
-  test("of a zone that nobody named, the global checks tell; the others are skipped", () => {
+describe("missing or inconsistent data", () => {
+  test("runs fleet checks and skips zone checks for an unconfigured zone", () => {
     const { zones, ...ic } = new FleetFixture().dumps;
     const { problems, skipped } = diagnose({ ...ic, zones: zones.slice(0, 1) });
     expect(problems).toEqual([]);
@@ -28,7 +28,7 @@ describe("what could not be read is never a finding", () => {
     ]);
   });
 
-  test("of two deployments with one name none is advised to delete what the other has", () => {
+  test("suggests no deletions when two deployments share a name", () => {
     const fixture = new FleetFixture()
       .set("az2.nb", "NB_Global", "az2", { _uuid: "another", name: "az1" })
       .drop("ic.sb", "Route", "az2")
@@ -50,7 +50,7 @@ describe("what could not be read is never a finding", () => {
     expect(named).toMatchObject({ name: "name", state: "todo" });
   });
 
-  test("of a zone with another one's southbound database nothing is said but that", () => {
+  test("reports only the mismatch for a zone configured with another zone's SB", () => {
     const { zones, ...ic } = new FleetFixture().set("az2.sb", "Datapath_Binding", "ts1", {
       nb_uuid: [],
     }).dumps;
@@ -66,7 +66,7 @@ describe("what could not be read is never a finding", () => {
     expect(skipped.map(({ zone, failed }) => [zone, failed])).toEqual([["az1", true]]);
   });
 
-  test("where the interconnection databases are others than a zone's, nothing is advised to be deleted", () => {
+  test("suggests no deletions when the IC databases do not match the zone", () => {
     const fleet = new FleetState(new FleetFixture().drop("ic.nb", "Transit_Switch").dumps);
     const { problems } = runChecks(fleet, DOCTOR_CHECKS);
     expect(problems.map(({ code, zone }) => [code, zone])).toEqual([
@@ -78,7 +78,7 @@ describe("what could not be read is never a finding", () => {
     expect(steps.flatMap(({ fix }) => fix)).toEqual([]);
   });
 
-  test("without a global database nothing is told of zones either", () => {
+  test("skips zone checks when an IC database is unreachable", () => {
     const dumps = { ...new FleetFixture().dumps, icSb: buildUnreachable("icSb", "Connection refused") };
     const { problems, skipped } = diagnose(dumps);
     expect(problems).toEqual([]);
@@ -96,7 +96,7 @@ describe("what could not be read is never a finding", () => {
   });
 });
 
-test("the worst comes first, and what both zones see is told once", () => {
+test("sorts by severity and reports a problem visible from both zones once", () => {
   const fixture = new FleetFixture()
     .set("ic.sb", "Encap", "gw2", { ip: "10.255.0.1", type: "vxlan" })
     .set("ic.sb", "Encap", "gw1", { ip: "10.255.0.2", type: "vxlan" })
@@ -109,7 +109,7 @@ test("the worst comes first, and what both zones see is told once", () => {
   expect(problems.filter(({ code }) => code === "IC0103")).toHaveLength(1);
 });
 
-test("of errors the cause comes first: mending what follows from it mends nothing", () => {
+test("lists a cause before its effects", () => {
   const fixture = new FleetFixture()
     .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] })
     .add("az1.nb", "Logical_Router_Static_Route", {
@@ -138,7 +138,7 @@ test("of errors the cause comes first: mending what follows from it mends nothin
   expect(errors.map(({ code }) => code)).toEqual(["IC0806", "IC0209", "IC0620", "IC0610"]);
 });
 
-describe("what is known already is not told", () => {
+describe("suppression of known problems", () => {
   const fixture = new FleetFixture().add("ic.nb", "Transit_Switch", { name: "ts2" }, { name: "ts3" });
   const report = diagnose(fixture.dumps);
   const now = new Date("2026-12-18T00:00:00Z");
@@ -165,7 +165,7 @@ describe("what is known already is not told", () => {
   });
 });
 
-test("a zone that is to join: what is done, and what is left, in order", () => {
+test("lists completed and remaining join steps in order", () => {
   const fixture = new FleetFixture()
     .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-learn": "false" } })
     .drop("az1.sb", "Port_Binding", "cr-lr1-ts1");
@@ -179,7 +179,7 @@ test("a zone that is to join: what is done, and what is left, in order", () => {
   ]);
 });
 
-describe("ovn-northd has ended after a router's port was given its gateway", () => {
+describe("ovn-northd stopped before processing a port's gateway chassis", () => {
   const fixture = new FleetFixture()
     .add("az1.nb", "Gateway_Chassis", { name: "lr1-ts1-gw1", chassis_name: "gw1" })
     .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1"] })
@@ -187,7 +187,7 @@ describe("ovn-northd has ended after a router's port was given its gateway", () 
     .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
   const restart = "/usr/share/ovn/scripts/ovn-ctl --ovn-manage-ovsdb=no restart_northd";
 
-  test("a zone that is to join is told to start it, and not to attach the router again", () => {
+  test("the join checklist suggests starting ovn-northd instead of reattaching the router", () => {
     const fleet = new FleetState(fixture.dumps);
     const zone = fleet.zones.get("az1");
     const left =
@@ -195,7 +195,7 @@ describe("ovn-northd has ended after a router's port was given its gateway", () 
     expect(left.map(({ name, fix }) => [name, fix[0]?.argv.join(" ")])).toEqual([["northd", restart]]);
   });
 
-  test("the port is not said to have none", () => {
+  test("the port is not reported as missing a gateway chassis", () => {
     const errors = diagnose(fixture.dumps).problems.filter(({ severity }) => severity === "error");
     const found = errors.map(({ code, text }) => [code, text]);
     expect(found).toEqual([
@@ -207,7 +207,7 @@ describe("ovn-northd has ended after a router's port was given its gateway", () 
   });
 });
 
-test("what must be typed on a chassis names a host, also where there is none yet: --fix runs what has none", () => {
+test("sets a host on chassis fixes in a zone without chassis, so that --fix does not run them locally", () => {
   const fixture = new FleetFixture()
     .drop("ic.sb", "Gateway", "gw1")
     .drop("ic.sb", "Encap", "gw1")
@@ -218,7 +218,7 @@ test("what must be typed on a chassis names a host, also where there is none yet
   expect(onChassis.map(({ zone, host }) => [zone, host])).toContainEqual(["az1", "the gateway"]);
 });
 
-test("a router's port that was left when its transit switch was removed is not made again", () => {
+test("reuses the router port left by a deleted transit switch", () => {
   const fixture = new FleetFixture()
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
     .drop("az1.nb", "Logical_Switch_Port", "ts1-az1");

@@ -1,4 +1,4 @@
-// What doctor says of servers, certificates and schemas: those of the global southbound database change.
+// Tests the server, certificate and schema checks by varying the IC-SB servers.
 import { isJsonObject } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
 import type { DoctorProblem } from "#core/doctor/index";
@@ -38,7 +38,7 @@ const unreachableServer = (remote: string) => ({
 });
 const [a, b, c] = ["tcp:a:6646", "tcp:b:6646", "tcp:c:6646"];
 
-/** Several servers, the first of which was read. */
+/** Configures several servers, of which the first was dumped. */
 const cluster = (
   ...servers: readonly (ReturnType<typeof server> | ReturnType<typeof unreachableServer>)[]
 ) => ({
@@ -46,14 +46,14 @@ const cluster = (
   probe: { ...probe, index: 70, servers },
 });
 
-/** A server that presents a certificate. */
+/** Configures a server that presents a certificate. */
 const withCertificate = (from: string, until: string) => {
   const certificates = [{ subject: "CN=db", from, until }];
   const servers = ["ssl:a:6646", "ssl:b:6646"].map((remote) => ({ ...server(remote), certificates }));
   return { probe: { ...probe, index: 70, servers } };
 };
 
-/** Rows as an older server has them: what was in force there is no longer. */
+/** Simulates a server with an older schema that has different constraints. */
 const withOldSchema = (rows: Readonly<Record<string, readonly object[]>>) => {
   const schema = JSON.parse(JSON.stringify(icSb.schema));
   schema.tables.Encap.columns.type.type.key.enum = ["set", ["geneve", "stt", "vxlan"]];
@@ -120,7 +120,7 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
     "IC0907",
     cluster(server(a), unreachableServer(b), unreachableServer(c)),
     `${b}, ${c} do not answer (Connection refused): without a majority the cluster takes no changes`,
-    // Then there is more to be said than that one is missing.
+    // Losing the quorum changes the message.
     cluster(unreachableServer(a), unreachableServer(b)),
   ],
   [
@@ -163,12 +163,12 @@ test.each(CASES)("%s: %#", (code, wrong, text, almost) => {
   expect(of(almost)).toEqual([]);
 });
 
-test("each check of servers has its case; that of releases is among those of rows", () => {
+test("every server check has a case, except known-release-bug in checks.test.ts", () => {
   const codes = DOCTOR_CHECKS.map(({ code }) => code).filter((code) => code.startsWith("IC09"));
   expect([...new Set(CASES.map(([code]) => code)), "IC0912"]).toEqual(codes);
 });
 
-test("a snapshot that says nothing of servers: that can't be told", () => {
+test("skips the server checks for a snapshot without server information", () => {
   const without = new FleetState({ icNb: others.icNb, icSb: { ...icSb, probe: undefined }, zones: [] });
   const { dumps } = without;
   const { probe: _, ...icNb } = dumps.icNb;

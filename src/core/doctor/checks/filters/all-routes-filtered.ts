@@ -9,24 +9,24 @@ export const allRoutesFiltered = defineRejectedRouteCheck({
   code: "IC0508",
   name: "all-routes-filtered",
   severity: "warning",
-  title: "a zone exchanges no routes at all, as a filter keeps them back",
+  title: "a filter blocks all routes to or from a zone",
   reasons: ["deny-list", "allow-list", "tag"],
   isPersistent: blocksAllRoutes,
   because: ({ decidedBy, example }) =>
-    `${decidedBy?.option}=${decidedBy?.value} keeps that back, and the zone ${isRemoteRoute(example) ? "learns" : "advertises"} nothing else`,
+    `blocked by ${decidedBy?.option}=${decidedBy?.value}; the zone ${isRemoteRoute(example) ? "learns" : "advertises"} no routes`,
   fix: ({ reason, decidedBy, example }, { name: zone, view }) => {
     const [prefix = ""] = example.text.split(" ");
     const fix = decidedBy === undefined ? null : suggestRouteFix(view, { reason, decidedBy }, { prefix });
-    return fix === null ? [] : [{ zone, argv: fix.command, condition: "it is wanted" }];
+    return fix === null ? [] : [{ zone, argv: fix.command, condition: "the route is needed" }];
   },
 });
 
-/** Whether it is another zone's route that was left out, and not one of its own. */
+/** Returns whether the rejected route comes from another zone. */
 function isRemoteRoute({ subject }: Diagnostic): boolean {
   return subject.database === "icSb";
 }
 
-/** Whether nothing gets past a filter. That a list has no prefix is a mistake by itself (IC0502). */
+/** Returns whether no route passes the filter. IC0502 reports allow lists without a valid prefix. */
 function blocksAllRoutes({ reason, decidedBy, example }: RejectionGroup, { view }: LoadedZone): boolean {
   if (reason === "allow-list" && view.getPrefixList(decidedBy?.value).prefixes.length === 0) return false;
   return isRemoteRoute(example)

@@ -7,7 +7,7 @@ export const blacklistIgnored: ZoneCheck = {
   code: "IC0505",
   name: "blacklist-ignored",
   severity: "warning",
-  title: "a zone has a deny list under its new and its old name, and the old one is ignored",
+  title: "ic-route-blacklist is ignored because ic-route-denylist is also set",
   *findIn({ name, view }) {
     if (!isOptionSet(view, "ic-route-denylist") || !isOptionSet(view, "ic-route-blacklist")) return;
     const [current = "", old = ""] = ["ic-route-denylist", "ic-route-blacklist"].map((key) =>
@@ -17,7 +17,7 @@ export const blacklistIgnored: ZoneCheck = {
     const subject = nbGlobalRef(view);
     yield {
       zone: name,
-      text: `ic-route-blacklist (${old}) is ignored, since there is ic-route-denylist (${current})`,
+      text: `ic-route-blacklist (${old}) is ignored because ic-route-denylist (${current}) is also set`,
       rows: [subject],
       fix: [
         setOptionFix({ name, view }, subject, "ic-route-denylist", both.join(",")),

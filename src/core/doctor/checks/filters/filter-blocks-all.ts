@@ -11,11 +11,11 @@ export const filterBlocksAll: ZoneCheck = {
   code: "IC0502",
   name: "filter-blocks-all",
   severity: "error",
-  title: "a list of allowed prefixes has none, and so lets nothing pass",
+  title: "an allow list has no valid prefix and blocks all routes",
   *findIn({ name, view }) {
     for (const filter of listFilters(view, ALLOW_LIST_OPTIONS)) {
       if (filter.list.prefixes.length > 0) continue;
-      const text = `${describeFilter(filter)} has no prefix, and so lets nothing pass`;
+      const text = `${describeFilter(filter)} has no valid prefix and blocks all routes`;
       yield createFilterFinding(name, filter, text, [replaceInvalidEntriesFix({ name, view }, filter)]);
     }
   },

@@ -11,12 +11,12 @@ import { isTransitPort } from "#core/model/index";
 
 const DEFAULT_PREFIXES = { 4: "0.0.0.0/0", 6: "::/0" } as const;
 
-/** Of the lists of a port and of its router an entry of either is enough. */
+/** A route passes if it matches the allow list of either the port or its router. */
 export const filterBlocksFamily: ZoneCheck = {
   code: "IC0503",
   name: "filter-blocks-family",
   severity: "warning",
-  title: "a list of allowed prefixes has IPv4 only, or IPv6 only, and so keeps out the other",
+  title: "an allow list blocks all IPv4 or all IPv6 routes",
   *findIn({ name, view }) {
     const offered = firstPrefixPerFamily(
       (function* () {
@@ -38,7 +38,7 @@ export const filterBlocksFamily: ZoneCheck = {
           const other = families.has(4) ? 6 : 4;
           const blocked = (option.endsWith("adv") ? own : offered)[other];
           if (blocked === undefined) continue;
-          const text = `${describeFilter(filter)} has no IPv${other} prefix, and so keeps out all of these, ${blocked} for example`;
+          const text = `${describeFilter(filter)} has no IPv${other} prefix and blocks all IPv${other} routes, e.g. ${blocked}`;
           const all = `${filter.value},${DEFAULT_PREFIXES[other]}`;
           yield createFilterFinding(name, filter, text, [
             setOptionFix({ name, view }, filter.subject, option, all),
@@ -49,7 +49,6 @@ export const filterBlocksFamily: ZoneCheck = {
   },
 };
 
-/** The first prefix of each family. */
 function firstPrefixPerFamily(texts: Iterable<string>): { 4?: string; 6?: string } {
   const first: { 4?: string; 6?: string } = {};
   for (const text of texts) {

@@ -13,7 +13,7 @@ export const filterEntryInvalid: ZoneCheck = {
   code: "IC0501",
   name: "filter-entry-invalid",
   severity: "warning",
-  title: "an entry of a list of prefixes is none",
+  title: "a prefix list has an invalid entry",
   *findIn({ name, view }) {
     for (const filter of listFilters(
       view,
@@ -24,7 +24,7 @@ export const filterEntryInvalid: ZoneCheck = {
       const blocksAll = prefixes.length === 0 && ALLOW_LIST_OPTIONS.includes(filter.option);
       if (invalid.length === 0 || blocksAll) continue;
       const entries = invalid.map((entry) => JSON.stringify(entry)).join(", ");
-      const text = `${describeFilter(filter)}: ${entries} is no prefix, and is ignored`;
+      const text = `${describeFilter(filter)}: ignoring invalid ${invalid.length === 1 ? "prefix" : "prefixes"} ${entries}`;
       yield createFilterFinding(name, filter, text, [replaceInvalidEntriesFix({ name, view }, filter)]);
     }
   },

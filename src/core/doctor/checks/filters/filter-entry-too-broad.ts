@@ -17,14 +17,14 @@ export const filterEntryTooBroad: ZoneCheck = {
   code: "IC0507",
   name: "filter-entry-too-broad",
   severity: "warning",
-  title: "an entry of a list of prefixes stands for much more than is written",
+  title: "a prefix list entry matches more than intended",
   *findIn(zone) {
     yield* findShortPrefixEntries(zone);
     yield* findDenyAllEntries(zone);
   },
 };
 
-/** `0.0.0.0/0` denies what it covers: not the default route alone, which is kept out without a list. */
+/** Finds zero-length deny entries. `0.0.0.0/0` matches every IPv4 route, not only the default route. */
 function* findDenyAllEntries({ name, view }: LoadedZone): Generator<Finding> {
   for (const filter of listFilters(view, DENY_LIST_OPTIONS, ZONE_DENY_LIST_OPTIONS)) {
     const { subject, option, value } = filter;
@@ -36,12 +36,12 @@ function* findDenyAllEntries({ name, view }: LoadedZone): Generator<Finding> {
       others.length === 0
         ? removeOptionFix({ name, view }, subject, option)
         : setOptionFix({ name, view }, subject, option, others.join(","));
-    const text = `${describeFilter(filter)}: ${all} keeps out all IPv${all.includes(":") ? 6 : 4} routes, and not the default route alone`;
-    yield createFilterFinding(name, filter, text, [{ ...fix, condition: "the others are wanted" }]);
+    const text = `${describeFilter(filter)}: ${all} blocks all IPv${all.includes(":") ? 6 : 4} routes, not only the default route`;
+    yield createFilterFinding(name, filter, text, [{ ...fix, condition: "the other routes are needed" }]);
   }
 }
 
-/** `10.0.1.0/2` is a quarter of all addresses; most likely it was to be `10.0.1.0/24`. */
+/** Finds entries such as `10.0.1.0/2`, which is probably a typo for `10.0.1.0/24`. */
 function* findShortPrefixEntries({ name, view }: LoadedZone): Generator<Finding> {
   for (const filter of listFilters(
     view,
@@ -53,17 +53,17 @@ function* findShortPrefixEntries({ name, view }: LoadedZone): Generator<Finding>
       .map((entry) => ({ entry: entry.trim(), meant: guessIntendedPrefix(entry) }));
     const wide = entries.flatMap(({ entry, meant }) => (meant === null ? [] : [entry]));
     if (wide.length === 0) continue;
-    const stands = wide.map((entry) => `${entry} stands for ${networkKey(entry)}`).join(", ");
+    const stands = wide.map((entry) => `${entry} is equivalent to ${networkKey(entry)}`).join(", ");
     const all = entries.map(({ entry, meant }) => meant ?? entry).join(",");
     yield createFilterFinding(name, filter, `${describeFilter(filter)}: ${stands}`, [
-      { ...setOptionFix({ name, view }, filter.subject, filter.option, all), condition: "that was meant" },
+      { ...setOptionFix({ name, view }, filter.subject, filter.option, all), condition: "this is the intended prefix length" },
     ]);
   }
 }
 
 /**
- * The network that somebody has written with too short a length; null if the length fits. A host's address
- * with its length, as `10.0.1.1/24`, is no mistake.
+ * Returns the likely intended prefix if the length is too short for the address, otherwise null. A host
+ * address such as `10.0.1.1/24` is not treated as a mistake.
  */
 function guessIntendedPrefix(entry: string): string | null {
   const prefix = parsePrefix(entry.trim());

@@ -10,12 +10,12 @@ import {
 } from "#core/doctor/shared/prefix-filters";
 import { isTrue } from "#core/model/index";
 
-/** What is off keeps out everything before a list is asked; then nothing can be told of the list. */
+/** Requires advertising and learning to be enabled, because deny lists are not evaluated otherwise. */
 export const filterWithoutEffect: ZoneCheck = {
   code: "IC0504",
   name: "filter-without-effect",
   severity: "info",
-  title: "a list of denied prefixes keeps nothing out",
+  title: "a deny list matches no routes",
   *findIn({ name, view }, { rejections }) {
     if (!isTrue(view.options.get("ic-route-learn")) || !isTrue(view.options.get("ic-route-adv"))) return;
     const others =
@@ -31,9 +31,9 @@ export const filterWithoutEffect: ZoneCheck = {
       );
       if (hits) continue;
       const remove = removeOptionFix({ name, view }, subject, option);
-      const text = `${describeFilter(filter)} keeps nothing out now`;
+      const text = `${describeFilter(filter)} currently matches no routes`;
       yield createFilterFinding(name, filter, text, [
-        { ...remove, condition: "it is not meant for what may come" },
+        { ...remove, condition: "the list is not needed for future routes" },
       ]);
     }
   },

@@ -5,7 +5,7 @@ export const optionInvalid = defineDiagnosticCheck({
   code: "IC0506",
   name: "option-invalid",
   severity: "warning",
-  title: "an option's value is no good, and is ignored",
+  title: "an option has an invalid value and is ignored",
   reasons: ["invalid-option"],
   getKey: ({ subject, decidedBy }) => `${subject.uuid} ${decidedBy?.option}`,
   fix: ({ subject, decidedBy }, zone) =>

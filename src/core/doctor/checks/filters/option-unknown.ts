@@ -10,7 +10,7 @@ export const optionUnknown: ZoneCheck = {
   code: "IC0509",
   name: "option-unknown",
   severity: "warning",
-  title: "an option about routes has a name that nobody reads",
+  title: "a route option has an unknown name",
   *findIn({ name: zone, view }) {
     const { nb } = view;
     const rows = [
@@ -20,13 +20,13 @@ export const optionUnknown: ZoneCheck = {
     ];
     for (const { subject, options } of rows)
       for (const [option, value] of options) {
-        // Other programs write theirs with other dashes.
+        // Also catch names with underscores, which other OVN options use.
         const plain = option.toLowerCase().replaceAll("_", "-");
         if (!/^ic-(route-|strict)/.test(plain) || KNOWN_OPTIONS.includes(option)) continue;
         const meant = KNOWN_OPTIONS.includes(plain) ? plain : findClosestMatch(plain, KNOWN_OPTIONS);
         yield {
           zone,
-          text: `${subject.table} ${subject.name} has ${option}=${value}, and there is no such option`,
+          text: `${subject.table} ${subject.name} has unknown option ${option}=${value}`,
           rows: [subject],
           key: `${subject.uuid} ${option}`,
           fix: [
@@ -35,12 +35,12 @@ export const optionUnknown: ZoneCheck = {
               : [
                   {
                     ...setOptionFix({ name: zone, view }, subject, meant, value),
-                    condition: `${meant} was meant`,
+                    condition: `you meant ${meant}`,
                   },
                 ]),
             {
               ...removeOptionFix({ name: zone, view }, subject, option),
-              condition: "it is not what you wanted",
+              condition: "the option is a mistake",
             },
           ],
         };

@@ -5,7 +5,7 @@ export const duplicateEncapIp = defineDiagnosticCheck({
   code: "IC0103",
   name: "duplicate-encap-ip",
   severity: "error",
-  title: "gateways of two zones have one tunnel address",
+  title: "gateways in two zones have the same encap IP",
   reasons: ["encap-ip-taken"],
   formatMessage: insertZoneName,
   getKey: ({ subject, decidedBy = subject }) => [subject.name, decidedBy.name].sort().join(" "),

@@ -6,7 +6,7 @@ export const duplicateGatewayName = defineDiagnosticCheck({
   code: "IC0104",
   name: "duplicate-gateway-name",
   severity: "error",
-  title: "gateways of two zones have one name",
+  title: "gateways in two zones have the same name",
   reasons: ["gateway-name-taken"],
   getKey: ({ subject }) => subject.name,
   fix: ({ subject: { name } }, zone) => [

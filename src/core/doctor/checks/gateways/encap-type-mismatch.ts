@@ -3,12 +3,12 @@ import type { FleetCheck } from "#core/doctor/framework/check";
 import type { RowRef } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";
 
-/** Zones that share a transit switch, and have no type of tunnel that both know. */
+/** Only compares zones that share a transit switch. */
 export const encapTypeMismatch: FleetCheck = {
   code: "IC0105",
   name: "encap-type-mismatch",
   severity: "error",
-  title: "gateways of two zones have no type of tunnel in common",
+  title: "gateways in two zones have no encapsulation type in common",
   requires: ["icSb"],
   *find({ ic }) {
     const { icSb, icSbIndexes } = ic;
@@ -28,8 +28,8 @@ export const encapTypeMismatch: FleetCheck = {
         yield {
           zone: null,
           text:
-            `there is no tunnel between zones ${one.name} and ${other.name}: ` +
-            `gateways of the former have ${[...one.types].join(", ")} only, those of the latter ${[...other.types].join(", ")}`,
+            `zones ${one.name} and ${other.name} have no encapsulation type in common: ` +
+            `${one.name} uses ${[...one.types].join(", ")}; ${other.name} uses ${[...other.types].join(", ")}`,
           rows: [one.first, other.first].map(icGatewayRef),
           fix: [chassisSettingFix(other.name, other.first, `ovn-encap-type=${wanted}`)],
         };

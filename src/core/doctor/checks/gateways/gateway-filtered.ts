@@ -6,7 +6,7 @@ export const gatewayFiltered = defineDiagnosticCheck({
   code: "IC0106",
   name: "gateway-filtered",
   severity: "info",
-  title: "a zone's own limits keep another zone's gateway out",
+  title: "a zone's gateway filter or limit rejects a remote gateway",
   reasons: ["encap-filter", "too-many-gateways"],
   formatMessage: insertZoneName,
   fix: ({ decidedBy }, zone) =>

@@ -12,21 +12,21 @@ export const gatewayMissing: FleetCheck = {
     const { gatewayByZone } = ic.icSbIndexes;
     for (const { name, row, view } of zones.values()) {
       if (row === undefined || gatewayByZone.has(row._uuid)) continue;
-      // One that holds nothing at all may be left from a zone that is gone: that is a finding of its own.
+      // IC0207 reports empty zones.
       if (view === null && !ic.zoneOwnsRows(row._uuid)) continue;
-      // A gateway that no controller has made known yet is the controller's fault.
+      // IC0107 reports gateways that exist but are not registered.
       if (view !== null && listGatewayChassis({ view }).length > 0) continue;
       const chassis =
         view === null ? [] : [...view.sb.Chassis].filter((one) => isLocalChassis(view, one.name));
       const [first = { name: "", hostname: "" }] = chassis;
-      const known = chassis.length === 0 ? "it has no chassis" : "none of its chassis is one";
+      const known = chassis.length === 0 ? "no chassis found" : "no chassis sets ovn-is-interconn";
       const fix = chassisSettingFix(name, first, "ovn-is-interconn=true");
       yield {
         zone: name,
-        text: `no other zone can reach zone ${name}: it has ${view === null ? "registered no gateway" : `no interconnection gateway (${known})`}`,
+        text: `zone ${name} is unreachable: it has ${view === null ? "no registered gateway" : `no interconnection gateway (${known})`}`,
         rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
         fix: [
-          view === null ? { ...fix, condition: "none of its chassis is one, and its controller runs" } : fix,
+          view === null ? { ...fix, condition: "the controller is running and no chassis sets ovn-is-interconn" } : fix,
         ],
       };
     }

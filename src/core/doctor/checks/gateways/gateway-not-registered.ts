@@ -6,25 +6,25 @@ import type { PortBinding } from "#core/schema/ic-sb";
 import type { LoadedZone } from "#core/state/fleet-state";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-/** One that does other things, and not that, has been told another southbound database. */
+/** A controller that registers ports but no gateways is probably connected to another zone's SB. */
 export const gatewayNotRegistered: ZoneCheck = {
   code: "IC0107",
   name: "gateway-not-registered",
   severity: "error",
-  title: "no controller has made a zone's gateways known",
+  title: "a zone's gateways are not registered in IC-SB",
   *findIn(zone) {
     const { name, view } = zone;
     const [first, ...others] = listUnregisteredGateways(zone);
     if (first === undefined) return;
     const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more gateway")})`;
     const port = findPortRegisteredWithoutSb(zone);
-    const start = `no other zone can reach zone ${name}: `;
+    const start = `zone ${name} is unreachable: `;
     yield {
       zone: name,
       text:
         port === undefined
-          ? `${start}no controller has registered its gateway ${first.name}${more}. It has ended, or works with another zone's databases`
-          : `${start}its controller has registered port ${port.logical_port} and not its gateway ${first.name}${more}, as if it had been told another zone's southbound database`,
+          ? `${start}gateway ${first.name}${more} is not registered; the controller is stopped or uses another zone's databases`
+          : `${start}the controller registered port ${port.logical_port} but not gateway ${first.name}${more}; it may be using another zone's SB`,
       rows: [{ database: "sb", table: "Chassis", uuid: first._uuid, name: first.name }, nbGlobalRef(view)],
       fix:
         port === undefined
@@ -32,14 +32,14 @@ export const gatewayNotRegistered: ZoneCheck = {
           : [
               {
                 ...restartControllerFix(name),
-                condition: "--ovnnb-db and --ovnsb-db are those of this zone",
+                condition: "--ovnnb-db and --ovnsb-db now point to this zone",
               },
             ],
     };
   },
 };
 
-/** A port that has been registered by somebody who didn't see it in the southbound database, where it is. */
+/** Finds a port that is bound in the zone's SB but was registered without its address and gateway. */
 function findPortRegisteredWithoutSb({ row, view }: LoadedZone): PortBinding | undefined {
   return view.icSbIndexes.portByZone.find(row?._uuid ?? "").find((port) => {
     const routerPort = view.nbIndexes.switchPortByName.get(port.logical_port)?.options.get("router-port");

@@ -7,7 +7,7 @@ export const datapathKeyMismatch: ZoneCheck = {
   code: "IC0804",
   name: "datapath-key-mismatch",
   severity: "error",
-  title: "a zone knows a transit switch by another key than the others",
+  title: "a transit switch has different tunnel keys in a zone and in IC-SB",
   *findIn({ name: zone, view }) {
     const keys = new Map<string, number>();
     for (const { nb_uuid, external_ids: ids, tunnel_key: key } of view.sb.Datapath_Binding)
@@ -18,14 +18,14 @@ export const datapathKeyMismatch: ZoneCheck = {
       const key = keys.get(row?._uuid ?? "");
       if (row === undefined || datapath === undefined || key === undefined) continue;
       const wanted = Number(datapath.tunnel_key);
-      // What nobody has asked northd for yet is the controller's affair.
+      // If the controller has not requested the key yet, ovn-northd is not at fault.
       if (key === wanted || row.other_config.get("requested-tnl-key") !== String(wanted)) continue;
       const holder = findKeyRequester(view, String(wanted), row._uuid);
       yield {
         zone,
         text:
-          `transit switch ${name} has key ${key} in zone ${zone}, and ${wanted} elsewhere: packets of other zones are lost` +
-          (holder === null ? "" : ` (${holder.subject.table} ${holder.subject.name} asks for the same key)`),
+          `transit switch ${name} has tunnel key ${key} in zone ${zone} but ${wanted} in IC-SB: traffic from other zones is lost` +
+          (holder === null ? "" : ` (${holder.subject.table} ${holder.subject.name} requests the same key)`),
         rows: [switchRef(row), ...(holder === null ? [] : [holder.subject])],
         fix: [
           holder === null
@@ -43,7 +43,7 @@ export const datapathKeyMismatch: ZoneCheck = {
   },
 };
 
-/** Which other switch or router asks for a key. */
+/** Finds another switch or router that requests `key`. */
 function findKeyRequester(
   view: ZoneView,
   key: string,

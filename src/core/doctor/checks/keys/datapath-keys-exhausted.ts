@@ -7,16 +7,16 @@ export const datapathKeysExhausted: ZoneCheck = {
   code: "IC0802",
   name: "datapath-keys-exhausted",
   severity: "error",
-  title: "a zone has nearly as many switches and routers as there are keys",
+  title: "a zone is running out of datapath tunnel keys",
   *findIn({ name, view }) {
     const keys = getMaxDatapathKeys(view);
     const used = view.sb.Datapath_Binding.size;
     if (keys === null || used < keys * 0.9) return;
     const wanted = view.nb.Logical_Switch.size + view.nb.Logical_Router.size;
-    const without = wanted > used && used >= keys ? `, and ${wanted - used} have none` : "";
+    const without = wanted > used && used >= keys ? `, leaving ${formatCountedNoun(wanted - used, "datapath")} without a key` : "";
     yield {
       zone: name,
-      text: `zone ${name} has ${formatCountedNoun(used, "switch or router", "switches and routers")} with a key, of ${keys} that there can be${without}`,
+      text: `zone ${name} uses ${used} of ${keys} datapath tunnel keys${without}`,
       rows: [nbGlobalRef(view)],
       fix: [],
     };

@@ -3,7 +3,7 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { getMaxDatapathKeys } from "#core/doctor/shared/tunnel-keys";
 import { switchRef } from "#core/model/index";
 
-/** What northd has with VXLAN between zones; it looks only whether a switch has this key. */
+/** ovn-northd enables VXLAN mode if any switch has this key, regardless of its value. */
 const VXLAN_MODE_KEY = "ic-vxlan_mode";
 
 const VXLAN_DATAPATH_KEY_LIMIT = 4096;
@@ -11,21 +11,21 @@ const VXLAN_DATAPATH_KEY_LIMIT = 4096;
 export const datapathKeysLimited: ZoneCheck = {
   code: "IC0801",
   name: "datapath-keys-limited",
-  // Every zone with OVN 25.03 has it, and few need more keys: when they are used up IC0802 is an error.
+  // Affects every zone on OVN 25.03, but few need more keys. IC0802 reports exhaustion as an error.
   severity: "info",
-  title: "ovn-northd has few keys for switches and routers, though no tunnel is VXLAN",
+  title: "ovn-northd limits datapath tunnel keys although VXLAN is not in use",
   *findIn({ name, view }) {
     const keys = getMaxDatapathKeys(view);
     if (keys === null || keys >= VXLAN_DATAPATH_KEY_LIMIT || view.vxlanMode) return;
     const marked = [...view.nb.Logical_Switch].filter((row) => row.other_config.has(VXLAN_MODE_KEY));
-    // With such tunnels within the zone it has to be so.
+    // The limit is expected if the zone itself uses VXLAN.
     if (marked.length === 0 || [...view.sb.Encap].some(({ type }) => type === "vxlan")) return;
     const used = view.sb.Datapath_Binding.size;
     yield {
       zone: name,
       text:
-        `ovn-northd of zone ${name} has keys for ${keys} switches and routers only (there are ${used}), since transit switches have ` +
-        `other_config:${VXLAN_MODE_KEY}, whatever its value is`,
+        `ovn-northd in zone ${name} is limited to ${keys} datapath tunnel keys (${used} in use) because transit switches have ` +
+        `other_config:${VXLAN_MODE_KEY}, regardless of its value`,
       rows: marked.map(switchRef),
       key: name,
       fix: [

@@ -7,24 +7,24 @@ interface KeyRequest {
   readonly subject: RowRef;
   readonly column: "other_config" | "options";
   readonly key: string | undefined;
-  /** The greatest that there can be. */
+  /** Largest key that the SB schema allows. */
   readonly max: number;
 }
 
-/** northd writes the key as it is asked for, and its server refuses that with all else in the transaction. */
+/** ovn-northd writes the requested key unchecked, and the SB server rejects the whole transaction. */
 export const keyOutOfRange: ZoneCheck = {
   code: "IC0806",
   leadsTo: "IC0209",
   name: "key-out-of-range",
   severity: "error",
-  title: "a tunnel key is asked for that there can't be, which stops ovn-northd",
+  title: "a requested tunnel key is out of range and blocks ovn-northd",
   *findIn({ name: zone, view }) {
     for (const { subject, column, key, max } of listKeyRequests(view)) {
       if (key === undefined || !(Number(key) > max)) continue;
       const { table, uuid, name } = subject;
       yield {
         zone,
-        text: `${table} ${name} asks for key ${key}, and ${max} is the greatest: ovn-northd can write nothing at all until that is gone`,
+        text: `${table} ${name} requests tunnel key ${key}, but the maximum is ${max}: all ovn-northd transactions fail`,
         rows: [subject],
         fix: [nbctlFix(zone, ["remove", table, uuid, column, "requested-tnl-key"])],
       };

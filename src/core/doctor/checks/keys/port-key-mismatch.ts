@@ -6,7 +6,7 @@ export const portKeyMismatch: ZoneCheck = {
   code: "IC0805",
   name: "port-key-mismatch",
   severity: "error",
-  title: "a zone knows a port on a transit switch by another key than the others",
+  title: "a transit switch port has different tunnel keys in a zone and in IC-SB",
   *findIn({ name: zone, view }) {
     for (const { logical_port: name, transit_switch: on, tunnel_key: wanted } of view.icSb.Port_Binding) {
       const port = view.nbIndexes.switchPortByName.get(name);
@@ -15,7 +15,7 @@ export const portKeyMismatch: ZoneCheck = {
       if (port.options.get("requested-tnl-key") !== String(wanted)) continue;
       yield {
         zone,
-        text: `port ${name} on ${on} has key ${bound.tunnel_key} in zone ${zone}, and ${wanted} elsewhere: what is sent to it is lost`,
+        text: `port ${name} on ${on} has tunnel key ${bound.tunnel_key} in zone ${zone} but ${wanted} in IC-SB: traffic to the port is lost`,
         rows: [switchPortRef(port)],
         fix: [recomputeNorthdFix(zone)],
       };

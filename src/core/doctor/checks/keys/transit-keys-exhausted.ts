@@ -4,7 +4,7 @@ export const transitKeysExhausted = defineDiagnosticCheck({
   code: "IC0803",
   name: "transit-keys-exhausted",
   severity: "error",
-  title: "there is no key left for a transit switch, a transit router or a port",
+  title: "no tunnel key is available for a transit switch, transit router or port",
   reasons: ["no-free-tunnel-key"],
   getKey: ({ subject }) => subject.name,
   fix: () => [],

@@ -5,14 +5,14 @@ export const transitKeysLow: FleetCheck = {
   code: "IC0807",
   name: "transit-keys-low",
   severity: "warning",
-  title: "few keys are left for transit switches",
+  title: "tunnel keys for transit switches and routers are running low",
   requires: ["icNb", "icSb"],
   *find({ ic }) {
     const { size, used } = getDatapathKeyUsage(ic);
     if (used < size * 0.9 || used >= size) return;
     yield {
       zone: null,
-      text: `${used} of ${size} keys for transit switches and routers are in use`,
+      text: `${used} of ${size} tunnel keys for transit switches and routers are in use`,
       rows: [],
       key: "",
       fix: [],

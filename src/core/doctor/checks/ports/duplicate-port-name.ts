@@ -5,7 +5,7 @@ export const duplicatePortName = defineDiagnosticCheck({
   code: "IC0407",
   name: "duplicate-port-name",
   severity: "error",
-  title: "a port's name is in use elsewhere",
+  title: "a port name is already in use",
   reasons: ["port-name-taken"],
   getKey: ({ subject }) => subject.name,
   fix: ({ subject: { database, table, uuid, name } }, zone) =>

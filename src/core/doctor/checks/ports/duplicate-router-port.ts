@@ -2,12 +2,12 @@ import { nbctlFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { listAttachedTransitSwitches, listTransitPorts, routerPortRef } from "#core/model/index";
 
-/** C's controller learns each route once for each of them. */
+/** OVN's ovn-ic learns each route once per port. */
 export const duplicateRouterPort: ZoneCheck = {
   code: "IC0411",
   name: "duplicate-router-port",
   severity: "warning",
-  title: "a router has two ports on one transit switch",
+  title: "a router has multiple ports on the same transit switch",
   *findIn({ name: zone, view }) {
     for (const router of view.nb.Logical_Router) {
       for (const transitSwitch of listAttachedTransitSwitches(view, router._uuid)) {
@@ -20,7 +20,7 @@ export const duplicateRouterPort: ZoneCheck = {
           rows: all.map(routerPortRef),
           fix: others.map(({ binding, routerPort }) => ({
             ...nbctlFix(zone, ["lsp-del", binding.logical_port, "--", "lrp-del", routerPort.name]),
-            condition: "one is enough",
+            condition: "the extra port is not needed",
           })),
         };
       }

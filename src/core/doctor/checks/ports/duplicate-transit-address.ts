@@ -8,7 +8,7 @@ import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { FleetState } from "#core/state/fleet-state";
 
-/** Two ports, and the addresses that both have. */
+/** Two ports and the addresses they share. */
 interface AddressConflict {
   readonly first: PortBinding;
   readonly second: PortBinding;
@@ -19,7 +19,7 @@ export const duplicateTransitAddress: FleetCheck = {
   code: "IC0408",
   name: "duplicate-transit-address",
   severity: "error",
-  title: "two ports on a transit switch have one address",
+  title: "two ports on a transit switch have the same address",
   requires: ["icSb"],
   *find(fleet) {
     const { icSb, icSbIndexes } = fleet.ic;
@@ -49,7 +49,7 @@ export const duplicateTransitAddress: FleetCheck = {
   },
 };
 
-/** Whose reservation an address is comes first: the others have to move. Else all zones are told the same. */
+/** Sorts the owner of the address reservation first, so that it keeps the address, then by zone and name. */
 function sortByReservation(
   { ic }: FleetState,
   ports: readonly PortBinding[],
@@ -66,7 +66,7 @@ function sortByReservation(
   return ports.length < 2 ? [...ports] : ports.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
 }
 
-/** Gives a port other addresses than some: free ones, if the port behind it is known. */
+/** Replaces a port's conflicting addresses with free ones, or with placeholders if its zone is not loaded. */
 function changeAddressFix(
   fleet: FleetState,
   port: PortBinding,
@@ -91,12 +91,12 @@ function changeAddressFix(
   return nbctlFix(zone, argv, placeholders.length === 0 ? {} : { placeholders });
 }
 
-/** An Ethernet address that a port could have: one like the others', and free. */
+/** Suggests a free MAC address that differs from another port's only in the last byte. */
 function suggestFreeMac(view: ZoneView, transitSwitch: string, port: string): string {
   const used = hostKeys(listOtherPorts(view, transitSwitch, port).map(({ address }) => address)).filter(
     isMacKey,
   );
-  // Locally administered, if there is nothing to go by.
+  // Fall back to a locally administered prefix.
   const head = used[0]?.slice(0, -2) ?? "02:00:00:00:01:";
   for (let last = 1; last < 256; last++) {
     const mac = head + last.toString(16).padStart(2, "0");

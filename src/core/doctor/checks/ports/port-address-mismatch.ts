@@ -3,12 +3,12 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { findTransitSwitchOfPort, routerPortRef, switchPortRef } from "#core/model/index";
 import { hostKey, parsePortAddresses } from "#core/net/port-addresses";
 
-/** Other routers of the zone on the same switch send to what the switch's port says. */
+/** Other local routers on the switch send to the address of the switch port. */
 export const portAddressMismatch: ZoneCheck = {
   code: "IC0409",
   name: "port-address-mismatch",
   severity: "warning",
-  title: "a switch port has not the address of its router port",
+  title: "a switch port's address does not match its router port",
   *findIn({ name, view }) {
     for (const port of view.nbIndexes.switchPortByType.find("router")) {
       const routerPort = view.nbIndexes.routerPortByName.get(port.options.get("router-port") ?? "");
@@ -21,7 +21,7 @@ export const portAddressMismatch: ZoneCheck = {
       const configured = port.addresses.join(", ") || "none";
       yield {
         zone: name,
-        text: `port ${port.name} says that its address is ${configured}, and router port ${routerPort.name} behind it has ${routerPort.mac}`,
+        text: `switch port ${port.name} has address ${configured}, but router port ${routerPort.name} has ${routerPort.mac}`,
         rows: [switchPortRef(port), routerPortRef(routerPort)],
         fix: [nbctlFix(name, ["lsp-set-addresses", port.name, "router"])],
       };

@@ -5,7 +5,7 @@ export const portBindingMissing = defineDiagnosticCheck({
   code: "IC0402",
   name: "port-binding-missing",
   severity: "error",
-  title: "ovn-northd has not made a port on a transit switch",
+  title: "a transit switch port has no SB port binding",
   reasons: ["no-southbound-port-binding"],
   fix: (_diagnostic, { name }) => [restartNorthdFix(name)],
 });

@@ -4,12 +4,12 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import type { RowRef } from "#core/model/index";
 import { findTransitSwitchOfPort, routerPortRef, routerRef, switchPortRef } from "#core/model/index";
 
-/** Routes stay where they are: other zones send packets, and these are dropped. */
+/** The routes remain advertised, so other zones keep sending traffic that is dropped. */
 export const portDisabled: ZoneCheck = {
   code: "IC0412",
   name: "port-disabled",
   severity: "error",
-  title: "a port on a transit switch, or its router, is switched off",
+  title: "a transit switch port or its router is disabled",
   *findIn({ name: zone, view }) {
     for (const port of view.nbIndexes.switchPortByType.find("router")) {
       const transitSwitch = findTransitSwitchOfPort(view, port);
@@ -18,10 +18,9 @@ export const portDisabled: ZoneCheck = {
       const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);
       const off = (what: string, row: RowRef, argv: readonly string[]): Finding => ({
         zone,
-        text: `${what} is switched off: nothing gets through`,
+        text: `${what} is disabled: all traffic is dropped`,
         rows: [row],
-        // Somebody may have done so on purpose.
-        fix: [{ ...nbctlFix(zone, argv), condition: "it is to be used again" }],
+        fix: [{ ...nbctlFix(zone, argv), condition: "it was not disabled on purpose" }],
       });
       if (port.enabled === false)
         yield off(`port ${port.name} on ${transitSwitch}`, switchPortRef(port), [
@@ -31,12 +30,12 @@ export const portDisabled: ZoneCheck = {
         ]);
       if (routerPort?.enabled === false)
         yield off(
-          `port ${routerPort.name} of router ${router?.name ?? "?"}, behind ${port.name} on ${transitSwitch},`,
+          `port ${routerPort.name} of router ${router?.name ?? "?"} (attached to ${transitSwitch} through ${port.name})`,
           routerPortRef(routerPort),
           ["lrp-set-enabled", routerPort.name, "enabled"],
         );
       if (router?.enabled === false)
-        yield off(`router ${router.name}, behind ${port.name} on ${transitSwitch},`, routerRef(router), [
+        yield off(`router ${router.name} (attached to ${transitSwitch} through ${port.name})`, routerRef(router), [
           "set",
           "Logical_Router",
           uniqueNameOrUuid(router, view.nb.Logical_Router),

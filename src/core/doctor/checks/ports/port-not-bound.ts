@@ -5,12 +5,12 @@ export const portNotBound = defineDiagnosticCheck({
   code: "IC0404",
   name: "port-not-bound",
   severity: "error",
-  title: "no gateway chassis has taken a port on a transit switch",
+  title: "a transit switch port is not claimed by any gateway chassis",
   reasons: ["gateway-not-bound"],
   fix: ({ decidedBy }, zone) => [
     {
       ...setGatewayFix(zone, decidedBy),
-      condition: "that is not its gateway chassis yet; if it is, start ovn-controller there",
+      condition: "the chassis is not already assigned; otherwise start ovn-controller on it",
     },
   ],
 });

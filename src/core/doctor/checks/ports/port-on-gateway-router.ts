@@ -5,7 +5,7 @@ export const portOnGatewayRouter = defineDiagnosticCheck({
   code: "IC0406",
   name: "port-on-gateway-router",
   severity: "error",
-  title: "a gateway router is on a transit switch",
+  title: "a gateway router is attached to a transit switch",
   reasons: ["gateway-router"],
   fix: ({ decidedBy }, zone) => {
     const router = zone.view.nbIndexes.routerByPort.get(decidedBy?.uuid ?? "");

@@ -5,7 +5,7 @@ export const portOnNonIcGateway = defineDiagnosticCheck({
   code: "IC0405",
   name: "port-on-non-ic-gateway",
   severity: "error",
-  title: "a port's gateway chassis is no interconnection gateway",
+  title: "a port's gateway chassis is not an interconnection gateway",
   reasons: ["gateway-not-interconn"],
   fix: ({ decidedBy }, zone) => {
     const bound = zone.view.sbIndexes.portByName.get(`cr-${decidedBy?.name}`)?.chassis ?? null;

@@ -7,9 +7,9 @@ export const portOutsideNetwork = defineDiagnosticCheck({
   code: "IC0410",
   name: "port-outside-network",
   severity: "error",
-  title: "a router's port is in another network than those of other zones",
+  title: "a router port is not in the same subnet as the other zones' ports",
   reasons: ["nexthop-not-on-network"],
-  // There may be thousands of routes for which it is so.
+  // Report once per port: thousands of routes can be affected.
   getKey: ({ decidedBy }) => decidedBy?.uuid ?? "",
   fix: ({ decidedBy }, { name, view }) => {
     const port = decidedBy?.name ?? "";
@@ -17,7 +17,7 @@ export const portOutsideNetwork = defineDiagnosticCheck({
     const binding = view.icSbIndexes.portByName.get(switchPort?.name ?? "");
     const address =
       binding === undefined ? null : suggestFreeAddress(view, binding.transit_switch, binding.logical_port);
-    // Where it is already, it is right: another zone's port has to move.
+    // This port is already in the majority subnet, so another zone's port must change.
     const own = view.nbIndexes.routerPortByName.get(port)?.networks ?? [];
     if (address !== null && own.some((one) => networkKey(one) === networkKey(address))) return [];
     const argv = ["set", "Logical_Router_Port", port, `networks=${quoteCtlValue(address ?? "ADDRESS")}`];

@@ -6,9 +6,9 @@ export const portWithoutGateway = defineDiagnosticCheck({
   code: "IC0403",
   name: "port-without-gateway",
   severity: "error",
-  title: "a router's port on a transit switch has no gateway chassis",
+  title: "a router port on a transit switch has no gateway chassis",
   reasons: ["no-gateway-chassis"],
-  // Controllers go by what northd has made of it.
+  // The diagnostic is based on the SB, which ovn-northd may not have updated yet.
   shouldIgnore: ({ decidedBy }, { view }) => {
     const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
     return port !== undefined && isGatewayBindingPending(view, port);

@@ -8,12 +8,12 @@ export const portWithoutRouter = defineDiagnosticCheck({
   code: "IC0401",
   name: "port-without-router",
   severity: "error",
-  title: "a port on a transit switch leads to no router",
+  title: "a transit switch port is not connected to a router",
   reasons: ["no-router-port", "router-port-missing"],
   fix: setRouterPortFixes,
 });
 
-/** Leads a switch port to a router's: to the only one to which none leads, if there is just one. */
+/** Connects the switch port to the only unconnected router port, or to a placeholder. */
 function setRouterPortFixes({ subject }: Diagnostic, { name, view }: LoadedZone): Fix[] {
   const isFree = (port: string) => !view.nbIndexes.switchPortByRouterPort.has(port);
   const [free, ...others] = [...view.nb.Logical_Router_Port].filter((port) => isFree(port.name));

@@ -3,12 +3,12 @@ import type { ZoneCheck } from "#core/doctor/framework/check";
 import { hasGatewayChassis } from "#core/doctor/shared/northd-progress";
 import { findTransitSwitchOfPort, nbGlobalRef } from "#core/model/index";
 
-/** A zone that takes part, and has nothing on any transit switch: mostly a port was deleted. */
+/** The usual cause is a deleted switch port. */
 export const zoneWithoutPort: ZoneCheck = {
   code: "IC0414",
   name: "zone-without-port",
   severity: "warning",
-  title: "a zone takes part, and no router of it is on a transit switch",
+  title: "a registered zone has no router attached to a transit switch",
   *findIn({ name: zone, row, view }) {
     const { nb, nbIndexes, icNb, icSbIndexes } = view;
     const [first] = [...icNb.Transit_Switch].filter(({ name }) => nbIndexes.switchByTransitSwitch.has(name));
@@ -19,21 +19,21 @@ export const zoneWithoutPort: ZoneCheck = {
         .some((port) => findTransitSwitchOfPort(view, port) !== undefined)
     )
       return;
-    // The router's side stays when the switch's is deleted.
+    // The router port survives the deletion of the switch port.
     const left = [...nb.Logical_Router_Port].find(
       (port) =>
         hasGatewayChassis(port) && port.peer === null && !nbIndexes.switchPortByRouterPort.has(port.name),
     );
     const router = left && nbIndexes.routerByPort.get(left._uuid);
-    // A zone that has asked for none is in order.
+    // Without a leftover router port, the zone may simply not be attached yet.
     if (left === undefined || router === undefined) return;
     const record = uniqueNameOrUuid(router, nb.Logical_Router);
     const argv = ["ovn-ic", "attach", "--yes", "--router-port", left.name, record, first.name];
     yield {
       zone,
-      text: `zone ${zone} has no port on any transit switch, and port ${left.name} of router ${router.name} leads nowhere`,
+      text: `zone ${zone} has no port on any transit switch, and port ${left.name} of router ${router.name} is not connected`,
       rows: [nbGlobalRef(view)],
-      fix: [{ zone, argv, condition: "it led there" }],
+      fix: [{ zone, argv, condition: "the port belongs on this transit switch" }],
     };
   },
 };

@@ -5,7 +5,7 @@ export const advertisingOff = defineRejectedRouteCheck({
   code: "IC0601",
   name: "advertising-off",
   severity: "info",
-  title: "a zone advertises no routes",
+  title: "route advertisement is disabled in a zone",
   reasons: ["advertising-off"],
   ...enableOptionSpec("ic-route-adv"),
 });

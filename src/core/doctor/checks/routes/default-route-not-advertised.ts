@@ -5,7 +5,7 @@ export const defaultRouteNotAdvertised = defineRejectedRouteCheck({
   code: "IC0612",
   name: "default-route-not-advertised",
   severity: "info",
-  title: "a zone keeps back a default route that another one is set to learn",
+  title: "a zone does not advertise a default route that another zone is configured to learn",
   reasons: ["default-route-not-allowed"],
   option: "ic-route-adv-default",
   appliesTo: isLearnedByPeer("ic-route-learn-default"),

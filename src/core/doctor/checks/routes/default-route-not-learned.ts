@@ -5,7 +5,7 @@ export const defaultRouteNotLearned = defineRejectedRouteCheck({
   code: "IC0603",
   name: "default-route-not-learned",
   severity: "info",
-  title: "a zone does not learn the default route that another one advertises",
+  title: "a zone does not learn an advertised default route",
   reasons: ["default-route-not-allowed"],
   option: "ic-route-learn-default",
   ...enableOptionSpec("ic-route-learn-default"),

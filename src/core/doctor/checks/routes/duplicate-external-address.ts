@@ -8,12 +8,12 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 
 interface AddressClaim {
   readonly zone: string;
-  /** For people. */
+  /** Description of the NAT rule or load balancer. */
   readonly by: string;
   readonly row: RowRef;
 }
 
-/** Two zones, and what both answer for. */
+/** Two zones and the addresses that both claim. */
 interface ClaimConflict {
   readonly claims: readonly [AddressClaim, AddressClaim];
   readonly addresses: string[];
@@ -23,7 +23,7 @@ export const duplicateExternalAddress: FleetCheck = {
   code: "IC0621",
   name: "duplicate-external-address",
   severity: "info",
-  title: "two zones have one address for NAT, or for a load balancer",
+  title: "two zones use the same NAT address or load balancer VIP",
   requires: [],
   *find({ zones }) {
     const first = new Map<string, AddressClaim>();
@@ -47,8 +47,8 @@ export const duplicateExternalAddress: FleetCheck = {
       yield {
         zone: null,
         text:
-          `zones ${one.zone} (${one.by}) and ${other.zone} (${other.by}) both answer for ${addresses[0]?.replace(/\/(32|128)$/, "")}${more}: ` +
-          `where both are on one network, what is sent there ends in either`,
+          `zones ${one.zone} (${one.by}) and ${other.zone} (${other.by}) both use ${addresses[0]?.replace(/\/(32|128)$/, "")}${more}: ` +
+          "on a shared network, traffic may reach either zone",
         rows: answers.map(({ row }) => row),
         key,
         fix: [],

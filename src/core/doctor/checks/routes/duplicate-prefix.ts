@@ -6,7 +6,7 @@ export const duplicatePrefix: FleetCheck = {
   code: "IC0608",
   name: "duplicate-prefix",
   severity: "warning",
-  title: "two zones advertise one prefix",
+  title: "multiple zones advertise the same prefix",
   requires: ["icSb"],
   *find(fleet) {
     let found = 0;
@@ -15,14 +15,14 @@ export const duplicatePrefix: FleetCheck = {
         getZoneName(fleet, a) < getZoneName(fleet, b) ? -1 : 1,
       );
       if (first === undefined || others.length === 0 || ++found > MAX_FINDINGS) continue;
-      // A static route to what another zone is connected to is mostly a leftover: so it is told which is which.
+      // Show the origins: a static route to another zone's connected network is usually obsolete.
       const differ = others.some(({ origin }) => origin !== first.origin);
       const zones = [first, ...others].map(
         (route) => `${getZoneName(fleet, route)}${differ ? ` (${route.origin})` : ""}`,
       );
       yield {
         zone: null,
-        text: `zones ${zones.join(" and ")} both advertise ${network}: what is sent there ends in either`,
+        text: `zones ${zones.join(" and ")} advertise the same prefix ${network}: traffic may reach any of them`,
         rows: [first, ...others].map(icRouteRef),
         key: network,
         fix: [],

@@ -18,9 +18,9 @@ const SUPPRESSED_DUPLICATES = defineRejectedRouteCheck({
   code: "IC0614",
   name: "dynamic-route-conflict",
   severity: "warning",
-  title: "a prefix comes by interconnection and by a routing protocol, as BGP",
+  title: "a prefix is learned from both another zone and a routing protocol such as BGP",
   reasons: ["dynamic-route-wins"],
-  because: () => "the router has it by a routing protocol already",
+  because: () => "the router already has it from a routing protocol",
   fix: ({ example, decidedBy }, zone) => preferDynamicRouteFixes(zone, example.subject.uuid, decidedBy?.uuid),
 });
 
@@ -65,6 +65,6 @@ function preferDynamicRouteFixes(
   if (dynamic === undefined || router === undefined) return [];
   return denyRouteFixes("learn", name, view, router, icRoute, dynamic.ip_prefix).map((command) => ({
     ...command,
-    condition: "the routing protocol's way is the right one",
+    condition: "the dynamic route should be preferred",
   }));
 }

@@ -3,12 +3,12 @@ import { detectNorthdRelease } from "#core/explain/index";
 import { isLearnedRoute, networkKey, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-/** northd from 25.03 on makes no group of learned routes with the origin `connected`. */
+/** Since 25.03, ovn-northd does not form ECMP groups from learned routes with origin `connected`. */
 export const ecmpNotUsed: ZoneCheck = {
   code: "IC0611",
   name: "ecmp-not-used",
   severity: "info",
-  title: "a prefix is learned over several transit switches, and only one of them is used",
+  title: "a prefix is learned over multiple transit switches, but only one path is used",
   *findIn({ name, view }) {
     const { release, certain } = detectNorthdRelease(view);
     if (release < "25.03" || !certain) return;
@@ -26,7 +26,7 @@ export const ecmpNotUsed: ZoneCheck = {
       if (first === undefined) continue;
       yield {
         zone: name,
-        text: `router ${router.name} has several ways to ${formatCountedNoun(several.length, "learned prefix", "learned prefixes")}, ${first} for example: this ovn-northd uses one of them`,
+        text: `router ${router.name} has multiple paths to ${formatCountedNoun(several.length, "learned prefix", "learned prefixes")} (e.g. ${first}), but this ovn-northd release uses only one`,
         rows: [routerRef(router)],
         fix: [],
       };

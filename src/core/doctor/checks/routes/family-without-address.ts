@@ -6,9 +6,9 @@ export const familyWithoutAddress = defineRejectedRouteCheck({
   code: "IC0605",
   name: "family-without-address",
   severity: "warning",
-  title: "a port on a transit switch has no address for a router's IPv4, or IPv6, networks",
+  title: "a transit switch port has no IPv4 or IPv6 address to use as a next hop",
   reasons: ["no-ipv4-address-on-port", "no-ipv6-address-on-port"],
-  // An address that the port has, and its global binding has not, the controller is about to write.
+  // If the router port has an address that IC-SB lacks, the controller is about to write it.
   isPersistent: ({ reason, decidedBy }, { view }) => {
     const port = view.nb.Logical_Router_Port.get(decidedBy?.uuid ?? "");
     const networks = port?.networks.flatMap((text) => parsePrefix(text) ?? []) ?? [];
@@ -16,7 +16,7 @@ export const familyWithoutAddress = defineRejectedRouteCheck({
     return !networks.some((network) => network.family === family && !isLinkLocalNexthop(network));
   },
   because: ({ reason, decidedBy }) =>
-    `port ${decidedBy?.name} has no ${reason.includes("4") ? "IPv4" : "IPv6"} address to be reached by`,
+    `port ${decidedBy?.name} has no ${reason.includes("4") ? "IPv4" : "IPv6"} address to use as the next hop`,
   fix: ({ decidedBy }, { name }) => [
     nbctlFix(name, ["add", "Logical_Router_Port", decidedBy?.name ?? "", "networks", "ADDRESS"], {
       placeholders: ["ADDRESS"],

@@ -7,12 +7,12 @@ import type { Prefix } from "#core/net/prefix";
 import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 
-/** A part of a connected network, or all of it, is sent to another zone. What is larger does no harm. */
+/** Only equal or more specific routes can divert traffic from a connected network. */
 export const learnedOverConnected: ZoneCheck = {
   code: "IC0610",
   name: "learned-over-connected",
   severity: "error",
-  title: "a learned route leads away from a network that the router is connected to",
+  title: "a learned route overrides a connected network",
   *findIn({ name, view }) {
     for (const router of view.nb.Logical_Router) {
       const connected = router.ports.flatMap((uuid) => {
@@ -26,7 +26,7 @@ export const learnedOverConnected: ZoneCheck = {
         if (route === undefined || !isLearnedRoute(route)) continue;
         const prefix = parseRoutePrefix(route.ip_prefix);
         const hit = prefix && connected.find(({ network }) => covers(network, prefix));
-        // To one and the same network northd mostly takes the connected port: then the route does no harm.
+        // For an identical prefix, ovn-northd usually prefers the connected route.
         if (prefix === null || !hit || !isBestRoute(view, router, route)) continue;
         const subject: RowRef = {
           database: "nb",
@@ -36,7 +36,7 @@ export const learnedOverConnected: ZoneCheck = {
         };
         yield {
           zone: name,
-          text: `router ${router.name} has learned ${route.ip_prefix} via ${route.nexthop}, and port ${hit.port.name} is connected to ${hit.port.networks.join(" ")}`,
+          text: `router ${router.name} learned ${route.ip_prefix} via ${route.nexthop}, which overrides connected network ${hit.port.networks.join(" ")} on port ${hit.port.name}`,
           rows: [subject, routerPortRef(hit.port)],
           fix: denyRouteFixes("learn", name, view, router, getLearnedRouteSource(route), route.ip_prefix),
         };
@@ -45,7 +45,7 @@ export const learnedOverConnected: ZoneCheck = {
   },
 };
 
-/** Whether packets take this route, of all that the router has to the same network. */
+/** Returns whether the router prefers this route over its other routes to the same network. */
 function isBestRoute(
   view: ZoneView,
   router: LogicalRouter,

@@ -5,7 +5,7 @@ export const learningOff = defineRejectedRouteCheck({
   code: "IC0602",
   name: "learning-off",
   severity: "info",
-  title: "a zone learns no routes",
+  title: "route learning is disabled in a zone",
   reasons: ["learning-off"],
   ...enableOptionSpec("ic-route-learn"),
 });

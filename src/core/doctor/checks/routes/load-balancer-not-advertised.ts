@@ -5,7 +5,7 @@ export const loadBalancerNotAdvertised = defineRejectedRouteCheck({
   code: "IC0613",
   name: "load-balancer-not-advertised",
   severity: "info",
-  title: "a zone keeps back its load balancers' addresses, which another one is set to learn",
+  title: "a zone does not advertise load balancer VIPs that another zone is configured to learn",
   reasons: ["load-balancer-not-allowed"],
   option: "ic-route-adv-lb",
   appliesTo: isLearnedByPeer("ic-route-learn-lb"),

@@ -5,7 +5,7 @@ export const loadBalancerNotLearned = defineRejectedRouteCheck({
   code: "IC0604",
   name: "load-balancer-not-learned",
   severity: "info",
-  title: "a zone does not learn the load balancers' addresses that another one advertises",
+  title: "a zone does not learn advertised load balancer VIPs",
   reasons: ["load-balancer-not-allowed"],
   option: "ic-route-learn-lb",
   ...enableOptionSpec("ic-route-learn-lb"),

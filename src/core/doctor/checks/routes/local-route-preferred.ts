@@ -5,9 +5,9 @@ export const localRoutePreferred = defineRejectedRouteCheck({
   code: "IC0606",
   name: "local-route-preferred",
   severity: "info",
-  title: "a route is not learned, since the router has one of its own",
+  title: "a route is not learned because a local route takes precedence",
   reasons: ["own-static-route-wins", "own-load-balancer-wins"],
-  because: ({ decidedBy }) => `the router's own ${decidedBy?.table} ${decidedBy?.name} comes first`,
+  because: ({ decidedBy }) => `local ${decidedBy?.table} ${decidedBy?.name} takes precedence`,
   fix: ({ decidedBy }, { name, view }) =>
-    removeRouteFixes(name, view, decidedBy?.uuid ?? "", { condition: "the other zone's is wanted" }),
+    removeRouteFixes(name, view, decidedBy?.uuid ?? "", { condition: "the remote route should be preferred" }),
 });

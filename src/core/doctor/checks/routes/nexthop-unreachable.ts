@@ -9,13 +9,13 @@ import type { FleetState } from "#core/state/fleet-state";
 import { findPortByAddress, findPortSwitch, findPortWithUnknownAddresses } from "#core/trace/port-lookup";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-/** Routes that somebody wrote, by the next hop that they share. */
+/** Checks manually configured routes and reports one finding per next hop. */
 export const nexthopUnreachable: ZoneCheck = {
   code: "IC0620",
   leadsTo: "IC0610",
   name: "nexthop-unreachable",
   severity: "error",
-  title: "a static route leads to an address that nobody has on a transit switch",
+  title: "a static route's next hop does not exist on the transit switch",
   *findIn({ name: zone, view }, _planned, fleet) {
     for (const router of view.nb.Logical_Router) {
       const routes = router.static_routes.flatMap((uuid) => {
@@ -32,10 +32,10 @@ export const nexthopUnreachable: ZoneCheck = {
       for (const [where, [first, ...others]] of lost) {
         if (first === undefined) continue;
         const more =
-          others.length === 0 ? "" : ` (and for ${formatCountedNoun(others.length, "more network")})`;
+          others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more network")})`;
         yield {
           zone,
-          text: `router ${router.name} sends packets for ${first.ip_prefix}${more} to ${where}, and nobody there has that address`,
+          text: `router ${router.name} routes ${first.ip_prefix}${more} via ${where}, but no port on the switch has that address`,
           rows: [first, ...others].map(({ _uuid: uuid, ip_prefix: name }) => ({
             database: "nb",
             table: "Logical_Router_Static_Route",
@@ -49,7 +49,7 @@ export const nexthopUnreachable: ZoneCheck = {
   },
 };
 
-/** The transit switch on which a route's next hop is to be, if it is certain that nobody has it there. */
+/** Returns the route's transit switch if the next hop is definitely absent from it, otherwise null. */
 function findSwitchMissingNexthop(
   fleet: FleetState,
   view: ZoneView,

@@ -3,12 +3,12 @@ import { detectNorthdRelease } from "#core/explain/index";
 import { isLearnedRoute, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-/** It came with 26.09, and what northd doesn't know it ranks lowest. */
+/** Origin `connected-dynamic` was added in 26.09. Older ovn-northd releases rank unknown origins lowest. */
 export const originUnknown: ZoneCheck = {
   code: "IC0615",
   name: "origin-unknown",
   severity: "info",
-  title: "ovn-northd doesn't know where learned routes stem from, and takes them for static",
+  title: "ovn-northd treats learned routes with an unsupported origin as static",
   *findIn({ name, view }) {
     const { release, certain } = detectNorthdRelease(view);
     if (release >= "26.09" || !certain) return;
@@ -24,8 +24,8 @@ export const originUnknown: ZoneCheck = {
       yield {
         zone: name,
         text:
-          `router ${router.name} has learned ${formatCountedNoun(found.length, "route")} that another zone has by a routing protocol, ${first.ip_prefix} ` +
-          `for example: ovn-northd ${release} takes ${found.length === 1 ? "it" : "them"} for static`,
+          `router ${router.name} learned ${formatCountedNoun(found.length, "route")} with origin connected-dynamic (e.g. ${first.ip_prefix}), ` +
+          `which ovn-northd ${release} treats as static`,
         rows: [routerRef(router)],
         fix: [],
       };

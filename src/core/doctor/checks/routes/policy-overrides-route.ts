@@ -9,23 +9,23 @@ import { parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 
-/** What one policy takes from learned routes. */
+/** A policy and the learned networks that it overrides. */
 interface PolicyOverride {
   readonly rule: ParsedPolicy;
   readonly networks: Set<string>;
 }
 
-/** Learned networks that there is a command for. */
+/** No fix is suggested above this number of networks. */
 const MAX_NETWORKS_PER_FIX = 20;
 
-/** No policy comes before one that has it (ovn-nb(5)). */
+/** Highest policy priority, per ovn-nb(5). */
 const MAX_POLICY_PRIORITY = 32767;
 
 export const policyOverridesRoute: ZoneCheck = {
   code: "IC0616",
   name: "policy-overrides-route",
   severity: "warning",
-  title: "a router's policy decides about packets that a learned route is for",
+  title: "a router policy overrides a learned route",
   *findIn({ name: zone, view }) {
     for (const router of view.nb.Logical_Router) {
       const rules = parseRouterPolicies(view, router);
@@ -34,13 +34,13 @@ export const policyOverridesRoute: ZoneCheck = {
         const { policy, isNarrow } = rule;
         const [first = "", ...others] = taken;
         const { _uuid: uuid, priority, match } = policy;
-        const which = isNarrow ? "packets that match it" : "packets";
+        const which = isNarrow ? "matching packets" : "packets";
         const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more network")})`;
         yield {
           zone,
           text:
-            `router ${router.name} has learned ${first}${more}, ` +
-            `and its policy ${priority} (${match}) ${describePolicyAction(policy)}: ${which} never take the learned way`,
+            `router ${router.name} learned ${first}${more}, ` +
+            `but policy ${priority} (${match}) ${describePolicyAction(policy)}: ${which} never use the learned route`,
           rows: [
             { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` },
             routerRef(router),
@@ -71,7 +71,7 @@ function listPolicyOverrides(
   return taken.values();
 }
 
-/** Has what was learned pass before the policy is asked. */
+/** Adds higher-priority `allow` policies for the learned networks. */
 function allowPolicyFixes(
   zone: string,
   view: ZoneView,
@@ -88,6 +88,6 @@ function allowPolicyFixes(
     if (own.length === 0) return [];
     const match = `ip${family}.dst == ${own.length === 1 ? first : `{${own.join(", ")}}`}`;
     const command = nbctlFix(zone, ["lr-policy-add", record, before, match, "allow"]);
-    return [{ ...command, condition: "the learned way is wanted" }];
+    return [{ ...command, condition: "the learned route should be used" }];
   });
 }

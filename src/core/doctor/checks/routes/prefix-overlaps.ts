@@ -9,13 +9,13 @@ export const prefixOverlaps: FleetCheck = {
   code: "IC0609",
   name: "prefix-overlaps",
   severity: "info",
-  title: "a zone advertises a part of another one's prefix",
+  title: "a zone advertises a subnet of another zone's prefix",
   requires: ["icSb"],
   *find(fleet) {
     const sorted = [...getAdvertisedNetworks(fleet)].sort(([, a], [, b]) =>
       comparePrefixes(a.prefix, b.prefix),
     );
-    // What contains the next one, the largest first.
+    // Stack of enclosing networks, largest first.
     const open: [string, AdvertisedNetwork][] = [];
     let found = 0;
     for (const [network, one] of sorted) {
@@ -32,7 +32,7 @@ export const prefixOverlaps: FleetCheck = {
         continue;
       yield {
         zone: null,
-        text: `zone ${getZoneName(fleet, small)} advertises ${network}, which is a part of ${outer[0]} of zone ${getZoneName(fleet, large)}`,
+        text: `zone ${getZoneName(fleet, small)} advertises ${network}, a subnet of ${outer[0]} from zone ${getZoneName(fleet, large)}`,
         rows: [small, large].map(icRouteRef),
         key: `${network} ${outer[0]}`,
         fix: [],
@@ -41,7 +41,7 @@ export const prefixOverlaps: FleetCheck = {
   },
 };
 
-/** By family and address, and what contains others first. */
+/** Orders prefixes by family, address and length, so that a network precedes its subnets. */
 function comparePrefixes(a: Prefix, b: Prefix): number {
   if (a.family !== b.family) return a.family - b.family;
   for (const [i, word] of a.words.entries()) {

@@ -5,7 +5,7 @@ export const routeInvalid = defineDiagnosticCheck({
   code: "IC0607",
   name: "route-invalid",
   severity: "warning",
-  title: "a route's prefix or next hop is none, or leads nowhere",
+  title: "a route has an invalid prefix or an unusable next hop",
   reasons: ["invalid-prefix", "invalid-nexthop", "link-local-nexthop"],
   getKey: ({ subject }) => subject.uuid,
   fix: ({ subject }, { name, view }) => removeRouteFixes(name, view, subject.uuid),

@@ -3,15 +3,13 @@ import type { FleetCheck } from "#core/doctor/framework/check";
 import { findRoutersByStaticRoute, getLearnedRouteSource, icRouteRef, networkKey } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 
-/**
- * A zone advertises a static route whose next hop is another zone's port: that one learns it, and sends back.
- */
+/** Finds advertised static routes that are learned by the zone that owns their next hop. */
 export const routeLoop: FleetCheck = {
   code: "IC0619",
   leadsTo: "IC0610",
   name: "route-loop",
   severity: "error",
-  title: "two zones send the packets for a network to each other",
+  title: "two zones form a routing loop",
   requires: ["icSb"],
   *find({ ic, zones }) {
     const nameOf = (uuid: string) => ic.icSb.Availability_Zone.get(uuid)?.name ?? "";
@@ -33,8 +31,8 @@ export const routeLoop: FleetCheck = {
       yield {
         zone: advertiser.name,
         text:
-          `zone ${advertiser.name} sends packets for ${route.ip_prefix} to zone ${other.name} (via ${source.nexthop}), ` +
-          `and advertises it: zone ${other.name} has learned it, and sends them back`,
+          `routing loop for ${route.ip_prefix}: zone ${advertiser.name} routes it to zone ${other.name} (via ${source.nexthop}) ` +
+          `and also advertises it, so zone ${other.name} routes it back`,
         rows: [icRouteRef(route)],
         fix: denyRouteFixes("adv", advertiser.name, view, router, route._uuid, route.ip_prefix),
       };

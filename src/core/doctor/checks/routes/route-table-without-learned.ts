@@ -16,7 +16,7 @@ export const routeTableWithoutLearned: ZoneCheck = {
   code: "IC0617",
   name: "route-table-without-learned",
   severity: "warning",
-  title: "packets of a port go by a route table that learned routes are not in",
+  title: "a router port uses a route table that lacks learned routes",
   *findIn({ name: zone, view }) {
     const { release, certain } = detectNorthdRelease(view);
     if (!certain) return;
@@ -35,13 +35,13 @@ export const routeTableWithoutLearned: ZoneCheck = {
         yield {
           zone,
           text:
-            `what comes in by port ${port.name} goes by route table ${table}, and what router ${router.name} has learned is not in it, ` +
-            `${example.ip_prefix} for example`,
+            `port ${port.name} uses route table ${table}, which lacks routes that router ${router.name} learned, ` +
+            `e.g. ${example.ip_prefix}`,
           rows: [subject, routerRef(router)],
           fix: [
             {
               ...removeOptionFix({ name: zone, view }, subject, "route_table"),
-              condition: "its hosts are to reach other zones",
+              condition: "hosts on this port need to reach other zones",
             },
           ],
         };
@@ -50,7 +50,7 @@ export const routeTableWithoutLearned: ZoneCheck = {
   },
 };
 
-/** The first of a router's learned routes for which something holds. */
+/** Returns the router's first learned route that satisfies `predicate`. */
 function findLearnedRoute(
   { nb }: ZoneView,
   router: LogicalRouter,

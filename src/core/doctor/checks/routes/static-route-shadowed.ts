@@ -4,19 +4,19 @@ import { selectBestRoute } from "#core/explain/index";
 import type { RowRef } from "#core/model/index";
 import { getLearnedRouteSource, isLearnedRoute, networkKey, routerRef } from "#core/model/index";
 
-/** ovn-northd from 25.03 on takes what is connected in another zone for connected. */
+/** Since 25.03, ovn-northd ranks another zone's connected routes above static routes. */
 export const staticRouteShadowed: ZoneCheck = {
   code: "IC0618",
   name: "static-route-shadowed",
   severity: "warning",
-  title: "a learned route goes before a static one that somebody wrote",
+  title: "a learned route overrides a static route",
   *findIn({ name: zone, view }) {
     for (const router of view.nb.Logical_Router) {
       for (const uuid of router.static_routes) {
         const own = view.nb.Logical_Router_Static_Route.get(uuid);
         if (own === undefined || isLearnedRoute(own)) continue;
         const network = networkKey(own.ip_prefix);
-        // As a rule nobody has learned it, and then there is nothing to compare.
+        // Fast path: most networks have only one route.
         if (view.nbIndexes.routeByNetwork.count(network) < 2) continue;
         const { candidates, northd } = selectBestRoute(view, router, network);
         const winner = candidates.find(({ kind, best }) => kind === "learned" && best);
@@ -32,8 +32,8 @@ export const staticRouteShadowed: ZoneCheck = {
         yield {
           zone,
           text:
-            `router ${router.name} has a static route to ${own.ip_prefix} via ${own.nexthop}, ` +
-            `and sends by ${learned.nexthop}, as it has learned ${learned.ip_prefix} from another zone`,
+            `static route ${own.ip_prefix} via ${own.nexthop} on router ${router.name} ` +
+            `is overridden by learned route ${learned.ip_prefix} via ${learned.nexthop}`,
           rows: [row, routerRef(router)],
           fix: denyRouteFixes("learn", zone, view, router, getLearnedRouteSource(learned), learned.ip_prefix),
         };

@@ -6,12 +6,12 @@ import { clearHostBits, formatPrefix } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
 import type { LogicalRouter } from "#core/schema/nb";
 
-/** A load balancer is asked before any route is. */
+/** Load balancing happens before routing. */
 export const vipShadowsLearnedRoute: ZoneCheck = {
   code: "IC0622",
   name: "vip-shadows-learned-route",
   severity: "warning",
-  title: "a load balancer takes packets for an address that is in another zone's network",
+  title: "a load balancer VIP is inside another zone's network",
   *findIn({ name: zone, view }) {
     for (const router of view.nb.Logical_Router)
       for (const loadBalancer of listLoadBalancers(view, router))
@@ -20,7 +20,7 @@ export const vipShadowsLearnedRoute: ZoneCheck = {
           if (learned === undefined) continue;
           yield {
             zone,
-            text: `load balancer ${loadBalancer.name} of router ${router.name} takes packets for ${key}, which is in ${learned} of another zone: they never get there`,
+            text: `VIP ${key} of load balancer ${loadBalancer.name} on router ${router.name} is in learned network ${learned}: traffic to it never reaches the other zone`,
             rows: [loadBalancerRef(loadBalancer)],
             key: `${loadBalancer._uuid} ${router._uuid}`,
             fix: [],
@@ -29,7 +29,10 @@ export const vipShadowsLearnedRoute: ZoneCheck = {
   },
 };
 
-/** The learned network that has an address. One of this address alone is the same load balancer elsewhere. */
+/**
+ * Returns the learned network that contains a VIP. Ignores host routes, which indicate the same service in
+ * another zone.
+ */
 function findCoveringLearnedNetwork(view: ZoneView, router: LogicalRouter, key: string): string | undefined {
   const vip = parseVip(key);
   for (let length = (vip?.length ?? 0) - 1; vip !== null && length > 0; length--) {

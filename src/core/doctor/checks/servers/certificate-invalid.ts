@@ -6,12 +6,12 @@ export const certificateInvalid: FleetCheck = {
   code: "IC0904",
   name: "certificate-invalid",
   severity: "error",
-  title: "a certificate has expired, or is not valid yet",
+  title: "a certificate has expired or is not yet valid",
   requires: [],
   skipReason: skipUnlessProbed,
   find: (fleet) =>
     findCertificateProblems(fleet, ({ from, until }, now) => {
-      if (now > Date.parse(until)) return `has expired on ${formatDate(until)}`;
-      return now < Date.parse(from) ? `is not valid before ${formatDate(from)}: is the time right?` : null;
+      if (now > Date.parse(until)) return `expired on ${formatDate(until)}`;
+      return now < Date.parse(from) ? `is not valid before ${formatDate(from)}; check the system clock` : null;
     }),
 };

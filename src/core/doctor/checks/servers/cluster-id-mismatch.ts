@@ -6,12 +6,11 @@ import {
   skipUnlessProbed,
 } from "#core/doctor/shared/databases";
 
-/** Clients take any of them, and find now these rows and now those. */
 export const clusterIdMismatch: FleetCheck = {
   code: "IC0909",
   name: "cluster-id-mismatch",
   severity: "error",
-  title: "servers that are named together have different databases",
+  title: "the servers configured for a database belong to different clusters",
   requires: [],
   skipReason: skipUnlessProbed,
   *find(fleet) {
@@ -22,7 +21,7 @@ export const clusterIdMismatch: FleetCheck = {
       yield createServerFinding(
         database,
         [...clusters.values()],
-        "are not of one cluster: which database a client gets is a matter of chance",
+        "belong to different clusters: clients see different data depending on the server",
       );
     }
   },

@@ -19,7 +19,7 @@ export const conversionBlocked: FleetCheck = {
   code: "IC0911",
   name: "conversion-blocked",
   severity: "warning",
-  title: "rows are in the way of a newer schema",
+  title: "existing rows block conversion to a newer schema",
   requires: [],
   *find(fleet) {
     for (const { zone, reading, rows } of listDatabases(fleet)) {
@@ -37,7 +37,7 @@ export const conversionBlocked: FleetCheck = {
         ])
           yield {
             zone,
-            text: `${description.name}: ${text}: ovsdb-client convert to a newer schema will be refused`,
+            text: `${description.name}: ${text}: conversion to a newer schema (ovsdb-client convert) will fail`,
             rows: [],
             key: `${zone ?? ""} ${text}`,
             fix: fix.map((one) => ({ ...one, zone: one.zone ?? zone })),
@@ -47,7 +47,7 @@ export const conversionBlocked: FleetCheck = {
   },
 };
 
-/** Values that were allowed once. */
+/** Finds rows with enum values that the newer schema no longer allows. */
 function* findRemovedEnumValues(
   found: ReplicaTable,
   old: TableSchema,
@@ -68,13 +68,13 @@ function* findRemovedEnumValues(
   }
 }
 
-/** Only the chassis can say that its tunnel is another one. */
+/** Switches a chassis to Geneve. The encapsulation type can only be changed on the chassis. */
 function useGeneveFix({ gateway_name: gateway, chassis_name: chassis }: AnyRow): Fix {
   const name = String(gateway ?? chassis ?? "");
   return { ...chassisSettingFix("", { name, hostname: "" }, "ovn-encap-type=geneve"), zone: null };
 }
 
-/** Rows that a newer index allows once only. */
+/** Finds rows that violate an index added by the newer schema. */
 function* findIndexViolations(
   database: DatabaseName,
   found: ReplicaTable,
@@ -92,7 +92,7 @@ function* findIndexViolations(
     });
     if (again.length === 0) continue;
     yield {
-      text: `${formatCountedNoun(again.length, "row")} of ${table.name} ${again.length === 1 ? "is" : "are"} there twice`,
+      text: `${table.name} has ${formatCountedNoun(again.length, "duplicate row")}`,
       fix:
         database === "icSb"
           ? again.map(({ _uuid: uuid }) => icSbctlFix("--if-exists", "destroy", table.name, uuid))

@@ -5,18 +5,18 @@ import type { LoadedZone } from "#core/state/fleet-state";
 import { compareNatural } from "#core/util/natural-order";
 
 interface KnownBug {
-  /** The first release of each branch that is without it; later branches never had it. */
+  /** First fixed release of each branch. Later branches are not affected. */
   readonly fixedIn: readonly string[];
-  /** What its controller does wrong, as the end of a sentence. */
+  /** Symptom, as a phrase that follows "ovn-ic". */
   readonly text: string;
-  /** The rows by which it comes to that. */
+  /** Returns the rows that trigger the bug. */
   readonly rows: (zone: LoadedZone) => readonly RowRef[];
 }
 
 const KNOWN_BUGS: readonly KnownBug[] = [
   {
     fixedIn: ["24.03.8", "26.03.0"],
-    text: "inserts the learned routes of a router that is disabled again and again, without end",
+    text: "reinserts the learned routes of a disabled router in an endless loop",
     rows: ({ view }) =>
       isTrue(view.options.get("ic-route-learn"))
         ? [...view.nb.Logical_Router]
@@ -27,9 +27,9 @@ const KNOWN_BUGS: readonly KnownBug[] = [
         : [],
   },
   {
-    // Seen in 23.03, and not in 26.03; of what lies between nothing is said.
+    // Observed in 23.03 but not in 26.03. The releases in between are untested and not reported.
     fixedIn: ["24.03.0"],
-    text: "takes an IPv6 entry of the zone's deny list for all IPv6 prefixes that are no shorter",
+    text: "matches an IPv6 deny list entry against every IPv6 prefix of equal or greater length",
     rows: ({ view }) =>
       getZoneFilter(view, "ic-route-blacklist").list.prefixes.some(({ family }) => family === 6)
         ? [nbGlobalRef(view)]
@@ -37,7 +37,7 @@ const KNOWN_BUGS: readonly KnownBug[] = [
   },
   {
     fixedIn: ["24.09.0"],
-    text: "does not know ic-route-denylist, only its old name ic-route-blacklist, and so denies nothing",
+    text: "ignores ic-route-denylist and supports only ic-route-blacklist",
     rows: ({ view }) => {
       const isSet = (option: string) => getZoneFilter(view, option).list.exists;
       return isSet("ic-route-denylist") && !isSet("ic-route-blacklist") ? [nbGlobalRef(view)] : [];
@@ -50,7 +50,7 @@ export const knownReleaseBug: ZoneCheck = {
   code: "IC0912",
   name: "known-release-bug",
   severity: "warning",
-  title: "a release of OVN has a fault that matters here",
+  title: "a known bug in the zone's OVN release affects this configuration",
   *findIn(zone) {
     const release = /^\d+\.\d+\.\d+/.exec(zone.view.options.get("northd_internal_version") ?? "")?.[0];
     if (release === undefined) return;
@@ -60,7 +60,7 @@ export const knownReleaseBug: ZoneCheck = {
       const names = found.map(({ name }) => name).join(", ");
       yield {
         zone: zone.name,
-        text: `ovn-northd is of OVN ${release}; the ovn-ic that came with it, if that is what runs, ${text} (${names}): mended in ${fixedIn.join(" and ")}`,
+        text: `ovn-northd is from OVN ${release}; if the zone runs that release's ovn-ic, it ${text} (${names}); fixed in ${fixedIn.join(" and ")}`,
         rows: found,
         key: `${zone.name} ${i}`,
         fix: [],
@@ -69,7 +69,7 @@ export const knownReleaseBug: ZoneCheck = {
   },
 };
 
-/** Whether a release is a later one of a branch in which it was mended, or of a branch after all of these. */
+/** Returns whether a release contains the fix, either on its own branch or because its branch is newer. */
 function isFixedIn(release: string, fixedIn: readonly string[]): boolean {
   const last = fixedIn.at(-1) ?? "";
   if (isAtLeast(release, last)) return true;
@@ -82,7 +82,6 @@ function getReleaseBranch(release: string): string {
   return release.split(".").slice(0, 2).join(".");
 }
 
-/** Whether a release is another one or a later one. */
 function isAtLeast(release: string, other: string): boolean {
   return compareNatural(release, other) >= 0;
 }

@@ -14,8 +14,8 @@ export const schemaOld: ZoneCheck = {
   code: "IC0901",
   name: "schema-old",
   severity: "info",
-  title: "a database's schema is old, which switches something off",
-  brief: "schemas are older than this program, and some features are off",
+  title: "an old database schema disables some features",
+  brief: "some features are disabled because the database schemas are old",
   *findIn({ name, dumps, view }, _planned, fleet) {
     const lacking = findMissingFeatures(view.schemas, RECONCILERS);
     for (const database of DATABASE_NAMES) {
@@ -33,7 +33,7 @@ export const schemaOld: ZoneCheck = {
           {
             zone: isIc ? null : name,
             argv: ["ovsdb-client", "convert", remote, `/usr/share/ovn/${SCHEMA_FILES[database]}`],
-            condition: "a newer OVN is installed here",
+            condition: "a newer OVN release is installed on this host",
           },
         ],
       };

@@ -6,7 +6,7 @@ export const serverBehind: FleetCheck = {
   code: "IC0908",
   name: "server-behind",
   severity: "warning",
-  title: "a server of a cluster has not got what the others have",
+  title: "a cluster member lags behind the others",
   requires: [],
   skipReason: skipUnlessProbed,
   *find(fleet) {
@@ -14,7 +14,7 @@ export const serverBehind: FleetCheck = {
       const { servers, index } = database.probe;
       for (const { remote, state } of servers) {
         const lag = (index ?? 0) - (state?.index ?? index ?? 0);
-        // One that has lost the others is behind, too.
+        // IC0903 reports disconnected servers.
         if (lag <= 0 || state?.connected !== true) continue;
         yield {
           ...createServerFinding(

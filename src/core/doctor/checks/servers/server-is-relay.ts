@@ -2,14 +2,14 @@ import type { FleetCheck } from "#core/doctor/framework/check";
 import { createServerFinding, listDatabases, listServerStates } from "#core/doctor/shared/databases";
 import type { DatabaseName } from "#core/model/index";
 
-/** Where controllers hold locks. */
+/** Databases in which controllers hold locks. */
 const LOCK_DATABASES: readonly DatabaseName[] = ["sb", "icSb"];
 
 export const serverIsRelay: FleetCheck = {
   code: "IC0902",
   name: "server-is-relay",
   severity: "warning",
-  title: "a database that controllers lock is read through a relay",
+  title: "a database that controllers lock is accessed through a relay",
   requires: [],
   *find(fleet) {
     for (const database of listDatabases(fleet)) {
@@ -17,7 +17,7 @@ export const serverIsRelay: FleetCheck = {
       for (const { remote, state } of listServerStates(database.reading)) {
         if (state.model !== "relay") continue;
         const text =
-          "is a relay, which grants locks that its source knows nothing of: a controller must not be told to use it";
+          "is a relay and does not share locks with its source: controllers must not use it";
         yield { ...createServerFinding(database, [remote], text), key: remote };
       }
     }

@@ -5,7 +5,7 @@ export const serverNotVerified: FleetCheck = {
   code: "IC0906",
   name: "server-not-verified",
   severity: "warning",
-  title: "a server is believed whoever it is",
+  title: "server certificates are not verified",
   requires: [],
   skipReason: skipUnlessProbed,
   *find(fleet) {
@@ -14,7 +14,7 @@ export const serverNotVerified: FleetCheck = {
       const remotes = probe.servers.map(({ remote }) => remote).filter((remote) => remote.startsWith("ssl:"));
       yield {
         zone,
-        text: `${remotes.join(", ")}: --ca-cert is none, so whoever answers there is believed, and could be anybody`,
+        text: `${remotes.join(", ")}: the server certificate is not verified (--ca-cert=none), so the server can be impersonated`,
         rows: [],
         key: remotes.join(),
         fix: [],

@@ -8,7 +8,7 @@ export const serverUnreachable: FleetCheck = {
   code: "IC0907",
   name: "server-unreachable",
   severity: "warning",
-  title: "some of a database's servers don't answer",
+  title: "some of a database's servers are unreachable",
   requires: [],
   skipReason: skipUnlessProbed,
   *find(fleet) {
@@ -16,45 +16,45 @@ export const serverUnreachable: FleetCheck = {
       const { servers } = database.probe;
       const missing = servers.filter(({ reason }) => reason !== null);
       const left = servers.length - missing.length;
-      // That none is there is what every other check says.
+      // If all servers are down, the other checks already report the database as unreachable.
       if (missing.length === 0 || left === 0) continue;
       const isCluster = servers.some(({ state }) => state?.model === "clustered");
       const hasMajority = 2 * left > servers.length;
       const rest =
         isCluster && !hasMajority
-          ? "without a majority the cluster takes no changes"
+          ? "the cluster has no quorum and rejects writes"
           : left === 1
-            ? "there is one left, and nothing in its place"
-            : `${left} are left`;
+            ? "only 1 server remains, with no redundancy"
+            : `${left} servers remain`;
       const reasons = missing.map(({ remote, reason }) => (reason ?? "").replace(`${remote}: `, ""));
       yield createServerFinding(
         database,
         missing.map(({ remote }) => remote),
-        `${missing.length === 1 ? "does" : "do"} not answer (${[...new Set(reasons)].join("; ")}): ${rest}`,
+        `${missing.length === 1 ? "is" : "are"} unreachable (${[...new Set(reasons)].join("; ")}): ${rest}`,
         isCluster ? [hasMajority ? kickServerFix(database) : convertToStandaloneFix()] : [],
       );
     }
   },
 };
 
-/** A member that never comes back is to be forgotten: else it counts when a majority is needed. */
+/** Removes a permanently failed member, which otherwise still counts toward the quorum size. */
 function kickServerFix({ reading: { database } }: ConfiguredDatabase): Fix {
   return {
     zone: null,
     argv: ["ovs-appctl", "-t", "CONTROL_SOCKET", "cluster/kick", SCHEMAS[database].name, "SERVER_ID"],
     placeholders: ["CONTROL_SOCKET", "SERVER_ID"],
-    host: "a server that is left",
-    condition: "it is gone for good",
+    host: "a remaining server",
+    condition: "the unreachable server is permanently gone",
   };
 }
 
-/** Without a majority nobody can be forgotten: what is left becomes the beginning of a new cluster. */
+/** Members cannot be removed without a quorum, so a remaining server must seed a new cluster. */
 function convertToStandaloneFix(): Fix {
   return {
     zone: null,
     argv: ["ovsdb-tool", "cluster-to-standalone", "NEW_FILE", "OLD_FILE"],
     placeholders: ["NEW_FILE", "OLD_FILE"],
-    host: "a server that is left, once it is stopped",
-    condition: "the others are gone for good",
+    host: "a remaining server, after stopping it",
+    condition: "the other servers are permanently gone",
   };
 }

@@ -1,13 +1,13 @@
 import type { FleetCheck } from "#core/doctor/framework/check";
 import { createServerFinding, listDatabases, listServerStates } from "#core/doctor/shared/databases";
 
-/** Servers are out of their cluster, or relays away from their source. */
+/** Also reports relays that are disconnected from their source. */
 export const serverWithoutQuorum: FleetCheck = {
   code: "IC0903",
   leadsTo: "IC0209",
   name: "server-without-quorum",
   severity: "error",
-  title: "a database's server has lost the others of its cluster",
+  title: "a database server is disconnected from its cluster",
   requires: [],
   *find(fleet) {
     for (const database of listDatabases(fleet)) {
@@ -16,10 +16,10 @@ export const serverWithoutQuorum: FleetCheck = {
       if (cutOff.length === 0) continue;
       const what =
         cutOff.length === 1
-          ? "has lost its cluster, or its source"
-          : "have lost their cluster, or their source";
+          ? "is disconnected from its cluster or relay source"
+          : "are disconnected from their cluster or relay source";
       const end =
-        cutOff.length === states.length ? "no change is taken" : "what is read there may be out of date";
+        cutOff.length === states.length ? "writes are rejected" : "reads may return stale data";
       yield createServerFinding(database, cutOff, `${what}: ${end}`);
     }
   },

@@ -10,12 +10,12 @@ const RESTART_COMMANDS: Readonly<Record<DatabaseName, string>> = {
   icSb: "restart_ic_sb_ovsdb",
 };
 
-/** A standalone server tells what it had when it started, in the place where the C library looks. */
+/** After an online conversion, a standalone server still reports its startup schema to OVN's C clients. */
 export const staleReportedSchema: FleetCheck = {
   code: "IC0910",
   name: "stale-reported-schema",
   severity: "warning",
-  title: "a server was converted, and tells C programs its old schema",
+  title: "a converted server still reports its old schema to OVN's programs",
   requires: [],
   *find(fleet) {
     for (const database of listDatabases(fleet)) {
@@ -29,8 +29,8 @@ export const staleReportedSchema: FleetCheck = {
       yield createServerFinding(
         database,
         [remote],
-        `has schema ${String(schema["version"])}, and tells C programs that it is ${reported}: they leave out what is new until it is restarted`,
-        [{ zone, argv, host: "the host of the server" }],
+        `has schema ${String(schema["version"])} but reports ${reported} to OVN's programs: they ignore new tables and columns until the server restarts`,
+        [{ zone, argv, host: "the database host" }],
       );
     }
   },

@@ -6,10 +6,10 @@ export const advertisedRouteStale = defineStaleRowCheck({
   code: "IC0703",
   name: "advertised-route-stale",
   severity: "error",
-  title: "a zone still advertises what it doesn't have",
+  title: "a zone advertises a route that it no longer has",
   table: "Route",
-  what: "route",
-  why: "that it still advertises, and doesn't have any more",
+  what: "stale advertised route",
+  why: "in IC-SB",
   filterRows: excludeLostSwitchRows,
   remove: ({ uuid }) => [icSbctlFix("--if-exists", "destroy", "Route", uuid)],
 });

@@ -5,10 +5,10 @@ export const datapathStale = defineStaleRowCheck({
   code: "IC0708",
   name: "datapath-stale",
   severity: "warning",
-  title: "a key is in use by a transit switch or router that is gone",
+  title: "a deleted transit switch or router still holds a tunnel key",
   table: "Datapath_Binding",
-  what: "datapath",
-  why: "of transit switches or routers that are gone",
+  what: "stale datapath",
+  why: "left by a deleted transit switch or router",
   isShared: true,
   remove: ({ uuid }) => [icSbctlFix("--if-exists", "destroy", "Datapath_Binding", uuid)],
 });

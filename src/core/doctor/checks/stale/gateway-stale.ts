@@ -5,9 +5,9 @@ export const gatewayStale = defineStaleRowCheck({
   code: "IC0704",
   name: "gateway-stale",
   severity: "warning",
-  title: "a gateway is registered that its zone doesn't have",
+  title: "a registered gateway no longer exists in its zone",
   table: "Gateway",
-  what: "gateway",
-  why: "that is registered, and no interconnection gateway any more",
+  what: "stale gateway",
+  why: "in IC-SB",
   remove: ({ uuid }) => [icSbctlFix("--if-exists", "destroy", "Gateway", uuid)],
 });

@@ -11,21 +11,21 @@ export const learnedRouteStale = defineStaleRowCheck({
   code: "IC0701",
   name: "learned-route-stale",
   severity: "error",
-  title: "a learned route is left that nobody advertises",
+  title: "a learned route is no longer advertised or accepted",
   table: "Logical_Router_Static_Route",
-  what: "learned route",
-  why: "that no zone advertises any more, or that is not wanted",
+  what: "stale learned route",
+  why: "(no longer advertised or accepted)",
   filterRows: excludePendingRoutes,
   remove: ({ uuid }, { name, view }, fleet) => {
     const [unread] = [...fleet.zones.values()].filter((zone) => zone.view === null);
-    const options = { condition: `zone ${unread?.name} doesn't have that network any more` };
+    const options = { condition: `zone ${unread?.name} no longer has this network` };
     return removeRouteFixes(name, view, uuid, unread === undefined ? {} : options);
   },
 });
 
 /**
- * Learned routes but for those that somebody is about to advertise again. Where a zone has the network, and
- * has withdrawn it by mistake, packets still get there.
+ * Omits learned routes that another zone is about to advertise again. If that zone withdrew a network by
+ * mistake, the stale route still carries traffic.
  */
 function excludePendingRoutes(
   rows: readonly RowRef[],
@@ -49,7 +49,7 @@ function excludePendingRoutes(
   return rows.filter(({ uuid }) => !pending.has(networkKey(networkOf(uuid))));
 }
 
-/** Whether a route doesn't get out, and nobody wants it so. */
+/** Returns whether a route is not advertised although no option suppresses it. */
 function isAdvertisementPending({ transitSwitch, advertised, checks }: AdvertiseResult): boolean {
   return (
     transitSwitch !== null &&

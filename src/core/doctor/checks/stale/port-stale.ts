@@ -6,10 +6,10 @@ export const portStale = defineStaleRowCheck({
   code: "IC0705",
   name: "port-stale",
   severity: "warning",
-  title: "a port is registered that its zone doesn't have",
+  title: "a registered port no longer exists in its zone",
   table: "Port_Binding",
-  what: "port",
-  why: "that is registered, and no port on a transit switch any more",
+  what: "stale port binding",
+  why: "in IC-SB",
   filterRows: excludeLostSwitchRows,
   remove: ({ uuid }) => [icSbctlFix("--if-exists", "destroy", "Port_Binding", uuid)],
 });

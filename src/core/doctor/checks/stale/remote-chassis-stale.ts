@@ -7,15 +7,15 @@ export const remoteChassisStale = defineStaleRowCheck({
   code: "IC0702",
   name: "remote-chassis-stale",
   severity: "warning",
-  title: "a chassis is left of another zone's gateway that is gone",
+  title: "a remote chassis remains after its gateway was deleted",
   table: "Chassis",
   what: "chassis",
-  why: "of other zones' gateways that are gone",
+  why: "left by a deleted remote gateway",
   filterRows: excludeLiveGateways,
   remove: ({ name: chassis }, { name }) => [sbctlFix(name, "--if-exists", "chassis-del", chassis)],
 });
 
-/** Chassis but for those that are gateways of other zones: these only have to be registered again. */
+/** Omits chassis that are still gateways in another zone and only need to be registered again. */
 function excludeLiveGateways(rows: readonly RowRef[], { name }: LoadedZone, { zones }: FleetState): RowRef[] {
   const gateways = [...zones.values()].flatMap(({ name: other, view }) =>
     view === null || other === name ? [] : listGatewayChassis({ view }).map((chassis) => chassis.name),

@@ -5,9 +5,9 @@ export const routerStale = defineStaleRowCheck({
   code: "IC0707",
   name: "router-stale",
   severity: "warning",
-  title: "a logical router is left of a transit router that is gone",
+  title: "a logical router remains after its transit router was deleted",
   table: "Logical_Router",
   what: "logical router",
-  why: "of transit routers that are gone",
+  why: "left by a deleted transit router",
   remove: ({ uuid }, { name }) => [nbctlFix(name, ["--if-exists", "lr-del", uuid])],
 });

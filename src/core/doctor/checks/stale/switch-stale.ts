@@ -5,9 +5,9 @@ export const switchStale = defineStaleRowCheck({
   code: "IC0706",
   name: "switch-stale",
   severity: "warning",
-  title: "a logical switch is left of a transit switch that is gone",
+  title: "a logical switch remains after its transit switch was deleted",
   table: "Logical_Switch",
   what: "logical switch",
-  why: "of transit switches that are gone",
+  why: "left by a deleted transit switch",
   remove: ({ uuid }, { name }) => [nbctlFix(name, ["--if-exists", "ls-del", uuid])],
 });

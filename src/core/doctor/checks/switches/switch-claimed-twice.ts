@@ -5,7 +5,7 @@ export const switchClaimedTwice = defineDiagnosticCheck({
   code: "IC0302",
   name: "switch-claimed-twice",
   severity: "warning",
-  title: "two switches or routers are marked as one transit switch or router",
+  title: "two logical switches or routers are marked as the same transit switch or router",
   reasons: ["duplicate-transit-marker"],
   fix: ({ subject: { table, uuid } }, { name }) => [
     table === "Logical_Switch"

@@ -2,12 +2,12 @@ import { nbctlFix, quoteCtlValue } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { findSwitchForTransitSwitch, switchRef } from "#core/model/index";
 
-/** From then on commands that name the switch fail: there are two. */
+/** `ovn-nbctl` commands that refer to the switch by name fail because the name is ambiguous. */
 export const switchNameConflict: ZoneCheck = {
   code: "IC0301",
   name: "switch-name-conflict",
   severity: "warning",
-  title: "another logical switch has a transit switch's name",
+  title: "a local logical switch has the same name as a transit switch",
   *findIn({ name: zone, view }) {
     for (const row of view.nb.Logical_Switch) {
       const { _uuid: uuid, name } = row;
@@ -15,7 +15,7 @@ export const switchNameConflict: ZoneCheck = {
       const transit = findSwitchForTransitSwitch(view, name);
       yield {
         zone,
-        text: `two logical switches are called ${name}: the transit switch, and one that has nothing to do with it`,
+        text: `two logical switches are named ${name}: the transit switch and an unrelated local switch`,
         rows: [row, ...(transit === undefined ? [] : [transit])].map(switchRef),
         fix: [nbctlFix(zone, ["set", "Logical_Switch", uuid, `name=${quoteCtlValue(`${zone}-${name}`)}`])],
       };

@@ -6,10 +6,10 @@ export const switchUnused: FleetCheck = {
   code: "IC0303",
   name: "switch-unused",
   severity: "info",
-  title: "a transit switch joins no zones",
+  title: "a transit switch connects fewer than two zones",
   requires: ["icNb", "icSb"],
   *find({ ic }, rawFleet) {
-    // Who has ports on it stands in another database then.
+    // The ports are probably registered in a different IC-SB (IC0211).
     if (detectForeignIcDatabases(rawFleet).length > 0) return;
     for (const { _uuid: uuid, name } of ic.icNb.Transit_Switch) {
       const ports = ic.icSbIndexes.portBySwitch.find(name);
@@ -22,11 +22,11 @@ export const switchUnused: FleetCheck = {
           : `only zone ${ic.icSb.Availability_Zone.get(only)?.name ?? "?"} has a port`;
       yield {
         zone: null,
-        text: `transit switch ${name} joins nothing: ${what} on it`,
+        text: `transit switch ${name} is unused: ${what} on it`,
         rows: [{ database: "icNb", table: "Transit_Switch", uuid, name }],
         fix:
           ports.length === 0
-            ? [{ ...icNbctlFix("ts-del", name), condition: "nobody is going to use it" }]
+            ? [{ ...icNbctlFix("ts-del", name), condition: "the switch is not needed" }]
             : [],
       };
     }

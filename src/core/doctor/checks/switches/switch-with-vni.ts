@@ -2,12 +2,12 @@ import { nbctlFix, uniqueNameOrUuid } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { switchRef } from "#core/model/index";
 
-/** Then there are two ways between the zones, of layer 2 and of layer 3. */
+/** The zones are then connected twice, at layer 2 and at layer 3. */
 export const switchWithVni: ZoneCheck = {
   code: "IC0304",
   name: "switch-with-vni",
   severity: "warning",
-  title: "a transit switch is in EVPN, too: packets may go in circles",
+  title: "a transit switch is also part of an EVPN, which can cause loops",
   *findIn({ name: zone, view }) {
     const option = "dynamic-routing-vni";
     for (const row of view.nb.Logical_Switch) {
@@ -15,7 +15,7 @@ export const switchWithVni: ZoneCheck = {
       if (vni === undefined || !row.other_config.has("interconn-ts")) continue;
       yield {
         zone,
-        text: `transit switch ${row.name} has other_config:${option}=${vni}: zones are joined by it once more`,
+        text: `transit switch ${row.name} has other_config:${option}=${vni}: EVPN adds a second path between the zones`,
         rows: [switchRef(row)],
         fix: [
           nbctlFix(zone, [

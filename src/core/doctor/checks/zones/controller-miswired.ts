@@ -7,7 +7,7 @@ export const controllerMiswired: FleetCheck = {
   leadsTo: "IC0101",
   name: "controller-miswired",
   severity: "error",
-  title: "a controller works with the northbound database of one zone, and the southbound one of another",
+  title: "a controller uses the NB of one zone and the SB of another",
   requires: ["icSb"],
   *find(_fleet, rawFleet) {
     for (const { zone, other, gateway } of detectMiswiredControllers(rawFleet)) {
@@ -15,12 +15,12 @@ export const controllerMiswired: FleetCheck = {
       yield {
         zone: zone.name,
         text:
-          `gateway ${gateway} of zone ${zone.name} is registered as zone ${other.name}'s: ` +
-          `a controller (ovn-ic) works with the northbound database of ${other.name} and the southbound one of ${zone.name}`,
+          `gateway ${gateway} of zone ${zone.name} is registered under zone ${other.name}: ` +
+          `a controller (ovn-ic) uses the NB of ${other.name} and the SB of ${zone.name}`,
         rows: [{ database: "icSb", table: "Gateway", uuid: row?._uuid ?? "", name: gateway }],
         fix: [zone, other].map(({ name }) => ({
           ...restartControllerFix(name),
-          condition: "its --ovnnb-db and --ovnsb-db are this zone's",
+          condition: "--ovnnb-db and --ovnsb-db now point to this zone",
         })),
       };
     }

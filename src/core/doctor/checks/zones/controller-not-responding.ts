@@ -4,13 +4,13 @@ import { getControllerLag } from "#core/doctor/shared/zones";
 import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 
 const NO_SEQUENCE_NUMBERS_REASON =
-  "whether controllers run can't be told: databases of OVN before 24.03 don't show it. Ask each (ovn-appctl -t ovn-ic status); one that has ended shows once it leaves something undone (IC0206)";
+  "controller status is unknown with IC schemas older than OVN 24.03; run ovn-appctl -t ovn-ic status in each zone (IC0206 detects a stopped controller once changes are pending)";
 
 export const controllerNotResponding: FleetCheck = {
   code: "IC0205",
   name: "controller-not-responding",
   severity: "error",
-  title: "a zone's controller does not answer",
+  title: "a zone's controller is not responding",
   requires: ["icNb", "icSb"],
   skipReason: ({ ic }) => (ic.supports(SEQUENCE_NUMBERS_FEATURE) ? null : NO_SEQUENCE_NUMBERS_REASON),
   *find(fleet) {
@@ -19,7 +19,7 @@ export const controllerNotResponding: FleetCheck = {
       if (backlog <= 0) continue;
       yield {
         zone: name,
-        text: `the controller of zone ${name} has not acknowledged what was asked: it is at ${seen}, ${backlog} behind`,
+        text: `the controller of zone ${name} is not responding (nb_ic_cfg ${seen}, ${backlog} behind)`,
         rows: [{ database: "icSb", table: "Availability_Zone", uuid, name }],
         fix: [syncOnceFix(name)],
       };

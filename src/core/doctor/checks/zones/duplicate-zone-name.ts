@@ -5,7 +5,7 @@ export const duplicateZoneName: FleetCheck = {
   code: "IC0202",
   name: "duplicate-zone-name",
   severity: "error",
-  title: "two deployments have one name",
+  title: "two deployments have the same zone name",
   requires: [],
   *find(fleet) {
     for (const [first, zone] of listDuplicateNamePairs(fleet)) {
@@ -13,7 +13,7 @@ export const duplicateZoneName: FleetCheck = {
       if (nbGlobal === undefined || other === undefined) continue;
       yield {
         zone: zone.name,
-        text: `two deployments are called ${nbGlobal.name}: each takes away what the other has registered`,
+        text: `two deployments are named ${nbGlobal.name}: each deletes the other's rows in IC-SB`,
         rows: [other, nbGlobal].map(({ _uuid: uuid, name }) => ({
           database: "nb",
           table: "NB_Global",

@@ -1,12 +1,12 @@
 import { buildBackendZoneArgs, nbctlFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 
-/** northd asks another zone to watch a backend there; nobody does if there is none of that name. */
+/** The backend's zone runs the health check, so an unknown zone name leaves the backend unmonitored. */
 export const monitorZoneUnknown: ZoneCheck = {
   code: "IC0208",
   name: "monitor-zone-unknown",
   severity: "warning",
-  title: "a load balancer's backend is in a zone that there isn't",
+  title: "a load balancer backend is mapped to an unknown zone",
   *findIn({ name, view }) {
     for (const monitor of view.sb.Service_Monitor) {
       const zone = monitor.options.get("az-name");
@@ -15,7 +15,7 @@ export const monitorZoneUnknown: ZoneCheck = {
       const argv = buildBackendZoneArgs(view, monitor, "ZONE");
       yield {
         zone: name,
-        text: `backend ${ip} port ${port} is said to be in zone ${zone}, which there isn't: nobody checks whether it answers`,
+        text: `backend ${ip} port ${port} is mapped to unknown zone ${zone}: its health check does not run`,
         rows: [{ database: "sb", table: "Service_Monitor", uuid, name: logicalPort }],
         fix: argv === null ? [] : [nbctlFix(name, argv, { placeholders: ["ZONE"] })],
       };

@@ -9,19 +9,19 @@ export const nbSbMismatch: FleetCheck = {
   leadsTo: "IC0101",
   name: "nb-sb-mismatch",
   severity: "error",
-  title: "a northbound and a southbound database are named for one zone, and are not of one",
+  title: "the NB and SB configured for a zone do not belong together",
   requires: [],
   *find(_fleet, rawFleet) {
     for (const { zone, owner } of detectDatabaseMismatches(rawFleet)) {
       const { name, view, dumps } = zone;
       const where = dumps !== null && isDatabaseDump(dumps.sb) ? ` (${dumps.sb.remote})` : "";
       const whose =
-        owner === null ? "it is another zone's, or ovn-northd has long ended" : `it is zone ${owner}'s`;
+        owner === null ? "it belongs to another zone, or ovn-northd has been down for a long time" : `it belongs to zone ${owner}`;
       yield {
         zone: name,
-        text: `the southbound database that was named for zone ${name}${where} has nothing of its northbound one: ${whose}`,
+        text: `the SB configured for zone ${name}${where} does not match its NB: ${whose}`,
         rows: [nbGlobalRef(view)],
-        fix: owner === null ? [{ ...restartNorthdFix(name), condition: "both are the zone's own" }] : [],
+        fix: owner === null ? [{ ...restartNorthdFix(name), condition: "both databases belong to this zone" }] : [],
       };
     }
   },

@@ -2,22 +2,21 @@ import { restartNorthdFix } from "#core/diagnostics/fixes";
 import type { ZoneCheck } from "#core/doctor/framework/check";
 import { listPendingNorthdRows } from "#core/doctor/shared/northd-progress";
 
-/** Whatever is written in the northbound database has no effect while northd doesn't run. */
 export const northdBehind: ZoneCheck = {
   code: "IC0209",
   leadsTo: "IC0101",
   name: "northd-behind",
   severity: "error",
-  title: "ovn-northd has not made what the northbound database asks for",
+  title: "ovn-northd has not processed changes in the NB",
   *findIn({ name: zone, view }) {
     const missing = listPendingNorthdRows(view);
     const [first] = missing;
     if (first === undefined) return;
-    const what = { Logical_Switch: "switch", Logical_Router: "router" }[first.table] ?? "the gateway of port";
+    const what = { Logical_Switch: "switch", Logical_Router: "router" }[first.table] ?? "the gateway chassis of port";
     const more = missing.length === 1 ? "" : ` (and ${missing.length - 1} more)`;
     yield {
       zone,
-      text: `ovn-northd has not made ${what} ${first.name}${more}: it doesn't run, hangs, or is far behind`,
+      text: `ovn-northd has not processed ${what} ${first.name}${more}: it is stopped, hung or lagging`,
       rows: [first],
       fix: [restartNorthdFix(zone)],
       key: zone,

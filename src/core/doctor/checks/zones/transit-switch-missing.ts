@@ -11,7 +11,7 @@ export const transitSwitchMissing: ZoneCheck = {
   code: "IC0212",
   name: "transit-switch-missing",
   severity: "error",
-  title: "a zone has no end of a transit switch on which it had a port",
+  title: "a zone has a port on a transit switch that is missing from its NB",
   *findIn({ name: zone, view }) {
     if (view.zone === null) return;
     for (const port of view.icSbIndexes.portByZone.find(view.zone)) {
@@ -19,7 +19,7 @@ export const transitSwitchMissing: ZoneCheck = {
       if (!isTransitSwitchMissingLocally(view, transitSwitch)) continue;
       yield {
         zone,
-        text: `zone ${zone} has lost transit switch ${transitSwitch}, on which it had port ${name}: somebody has deleted it, or its controller works with other interconnection databases`,
+        text: `transit switch ${transitSwitch} (with port ${name}) is missing from zone ${zone}: the logical switch was deleted, or the controller uses different IC databases`,
         rows: [icPortRef(port)],
         fix: [syncOnceFix(zone), ...reattachFixes(zone, view, port)],
       };
@@ -27,7 +27,7 @@ export const transitSwitchMissing: ZoneCheck = {
   },
 };
 
-/** The router has kept its own port, which can be used again. */
+/** Reattaches the router, reusing its router port if that still exists. */
 function reattachFixes(
   zone: string,
   view: ZoneView,

@@ -6,7 +6,7 @@ export const zoneNameMissing = defineDiagnosticCheck({
   code: "IC0201",
   name: "zone-name-missing",
   severity: "error",
-  title: "a zone has no name, and so takes no part",
+  title: "a zone has no name and cannot join the interconnection",
   reasons: [UNNAMED_ZONE_REASON],
   fix: (_diagnostic, zone) => [renameZoneFix(zone, zone.dumps?.name ?? null)],
 });

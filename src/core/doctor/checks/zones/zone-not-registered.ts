@@ -5,13 +5,13 @@ export const zoneNotRegistered: ZoneCheck = {
   code: "IC0204",
   name: "zone-not-registered",
   severity: "error",
-  title: "no controller has registered a zone",
+  title: "a zone is not registered in IC-SB",
   *findIn({ name, row, view }) {
     if (row !== undefined || view.identity.name === "") return;
     const [global] = view.nb.NB_Global;
     yield {
       zone: name,
-      text: `zone ${name} is in no interconnection database: no controller (ovn-ic) has run for it`,
+      text: `zone ${name} is not registered in IC-SB: its controller (ovn-ic) has not run`,
       rows: global === undefined ? [] : [{ database: "nb", table: "NB_Global", uuid: global._uuid, name }],
       fix: [syncOnceFix(name)],
     };

@@ -5,13 +5,13 @@ export const zoneRenamed = defineDiagnosticCheck({
   code: "IC0203",
   name: "zone-renamed",
   severity: "error",
-  title: "a zone was renamed, and its former name's row has what is its own",
+  title: "a zone was renamed, but its rows are still registered under the old name",
   reasons: [FORMER_ZONE_REASON],
   fix: (_diagnostic, { name, view }) => {
     const former = findFormerZone(view);
     if (former === null) return [];
     const { command } = suggestFormerZoneFix(view, former.row);
-    const condition = `${former.row.name} is its former name`;
+    const condition = `the zone was previously named ${former.row.name}`;
     return [{ zone: command[0] === "ovn-nbctl" ? name : null, argv: command, condition }];
   },
 });

@@ -1,10 +1,10 @@
-/** What cases are made of: changes of two zones that are in order. */
+/** Building blocks for cases. Each case mutates a healthy two-zone fleet. */
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
 
 export type FixtureMutation = (fixture: FleetFixture) => unknown;
 
-/** Code, what is wrong, the commands that are proposed then, and what is almost as wrong. */
+/** Check code, mutation that triggers it, expected fixes, and a similar mutation that must not trigger it. */
 export type CheckCase = readonly [
   code: string,
   wrong: FixtureMutation,
@@ -12,16 +12,16 @@ export type CheckCase = readonly [
   almost: FixtureMutation,
 ];
 
-/** Nothing else comes near. */
+/** No-op for cases without a similar healthy configuration. */
 export const noChange: FixtureMutation = () => {};
 
-/** The uuid of a row of az1's northbound database. */
+/** Returns the UUID of a row in az1's NB. */
 export const nbUuid = (table: string, name: string) => labelToUuid("nb", table, name);
 
-/** Options of az1. */
+/** Sets NB_Global options in az1. */
 export const setZoneOptions = (more: object) => (fixture: FleetFixture) =>
   fixture.set("az1.nb", "NB_Global", "az1", { options: more });
 
-/** Options of az1's router port on the transit switch. */
+/** Sets options on az1's router port on the transit switch. */
 export const setPortOptions = (more: object) => (fixture: FleetFixture) =>
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options: more });

@@ -1,10 +1,10 @@
-/** Transit switches and ports on them. */
+/** Cases for the transit switch and port checks. */
 
 import type { FleetFixture } from "../fleet-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, noChange } from "./mutations.ts";
 
-/** Connects az1's router to a transit switch once more. */
+/** Adds a second transit switch port to az1's router. */
 function addSecondPort(fixture: FleetFixture, on: string): void {
   const name = `${on}-az1b`;
   if (on !== "ts1")
@@ -40,7 +40,7 @@ const addTransitRouterPort = (fixture: FleetFixture) =>
     .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["trp1"] })
     .add("ic.nb", "Transit_Router_Port", { name: "trp1", mac: "aa:aa:aa:aa:aa:77", chassis: "gw9" });
 
-/** az1's port on the transit switch was deleted. */
+/** Deletes az1's port on the transit switch. */
 const detachZone = (fixture: FleetFixture) =>
   fixture
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
@@ -142,7 +142,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     (fixture) =>
       fixture.set("ic.sb", "Port_Binding", "ts1-az2", { address: "aa:aa:aa:aa:aa:01 169.254.100.1/24" }),
     ['az2: ovn-nbctl set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:02" networks=169.254.100.2/24'],
-    // On another switch it is another address.
+    // The same address on a different switch is not a conflict.
     (fixture) =>
       fixture.add("ic.sb", "Port_Binding", {
         logical_port: "ts2-az2",
@@ -153,7 +153,7 @@ export const PORT_CASES: readonly CheckCase[] = [
       }),
   ],
   [
-    // Who has reserved the address keeps it.
+    // The port that reserved the address keeps it.
     "IC0408",
     (fixture) =>
       fixture
@@ -226,7 +226,7 @@ export const PORT_CASES: readonly CheckCase[] = [
         .add("az1.nb", "Gateway_Chassis", { name: "lr1-ts1-gw1", chassis_name: "gw1" })
         .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1"] }),
     ["az1: ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1 ?"],
-    // It has asked for none.
+    // The zone was never attached.
     detachZone,
   ],
 ];

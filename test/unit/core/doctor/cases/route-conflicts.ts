@@ -1,4 +1,4 @@
-/** Routes that one side keeps back, and what gets in the way of learned ones. */
+/** Cases for routes that are enabled on only one side, and for conflicts with learned routes. */
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
@@ -17,7 +17,7 @@ const setNorthdRelease = (release: string) =>
 const setPeerOptions = (more: object) => (fixture: FleetFixture) =>
   fixture.set("az2.nb", "NB_Global", "az2", { options: more });
 
-/** A static route of az1's router, besides the learned one. */
+/** Adds a static route next to the learned route of az1's router. */
 const addStaticRoute = (prefix: string, nexthop: string) => (fixture: FleetFixture) =>
   fixture
     .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "own", ip_prefix: prefix, nexthop })
@@ -28,7 +28,7 @@ const addLoadBalancer = (fixture: FleetFixture) =>
     .add("az1.nb", "Load_Balancer", { name: "web", vips: { "10.0.1.100:80": "10.0.1.5:80" } })
     .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
 
-/** Something that az1's router has learned by BGP. */
+/** Adds a route that az1's router learned through BGP. */
 const addBgpRoute = (prefix: string) => (fixture: FleetFixture) =>
   fixture.add("az1.sb", "Learned_Route", {
     datapath: "lr1",
@@ -62,7 +62,7 @@ const addPolicies =
       )
       .set("az1.nb", "Logical_Router", "lr1", { policies: rows.map(([priority]) => String(priority)) });
 
-/** A static route of az1 that it advertises, and that az2 has learned. */
+/** Adds a static route that az1 advertises and az2 has learned. */
 const addReturnRoute = (nexthop: string) =>
   combine(addStaticRoute("10.9.0.0/16", nexthop), (fixture) =>
     fixture
@@ -131,7 +131,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   ],
   [
     "IC0616",
-    // Blanks are nothing that matters.
+    // Whitespace is ignored.
     addPolicies([100, "ip4.src==10.0.1.0/24", "reroute"], [90, "ip4.dst == 10.0.2.0/24", "allow"]),
     ["az1: ovn-nbctl lr-policy-add lr1 101 ip4.dst == 10.0.2.0/24 allow ?"],
     addPolicies(
@@ -145,7 +145,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     "IC0617",
     combine(setNorthdRelease("23.03.1"), setLearnedOrigin("static"), setRouteTable),
     ["az1: ovn-nbctl remove Logical_Router_Port lr1-ls1 options route_table ?"],
-    // What is connected elsewhere is in all tables.
+    // Learned connected routes apply to all route tables.
     combine(setNorthdRelease("23.03.1"), setRouteTable),
   ],
   [
@@ -166,7 +166,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
     [
       `az1: ovn-nbctl set Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")} nexthop=ADDRESS ?`,
     ],
-    // Another zone's router answers for its load balancer.
+    // Another zone's router owns the address as a load balancer VIP.
     combine(addStaticRoute("10.9.0.0/16", "169.254.100.9"), (fixture) =>
       fixture
         .add("az2.nb", "Load_Balancer", { name: "web", vips: { "169.254.100.9:80": "10.0.2.5:80" } })

@@ -1,11 +1,11 @@
-/** Routes, and what keeps them out. */
+/** Cases for the route and filter checks. */
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, setPortOptions, setZoneOptions } from "./mutations.ts";
 
-/** Another route that az2 advertises. */
+/** Adds a route advertised by az2. */
 const advertise =
   (prefix: string, more: object = {}) =>
   (fixture: FleetFixture) =>
@@ -27,7 +27,7 @@ const addRoute = (fixture: FleetFixture, route: object) =>
 const addStaticRoute = (prefix: string) => (fixture: FleetFixture) =>
   addRoute(fixture, { ip_prefix: prefix, nexthop: "10.0.1.9" });
 
-/** One that az1 has learned besides. */
+/** Adds a learned route to az1. */
 const addLearnedRoute = (prefix: string, origin: string) => (fixture: FleetFixture) =>
   addRoute(advertise(prefix, { origin })(fixture), {
     ip_prefix: prefix,
@@ -151,7 +151,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     (fixture) =>
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] }),
     ["az1: ovn-nbctl add Logical_Router_Port lr1-ts1 networks ADDRESS ?"],
-    // Link-local networks are nobody else's business, and what the port has is about to be written.
+    // Link-local networks are never advertised, and the port's address is about to be registered.
     (fixture) =>
       fixture
         .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fe80::1/64"] })
@@ -187,14 +187,14 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     "IC0610",
     addLearnedRoute("10.0.1.128/25", "static"),
     [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.128/25`],
-    // The more specific one wins, and that is the connected one.
+    // The connected route is more specific and wins.
     addLearnedRoute("10.0.0.0/16", "static"),
   ],
   [
     "IC0610",
     addLearnedRoute("10.0.1.0/24", "connected"),
     [`az1: ovn-nbctl set Logical_Router_Port lr1-ts1 options:ic-route-deny-learn=10.0.1.0/24`],
-    // northd prefers the port that is connected.
+    // ovn-northd prefers the connected route.
     addLearnedRoute("10.0.1.0/24", "static"),
   ],
   [

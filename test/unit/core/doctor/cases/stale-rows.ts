@@ -1,17 +1,17 @@
-/** What is left over, and tunnel keys. */
+/** Cases for the stale-row and tunnel key checks. */
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, noChange, setZoneOptions } from "./mutations.ts";
 
-/** What a controller writes to transit switches, and how many keys northd has then. */
+/** Sets the VXLAN mode key on the transit switch and the resulting key limit of ovn-northd. */
 const vxlanMode = (keys: string) => (fixture: FleetFixture) =>
   setZoneOptions({ max_tunid: keys })(
     fixture.set("az1.nb", "Logical_Switch", "ts1", { other_config: { "ic-vxlan_mode": "false" } }),
   );
 
-/** Tunnels are VXLAN, some switches have a key, and another one needs one. */
+/** Enables VXLAN mode, allocates keys to some switches and adds one that still needs a key. */
 const vxlanSwitches = (others: number) => (fixture: FleetFixture) =>
   fixture
     .set("ic.nb", "IC_NB_Global", "", { options: { vxlan_mode: "true" } })
@@ -41,7 +41,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
         .drop("az2.nb", "Logical_Router_Static_Route"),
   ],
   [
-    // az2 has switched it off, and so wants it gone.
+    // az2 disabled advertising, so the withdrawal is intentional.
     "IC0701",
     (fixture) =>
       fixture
@@ -50,7 +50,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
     [
       `az1: ovn-nbctl remove Logical_Router lr1 static_routes ${nbUuid("Logical_Router_Static_Route", "10.0.2.1/24")}`,
     ],
-    // az2 has it, and its controller has withdrawn it by mistake: packets still get there.
+    // az2 still has the network and withdrew it by mistake, so the route still works.
     (fixture) =>
       fixture.drop("ic.sb", "Route", "az2").drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
   ],
@@ -67,7 +67,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
         .add("az1.sb", "Chassis", { name: "old", encaps: ["old"] }),
   ],
   [
-    // az2 has no gateway any more.
+    // az2 no longer has a gateway.
     "IC0702",
     (fixture) =>
       fixture
@@ -75,7 +75,7 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Encap", "gw2")
         .set("az2.sb", "Chassis", "gw2", { other_config: { "is-interconn": undefined } }),
     ["az1: ovn-sbctl --if-exists chassis-del gw2"],
-    // It has, and nobody has registered it: packets still get there.
+    // The gateway exists but is not registered, so the tunnel still works.
     (fixture) => fixture.drop("ic.sb", "Gateway", "gw2").drop("ic.sb", "Encap", "gw2"),
   ],
   [

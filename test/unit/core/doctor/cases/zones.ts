@@ -1,11 +1,11 @@
-/** Gateways and zones. */
+/** Cases for the gateway and zone checks. */
 
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { FleetFixture } from "../fleet-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, noChange, setZoneOptions } from "./mutations.ts";
 
-/** A load balancer's backend that is watched in another zone. */
+/** Adds a load balancer backend that another zone monitors. */
 const addServiceMonitor = (zone: string) => (fixture: FleetFixture) =>
   fixture
     .add("az1.nb", "Load_Balancer", { name: "web", vips: { "10.0.1.100:80": "10.0.2.4:80,10.0.2.5:80" } })
@@ -19,13 +19,13 @@ const addServiceMonitor = (zone: string) => (fixture: FleetFixture) =>
       options: { "az-name": zone },
     });
 
-/** All in az1's southbound database is of a router that az1 doesn't have. */
+/** Makes az1's SB contain only a router that is not in its NB. */
 const addSbDatapath = (router: string) => (fixture: FleetFixture) =>
   fixture
     .set("az1.sb", "Datapath_Binding", "ts1", { nb_uuid: [] })
     .set("az1.sb", "Datapath_Binding", "lr1", { nb_uuid: nbUuid("Logical_Router", router) });
 
-/** The controllers have noted which interconnection their zones belong to. */
+/** Records the IC-NB UUID in the zones, as this controller does. */
 const recordIcIdentity = (global: string) => (fixture: FleetFixture) => {
   const external_ids = { "interconn-nb": labelToUuid("icNb", "IC_NB_Global", global) };
   return fixture
@@ -42,7 +42,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         .drop("ic.sb", "Encap", "gw1")
         .set("az1.sb", "Chassis", "gw1", { other_config: { "is-interconn": "false" } }),
     ["az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true"],
-    // It is one, and has not been made known yet.
+    // The chassis is a gateway but is not registered yet.
     (fixture) => fixture.drop("ic.sb", "Gateway", "gw1").drop("ic.sb", "Encap", "gw1"),
   ],
   [
@@ -95,7 +95,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { address: "", gateway: "" }),
   ],
   [
-    // What a controller leaves behind that works with another zone's southbound database.
+    // State left by a controller that uses another zone's SB.
     "IC0107",
     (fixture) =>
       fixture
@@ -149,14 +149,14 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0205",
     (fixture) => fixture.set("ic.nb", "IC_NB_Global", "", { nb_ic_cfg: 2 }),
     ["az1: ovn-ic sync --once"],
-    // One that has joined since all had acknowledged it is asked nothing.
+    // A zone that joined after the last acknowledged request is not lagging.
     (fixture) => fixture.set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 0 }),
   ],
   [
     "IC0206",
     (fixture) => fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] }),
     ["az1: ovn-ic sync --once"],
-    // The same of a zone that doesn't answer at all.
+    // The same pending change in a zone whose controller is not responding.
     (fixture) =>
       fixture
         .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.7.1/24"] })
@@ -192,7 +192,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0210",
     addSbDatapath("lr2"),
     [],
-    // Just one that ovn-northd hasn't come to.
+    // Only one row that ovn-northd has not processed yet.
     (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "lr8" }),
   ],
   [
@@ -205,7 +205,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0211",
     (fixture) => fixture.drop("ic.nb", "Transit_Switch"),
     ["ic: ovn-ic-nbctl ts-add ts1 ?"],
-    // One of several was deleted.
+    // Only one of several transit switches was deleted.
     (fixture) =>
       fixture.add("az1.nb", "Logical_Switch", { name: "ts9", other_config: { "interconn-ts": "ts9" } }),
   ],
@@ -217,7 +217,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
         other_config: { "interconn-ts": "ts9" },
       }),
     ["ic: ovn-ic-nbctl ts-add ts9 ?", "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?"],
-    // All were deleted, in the same database.
+    // All transit switches were deleted from the recorded IC-NB.
     (fixture) => recordIcIdentity("IC_NB_Global")(fixture).drop("ic.nb", "Transit_Switch"),
   ],
   [
@@ -240,7 +240,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
       "ic: ovn-ic-nbctl trp-add tr1 trp1 aa:aa:aa:00:00:01 10.99.0.1/24 chassis=gw1 ?",
       "az1: ovn-nbctl remove NB_Global . external_ids interconn-nb ?",
     ],
-    // Its ports are the operator's own.
+    // The ports were created by the administrator.
     (fixture) =>
       recordIcIdentity("another")(fixture)
         .add("ic.nb", "Transit_Router", { name: "tr1" })
@@ -267,7 +267,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0212",
     (fixture) => fixture.drop("az1.nb", "Logical_Switch").drop("az1.nb", "Logical_Switch_Port"),
     ["az1: ovn-ic sync --once", "az1: ovn-ic attach --yes --router-port lr1-ts1 lr1 ts1"],
-    // Its port there was deleted, and no more.
+    // Only the zone's port on the switch was deleted.
     (fixture) =>
       fixture
         .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
@@ -277,7 +277,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     "IC0213",
     (fixture) => fixture.set("ic.sb", "Gateway", "gw1", { availability_zone: "az2" }),
     ["az1", "az2"].map((zone) => `${zone}: /usr/share/ovn/scripts/ovn-ctl restart_ic ?`),
-    // It was called az3 before.
+    // The zone was previously named az3.
     (fixture) =>
       fixture
         .add("ic.sb", "Availability_Zone", { name: "az3" })
