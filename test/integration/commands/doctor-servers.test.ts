@@ -49,25 +49,25 @@ test("a cluster that loses one server after the other, and certificates that end
   expect(await ask("none")).toEqual([
     expect.stringMatching(/^IC0905 \S+: our own certificate CN=client expires on /),
     expect.stringMatching(/^IC0905 \S+: the authority's certificate CN=ca expires on /),
-    expect.stringMatching(/^IC0905 \S+: the server's certificate CN=server expires on /),
-    `IC0906 ${remotes.join(", ")}: --ca-cert is none, so whoever answers there is believed, and could be anybody`,
+    expect.stringMatching(/^IC0905 \S+: server certificate CN=server expires on /),
+    `IC0906 ${remotes.join(", ")}: the server certificate is not verified (--ca-cert=none), so the server can be impersonated`,
   ]);
 
   const leader = await cluster.leader();
   const [first, second] = cluster.members.filter((member) => member !== leader);
   await first?.kill("SIGKILL");
   expect(await ask(tls.ca)).toContain(
-    `IC0907 OVN_IC_Southbound: ${first?.remotes.ssl} does not answer (Connection refused): 2 are left`,
+    `IC0907 OVN_IC_Southbound: ${first?.remotes.ssl} is unreachable (Connection refused): 2 servers remain`,
   );
   await second?.kill("SIGKILL");
-  const lost = `IC0903 OVN_IC_Southbound: ${leader.remotes.ssl} has lost its cluster, or its source: no change is taken`;
+  const lost = `IC0903 OVN_IC_Southbound: ${leader.remotes.ssl} is disconnected from its cluster or relay source: writes are rejected`;
   await waitUntil(async () => (await ask(tls.ca)).includes(lost), "it has lost the others");
 
   await tls.expire();
   await leader.restart();
   // Nobody can read the database any more, and this is why.
   expect(await ask(tls.ca)).toContainEqual(
-    expect.stringMatching(/^IC0904 \S+: the server's certificate CN=server has expired on /),
+    expect.stringMatching(/^IC0904 \S+: server certificate CN=server expired on /),
   );
 });
 
@@ -105,7 +105,7 @@ test("a server that was converted while it ran tells C programs so only when it 
   writeFileSync(schema, JSON.stringify(icNb));
   await ovsdbClient("convert", server.remote, schema);
   expect(await ask()).toEqual([
-    `IC0910 OVN_IC_Northbound: ${server.remote} has schema 1.4.0, and tells C programs that it is 1.3.0: they leave out what is new until it is restarted`,
+    `IC0910 OVN_IC_Northbound: ${server.remote} has schema 1.4.0 but reports 1.3.0 to OVN's programs: they ignore new tables and columns until the server restarts`,
   ]);
   await server.restart();
   expect(await ask()).toEqual([]);

@@ -271,7 +271,7 @@ test("--if tells what a command would cause, and runs nothing", async () => {
     });
   const clash = await judge("--check=switch-name-conflict", "--if", "ts-add ts2 -- ts-add vpc1");
   expect(clash).toMatchObject({ status: 2, stderr: "" });
-  expect(clash.stdout).toContain("two logical switches are called vpc1");
+  expect(clash.stdout).toContain("two logical switches are named vpc1");
   expect(await judge("--check=switch-name-conflict", "--if", "ts-add ts2")).toMatchObject({ status: 0 });
   expect(await judge("--if", "ts-add")).toMatchObject({ status: 1, stdout: "" });
   expect(await sandbox.run("ovn-ic-nbctl", ["ts-list"])).toMatch(/^\S+ \(ts1\)\n$/);

@@ -44,7 +44,7 @@ test("whether a controller runs can't be told without sequence numbers, and that
   expect(await run("status", "-v")).toBe(before);
   const found = await run("doctor", "--check=IC0205");
   expect(found).toMatch(/^Nothing found, but not everything could be told\.\n/);
-  expect(found).toContain("IC0205: whether controllers run can't be told");
+  expect(found).toContain("IC0205: controller status is unknown");
 });
 
 test("--watch prints again what has changed, until it is told to end", async () => {

@@ -60,7 +60,7 @@ describe("missing or inconsistent data", () => {
     expect(problems.filter(({ zone }) => zone === "az1").map(({ code, text }) => [code, text])).toEqual([
       [
         "IC0210",
-        "the southbound database that was named for zone az1 (unix:sb.sock) has nothing of its northbound one: it is zone az2's",
+        "the SB configured for zone az1 (unix:sb.sock) does not match its NB: it belongs to zone az2",
       ],
     ]);
     expect(skipped.map(({ zone, failed }) => [zone, failed])).toEqual([["az1", true]]);
@@ -201,7 +201,7 @@ describe("ovn-northd stopped before processing a port's gateway chassis", () => 
     expect(found).toEqual([
       [
         "IC0209",
-        "ovn-northd has not made the gateway of port lr1-ts1: it doesn't run, hangs, or is far behind",
+        "ovn-northd has not processed the gateway chassis of port lr1-ts1: it is stopped, hung or lagging",
       ],
     ]);
   });

@@ -77,50 +77,50 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
   [
     "IC0902",
     cluster(server(a, { model: "relay", cid: null, index: null })),
-    `${a} is a relay, which grants locks that its source knows nothing of: a controller must not be told to use it`,
+    `${a} is a relay and does not share locks with its source: controllers must not use it`,
     cluster(server(a)),
   ],
   [
     "IC0903",
     cluster(server(a, { connected: false }), server(b, { connected: false })),
-    `${a}, ${b} have lost their cluster, or their source: no change is taken`,
+    `${a}, ${b} are disconnected from their cluster or relay source: writes are rejected`,
     cluster(server(a), server(b)),
   ],
   [
     "IC0904",
     withCertificate("2026-01-01T00:00:00.000Z", "2026-12-17T23:59:59.000Z"),
-    "ssl:a:6646: the server's certificate CN=db has expired on 2026-12-17",
+    "ssl:a:6646: server certificate CN=db expired on 2026-12-17",
     withCertificate("2026-01-01T00:00:00.000Z", "2026-12-18T00:00:01.000Z"),
   ],
   [
     "IC0904",
     withCertificate("2026-12-18T00:00:01.000Z", "2030-01-01T00:00:00.000Z"),
-    "ssl:a:6646: the server's certificate CN=db is not valid before 2026-12-18: is the time right?",
+    "ssl:a:6646: server certificate CN=db is not valid before 2026-12-18; check the system clock",
     withCertificate(DUMP_TIME, "2030-01-01T00:00:00.000Z"),
   ],
   [
     "IC0905",
     withCertificate("2026-01-01T00:00:00.000Z", "2027-01-16T23:59:59.000Z"),
-    "ssl:a:6646: the server's certificate CN=db expires on 2027-01-16",
+    "ssl:a:6646: server certificate CN=db expires on 2027-01-16",
     withCertificate("2026-01-01T00:00:00.000Z", "2027-01-17T00:00:00.000Z"),
   ],
   [
     "IC0906",
     { probe: { ...probe, unverified: true, servers: [server("ssl:a:6646")] } },
-    "ssl:a:6646: --ca-cert is none, so whoever answers there is believed, and could be anybody",
+    "ssl:a:6646: the server certificate is not verified (--ca-cert=none), so the server can be impersonated",
     { probe: { ...probe, servers: [server("ssl:a:6646")] } },
   ],
   [
     "IC0907",
     cluster(server(a), server(b), unreachableServer(c)),
-    `${c} does not answer (Connection refused): 2 are left`,
+    `${c} is unreachable (Connection refused): 2 servers remain`,
     cluster(server(a), server(b)),
   ],
   [
     "IC0907",
     cluster(server(a), unreachableServer(b), unreachableServer(c)),
-    `${b}, ${c} do not answer (Connection refused): without a majority the cluster takes no changes`,
-    // Losing the quorum changes the message.
+    `${b}, ${c} are unreachable (Connection refused): the cluster has no quorum and rejects writes`,
+    // With all servers down, the database is reported as unreachable instead.
     cluster(unreachableServer(a), unreachableServer(b)),
   ],
   [
@@ -132,25 +132,25 @@ const CASES: readonly (readonly [code: string, wrong: object, text: string, almo
   [
     "IC0909",
     cluster(server(a), server(b, { cid: "c2" })),
-    `${a}, ${b} are not of one cluster: which database a client gets is a matter of chance`,
+    `${a}, ${b} belong to different clusters: clients see different data depending on the server`,
     cluster(server(a), server(b, { model: "relay", cid: null })),
   ],
   [
     "IC0910",
     cluster(server(a, { model: "standalone", schemaVersion: "1.1.1" })),
-    `${a} has schema 2.7.0, and tells C programs that it is 1.1.1: they leave out what is new until it is restarted`,
+    `${a} has schema 2.7.0 but reports 1.1.1 to OVN's programs: they ignore new tables and columns until the server restarts`,
     cluster(server(a, { schemaVersion: null })),
   ],
   [
     "IC0911",
     withOldSchema({ Encap: [{ ...encap, type: "stt" }, ...encaps] }),
-    "1 row of Encap has type stt: ovsdb-client convert to a newer schema will be refused",
+    "1 row of Encap has type stt: conversion to a newer schema (ovsdb-client convert) will fail",
     withOldSchema({}),
   ],
   [
     "IC0911",
     withOldSchema({ Route: [...getRows("Route"), { ...route, _uuid: ["uuid", nextUuid()] }] }),
-    "1 row of Route is there twice: ovsdb-client convert to a newer schema will be refused",
+    "Route has 1 duplicate row: conversion to a newer schema (ovsdb-client convert) will fail",
     withOldSchema({
       Route: [...getRows("Route"), { ...route, _uuid: ["uuid", nextUuid()], nexthop: "169.254.100.7" }],
     }),
@@ -173,5 +173,5 @@ test("skips the server checks for a snapshot without server information", () => 
   const { dumps } = without;
   const { probe: _, ...icNb } = dumps.icNb;
   const { skipped } = runChecks(new FleetState({ ...dumps, icNb }), DOCTOR_CHECKS);
-  expect(skipped.map(({ reason }) => reason)).toContain("what was read says nothing of servers");
+  expect(skipped.map(({ reason }) => reason)).toContain("no server information was collected");
 });
