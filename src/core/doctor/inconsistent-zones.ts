@@ -1,4 +1,3 @@
-
 import type { FleetState } from "../state/fleet-state.ts";
 import { detectForeignIcDatabases } from "./shared/foreign-ic-databases.ts";
 import { detectDatabaseMismatches } from "./shared/mismatched-databases.ts";

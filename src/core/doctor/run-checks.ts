@@ -1,4 +1,3 @@
-
 import type { Finding } from "../diagnostics/finding.ts";
 import type { Severity } from "../diagnostics/severity.ts";
 import { SEVERITIES } from "../diagnostics/severity.ts";

@@ -47,8 +47,8 @@ test("a cluster that loses one server after the other, and certificates that end
 
   // They are made for 30 days.
   expect(await ask("none")).toEqual([
-    expect.stringMatching(/^IC0905 \S+: our own certificate CN=client expires on /),
-    expect.stringMatching(/^IC0905 \S+: the authority's certificate CN=ca expires on /),
+    expect.stringMatching(/^IC0905 \S+: client certificate CN=client expires on /),
+    expect.stringMatching(/^IC0905 \S+: CA certificate CN=ca expires on /),
     expect.stringMatching(/^IC0905 \S+: server certificate CN=server expires on /),
     `IC0906 ${remotes.join(", ")}: the server certificate is not verified (--ca-cert=none), so the server can be impersonated`,
   ]);

@@ -47,7 +47,9 @@ function detectForeignIcNb(zone: LoadedZone): ForeignIcDatabase | null {
       ...switches.map((one) => ({ ...icNbctlFix("ts-add", one), condition })),
       ...routers.map((one) => ({ ...icNbctlFix("tr-add", one), condition })),
       ...ports.flatMap((one) => addRouterPortFixes(view, one)).map((fix) => ({ ...fix, condition })),
-      ...(getRecordedIcNbUuid(view) === null ? [] : [{ ...forget, condition: "the zone should delete the missing resources" }]),
+      ...(getRecordedIcNbUuid(view) === null
+        ? []
+        : [{ ...forget, condition: "the zone should delete the missing resources" }]),
     ],
   };
 }

@@ -24,7 +24,7 @@ describe("missing or inconsistent data", () => {
     expect(problems).toEqual([]);
     const inZones = DOCTOR_CHECKS.filter((check) => "findIn" in check).map(({ code }) => code);
     expect(skipped).toEqual([
-      { zone: "az2", reason: "nobody said where its databases are", failed: false, checks: inZones },
+      { zone: "az2", reason: "its databases are not configured", failed: false, checks: inZones },
     ]);
   });
 
@@ -149,13 +149,13 @@ describe("suppression of known problems", () => {
   };
 
   test.each([
-    ["as many as there were", {}, ["active", 0]],
-    ["of one row", { row: "ts2", problems: 1 }, ["active", 1]],
-    ["of a row that is in order", { row: "ts1" }, ["idle", 2]],
-    ["there are more now", { problems: 1 }, ["ended", 2]],
-    ["its time is over", { until: "2026-12-17T23:59:59Z" }, [undefined, 2]],
-    ["its time is not over", { until: "2026-12-18T00:00:01Z" }, ["active", 0]],
-  ])("muted: %s", (_, change, expected) => {
+    ["the problem count is unchanged", {}, ["active", 0]],
+    ["matches one row", { row: "ts2", problems: 1 }, ["active", 1]],
+    ["matches a healthy row", { row: "ts1" }, ["idle", 2]],
+    ["the problem count has grown", { problems: 1 }, ["ended", 2]],
+    ["has expired", { until: "2026-12-17T23:59:59Z" }, [undefined, 2]],
+    ["has not expired", { until: "2026-12-18T00:00:01Z" }, ["active", 0]],
+  ])("mute: %s", (_, change, expected) => {
     expect(state(change)).toEqual(expected);
   });
 

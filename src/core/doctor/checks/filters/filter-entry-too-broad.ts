@@ -56,7 +56,10 @@ function* findShortPrefixEntries({ name, view }: LoadedZone): Generator<Finding>
     const stands = wide.map((entry) => `${entry} is equivalent to ${networkKey(entry)}`).join(", ");
     const all = entries.map(({ entry, meant }) => meant ?? entry).join(",");
     yield createFilterFinding(name, filter, `${describeFilter(filter)}: ${stands}`, [
-      { ...setOptionFix({ name, view }, filter.subject, filter.option, all), condition: "this is the intended prefix length" },
+      {
+        ...setOptionFix({ name, view }, filter.subject, filter.option, all),
+        condition: "this is the intended prefix length",
+      },
     ]);
   }
 }

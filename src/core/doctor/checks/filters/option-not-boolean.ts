@@ -27,7 +27,12 @@ export const optionNotBoolean: ZoneCheck = {
         text: `${option}=${JSON.stringify(value)} on NB_Global is treated as false; only "true" enables it`,
         rows: [subject],
         key: `${subject.uuid} ${option}`,
-        fix: [{ ...setOptionFix({ name, view }, subject, option, "true"), condition: "the option should be enabled" }],
+        fix: [
+          {
+            ...setOptionFix({ name, view }, subject, option, "true"),
+            condition: "the option should be enabled",
+          },
+        ],
       };
     }
   },

@@ -26,7 +26,9 @@ export const gatewayMissing: FleetCheck = {
         text: `zone ${name} is unreachable: it has ${view === null ? "no registered gateway" : `no interconnection gateway (${known})`}`,
         rows: [{ database: "icSb", table: "Availability_Zone", uuid: row._uuid, name }],
         fix: [
-          view === null ? { ...fix, condition: "the controller is running and no chassis sets ovn-is-interconn" } : fix,
+          view === null
+            ? { ...fix, condition: "the controller is running and no chassis sets ovn-is-interconn" }
+            : fix,
         ],
       };
     }

@@ -13,7 +13,10 @@ export const datapathKeysExhausted: ZoneCheck = {
     const used = view.sb.Datapath_Binding.size;
     if (keys === null || used < keys * 0.9) return;
     const wanted = view.nb.Logical_Switch.size + view.nb.Logical_Router.size;
-    const without = wanted > used && used >= keys ? `, leaving ${formatCountedNoun(wanted - used, "datapath")} without a key` : "";
+    const without =
+      wanted > used && used >= keys
+        ? `, leaving ${formatCountedNoun(wanted - used, "datapath")} without a key`
+        : "";
     yield {
       zone: name,
       text: `zone ${name} uses ${used} of ${keys} datapath tunnel keys${without}`,

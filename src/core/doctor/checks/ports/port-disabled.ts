@@ -35,12 +35,11 @@ export const portDisabled: ZoneCheck = {
           ["lrp-set-enabled", routerPort.name, "enabled"],
         );
       if (router?.enabled === false)
-        yield off(`router ${router.name} (attached to ${transitSwitch} through ${port.name})`, routerRef(router), [
-          "set",
-          "Logical_Router",
-          uniqueNameOrUuid(router, view.nb.Logical_Router),
-          "enabled=true",
-        ]);
+        yield off(
+          `router ${router.name} (attached to ${transitSwitch} through ${port.name})`,
+          routerRef(router),
+          ["set", "Logical_Router", uniqueNameOrUuid(router, view.nb.Logical_Router), "enabled=true"],
+        );
     }
   },
 };

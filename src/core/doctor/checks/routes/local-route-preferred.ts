@@ -9,5 +9,7 @@ export const localRoutePreferred = defineRejectedRouteCheck({
   reasons: ["own-static-route-wins", "own-load-balancer-wins"],
   because: ({ decidedBy }) => `local ${decidedBy?.table} ${decidedBy?.name} takes precedence`,
   fix: ({ decidedBy }, { name, view }) =>
-    removeRouteFixes(name, view, decidedBy?.uuid ?? "", { condition: "the remote route should be preferred" }),
+    removeRouteFixes(name, view, decidedBy?.uuid ?? "", {
+      condition: "the remote route should be preferred",
+    }),
 });

@@ -31,8 +31,7 @@ export const nexthopUnreachable: ZoneCheck = {
       }
       for (const [where, [first, ...others]] of lost) {
         if (first === undefined) continue;
-        const more =
-          others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more network")})`;
+        const more = others.length === 0 ? "" : ` (and ${formatCountedNoun(others.length, "more network")})`;
         yield {
           zone,
           text: `router ${router.name} routes ${first.ip_prefix}${more} via ${where}, but no port on the switch has that address`,

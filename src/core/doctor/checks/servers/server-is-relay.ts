@@ -16,8 +16,7 @@ export const serverIsRelay: FleetCheck = {
       if (!LOCK_DATABASES.includes(database.reading.database)) continue;
       for (const { remote, state } of listServerStates(database.reading)) {
         if (state.model !== "relay") continue;
-        const text =
-          "is a relay and does not share locks with its source: controllers must not use it";
+        const text = "is a relay and does not share locks with its source: controllers must not use it";
         yield { ...createServerFinding(database, [remote], text), key: remote };
       }
     }

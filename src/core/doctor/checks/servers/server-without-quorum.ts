@@ -18,8 +18,7 @@ export const serverWithoutQuorum: FleetCheck = {
         cutOff.length === 1
           ? "is disconnected from its cluster or relay source"
           : "are disconnected from their cluster or relay source";
-      const end =
-        cutOff.length === states.length ? "writes are rejected" : "reads may return stale data";
+      const end = cutOff.length === states.length ? "writes are rejected" : "reads may return stale data";
       yield createServerFinding(database, cutOff, `${what}: ${end}`);
     }
   },

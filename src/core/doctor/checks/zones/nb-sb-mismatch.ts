@@ -16,12 +16,17 @@ export const nbSbMismatch: FleetCheck = {
       const { name, view, dumps } = zone;
       const where = dumps !== null && isDatabaseDump(dumps.sb) ? ` (${dumps.sb.remote})` : "";
       const whose =
-        owner === null ? "it belongs to another zone, or ovn-northd has been down for a long time" : `it belongs to zone ${owner}`;
+        owner === null
+          ? "it belongs to another zone, or ovn-northd has been down for a long time"
+          : `it belongs to zone ${owner}`;
       yield {
         zone: name,
         text: `the SB configured for zone ${name}${where} does not match its NB: ${whose}`,
         rows: [nbGlobalRef(view)],
-        fix: owner === null ? [{ ...restartNorthdFix(name), condition: "both databases belong to this zone" }] : [],
+        fix:
+          owner === null
+            ? [{ ...restartNorthdFix(name), condition: "both databases belong to this zone" }]
+            : [],
       };
     }
   },

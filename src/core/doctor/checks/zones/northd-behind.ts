@@ -12,7 +12,8 @@ export const northdBehind: ZoneCheck = {
     const missing = listPendingNorthdRows(view);
     const [first] = missing;
     if (first === undefined) return;
-    const what = { Logical_Switch: "switch", Logical_Router: "router" }[first.table] ?? "the gateway chassis of port";
+    const what =
+      { Logical_Switch: "switch", Logical_Router: "router" }[first.table] ?? "the gateway chassis of port";
     const more = missing.length === 1 ? "" : ` (and ${missing.length - 1} more)`;
     yield {
       zone,
