@@ -21,7 +21,7 @@ function listIpv4Addresses(ports: readonly PortBinding[]): Prefix[] {
 }
 
 /**
- * Suggests a free IPv4 address in the network that most ports on the switch use, or null if there is none.
+ * Suggests a free IPv4 address in the network that most ports on the switch use. Returns null on failure.
  * Ties are broken by name, so every zone gets the same suggestion.
  */
 export function suggestFreeAddress(view: ZoneView, transitSwitch: string, port: string): string | null {
