@@ -18,7 +18,7 @@ const doctor = (sandbox: Sandbox, ...args: string[]): Promise<ProgramResult> =>
 /** Runs commands as they are printed, each where the comment behind it says. Returns how many. */
 async function runSuggestedCommands(sandbox: Sandbox, text: string): Promise<number> {
   const lines = text.split("\n").filter((line) => /^ {4,}ov[ns]/.test(line));
-  const zoneOf = (line: string) => / {2}# .*in (\w+)/.exec(line)?.[1] ?? "";
+  const zoneOf = (line: string) => / {2}# (?:.*, )?in (\w+)/.exec(line)?.[1] ?? "";
   for (let done = 0; done < lines.length; ) {
     const zone = zoneOf(lines[done] ?? "");
     // What stands together for one zone is pasted together.
