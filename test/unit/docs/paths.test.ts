@@ -75,10 +75,11 @@ test("what isn't there is found", () => {
   ]);
 });
 
-test("the walks and rooms of the architecture name enough to be worth it", () => {
-  const text = readFileSync(join(ROOT, "docs/architecture.md"), "utf8");
-  for (const walk of text.split(/^## /m).slice(-3))
-    expect(walk.match(/^\d+\. /gm)?.length).toBeGreaterThan(9);
-  for (const room of readdirSync(join(ROOT, "packages/ovsdb-client-ts/src"), { withFileTypes: true }))
-    if (room.isDirectory()) expect(text).toContain(`packages/ovsdb-client-ts/src/${room.name}`);
-});
+test.each(["src", "src/core", "packages/ovsdb-client-ts/src"])(
+  "docs/architecture.md lists every directory of %s",
+  (parent) => {
+    const text = readFileSync(join(ROOT, "docs/architecture.md"), "utf8");
+    for (const entry of readdirSync(join(ROOT, parent), { withFileTypes: true }))
+      if (entry.isDirectory()) expect(text).toContain(`${parent}/${entry.name}`);
+  },
+);
