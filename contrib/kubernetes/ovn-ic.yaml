@@ -1,5 +1,6 @@
-# The controller for a Kubernetes cluster that is one OVN availability zone: two instances, of which one is active and one stands by. The
-# image is that of contrib/Containerfile. To be adapted: the image's name, the remotes, and the secret with key.pem, cert.pem, ca.pem.
+# Active and standby controllers for a Kubernetes cluster that forms one OVN availability zone. Build the
+# image from contrib/Containerfile. Set the image name and the remotes, and create a secret with key.pem,
+# cert.pem and ca.pem.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -11,7 +12,7 @@ spec:
   selector:
     matchLabels: { app: ovn-ic }
   strategy:
-    # The zone is never without an instance.
+    # Keep at least one instance running during an update.
     rollingUpdate: { maxUnavailable: 1, maxSurge: 1 }
   template:
     metadata:
@@ -50,7 +51,7 @@ spec:
             - --metrics-listen=0.0.0.0:9476
           ports:
             - { name: metrics, containerPort: 9476 }
-          # A standby is ready too: it knows all databases.
+          # A standby is also ready, because it replicates all databases.
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }
             periodSeconds: 5
@@ -75,7 +76,7 @@ spec:
         - name: run
           emptyDir: { medium: Memory }
 ---
-# The metrics are for Prometheus, here in the namespace monitoring, and for nobody else. A kubelet may probe the pods of its node always.
+# Restrict metrics access to Prometheus in the monitoring namespace. Kubelet probes are always allowed.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -2,7 +2,7 @@
 rule_files: [ovn-ic.rules.yml]
 evaluation_interval: 1m
 tests:
-  - name: one active, one standby, all is well
+  - name: no alerts fire for a healthy active and standby pair
     interval: 1m
     input_series:
       - { series: 'ovn_ic_status{zone="az1", instance="a"}', values: "1x10" }
@@ -15,11 +15,11 @@ tests:
       - { eval_time: 9m, alertname: OvnIcDown, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcZoneDead, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcUnknown, exp_alerts: [] }
-      - { eval_time: 9m, alertname: OvnIcNobodyActive, exp_alerts: [] }
+      - { eval_time: 9m, alertname: OvnIcNoActiveInstance, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcSeveralActive, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcDatabaseUnreachable, exp_alerts: [] }
       - { eval_time: 9m, alertname: OvnIcZoneLags, exp_alerts: [] }
-  - name: everything is wrong
+  - name: each failure fires its alert
     interval: 1m
     input_series:
       - { series: 'up{job="ovn-ic", instance="c"}', values: "0x10" }
@@ -35,40 +35,40 @@ tests:
         alertname: OvnIcDown
         exp_alerts:
           - exp_labels: { severity: warning, job: ovn-ic, instance: c }
-            exp_annotations: { summary: "ovn-ic on c does not answer" }
+            exp_annotations: { summary: "ovn-ic on c is down" }
       - eval_time: 9m
-        alertname: OvnIcNobodyActive
+        alertname: OvnIcNoActiveInstance
         exp_alerts:
           - exp_labels: { severity: critical, zone: az1 }
-            exp_annotations: { summary: "no ovn-ic of zone az1 is active: nothing is advertised or learned" }
+            exp_annotations: { summary: "zone az1 has no active ovn-ic instance: routes are not being advertised or learned" }
       - eval_time: 9m
         alertname: OvnIcSeveralActive
         exp_alerts:
           - exp_labels: { severity: critical, zone: az2 }
             exp_annotations:
-              summary: "2 instances of zone az2 say that they are active: do they use the same southbound database?"
+              summary: "2 ovn-ic instances are active in zone az2: check that they use the same SB database"
       - eval_time: 9m
         alertname: OvnIcDatabaseUnreachable
         exp_alerts:
           - exp_labels: { severity: critical, instance: a }
-            exp_annotations: { summary: "ovn-ic on a can't reach a database" }
+            exp_annotations: { summary: "ovn-ic on a cannot connect to a database" }
       - eval_time: 9m
         alertname: OvnIcObjectsRefused
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "3 objects can't be brought in order by ovn-ic on a; its log names them" }
+            exp_annotations: { summary: "3 objects fail to reconcile on a: see the ovn-ic log" }
       - eval_time: 9m
         alertname: OvnIcZoneLags
         exp_alerts:
           - exp_labels: { severity: warning, az: az1 }
             exp_annotations:
-              summary: "zone az1 has not followed the last 2 changes: ovn-ic-nbctl --wait=sb waits for it"
+              summary: "zone az1 has not acknowledged the last 2 changes: ovn-ic-nbctl --wait=sb will block"
       - eval_time: 18m
         alertname: OvnIcTransactionsFail
         exp_alerts:
           - exp_labels: { severity: warning, instance: a }
-            exp_annotations: { summary: "servers refuse transactions of ovn-ic on a" }
-  - name: all instances of a zone die, and one of another zone
+            exp_annotations: { summary: "database servers are rejecting transactions from ovn-ic on a" }
+  - name: OvnIcZoneDead fires only for the zone with all instances down
     interval: 1m
     input_series:
       - { series: 'up{job="ovn-ic", zone="az1", instance="a"}', values: "1x4 0x10" }
@@ -86,10 +86,10 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, zone: az1 }
             exp_annotations:
-              summary: "no ovn-ic of zone az1 answers: nothing is advertised or learned"
-      - { eval_time: 12m, alertname: OvnIcNobodyActive, exp_alerts: [] }
+              summary: "all ovn-ic instances in zone az1 are down: routes are not being advertised or learned"
+      - { eval_time: 12m, alertname: OvnIcNoActiveInstance, exp_alerts: [] }
       - { eval_time: 12m, alertname: OvnIcUnknown, exp_alerts: [] }
-  - name: a zone's instances are gone, targets and all
+  - name: OvnIcZoneDead fires when a zone's targets disappear
     interval: 1m
     input_series:
       - { series: 'up{job="ovn-ic", zone="az1", instance="a"}', values: "1x4 stale" }
@@ -102,8 +102,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, zone: az1 }
             exp_annotations:
-              summary: "no ovn-ic of zone az1 answers: nothing is advertised or learned"
-  - name: no instance is known at all
+              summary: "all ovn-ic instances in zone az1 are down: routes are not being advertised or learned"
+  - name: OvnIcUnknown fires when there are no targets
     interval: 1m
     input_series:
       - { series: 'up{job="something-else", instance="a"}', values: "1x10" }
@@ -113,8 +113,8 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, job: ovn-ic }
             exp_annotations:
-              summary: "Prometheus knows of no ovn-ic: nobody would tell if all of them were dead"
-  - name: an interconnection database was made anew
+              summary: "Prometheus has no ovn-ic targets: outages cannot be detected"
+  - name: OvnIcInterconnectionLost fires after an IC-NB reset
     interval: 1m
     input_series:
       - { series: 'ovn_ic_findings{zone="az1", instance="a", reason="ic-nb-recreated"}', values: "1x20" }
@@ -124,17 +124,17 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, zone: az1 }
             exp_annotations:
-              summary: "the northbound interconnection database lacks what zone az1 has from it, so that nothing is written: ovn-ic doctor"
-      - { eval_time: 18m, alertname: OvnIcMistakes, exp_alerts: [] }
-  - name: likely mistakes in a zone
+              summary: "IC-NB appears to have been reset, so zone az1 has suspended writes: run ovn-icctl doctor"
+      - { eval_time: 18m, alertname: OvnIcConfigErrors, exp_alerts: [] }
+  - name: only persistent configuration errors fire an alert
     interval: 1m
     input_series:
       - { series: 'ovn_ic_findings{zone="az1", instance="a", reason="no-gateway-chassis"}', values: "2x20" }
       - { series: 'ovn_ic_findings{zone="az2", instance="b", reason="gateway-not-bound"}', values: "1x5 0x15" }
     alert_rule_test:
       - eval_time: 18m
-        alertname: OvnIcMistakes
+        alertname: OvnIcConfigErrors
         exp_alerts:
           - exp_labels: { severity: info, zone: az1, reason: no-gateway-chassis }
             exp_annotations:
-              summary: "2 likely mistakes in the configuration of zone az1 (no-gateway-chassis): ovn-ic sync --dry-run says which"
+              summary: "2 likely configuration errors in zone az1 (no-gateway-chassis): run ovn-icctl sync --dry-run for details"

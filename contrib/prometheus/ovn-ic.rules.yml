@@ -1,5 +1,5 @@
-# Alert rules for ovn-ic --metrics-listen. Scrape every instance of a zone; the label `zone` is to be set by the scrape configuration,
-# see prometheus.yml beside this file.
+# Alert rules for ovn-ic --metrics-listen. Scrape every instance of each zone, and set the `zone` label in the
+# scrape configuration. See prometheus.yml for an example.
 groups:
   - name: ovn-ic
     rules:
@@ -9,9 +9,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "ovn-ic on {{ $labels.instance }} does not answer"
+          summary: "ovn-ic on {{ $labels.instance }} is down"
 
-      # Of the dead there is nothing but `up`; and not even that where targets are discovered: then it is what was there within the last hours.
+      # Service discovery may remove the `up` series of a dead target, so also match zones that reported
+      # within the last 6 hours.
       - alert: OvnIcZoneDead
         expr: >-
           max by (zone) (up{job="ovn-ic"}) == 0
@@ -20,7 +21,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "no ovn-ic of zone {{ $labels.zone }} answers: nothing is advertised or learned"
+          summary: "all ovn-ic instances in zone {{ $labels.zone }} are down: routes are not being advertised or learned"
 
       - alert: OvnIcUnknown
         expr: absent(up{job="ovn-ic"})
@@ -28,15 +29,15 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Prometheus knows of no ovn-ic: nobody would tell if all of them were dead"
+          summary: "Prometheus has no ovn-ic targets: outages cannot be detected"
 
-      - alert: OvnIcNobodyActive
+      - alert: OvnIcNoActiveInstance
         expr: max by (zone) (ovn_ic_status == bool 1) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "no ovn-ic of zone {{ $labels.zone }} is active: nothing is advertised or learned"
+          summary: "zone {{ $labels.zone }} has no active ovn-ic instance: routes are not being advertised or learned"
 
       - alert: OvnIcSeveralActive
         expr: count by (zone) (ovn_ic_status == 1) > 1
@@ -44,16 +45,16 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} instances of zone {{ $labels.zone }} say that they are active: do they use the same southbound database?"
+          summary: "{{ $value }} ovn-ic instances are active in zone {{ $labels.zone }}: check that they use the same SB database"
 
-      # Packets go on as before, but nothing new gets through.
+      # Existing traffic is unaffected, but changes are not propagated.
       - alert: OvnIcInterconnectionLost
         expr: max by (zone) (ovn_ic_findings{reason="ic-nb-recreated"}) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "the northbound interconnection database lacks what zone {{ $labels.zone }} has from it, so that nothing is written: ovn-ic doctor"
+          summary: "IC-NB appears to have been reset, so zone {{ $labels.zone }} has suspended writes: run ovn-icctl doctor"
 
       - alert: OvnIcPaused
         expr: ovn_ic_status == 2
@@ -61,7 +62,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "ovn-ic on {{ $labels.instance }} is paused; to go on: ovn-appctl -t ovn-ic resume"
+          summary: "ovn-ic on {{ $labels.instance }} is paused: run ovn-appctl -t ovn-ic resume"
 
       - alert: OvnIcDatabaseUnreachable
         expr: >-
@@ -71,7 +72,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "ovn-ic on {{ $labels.instance }} can't reach a database"
+          summary: "ovn-ic on {{ $labels.instance }} cannot connect to a database"
 
       - alert: OvnIcObjectsRefused
         expr: ovn_ic_problems > 0
@@ -79,7 +80,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} objects can't be brought in order by ovn-ic on {{ $labels.instance }}; its log names them"
+          summary: "{{ $value }} objects fail to reconcile on {{ $labels.instance }}: see the ovn-ic log"
 
       - alert: OvnIcZoneLags
         expr: max by (az) (ovn_ic_az_config_lag) > 0
@@ -87,7 +88,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "zone {{ $labels.az }} has not followed the last {{ $value }} changes: ovn-ic-nbctl --wait=sb waits for it"
+          summary: "zone {{ $labels.az }} has not acknowledged the last {{ $value }} changes: ovn-ic-nbctl --wait=sb will block"
 
       - alert: OvnIcTransactionsFail
         expr: rate(ovn_ic_txn_error_total[5m]) > 0.1
@@ -95,12 +96,12 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "servers refuse transactions of ovn-ic on {{ $labels.instance }}"
+          summary: "database servers are rejecting transactions from ovn-ic on {{ $labels.instance }}"
 
-      - alert: OvnIcMistakes
+      - alert: OvnIcConfigErrors
         expr: max by (zone, reason) (ovn_ic_findings{reason!="ic-nb-recreated"}) > 0
         for: 15m
         labels:
           severity: info
         annotations:
-          summary: "{{ $value }} likely mistakes in the configuration of zone {{ $labels.zone }} ({{ $labels.reason }}): ovn-ic sync --dry-run says which"
+          summary: "{{ $value }} likely configuration errors in zone {{ $labels.zone }} ({{ $labels.reason }}): run ovn-icctl sync --dry-run for details"

@@ -1,4 +1,4 @@
-# What a Prometheus needs to know of the controllers of two zones, each run with --metrics-listen=ADDRESS:9476.
+# Example scrape configuration for two zones. Each controller runs with --metrics-listen=ADDRESS:9476.
 scrape_configs:
   - job_name: ovn-ic
     static_configs:

@@ -1,32 +1,27 @@
 /**
- * Going into the background (`--detach`, ovn-nbctl(8) "Daemon Options"). Node can't fork: the program starts
- * itself once more, in a session of its own, with nothing of the caller's but stderr, and waits until that
- * child says over a pipe that it is ready, or why it isn't. Before that the child lets go of stderr too: a
- * caller that reads the output of the program sees its end as soon as the child is ready.
+ * Implements `--detach` (ovn-nbctl(8), "Daemon Options"). Node.js cannot fork, so the program re-executes
+ * itself in a new session and waits for the child to report success or failure on a pipe.
  *
- * States of the child: starting (holds the pipe and stderr; what it reports ends up at the caller) → ready or
- * failed (both are closed).
+ * The child inherits only stderr, for startup errors. It closes stderr before reporting, so that a caller
+ * that captures the output sees EOF once the daemon is ready.
  */
 import { spawn } from "node:child_process";
 import { closeSync, openSync, writeSync } from "node:fs";
 import { selfExecCommand } from "#platform/self-exec";
 
-/** By this the child knows that it is one; the value is the pipe's descriptor. */
+/** Marks the detached child. The value is the pipe's file descriptor. */
 const READINESS_FD_ENV = "OVN_IC_TOOLS_READINESS";
 const READINESS_FD = 3;
 
-/** What the child reported. */
+/** Startup result reported by the child. */
 export type DetachResult = { readonly ready: string } | { readonly failed: string };
 
 /** The child's side of the pipe. */
 export interface ReadinessPipe {
-  /** Lets the caller go on, with a text for it. */
+  /** Reports successful startup, with text for the parent. */
   ready(text: string): void;
   failed(text: string): void;
-  /**
-   * How another process can report instead: it inherits the descriptor, and then this one lets go of it by
-   * `passed`.
-   */
+  /** Delegates reporting to another process. Call `passed` once that process has inherited the descriptor. */
   readonly pass: {
     readonly descriptor: number;
     readonly env: NodeJS.ProcessEnv;
@@ -35,8 +30,7 @@ export interface ReadinessPipe {
 }
 
 /**
- * Starts this very program, with the same arguments, in the background.
- *
+ * Re-executes this program in the background with the same arguments.
  * @example const started = await startDetached(); // { ready: "/var/run/ovn/ovn-ic-nbctl.4711.ctl" }
  */
 export function startDetached(): Promise<DetachResult> {
@@ -57,13 +51,13 @@ export function startDetached(): Promise<DetachResult> {
       if (text !== "") {
         child.unref();
         resolve(text.startsWith("+") ? { ready: text.slice(1) } : { failed: text.slice(1) });
-      } else if (ended !== null) resolve({ failed: `the daemon ended at once (${ended})` });
+      } else if (ended !== null) resolve({ failed: `daemon exited during startup (${ended})` });
     };
     child.once("error", reject);
     report?.on("data", (chunk: Buffer) => {
       text += chunk.toString("utf8");
     });
-    // Bun may tell of the end of the process first.
+    // Bun may emit the child's "close" event before the pipe's "end" event.
     report?.once("end", () => {
       pipeClosed = true;
       settle();
@@ -75,7 +69,7 @@ export function startDetached(): Promise<DetachResult> {
   });
 }
 
-/** In the child that `startDetached` has started: its way to report; null in any other process. */
+/** Returns the readiness pipe in a child started by `startDetached`, or null in any other process. */
 export function takeReadinessPipe(): ReadinessPipe | null {
   if (process.env[READINESS_FD_ENV] !== String(READINESS_FD)) return null;
   delete process.env[READINESS_FD_ENV];
@@ -88,7 +82,7 @@ export function takeReadinessPipe(): ReadinessPipe | null {
       if (text !== "") writeSync(READINESS_FD, text);
       closeSync(READINESS_FD);
     } catch {
-      // Whoever started it is gone already: there is nobody to be told.
+      // The parent has already exited.
     }
   };
   return {
@@ -102,7 +96,7 @@ export function takeReadinessPipe(): ReadinessPipe | null {
   };
 }
 
-/** Puts /dev/null in the place of stderr: the lowest free descriptor is what open(2) gives. */
+/** Redirects stderr to /dev/null, relying on open(2) returning the lowest free descriptor. */
 function redirectStderrToNull(): void {
   closeSync(2);
   openSync("/dev/null", "w");

@@ -1,27 +1,26 @@
 /**
- * Opening a file as root that another user shall have (`--user` with `--log-file`). The file may lie in a
- * directory of that user, who can put there what leads elsewhere; and what root opens, root would write to
- * and give away.
+ * Opens a file as root on behalf of another user (`--user` with `--log-file`). That user may control the
+ * directory and plant a link to make root write to, and then chown, an arbitrary file.
  */
 import { closeSync, constants, fstatSync, lstatSync, openSync, readlinkSync } from "node:fs";
 import { resolve } from "node:path";
 
 const { O_APPEND, O_CREAT, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
 
-/** Links that are followed on the way to one file, at most (path_resolution(7)). */
+/** Maximum number of symbolic links in one path, as in path_resolution(7). */
 const MAX_SYMLINKS = 40;
 
-/** A file that is not opened. The message says why, for people. */
+/** Thrown when a file is unsafe to open. The message is user-facing. */
 export class UnsafeFileError extends Error {
   override readonly name = "UnsafeFileError";
 }
 
 /**
- * Opens a file for appending. As root it follows no link but those to directories that root itself has made,
- * and opens nothing but a regular file that has one name, lest it be the second name of another file.
+ * Opens a file for appending. As root, follows only root-owned symbolic links to directories, and opens only
+ * a regular file with a single hard link.
  *
- * @returns the descriptor.
- * @throws UnsafeFileError, and what the system says.
+ * @returns the file descriptor.
+ * @throws UnsafeFileError, or a system error.
  */
 export function safeOpenAppend(path: string, mode: number): number {
   if (process.geteuid?.() !== 0) return openSync(path, "a", mode);
@@ -29,7 +28,7 @@ export function safeOpenAppend(path: string, mode: number): number {
   const last = names.pop() ?? "";
   const directory = openDirectory(names);
   try {
-    // A FIFO would be waited for.
+    // O_NONBLOCK prevents blocking on a FIFO.
     const flags = O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK;
     const file = openSync(pathInDirectory(directory, last), flags, mode);
     if (isSingleLinkRegularFile(file)) return file;
@@ -37,8 +36,8 @@ export function safeOpenAppend(path: string, mode: number): number {
     throw notRegularFileError();
   } catch (error) {
     const code = error instanceof Error && "code" in error ? error.code : "";
-    if (code === "ELOOP") throw new UnsafeFileError("it is a link: with --user, name the file itself");
-    // A FIFO that nobody reads.
+    if (code === "ELOOP") throw new UnsafeFileError("symbolic links are not allowed with --user");
+    // The file is a FIFO without a reader.
     if (code === "ENXIO") throw notRegularFileError();
     throw error;
   } finally {
@@ -47,16 +46,16 @@ export function safeOpenAppend(path: string, mode: number): number {
 }
 
 function notRegularFileError(): UnsafeFileError {
-  return new UnsafeFileError("with --user, it must be a regular file without other names");
+  return new UnsafeFileError("--user requires a regular file with a single hard link");
 }
 
-/** Whether a file may be given to another user. */
+/** Returns whether a file is safe to chown to another user. */
 export function isSingleLinkRegularFile(descriptor: number): boolean {
   const stats = fstatSync(descriptor);
   return stats.isFile() && stats.nlink === 1;
 }
 
-/** Opens a directory name by name, so that nobody can put a link in the place of one that was looked at. */
+/** Opens a directory one component at a time, so that a checked component cannot be swapped for a link. */
 function openDirectory(path: readonly string[]): number {
   const names = [...path];
   let at = openSync("/", O_RDONLY | O_DIRECTORY);
@@ -70,7 +69,7 @@ function openDirectory(path: readonly string[]): number {
     if (target !== null && (stats.uid !== 0 || ++links > MAX_SYMLINKS)) {
       closeSync(at);
       throw new UnsafeFileError(
-        `${name} on the way there is a link of another user: with --user, name the directory itself`,
+        `path component ${name} is a symbolic link owned by another user, which is not allowed with --user`,
       );
     }
     if (target !== null) names.unshift(...target.split("/"));
@@ -85,7 +84,7 @@ function openDirectory(path: readonly string[]): number {
   }
 }
 
-/** A name in a directory that is open: what Node.js has in the place of openat(2). */
+/** Returns a path relative to an open directory. Substitutes for openat(2), which Node.js lacks. */
 function pathInDirectory(directory: number, name: string): string {
   return `/proc/self/fd/${directory}/${name}`;
 }

@@ -1,8 +1,8 @@
-/** How long things took (ovs-appctl(8), "stopwatch/show"). */
+/** Duration statistics (ovs-appctl(8), "stopwatch/show"). */
 import type { UnixctlCommand } from "./unixctl-server.ts";
 import { UnixctlError } from "./unixctl-server.ts";
 
-/** Samples that the percentile is of. */
+/** Number of recent samples used for the percentile. */
 const PERCENTILE_WINDOW_SAMPLES = 1024;
 /** Weight of the newest sample in the averages. */
 const SHORT_TERM_WEIGHT = 0.5;
@@ -71,7 +71,7 @@ export class Stopwatches {
     return chosen.map(([name, stopwatch]) => stopwatch.show(name)).join("");
   }
 
-  /** A name that there isn't is no error, as in the C programs. */
+  /** Resets one or all stopwatches. As in OVS, an unknown name is not an error. */
   #reset(requestedName: string | undefined): string {
     for (const name of this.#all.keys()) {
       if (requestedName === undefined || name === requestedName) this.#all.set(name, new Stopwatch());

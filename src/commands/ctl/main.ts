@@ -1,9 +1,8 @@
 /**
- * What `ovn-ic-nbctl` and `ovn-ic-sbctl` do from argv to exit status.
+ * Entry point shared by `ovn-ic-nbctl` and `ovn-ic-sbctl`.
  *
- * Nothing that talks to a database is loaded before it is clear that the line needs one: `modes/one-shot.ts`
- * and with it the client come in by a dynamic import, so that `--version`, `--help` and mistakes cost no more
- * than starting Node does.
+ * The OVSDB client is imported dynamically, so that `--version`, `--help` and usage errors add almost nothing
+ * to Node.js startup time.
  */
 import type { Environment } from "#core/util/default-remotes";
 import { CommandError, formatInternalError, writeEscaped } from "../shared/index.ts";
@@ -12,10 +11,10 @@ import { parseGlobalOptions } from "./command-line/index.ts";
 import { dispatchMode } from "./modes/dispatch.ts";
 
 /**
- * Runs a command line of a program.
+ * Runs a program.
  *
- * @param words those after the program's name.
- * @returns the exit status: 0, or 1 with a message on stderr. A timeout ends the process by SIGALRM instead.
+ * @param words arguments, excluding the program name.
+ * @returns the exit status: 0, or 1 with a message on stderr. A timeout terminates the process with SIGALRM.
  * @example process.exit(await runProgram(nbctl, process.argv.slice(2), process.env));
  */
 export async function runProgram(

@@ -1,15 +1,12 @@
-/** Metrics whose values are found when somebody asks, so many of them and so long as a reader can bear. */
+/** Metrics that are collected at scrape time, with limits on series count and label length. */
 import type { Registry } from "prom-client";
 import { Counter, Gauge } from "prom-client";
 import { toPrintable } from "#core/util/printable";
 
-/**
- * Series of one metric: how many zones and switches there are is up to all who may write to the global
- * databases.
- */
+/** Limits cardinality, because any client of the IC databases can create zones and switches. */
 const MAX_SERIES_PER_METRIC = 1000;
 
-/** Characters of a label: so is how they are called. */
+/** Limits label values, in characters, because names come from the IC databases. */
 const MAX_LABEL_LENGTH = 200;
 
 type Samples<L extends string> = Iterable<readonly [labels: Record<L, string>, value: number]>;
@@ -17,7 +14,7 @@ type Samples<L extends string> = Iterable<readonly [labels: Record<L, string>, v
 export class BoundedMetrics<Name extends string> {
   readonly #registry: Registry;
   readonly #help: Readonly<Record<Name, string>>;
-  /** By metric, how many series are not shown. */
+  /** Number of omitted series, by metric. */
   readonly omittedCounts = new Map<string, number>();
 
   constructor(registry: Registry, help: Readonly<Record<Name, string>>) {
@@ -38,7 +35,7 @@ export class BoundedMetrics<Name extends string> {
     });
   }
 
-  /** A counter that is kept elsewhere. */
+  /** Registers a counter whose values are maintained by the caller. */
   counter<L extends string>(name: Name, labelNames: readonly L[], values: () => Samples<L>): void {
     const metric: Counter<L> = new Counter({
       name,
@@ -52,7 +49,7 @@ export class BoundedMetrics<Name extends string> {
     });
   }
 
-  /** Those of the greatest values, if there are too many. */
+  /** Keeps the samples with the highest values if there are too many. */
   #limitSamples<L extends string>(name: Name, values: Samples<L>): Samples<L> {
     const all = [...values];
     if (all.length > MAX_SERIES_PER_METRIC) all.sort(([, a], [, b]) => b - a);

@@ -1,4 +1,4 @@
-/** `ovn-ic` without a subcommand: the controller as a daemon, a drop-in replacement of the C program. */
+/** Runs the controller as a daemon, a drop-in replacement for OVN's ovn-ic. */
 import { resolve } from "node:path";
 import type { Environment } from "#core/util/default-remotes";
 import { daemonize } from "#daemon/daemonize";
@@ -67,10 +67,10 @@ async function startDaemon(settings: DaemonSettings, environment: Environment): 
 }
 
 /**
- * What is said about the log takes effect in order: what comes after a file may keep it from being mentioned,
- * or not.
+ * Creates the logger. `-v` and `--log-file` apply in command-line order, so only an earlier `-v` can suppress
+ * the "opened log file" message.
  *
- * @throws DaemonError; with no text if the log has said it.
+ * @throws DaemonError with an empty message if the error was already logged.
  */
 async function openLog(settings: DaemonSettings, environment: Environment): Promise<Logger> {
   const { logSteps, logJson, syslogMethod, syslogTarget } = settings;
@@ -88,14 +88,16 @@ async function openLog(settings: DaemonSettings, environment: Environment): Prom
   for (const { what, value } of logSteps) {
     if (what === "levels") setDaemonLevels(log, value);
     else if (value !== "" && !log.openFile(resolve(value))) throw new DaemonError("");
-    // The default file is a convenience: without it the daemon runs, as C's does.
+    // As in OVN's ovn-ic, failing to open the default log file is not fatal.
     else if (value === "") log.openFile(resolve(getDefaultLogFile(PROGRAM_NAME, environment)));
   }
   for (const { level, module, text } of startupMessages) log.write(level, module, text);
   return log;
 }
 
-/** Whoever waits for a daemon in the background hears of DaemonErrors. */
+/**
+ * Applies a `-v` spec. Errors become DaemonErrors, which are forwarded to the parent of a detached daemon.
+ */
 function setDaemonLevels(log: Logger, spec: string): void {
   try {
     applyLogLevelSpec(log, spec);

@@ -1,27 +1,27 @@
 /**
- * What a controller does, counted: for the control socket and for metrics.
+ * Controller statistics for the control socket and metrics.
  *
- * The stages of a pass are the planners. One turn plans some units of some stages; if a full pass was asked
- * for since the turn before, it counts as a recomputation of these stages, else as an incremental run. A
- * stage that waits for rows has its recomputation later.
+ * Each reconciler is a stage. The first iteration in which a stage plans work items after a full pass was
+ * requested counts as a recompute. All other iterations count as incremental. A stage that is waiting for
+ * rows recomputes in a later iteration.
  */
 
 import type { Controller, ControllerOptions } from "#core/controller/index";
 import type { CommitOutcome, PlanObserver, Reconciler, WorkItem } from "#core/reconcile/index";
 
-/** One planner's part of what was done. */
+/** Statistics for one reconciler. */
 export interface ReconcilerStats {
   readonly name: string;
   items: number;
   recomputed: number;
   computed: number;
-  /** Of the present turn. */
+  /** Totals for the current iteration. */
   iteration: { items: number; milliseconds: number };
 }
 
 export type TransactionCounts = Record<CommitOutcome["status"], number>;
 
-/** What one turn took, by stage; whether it belonged to a full pass. */
+/** Receives the duration of a stage in one iteration, and whether it was part of a full pass. */
 export type IterationListener = (stage: ReconcilerStats, milliseconds: number, full: boolean) => void;
 
 export class ControllerStats implements PlanObserver {
@@ -39,7 +39,7 @@ export class ControllerStats implements PlanObserver {
   readonly #listeners: IterationListener[] = [];
   #startedAt = 0;
   #fullPassCount = 0;
-  /** The stages that have not had their part of the last full pass. */
+  /** Stages that have not run since the last full pass was requested. */
   #pendingRecompute = new Set<ReconcilerStats>();
 
   constructor(reconcilers: readonly Reconciler[]) {
@@ -71,14 +71,14 @@ export class ControllerStats implements PlanObserver {
     this.#listeners.push(listener);
   }
 
-  /** To be called for every transaction that was answered. */
+  /** Counts a completed transaction. */
   readonly recordTransaction: NonNullable<ControllerOptions["onOutcome"]> = (_, { status }) => {
     this.transactions[status]++;
   };
 
   /**
-   * To be called after every turn in which units were planned. Those that go on with what was interrupted
-   * count as one.
+   * Records an iteration that planned work items. An interrupted iteration and its continuations count as
+   * one.
    */
   recordIteration({ scheduler }: Controller): void {
     if (scheduler.interrupted) return;

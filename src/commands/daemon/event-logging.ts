@@ -1,7 +1,4 @@
-/**
- * What a controller tells, as lines of the daemon's log: those that operators look for are the C program's,
- * word for word.
- */
+/** Logs controller events. Messages that operators search for match OVN's ovn-ic exactly. */
 import { subscribe } from "node:diagnostics_channel";
 import type { Log as ClientLog, TransactMessage } from "ovsdb-client-ts";
 import { stringifyJson } from "ovsdb-client-ts";
@@ -14,12 +11,11 @@ import { toPrintable } from "#core/util/printable";
 import { LogRateLimiter } from "#daemon/log-rate-limiter";
 import type { Logger } from "#daemon/logger";
 
-/** Warnings about bad rows, and messages about servers, per minute and at once. */
+/** Rate (messages per minute) and burst for warnings about invalid rows and servers. */
 const WARNING_RATE_LIMIT = [20, 20] as const;
 
 const LEVELS = { debug: "DBG", info: "INFO", warn: "WARN" } as const;
 
-/** What is said when a lock is got or lost. */
 const LOCK_MESSAGES = {
   [ZONE_LOCK]: {
     got: "ovn-ic lock acquired. This ovn-ic instance is now active.",
@@ -38,7 +34,11 @@ export type LoggingCallbacks = Required<
   >
 >;
 
-/** @param controller the controller, once there is one. @param isShuttingDown whether it is being closed. */
+/**
+ * Creates the controller callbacks that write to `log`.
+ *
+ * @param controller returns the controller, which is created after its callbacks.
+ */
 export function createLoggingCallbacks(
   log: Logger,
   controller: () => Controller,
@@ -48,9 +48,9 @@ export function createLoggingCallbacks(
   const problems = new LogRateLimiter(...WARNING_RATE_LIMIT);
   const client = new LogRateLimiter(...WARNING_RATE_LIMIT);
   const logClientMessage = (level: keyof typeof LEVELS, module: string, text: string) => {
-    // Attempts to connect grow rarer, and are passed over in silence, by the client's own rule.
+    // The client already backs off and suppresses repeated connection messages.
     if (module === "reconnect") log.write(LEVELS[level], module, toPrintable(text));
-    // Who asks for the messages themselves wants all of them, whole.
+    // Protocol traces are explicitly enabled, so they are neither rate limited nor truncated.
     else if (module === "jsonrpc") log.write(LEVELS[level], module, text);
     else log.writeRateLimited(client, LEVELS[level], module, text);
   };
@@ -64,7 +64,7 @@ export function createLoggingCallbacks(
     onRejected: ({ database }, { status, text }) =>
       log.debug("ovn_ic", () => `${database}: transaction not committed: ${toPrintable(text ?? status)}`),
     onLockChange: (lock, held) => {
-      // What is given up on purpose is not lost.
+      // Do not report a deliberately released lock as lost.
       if (!held && (isShuttingDown() || controller().paused)) return;
       log.info("ovn_ic", held ? LOCK_MESSAGES[lock].got : LOCK_MESSAGES[lock].lost);
     },
@@ -75,13 +75,13 @@ export function createLoggingCallbacks(
   };
 }
 
-/** Calls a function for each transaction that was sent to a database, when it has ended. */
+/** Calls `listener` whenever a transaction sent to a database completes. */
 export function onTransaction(listener: (transaction: TransactMessage) => void): void {
-  // What this channel of the client says.
+  // The OVSDB client publishes only TransactMessages on this channel.
   subscribe("ovsdb:transact", (message) => listener(message as TransactMessage));
 }
 
-/** Has each transaction logged, with its operations and what became of it: `-vtxn:dbg`. */
+/** Logs each transaction with its operations and outcome (`-vtxn:dbg`). */
 export function logTransactions(log: Logger): void {
   onTransaction(({ database, remote, id, operations, status, milliseconds }) => {
     log.debug("txn", () => {
@@ -100,11 +100,11 @@ function logCommit(log: Logger, controller: Controller, { database, parts }: Pla
     const moves = toPrintable(operations.map(({ why }) => why).join("; "));
     log.warn(
       "ovn_ic",
-      `the active instance did not write a gateway move, so this standby wrote it: ${moves}`,
+      `active instance did not write a gateway move; this standby wrote it: ${moves}`,
     );
   }
   log.debug(
     "ovn_ic",
-    () => `${database}: committed ${operations.length} operations of ${parts.length} objects`,
+    () => `${database}: committed ${operations.length} operations for ${parts.length} work items`,
   );
 }

@@ -1,11 +1,10 @@
-/** The texts of `--help` and `--options` of the daemon form. */
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import { CONNECTION_METHODS_HELP } from "../shared/index.ts";
 import { PROGRAM_NAME } from "../shared/version.ts";
 import { DAEMON_OPTIONS } from "./options.ts";
 
-/** What `--options` prints. */
+/** Formats the output of `--options`. */
 export function formatDaemonOptionList(): string {
   return DAEMON_OPTIONS.map(({ name, short, value }) => {
     const argument = { none: "", required: "ARG", optional: "[ARG]" }[value];
@@ -27,18 +26,18 @@ export function formatDaemonHelp(environment: Environment, subcommands: string):
     remote("-i, --ic-sb-db", "icSb", "ovn-ic-sb"),
     OPTIONS_HELP,
     CONNECTION_METHODS_HELP,
-    `\nSubcommands, each with a --help of its own:\n${subcommands}`,
+    `\nSubcommands (see SUBCOMMAND --help):\n${subcommands}`,
   ].join("");
 }
 
 const OPTIONS_HELP = `  -u, --unixctl=SOCKET      override default control socket name
-  --ic-nb-read=DATABASE     relays of the ovn-ic-nb database to read from
-  --ic-sb-read=DATABASE     relays of the ovn-ic-sb database to read from
+  --ic-nb-read=DATABASE     read the ovn-ic-nb database from these relays
+  --ic-sb-read=DATABASE     read the ovn-ic-sb database from these relays
   --metrics-listen=[ADDR:]PORT
-                            serve /metrics, /healthz, /readyz and a page there
-  --metrics-host=NAME       they may be asked for under this name too
-  --http-token-file=FILE    the page is for those who know the token in FILE
-  --max-message-size=MIB    give up a server that sends more at once (default: 128)
+                            serve /metrics, /healthz, /readyz and the web UI
+  --metrics-host=NAME       also accept NAME in the HTTP Host header
+  --http-token-file=FILE    require the token in FILE for the web UI
+  --max-message-size=MIB    maximum OVSDB message size (default: 128)
   -h, --help                display this help message
   -o, --options             list available options
   -V, --version             display version information
@@ -56,7 +55,7 @@ Logging options:
   -v, --verbose            set maximum verbosity level
   --log-file[=FILE]        enable logging to specified FILE
                            (default: /var/log/openvswitch/ovn-ic.log)
-  --log-format=(text|json) how log lines look
+  --log-format=(text|json) set the log format
   --syslog-method=(libc|unix:file|udp:ip:port)
                            specify how to send messages to syslog daemon
   --syslog-target=HOST:PORT  also send syslog msgs to HOST:PORT via UDP

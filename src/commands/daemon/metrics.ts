@@ -1,7 +1,4 @@
-/**
- * `/metrics`, `/healthz` and `/readyz`. What is known anyhow is read when somebody asks, so that nothing
- * costs anything before.
- */
+/** Handlers for `/metrics`, `/healthz` and `/readyz`. Most values are collected at scrape time. */
 import { Histogram, Registry } from "prom-client";
 import type { Controller } from "#core/controller/index";
 import { DATABASE_NAMES, SCHEMAS, SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
@@ -20,44 +17,39 @@ export interface MetricsContext {
   readonly findings: FindingTracker;
 }
 
-/** As in metrics of other OVN daemons. */
+/** Same values as in the metrics of other OVN daemons. */
 const STATE_VALUES = { standby: 0, active: 1, paused: 2 } as const;
 
-/** Milliseconds that a text is kept: nobody needs newer figures, and to make one goes over all routes. */
+/** Responses are cached because collecting the metrics iterates over all routes. */
 const METRICS_CACHE_TTL_MS = 1000;
 
 const DURATION_BUCKETS_SECONDS = [0.0001, 0.0005, 0.001, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5, 10];
 
-/** Names, kinds and meanings, for the manual page too. */
+/** Metric names and help texts. Also used to generate the manual page. */
 export const METRICS = {
-  ovn_ic_status: "What this instance is: standby (0), active (1) or paused (2).",
-  ovn_ic_nb_connection_status: "Whether the northbound database is connected (1) or not (0).",
-  ovn_ic_sb_connection_status: "Whether the southbound database is connected (1) or not (0).",
-  ovn_ic_ic_nb_connection_status:
-    "Whether the interconnection northbound database is connected (1) or not (0).",
-  ovn_ic_ic_sb_connection_status:
-    "Whether the interconnection southbound database is connected (1) or not (0).",
-  ovn_ic_read_behind_seconds:
-    "How long a relay took to show what its source had, when that was looked at last, by database.",
-  ovn_ic_zone_info:
-    "1, with the name of the availability zone as the label az; missing while it is not known.",
-  ovn_ic_build_info: "1, with the version as a label.",
-  ovn_ic_txn_success_total: "Transactions that were committed.",
-  ovn_ic_txn_error_total: "Transactions that a server refused.",
-  ovn_ic_txn_try_again_total: "Transactions retried after a conflicting write or a lost lock.",
-  ovn_ic_txn_duration_seconds: "How long databases took to answer a transaction, by database.",
-  ovn_ic_pass_duration_seconds: "How long the stages of a pass took; a stage is a planner.",
-  ovn_ic_units_planned_total: "Objects that were planned, by planner.",
-  ovn_ic_routes: "Routes that are advertised by this zone, or learned from another one.",
-  ovn_ic_dropped_candidates: "Objects left out at present, by reason.",
-  ovn_ic_findings: "What is most likely a mistake in the configuration now, by reason; the log says which.",
-  ovn_ic_az_config_lag: "By how many changes of nb_ic_cfg a zone is behind.",
-  ovn_ic_series_left_out:
-    "Series that are not shown, since a metric has at most 1000: those of the least values.",
-  ovn_ic_problems: "Objects that repeatedly fail to be written, or can't be computed: the log names them.",
-  process_cpu_seconds_total: "CPU time of this process.",
-  process_resident_memory_bytes: "Memory of this process.",
-  process_start_time_seconds: "When this process was started, in seconds since 1970.",
+  ovn_ic_status: "State of this instance: standby (0), active (1) or paused (2).",
+  ovn_ic_nb_connection_status: "Whether the NB database is connected (1) or not (0).",
+  ovn_ic_sb_connection_status: "Whether the SB database is connected (1) or not (0).",
+  ovn_ic_ic_nb_connection_status: "Whether the IC-NB database is connected (1) or not (0).",
+  ovn_ic_ic_sb_connection_status: "Whether the IC-SB database is connected (1) or not (0).",
+  ovn_ic_read_behind_seconds: "Most recently measured replication lag of the relay, by database.",
+  ovn_ic_zone_info: "Always 1, labeled with the availability zone name (az). Absent while the name is unknown.",
+  ovn_ic_build_info: "Always 1, labeled with the version.",
+  ovn_ic_txn_success_total: "Number of committed transactions.",
+  ovn_ic_txn_error_total: "Number of transactions rejected by a server.",
+  ovn_ic_txn_try_again_total: "Number of transactions retried after a conflicting write or a lost lock.",
+  ovn_ic_txn_duration_seconds: "Transaction latency, by database.",
+  ovn_ic_pass_duration_seconds: "Duration of a reconciliation pass, by stage (reconciler).",
+  ovn_ic_units_planned_total: "Number of work items planned, by reconciler.",
+  ovn_ic_routes: "Number of routes advertised by this zone or learned from other zones.",
+  ovn_ic_dropped_candidates: "Number of objects currently filtered out, by reason.",
+  ovn_ic_findings: "Number of likely configuration errors, by reason. See the log for details.",
+  ovn_ic_az_config_lag: "Number of nb_ic_cfg increments that a zone has not acknowledged.",
+  ovn_ic_series_left_out: "Number of series omitted, by metric. Each metric keeps the 1000 series with the highest values.",
+  ovn_ic_problems: "Number of objects that repeatedly fail to reconcile. See the log for details.",
+  process_cpu_seconds_total: "User and system CPU time of this process, in seconds.",
+  process_resident_memory_bytes: "Resident set size of this process, in bytes.",
+  process_start_time_seconds: "Start time of this process, in seconds since the Unix epoch.",
 } as const;
 
 type MetricName = keyof typeof METRICS;
@@ -70,7 +62,7 @@ export function createMetricsHandlers(context: MetricsContext): HttpRoutes {
   registerWorkMetrics(series, registry, context);
   registerRouteMetrics(series, context);
   registerProcessMetrics(series);
-  // The last, since it counts what became of the others.
+  // Registered last because it counts the series omitted from the other metrics.
   series.gauge("ovn_ic_series_left_out", ["metric"], () =>
     [...series.omittedCounts].map(([metric, count]) => [{ metric }, count] as const),
   );
@@ -89,7 +81,7 @@ export function createMetricsHandlers(context: MetricsContext): HttpRoutes {
   };
 }
 
-/** Makes something when somebody asks, and then not again for a while. */
+/** Caches the result of `make` for METRICS_CACHE_TTL_MS. Failures are not cached. */
 function cacheWithTtl<T>(make: () => Promise<T>): () => Promise<T> {
   let made: Promise<T> | null = null;
   return () => {
@@ -129,7 +121,7 @@ function registerStateMetrics(series: MetricSeries, { controller }: MetricsConte
 
 function toMetricName(name: string): MetricName {
   const known = Object.keys(METRICS).find((metric): metric is MetricName => metric === name);
-  if (known === undefined) throw new RangeError(`there is no metric ${name}`);
+  if (known === undefined) throw new RangeError(`unknown metric ${name}`);
   return known;
 }
 
@@ -192,7 +184,7 @@ function registerRouteMetrics(series: MetricSeries, { controller }: MetricsConte
   });
 }
 
-/** The routes of our own zone, and those of others that routers here have. */
+/** Yields the labels of each route that the local zone advertises or has learned. */
 function* listRouteLabels({ connections, view }: Controller) {
   const zones = new Map(
     [...connections.icSb.replica.table("Availability_Zone")].map((zone) => [zone._uuid, zone.name]),

@@ -1,4 +1,4 @@
-/** The options of the daemon form, as ovn-ic(8) has them, and what they amount to. */
+/** Command-line options of the daemon; see ovn-ic(8). */
 import { resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
@@ -18,37 +18,37 @@ import { resolveRemotePaths } from "../shared/remotes.ts";
 import { requireSandboxZone } from "../shared/sandbox-zone.ts";
 
 export interface DaemonSettings {
-  /** What to do besides being a daemon: these end the program. */
+  /** Every action other than "run" prints its output and exits. */
   action: "run" | "help" | "version" | "options" | "graph";
   remotes: Record<DatabaseName, string>;
-  /** Relays that databases are read from. */
+  /** Relay remotes to read the IC databases from. */
   readFrom: { icNb?: string; icSb?: string };
   tls: TlsOptions;
-  /** Path of the control socket; null: the default one; "none": there is none. */
+  /** Control socket path. null selects the default, and "none" disables the socket. */
   unixctl: string | null;
   detach: boolean;
   monitor: boolean;
-  /** Whether the daemon leaves the current directory. */
+  /** Whether a detached daemon changes to the root directory. */
   chdir: boolean;
-  /** Path of the pidfile; "": the default one; null: none. */
+  /** Pidfile path. "" selects the default, and null disables the pidfile. */
   pidfile: string | null;
   overwritePidfile: boolean;
-  /** USER, USER:GROUP or :GROUP to become. */
+  /** USER, USER:GROUP or :GROUP to run as. */
   user: string | null;
-  /** What `-v` and `--log-file` said, in order; a file "" is the default one. */
+  /** The `-v` and `--log-file` options, in command-line order. An empty file name selects the default. */
   logSteps: { readonly what: "levels" | "file"; readonly value: string }[];
   logJson: boolean;
   syslogMethod: string | null;
   syslogTarget: string | null;
-  /** The planner whose graph is asked for; "": all of them. */
+  /** Reconciler to show with `--dump-inc-proc-graph`, or "" for all. */
   graph: string;
-  /** Bytes that a server may send at once; undefined: the default. */
+  /** Maximum size of a server message, in bytes. undefined selects the default. */
   maxMessageSize?: number;
   /** [ADDRESS:]PORT. */
   metricsListen: string | null;
-  /** Names under which the metrics may be asked for. */
+  /** Additional names accepted in the HTTP Host header. */
   metricsHosts: string[];
-  /** What who asks for the page there has to know. */
+  /** File containing the web UI access token. */
   httpTokenFile: string | null;
 }
 
@@ -56,7 +56,7 @@ export interface DaemonOption extends OptionSpec {
   readonly apply: (settings: DaemonSettings, value: string) => unknown;
 }
 
-/** In the order of `--options`. */
+/** All daemon options, in the order that `--options` prints them. */
 export const DAEMON_OPTIONS: readonly DaemonOption[] = [
   option("ovnsb-db", "required", ({ remotes }, value) => (remotes.sb = value), "d"),
   option("ovnnb-db", "required", ({ remotes }, value) => (remotes.nb = value), "D"),
@@ -86,7 +86,7 @@ export const DAEMON_OPTIONS: readonly DaemonOption[] = [
   option("syslog-target", "required", (settings, value) => (settings.syslogTarget = value)),
   ...TLS_OPTIONS.map((spec) => ({
     ...spec,
-    // C's ovn-ic lacks it, unlike its other programs.
+    // OVN's ovn-ic lacks this option, unlike other OVN programs.
     ...(spec.name === "bootstrap-ca-cert" ? { isExtension: true } : {}),
     apply: ({ tls }: DaemonSettings, value: string) => setTlsOption(tls, spec, value),
   })),
@@ -114,9 +114,10 @@ export const DAEMON_OPTIONS: readonly DaemonOption[] = [
 ];
 
 /**
- * Reads the words after the program's name.
+ * Parses the daemon's arguments.
  *
- * @throws CommandError in the words of getopt_long(3); in a sandbox, if nobody says which zone is meant.
+ * @throws CommandError for invalid options (worded as by getopt_long(3)), or if no zone is selected in a
+ *   sandbox.
  */
 export function parseDaemonOptions(args: readonly string[], environment: Environment): DaemonSettings {
   const settings = createDefaultSettings(environment);
@@ -126,8 +127,8 @@ export function parseDaemonOptions(args: readonly string[], environment: Environ
     if (step.done) {
       const word = args[step.value];
       if (word !== undefined)
-        throw new CommandError(`"${word}" is one word too many: the daemon takes options only`);
-      // Sockets with relative names are in the run directory.
+        throw new CommandError(`unexpected argument "${word}": the daemon accepts only options`);
+      // Relative socket paths are resolved against the run directory.
       const { nb, sb, icNb, icSb } = settings.remotes;
       const getExplicitRemote = (database: "nb" | "sb") =>
         settings.remotes[database] === getDefaultRemote(database, environment)
@@ -148,7 +149,7 @@ export function parseDaemonOptions(args: readonly string[], environment: Environ
   }
 }
 
-/** The levels that a daemon begins with. */
+/** Returns the daemon's initial log levels. */
 export function createDefaultLogLevels(): LogLevels {
   return new LogLevels({ modules: ["ovn_ic", "ovn_util", "inc_proc_eng", "txn"], console: "INFO" });
 }
@@ -193,16 +194,16 @@ function asExtension(spec: DaemonOption): DaemonOption {
 
 function validateHostName(text: string): string {
   if (/^[A-Za-z0-9._-]+$/.test(text)) return text;
-  throw new CommandError(`--metrics-host is a name without a port, not "${text}"`);
+  throw new CommandError(`invalid --metrics-host "${text}": expected a host name without a port`);
 }
 
 function parseMaxMessageSize(text: string): number {
   const size = parseMebibytesToBytes(text);
   if (size !== null) return size;
-  throw new CommandError(`--max-message-size is a number of MiB from 1 to 1024, not "${text}"`);
+  throw new CommandError(`invalid --max-message-size "${text}": expected 1 to 1024 (MiB)`);
 }
 
 function parseLogFormat(text: string): boolean {
   if (text === "text" || text === "json") return text === "json";
-  throw new CommandError(`--log-format is "text" or "json", not "${text}"`);
+  throw new CommandError(`invalid --log-format "${text}": expected "text" or "json"`);
 }

@@ -1,11 +1,6 @@
 /**
- * Databases that are away: said once they have been for some seconds, for a restart of a server is nothing to
- * be told of, and then less and less often.
- *
- * States of a database, and what leaves each:
- * - connected. The connection is lost, or not made at the start → missed.
- * - missed: nobody was told yet. Some seconds → away; connected again → connected.
- * - away: it was said, and is said again from time to time. Connected again → connected, which is said.
+ * Logs database outages, with increasing intervals between warnings. The first warning is delayed so that a
+ * server restart is not reported. Recovery is logged only if the outage was.
  */
 
 import type { DatabaseConnections } from "#core/controller/index";
@@ -13,12 +8,11 @@ import type { DatabaseName } from "#core/model/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import { toPrintable } from "#core/util/printable";
 
-/** Milliseconds until something is said, and said again. The last one goes on. */
+/** Delay before each successive warning. The last delay repeats. */
 const WARNING_DELAYS_MS = [5_000, 10 * 60_000, 60 * 60_000] as const;
 
 interface Outage {
   readonly since: number;
-  /** How often it was said. */
   warningCount: number;
   timer: NodeJS.Timeout;
 }
@@ -26,7 +20,7 @@ interface Outage {
 export interface OutageListener {
   readonly warn: (text: string) => void;
   readonly info: (text: string) => void;
-  /** Called when a database is away, or there again. */
+  /** Called when an outage is first reported, and when it ends. */
   readonly changed: () => void;
 }
 
@@ -35,7 +29,7 @@ export class OutageMonitor {
   readonly #listener: OutageListener;
   readonly #outages = new Map<DatabaseName, Outage>();
 
-  /** Begins with the connections as they are: to be made when they are about to be started. */
+  /** Construct the monitor immediately before starting the connections. */
   constructor(connections: DatabaseConnections, listener: OutageListener) {
     this.#connections = connections;
     this.#listener = listener;
@@ -48,7 +42,7 @@ export class OutageMonitor {
     }
   }
 
-  /** The databases that are away, and why, for people. */
+  /** Descriptions of the reported outages, each with its cause. */
   get current(): string[] {
     return DATABASE_NAMES.flatMap((name) =>
       (this.#outages.get(name)?.warningCount ?? 0) > 0
@@ -69,7 +63,7 @@ export class OutageMonitor {
     outage.warningCount++;
     const pause = WARNING_DELAYS_MS[outage.warningCount] ?? WARNING_DELAYS_MS[WARNING_DELAYS_MS.length - 1];
     outage.timer = setTimeout(() => this.#logOutage(name), pause).unref();
-    const what = `${SCHEMAS[name].name} is not connected for ${elapsedSeconds(outage)} s (${this.#describeFailure(name)})`;
+    const what = `${SCHEMAS[name].name} has been disconnected for ${elapsedSeconds(outage)} s (${this.#describeFailure(name)})`;
     const effect =
       name === "nb" || name === "icNb"
         ? "synchronization is suspended, except for gateway failover"
@@ -84,13 +78,13 @@ export class OutageMonitor {
     clearTimeout(outage.timer);
     this.#outages.delete(name);
     if (outage.warningCount === 0 || state === "closed") return;
-    this.#listener.info(`${SCHEMAS[name].name} is connected again after ${elapsedSeconds(outage)} s`);
+    this.#listener.info(`${SCHEMAS[name].name} reconnected after ${elapsedSeconds(outage)} s`);
     this.#listener.changed();
   }
 
   #describeFailure(name: DatabaseName): string {
-    // It may quote what a server has sent.
-    return toPrintable(this.#connections[name].failure ?? "no answer yet");
+    // The failure may quote untrusted text from the server.
+    return toPrintable(this.#connections[name].failure ?? "no reply yet");
   }
 }
 

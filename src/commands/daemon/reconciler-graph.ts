@@ -1,11 +1,14 @@
-/** `--dump-inc-proc-graph`: what feeds which planner, as a graph in the language DOT. */
 import type { TableKey } from "#core/model/index";
 import type { Reconciler } from "#core/reconcile/index";
 import { getWatchedTables } from "#core/reconcile/index";
 
 const DATABASE_PREFIXES = { nb: "NB", sb: "SB", icNb: "ICNB", icSb: "ICSB" } as const;
 
-/** @param name of the only planner to be shown; "": all */
+/**
+ * Formats the tables that each reconciler watches as a DOT graph, for `--dump-inc-proc-graph`.
+ *
+ * @param name reconciler to show, or "" for all.
+ */
 export function formatReconcilerGraph(reconcilers: readonly Reconciler[], name: string): string {
   const shown = reconcilers.filter((reconciler) => name === "" || reconciler.name === name);
   const inputs = new Map(

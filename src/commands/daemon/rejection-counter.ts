@@ -4,7 +4,7 @@ import type { ControllerOptions } from "#core/controller/index";
 import type { PlanObserver, WorkItem } from "#core/reconcile/index";
 
 export class RejectionCounter implements PlanObserver {
-  /** How much is left out, by reason. */
+  /** Number of rejected candidates, by reason. */
   readonly counts = new Map<string, number>();
   readonly #reasonsByItem = new Map<string, string[]>();
   #currentItem = "";
@@ -23,7 +23,7 @@ export class RejectionCounter implements PlanObserver {
     this.#add(reason, 1);
   };
 
-  /** Forgets everything: who plans nothing leaves nothing out. */
+  /** Resets all counts. Called when the controller stops being active. */
   clear(): void {
     this.#reasonsByItem.clear();
     this.counts.clear();

@@ -1,4 +1,3 @@
-/** The daemon itself: a controller, a control socket, and what ends them. */
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ConnectionError } from "ovsdb-client-ts";
@@ -35,14 +34,14 @@ import {
   describeState,
 } from "./unixctl-commands.ts";
 
-/** Milliseconds that saying goodbye to servers may take. */
+/** Maximum time to wait for connections to close on exit. */
 const SHUTDOWN_TIMEOUT_MS = 1000;
 
 /**
- * Runs until it is told to end, by `exit` or a signal.
+ * Runs the controller and its control socket until an `exit` command or a signal arrives.
  *
- * @param ready called when the pidfile is written and the control socket listens.
- * @throws DaemonError if it can't start.
+ * @param ready called once the pidfile is written and the control socket is listening.
+ * @throws DaemonError if startup fails.
  */
 export async function runControllerDaemon(
   settings: DaemonSettings,
@@ -52,7 +51,7 @@ export async function runControllerDaemon(
 ): Promise<void> {
   setProcessName();
   closeInspector();
-  // A token may be for root's eyes only.
+  // Read the token before dropping privileges, because only root may be able to read it.
   const webServer = await createWebServerProcess(settings, () => context.controller.status.zone);
   // The install directory may be unreadable after --user takes effect.
   if (settings.metricsListen !== null) await importMetrics();
@@ -105,7 +104,7 @@ export async function runControllerDaemon(
   }
 }
 
-/** All commands of the control socket; `close` ends what measures for them. */
+/** Creates all control socket commands. `close` stops sampling the coverage counters. */
 export function createUnixctlCommands(
   context: UnixctlContext,
   exit: () => void,
@@ -122,7 +121,7 @@ export function createUnixctlCommands(
   };
 }
 
-/** @throws DaemonError for what no server could mend. */
+/** @throws DaemonError if a remote or the TLS configuration is invalid. */
 function validateConnectionSettings(settings: DaemonSettings): void {
   try {
     validateRemotes([...Object.values(settings.remotes), ...Object.values(settings.readFrom)], settings.tls);
@@ -187,7 +186,11 @@ function createDaemonContext(
   return { controller, stats, outages, rejections, findings, log };
 }
 
-/** The page that is at the metrics' port, too. @throws DaemonError */
+/**
+ * Prepares the web UI, which shares the metrics port.
+ *
+ * @throws DaemonError if the web UI settings are invalid.
+ */
 async function createWebServerProcess(
   settings: DaemonSettings,
   zone: () => string,
@@ -233,16 +236,16 @@ async function createDaemonPidfile(
 function handleSignals(exit: () => void, log: Logger): void {
   for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, exit);
   process.on("SIGHUP", () => log.reopenFile());
-  // SIGUSR1 is ignored from the first line of the program on.
+  // SIGUSR1 is already ignored by the entry point.
   process.on("SIGUSR2", () => undefined);
   process.on("uncaughtException", (error) => {
-    log.write("EMER", "ovn_ic", `mistake in this program: ${error.stack ?? error.message}`);
-    // What a mistake in a C program ends in: a monitor or systemd starts it again.
+    log.write("EMER", "ovn_ic", `internal error: ${error.stack ?? error.message}`);
+    // Abort, as OVN's daemons do, so that the monitor or systemd restarts the process.
     process.kill(process.pid, "SIGABRT");
   });
 }
 
-/** Scripts know a daemon by the name of its process. */
+/** Sets the process name, which init scripts use to find the daemon. */
 function setProcessName(): void {
   try {
     writeFileSync("/proc/self/comm", PROGRAM_NAME);

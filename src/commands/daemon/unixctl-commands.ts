@@ -1,4 +1,4 @@
-/** The control socket's commands that are about the controller (ovn-ic(8), "Runtime Management Commands"). */
+/** Controller commands of the control socket (ovn-ic(8), "Runtime Management Commands"). */
 import { performance } from "node:perf_hooks";
 import type { Session } from "ovsdb-client-ts";
 import type { Controller } from "#core/controller/index";
@@ -13,7 +13,7 @@ import { UnixctlError } from "#daemon/unixctl-server";
 import type { ControllerStats, ReconcilerStats } from "./controller-stats.ts";
 import type { OutageMonitor } from "./outage-monitor.ts";
 
-/** What the commands speak of. */
+/** Daemon state that the commands report on. */
 export interface UnixctlContext {
   readonly controller: Controller;
   readonly stats: ControllerStats;
@@ -21,7 +21,7 @@ export interface UnixctlContext {
   readonly log: Logger;
 }
 
-/** By the command that tells whether they are connected. */
+/** The connection status command of each database. */
 export const CONNECTION_STATUS_COMMANDS: readonly (readonly [command: string, database: DatabaseName])[] = [
   ["nb-connection-status", "nb"],
   ["sb-connection-status", "sb"],
@@ -37,8 +37,7 @@ export function createControllerCommands(context: UnixctlContext): UnixctlComman
       name: "status",
       usage: "",
       args: [0, 0],
-      // C's answer is the first line; others are there only with relays, and if something is wrong for some
-      // time already.
+      // The first line matches OVN's ovn-ic. Further lines report relays and lasting problems.
       run: async () => {
         await answered;
         return [
@@ -69,7 +68,7 @@ export function createControllerCommands(context: UnixctlContext): UnixctlComman
   ];
 }
 
-/** What counts is the lock, as for the C program: who has it lets nobody else be active. */
+/** Returns the instance's state. As in OVN's ovn-ic, holding the zone lock makes an instance active. */
 export function describeState(controller: Controller): "active" | "standby" | "paused" {
   if (controller.paused) return "paused";
   return controller.status.locked ? "active" : "standby";
@@ -79,20 +78,20 @@ function describeBlockedReason({ blockedReason }: Controller): string[] {
   return blockedReason === null ? [] : [toPrintable(blockedReason.summary ?? blockedReason.text)];
 }
 
-/** A line for each database that is read from relays. */
+/** Returns one line for each database that is configured to use relays. */
 function describeRelays({ connections }: Controller): string[] {
   return DATABASE_NAMES.flatMap((name) => {
     const { replicationSource: source } = connections[name].client;
     if (source === null) return [];
     const { remote, isRelay, lagMs } = source;
     const what = isRelay
-      ? `a relay, ${lagMs === null ? "not connected" : `${Math.ceil(lagMs)} ms behind`}`
-      : "no relay is there";
+      ? `relay, ${lagMs === null ? "not connected" : `${Math.ceil(lagMs)} ms behind`}`
+      : "no relay available";
     return `${SCHEMAS[name].name} is read from ${remote} (${what})`;
   });
 }
 
-/** One line for the databases that are away; none if all are there. */
+/** Returns one line that lists the unreachable databases, or no lines if all are connected. */
 export function describeOutages({ current }: Pick<OutageMonitor, "current">): string[] {
   return current.length === 0 ? [] : [`not connected: ${current.join("; ")}`];
 }
@@ -106,7 +105,7 @@ function showMemory({ status }: Controller): string {
   return `rss-kB:${Math.round(rss / 1024)} heap-kB:${Math.round(heapUsed / 1024)} items:${status.queueLength}`;
 }
 
-/** Milliseconds of one stage in one turn, after which the log mentions it. */
+/** A stage that takes this long in one iteration is logged. */
 const DEFAULT_COMPUTE_LOG_THRESHOLD_MS = 500;
 
 function createIncEngineCommands({ controller, stats, log }: UnixctlContext): UnixctlCommand[] {
@@ -145,7 +144,7 @@ function createIncEngineCommands({ controller, stats, log }: UnixctlContext): Un
         return "";
       },
     },
-    // Takes an argument and makes nothing of it, as C's.
+    // Accepts and ignores an argument, as OVN's ovn-ic does.
     {
       name: "inc-engine/list-stopwatches",
       usage: "",
@@ -175,13 +174,13 @@ function showStats(
   return chosen.map((stage) => `Node: ${stage.name}\n${[...counts(stage)].map(line).join("")}`).join("");
 }
 
-/** Of the event loop; a runtime other than Node.js doesn't count them. */
+/** Returns event loop counters, or zeros on runtimes other than Node.js. */
 function getEventLoopMetrics(): { readonly loopCount: number; readonly eventsWaiting: number } {
   const { nodeTiming }: Partial<typeof performance> = performance;
   return nodeTiming?.uvMetricsInfo ?? { loopCount: 0, eventsWaiting: 0 };
 }
 
-/** What is counted, by the names of the C program where it counts the same. */
+/** Creates the coverage counters, using the names of OVN's ovn-ic for equivalent events. */
 export function createCoverageCounters({ controller, stats }: UnixctlContext): CoverageCounters {
   const { transactions } = stats;
   const { counters } = controller.scheduler;
@@ -214,10 +213,10 @@ async function waitForInitialLockReply(session: Session): Promise<void> {
     if (session.lastError !== null) failed.abort(session.lastError);
   });
   try {
-    // Locks are asked for as soon as the session is up, so their answers come before this one.
+    // Lock requests are sent on connection, so their replies precede the echo reply.
     await session.request("echo", [], { wait: true, timeout: LOCK_REPLY_TIMEOUT_MS, signal: failed.signal });
   } catch {
-    // Then the state is what it is.
+    // `status` reports the current state even if the server did not reply.
   } finally {
     unsubscribe();
   }

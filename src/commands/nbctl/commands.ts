@@ -1,11 +1,11 @@
-/** The commands that only `ovn-ic-nbctl` has, as data. */
+/** Definitions of the commands specific to `ovn-ic-nbctl`. */
 import type { CommandGroup } from "../ctl/command/index.ts";
 
 export const generalCommands: CommandGroup = {
   heading: "General commands",
   load: async () => (await import("./general.ts")).handlers,
   commands: [
-    // Does nothing by itself: every line creates the row of IC_NB_Global if it is missing.
+    // Needs no handler: every command line creates the IC_NB_Global row if it is missing.
     { name: "init", args: [0, 0], usage: "", help: [["init", "initialize the database"]] },
     {
       name: "show",
@@ -15,7 +15,7 @@ export const generalCommands: CommandGroup = {
       readOnly: true,
       help: [["show", "print overview of database contents"]],
     },
-    // Its line of --help stands beside the options that it is for.
+    // `--help` lists this command separately, next to the --wait options.
     { name: "sync", args: [0, 0], usage: "", readOnly: true },
   ],
 };

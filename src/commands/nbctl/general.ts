@@ -1,4 +1,3 @@
-/** `init`, `show`, `sync`. */
 import type { CommandHandler, CommandHandlers } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
 import { formatAtom } from "../shared/datum/index.ts";

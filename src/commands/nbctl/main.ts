@@ -1,4 +1,4 @@
-/** The program `ovn-ic-nbctl`. */
+/** Entry point of `ovn-ic-nbctl`. */
 
 import { runProgram } from "../ctl/main.ts";
 import { installUncaughtExceptionHandler } from "../shared/index.ts";

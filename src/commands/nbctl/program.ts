@@ -1,4 +1,4 @@
-/** `ovn-ic-nbctl`: the IC northbound database (ovn-ic-nbctl(8)). */
+/** Definition of ovn-ic-nbctl(8). */
 import type { Program } from "../ctl/command/index.ts";
 import { connectionCommands, databaseCommands, sslCommands } from "../ctl/common-commands/command-groups.ts";
 import {

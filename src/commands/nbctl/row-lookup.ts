@@ -1,9 +1,8 @@
-/** Switches, routers and ports as users call them: by uuid, or else by name. */
 import { isUuid } from "ovsdb-client-ts";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../ctl/command/index.ts";
 import { CommandError } from "../shared/index.ts";
 
-/** The row that a uuid or a name stands for. */
+/** Finds a row by UUID, or else by name. */
 export function findByNameOrUuid({ txn }: CommandContext, table: string, id: string): AnyRow | undefined {
   const uuid = id.toLowerCase();
   const byUuid = isUuid(uuid) ? txn.get(table, uuid) : undefined;
@@ -12,12 +11,12 @@ export function findByNameOrUuid({ txn }: CommandContext, table: string, id: str
   return row;
 }
 
-/** @param what what such rows are called in messages: "switch", "router port". */
+/** @param what row type for the message, such as "switch" or "router port". */
 export function notFoundError(what: string, id: string): CommandError {
   return new CommandError(`${id}: ${what} ${isUuid(id.toLowerCase()) ? "UUID" : "name"} not found`);
 }
 
-/** Like `findByNameOrUuid`; no such row is an error. */
+/** Like `findByNameOrUuid`, but throws CommandError if there is no such row. */
 export function requireByNameOrUuid(
   context: CommandContext,
   table: string,
@@ -29,20 +28,20 @@ export function requireByNameOrUuid(
   return row;
 }
 
-/** Tables that came later, and the release of OVN that brought them. */
+/** OVN release that introduced each newer table. */
 const TABLE_MIN_OVN_VERSION = {
   Transit_Router: "26.03",
   Transit_Router_Port: "26.03",
   Transit_Switch_Port: "26.09",
 } as const;
 
-/** Fails when the server lacks a table, before anything is written. */
+/** Throws CommandError if the server's schema lacks `table`. */
 export function requireTable(
   { schema }: PrerequisiteContext,
   table: keyof typeof TABLE_MIN_OVN_VERSION,
 ): void {
   if (schema.tables.has(table)) return;
   throw new CommandError(
-    `the database (${schema.name} ${schema.version}) lacks table ${table}; upgrade its schema to that of OVN ${TABLE_MIN_OVN_VERSION[table]} or newer`,
+    `the database (${schema.name} ${schema.version}) lacks table ${table}; upgrade its schema to OVN ${TABLE_MIN_OVN_VERSION[table]} or newer`,
   );
 }

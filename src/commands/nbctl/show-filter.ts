@@ -1,25 +1,25 @@
 /**
- * `show --filter`: words separated by `,`, each `TEXT|TEXT...` for all rows or `TABLE(TEXT|TEXT...)` for
- * those of a table. A row is shown if its line contains one of the texts, whatever their case, or if nothing
- * is said about its table.
+ * `show --filter` takes comma-separated filters: `TEXT|TEXT...` for all tables, or `TABLE(TEXT|TEXT...)` for
+ * one. A row is shown if its output line contains any of the texts, ignoring case, or if no filter applies to
+ * its table.
  */
 import type { DatabaseSchema } from "ovsdb-client-ts";
 import { findTable } from "../ctl/lookup/index.ts";
 import { CommandError } from "../shared/index.ts";
 
 interface Filter {
-  /** null: for all tables. */
+  /** null applies the filter to all tables. */
   readonly table: string | null;
   readonly texts: readonly string[];
 }
 
-/** Whether a row of a table, which would be shown in such a line, is to be shown. */
+/** Returns whether to show a row, given its table and output line. */
 export type ShowFilter = (table: string, line: string) => boolean;
 
 /**
  * Parses the value of `--filter`.
  *
- * @throws CommandError in the words of 26.03.1.
+ * @throws CommandError worded as in OVN 26.03.1.
  * @example parseShowFilter("Transit_Switch(ts1|ts2)", schema)("Transit_Switch", "Transit_Switch ts1"); // true
  */
 export function parseShowFilter(text: string, schema: DatabaseSchema): ShowFilter {

@@ -1,4 +1,3 @@
-/** `trp-add`, `trp-del`. */
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type {
   AnyRow,
@@ -20,7 +19,7 @@ const trpAdd: CommandHandler = {
   run: (context) => {
     const { args, options, schema, txn } = context;
     const [routerId = "", name = "", mac = "", ...rest] = args;
-    // The first argument with a "=" is a setting, and so is all that follows it.
+    // Settings start at the first argument that contains "=".
     const settingsAt = rest.findIndex((arg) => arg.includes("="));
     const networks = settingsAt === -1 ? rest : rest.slice(0, settingsAt);
     const settings = settingsAt === -1 ? [] : rest.slice(settingsAt);
@@ -72,10 +71,7 @@ function addPort({ txn }: CommandContext, router: AnyRow, port: string): void {
   txn.mutate(ROUTER, router._uuid, "ports", "insert", [port]);
 }
 
-/**
- * What `--may-exist` accepts: the same Ethernet address, and the same networks whatever the addresses in
- * them.
- */
+/** Checks for `--may-exist` that a port has the same MAC address and networks, ignoring host bits. */
 function checkExistingPortMatches(row: AnyRow, name: string, mac: string, networks: readonly string[]): void {
   const existingMac = getColumnText(row, "mac");
   if (parseMac(existingMac) !== parseMac(mac)) {
@@ -100,7 +96,7 @@ function parseNetworkSet(texts: readonly string[]): ReadonlySet<string> | null {
   return networks;
 }
 
-/** An Ethernet address in one form, `0:a:…` like `00:0A:…`; null if the text is none. */
+/** Normalizes a MAC address (`0:A:…` becomes `00:0a:…`), or returns null if it is invalid. */
 function parseMac(text: string): string | null {
   if (!/^[0-9a-f]{1,2}(:[0-9a-f]{1,2}){5}$/i.test(text)) return null;
   const octets = text.split(":").map((octet) => octet.toLowerCase().padStart(2, "0"));

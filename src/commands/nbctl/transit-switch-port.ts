@@ -1,4 +1,3 @@
-/** `tsp-add`, `tsp-set-addr`, `tsp-del`. */
 import { parsePortAddresses } from "#core/net/port-addresses";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import type {
@@ -88,7 +87,7 @@ function findParentSwitch({ txn }: CommandContext, port: AnyRow): AnyRow | undef
   return [...txn.rows(SWITCH)].find((transitSwitch) => getPortUuids(transitSwitch).includes(port._uuid));
 }
 
-/** What follows an Ethernet address isn't looked at. */
+/** Validates a port address. Text after the MAC address is not validated. */
 function isValidPortAddress(address: string): boolean {
   if (["unknown", "dynamic", "router"].includes(address)) return true;
   const [, ip] = /^dynamic\s+(\S+)$/.exec(address) ?? [];
@@ -96,7 +95,7 @@ function isValidPortAddress(address: string): boolean {
   return parsePortAddresses(address) !== null;
 }
 
-/** The IP addresses that some addresses hold, in the form in which they are compared and shown. */
+/** Returns the IP addresses in `addresses`, in canonical form, with their families. */
 function extractIpAddresses(addresses: readonly string[]): Map<string, 4 | 6> {
   const found = new Map<string, 4 | 6>();
   for (const address of addresses) {
@@ -107,12 +106,12 @@ function extractIpAddresses(addresses: readonly string[]): Map<string, 4 | 6> {
   return found;
 }
 
-/** No IP address may be at two ports of one switch. */
+/** Rejects an IP address that another port on the same switch already has. */
 function checkDuplicateAddresses(context: CommandContext, port: AnyRow, addresses: readonly string[]): void {
   const transitSwitch = findParentSwitch(context, port);
   if (transitSwitch === undefined) return;
   const wanted = extractIpAddresses(addresses);
-  // Nobody may add a port, or an address to one, meanwhile.
+  // Retry if a port or an address is added concurrently.
   if (wanted.size > 0) context.txn.verify(SWITCH, transitSwitch._uuid, ["ports"]);
   for (const uuid of getPortUuids(transitSwitch)) {
     const other = uuid === port._uuid ? undefined : context.txn.get(PORT, String(uuid));

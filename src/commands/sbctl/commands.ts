@@ -1,11 +1,11 @@
-/** The commands that only `ovn-ic-sbctl` has, as data. */
+/** Definitions of the commands specific to `ovn-ic-sbctl`. */
 import type { CommandGroup } from "../ctl/command/index.ts";
 
 export const generalCommands: CommandGroup = {
   heading: "General commands",
   load: async () => (await import("./show.ts")).handlers,
   commands: [
-    // Does nothing by itself: every line creates the row of IC_SB_Global if it is missing.
+    // Needs no handler: every command line creates the IC_SB_Global row if it is missing.
     { name: "init", args: [0, 0], usage: "" },
     {
       name: "show",

@@ -1,4 +1,4 @@
-/** The program `ovn-ic-sbctl`. */
+/** Entry point of `ovn-ic-sbctl`. */
 
 import { runProgram } from "../ctl/main.ts";
 import { installUncaughtExceptionHandler } from "../shared/index.ts";

@@ -1,4 +1,4 @@
-/** `ovn-ic-sbctl`: the IC southbound database (ovn-ic-sbctl(8)). */
+/** Definition of ovn-ic-sbctl(8). */
 import type { Program } from "../ctl/command/index.ts";
 import { connectionCommands, databaseCommands, sslCommands } from "../ctl/common-commands/command-groups.ts";
 import { generalCommands } from "./commands.ts";

@@ -1,4 +1,4 @@
-/** `init` and `show`: availability zones with their gateways, and the ports bound there. */
+/** The `show` command, which prints availability zones with their gateways and bound ports. */
 import { isUuid } from "ovsdb-client-ts";
 import type { AnyRow, CommandContext, CommandHandler, CommandHandlers } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
@@ -32,7 +32,7 @@ function matchesNameOrUuid(row: AnyRow, id: string): boolean {
   return isUuid(uuid) ? row._uuid === uuid : row.name === id;
 }
 
-/** A gateway's name says where a port is only together with the zone: the port's own. */
+/** Includes the zone, because a port's gateway name refers to a gateway in the port's own zone. */
 function gatewayKey(zone: string, gateway: string): string {
   return `${zone} ${gateway}`;
 }

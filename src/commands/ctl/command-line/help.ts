@@ -1,6 +1,3 @@
-/**
- * The texts of `--help`, `--version`, `--commands` and `--options`, from the tables of commands and options.
- */
 
 import { CONNECTION_METHODS_HELP } from "#commands/shared/index";
 import type { Environment } from "#core/util/default-remotes";
@@ -9,7 +6,7 @@ import type { CommandGroup, HelpLine, Program } from "../command/index.ts";
 import { EXTENSION_OPTION_GROUPS, EXTENSION_OPTIONS, getGlobalOptions } from "./options.ts";
 import type { InfoTopic } from "./settings.ts";
 
-/** What an option like `--help` prints. */
+/** Formats the output of `--help`, `--version`, `--commands` or `--options`. */
 export function formatProgramInfo(program: Program, what: InfoTopic, environment: Environment): string {
   switch (what) {
     case "version":
@@ -27,7 +24,7 @@ function formatVersion({ name, schemaVersion }: Program): string {
   return `${name} ${__OVN_IC_TOOLS_VERSION__} (ovn-ic-tools)\nDB Schema ${schemaVersion}\n`;
 }
 
-/** A line per command for shell completion: options, name and arguments, separated by commas. */
+/** Formats one line per command for shell completion: options, name and arguments, separated by commas. */
 function formatCommandList({ groups }: Program): string {
   const commands = groups.flatMap((group) => group.commands);
   return commands
@@ -123,7 +120,7 @@ function formatExtensionOptions(heading: keyof typeof EXTENSION_OPTION_GROUPS): 
   return `\n${heading}:\n${lines.join("")}`;
 }
 
-/** Where the words about an option begin: as among the daemon options of ovn-nbctl(8). */
+/** Column where option descriptions start, as in the daemon options of `ovn-nbctl --help`. */
 const EXTENSION_HELP_COLUMN = 26;
 
 function formatLoggingOptions({ name }: Program): string {
@@ -136,7 +133,7 @@ Logging options:
   --syslog-method=(libc|unix:file|udp:ip:port)
                            specify how to send messages to syslog daemon
   --syslog-target=HOST:PORT  also send syslog msgs to HOST:PORT via UDP
-  --no-syslog             without effect: nothing is sent to syslog
+  --no-syslog             ignored (this program never logs to syslog)
 
 Other options:
   -h, --help                  display this help message

@@ -1,4 +1,4 @@
-/** The options that precede the first command: their tables, and what each one says. */
+/** Definitions of the options that precede the first command. */
 
 import type { OutputStyle } from "#commands/shared/datum/index";
 import type { OptionSpec } from "#commands/shared/index";
@@ -15,13 +15,13 @@ import type { Command } from "../command/index.ts";
 import type { InfoTopic, SettingsDraft } from "./settings.ts";
 
 export interface GlobalOption extends OptionSpec {
-  /** The only database whose program has it. */
+  /** Restricts the option to the program for this database. */
   readonly only?: DatabaseName;
-  /** Puts the option's value ("" if there is none) into the settings. */
+  /** Stores the option's value ("" if absent) in the settings. */
   readonly apply: (draft: SettingsDraft, value: string) => unknown;
 }
 
-/** An option of a command, which may stand among the global ones if that is the first. */
+/** A command's option. It may be mixed with the global options if the command comes first. */
 export interface CommandOption extends OptionSpec {
   readonly apply: null;
 }
@@ -47,7 +47,7 @@ const GLOBAL_OPTIONS: readonly GlobalOption[] = [
   infoOption("version", "V"),
   option("verbose", "optional", ({ logLevels }, value) => applyVerboseOption(logLevels, value), "v"),
   option("log-file", "optional", (draft, value) => draft.logFiles.push(value || null)),
-  // Nothing goes to syslog, but what the C programs refuse is refused.
+  // Syslog is not used, but invalid values are rejected as in OVN's utilities.
   option("syslog-method", "required", (_, value) => checkSyslogMethod(value)),
   option("syslog-target", "required", () => undefined),
   ...TLS_OPTIONS.filter((spec) => !("isExtension" in spec)).map(tlsOption),
@@ -64,29 +64,29 @@ const GLOBAL_OPTIONS: readonly GlobalOption[] = [
 /** An option with its line in `--help`. */
 type DocumentedOption = readonly [option: GlobalOption, help: readonly [synopsis: string, text: string]];
 
-/** The options that the C programs lack, except those about TLS, under their headings in `--help`. */
+/** Options that OVN's utilities lack (except TLS options), by `--help` heading. */
 export const EXTENSION_OPTION_GROUPS: Readonly<
   Record<"Batch options" | "Daemon options", readonly DocumentedOption[]>
 > = {
   "Batch options": [
     [
       option("batch", "required", ({ batch }, value) => (batch.file = value)),
-      ["--batch=FILE", "run each line of FILE (-: standard input)"],
+      ["--batch=FILE", "run each line of FILE (\"-\" for stdin)"],
     ],
     [
       option("single-transaction", "none", ({ batch }) => (batch.singleTransaction = true)),
-      ["--single-transaction", "with --batch, all lines are one transaction"],
+      ["--single-transaction", "with --batch, run all lines in one transaction"],
     ],
     [
       option("keep-going", "none", ({ batch }) => (batch.keepGoing = true)),
-      ["--keep-going", "with --batch, go on after a line that failed"],
+      ["--keep-going", "with --batch, continue after a line fails"],
     ],
   ],
   "Daemon options": [
     [option("detach", "none", (draft) => (draft.detach = true)), ["--detach", "run in background as daemon"]],
     [
       option("unixctl", "required", ({ daemon }, value) => (daemon.socket = value), "u"),
-      ["-u, --unixctl=SOCKET", "control socket to use, or with --detach to make"],
+      ["-u, --unixctl=SOCKET", "control socket to use (or create, with --detach)"],
     ],
     [
       option("monitor", "none", ({ daemon }) => (daemon.monitor = true)),
@@ -106,12 +106,12 @@ export const EXTENSION_OPTION_GROUPS: Readonly<
     ],
     [
       option("no-self-confinement", "none", () => undefined),
-      ["--no-self-confinement", "accepted: files may be anywhere"],
+      ["--no-self-confinement", "ignored (accepted for compatibility)"],
     ],
   ],
 };
 
-/** The options that the C programs lack, in the order of `--options`. */
+/** Options that OVN's utilities lack, in `--options` order. */
 export const EXTENSION_OPTIONS: readonly GlobalOption[] = [
   ...TLS_OPTIONS.filter((spec) => "isExtension" in spec).map(tlsOption),
   ...Object.values(EXTENSION_OPTION_GROUPS)
@@ -119,17 +119,17 @@ export const EXTENSION_OPTIONS: readonly GlobalOption[] = [
     .map(([spec]) => ({ ...spec, isExtension: true })),
 ];
 
-/** What is about one line, and so is said to a daemon that runs it. */
+/** Options that apply to one command line, and are therefore forwarded to a daemon. */
 export const PER_REQUEST_OPTIONS: ReadonlySet<string> = new Set(
   "no-wait wait dry-run oneline format data no-headings pretty bare max-column-width".split(" "),
 );
 
-/** The global options of the program for a database, in the order of `--options`. */
+/** Returns the global options of the program for `database`, in `--options` order. */
 export function getGlobalOptions(database: DatabaseName): readonly GlobalOption[] {
   return GLOBAL_OPTIONS.filter(({ only }) => only === undefined || only === database);
 }
 
-/** The options of all commands, each name once. */
+/** Returns the options of all commands, without duplicates. */
 export function collectCommandOptions(commands: Iterable<Command>): CommandOption[] {
   const specs = new Map<string, CommandOption>();
   for (const command of commands) {
@@ -184,7 +184,7 @@ function parseCellFormat(text: string): "string" | "bare" | "json" {
   throw new CommandError(`unknown data format "${text}"`);
 }
 
-/** What is no number means no limit, as atoi(3) has it. */
+/** Parses a column width. As with atoi(3), non-numeric text yields 0, which means no limit. */
 function parseWidth(text: string): number {
   return Math.max(0, Number.parseInt(text, 10) || 0);
 }
@@ -195,7 +195,7 @@ function parseWait(text: string): boolean {
 }
 
 function applyVerboseOption(levels: LogLevels, spec: string): void {
-  // Patterns and the facility are for syslog, where nothing goes.
+  // Patterns and facilities configure syslog, which is not used.
   if (/^(pattern|facility):/i.test(spec)) return;
   applyLogLevelSpec(levels, spec);
 }

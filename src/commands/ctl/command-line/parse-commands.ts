@@ -1,13 +1,10 @@
-/**
- * The words after the global options, as commands: `[--options] COMMAND [ARG...] [-- [--options] COMMAND
- * [ARG...]]...`.
- */
+/** Parses `[OPTIONS] COMMAND [ARG...] [-- [OPTIONS] COMMAND [ARG...]]...`. */
 
 import { CommandError } from "#commands/shared/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Command, CommandOptions } from "../command/index.ts";
 
-/** A command of a line, checked against the command table. */
+/** A command with validated options and arguments. */
 export interface ParsedCommand {
   readonly command: Command;
   readonly args: readonly string[];
@@ -15,10 +12,10 @@ export interface ParsedCommand {
 }
 
 /**
- * Splits a line at `--` and checks each command's name, options and number of arguments.
+ * Splits a command line at `--` and validates each command's name, options and argument count.
  *
- * @param first options of the first command that have been read together with the global ones.
- * @throws CommandError in the words of the C programs.
+ * @param first options of the first command that were parsed with the global options.
+ * @throws CommandError worded as in OVN's utilities.
  * @example parseCommands(["ts-add", "a", "--", "--may-exist", "ts-add", "b"], commands, new Map());
  */
 export function parseCommands(
@@ -31,7 +28,7 @@ export function parseCommands(
     if (word === "--") parts.push([]);
     else parts.at(-1)?.push(word);
   }
-  // What is empty between two `--`, or after the last, doesn't count; a line of nothing else lacks a command.
+  // Ignore empty commands. If all are empty, keep one so that the missing command is reported.
   const filled = parts.filter((part, index) => part.length > 0 || (index === 0 && first.size > 0));
   if (filled.length === 0) filled.push([]);
   return filled.map((part, index) => parseCommand(part, commands, index === 0 ? first : new Map()));

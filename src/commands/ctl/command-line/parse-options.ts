@@ -1,4 +1,4 @@
-/** Reads the options at the beginning of a line: the global ones, and those of the first command. */
+/** Parses the leading options of a command line: global options and those of the first command. */
 
 import { CommandError, readOptions } from "#commands/shared/index";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
@@ -13,30 +13,30 @@ import {
 import type { CtlSettings } from "./settings.ts";
 import { createDefaultSettings, finalizeSettings, mergeRequestSettings } from "./settings.ts";
 
-/** The words of a line, without its global options. */
+/** A command line without its global options. */
 export interface LineWords {
-  /** Options of the first command, which may stand among the global ones. */
+  /** Options of the first command, which may be mixed with the global options. */
   readonly first: CommandOptions;
-  /** The words from the first command on. */
+  /** Remaining words, starting at the first command. */
   readonly rest: readonly string[];
 }
 
-/** A line whose global options are read. */
+/** A command line with its global options parsed. */
 export interface GlobalLine extends LineWords {
   readonly settings: CtlSettings;
-  /** The global options that are about this line alone, for a daemon that runs it. */
+  /** Per-request options to forward to a daemon. */
   readonly forLine: readonly string[];
 }
 
 /** Options that may precede the first command of a line. */
 export type OptionTable = readonly (GlobalOption | CommandOption)[];
 
-/** The options of a program: the global ones, and those of its commands. */
+/** Returns a program's global options and the options of all its commands. */
 export function buildOptionTable(database: DatabaseName, commands: Iterable<Command>): OptionTable {
   return [...getGlobalOptions(database), ...EXTENSION_OPTIONS, ...collectCommandOptions(commands)];
 }
 
-/** The options of a line that a daemon runs: of the global ones, those that are about one line. */
+/** Returns the options that a daemon accepts in a `run` request. */
 export function buildRunOptionTable(database: DatabaseName, commands: Iterable<Command>): OptionTable {
   const accepted = new Set([...PER_REQUEST_OPTIONS, "timeout", "verbose", "no-syslog"]);
   const global = getGlobalOptions(database).filter(({ name }) => accepted.has(name));
@@ -44,9 +44,9 @@ export function buildRunOptionTable(database: DatabaseName, commands: Iterable<C
 }
 
 /**
- * Reads the options of the only line of a process, and makes the settings.
+ * Parses the options of the process's own command line.
  *
- * @throws CommandError in the words of the C programs.
+ * @throws CommandError worded as in OVN's utilities.
  */
 export function parseGlobalOptions(
   args: readonly string[],
@@ -64,8 +64,9 @@ export function parseGlobalOptions(
 }
 
 /**
- * Reads the options of a line that a daemon with these settings runs, whose environment is not the daemon's.
- * @throws CommandError
+ * Parses the options of a `run` request. The daemon's environment does not apply to requests.
+ *
+ * @throws CommandError for invalid options.
  */
 export function parseRunOptions(
   args: readonly string[],
@@ -81,14 +82,18 @@ export function parseRunOptions(
   return { settings: mergeRequestSettings(daemon, draft), first, rest };
 }
 
-/** Reads the options of a batch's line: those of its first command. @throws CommandError for global ones */
+/**
+ * Parses the options of the first command of a batch line.
+ *
+ * @throws CommandError for a global option.
+ */
 export function parseBatchOptions(args: readonly string[], table: OptionTable): LineWords {
   return read(args, table, ({ name }) => {
-    throw new CommandError(`option '--${name}' is for the whole batch: put it before --batch, not in a line`);
+    throw new CommandError(`option '--${name}' is not allowed in a batch line; pass it on the command line`);
   });
 }
 
-/** @param take is given each global option with its value, and says whether to go on. */
+/** @param take receives each global option and its value, and returns false to stop parsing. */
 function read(
   args: readonly string[],
   table: OptionTable,

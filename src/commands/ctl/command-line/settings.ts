@@ -1,7 +1,4 @@
-/**
- * The settings of a run: what its options and the environment come to. They are made once (`read.ts`), handed
- * down, and never changed.
- */
+/** Settings derived from the options and the environment. They are immutable after parsing. */
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { OutputStyle } from "#commands/shared/datum/index";
 import { CommandError } from "#commands/shared/index";
@@ -9,63 +6,58 @@ import type { DatabaseName, Environment } from "#core/util/default-remotes";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import { LogLevels } from "#daemon/log-levels";
 
-/** What `--help` and its like tell. */
+/** Information that `--help` and similar options print. */
 export type InfoTopic = "help" | "version" | "commands" | "options";
 
-/**
- * What is to be done: something is told, or lines are run, and it is said where they come from and who runs
- * them.
- */
+/** Operating mode selected by the options. */
 export type CtlMode =
   | { readonly kind: "info"; readonly topic: InfoTopic }
-  /** `daemon`: the control socket of the one to ask, as -u says; null: nothing is said. */
+  /** `daemon` is the control socket given with -u, or null. */
   | { readonly kind: "one-shot"; readonly daemon: string | null }
   | ({ readonly kind: "batch" } & Readonly<BatchSettings>)
   | ({ readonly kind: "daemon" } & Readonly<CtlDaemonSettings>);
 
-/** Lines from a file, instead of one from argv. */
+/** Settings of `--batch`. */
 export interface BatchSettings {
-  /** "-": stdin. */
+  /** Input file, or "-" for stdin. */
   file: string;
   singleTransaction: boolean;
   keepGoing: boolean;
 }
 
-/** Running as a daemon. */
+/** Settings of `--detach`. */
 export interface CtlDaemonSettings {
-  /** Path of the control socket; null: the default one. */
+  /** Control socket path. null selects the default. */
   socket: string | null;
-  /** Whether the daemon leaves the current directory. */
+  /** Whether the daemon changes to the root directory. */
   chdir: boolean;
-  /** Path of the pidfile; "": the default one; null: none. */
+  /** Pidfile path. "" selects the default, and null disables the pidfile. */
   pidfile: string | null;
   overwritePidfile: boolean;
   monitor: boolean;
 }
 
-/** What is about one line, and so may differ among those that one daemon runs. */
+/** Settings that can differ between requests to the same daemon. */
 interface PerRequestSettings {
-  /** Seconds until death by SIGALRM; 0: never. */
+  /** Seconds until the process is terminated by SIGALRM. 0 disables the timeout. */
   timeout: number;
   dryRun: boolean;
   oneline: boolean;
   style: OutputStyle;
-  /**
-   * Whether to count the change in nb_ic_cfg, and wait until the southbound database has caught up with it.
-   */
+  /** Whether to increment nb_ic_cfg and wait for IC-SB to catch up. */
   wait: boolean;
 }
 
-/** What all lines of a process have in common. */
+/** Settings shared by all command lines that a process runs. */
 interface ProcessSettings {
-  /** The database's remotes, as typed: errors name them so. */
+  /** Database remotes, kept as typed for use in error messages. */
   remote: string;
-  /** Whether --db says so. */
+  /** Whether --db was given. */
   hasDbOption: boolean;
   leaderOnly: boolean;
   tls: TlsOptions;
   logLevels: LogLevels;
-  /** Paths of log files, of which the last that can be opened counts; null: the default one. */
+  /** Log file paths, where null selects the default. The last file that can be opened is used. */
   logFiles: (string | null)[];
 }
 
@@ -78,23 +70,23 @@ export interface CtlSettings
   readonly logFiles: readonly (string | null)[];
 }
 
-/** Settings while options are read. */
+/** Mutable settings, used while parsing options. */
 export interface SettingsDraft extends PerRequestSettings, ProcessSettings {
-  /** What is to be told instead of running commands. */
+  /** Information to print instead of running commands. */
   infoTopic: InfoTopic | null;
   detach: boolean;
   batch: Omit<BatchSettings, "file"> & { file: string | null };
   daemon: CtlDaemonSettings;
 }
 
-/** The settings of a line without options. */
+/** Returns the settings that apply when no options are given. */
 export function createDefaultSettings(database: DatabaseName, environment: Environment): SettingsDraft {
   return {
     infoTopic: null,
     remote: getDefaultRemote(database, environment),
     hasDbOption: false,
     leaderOnly: true,
-    // A value that is no number counts for nothing here, unlike one of --timeout.
+    // Unlike an invalid --timeout, an invalid value here is ignored.
     timeout: Number.parseInt(environment.OVS_CTL_TIMEOUT ?? "", 10) || 0,
     dryRun: false,
     oneline: false,
@@ -114,17 +106,17 @@ export function createDefaultSettings(database: DatabaseName, environment: Envir
 }
 
 /**
- * The settings that a draft comes to.
+ * Validates a draft and selects the mode.
  *
- * @param word of a command, if the line has one.
- * @throws CommandError for options that make no sense together, or with words of a command.
+ * @param word first command word, if any.
+ * @throws CommandError if options conflict with each other or with a command.
  */
 export function finalizeSettings(draft: SettingsDraft, word: string | undefined): CtlSettings {
   const { infoTopic, detach, batch, daemon, ...settings } = draft;
   return { ...settings, mode: selectMode(draft, word) };
 }
 
-/** Settings for one line of a daemon, which has the others in common with all of its lines. */
+/** Combines a daemon's settings with the per-request settings of one command line. */
 export function mergeRequestSettings(
   settings: CtlSettings,
   { timeout, dryRun, oneline, style, wait }: SettingsDraft,
@@ -139,15 +131,15 @@ function selectMode({ infoTopic, detach, batch, daemon }: SettingsDraft, word: s
   }
   const { file, singleTransaction, keepGoing } = batch;
   if (file === null) {
-    if (singleTransaction) throw new CommandError("--single-transaction needs --batch");
-    if (keepGoing) throw new CommandError("--keep-going needs --batch");
+    if (singleTransaction) throw new CommandError("--single-transaction requires --batch");
+    if (keepGoing) throw new CommandError("--keep-going requires --batch");
     return detach ? { kind: "daemon", ...daemon } : { kind: "one-shot", daemon: daemon.socket };
   }
   if (singleTransaction && keepGoing) {
-    throw new CommandError("--single-transaction and --keep-going exclude each other");
+    throw new CommandError("--single-transaction and --keep-going are mutually exclusive");
   }
-  if (detach) throw new CommandError("--batch and --detach exclude each other");
-  if (daemon.socket !== null) throw new CommandError("--batch and --unixctl exclude each other");
+  if (detach) throw new CommandError("--batch and --detach are mutually exclusive");
+  if (daemon.socket !== null) throw new CommandError("--batch and --unixctl are mutually exclusive");
   if (word !== undefined)
     throw new CommandError(`--batch reads commands from a file: unexpected argument "${word}"`);
   return { kind: "batch", file, singleTransaction, keepGoing };

@@ -22,19 +22,16 @@ import type { SymbolTable } from "./symbol-table.ts";
 /** A row of any table. */
 export type AnyRow = Row<OvsSchema, string>;
 
-/** The transaction of a line. */
+/** The transaction that a command line runs in. */
 export type LineTransaction = Transaction<OvsSchema>;
 
-/** The options that precede a command's name, by name without the dashes; null: given without a value. */
+/** A command's options, by name without dashes. The value is null if none was given. */
 export type CommandOptions = ReadonlyMap<string, string | null>;
 
-/** Columns by which a table's records may be called, besides their uuid (see `lookup/records.ts`). */
+/** Columns that identify records besides the UUID, by table (see `lookup/records.ts`). */
 export type RecordNames = Readonly<Record<string, readonly string[]>>;
 
-/**
- * What `prerequisites` sees: the words of the command and the server's schema; it declares what the command
- * will touch.
- */
+/** Context in which a command declares the rows and columns that it needs. */
 export interface PrerequisiteContext {
   readonly args: readonly string[];
   readonly options: CommandOptions;
@@ -42,120 +39,113 @@ export interface PrerequisiteContext {
   readonly recordNames: RecordNames;
   readonly globalTable: string;
   /**
-   * Declares that rows of a table are needed, and which of its columns. `where`: which rows, by default all;
-   * a line gets those that any of its commands asks for.
+   * Monitors columns of a table in the rows that match `where` (default: all rows). The replica contains the
+   * union of all commands' requests.
    */
   monitor(table: TableSchema, columns?: Iterable<ColumnSchema>, where?: Where): void;
   warn(message: string, module?: string): void;
 }
 
-/** What a command sees while it runs. */
+/** Context in which a command runs. */
 export interface CommandContext {
   readonly args: readonly string[];
   readonly options: CommandOptions;
   readonly schema: DatabaseSchema;
   readonly recordNames: RecordNames;
   readonly globalTable: string;
-  /** The database as the line sees it: with what it has written so far. */
+  /** The transaction. Reads include the writes of earlier commands. */
   readonly txn: LineTransaction;
   readonly symbols: SymbolTable;
-  /** Rows that the line has destroyed for itself, while whether they stay is up to what refers to them. */
+  /**
+   * Rows of non-root tables that `destroy` has hidden. The server deletes them only if they are unreferenced.
+   */
   readonly destroyed: Set<Uuid>;
-  /** Adds to the command's output. */
+  /** Appends to the command's output. */
   print(text: string): void;
-  /** Makes a table the command's output, in the format that the line asks for. */
+  /** Sets the command's output to a table, formatted according to the output options. */
   printTable(table: OutputTable): void;
-  /**
-   * Warns on stderr, in the form of OVS's log; `module` is the C module that says so, by default the
-   * program's.
-   */
+  /** Logs a warning in OVS log format. `module` defaults to the program's log module. */
   warn(message: string, module?: string): void;
-  /**
-   * Has the increment that --wait asks for happen even if the line writes nothing. False: --wait isn't asked
-   * for.
-   */
+  /** Increments nb_ic_cfg even if the transaction makes no other change. Returns false without --wait. */
   forceIncrement(): boolean;
   inform(message: string): void;
-  /** Something for `after` to remember. */
+  /** Saves a value for `after`. */
   remember(key: string): void;
 }
 
-/** What `after` sees, once the transaction is committed. */
+/** Context in which a command runs after the commit. */
 export interface AfterContext {
   readonly args: readonly string[];
   readonly options: CommandOptions;
   readonly remembered: readonly string[];
-  /** The uuid that a row got whose temporary one is given. */
+  /** Returns the permanent UUID of an inserted row. */
   committedUuid(temporary: string): string;
-  /** Replaces the output. */
+  /** Appends to the command's output. */
   print(text: string): void;
 }
 
-/** One command of `ovn-ic-nbctl` or `ovn-ic-sbctl`, as data. */
+/** Definition of an `ovn-ic-nbctl` or `ovn-ic-sbctl` command. */
 export interface Command {
   readonly name: string;
-  /** Least and largest number of arguments, the command's own name not counted. */
+  /** Minimum and maximum number of arguments, excluding the command name. */
   readonly args: readonly [min: number, max: number];
   /** The arguments in the notation of `--commands`: `!REQUIRED ?OPTIONAL *ANY +SOME`. */
   readonly usage: string;
-  /** The options that may precede the name: `--may-exist`, or with a value `--id=`. */
+  /** Accepted options, such as `--may-exist`. A trailing `=`, as in `--id=`, requires a value. */
   readonly options?: readonly string[];
-  /** Whether it never writes. */
+  /** Whether the command never writes. */
   readonly readOnly?: boolean;
-  /** The lines of `--help`: what is typed, and what it does. None: the command is not listed there. */
+  /** Lines for `--help`. A command without them is not listed. */
   readonly help?: readonly HelpLine[];
 }
 
-/** What a command does. All of it is safe to run again; a command that lacks a part does nothing there. */
+/** Implementation of a command. Each step is optional and must be safe to repeat. */
 export interface CommandHandler {
-  /** Declares what it will touch. */
+  /** Declares the rows and columns that the command needs. */
   prerequisites?(context: PrerequisiteContext): void;
   run?(context: CommandContext): void;
-  /** Follows a successful commit. */
+  /** Runs after a successful commit. */
   after?(context: AfterContext): void;
 }
 
-/** Handlers by the names of their commands. */
+/** Handlers by command name. */
 export type CommandHandlers = Readonly<Record<string, CommandHandler>>;
 
-/**
- * A line of `--help`; the words of the second part begin at `column` (default 29). A plain string stands
- * alone.
- */
+/** A `--help` line: literal text, or a synopsis and a description that starts at `column` (default 29). */
 export type HelpLine = string | readonly [synopsis: string, text: string, column?: number];
 
-/** Commands under one heading of `--help`; without a heading they are not listed. */
+/** Commands under one `--help` heading. A group without a heading is not listed. */
 export interface CommandGroup {
   readonly heading: string | null;
   readonly commands: readonly Command[];
-  /** Loads what the commands do: only when a line runs one, since that needs the client too. */
+  /** Loads the handlers on demand, because they import the OVSDB client. */
   load(): Promise<CommandHandlers>;
 }
 
-/** What tells `ovn-ic-nbctl` and `ovn-ic-sbctl` apart, as data; all else is shared. */
+/** Properties that distinguish `ovn-ic-nbctl` from `ovn-ic-sbctl`. */
 export interface Program {
   readonly name: string;
-  /** What `--help` says in its first line, after the name. */
+  /** Description in the first line of `--help`. */
   readonly title: string;
   readonly database: DatabaseName;
-  /** The database's name as servers know it. */
+  /** Name of the database on the server. */
   readonly databaseName: string;
   /** The environment variable that names the control socket of a daemon. */
   readonly daemonVariable: string;
-  /** The version of the newest schema that the program knows, and that schema. */
+  /** Version of the newest supported schema, which `loadSchema` returns. */
   readonly schemaVersion: string;
   readonly loadSchema: () => Promise<OvsSchema>;
-  /** All tables of that schema, with whether they hold at most one row: for `--help`. */
+  /** Tables of that schema, for `--help`. A singleton table holds at most one row. */
   readonly tables: readonly (readonly [table: string, singleton: boolean])[];
-  /** The table of one row that any command creates when it is empty. */
+  /** Singleton table whose row every command line creates if it is missing. */
   readonly globalTable: string;
-  /** The C module in whose name warnings appear. */
+  /** Log module for warnings, named as in OVN's utility. */
   readonly logModule: string;
   readonly recordNames: RecordNames;
   readonly groups: readonly CommandGroup[];
 }
 
-/** Thrown by a command that has to wait until the database changes: the line is rerun then. */
+/** Thrown by a command to rerun the command line after the next database change. */
 export class TryAgain extends Error {
   override readonly name = "TryAgain";
 }

@@ -1,7 +1,4 @@
-/**
- * The `@names` of a line: rows that it creates (`--id=@name create`) or names (`--id=@name get`), which its
- * values may refer to, before or after.
- */
+/** Row ids (`@name`) defined by `--id` on `create` or `get`. A reference may precede the definition. */
 import type { BaseType, Uuid } from "ovsdb-client-ts";
 import { ZERO_UUID } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
@@ -11,7 +8,7 @@ interface RowSymbol {
   uuid: Uuid | null;
   /** Whether an `--id` option has defined it. */
   defined: boolean;
-  /** Kinds of reference to it in values. */
+  /** Whether any value holds a strong or a weak reference to the row. */
   strong: boolean;
   weak: boolean;
 }
@@ -21,17 +18,14 @@ export class SymbolTable {
   readonly #insertForwardReference: (name: string) => Uuid | null;
 
   /**
-   * @param insertForwardReference inserts the row that a later command of the line will `create` under a
-   *   name; null: none will.
+   * @param insertForwardReference inserts the row that a later `create` defines under `name`, or returns null
+   *   if no command does.
    */
   constructor(insertForwardReference: (name: string) => Uuid | null) {
     this.#insertForwardReference = insertForwardReference;
   }
 
-  /**
-   * Defines a name as an `--id` option does. Returns the row, if a reference has brought it into being
-   * already.
-   */
+  /** Defines a name for an `--id` option. Returns the row if a forward reference has already inserted it. */
   define(name: string): Uuid | null {
     if (!name.startsWith("@")) throw new CommandError(`row id "${name}" does not begin with "@"`);
     const symbol = this.#getOrCreateSymbol(name);
@@ -40,7 +34,7 @@ export class SymbolTable {
     return symbol.uuid;
   }
 
-  /** Says which row a defined name is. `isRoot`: it is there even if nothing refers to it. */
+  /** Binds a defined name to a row. `isRoot` means that the row persists without references. */
   assign(name: string, uuid: Uuid, isRoot: boolean): void {
     const symbol = this.#getOrCreateSymbol(name);
     symbol.uuid = uuid;
@@ -51,17 +45,17 @@ export class SymbolTable {
     return this.#symbols.has(name);
   }
 
-  /** The row that a value refers to by `@name`; `base` says what kind of reference it is. */
+  /** Resolves an `@name` reference. `base` determines whether the reference is strong or weak. */
   readonly resolve = (name: string, base: BaseType): string => {
     const symbol = this.#getOrCreateSymbol(name);
     if (base.refType === "strong") symbol.strong = true;
     else if (base.refType === "weak") symbol.weak = true;
-    // A name that nothing will ever be called by is an error in the end, if no other comes first.
+    // An undefined name gets a placeholder. `check` reports it unless another error occurs first.
     symbol.uuid ??= this.#insertForwardReference(name) ?? this.#createPlaceholderUuid();
     return symbol.uuid;
   };
 
-  /** Checks the names when all commands have run. Returns what there is to warn of. */
+  /** Validates the names after all commands have run, and returns warnings about unreferenced rows. */
   check(): string[] {
     const warnings: string[] = [];
     for (const [name, { defined, strong, weak }] of this.#symbols) {
@@ -79,7 +73,7 @@ export class SymbolTable {
     return warnings;
   }
 
-  /** A uuid that no row has: another one for each name, since a set holds none twice. */
+  /** Returns an unused UUID. Each name gets a different one, because sets reject duplicates. */
   #createPlaceholderUuid(): Uuid {
     const number = this.#symbols.size.toString(16).padStart(12, "0");
     return ZERO_UUID.slice(0, -number.length) + number;

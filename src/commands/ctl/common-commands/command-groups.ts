@@ -1,4 +1,4 @@
-/** The commands that both programs have, as data. */
+/** Definitions of the commands that `ovn-ic-nbctl` and `ovn-ic-sbctl` share. */
 import type { CommandGroup } from "../command/index.ts";
 
 const UNLIMITED_ARGS = Number.POSITIVE_INFINITY;
@@ -52,7 +52,7 @@ export const sslCommands: CommandGroup = {
   ],
 };
 
-/** The generic commands, which know nothing of what tables mean (ovs-vsctl(8), "Database Commands"). */
+/** Schema-independent commands (ovs-vsctl(8), "Database Commands"). */
 export const databaseCommands: CommandGroup = {
   heading: "Database commands",
   load: async () => (await import("./database/index.ts")).handlers,
@@ -130,7 +130,7 @@ export const databaseCommands: CommandGroup = {
       readOnly: true,
       help: [["wait-until TBL REC [COL[:KEY]=VALUE]", "wait until condition is true", 40]],
     },
-    // Does nothing by itself: the whole line is the comment of its transaction anyway.
+    // Needs no handler: the whole command line becomes the transaction comment.
     { name: "comment", args: [0, UNLIMITED_ARGS], usage: "*ARG", readOnly: true },
   ],
 };

@@ -1,6 +1,5 @@
 /**
- * `get-connection`, `del-connection`, `set-connection`: where the database server itself listens, or connects
- * to.
+ * The `get-connection`, `del-connection` and `set-connection` commands, which manage the server's remotes.
  */
 import type {
   AnyRow,
@@ -35,7 +34,7 @@ const setConnection: CommandHandler = {
     const connections = args.map((target) => {
       const known = TARGET_METHODS.some((method) => target.startsWith(`${method}:`));
       if (!known) context.warn(`target type "${target}" is possibly erroneous`);
-      // Like strtoll(3): as many digits as there are, and none are 0.
+      // Like strtoll(3): parse the leading digits, and use 0 if there are none.
       const rest = probe === null ? {} : { inactivity_probe: Number.parseInt(probe, 10) || 0 };
       return txn.insert("Connection", { target, ...rest });
     });
@@ -49,7 +48,7 @@ function monitorConnections(context: PrerequisiteContext): void {
   monitorTable(context, context.globalTable, ["connections"]);
 }
 
-/** The connections, which must be the same ones when the line is committed. */
+/** Returns the Connection rows, and verifies at commit that they are unchanged. */
 function readConnections(context: CommandContext): AnyRow[] {
   const { txn } = context;
   const { table, row } = getGlobalRow(context);

@@ -1,4 +1,4 @@
-/** `get-ssl`, `del-ssl`, `set-ssl`: the keys and certificates that the database server itself uses. */
+/** The `get-ssl`, `del-ssl` and `set-ssl` commands, which manage the database server's TLS settings. */
 
 import { CommandError } from "#commands/shared/index";
 import type {
@@ -63,8 +63,8 @@ function monitorSsl(context: PrerequisiteContext): void {
 }
 
 /**
- * The row that counts: the one referred to, since another may be about to go. It must be so when the line is
- * committed.
+ * Returns the SSL row, preferring the referenced one because any other is about to be garbage-collected. The
+ * reference is verified at commit.
  */
 function findSslRow(context: CommandContext): AnyRow | undefined {
   const { txn, destroyed } = context;

@@ -12,13 +12,13 @@ export interface ColumnKey {
   readonly key: string | null;
 }
 
-/** Further an operator and the text behind it. */
+/** A column and optional key, followed by an operator and an unparsed value. */
 export interface ColumnKeyValue<O extends string> extends ColumnKey {
   readonly operator: O;
   readonly value: string;
 }
 
-/** Only the column of an argument, for finding out what a command needs. */
+/** Parses only the column name of an argument, for use in prerequisites. */
 export function parseColumnName(arg: string, table: TableSchema): ColumnSchema {
   const { text } = readToken(arg, 0);
   if (text === "") throw new CommandError(`${arg}: missing column name`);
@@ -26,8 +26,7 @@ export function parseColumnName(arg: string, table: TableSchema): ColumnSchema {
 }
 
 /**
- * `COLUMN[:KEY]`.
- *
+ * Parses `COLUMN[:KEY]`.
  * @example parseColumnKey("external_ids:subnet", table); // { column: external_ids, key: "subnet" }
  */
 export function parseColumnKey(arg: string, table: TableSchema): ColumnKey {
@@ -37,8 +36,7 @@ export function parseColumnKey(arg: string, table: TableSchema): ColumnKey {
 }
 
 /**
- * `COLUMN[:KEY]OPERATOR VALUE`; of several operators that fit, the longest counts.
- *
+ * Parses `COLUMN[:KEY]OPERATOR VALUE`, using the longest matching operator.
  * @example parseColumnKeyValue("tunnel_key>=5", table, ["=", ">", ">="]); // { column: tunnel_key, operator: ">=", value: "5", … }
  */
 export function parseColumnKeyValue<O extends string>(
@@ -50,7 +48,7 @@ export function parseColumnKeyValue<O extends string>(
   const rest = arg.slice(end);
   let operator: O | undefined;
   for (const candidate of operators) {
-    // One that nothing follows is none: `a<=` is `a`, `<`, `=`.
+    // An operator must be followed by a value, so `a<=` parses as `a`, `<`, `=`.
     const fits = rest.startsWith(candidate) && rest.length > candidate.length;
     if (fits && candidate.length > (operator?.length ?? 0)) operator = candidate;
   }

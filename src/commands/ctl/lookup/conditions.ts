@@ -21,15 +21,14 @@ const OPERATORS = [
 
 type Operator = (typeof OPERATORS)[number];
 
-/** Whether a row satisfies something. */
 export type RowPredicate = (row: AnyRow) => boolean;
 
 /**
- * A condition as a test of rows. With a key the operators in braces take a column that lacks it for the empty
- * set; to the others such a row never fits. What is no condition is an error only when it is put to a row, so
- * it is parsed then, once.
+ * Creates a row predicate from a condition. If the row lacks the condition's key, operators in braces compare
+ * against the empty set and other operators do not match. The condition is parsed on first use, because an
+ * invalid condition is an error only when applied to a row.
  *
- * @throws CommandError (the test does) for what is no condition on this table.
+ * @throws CommandError from the predicate, if the condition is invalid for this table.
  * @example createRowPredicate("external_ids:subnet!=10.0.0.0/8", table, symbols.resolve)(row)
  */
 export function createRowPredicate(
@@ -65,14 +64,14 @@ function parsePredicate(condition: string, table: TableSchema, resolve: SymbolRe
   };
 }
 
-/** Any number of values of a map. */
+/** Returns the type of an unbounded set of a map's values. */
 function getValueSetType(base: BaseType): DatumParseType {
   return { kind: "set", key: base, value: null, min: 0, max: Number.POSITIVE_INFINITY };
 }
 
 /**
- * Which rows can satisfy several conditions, as far as the server can tell: those that satisfy the first of
- * them that it can judge, since it offers rows that satisfy any condition, not all.
+ * Builds a monitor condition that selects a superset of the rows matching all `conditions`. It uses only the
+ * first condition that the server can evaluate, because monitor conditions are combined with OR.
  */
 export function buildWhereClause(conditions: readonly string[], table: TableSchema): Where {
   try {
@@ -80,20 +79,20 @@ export function buildWhereClause(conditions: readonly string[], table: TableSche
     const first = all.find((condition) => condition !== null);
     return first === undefined ? true : [first];
   } catch (error) {
-    // What is no condition is an error only when it is put to a row.
+    // An invalid condition is reported only when it is applied to a row.
     if (error instanceof CommandError) return true;
     throw error;
   }
 }
 
 /**
- * A condition in the server's form; null if it has none.
+ * Converts a condition to OVSDB form, or returns null if it has no equivalent.
  *
- * @throws CommandError if it is no condition, or asks for a row of the line.
+ * @throws CommandError if the condition is invalid or refers to an `@name`.
  */
 function toServerCondition(text: string, table: TableSchema): Condition | null {
   const noSymbols = () => {
-    throw new CommandError("a row of this line");
+    throw new CommandError("the server cannot evaluate row ids");
   };
   const { column, key, operator, value } = parseColumnKeyValue(text, table, OPERATORS);
   const equal = operator === "=" || operator === "{=}";
@@ -102,7 +101,7 @@ function toServerCondition(text: string, table: TableSchema): Condition | null {
     if (equal) return [column.name, "==", datum];
     return operator === "!=" || operator === "{!=}" ? [column.name, "!=", datum] : null;
   }
-  if (column.value === null) throw new CommandError("a key of what is no map");
+  if (column.value === null) throw new CommandError("key specified for a non-map column");
   const keyAtom = parseAtom(key, column.key, noSymbols);
   const [wanted, ...others] = parseElements(value, getValueSetType(column.value), noSymbols);
   if (!equal || wanted === undefined || others.length > 0) return null;

@@ -1,21 +1,21 @@
 /**
- * Records as a user calls them: by uuid or at least four letters of one, `.` for the only row of a table, or
- * by the value of a column that names such records.
+ * Looks up records by UUID, by a UUID prefix of at least four characters, by `.` (the only row of a table),
+ * or by the value of a name column.
  */
 import type { ColumnSchema, Condition, TableSchema, Uuid } from "ovsdb-client-ts";
 import { compareAtoms, isUuid } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
 
-/** Lower case only, as in the C programs. */
+/** Lower case only, as in OVN's utilities. */
 const PARTIAL_UUID = /^[0-9a-f][0-9a-f-]{3,35}$/;
 
-/** The rows of a table that the line's commands see. */
+/** Yields the rows of a table that earlier commands have not destroyed. */
 export function* getVisibleRows({ txn, destroyed }: CommandContext, table: TableSchema): Generator<AnyRow> {
   for (const row of txn.rows(table.name)) if (!destroyed.has(row._uuid)) yield row;
 }
 
-/** Declares what finding records of a table needs. */
+/** Monitors the rows and columns needed to look up `ids`. */
 export function monitorRecords(
   context: PrerequisiteContext,
   table: TableSchema,
@@ -27,7 +27,7 @@ export function monitorRecords(
   context.monitor(table, columns, where);
 }
 
-/** Which rows an identifier may stand for, as far as the server can tell; null: any. */
+/** Returns monitor conditions for the rows that `id` may identify, or null if all rows are needed. */
 function buildRecordConditions(id: string, columns: readonly ColumnSchema[]): Condition[] | null {
   const uuid = id.toLowerCase();
   if (id === "." || (PARTIAL_UUID.test(id) && !isUuid(uuid))) return null;
@@ -46,9 +46,9 @@ function getNameColumns(
 }
 
 /**
- * The row that a record identifier stands for; undefined if there is none.
+ * Returns the row that `id` identifies, or undefined.
  *
- * @throws CommandError if several rows have this name, or this beginning of their uuids.
+ * @throws CommandError if several rows match the name or UUID prefix.
  * @example findRecord(context, table, "ts1")
  */
 export function findRecord(context: CommandContext, table: TableSchema, id: string): AnyRow | undefined {
@@ -103,10 +103,7 @@ function findByPartialUuid(context: CommandContext, table: TableSchema, part: st
   );
 }
 
-/**
- * A record that counts for the rest of the line: it must still be there, under this name, when the line is
- * committed.
- */
+/** Like `requireRecord`, and verifies at commit that the row still exists under the same name. */
 export function requireVerifiedRecord(
   ifExists: boolean,
   context: CommandContext,
@@ -118,7 +115,7 @@ export function requireVerifiedRecord(
   return row;
 }
 
-/** A row that was found by its name must still have it when the line is committed. */
+/** Verifies at commit that a row's name columns are unchanged. */
 export function verifyNameColumns(context: CommandContext, table: TableSchema, row: AnyRow): void {
   verifyColumns(
     context,
@@ -129,9 +126,8 @@ export function verifyNameColumns(context: CommandContext, table: TableSchema, r
 }
 
 /**
- * Columns of a row that the line has looked at: they must be the same when the line is committed, or else the
- * line is run again. So what is printed is what there was when the line's writes were made, and a condition
- * still holds then.
+ * Verifies at commit that `columns` are unchanged, or else the command line is retried. This keeps output and
+ * conditions consistent with the transaction's writes.
  */
 export function verifyColumns(
   { txn }: Pick<CommandContext, "txn">,

@@ -1,14 +1,9 @@
-/**
- * Access to known tables by name: for the commands that, other than the generic ones, know what tables mean.
- */
+/** Table and row helpers for schema-specific commands. */
 import type { Uuid } from "ovsdb-client-ts";
 import { compareAtoms } from "ovsdb-client-ts";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
 
-/**
- * The row of IC_NB_Global or IC_SB_Global. There is one: a line that finds none has created it before its
- * commands.
- */
+/** Returns the IC_NB_Global or IC_SB_Global row. A missing row is inserted before any command runs. */
 export function getGlobalRow({ globalTable, txn }: CommandContext): {
   readonly table: string;
   readonly uuid: Uuid;
@@ -18,7 +13,7 @@ export function getGlobalRow({ globalTable, txn }: CommandContext): {
   return { table: globalTable, row, uuid: row?._uuid ?? txn.insert(globalTable, {}) };
 }
 
-/** Declares columns of a table as needed, as far as the server has them. */
+/** Monitors columns of a table, skipping any that the server's schema lacks. */
 export function monitorTable(
   { monitor, schema }: PrerequisiteContext,
   name: string,
@@ -32,13 +27,13 @@ export function monitorTable(
   );
 }
 
-/** A column of type string; "" if the row has no such text. */
+/** Returns the value of a string column, or "" if it has none. */
 export function getColumnText(row: AnyRow, column: string): string {
   const value = row[column];
   return typeof value === "string" ? value : "";
 }
 
-/** Rows in the order of a column of type string, and then of their uuids: servers tell them in none. */
+/** Sorts rows by a string column and then by UUID, because servers return rows in arbitrary order. */
 export function sortRowsBy(column: string, rows: Iterable<AnyRow>): AnyRow[] {
   return [...rows].sort(
     (a, b) =>

@@ -1,14 +1,14 @@
 /**
- * Tables and columns by their names or unambiguous beginnings, case and `-`/`_` folded, among those that the
- * server has.
+ * Looks up tables and columns in the server's schema by name or unique prefix. Matching ignores case and
+ * treats `-` as `_`.
  */
 import type { ColumnSchema, DatabaseSchema, TableSchema } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 
 /**
- * The table that a name stands for.
+ * Returns the table that `name` identifies.
  *
- * @throws CommandError for an unknown or ambiguous name.
+ * @throws CommandError if the name is unknown or ambiguous.
  * @example findTable(schema, "avail").name; // "Availability_Zone"
  */
 export function findTable(schema: DatabaseSchema, name: string): TableSchema {
@@ -22,9 +22,9 @@ export function findTable(schema: DatabaseSchema, name: string): TableSchema {
 }
 
 /**
- * The column that a name stands for; `_uuid` isn't one.
+ * Returns the column that `name` identifies. `_uuid` is not a column.
  *
- * @throws CommandError for an unknown or ambiguous name.
+ * @throws CommandError if the name is unknown or ambiguous.
  */
 export function findColumn(table: TableSchema, name: string): ColumnSchema {
   const matches = matchByPrefix(table.columns, name);
@@ -44,7 +44,7 @@ function formatNames(matches: readonly { readonly name: string }[]): string {
   return matches.map((match) => match.name).join(", ");
 }
 
-/** The one with exactly this name, or with this name when folded; else all whose names begin so, in order. */
+/** Returns the exact match, else the matches after normalization, else all prefix matches, sorted by name. */
 function matchByPrefix<T extends { readonly name: string }>(all: ReadonlyMap<string, T>, name: string): T[] {
   const exact = all.get(name);
   if (exact !== undefined) return [exact];

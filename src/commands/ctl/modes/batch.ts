@@ -1,9 +1,8 @@
 /**
- * `--batch FILE`: the lines of a file, or of stdin, on one connection and with one copy of what they need.
- * Each line is its own transaction, run as if it had been typed as a command of its own; with
- * --single-transaction all lines are one.
+ * `--batch FILE` runs the lines of a file or stdin using one connection and a shared replica. Each line is a
+ * separate transaction, unless --single-transaction is given.
  *
- * The next line begins when the one before it is committed, since it sees what that one did.
+ * A line starts only after the previous one has committed, so that it sees that line's changes.
  */
 import type { OvsdbClient } from "ovsdb-client-ts";
 import { CommandError, writeEscaped } from "#commands/shared/index";
@@ -18,18 +17,17 @@ import { formatInputName, readLines } from "./batch/input.ts";
 import { splitShellWords } from "./batch/shell-words.ts";
 import { runOneShot } from "./one-shot.ts";
 
-/** What all lines of a batch share. */
+/** State shared by all lines of a batch. */
 export type CtlBatchContext = Omit<ParsedCommandLine, "commands">;
 
 /**
- * Runs a batch. What a line prints appears when it is committed; what is wrong with one is reported as
- * `PROGRAM: FILE:LINE: message`.
+ * Runs a batch. Each line's output is printed after it commits. Errors are reported as `PROGRAM: FILE:LINE:
+ * message`, and the first error stops the batch unless --keep-going is given.
  *
  * @param commands the program's commands by name.
  * @param print writes to stdout.
- * @returns the exit status: 1 if a line failed. The first failure ends the batch, unless --keep-going is
- *   given.
- * @throws CommandError if the input can't be read.
+ * @returns the exit status: 1 if any line failed.
+ * @throws CommandError if the input cannot be read.
  */
 export async function runBatch(
   context: CtlBatchContext,
@@ -60,7 +58,6 @@ class BatchRunner {
   readonly #name: string;
   readonly #options: OptionTable;
   readonly #progress: ProgressLine;
-  /** How many lines are done. */
   #completedLines = 0;
   #connection: { readonly client: OvsdbClient; readonly replica: ReplicaCache } | null = null;
 
@@ -83,7 +80,7 @@ class BatchRunner {
     );
   }
 
-  /** Runs a line of the input. False: it failed, which has been reported. */
+  /** Runs one input line. On failure, reports the error and returns false. */
   async run({ number, text }: InputLine): Promise<boolean> {
     try {
       const words = splitBatchLine(text);
@@ -98,10 +95,10 @@ class BatchRunner {
     return true;
   }
 
-  /** Runs all lines in one transaction. @returns the exit status */
+  /** Runs all lines in one transaction, and returns the exit status. */
   async runInSingleTransaction(lines: AsyncIterable<InputLine>): Promise<number> {
     const commands: ParsedCommand[] = [];
-    /** The line that each command stands in. */
+    /** Line number of each command. */
     const numbers: number[] = [];
     let number = 0;
     try {
@@ -150,7 +147,7 @@ class BatchRunner {
     await executeCommandLine(host, line, this.#print);
   }
 
-  /** The connection; another one when it is lost, as a command of its own would make. */
+  /** Returns the connection, reconnecting if it was lost, as a separate invocation would. */
   async #connect(line: LoadedCommandLine) {
     if (this.#connection === null || this.#connection.client.session.state === "closed") {
       const client = await connectToDatabase(line);
@@ -159,7 +156,7 @@ class BatchRunner {
     return this.#connection;
   }
 
-  /** @param number of the line; 0: all of them */
+  /** Reports an error in line `number`, or in the whole batch if `number` is 0. */
   #report(number: number, error: unknown): void {
     if (!(error instanceof CommandError)) throw error;
     this.#progress.clear();
@@ -169,6 +166,6 @@ class BatchRunner {
 }
 
 function splitBatchLine(text: string): string[] {
-  if (text.includes("\0")) throw new CommandError("the line contains a NUL character");
+  if (text.includes("\0")) throw new CommandError("line contains a NUL character");
   return splitShellWords(text);
 }

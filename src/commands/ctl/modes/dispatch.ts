@@ -1,7 +1,4 @@
-/**
- * What a program does, by its settings: it tells something about itself, runs a line, or many from a file,
- * has a daemon run one, or starts a daemon. Only what that takes is loaded.
- */
+/** Dispatches to the selected mode, and imports only the code that the mode needs. */
 
 import {
   CommandError,
@@ -17,21 +14,21 @@ import { formatProgramInfo, parseCommands } from "../command-line/index.ts";
 import { findDaemonSocket, runThroughDaemon } from "./daemon/client.ts";
 import { FatalSignalHandler, setAlarm } from "./fatal-signals.ts";
 
-/** What a program was started with. */
+/** A program with its arguments and environment. */
 export interface CtlInvocation {
   readonly program: Program;
   /** The program's commands by name. */
   readonly commands: ReadonlyMap<string, Command>;
-  /** The words after the program's name. */
+  /** Arguments, excluding the program name. */
   readonly words: readonly string[];
   readonly environment: Environment;
 }
 
 /**
- * Does what the words of a program ask for.
+ * Runs the mode that the options select.
  *
  * @returns the exit status.
- * @throws CommandError
+ * @throws CommandError if the command line fails.
  */
 export async function dispatchMode(invocation: CtlInvocation, global: GlobalLine): Promise<number> {
   const { program, commands, words, environment } = invocation;
@@ -47,7 +44,7 @@ export async function dispatchMode(invocation: CtlInvocation, global: GlobalLine
       openLog(invocation, settings),
     );
   }
-  // Through a daemon the log is this process's all the same.
+  // This process logs even if a daemon runs the commands.
   const log = openLog(invocation, settings);
   if (mode.kind === "batch") {
     return await runInForeground(invocation, settings, log, true, async (print) => {
@@ -70,7 +67,7 @@ export async function dispatchMode(invocation: CtlInvocation, global: GlobalLine
   });
 }
 
-/** Does work that prints, and that signals and the time limit end as they end the C programs. */
+/** Runs `work` with the signal and timeout handling of OVN's utilities. */
 async function runInForeground(
   { program, words }: CtlInvocation,
   settings: CtlSettings,
@@ -96,8 +93,8 @@ function openLog(
   const log = new Logger({ program: name, levels: logLevels });
   for (const file of logFiles) {
     const path = file ?? getDefaultLogFile(name, environment);
-    // As in the C programs the log line is the whole message; and without the default file the line runs all
-    // the same.
+    // As in OVN's utilities, the logged warning is the only message, and failing to open the default file is
+    // not fatal.
     if (!log.openFile(path) && file !== null) throw new CommandError("");
   }
   warnIfPeerValidationDisabled(log, tls.caCert, tls.bootstrapCaCert);

@@ -1,4 +1,3 @@
-/** A line as somebody would type it, whose commands go into a transaction that is not this program's. */
 
 import type { DatabaseSchema, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
@@ -9,8 +8,10 @@ import { collectPrerequisites, loadHandlers, TransactionAttempt } from "../run/i
 import { splitShellWords } from "./batch/shell-words.ts";
 
 /**
- * @param text without the program's name: `ts-add ts8 -- ts-add ts9`
- * @throws CommandError as the program does
+ * Runs a command line in the caller's transaction, without committing it.
+ *
+ * @param text command line without the program name, such as `ts-add ts8 -- ts-add ts9`.
+ * @throws CommandError if a command fails or would wait.
  */
 export async function applyCommandText(
   program: Program,
@@ -35,5 +36,5 @@ export async function applyCommandText(
   // Called only to reject unknown tables and columns.
   collectPrerequisites(line, schema);
   if (new TransactionAttempt(line, schema, transaction).execute() === "wait")
-    throw new CommandError("it waits for something that is not so");
+    throw new CommandError("wait-until condition is not satisfied");
 }

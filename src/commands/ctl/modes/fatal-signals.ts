@@ -1,6 +1,5 @@
 /**
- * Death by a signal as the C programs die: the log says so, and whoever waits for the process sees which
- * signal it was.
+ * Handles fatal signals as OVN's utilities do: logs the signal, then re-raises it so that the parent sees it.
  */
 import type { Logger } from "#daemon/logger";
 
@@ -17,13 +16,12 @@ const HANDLED_SIGNALS: readonly FatalSignal[] = ["SIGHUP", "SIGINT", "SIGTERM"];
 
 const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
 
-/** Ends the process by SIGALRM after some seconds, as alarm(2) does to the C programs; 0: never. */
+/** Terminates the process with SIGALRM after `seconds`, like alarm(2). 0 disables the alarm. */
 export function setAlarm(seconds: number, signals: FatalSignalHandler): NodeJS.Timeout | undefined {
   if (seconds === 0) return undefined;
   return setTimeout(() => signals.terminate("SIGALRM"), Math.min(seconds * 1000, MAX_TIMER_DELAY_MS));
 }
 
-/** Waits for signals that end the process. */
 export class FatalSignalHandler {
   readonly #log: Logger;
   readonly #handlers = new Map<FatalSignal, () => void>();
@@ -33,14 +31,14 @@ export class FatalSignalHandler {
     this.#installHandlers();
   }
 
-  /** Ends the process by a signal. */
+  /** Logs `signal` and terminates the process with it. */
   terminate(signal: FatalSignal): void {
     this.#log.warn("fatal_signal", `terminating with ${SIGNAL_DESCRIPTIONS[signal]}`);
     this.stop();
     process.kill(process.pid, signal);
   }
 
-  /** Does what may block, with signals as the system handles them: no handler runs before it is over. */
+  /** Runs blocking work with default signal handling, because JavaScript handlers cannot interrupt it. */
   runBlocking(work: () => void): void {
     this.stop();
     work();

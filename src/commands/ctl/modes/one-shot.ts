@@ -1,12 +1,10 @@
-/** One line: the only one of a process. */
 import type { ExecutionHost, OutputWriter, ParsedCommandLine } from "../run/index.ts";
 import { connectToDatabase, createReplicaLease, executeCommandLine, loadHandlers } from "../run/index.ts";
 
 /**
- * Runs the only line of a process. What it prints is handed to `print` once it is committed, and before any
- * wait for the southbound database.
+ * Runs one command line on its own connection. Output is printed after the commit, before any --wait=sb.
  *
- * @throws CommandError with the text for the user.
+ * @throws CommandError with a user-facing message.
  */
 export async function runOneShot(parsed: ParsedCommandLine, print: OutputWriter): Promise<void> {
   const line = await loadHandlers(parsed);

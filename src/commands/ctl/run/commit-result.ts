@@ -1,14 +1,18 @@
-/** What the outcome of a line's commit means: done, once more, or an error. */
 import type { CommitResult, RequestError, TransactionError } from "ovsdb-client-ts";
 import { ConnectionError, TimeoutError } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 import type { LoadedCommandLine } from "./load-handlers.ts";
 import type { TransactionAttempt } from "./transaction-attempt.ts";
 
-/** Milliseconds within which it must turn out what became of a transaction whose answer is lost. */
+/** Time allowed to determine the outcome of a transaction whose reply was lost. */
 const RESOLVE_TIMEOUT_MS = 10_000;
 
-/** What the outcome of a commit means. `changed`: the database has changed since the commands ran. */
+/**
+ * Decides whether a command line is done or must be retried.
+ *
+ * @param changed whether the database has changed since the commands ran.
+ * @throws CommandError if the transaction failed.
+ */
 export async function handleCommitResult(
   line: LoadedCommandLine,
   result: CommitResult,
@@ -31,15 +35,15 @@ export async function handleCommitResult(
       if (outcome === "notApplied") return "retry";
       if (outcome === "applied" && !attempt.needsUuids) return "done";
       const what =
-        outcome === "applied" ? "the new rows are there" : "it is not known whether it was applied";
-      throw new CommandError(`the connection was lost while the transaction was under way: ${what}`, {
+        outcome === "applied" ? "the transaction was applied, but the new UUIDs are unknown" : "the transaction may or may not have been applied";
+      throw new CommandError(`connection lost during commit: ${what}`, {
         cause: result.cause,
       });
     }
   }
 }
 
-/** What became of a transaction whose answer is lost. */
+/** Determines the outcome of a transaction whose reply was lost. */
 async function resolveUnknownOutcome(result: Extract<CommitResult, { status: "unknown" }>) {
   try {
     return await result.resolve({ timeout: RESOLVE_TIMEOUT_MS });
@@ -49,12 +53,12 @@ async function resolveUnknownOutcome(result: Extract<CommitResult, { status: "un
   }
 }
 
-/** Whether a transaction may have been refused only because somebody else was faster. */
+/** Returns whether a concurrent write could have caused the error. */
 function isConflict({ error }: TransactionError | RequestError): boolean {
   return error === "constraint violation" || error === "referential integrity violation";
 }
 
-/** What the server said, with its members in the order of their names. */
+/** Returns the server's error object with its members sorted by name. */
 function getServerErrorDetails(failure: TransactionError | RequestError): Readonly<Record<string, unknown>> {
   const { error, details } = failure;
   const answer = "rawError" in failure ? failure.rawError : null;
@@ -68,8 +72,7 @@ function reportTransactionError(
   failure: TransactionError | RequestError,
 ): CommandError {
   const text = `transaction error: ${JSON.stringify(getServerErrorDetails(failure))}`;
-  // That a server is a backup, or its remote read-only, is no news for the log: the error says it, and that
-  // is all of it.
+  // Errors from a backup server or a read-only remote are reported but not logged.
   if (failure.error !== "not allowed") log.warn("ovsdb_idl", text);
   return new CommandError(text);
 }

@@ -1,4 +1,3 @@
-/** Connecting to the database that the settings name, and what is said when that fails. */
 import type { Log as ClientLog } from "ovsdb-client-ts";
 import {
   ConnectionError,
@@ -15,10 +14,14 @@ import type { Logger } from "#daemon/logger";
 import type { LoadedCommandLine } from "./load-handlers.ts";
 import { collectPrerequisites } from "./prerequisites.ts";
 
-/** Milliseconds between tries, where there are several: an election in a cluster takes about a second. */
+/** Reconnect backoff. A cluster election takes about one second. */
 const RECONNECT_BACKOFF_MS = { min: 100, max: 1000 };
 
-/** Connects for a line; each remote is tried once. @throws CommandError */
+/**
+ * Connects to the database, trying each remote once.
+ *
+ * @throws CommandError if the connection fails.
+ */
 export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbClient> {
   const { program } = line;
   try {
@@ -26,14 +29,12 @@ export async function connectToDatabase(line: LoadedCommandLine): Promise<OvsdbC
     return client;
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
-    // The C programs look at a line's tables and columns before they connect, and so report mistakes there
-    // first.
+    // OVN's utilities validate tables and columns before connecting, so report those errors first.
     collectPrerequisites(line, parseSchema(await program.loadSchema()));
     throw connectionFailedError(line, error);
   }
 }
 
-/** How to connect to the database that the settings name. */
 export function buildClientOptions({
   program,
   settings,
@@ -49,10 +50,10 @@ export function buildClientOptions({
   };
 }
 
-/** What the client has to say, as lines of the program's log. */
+/** Forwards the OVSDB client's messages to the program's log. */
 function createClientLog(log: Logger): ClientLog {
   const logMessage = (level: keyof typeof LOG_LEVELS, module: string, text: string) => {
-    // Whatever goes wrong for good is reported as the error of the line.
+    // Hide warnings unless verbose, because a fatal failure is reported as the command's error.
     if (level !== "warn" || log.isEnabled("INFO", module)) log.write(LOG_LEVELS[level], module, text);
   };
   const isEnabled = (level: keyof typeof LOG_LEVELS, module: string) =>
@@ -74,9 +75,9 @@ export function connectionFailedError(
   );
 }
 
-/** Why, in one line, also where it quotes what a peer has sent: that may be anything. */
+/** Describes a connection error in one line, escaping any text that came from the peer. */
 function describeConnectionError(error: OvsdbError, remote: string): string {
-  // With -v the log says why; the C programs say no more.
+  // As in OVN's utilities, this reason appears only in the log, with -v.
   if (error instanceof UnsuitableServerError || error.cause instanceof UnsuitableServerError) return "";
   if (error instanceof ConnectionError) return error.reason;
   const isProtocol = error instanceof ProtocolError || error instanceof SchemaError;

@@ -1,31 +1,30 @@
-/** A line with all that running it takes. */
 
 import { CommandError } from "#commands/shared/index";
 import type { Logger } from "#daemon/logger";
 import type { Command, CommandHandler, Program } from "../command/index.ts";
 import type { CtlSettings, ParsedCommand } from "../command-line/index.ts";
 
-/** A line whose words are understood. */
+/** A parsed command line whose handlers are not loaded yet. */
 export type ParsedCommandLine = Omit<LoadedCommandLine, "commands"> & {
   readonly commands: readonly ParsedCommand[];
 };
 
-/** A command of a line, with what it does. */
+/** A parsed command with its handler. */
 export interface LoadedCommand extends ParsedCommand {
   readonly handler: CommandHandler;
 }
 
-/** A line ready to be run. */
+/** A command line that is ready to run. */
 export interface LoadedCommandLine {
   readonly program: Program;
   readonly settings: CtlSettings;
   readonly commands: readonly LoadedCommand[];
-  /** The words as typed, for the comment of the transaction. */
+  /** The original words, for the transaction comment. */
   readonly words: readonly string[];
   readonly log: Logger;
 }
 
-/** Loads what the commands of a line do. */
+/** Loads the handler of each command. */
 export async function loadHandlers(parsed: ParsedCommandLine): Promise<LoadedCommandLine> {
   const { program, commands } = parsed;
   const handlers = new Map<Command, CommandHandler>();
@@ -35,10 +34,7 @@ export async function loadHandlers(parsed: ParsedCommandLine): Promise<LoadedCom
   return { ...parsed, commands: loaded };
 }
 
-/**
- * Handlers that have been loaded: a bundle makes a copy of a module's exports each time that it is asked
- * for.
- */
+/** Caches handlers, because the bundle copies a module's exports on every dynamic import. */
 const handlerCache = new WeakMap<Command, CommandHandler>();
 
 /** Loads the handler of a command. A command without one does nothing. */
@@ -51,7 +47,7 @@ async function loadHandler({ groups }: Program, command: Command): Promise<Comma
   return handler;
 }
 
-/** Does something for a command of a line, and notes in an error which one it was. */
+/** Runs `act`, and tags any CommandError with the index of the command. */
 export function withCommandIndex(index: number, act: () => void): void {
   try {
     act();

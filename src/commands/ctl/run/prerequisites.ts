@@ -1,23 +1,22 @@
-/** What a line's commands need of the database: asked of each one, once the schema is known. */
 import type { ColumnSchema, Condition, DatabaseSchema } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 import type { PrerequisiteContext } from "../command/index.ts";
 import type { LoadedCommandLine } from "./load-handlers.ts";
 import { withCommandIndex } from "./load-handlers.ts";
 
-/** What is needed of a table. */
+/** Columns and rows to monitor in one table. */
 export interface TablePrerequisites {
   readonly columns: Set<string>;
   where: Condition[] | boolean;
 }
 
-/** What is needed, by table. */
+/** Columns and rows to monitor, by table name. */
 export type Prerequisites = ReadonlyMap<string, TablePrerequisites>;
 
 /**
- * Collects what a line needs.
+ * Collects the prerequisites of all commands.
  *
- * @throws CommandError for tables and columns that there aren't.
+ * @throws CommandError for an unknown table or column.
  */
 export function collectPrerequisites(
   line: Pick<LoadedCommandLine, "program" | "commands" | "log" | "settings">,
@@ -27,10 +26,10 @@ export function collectPrerequisites(
   const { globalTable, recordNames, logModule } = program;
   if (!schema.tables.has(globalTable)) {
     throw new CommandError(
-      `database ${schema.name} of the server lacks table ${globalTable}; it is not the one for ${program.name}`,
+      `wrong database for ${program.name}: ${schema.name} has no table ${globalTable}`,
     );
   }
-  // No column of it unless a command asks: only whether there is a row.
+  // Always monitor the global table, to detect whether its row exists.
   const requests = new Map<string, TablePrerequisites>([[globalTable, { columns: new Set(), where: true }]]);
   const monitor: PrerequisiteContext["monitor"] = (table, columns = [], where = true) => {
     const request = requests.get(table.name) ?? { columns: new Set(), where: false };
@@ -52,20 +51,19 @@ export function collectPrerequisites(
   return requests;
 }
 
-/** Not a new list each time: a line may name 10,000 rows. */
+/** Appends in place, because a command line may name 10,000 rows. */
 function appendConditions(known: Condition[] | false, more: readonly Condition[]): Condition[] {
   const all = known || [];
   for (const condition of more) all.push(condition);
   return all;
 }
 
-/** By these columns changes are counted, for `--wait=sb`. */
 const SEQUENCE_COLUMNS = ["nb_ic_cfg", "sb_ic_cfg"];
 
 /**
- * The columns by which changes are counted.
+ * Returns the sequence number columns that `--wait=sb` uses.
  *
- * @throws CommandError if the server is too old to have them.
+ * @throws CommandError if the server's schema lacks them.
  */
 function requireSequenceColumns(schema: DatabaseSchema, globalTable: string): ColumnSchema[] {
   return SEQUENCE_COLUMNS.map((name) => {

@@ -1,9 +1,8 @@
-/** Copies of what lines need: one for a line alone, or one that many share. */
 import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
 import type { Prerequisites } from "./prerequisites.ts";
 import type { ReplicaLease } from "./run.ts";
 
-/** A copy of exactly what is requested, for the only line of a connection. */
+/** Creates a replica of exactly the requested data, for a single command line. */
 export function createReplicaLease(client: OvsdbClient, requests: Prerequisites): ReplicaLease {
   const tables = [...requests].map(
     ([table, { columns, where }]) => [table, { columns: [...columns], where }] as const,
@@ -13,16 +12,15 @@ export function createReplicaLease(client: OvsdbClient, requests: Prerequisites)
 
 interface RefCountedReplica {
   readonly replica: Replica<OvsSchema>;
-  /** How many lines use it, and one more while it is the newest. */
+  /** Number of leases, plus one while this is the newest replica. */
   refCount: number;
 }
 
 /**
- * A copy of what lines have needed so far, kept for the lines to come.
+ * A replica that successive command lines share.
  *
- * Invariants: it only ever grows, in tables and columns, and holds whole tables; a line keeps the copy that
- * it was given until it says that it is done, also when meanwhile another line has needed more and a larger
- * one has taken its place.
+ * It holds whole tables, and its set of tables and columns only grows. When a larger replica replaces it, the
+ * old one stays open until all its leases are released.
  */
 export class ReplicaCache {
   readonly #client: OvsdbClient;
@@ -33,7 +31,7 @@ export class ReplicaCache {
     this.#client = client;
   }
 
-  /** A copy of what is requested, and of more. */
+  /** Leases a replica that contains at least the requested data. */
   readonly acquire = (requests: Prerequisites): ReplicaLease => {
     if (this.#addColumns(requests) || this.#newest === null) {
       const tables = [...this.#columns].map(
@@ -48,7 +46,7 @@ export class ReplicaCache {
     return { replica: cached.replica, release: () => release(cached) };
   };
 
-  /** Whether something is requested that the copy lacks. */
+  /** Adds the requested tables and columns, and returns whether any were new. */
   #addColumns(requests: Prerequisites): boolean {
     let grown = false;
     for (const [table, { columns }] of requests) {

@@ -1,10 +1,8 @@
 /**
- * Runs a line: all its commands in one transaction, and what they print only after it is committed.
+ * Runs all commands of a command line in one transaction, and prints their output after the commit.
  *
- * States: connecting → loading (a copy of what the commands need) → running → committing → done. Back to
- * running leads a lost race: what was verified has changed, or the server refused a row that somebody else's
- * has come before; and a command that waits. Each way back needs a change of the database, so a line that
- * can't succeed ends.
+ * The commands run again if a verified column changed, if a concurrent write caused a constraint violation,
+ * or if a command is waiting. Every retry requires a database change, so retries cannot loop forever.
  */
 import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbError, ProtocolError } from "ovsdb-client-ts";
@@ -17,34 +15,38 @@ import { collectPrerequisites } from "./prerequisites.ts";
 import { TransactionAttempt } from "./transaction-attempt.ts";
 import { waitForReplicaChange, waitForSouthbound } from "./wait.ts";
 
-/** Where lines run: the connection to the database, and copies of what they need. */
+/** Provides the connection and replicas that a command line runs on. */
 export interface ExecutionHost {
   readonly client: OvsdbClient;
-  /** Whether a lost connection is waited for, rather than the end of the line. */
+  /** Whether to reconnect instead of failing when the connection is lost. */
   readonly retry: boolean;
-  /** Whether no other line uses its copies. */
+  /** Whether no other command line uses the replicas. */
   readonly isExclusive?: boolean;
-  /** A copy of at least what is requested, until the line is done with it. */
+  /** Leases a replica that contains at least the requested data. */
   acquireReplica(requests: Prerequisites): ReplicaLease;
-  /** Waits for something while other lines may run. */
+  /** Waits for an event, allowing other command lines to run meanwhile. */
   pause<T>(event: () => Promise<T>): Promise<T>;
-  /** Aborted when nobody wants the line any more. */
+  /** Cancels the command line. */
   readonly signal?: AbortSignal;
 }
 
-/** A copy as a line uses it. */
+/** A replica that stays open until it is released. */
 export interface ReplicaLease {
   readonly replica: Replica<OvsSchema>;
   release(): void;
 }
 
-/** Prints what a line prints, as soon as it is committed. */
+/** Receives a command line's output after the commit. */
 export type OutputWriter = (text: string) => void;
 
-/** Commands from which on it pays not to be told what they have written. */
+/** With this many commands, it is faster to close the replica at commit than to receive the updates. */
 const BULK_COMMAND_THRESHOLD = 100;
 
-/** Runs a line. @throws CommandError with the text for the user. */
+/**
+ * Runs a command line.
+ *
+ * @throws CommandError with a user-facing message.
+ */
 export async function executeCommandLine(
   host: ExecutionHost,
   line: LoadedCommandLine,
@@ -92,7 +94,7 @@ async function executeWithReplica(
         await change();
         continue;
       }
-      // What was sent has an outcome: it is asked for also where a lost connection otherwise ends the line.
+      // Always allow reconnecting during the commit, so that its outcome can be determined.
       client.session.setRetry(true);
       const result = await attempt.txn.commit({ dryRun: line.settings.dryRun });
       const next = await handleCommitResult(line, result, attempt, last || changes !== seen);

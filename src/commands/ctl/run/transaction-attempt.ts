@@ -1,7 +1,4 @@
-/**
- * One attempt at a line's commands: the transaction they write to, the names they define, and what they
- * print.
- */
+/** One attempt to run a command line, with its transaction, row ids and buffered output. */
 import type { DatabaseSchema, OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import type { OutputTable } from "#commands/shared/datum/index";
 import { formatTable } from "#commands/shared/datum/index";
@@ -11,7 +8,7 @@ import { findTable } from "../lookup/index.ts";
 import type { LoadedCommandLine } from "./load-handlers.ts";
 import { withCommandIndex } from "./load-handlers.ts";
 
-/** What a command has printed, and remembers for after the commit. */
+/** A command's buffered output, and the values it saved for `after`. */
 interface CommandOutput {
   text: string;
   table: OutputTable | null;
@@ -35,7 +32,7 @@ export class TransactionAttempt {
     this.#symbols = new SymbolTable((name) => this.#insertForwardReference(name));
   }
 
-  /** Runs the commands in order. "wait": one of them can't go on until the database changes. */
+  /** Runs the commands in order. Returns "wait" if a command must wait for a database change. */
   execute(): "ran" | "wait" {
     const { program, words, commands, log } = this.#line;
     const { globalTable, logModule } = program;
@@ -50,19 +47,19 @@ export class TransactionAttempt {
       if (error instanceof TryAgain) return "wait";
       throw error;
     }
-    // A write that was left out, since the row has the value already, must not be undone by who was faster.
+    // A write is skipped if the row already has the value, so verify that no concurrent write changes it.
     this.txn.verifySkippedWrites();
     this.#incrementSequenceNumber();
     for (const warning of this.#symbols.check()) log.warn(logModule, warning);
     return "ran";
   }
 
-  /** Whether a command prints uuids that only the answer to the commit tells. */
+  /** Whether the output includes UUIDs that only the commit reply provides. */
   get needsUuids(): boolean {
     return this.#outputs.some(({ remembered }) => remembered.length > 0);
   }
 
-  /** What the line prints, given the real uuids of the rows it has inserted. */
+  /** Formats the output, given the permanent UUIDs of the inserted rows. */
   formatOutput(uuids: ReadonlyMap<Uuid, Uuid>): string {
     const { settings, commands } = this.#line;
     let result = "";
@@ -89,7 +86,7 @@ export class TransactionAttempt {
     return result;
   }
 
-  /** Counts the change for those who bring the southbound database in line with it, if --wait says so. */
+  /** Increments nb_ic_cfg if --wait=sb was given. */
   #incrementSequenceNumber(): void {
     const { program, settings } = this.#line;
     if (!settings.wait) return;
@@ -103,7 +100,7 @@ export class TransactionAttempt {
     const { globalTable, recordNames, logModule } = program;
     const output = this.#outputs[index];
     const line = commands[index];
-    if (output === undefined || line === undefined) throw new RangeError(`the line has no command ${index}`);
+    if (output === undefined || line === undefined) throw new RangeError(`command index ${index} is out of range`);
     return {
       args: line.args,
       options: line.options,
@@ -129,10 +126,7 @@ export class TransactionAttempt {
     };
   }
 
-  /**
-   * Inserts, empty as yet, the row that a later `create` of the line defines, since a value refers to it
-   * already.
-   */
+  /** Inserts an empty row for an `@name` that is referenced before the `create` that defines it. */
   #insertForwardReference(name: string): Uuid | null {
     const line = this.#line.commands.find(
       ({ command, options }) => command.name === "create" && options.get("id") === name,
@@ -142,7 +136,7 @@ export class TransactionAttempt {
   }
 }
 
-/** One line of output, as `--oneline` wants it: the last newline goes, others and backslashes are escaped. */
+/** Formats output for `--oneline`: drops the final newline, and escapes other newlines and backslashes. */
 function escapeLine(text: string): string {
   return text.replace(/\n$/, "").replaceAll("\\", "\\\\").replaceAll("\n", "\\n");
 }

@@ -1,10 +1,6 @@
-/** Waiting: until something changes, and until the southbound database has caught up (`--wait=sb`). */
 import type { Integer, OvsSchema, Replica } from "ovsdb-client-ts";
 
-/**
- * Resolves when the southbound database has caught up with a change, counted by `value`, of the northbound
- * one.
- */
+/** Resolves when sb_ic_cfg reaches `value` (`--wait=sb`). */
 export async function waitForSouthbound(
   replica: Replica<OvsSchema>,
   globalTable: string,
@@ -14,7 +10,6 @@ export async function waitForSouthbound(
   while (!hasCaughtUp(replica, globalTable, value)) await change();
 }
 
-/** Whether the southbound database is as far as `value` says. */
 function hasCaughtUp(replica: Replica<OvsSchema>, globalTable: string, value: Integer): boolean {
   for (const row of replica.transaction().rows(globalTable)) {
     const reached = row.sb_ic_cfg;
@@ -23,7 +18,7 @@ function hasCaughtUp(replica: Replica<OvsSchema>, globalTable: string, value: In
   return false;
 }
 
-/** Resolves when the contents of a replica change, or a connection is lost and found. */
+/** Resolves when the replica's contents change, or when it resynchronizes after a reconnect. */
 export function waitForReplicaChange(
   replica: Replica<OvsSchema>,
   signal: AbortSignal | undefined,

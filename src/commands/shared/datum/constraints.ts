@@ -1,12 +1,10 @@
-/**
- * What a column's base type demands of an atom, in the words of the C library.
- */
+/** Validates atoms, with the error messages of the OVS library. */
 import type { Atom, BaseType } from "ovsdb-client-ts";
 import { CommandError } from "../index.ts";
 import { formatAtom, formatBareAtom } from "./format.ts";
 
 /**
- * Checks an atom against enum, range and length of its base type.
+ * Checks an atom against the enum, range and length constraints of its base type.
  *
  * @throws CommandError "constraint violation: …".
  */

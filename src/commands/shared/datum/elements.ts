@@ -1,14 +1,11 @@
-/**
- * Column values as lists of elements: one view of scalars, optional values, sets and maps for what treats
- * them alike.
- */
+/** Represents scalars, optional values, sets and maps uniformly as lists of elements. */
 import type { Atom, ColumnKind, Datum } from "ovsdb-client-ts";
 import { compareAtoms, makeMap, makeSet } from "ovsdb-client-ts";
 
 /** One element: an atom, or a key with its value. */
 export type DatumElement = readonly [key: Atom, value?: Atom];
 
-/** The elements of a column value, in ascending order. */
+/** Returns the elements of a value in ascending order. */
 export function datumToElements(datum: Datum): readonly DatumElement[] {
   if (datum === null) return [];
   if (datum instanceof Map) return [...datum];
@@ -16,10 +13,7 @@ export function datumToElements(datum: Datum): readonly DatumElement[] {
   return [[datum as Atom]];
 }
 
-/**
- * The column value that consists of some elements; there must be no more of them than the kind of column
- * allows.
- */
+/** Builds a value from elements. The caller must ensure that their number is valid for `kind`. */
 export function elementsToDatum(kind: ColumnKind, elements: readonly DatumElement[]): Datum {
   if (kind === "map") return makeMap(elements.map(([key, value = ""]) => [key, value] as const));
   const atoms = elements.map(([key]) => key);
@@ -27,10 +21,7 @@ export function elementsToDatum(kind: ColumnKind, elements: readonly DatumElemen
   return atoms[0] ?? null;
 }
 
-/**
- * The order of two values of one column, as `ovsdb_datum_compare_3way` has it: by number of elements, then
- * keys, then values.
- */
+/** Compares two values like `ovsdb_datum_compare_3way`: by element count, then keys, then values. */
 export function compareElements(a: readonly DatumElement[], b: readonly DatumElement[]): number {
   if (a.length !== b.length) return a.length - b.length;
   for (const part of [0, 1] as const) {

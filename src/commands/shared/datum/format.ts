@@ -1,6 +1,4 @@
-/**
- * Column values as text, in the three forms of `--data`.
- */
+/** Formats column values in the three `--data` formats. */
 import type { Atom, ColumnSchema, Datum } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import { datumToElements } from "./elements.ts";
@@ -8,16 +6,15 @@ import { datumToElements } from "./elements.ts";
 const PLAIN_STRING = /^[A-Za-z_][A-Za-z0-9_.-]*$/;
 const UUID_LENGTH = 36;
 
-/** A value, together with what its column (or `_uuid`) holds. */
+/** Type of a column or of `_uuid`. */
 export type DatumType = Pick<ColumnSchema, "kind" | "key" | "value">;
 
 /**
- * A column value in the "string" form, which `set` reads back: `{a=b, c="d e"}`, `[1, 2]`, `"10.0.0.1"`.
- *
+ * Formats a value in the "string" format, which `set` accepts: `{a=b, c="d e"}`, `[1, 2]`, `"10.0.0.1"`.
  * @example formatDatum(["a", "b c"], column); // '[a, "b c"]'
  */
 export function formatDatum(datum: Datum, type: DatumType): string {
-  // Most values are one atom, and a table may have a million of them.
+  // Fast path: most values are single atoms, and a table may have a million of them.
   if (typeof datum !== "object") return formatAtom(datum, type.key.type === "uuid");
   const elements = datumToElements(datum);
   const [open, close] = selectBrackets(type, elements.length);
@@ -35,14 +32,14 @@ function selectBrackets(type: DatumType, count: number): readonly [string, strin
   return ["", ""];
 }
 
-/** An atom in the "string" form: a string is quoted unless it looks like a word and like nothing else. */
+/** Formats an atom in the "string" format. Strings are quoted unless they are unambiguous identifiers. */
 export function formatAtom(atom: Atom, uuid = false): string {
   if (typeof atom !== "string" || uuid) return formatBareAtom(atom);
   if (!PLAIN_STRING.test(atom) || atom === "true" || atom === "false") return JSON.stringify(atom);
   return atom.length === UUID_LENGTH && isUuid(atom.toLowerCase()) ? JSON.stringify(atom) : atom;
 }
 
-/** A column value in the "bare" form: elements separated by spaces, nothing quoted. */
+/** Formats a value in the "bare" format: unquoted elements separated by spaces. */
 export function formatBareDatum(datum: Datum): string {
   if (typeof datum !== "object") return formatBareAtom(datum);
   return datumToElements(datum)
@@ -52,15 +49,14 @@ export function formatBareDatum(datum: Datum): string {
     .join(" ");
 }
 
-/** An atom as it is. Reals have up to 15 digits, as with printf's `%.15g`. */
+/** Formats an atom without quotes. Reals have up to 15 digits, like printf's `%.15g`. */
 export function formatBareAtom(atom: Atom): string {
   if (typeof atom !== "number" || Number.isInteger(atom)) return String(atom);
   return String(Number(atom.toPrecision(15)));
 }
 
 /**
- * A column value as JSON text, in the wire form of RFC 7047 §5.1; integers beyond 2^53 stay exact.
- *
+ * Formats a value as JSON (RFC 7047 §5.1). Integers beyond 2^53 stay exact.
  * @example formatJsonDatum(["a", "b"], column); // '["set",["a","b"]]'
  */
 export function formatJsonDatum(datum: Datum, type: DatumType): string {

@@ -1,4 +1,4 @@
-/** Column values as people write and read them. What others may use of it. */
+/** Parses and formats column values. */
 export { compareElements, type DatumElement, datumToElements, elementsToDatum } from "./elements.ts";
 export { formatAtom, formatBareDatum, formatDatum } from "./format.ts";
 export { type DatumParseType, parseAtom, parseDatum, parseElements, type SymbolResolver } from "./parse.ts";

@@ -1,10 +1,9 @@
-/** Strings that a user types, quoted or not. */
 import { CommandError } from "../index.ts";
 
 /**
- * A string: as it is, or in double quotes with JSON's escapes.
+ * Parses a string that is either unquoted, or double-quoted with JSON escapes.
  *
- * @throws CommandError in the words of the C programs.
+ * @throws CommandError worded as in OVN's utilities.
  * @example parseString('"a b"'); // "a b"
  */
 export function parseString(text: string): string {
@@ -25,9 +24,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   t: "\t",
 };
 
-/**
- * A string in quotes with JSON's escapes; other than in JSON, control characters may stand in it as they are.
- */
+/** Decodes a quoted string. Unlike JSON, it may contain literal control characters. */
 function unescapeString(text: string): string {
   let result = "";
   for (let at = 1; at < text.length - 1; at++) {
@@ -50,13 +47,13 @@ function unescapeString(text: string): string {
   return result;
 }
 
-/** What follows `\\u`: four digits, or a surrogate pair; and how long it is. */
+/** Parses the four digits or the surrogate pair after `\u`. Returns the character and the length consumed. */
 function parseUnicodeEscape(text: string, at: number): readonly [string, number] {
   const unit = parseHexDigits(text, at);
   if (unit === 0) fail(`${text}: null bytes not supported in quoted strings`);
   if (unit < 0xd800 || unit > 0xdfff) return [String.fromCharCode(unit), 4];
   if (unit > 0xdbff) {
-    // The second half of a pair alone: the C programs make UTF-8 of it, and then find that this isn't.
+    // OVN's utilities encode a lone trailing surrogate as UTF-8, and then reject the result.
     const byte = (0x80 | ((unit >> 6) & 0x3f)).toString(16);
     fail(`constraint violation: not a valid UTF-8 string: invalid UTF-8 sequence 0xed 0x${byte}`);
   }

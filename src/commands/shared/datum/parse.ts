@@ -1,6 +1,4 @@
-/**
- * Column values that a user types: atoms, sets and maps (ovs-vsctl(8), "Database Values").
- */
+/** Parses atoms, sets and maps (ovs-vsctl(8), "Database Values"). */
 import type { Atom, BaseType, ColumnKind, Datum } from "ovsdb-client-ts";
 import { compareAtoms, isUuid, normalizeInteger } from "ovsdb-client-ts";
 import { CommandError } from "../index.ts";
@@ -10,7 +8,7 @@ import { elementsToDatum } from "./elements.ts";
 import { parseString } from "./parse-string.ts";
 import { isDelimiter, readToken } from "./token.ts";
 
-/** What a text is parsed as. A column is one; commands widen or narrow the limits. */
+/** Expected type of a value: a column's type, possibly with different size limits. */
 export interface DatumParseType {
   readonly kind: ColumnKind;
   readonly key: BaseType;
@@ -19,20 +17,20 @@ export interface DatumParseType {
   readonly max: number;
 }
 
-/** Gives the uuid that `@name` stands for; `base` says what it is about to be used as. */
+/** Resolves `@name` to a UUID. `base` is the type of the reference. */
 export type SymbolResolver = (name: string, base: BaseType) => string;
 
 /**
  * Parses a column value.
  *
- * @throws CommandError in the words of the C programs.
+ * @throws CommandError worded as in OVN's utilities.
  * @example parseDatum("a=b,c=d", column, symbols.resolve); // Map { "a" => "b", "c" => "d" }
  */
 export function parseDatum(text: string, type: DatumParseType, resolve: SymbolResolver): Datum {
   return elementsToDatum(type.kind, parseElements(text, type, resolve));
 }
 
-/** Like `parseDatum`, with the elements as a list in ascending order of their keys. */
+/** Like `parseDatum`, but returns the elements sorted by key. */
 export function parseElements(text: string, type: DatumParseType, resolve: SymbolResolver): DatumElement[] {
   const isMap = type.value !== null;
   if (text === "") {
@@ -78,7 +76,7 @@ function readElement(
   }
   const equals = skipSpaces(text, key.end);
   const found = text.charAt(equals);
-  // The C programs print a character that isn't there as the end of the message.
+  // OVN's utilities format the terminating NUL into this message, which truncates it.
   if (found === "") throw new CommandError(`${text.slice(start)}: syntax error at "`);
   if (found !== "=") throw new CommandError(`${text.slice(start)}: syntax error at "${found}" expecting "="`);
   const valueAt = skipSpaces(text, equals + 1);
@@ -89,7 +87,7 @@ function readElement(
   return token.end;
 }
 
-/** One atom, or in a set of integers all of a range `1-3`. */
+/** Reads one atom, or expands a range such as `1-3` in a set of integers. */
 function readAtoms(text: string, at: number, type: DatumParseType, base: BaseType, resolve: SymbolResolver) {
   const character = text.charAt(at);
   if (isDelimiter(character)) {
@@ -105,7 +103,7 @@ function readAtoms(text: string, at: number, type: DatumParseType, base: BaseTyp
 /**
  * Parses one atom.
  *
- * @throws CommandError in the words of the C programs.
+ * @throws CommandError worded as in OVN's utilities.
  * @example parseAtom("10", integer, resolve); // 10
  */
 export function parseAtom(text: string, base: BaseType, resolve: SymbolResolver): Atom {
@@ -142,7 +140,7 @@ function parseInteger(text: string): number | bigint | null {
   return value > INT64_MAX || value < -INT64_MAX - 1n ? null : normalizeInteger(value);
 }
 
-/** More elements than any column holds: a typing error must not fill the memory. */
+/** Prevents a mistyped range from exhausting memory. */
 const MAX_RANGE_SIZE = 1_000_000;
 
 function parseIntegerOrRange(text: string, base: BaseType): Atom[] {
@@ -199,7 +197,7 @@ function sortElements(text: string, elements: DatumElement[], isMap: boolean): D
   return elements;
 }
 
-/** A type in English: "string", "set of up to 1 integers", "map of (string, string) pairs". */
+/** Describes a type: "string", "set of up to 1 integers", "map of (string, string) pairs". */
 function describeType(type: DatumParseType): string {
   const { key, value, min, max } = type;
   if (value === null && min === 1 && max === 1) return key.type;

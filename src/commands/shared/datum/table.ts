@@ -1,18 +1,15 @@
-/**
- * Tables of column values in the formats of `--format` and `--data` (ovs-vsctl(8), "Table Formatting
- * Options").
- */
+/** Formats tables according to `--format` and `--data` (ovs-vsctl(8), "Table Formatting Options"). */
 import type { Datum } from "ovsdb-client-ts";
 import type { DatumType } from "./format.ts";
 import { formatBareDatum, formatDatum, formatJsonDatum } from "./format.ts";
 
-/** What `--format` and its relatives say. `cellFormat` null: what suits the format. */
+/** Output formatting options. A null `cellFormat` selects the default for the format. */
 export interface OutputStyle {
   format: "table" | "list" | "html" | "csv" | "json";
   cellFormat: "string" | "bare" | "json" | null;
   headings: boolean;
   pretty: boolean;
-  /** Longest column of a "table", in bytes; 0: no limit. */
+  /** Maximum column width of the "table" format, in bytes. 0 means no limit. */
   maxColumnWidth: number;
 }
 
@@ -29,10 +26,11 @@ export interface OutputTable {
 }
 
 /**
- * A table as text. Its form is what the C programs print, to the byte.
+ * Formats a table exactly as OVN's utilities do.
  *
- * @param first whether no table precedes it in the output: some formats put an empty line between two.
- * @example formatTable({ columns, rows }, style, true); // "name                : ts1\n"
+ * @param first whether this is the first table in the output. Some formats separate tables with a blank line.
+ * @example formatTable({ columns, rows }, style, true); // "name                : ts1
+ * "
  */
 export function formatTable(table: OutputTable, style: OutputStyle, first: boolean): string {
   const separator = first ? "" : "\n";
@@ -63,10 +61,7 @@ function selectCellFormatter(style: OutputStyle): CellFormatter {
   }
 }
 
-/**
- * The texts of each row, made when it is written: a table may be large. Many a cell has the value of the one
- * above it, and then its text.
- */
+/** Formats rows lazily, because tables can be large. A cell equal to the one above it reuses that text. */
 function* formatCells({ columns, rows }: OutputTable, cell: CellFormatter): Generator<readonly string[]> {
   let above: readonly Datum[] = [];
   let texts: readonly string[] = [];
@@ -79,7 +74,7 @@ function* formatCells({ columns, rows }: OutputTable, cell: CellFormatter): Gene
   }
 }
 
-/** Widths count bytes, as in C; so what isn't ASCII stands a bit to the left. */
+/** Widths are in bytes, as in OVN's utilities, so non-ASCII text is misaligned in the same way. */
 function formatColumns(table: OutputTable, style: OutputStyle): string {
   const headings = table.columns.map(({ heading }) => heading);
   const body = [...formatCells(table, selectCellFormatter(style))];
@@ -105,7 +100,7 @@ function formatLine(line: readonly string[], widths: readonly number[]): string 
   return `${trimTrailingSpaces(texts.join(" "))}\n`;
 }
 
-/** A regular expression would try each run of spaces, to its end. */
+/** Avoids a regular expression, which would take quadratic time on runs of spaces. */
 function trimTrailingSpaces(text: string): string {
   let end = text.length;
   while (text[end - 1] === " ") end -= 1;
@@ -160,12 +155,12 @@ function escapeHtml(text: string): string {
   return text.replace(/[&<>"]/g, (character) => HTML_ENTITIES[character] ?? character);
 }
 
-/** A row's own uuid is what links lead to, shown by its beginning. */
+/** Formats a row's UUID as an abbreviated link target. */
 function formatUuidAnchor(text: string): string {
   return `<a name="${escapeHtml(text)}">${escapeHtml(text.slice(0, 8))}</a>`;
 }
 
-/** Elsewhere, whatever looks like a uuid is a link. */
+/** Escapes text and turns each UUID in it into a link. */
 function linkUuids(text: string): string {
   return text
     .split(/([0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12})/)
@@ -173,7 +168,7 @@ function linkUuids(text: string): string {
     .join("");
 }
 
-/** `--pretty` indents as OVS does: a closing bracket stays on the line of what it closes. */
+/** With `--pretty`, closing brackets stay on the last element's line, as in OVS. */
 function formatJson(table: OutputTable, style: OutputStyle): string {
   const rows = Array.from(formatCells(table, formatJsonDatum), (texts) => `[${texts.join(",")}]`);
   const headings = table.columns.map(({ heading }) => JSON.stringify(heading));

@@ -1,25 +1,22 @@
-/**
- * Words of the argument syntax `COLUMN[:KEY]=VALUE` and of sets and maps (ovs-vsctl(8), "Database Values").
- */
+/** Tokenizer for `COLUMN[:KEY]=VALUE`, sets and maps (ovs-vsctl(8), "Database Values"). */
 import { CommandError } from "../index.ts";
 
 const DELIMITERS = new Set(":=, []{}!<>");
 
-/** Whether a character ends an unquoted word. */
+/** Returns whether a character ends an unquoted token. */
 export function isDelimiter(character: string): boolean {
   return DELIMITERS.has(character);
 }
 
-/** A word, and where the text goes on after it. */
+/** A token and its end offset. */
 export interface DatumToken {
   readonly text: string;
   readonly end: number;
 }
 
 /**
- * Reads a word: up to a delimiter outside of quotes. Quotes stay in it, and so do backslashes within quotes;
- * outside of them a backslash takes what follows as it is.
- *
+ * Reads up to the next unquoted delimiter. Quotes, and backslashes inside them, are preserved. Outside
+ * quotes, a backslash escapes the next character.
  * @example readToken("a:b", 0); // { text: "a", end: 1 }
  */
 export function readToken(source: string, start: number): DatumToken {

@@ -1,4 +1,4 @@
-/** `add`, `remove` and `clear`: elements of sets and maps. */
+/** The `add`, `remove` and `clear` commands. */
 import type { ColumnSchema, TableSchema } from "ovsdb-client-ts";
 import type {
   AnyRow,
@@ -28,7 +28,7 @@ export const add: CommandHandler = {
     checkMaxElements(table, column, datumToElements(row[column.name] ?? null), added);
     if (column.kind === "scalar") return;
     for (const [key, value] of added) {
-      // A key that the map has keeps its value.
+      // An existing map key keeps its value.
       const element = value === undefined ? [key] : new Map([[key, value]]);
       context.txn.mutate(table.name, row._uuid, column.name, "insert", element);
     }
@@ -98,13 +98,13 @@ function resolveTarget(context: CommandContext): ColumnTarget {
   return { table, column: findColumn(table, columnName), row, values };
 }
 
-/** An argument holds at least one element, and may hold any number. */
+/** Returns the type of an argument: one or more elements of the column's type. */
 function getArgumentType(column: ColumnSchema): DatumParseType {
   const kind = column.value === null ? "set" : "map";
   return { kind, key: column.key, value: column.value, min: 1, max: Number.POSITIVE_INFINITY };
 }
 
-/** Of a map, pairs that are removed if they are exactly so, or else keys. */
+/** Parses a `remove` argument. For a map, it lists either exact key-value pairs or bare keys. */
 function parseElementsToRemove(
   { symbols }: CommandContext,
   column: ColumnSchema,

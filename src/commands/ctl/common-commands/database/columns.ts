@@ -1,6 +1,4 @@
-/**
- * Which columns `list` and `find` show, and their rows as a table.
- */
+/** Column selection for `list` and `find`. */
 import type { ColumnSchema, Datum, TableSchema } from "ovsdb-client-ts";
 import type { AnyRow, CommandOptions, PrerequisiteContext } from "#commands/ctl/command/index";
 import { findColumn } from "#commands/ctl/lookup/index";
@@ -16,7 +14,7 @@ const UUID_COLUMN: OutputColumn = {
   },
 };
 
-/** The columns that `--columns` names, in its order; null stands for `_uuid`. Without it all, by name. */
+/** Returns the columns named by `--columns`, or all columns sorted by name. null represents `_uuid`. */
 export function selectOutputColumns(options: CommandOptions, table: TableSchema): (ColumnSchema | null)[] {
   const list = options.get("columns") ?? null;
   if (list === null) {
@@ -27,7 +25,7 @@ export function selectOutputColumns(options: CommandOptions, table: TableSchema)
   return names.map((name) => (name.toLowerCase() === "_uuid" ? null : findColumn(table, name)));
 }
 
-/** Declares the columns, of whichever rows. */
+/** Monitors the output columns without selecting any rows. */
 export function monitorOutputColumns(context: PrerequisiteContext, table: TableSchema): void {
   const columns = selectOutputColumns(context.options, table);
   context.monitor(
@@ -37,7 +35,6 @@ export function monitorOutputColumns(context: PrerequisiteContext, table: TableS
   );
 }
 
-/** Rows of the database as a table to be printed. */
 export function buildOutputTable(
   rows: readonly AnyRow[],
   columns: readonly (ColumnSchema | null)[],

@@ -1,4 +1,3 @@
-/** `create` and `destroy`: whole rows. */
 import type { TableSchema, Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import type { CommandContext, CommandHandler } from "#commands/ctl/command/index";
@@ -8,7 +7,7 @@ import { applySetting } from "./set.ts";
 
 export const create: CommandHandler = {
   prerequisites: (context) => {
-    // Columns are looked at when the command runs: what a new row holds needn't be read.
+    // A new row needs no monitored columns, so the settings are validated when the command runs.
     const table = findTable(context.schema, context.args[0] ?? "");
     if (!context.options.has("id") && !table.isRoot) {
       const why = `applying "create" command to table ${table.name} without --id option will have no effect`;
@@ -30,11 +29,11 @@ export const create: CommandHandler = {
   },
 };
 
-/** @param id `@NAME`, by which the line calls the row; or the uuid that it gets. */
+/** Inserts a row. `id` is the value of `--id`: an `@NAME` for the row, or the UUID to give it. */
 function insertRow({ symbols, txn }: CommandContext, table: TableSchema, id: string | null): Uuid {
   const chosen = id?.toLowerCase() ?? "";
   if (isUuid(chosen)) {
-    if (txn.get(table.name, chosen) !== undefined) throw new CommandError(`--id=${id}: the uuid is in use`);
+    if (txn.get(table.name, chosen) !== undefined) throw new CommandError(`--id=${id}: UUID is already in use`);
     return txn.insert(table.name, {}, { uuid: chosen });
   }
   const ahead = id === null ? null : symbols.define(id);
@@ -72,8 +71,9 @@ export const destroy: CommandHandler = {
 };
 
 /**
- * Rows of a table that is no root are there while something refers to them: the server deletes them when
- * nothing does. One that the line itself has made is not made then, and the server refuses a reference to it.
+ * Destroys a row. An existing row in a non-root table is only hidden from later commands, because the server
+ * garbage-collects it once it is unreferenced. A row inserted by this transaction is dropped, so the server
+ * rejects any reference to it.
  */
 function destroyRow({ txn, destroyed }: CommandContext, table: TableSchema, uuid: Uuid): void {
   if (table.isRoot || txn.isInserted(uuid)) txn.delete(table.name, uuid);

@@ -1,4 +1,3 @@
-/** `get`: values of columns, one per line. */
 import type { TableSchema } from "ovsdb-client-ts";
 import type { AnyRow, CommandContext, CommandHandler } from "#commands/ctl/command/index";
 import {

@@ -1,4 +1,4 @@
-/** What the generic database commands do, and the writing of `COLUMN[:KEY]=VALUE` for others. */
+/** Handlers for the generic database commands. */
 import type { CommandHandlers } from "#commands/ctl/command/index";
 import { add, clear, remove } from "./add-remove.ts";
 import { create, destroy } from "./create-destroy.ts";

@@ -1,4 +1,4 @@
-/** `list` and `find`: rows as a table. */
+/** The `list` and `find` commands. */
 import type { TableSchema } from "ovsdb-client-ts";
 import type {
   AnyRow,
@@ -60,9 +60,9 @@ function printRows(context: CommandContext, table: TableSchema, rows: readonly A
   context.printTable(buildOutputTable(rows, selectOutputColumns(context.options, table)));
 }
 
-/** All rows of a table, in the order of their uuids: the same each time. */
+/** Returns all rows of a table, sorted by UUID so that the output is deterministic. */
 function getSortedRows(context: CommandContext, table: TableSchema): AnyRow[] {
-  // Texts alone are sorted in a third of the time that rows take with a function to compare them.
+  // Sorting plain strings is three times faster than sorting rows with a comparator.
   const uuids = Array.from(getVisibleRows(context, table), (row) => row._uuid).sort();
   return uuids.flatMap((uuid) => context.txn.get(table.name, uuid) ?? []);
 }

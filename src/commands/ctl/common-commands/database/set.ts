@@ -1,4 +1,4 @@
-/** `set`, and the writing of `COLUMN[:KEY]=VALUE`, which other commands use too. */
+/** The `set` command, and `COLUMN[:KEY]=VALUE` handling that other commands share. */
 import type { TableSchema, Uuid } from "ovsdb-client-ts";
 import type { CommandContext, CommandHandler, PrerequisiteContext } from "#commands/ctl/command/index";
 import {
@@ -27,7 +27,11 @@ export const set: CommandHandler = {
   },
 };
 
-/** Declares what applying some settings needs. */
+/**
+ * Monitors the columns that `settings` write.
+ *
+ * @throws CommandError if a column is read-only.
+ */
 export function monitorSettingColumns(
   context: PrerequisiteContext,
   table: TableSchema,
@@ -41,7 +45,7 @@ export function monitorSettingColumns(
   context.monitor(table, columns, false);
 }
 
-/** Writes one `COLUMN[:KEY]=VALUE` to a row; with a key no other key is touched. */
+/** Writes one `COLUMN[:KEY]=VALUE` to a row. Setting a key leaves the map's other keys unchanged. */
 export function applySetting(
   { txn, symbols }: CommandContext,
   table: TableSchema,

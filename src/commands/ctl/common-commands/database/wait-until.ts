@@ -1,7 +1,3 @@
-/**
- * `wait-until`: waits for a record, and for it to satisfy conditions; `comment`: words for the database's
- * log.
- */
 
 import type { CommandHandler } from "#commands/ctl/command/index";
 import { TryAgain } from "#commands/ctl/command/index";
@@ -34,7 +30,7 @@ export const waitUntil: CommandHandler = {
     for (const condition of conditions) {
       if (!createRowPredicate(condition, table, context.symbols.resolve)(row)) throw new TryAgain(condition);
     }
-    // What has come true must be so still when the commands that follow take effect.
+    // The conditions must still hold when the following commands are committed.
     verifyNameColumns(context, table, row);
     const columns = conditions.map((condition) => parseColumnName(condition, table).name);
     verifyColumns(context, table.name, row, columns);

@@ -1,19 +1,16 @@
-/**
- * The lines of a batch, from a file or from stdin, as they come: whoever writes them may wait for what each
- * one does.
- */
+/** Streams batch input line by line, because the writer may wait for each line's result. */
 import { createReadStream } from "node:fs";
 import type { Readable } from "node:stream";
 import { CommandError } from "#commands/shared/index";
 import { describeErrno } from "#core/util/system-error";
 
-/** A line of the input, its end left out, and its number, from 1. */
+/** An input line without its terminator, and its 1-based number. */
 export interface InputLine {
   readonly number: number;
   readonly text: string;
 }
 
-/** The name of a batch's input in messages. */
+/** Returns the name of the input for use in messages. */
 export function formatInputName(file: string): string {
   return file === "-" ? "<stdin>" : file;
 }
@@ -21,7 +18,7 @@ export function formatInputName(file: string): string {
 /**
  * Reads the lines of a file, or of stdin for "-".
  *
- * @throws CommandError if it can't be read.
+ * @throws CommandError if the input cannot be read.
  * @example for await (const { number, text } of readLines("-")) console.log(number, text);
  */
 export async function* readLines(file: string): AsyncGenerator<InputLine, void, void> {
@@ -29,7 +26,7 @@ export async function* readLines(file: string): AsyncGenerator<InputLine, void, 
     yield* splitLines(file === "-" ? process.stdin : createReadStream(file));
   } catch (error) {
     if (!(error instanceof Error) || !("syscall" in error)) throw error;
-    throw new CommandError(`${formatInputName(file)}: could not be read (${describeErrno(error)})`, {
+    throw new CommandError(`${formatInputName(file)}: read failed (${describeErrno(error)})`, {
       cause: error,
     });
   }
@@ -37,10 +34,9 @@ export async function* readLines(file: string): AsyncGenerator<InputLine, void, 
 
 const NEWLINE = 0x0a;
 
-/** Splits at newlines. A carriage return before one belongs to it. */
+/** Splits input at LF or CRLF. */
 async function* splitLines(input: Readable): AsyncGenerator<InputLine, void, void> {
   let number = 0;
-  /** The beginning of a line whose end has not come yet. */
   let partialLine: Buffer[] = [];
   const finish = (end: Buffer): InputLine => {
     number += 1;
@@ -49,7 +45,7 @@ async function* splitLines(input: Readable): AsyncGenerator<InputLine, void, voi
     return { number, text: text.endsWith("\r") ? text.slice(0, -1) : text };
   };
   for await (const chunk of input) {
-    if (!Buffer.isBuffer(chunk)) throw new TypeError("the input is not read as bytes");
+    if (!Buffer.isBuffer(chunk)) throw new TypeError("expected a binary input stream");
     let at = 0;
     for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, at)) {
       yield finish(chunk.subarray(at, end));

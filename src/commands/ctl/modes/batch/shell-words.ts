@@ -1,18 +1,18 @@
 /**
- * The words of a batch's line, quoted as for a POSIX shell (Shell Command Language, 2.2 "Quoting" and 2.3
- * "Token Recognition"), so that a command can be pasted from a script. Nothing is expanded, and there are no
- * operators: `$`, `*`, `{`, `|` and the like stand for themselves.
+ * Splits batch lines using POSIX shell quoting (Shell Command Language, 2.2 "Quoting" and 2.3 "Token
+ * Recognition"), so that commands can be pasted from scripts. There are no expansions or operators: `$`, `*`,
+ * `{` and `|` are literal.
  */
 import { CommandError } from "#commands/shared/index";
 
 const BLANK = /[ \t\r\n\v\f]/;
-/** What is neither blank nor means anything. */
+/** A run of characters other than whitespace, quotes and backslashes. */
 const UNQUOTED_TEXT = /[^ \t\r\n\v\f'"\\]+/y;
 
 /**
- * Splits a line into words. None: it is empty, or a comment, which a `#` at the beginning of a word starts.
+ * Splits a line into words. A `#` at the start of a word begins a comment.
  *
- * @throws CommandError for a quotation without an end.
+ * @throws CommandError for an unterminated quote or a trailing backslash.
  * @example splitShellWords(`set Transit_Switch ts1 'external_ids:a="b c"' # note`).at(-1); // external_ids:a="b c"
  */
 export function splitShellWords(text: string): string[] {
@@ -35,7 +35,7 @@ export function splitShellWords(text: string): string[] {
   return words;
 }
 
-/** A part of a word, what it stands for, and where it ends. */
+/** Part of a word: its unquoted value and its end offset. */
 interface WordSegment {
   readonly value: string;
   readonly end: number;
@@ -52,7 +52,7 @@ function readSegment(text: string, at: number): WordSegment {
       return readDoubleQuoted(text, at);
     case "\\":
       if (at + 1 === text.length)
-        throw new CommandError(`nothing follows the backslash at character ${at + 1}`);
+        throw new CommandError(`trailing backslash at character ${at + 1}`);
       return { value: text.charAt(at + 1), end: at + 2 };
     default: {
       UNQUOTED_TEXT.lastIndex = at;
@@ -62,10 +62,7 @@ function readSegment(text: string, at: number): WordSegment {
   }
 }
 
-/**
- * Between double quotes a backslash is one, except before the characters that would mean something to a
- * shell.
- */
+/** Reads a double-quoted segment. A backslash is literal unless it precedes a shell special character. */
 function readDoubleQuoted(text: string, at: number): WordSegment {
   for (let end = at + 1; end < text.length; end++) {
     const character = text.charAt(end);
@@ -79,6 +76,6 @@ function readDoubleQuoted(text: string, at: number): WordSegment {
 
 function unterminatedQuoteError(quote: string, at: number): CommandError {
   return new CommandError(
-    `unterminated quotation: no second ${quote} follows the one at character ${at + 1}`,
+    `unterminated ${quote} quote at character ${at + 1}`,
   );
 }

@@ -1,6 +1,6 @@
 /**
- * Having a daemon run a line: with `-u SOCKET`, or if an environment variable names one (ovn-nbctl(8) "Daemon
- * Mode"). Nothing is loaded for it but the socket; what the line says is the daemon's business.
+ * Sends a command line to the daemon named by `-u SOCKET` or an environment variable (ovn-nbctl(8), "Daemon
+ * Mode"). The daemon parses the commands, so the client loads only the socket code.
  */
 import { resolve } from "node:path";
 import type { Program } from "#commands/ctl/command/index";
@@ -11,9 +11,9 @@ import { getRunDirectory } from "#core/util/default-remotes";
 import type { Logger } from "#daemon/logger";
 
 /**
- * The control socket of the daemon that is to run a line; null: none is, the line runs in this process.
+ * Returns the daemon's control socket, or null to run the command line in this process.
  *
- * @param requestedSocket the socket that -u names.
+ * @param requestedSocket value of -u.
  */
 export function findDaemonSocket(
   { name, daemonVariable }: Program,
@@ -32,11 +32,11 @@ export function findDaemonSocket(
 }
 
 /**
- * Has a daemon run a line, and prints what it replies.
+ * Runs a command line in the daemon and prints the reply.
  *
  * @param print writes to stdout.
  * @returns the exit status.
- * @throws CommandError if the daemon can't be reached.
+ * @throws CommandError if the daemon is unreachable.
  */
 export async function runThroughDaemon(
   { name, daemonVariable }: Program,

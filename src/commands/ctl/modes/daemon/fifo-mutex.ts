@@ -1,14 +1,14 @@
-/** Lines of a daemon run one at a time, in the order in which they came. */
+/** Mutex that runs a daemon's requests one at a time, in arrival order. */
 import { onAbort } from "ovsdb-client-ts";
 
 export class FifoMutex {
   #last: Promise<void> = Promise.resolve();
 
   /**
-   * Waits for a turn. Returns what ends it.
+   * Acquires the mutex, and returns a function that releases it.
    *
-   * @throws `signal.reason` if that is aborted first.
-   * @example const end = await turns.take(signal); try { work(); } finally { end(); }
+   * @throws `signal.reason` if the signal aborts first.
+   * @example const release = await mutex.acquire(signal); try { work(); } finally { release(); }
    */
   async acquire(signal: AbortSignal): Promise<() => void> {
     const before = this.#last;
@@ -19,7 +19,7 @@ export class FifoMutex {
     try {
       await waitUnlessAborted(before, signal);
     } catch (error) {
-      // Those who came later must not overtake those who came earlier.
+      // Keep the queue position until it is reached, so that later waiters cannot overtake earlier ones.
       void before.then(end);
       throw error;
     }

@@ -1,4 +1,3 @@
-/** The lines that others have a daemon run: the command `run` of its control socket. */
 import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
 import type { Command, Program } from "#commands/ctl/command/index";
 import type { CtlDaemonSettings, CtlSettings, OptionTable } from "#commands/ctl/command-line/index";
@@ -29,7 +28,7 @@ export interface CtlDaemonContext {
   readonly environment: Environment;
 }
 
-/** The command `run`, and what its lines share. */
+/** Implements the control socket's `run` command, and owns the connection and replica that requests share. */
 export class DaemonRequestHandler {
   readonly #context: CtlDaemonContext;
   readonly #options: OptionTable;
@@ -43,7 +42,7 @@ export class DaemonRequestHandler {
     this.#options = buildRunOptionTable(context.program.database, context.commands.values());
     const { settings } = context;
     const remote = resolveRemotePaths(settings.remote, process.cwd());
-    // The daemon may leave the directory that it was started in.
+    // Use absolute paths, because the daemon may change its working directory.
     const absolute = { ...settings, remote, tls: resolveTlsPaths(settings.tls) };
     this.#client = new OvsdbClient(buildClientOptions({ ...context, settings: absolute }));
     this.#replica = new ReplicaCache(this.#client);
@@ -122,20 +121,17 @@ export class DaemonRequestHandler {
     }
   }
 
-  /** The caller may have heard of a commit sooner than this process does. */
+  /** Catches up with the server, because the client may have seen a commit that this replica has not. */
   async #syncReplica(signal: AbortSignal): Promise<void> {
     try {
       await this.#client.sync({ signal });
     } catch (error) {
-      // Then the copy is read anew before the line runs.
+      // After a connection error, the replica is reloaded before the request runs.
       if (!(error instanceof ConnectionError)) throw error;
     }
   }
 
-  /**
-   * Waits for the server to come back; if it has never been there, that is an error in what the daemon was
-   * told.
-   */
+  /** Waits for a connection. Fails if the daemon has never connected, which suggests a wrong remote. */
   async #waitForConnection(line: LoadedCommandLine, signal: AbortSignal): Promise<void> {
     const { session } = this.#client;
     while (!this.#client.connected) {
@@ -147,14 +143,14 @@ export class DaemonRequestHandler {
     this.#wasConnected = true;
   }
 
-  /** Resolves when the session has changed its state, or the client is ready. */
+  /** Resolves when the session state changes or the client is ready. */
   #waitForStateChange(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       const left = new AbortController();
       const unsubscribe = this.#client.session.onStateChange(() => settle(resolve));
       const settle = (outcome: () => void) => {
         unsubscribe();
-        left.abort(new UnixctlError("not waited for any more"));
+        left.abort(new UnixctlError("wait cancelled"));
         outcome();
       };
       this.#client.ready({ signal: AbortSignal.any([signal, left.signal]) }).then(
@@ -165,7 +161,7 @@ export class DaemonRequestHandler {
   }
 }
 
-/** A signal that is also aborted after some seconds; 0: never. */
+/** Returns a signal that also aborts after `seconds`. 0 disables the timeout. */
 function withTimeout(disconnected: AbortSignal, seconds: number): { signal: AbortSignal; stop: () => void } {
   if (seconds === 0) return { signal: disconnected, stop: () => undefined };
   const timeout = new AbortController();

@@ -1,10 +1,10 @@
 /**
- * `--detach`: a daemon that runs lines for others, over its control socket, on one connection and with one
- * copy of what they need (ovn-nbctl(8) "Daemon Mode").
+ * The `--detach` daemon. It runs command lines received on its control socket, using one connection and a
+ * shared replica (ovn-nbctl(8), "Daemon Mode").
  *
- * Lines run one at a time. One that waits (wait-until, --wait=sb) lets the others run meanwhile, since what
- * it waits for may have to come through this daemon; one whose caller is gone or whose time is up ends. While
- * the server is away, lines wait for it.
+ * Requests run one at a time. A waiting request (wait-until, --wait=sb) yields to the others, because it may
+ * depend on one of them. A request is cancelled when its client disconnects or its timeout expires. While the
+ * server is unreachable, requests wait for it.
  */
 import { resolve } from "node:path";
 import { formatProgramInfo } from "#commands/ctl/command-line/index";
@@ -17,10 +17,10 @@ import type { CtlDaemonContext } from "./request-handler.ts";
 import { DaemonRequestHandler } from "./request-handler.ts";
 
 /**
- * Runs the daemon until it is told to end, by `exit` or a signal.
+ * Runs the daemon until an `exit` command or a signal arrives.
  *
- * @param ready called with the path of the control socket once it listens.
- * @throws DaemonError if it can't start.
+ * @param ready called with the control socket path once it is listening.
+ * @throws DaemonError if startup fails.
  */
 export async function runCtlDaemon(context: CtlDaemonContext, ready: (path: string) => void): Promise<void> {
   closeInspector();
@@ -57,10 +57,7 @@ export async function runCtlDaemon(context: CtlDaemonContext, ready: (path: stri
   }
 }
 
-/**
- * The last net of a daemon: nobody reads its stderr, and a monitor starts it again when it dies as C programs
- * die of mistakes.
- */
+/** Logs uncaught exceptions, because stderr is closed, and aborts so that the monitor restarts the daemon. */
 function abortOnUncaughtException(log: Logger): void {
   process.removeAllListeners("uncaughtException");
   process.on("uncaughtException", (error) => {

@@ -1,4 +1,3 @@
-/** `--detach`: starts the daemon in the background; in the background, is the daemon. */
 
 import { CommandError } from "#commands/shared/index";
 import { daemonize } from "#daemon/daemonize";
@@ -8,11 +7,10 @@ import { writeStdio } from "#daemon/stdio";
 import type { CtlDaemonContext } from "./request-handler.ts";
 
 /**
- * Prints the path of the daemon's control socket once it listens.
+ * Starts the `--detach` daemon and prints its control socket path. In the detached child, runs the daemon.
  *
- * @param openLog opens the daemon's log.
  * @returns the exit status.
- * @throws CommandError with what the daemon had to say.
+ * @throws CommandError with the daemon's startup error.
  */
 export async function startCtlDaemon(
   context: Omit<CtlDaemonContext, "log">,
