@@ -1,19 +1,18 @@
-/** Counters of what a daemon does, and how fast they grew (ovs-appctl(8), "coverage/show"). */
+/** Event counters and their rates (ovs-appctl(8), "coverage/show"). */
 import type { UnixctlCommand } from "./unixctl-server.ts";
 import { UnixctlError } from "./unixctl-server.ts";
 
-/** Seconds between two looks at the counters. */
 const SAMPLE_INTERVAL_SECONDS = 5;
 const SAMPLES_PER_MINUTE = 60 / SAMPLE_INTERVAL_SECONDS;
 const MINUTES_PER_HOUR = 60;
 
-/** Reads a counter that is kept elsewhere. */
+/** Returns the current value of an externally maintained counter. */
 export type CoverageCounter = () => number;
 
 export class CoverageCounters {
   readonly #counters: ReadonlyMap<string, CoverageCounter>;
   readonly #timer: NodeJS.Timeout;
-  /** What the counters were: at the last looks of a minute, and the last minutes of an hour, newest first. */
+  /** Samples from the last minute, newest first. `#minuteSamples` covers the last hour. */
   readonly #samples: Map<string, number>[] = [];
   readonly #minuteSamples: Map<string, number>[] = [];
   #count = 0;
@@ -75,7 +74,7 @@ export class CoverageCounters {
   }
 }
 
-/** Tells sets of counters apart (FNV-1a). */
+/** Computes the 32-bit FNV-1a hash that identifies a set of counters. */
 function hashFnv1a(text: string): number {
   let hash = 0x811c9dc5;
   for (const byte of Buffer.from(text)) hash = Math.imul(hash ^ byte, 0x01000193) >>> 0;

@@ -1,7 +1,4 @@
-/**
- * A daemon from all sides: the process that the user started, the one that it leaves behind with `--detach`,
- * and with `--monitor` the process between them, which starts the daemon again if need be.
- */
+/** Selects the role of this process: the `--detach` parent, the `--monitor` process, or the daemon itself. */
 import type { DetachResult } from "./detach.ts";
 import { startDetached, takeReadinessPipe } from "./detach.ts";
 import { isMonitored, runProcessMonitor } from "./process-monitor.ts";
@@ -11,17 +8,20 @@ export interface DaemonizeOptions {
   readonly detach: boolean;
   readonly monitor: boolean;
   /**
-   * Is the daemon, to its end. `ready` lets whoever started it go on. @throws DaemonError if it can't start.
+   * Runs the daemon until it exits. Calling `ready` releases the parent.
+   *
+   * @throws DaemonError if startup fails.
    */
   readonly serve: (ready: (text: string) => void) => Promise<void>;
-  /** Called in the process that watches the daemon when that died. */
+  /** Called in the monitor when the daemon crashes. */
   readonly onCrash: (text: string) => Promise<void> | void;
 }
 
 /**
- * @returns what a daemon in the background said when it was ready, or why it isn't; or, where this process
- *   was the daemon or its monitor, its exit status.
- * @throws DaemonError if there is nobody else who would tell the user.
+ * Runs or starts a daemon.
+ *
+ * @returns the child's startup result in the `--detach` parent, or the exit status in the daemon and monitor.
+ * @throws DaemonError if startup fails and there is no parent to report to.
  */
 export async function daemonize(
   options: DaemonizeOptions,

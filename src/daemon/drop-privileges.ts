@@ -1,4 +1,4 @@
-/** `--user`: becoming another user, for good (ovs-vswitchd(8), "Daemon Options"). */
+/** Implements `--user` (ovs-vswitchd(8), "Daemon Options"). */
 import { execFileSync } from "node:child_process";
 import { fchownSync } from "node:fs";
 import type { Logger } from "./logger.ts";
@@ -6,9 +6,9 @@ import { isSingleLinkRegularFile } from "./safe-open.ts";
 import { DaemonError } from "./startup.ts";
 
 /**
- * Becomes USER, USER:GROUP, USER: or :GROUP. The open log file goes with it.
+ * Permanently switches to USER, USER:GROUP, USER: or :GROUP, and changes the owner of the open log file.
  *
- * @throws DaemonError
+ * @throws DaemonError if not running as root, or if the user or group is unknown.
  * @example dropPrivileges("openvswitch:openvswitch", log);
  */
 export function dropPrivileges(spec: string, log: Logger): void {
@@ -21,7 +21,7 @@ export function dropPrivileges(spec: string, log: Logger): void {
       : user === ""
         ? 0
         : lookUpId(["passwd", user], 3, `user ${user}`);
-  // It was when it was opened.
+  // Check again, because a hard link may have been added since the file was opened.
   if (log.file !== null && isSingleLinkRegularFile(log.file)) fchownSync(log.file, uid, gid);
   process.setgroups?.(user === "" ? [gid] : [gid, ...lookUpGroupIds(user)]);
   process.setgid?.(gid);
@@ -32,7 +32,7 @@ function lookUpGroupIds(user: string): number[] {
   return execFileSync("id", ["-G", user], { encoding: "utf8" }).trim().split(" ").map(Number);
 }
 
-/** A number from one of the system's tables of users and groups, wherever these are kept. */
+/** Looks up a user or group ID through NSS. */
 function lookUpId(query: readonly string[], field: number, what: string): number {
   try {
     const line = execFileSync("getent", [...query], {
@@ -42,7 +42,7 @@ function lookUpId(query: readonly string[], field: number, what: string): number
     const number = Number(line.trim().split(":")[field]);
     if (Number.isInteger(number)) return number;
   } catch {
-    // Said below.
+    // Reported below.
   }
   throw new DaemonError(`${what} not found, aborting.`);
 }

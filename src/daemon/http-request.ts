@@ -1,25 +1,22 @@
-/** The head of an HTTP request (RFC 9112), as much of it as a server needs that answers GET and no more. */
+/** Minimal HTTP request head parser (RFC 9112) for a GET-only server. */
 import { isIP } from "node:net";
 
 export interface HttpRequest {
   readonly method: string;
-  /** Without a query. */
+  /** Request path, without the query. */
   readonly path: string;
-  /** What follows the question mark; "" if there is none. */
+  /** Query string without the "?", or "" if absent. */
   readonly query: string;
-  /**
-   * The name that the client asked for, without a port and in lower case; null: it didn't say, as HTTP/1.0
-   * permits.
-   */
+  /** Host header in lower case without the port, or null if absent (allowed in HTTP/1.0). */
   readonly host: string | null;
-  /** All fields, by their names in lower case; of several of a name the last one. */
+  /** Header fields by lower-case name. For a repeated field, the last value wins. */
   readonly fields: ReadonlyMap<string, string>;
 }
 
-/** Bytes of a head. Who watches sends some hundreds. */
+/** Typical monitoring clients send a few hundred bytes. */
 export const MAX_HEADER_BYTES = 8192;
 
-/** Where a head ends: behind an empty line. -1: not yet. */
+/** Returns the offset after the blank line that ends the head, or -1 if the head is incomplete. */
 export function findHeaderEnd(bytes: Buffer): number {
   const crlf = bytes.indexOf("\r\n\r\n");
   return crlf === -1 ? -1 : crlf + 4;
@@ -29,23 +26,27 @@ const REQUEST_LINE = /^([A-Z]{1,20}) (\/[\x21-\x7e]*) HTTP\/1\.([01])$/;
 const HEADER_LINE = /^([!#$%&'*+\-.^_`|~0-9A-Za-z]+):[ \t]*(.*?)[ \t]*$/;
 const HOST = /^(?:\[([0-9a-f:.]+)\]|([a-z0-9._-]+))(?::\d{1,5})?$/;
 
-/** @throws SyntaxError with what is wrong. */
+/**
+ * Parses a request head.
+ *
+ * @throws SyntaxError if it is malformed.
+ */
 export function parseHttpRequest(text: string): HttpRequest {
   const [first = "", ...lines] = text.trimEnd().split("\r\n");
   const [, method, target, minor] = REQUEST_LINE.exec(first) ?? [];
   if (method === undefined || target === undefined) {
-    throw new SyntaxError("the first line is no request: METHOD /PATH HTTP/1.1");
+    throw new SyntaxError("invalid request line: expected METHOD /PATH HTTP/1.1");
   }
   const hosts: string[] = [];
   const fields = new Map<string, string>();
   for (const line of lines) {
     const [, name, value] = HEADER_LINE.exec(line) ?? [];
-    if (name === undefined || value === undefined) throw new SyntaxError("a line of the head is no field");
+    if (name === undefined || value === undefined) throw new SyntaxError("malformed header line");
     fields.set(name.toLowerCase(), value);
     if (name.toLowerCase() === "host") hosts.push(value.toLowerCase());
   }
   if (hosts.length > 1 || (hosts.length === 0 && minor === "1")) {
-    throw new SyntaxError("a request has one field Host");
+    throw new SyntaxError("expected exactly one Host header");
   }
   const [path = ""] = target.split("?", 1);
   const host = hosts[0] === undefined ? null : parseHostHeader(hosts[0]);
@@ -55,14 +56,11 @@ export function parseHttpRequest(text: string): HttpRequest {
 function parseHostHeader(host: string): string {
   const [, bracketed, plain] = HOST.exec(host) ?? [];
   const name = bracketed ?? plain?.replace(/\.$/, "");
-  if (name === undefined) throw new SyntaxError("the field Host is no name or address");
+  if (name === undefined) throw new SyntaxError("invalid Host header");
   return name;
 }
 
-/**
- * Whether a request can't have been made by a web page under a name of somebody else, who had that name lead
- * here (DNS rebinding): an address leads nowhere else, and some names are our own.
- */
+/** Protects against DNS rebinding by accepting only IP addresses, `localhost` and the given names. */
 export function isAllowedHost(host: string | null, names: ReadonlySet<string>): boolean {
   return host === null || isIP(host) !== 0 || host === "localhost" || names.has(host);
 }

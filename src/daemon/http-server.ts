@@ -1,16 +1,13 @@
 /**
- * A small HTTP server for what watches a daemon: it answers GET for a few paths, and nothing else.
+ * A minimal GET-only HTTP server for metrics and health probes.
  *
- * A connection: head (it is read) → answered (one answer is on its way; what else comes is thrown away) →
- * closed. Or, from the head on, it is somebody else's.
+ * Each connection serves one request and discards further input, unless the fallback handler takes it over. A
+ * connection buffers only the request head, shares response bodies, and closes after a timeout. At the
+ * connection limit, the oldest one is dropped. Abusive clients therefore cannot starve probes or grow the
+ * process.
  *
- * Invariants, whoever may reach the address: a connection has one request, and of what it sends no more is
- * looked at; it holds no more than a head and a reference to the answer, which all share; it is closed after
- * some seconds, whatever its peer does; when there are too many, the oldest goes. So a probe is answered
- * however many others there are that are rude, and these can't make the process grow.
- *
- * Not node:http: that makes requests of all that a chunk holds, some 1500 if they are pipelined, before
- * anybody can stop it (bench/NOTES.md).
+ * node:http is not used because it parses all pipelined requests in a chunk (about 1500) before the
+ * application can intervene (bench/NOTES.md).
  */
 import type { Server, Socket } from "node:net";
 import { createServer, isIP } from "node:net";
@@ -24,31 +21,28 @@ export interface HttpResponse {
   readonly status: number;
   readonly type: string;
   readonly body: string | Buffer;
-  /** Further lines of the head. */
+  /** Additional header lines. */
   readonly headers?: readonly string[];
 }
 
-/** What each path replies. */
+/** Request handlers by path. */
 export type HttpRoutes = Readonly<Record<string, () => HttpResponse | Promise<HttpResponse>>>;
 
 export interface HttpServerOptions {
-  /** Under which clients may ask, besides addresses, `localhost` and this machine's name. */
+  /** Accepted Host names, in addition to IP addresses, `localhost` and the machine's host name. */
   readonly allowedHosts?: readonly string[];
-  /** What to say to have a name be one of these. */
+  /** Command-line option that adds an allowed host, for use in error messages. */
   readonly allowedHostsFlag: string;
-  /**
-   * Answers what no path does, or takes the connection, and returns null: what becomes of it is its own
-   * concern then.
-   */
+  /** Handles paths without a route. Returns null to take ownership of the connection. */
   readonly fallback?: (request: HttpRequest, socket: Socket) => HttpResponse | null;
 }
 
-/** Milliseconds that a connection may last: who watches is answered at once, and reads the answer. */
+/** Maximum lifetime of a connection. */
 const CONNECTION_TIMEOUT_MS = 5000;
 
 /**
- * Connections at once. Who watches needs one or two; but it must be more than can come between one's arrival
- * and its request.
+ * Must exceed the number of connections that can arrive between a legitimate client's connect and its
+ * request.
  */
 const MAX_CONNECTIONS = 1024;
 
@@ -66,16 +60,16 @@ const STATUS_TEXTS: Readonly<Record<number, string>> = {
 };
 
 export interface HttpServer {
-  /** `127.0.0.1:9476`. */
+  /** Listening address, such as `127.0.0.1:9476`. */
   readonly address: string;
   close(): void;
 }
 
 /**
- * Listens at ADDRESS:PORT, or at PORT of the loopback interface.
+ * Listens on ADDRESS:PORT, or on PORT of the loopback interface.
  *
- * @throws DaemonError
- * @example const server = await listenHttp("9476", { "/healthz": () => textResponse(200, "ok\n") }, { namesOption: "--host" });
+ * @throws DaemonError if the address is invalid or unavailable.
+ * @example await listenHttp("9476", routes, { allowedHostsFlag: "--host" });
  */
 export async function listenHttp(
   where: string,
@@ -85,7 +79,7 @@ export async function listenHttp(
   const { host, port } = parseAddress(where);
   const known = new Set([hostname(), ...(options.allowedHosts ?? [])].map((name) => name.toLowerCase()));
   const connections = new Set<Socket>();
-  // What a peer has ended may still be answered. For the other option see `stopReading`.
+  // allowHalfOpen permits replies after the client's FIN. For highWaterMark, see `stopReading`.
   const server = createServer({ allowHalfOpen: true, highWaterMark: 1 });
   server.on("connection", (socket) => {
     connections.add(socket);
@@ -102,7 +96,7 @@ export async function listenHttp(
     await listen(server, host, port);
   } catch (error) {
     const reason = error instanceof Error ? strerror(error) : String(error);
-    throw new DaemonError(`${where}: could not listen there (${reason})`);
+    throw new DaemonError(`${where}: cannot listen (${reason})`);
   }
   return {
     address: formatListenAddress(server),
@@ -113,7 +107,7 @@ export async function listenHttp(
   };
 }
 
-/** @throws DaemonError if it is none */
+/** @throws DaemonError if the address is invalid. */
 function parseAddress(where: string): { readonly host: string; readonly port: number } {
   const [, bracketed, plain, port = ""] = /^(?:\[([^\]]+)\]:|([^:]*):)?(\d{1,5})$/.exec(where) ?? [];
   if (port !== "" && Number(port) <= 65535)
@@ -122,16 +116,16 @@ function parseAddress(where: string): { readonly host: string; readonly port: nu
 }
 
 /**
- * Whether only this machine can reach it.
+ * Returns whether a listen address is a loopback address.
  *
- * @throws DaemonError if it is no address to listen at
+ * @throws DaemonError if the address is invalid.
  */
 export function isLoopback(where: string): boolean {
   const { host } = parseAddress(where);
   return host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 }
 
-/** Sends an answer, after which the connection ends. */
+/** Sends a response and ends the connection. */
 export function sendResponse(
   socket: Socket,
   method: string,
@@ -145,7 +139,7 @@ export function sendResponse(
   socket.uncork();
 }
 
-/** The head of an answer, with the empty line behind it. */
+/** Formats a response head, including the terminating blank line. */
 export function formatResponseHead(status: number, type: string, headers: readonly string[]): string {
   return [
     `HTTP/1.1 ${status} ${STATUS_TEXTS[status] ?? ""}`,
@@ -159,7 +153,7 @@ export function formatResponseHead(status: number, type: string, headers: readon
   ].join("\r\n");
 }
 
-/** Reads one request, and answers it, unless it gets null: then somebody else does. */
+/** Reads one request and sends the response. `handle` returns null if it has taken over the connection. */
 function serveConnection(
   socket: Socket,
   handle: (request: HttpRequest) => Promise<HttpResponse | null>,
@@ -185,8 +179,7 @@ function serveConnection(
   };
   socket.on("data", (chunk) => {
     if (head === null) {
-      // To throw away what comes is to let a client finish that sends a body; one that goes on is left to its
-      // timeout.
+      // Discard a small body so that the client can finish sending. Larger senders stall until the timeout.
       surplus += chunk.length;
       if (surplus > MAX_HEADER_BYTES) stopReading(socket);
       return;
@@ -199,10 +192,10 @@ function serveConnection(
     head = null;
     if (surplus > MAX_HEADER_BYTES) stopReading(socket);
     if (text === null)
-      sendResponse(socket, "", textResponse(431, `the head has more than ${MAX_HEADER_BYTES} bytes\n`));
+      sendResponse(socket, "", textResponse(431, `request headers exceed ${MAX_HEADER_BYTES} bytes\n`));
     else received(text);
   });
-  // Who ends in the middle of a request gets no answer.
+  // An incomplete request gets no response.
   socket.once("end", () => {
     if (head !== null) socket.destroy();
   });
@@ -211,8 +204,8 @@ function serveConnection(
 }
 
 /**
- * Has what a peer sends wait at the peer. A stream that is only paused takes one more chunk of 64 KiB; one
- * that is full to its mark takes none. To be called while a chunk is handed over.
+ * Applies backpressure. A paused stream still reads another 64 KiB unless its buffer is at the high-water
+ * mark. Must be called from a "data" handler.
  */
 function stopReading(socket: Socket): void {
   socket.pause();
@@ -234,10 +227,10 @@ async function routeRequest(
   if (!isAllowedHost(host, names)) {
     return textResponse(
       421,
-      `"${host}" is no name of this server: ask for its address, or start it with ${allowedHostsFlag}=${host}\n`,
+      `host "${host}" is not allowed: use the server's IP address, or start the server with ${allowedHostsFlag}=${host}\n`,
     );
   }
-  if (method !== "GET" && method !== "HEAD") return textResponse(405, "only GET\n");
+  if (method !== "GET" && method !== "HEAD") return textResponse(405, "only GET and HEAD are supported\n");
   const reply = Object.hasOwn(routes, path) ? routes[path] : undefined;
   if (reply === undefined && fallback !== undefined) return fallback(request, socket);
   if (reply === undefined) return textResponse(404, `${Object.keys(routes).join("\n")}\n`);

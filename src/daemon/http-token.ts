@@ -1,6 +1,6 @@
 /**
- * A secret that clients of an HTTP server have to know. A browser asks its user for it: it is the password,
- * and the name is of no matter. Programs send it as `Authorization: Bearer TOKEN`.
+ * Token authentication for HTTP. Browsers send the token as the Basic password, with any user name. Programs
+ * send `Authorization: Bearer TOKEN`.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -9,36 +9,36 @@ import type { HttpResponse } from "./http-server.ts";
 import { textResponse } from "./http-server.ts";
 import { DaemonError } from "./startup.ts";
 
-/** Characters: shorter ones can be found by trying. */
+/** Shorter tokens are vulnerable to brute force. */
 const MIN_TOKEN_LENGTH = 16;
 
 export class HttpTokenAuth {
   readonly #digest: Buffer;
 
-  /** @throws DaemonError for a file that can't be read, or that has no token */
+  /** @throws DaemonError if the file is unreadable or does not contain a valid token. */
   constructor(file: string) {
     let token: string;
     try {
       token = readFileSync(file, "utf8").trim();
     } catch (error) {
-      throw new DaemonError(`no token: ${error instanceof Error ? error.message : String(error)}`);
+      throw new DaemonError(`cannot read token file: ${error instanceof Error ? error.message : String(error)}`);
     }
     if (!/^[\x21-\x7e]+$/.test(token) || token.length < MIN_TOKEN_LENGTH)
       throw new DaemonError(
-        `${file}: a token has ${MIN_TOKEN_LENGTH} characters or more, and no spaces: openssl rand -hex 32 > ${file}`,
+        `${file}: invalid token: expected at least ${MIN_TOKEN_LENGTH} characters without spaces\nhint: openssl rand -hex 32 > ${file}`,
       );
     this.#digest = sha256(token);
   }
 
-  /** What to answer who doesn't know it; null: who asks does. */
+  /** Returns a 401 response, or null if the request is authenticated. */
   checkRequest({ fields }: Pick<HttpRequest, "fields">): HttpResponse | null {
     const [, scheme = "", value = ""] =
       /^(basic|bearer) +(\S+)$/i.exec(fields.get("authorization") ?? "") ?? [];
     const presented = scheme.toLowerCase() === "basic" ? parseBasicPassword(value) : value;
-    // Of equal length, whatever was sent: how long it takes says nothing of the token.
+    // Compare fixed-length digests so that timing reveals nothing about the token.
     if (timingSafeEqual(sha256(presented), this.#digest)) return null;
     return {
-      ...textResponse(401, "a token is needed: as the password, or as `Authorization: Bearer TOKEN`\n"),
+      ...textResponse(401, "authentication required: send the token as the password or as `Authorization: Bearer TOKEN`\n"),
       headers: ['WWW-Authenticate: Basic realm="ovn-ic", charset="UTF-8"'],
     };
   }

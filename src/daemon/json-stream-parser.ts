@@ -1,13 +1,11 @@
 /**
- * Finds where the JSON texts that follow each other on a control socket end, and parses them. A module of its
- * own, apart from the client of OVSDB, because the program that only forwards a line to a daemon has to start
- * quickly.
+ * Splits and parses the stream of JSON messages on a control socket. It is separate from the OVSDB client so
+ * that a process that only forwards a command to a daemon starts quickly.
  *
- * Invariant: every byte is looked at once, however the texts are cut into chunks. After an exception the
- * stream is void.
+ * Each byte is scanned once, regardless of chunk boundaries. The parser is unusable after an exception.
  */
 
-/** More than any command line or reply can have; what is longer comes from no client. */
+/** Larger than any legitimate request or reply. */
 const MAX_MESSAGE_BYTES = 1 << 28;
 
 const QUOTE = 0x22;
@@ -18,7 +16,7 @@ const OPEN_OBJECT = 0x7b;
 const CLOSE_OBJECT = 0x7d;
 
 export class JsonStreamParser {
-  /** The beginning of a text whose end is not there yet. */
+  /** Chunks of the current incomplete message. */
   #chunks: Buffer[] = [];
   #size = 0;
   #depth = 0;
@@ -26,9 +24,9 @@ export class JsonStreamParser {
   #escaped = false;
 
   /**
-   * The values whose texts end in a chunk.
+   * Consumes a chunk and returns the messages that it completes.
    *
-   * @throws SyntaxError for what is no JSON object or array, RangeError for one that is too long.
+   * @throws SyntaxError if a message is not a JSON object or array, or RangeError if it is too long.
    * @example new JsonStreamParser().push(Buffer.from('{"id":1}{"id"')); // [{ id: 1 }]
    */
   push(chunk: Buffer): unknown[] {
@@ -49,11 +47,11 @@ export class JsonStreamParser {
   #append(bytes: Buffer): void {
     this.#size += bytes.length;
     if (this.#size > MAX_MESSAGE_BYTES)
-      throw new RangeError(`a JSON text is longer than ${MAX_MESSAGE_BYTES} bytes`);
+      throw new RangeError(`JSON message exceeds ${MAX_MESSAGE_BYTES} bytes`);
     this.#chunks.push(bytes);
   }
 
-  /** Whether the next byte ends a text. */
+  /** Returns whether `byte` completes a message. */
   #scanByte(byte: number): boolean {
     if (this.#inString) {
       if (this.#escaped) this.#escaped = false;

@@ -1,16 +1,13 @@
-/**
- * Which messages a log shows where: a level for each destination and module, set by `-vSPEC` and by
- * `vlog/set` (ovs-appctl(8)).
- */
+/** Log levels by destination and module, as set by `-vSPEC` and `vlog/set` (ovs-appctl(8)). */
 
 export type LogLevel = "EMER" | "ERR" | "WARN" | "INFO" | "DBG";
 export type LogDestination = "console" | "syslog" | "file";
 
-/** From what is always shown to what rarely is; OFF shows nothing. */
+/** Thresholds in order of increasing verbosity. */
 const LEVELS = ["OFF", "EMER", "ERR", "WARN", "INFO", "DBG"] as const;
 const DESTINATIONS: readonly LogDestination[] = ["console", "syslog", "file"];
 
-/** Modules that programs which talk to databases have in common. */
+/** Log modules common to all OVSDB client programs. */
 const COMMON_MODULES =
   "backtrace command_line coverage daemon daemon_unix dns_resolve fatal_signal hmap jsonrpc lockfile memory ovs_rcu ovs_thread ovsdb_cs " +
   "ovsdb_error ovsdb_idl poll_loop process reconnect signals socket_util socket_util_unix stopwatch stream stream_fd " +
@@ -18,17 +15,17 @@ const COMMON_MODULES =
 
 export type LogThreshold = (typeof LEVELS)[number];
 
-/** A word that means nothing to `-v` and `vlog/set`. */
+/** Thrown for an invalid `-v` or `vlog/set` spec. */
 export class LogSpecError extends Error {
   override readonly name = "LogSpecError";
 }
 
 export interface LogLevelOptions {
-  /** Modules of this program besides those that all have. */
+  /** Program-specific modules, in addition to the common ones. */
   readonly modules: readonly string[];
-  /** What the console gets at first. The file and syslog get INFO. */
+  /** Initial console level. The file and syslog start at INFO. */
   readonly console: LogThreshold;
-  /** Modules of which only warnings are shown at first. */
+  /** Modules that start at WARN. */
   readonly quiet?: readonly string[];
 }
 
@@ -54,15 +51,15 @@ export class LogLevels {
     return LEVELS.indexOf(level) <= LEVELS.indexOf(this.threshold(destination, module));
   }
 
-  /** The least important level that is shown. */
+  /** Returns the least severe level that is logged. */
   threshold(destination: LogDestination, module: string): LogThreshold {
     return this.#modules.get(`${destination} ${module}`) ?? this.#defaults.get(destination) ?? "OFF";
   }
 
   /**
-   * Applies one spec: words for a destination, a level and a module, each of which may be left out.
+   * Applies a spec consisting of an optional destination, level and module.
    *
-   * @throws LogSpecError for a word that is none of these.
+   * @throws LogSpecError for an unknown word.
    * @example levels.set("console:ic_nbctl:dbg");
    */
   set(spec: string): void {

@@ -1,11 +1,7 @@
-/**
- * How a log line looks: the patterns of `vlog/set PATTERN:...` (ovs-appctl(8), "Vlog Patterns"), or a JSON
- * object.
- */
+/** Formats log records as JSON or with `vlog/set PATTERN:...` patterns (ovs-appctl(8), "Vlog Patterns"). */
 import { hostname } from "node:os";
 import type { LogDestination, LogLevel } from "./log-levels.ts";
 
-/** One message. */
 export interface LogRecord {
   readonly program: string;
   readonly time: Date;
@@ -13,7 +9,7 @@ export interface LogRecord {
   readonly module: string;
   readonly level: LogLevel;
   readonly text: string;
-  /** The facility of syslog that somebody has chosen (RFC 5424 §6.2.1). */
+  /** Configured syslog facility (RFC 5424 §6.2.1), or null for the default. */
   readonly facility: number | null;
 }
 
@@ -25,7 +21,7 @@ export const DEFAULT_PATTERNS: Readonly<Record<LogDestination, string>> = {
 
 const SPECIFIER = /%(-?)(0?)(\d*)([a-zA-Z%])(?:\{([^}]*)\})?/g;
 
-/** A message as a pattern has it, without a newline. What is no specifier stays as it is. */
+/** Formats a record with a pattern, without a trailing newline. Unknown specifiers are left unchanged. */
 export function formatLogRecord(pattern: string, record: LogRecord): string {
   return pattern.replace(
     SPECIFIER,
@@ -39,7 +35,7 @@ export function formatLogRecord(pattern: string, record: LogRecord): string {
   );
 }
 
-/** A message as one line of JSON, without a newline. */
+/** Formats a record as one line of JSON, without a trailing newline. */
 export function formatJsonLogRecord({ time, number, module, level, text }: LogRecord): string {
   return JSON.stringify({ time: time.toISOString(), number, module, level, text });
 }
@@ -81,7 +77,7 @@ function expandSpecifier(letter: string, argument: string | undefined, record: L
   }
 }
 
-/** What the C programs make of levels: LOG_ALERT, LOG_ERR, LOG_WARNING, LOG_NOTICE, LOG_DEBUG. */
+/** Syslog severities used by OVS: LOG_ALERT, LOG_ERR, LOG_WARNING, LOG_NOTICE, LOG_DEBUG. */
 const SEVERITIES: Readonly<Record<LogLevel, number>> = { EMER: 1, ERR: 3, WARN: 4, INFO: 5, DBG: 7 };
 const FACILITY_LOCAL0 = 16;
 
@@ -90,14 +86,14 @@ export function syslogPriority(level: LogLevel, facility: number): number {
   return facility * 8 + SEVERITIES[level];
 }
 
-/** A time whose UTC fields are the local ones. */
+/** Shifts a time so that its UTC fields show the local time. */
 function toLocalTime(time: Date): Date {
   return new Date(time.getTime() - time.getTimezoneOffset() * 60_000);
 }
 
 const MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 
-/** The part of strftime(3) that makes sense in a log; "#" stands for a digit of the fraction of a second. */
+/** Implements a subset of strftime(3). Each "#" is one digit of fractional seconds. */
 function formatTime(format: string, time: Date): string {
   const iso = time.toISOString();
   const fields: Readonly<Record<string, string>> = {

@@ -1,18 +1,17 @@
-/** Keeps messages that come again and again from filling a log, and counts those that are left out. */
+/** Token bucket rate limiter for log messages, with suppression of duplicates. */
 
-/** What became of a message: left out, or shown after a line about those that were left out before. */
+/** Whether to log a message, and the summary of dropped messages to log before it. */
 export type RateLimitDecision =
   | { readonly shown: false }
   | { readonly shown: true; readonly droppedSummary: string | null };
 
-/** Texts that are remembered: more different ones than these are told apart by the bucket alone. */
+/** Size of the duplicate cache. Beyond it, only the token bucket applies. */
 const MAX_TRACKED_MESSAGES = 1000;
 
 export class LogRateLimiter {
   readonly #perMinute: number;
   readonly #burst: number;
   readonly #now: () => number;
-  /** When each text was shown last. */
   readonly #lastLoggedAt = new Map<string, number>();
   #tokens: number;
   #refilledAt: number;
@@ -21,9 +20,9 @@ export class LogRateLimiter {
   #lastDropped = 0;
 
   /**
-   * @param perMinute messages that may be shown in a minute; the same text is shown once a minute.
-   * @param burst messages that may be shown at once.
-   * @param now seconds of a clock that never goes back.
+   * @param perMinute sustained message rate. Identical messages are logged at most once a minute.
+   * @param burst size of the token bucket.
+   * @param now monotonic clock, in seconds.
    */
   constructor(perMinute: number, burst: number, now: () => number = () => performance.now() / 1000) {
     this.#perMinute = perMinute;
@@ -33,7 +32,7 @@ export class LogRateLimiter {
     this.#refilledAt = now();
   }
 
-  /** Asks whether a message may be shown. */
+  /** Decides whether to log a message, and records the decision. */
   check(text: string): RateLimitDecision {
     const now = this.#now();
     this.#tokens = Math.min(this.#burst, this.#tokens + ((now - this.#refilledAt) * this.#perMinute) / 60);
@@ -52,7 +51,7 @@ export class LogRateLimiter {
   }
 
   #remember(text: string, now: number): void {
-    // The newest is last, so that the oldest is found first.
+    // Reinsert the entry to keep the map ordered from oldest to newest.
     this.#lastLoggedAt.delete(text);
     this.#lastLoggedAt.set(text, now);
     const [oldest] = this.#lastLoggedAt.keys();

@@ -1,7 +1,7 @@
 /**
- * Log lines as OVS's vlog writes them: to stderr ("console"), to a file if there is one, and to syslog if
- * there is a way. Lines are numbered over all destinations; syslog counts even if nothing is sent there, as
- * it does in the C programs.
+ * A logger compatible with OVS's vlog. It writes to stderr ("console"), a file and syslog. All destinations
+ * share one sequence number. As in OVS, a message enabled only for syslog consumes a number even if no syslog
+ * target exists.
  */
 import { closeSync, fstatSync, openSync, statSync, writeSync } from "node:fs";
 import { escapeControlChars, toPrintable } from "#core/util/printable";
@@ -17,10 +17,10 @@ import type { SyslogTarget } from "./syslog.ts";
 export interface LoggerOptions {
   readonly program: string;
   readonly levels: LogLevels;
-  /** JSON objects instead of patterns. */
+  /** Writes JSON objects instead of using the patterns. */
   readonly json?: boolean;
   readonly syslog?: readonly SyslogTarget[];
-  /** Whether the file is to be another user's. */
+  /** Whether the log file will be handed to another user (`--user`). */
   readonly willDropPrivileges?: boolean;
 }
 
@@ -29,7 +29,7 @@ export class Logger {
   /** Patterns by destination. */
   readonly patterns: Record<LogDestination, string> = { ...DEFAULT_PATTERNS };
   readonly #options: LoggerOptions;
-  /** Modules whose rate is not limited. */
+  /** Modules with rate limiting disabled. */
   readonly #unlimited = new Set<string>();
   #path: string | null = null;
   #file: number | null = null;
@@ -57,7 +57,7 @@ export class Logger {
     if (this.isEnabled("DBG", module)) this.write("DBG", module, text());
   }
 
-  /** Whether anybody would see such a message. */
+  /** Returns whether any destination would receive such a message. */
   isEnabled(level: LogLevel, module: string): boolean {
     return (
       this.levels.isEnabled("console", module, level) ||
@@ -81,7 +81,7 @@ export class Logger {
     for (const route of this.#syslog) route.send(route.format(record, format("syslog")));
   }
 
-  /** A line about what others have written, and so cut; it is left out if there were too many of its kind. */
+  /** Logs untrusted text, truncated and subject to `limit`. */
   writeRateLimited(limit: LogRateLimiter, level: LogLevel, module: string, whole: string): void {
     if (!this.isEnabled(level, module)) return;
     const text = toPrintable(whole);
@@ -95,7 +95,7 @@ export class Logger {
     this.write(level, module, text);
   }
 
-  /** Ends or begins the limiting of what some modules say; of all if none is named. */
+  /** Enables or disables rate limiting for `modules`, or for all modules if the list is empty. */
   setRateLimited(limited: boolean, modules: readonly string[]): void {
     for (const module of modules.length === 0 ? this.levels.modules : modules) {
       if (limited) this.#unlimited.delete(module);
@@ -104,9 +104,9 @@ export class Logger {
   }
 
   /**
-   * Applies what `-v` and `vlog/set` take: a level, `PATTERN:DESTINATION:...`, or `FACILITY:...`.
+   * Applies a `-v` or `vlog/set` spec: a level, `PATTERN:DESTINATION:...` or `FACILITY:...`.
    *
-   * @throws LogSpecError
+   * @throws LogSpecError if the spec is invalid.
    */
   set(spec: string): void {
     const [, destination = "", pattern = ""] = /^pattern:([^:]*):(.*)$/is.exec(spec) ?? [];
@@ -123,17 +123,17 @@ export class Logger {
     else throw new LogSpecError(`unknown destination "${destination}"`);
   }
 
-  /** Logs to a file from now on. False: it can't be opened, which has been said. */
+  /** Starts logging to a file. If it cannot be opened, logs a warning and returns false. */
   openFile(path: string): boolean {
     const before = this.#path;
     this.#path = path;
     if (this.#open() === null) return true;
-    // Nothing is logged there, so there is nothing that could be opened anew.
+    // Restore the previous path, so that `reopenFile` does not use the failed one.
     this.#path = before;
     return false;
   }
 
-  /** Opens the file anew, since somebody may have renamed it. Returns what went wrong, for people. */
+  /** Reopens the log file after rotation. Returns an error message, or null on success. */
   reopenFile(): string | null {
     return this.#path === null ? "Logging to file not configured" : this.#open();
   }
@@ -143,7 +143,7 @@ export class Logger {
     this.#file = null;
   }
 
-  /** Gives the file to another user. */
+  /** Descriptor of the log file, for changing its owner. */
   get file(): number | null {
     return this.#file;
   }
@@ -176,7 +176,7 @@ function openAppend(path: string, mode: number): number {
   return openSync(path, "a", mode);
 }
 
-/** RFC 5424 §6.2.1, by number; those that have no name here can't be chosen. */
+/** Facility names, indexed by number (RFC 5424 §6.2.1). "-" marks one that cannot be selected. */
 const FACILITIES =
   "kern user mail daemon auth syslog lpr news uucp clock - ftp ntp audit alert clock2 local0 local1 local2 local3 local4 local5 local6 local7".split(
     " ",
@@ -188,23 +188,23 @@ function parseFacility(name: string): number {
   return number;
 }
 
-/** Whether a path still leads to the file that a descriptor is of. */
+/** Returns whether `path` still refers to the open `file`. */
 function isSameFile(file: number, path: string): boolean {
   const there = statSync(path, { throwIfNoEntry: false });
   const open = fstatSync(file);
   return there?.ino === open.ino && there.dev === open.dev;
 }
 
-/** A full disk must not end a daemon: what can't be written is lost. */
+/** Drops the text on error, because a full disk must not stop the daemon. */
 function writeIgnoringErrors(file: number, text: string): void {
   try {
     writeSync(file, text);
   } catch {
-    // Nobody can be told.
+    // There is nowhere to report a logging failure.
   }
 }
 
-/** The words of strerror(3) for what may happen to a log file. */
+/** Describes a log file error in the words of strerror(3). */
 function describeFileError(error: unknown): string {
   if (error instanceof UnsafeFileError) return error.message;
   const code = error instanceof Error && "code" in error ? String(error.code) : "";

@@ -1,13 +1,11 @@
 /**
- * The file that holds a daemon's process id (`--pidfile`, ovn-nbctl(8) "Daemon Options").
+ * Implements `--pidfile` (ovn-nbctl(8), "Daemon Options").
  *
- * The daemon has a lock on the file for as long as it lives, as the C programs do: that is how `ovn-appctl -t
- * NAME` and a second start know that the file is no leftover. Where there is no call for that (see
- * platform/native.ts), the file is not locked, and who holds it is judged by what is known of the process that it
- * names.
+ * Like OVN's daemons, the process locks the file for its lifetime. `ovn-appctl -t NAME` and a second instance
+ * use the lock to detect stale files. If locking is unavailable (see platform/system-calls-koffi.ts), the
+ * owner is determined by inspecting the process named in the file.
  *
- * Invariant: a process that has a lock on a file never opens it again, since closing any descriptor of it
- * ends the lock.
+ * A process must never reopen a file that it has locked, because closing any descriptor releases the lock.
  */
 import {
   closeSync,
@@ -27,18 +25,18 @@ import type { Syscalls } from "#platform/system-calls";
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDWR } = constants;
 
-/** A daemon runs already, or something else is in the way. The message is for the user. */
+/** Thrown if another daemon or an unexpected file occupies the path. The message is user-facing. */
 export class PidfileHeldError extends Error {
   override readonly name = "PidfileHeldError";
 }
 
-/** Times that a file is looked at which others replace meanwhile. */
+/** Limits retries when other processes replace the file concurrently. */
 const MAX_INSTALL_ATTEMPTS = 5;
 
 export class Pidfile {
   readonly path: string;
   readonly #descriptor: number;
-  /** Where the file is until it is put in the place of another; null: it is there. */
+  /** Temporary path until `commit` renames the file, or null once it is in place. */
   #tempPath: string | null;
 
   private constructor(path: string, descriptor: number, tempPath: string | null) {
@@ -48,25 +46,24 @@ export class Pidfile {
   }
 
   /**
-   * Writes this process's id to a file, mode 0644 less the umask, and locks it. A file that a dead process
-   * left is replaced.
+   * Writes and locks a pidfile with mode 0644, minus the umask. A stale file is replaced.
    *
-   * @param overwrite replaces the one of a running process too, but not before `commit`: until then the start
-   *   may yet fail.
-   * @throws PidfileHeldError, and what the system says.
+   * @param overwrite also replaces a running process's file, but only on `commit`, because startup may still
+   *   fail.
+   * @throws PidfileHeldError, or a system error.
    * @example const pidfile = Pidfile.create("/var/run/ovn/ovn-ic.pid", false, await loadSyscalls());
    */
   static create(path: string, overwrite: boolean, syscalls: Syscalls | null): Pidfile {
     const tempPath = `${path}.${process.pid}.tmp`;
     const descriptor = openSync(tempPath, "wx", 0o644);
     try {
-      // In this order: it is from where the next byte goes that a file is locked.
+      // Lock before writing, because lockf(3) locks from the current offset.
       syscalls?.lockFile(descriptor);
       writeSync(descriptor, `${process.pid}\n`);
       if (overwrite) return new Pidfile(path, descriptor, tempPath);
       for (let attempt = 1; !tryInstall(tempPath, path, syscalls); attempt++)
         if (attempt === MAX_INSTALL_ATTEMPTS)
-          throw new PidfileHeldError(`${path}: others replace it all the time`);
+          throw new PidfileHeldError(`${path}: repeatedly replaced by another process`);
       rmSync(tempPath, { force: true });
       return new Pidfile(path, descriptor, null);
     } catch (error) {
@@ -76,13 +73,13 @@ export class Pidfile {
     }
   }
 
-  /** The daemon runs: its file is to be found from now on, in the place of another's if need be. */
+  /** Moves the file into place after a successful startup. */
   commit(): void {
     if (this.#tempPath !== null) renameSync(this.#tempPath, this.path);
     this.#tempPath = null;
   }
 
-  /** Removes the file, unless another process has put its own in its place. */
+  /** Removes the file, unless another process has replaced it. */
   remove(): void {
     if (this.#tempPath !== null) rmSync(this.#tempPath, { force: true });
     if (isSameFile(this.#descriptor, this.path)) rmSync(this.path, { force: true });
@@ -90,14 +87,18 @@ export class Pidfile {
   }
 }
 
-/** Puts one file in another's place. False: that one was replaced meanwhile. @throws PidfileHeldError */
+/**
+ * Installs `tempPath` at `path`. Returns false if `path` changed concurrently.
+ *
+ * @throws PidfileHeldError if the existing file is in use.
+ */
 function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): boolean {
   if (tryIgnoringErrno("EEXIST", () => linkSync(tempPath, path))) return true;
   let old = -1;
   if (!tryIgnoringErrno("ENOENT", () => (old = openExisting(path)))) return false;
   try {
     if (!fstatSync(old).isFile()) throw notAPidfileError(path);
-    // Who got the lock of what another left may replace it: so two that start at once don't both do so.
+    // Only the holder of a stale file's lock may replace it, so that concurrent starts cannot both succeed.
     const free = syscalls?.lockFile(old) ?? true;
     const holder = free ? findOwnerPid(old, syscalls !== null) : readPid(old);
     if (!isSameFile(old, path)) return false;
@@ -112,8 +113,8 @@ function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): 
 }
 
 /**
- * Opens what is in the way. It may be anything, if the directory is another user's: a link isn't followed,
- * and a FIFO not waited for.
+ * Opens the existing file without following links or blocking on a FIFO, because another user may control the
+ * directory.
  */
 function openExisting(path: string): number {
   try {
@@ -131,11 +132,11 @@ function openExisting(path: string): number {
 
 function notAPidfileError(path: string): PidfileHeldError {
   return new PidfileHeldError(
-    `${path}: what is there is no pidfile, but a link or the like: remove it, or name another`,
+    `${path}: not a regular file; remove it or choose another pidfile`,
   );
 }
 
-/** False: it failed in the one way that is to be expected. */
+/** Runs `act`. Returns false if it fails with the `expected` error code. */
 function tryIgnoringErrno(expected: string, act: () => void): boolean {
   try {
     act();
@@ -146,7 +147,7 @@ function tryIgnoringErrno(expected: string, act: () => void): boolean {
   }
 }
 
-/** Whether a path leads to the file of a descriptor. */
+/** Returns whether `path` refers to the file open as `descriptor`. */
 function isSameFile(descriptor: number, path: string): boolean {
   const there = lstatSync(path, { throwIfNoEntry: false });
   const open = fstatSync(descriptor);
@@ -156,10 +157,9 @@ function isSameFile(descriptor: number, path: string): boolean {
 const OWN_PROGRAM_NAMES = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
 
 /**
- * The process that holds a file without a lock: the one that it names, if it lives and was started with a
- * pidfile; null: nobody.
+ * Returns the pid in an unlocked pidfile if that process is alive and was started with --pidfile, else null.
  *
- * @param ownProgramsOnly C programs would have locked it.
+ * @param ownProgramsOnly ignores other programs, because OVN's daemons would have locked the file.
  */
 function findOwnerPid(descriptor: number, ownProgramsOnly: boolean): number | null {
   const pid = readPid(descriptor);
@@ -175,12 +175,12 @@ function isAlive(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    // Not allowed to signal it: it lives.
+    // EPERM means that the process exists.
     return error instanceof Error && "code" in error && error.code === "EPERM";
   }
 }
 
-/** The words that a process was started with; null where the system doesn't tell. */
+/** Returns a process's arguments, or null if they are unavailable. */
 function readCommandLine(pid: number): string[] | null {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8").split("\0");

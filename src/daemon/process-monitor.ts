@@ -1,6 +1,6 @@
 /**
- * `--monitor` (ovn-nbctl(8), "Daemon Options"): a process that starts the daemon again when it dies of a
- * signal that a mistake in the program brings about, and ends with it otherwise.
+ * Implements `--monitor` (ovn-nbctl(8), "Daemon Options"). The monitor restarts the daemon after a crash
+ * signal, and otherwise exits with it.
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -8,10 +8,10 @@ import { closeInspector } from "#platform/inspector";
 import { selfExecCommand } from "#platform/self-exec";
 import type { ReadinessPipe } from "./detach.ts";
 
-/** By this the daemon knows that it is the one being watched. */
+/** Marks the monitored child. */
 const MONITORED_ENV = "OVN_IC_TOOLS_MONITORED";
 
-/** The words of strsignal(3) for them. */
+/** Signals that indicate a crash, with their strsignal(3) descriptions. */
 const CRASH_SIGNALS: ReadonlyMap<string, string> = new Map([
   ["SIGABRT", "Aborted"],
   ["SIGALRM", "Alarm clock"],
@@ -24,10 +24,10 @@ const CRASH_SIGNALS: ReadonlyMap<string, string> = new Map([
   ["SIGXFSZ", "File size limit exceeded"],
 ]);
 
-/** Milliseconds between two restarts at least: one that dies at once must not keep the machine busy. */
+/** Throttles restarts, so that a crash loop does not keep the machine busy. */
 const MIN_RESTART_INTERVAL_MS = 10_000;
 
-/** Whether this process is watched by another, which so knows of it. Only the first call tells. */
+/** Returns whether this process has a monitor. Clears the marker, so call it only once. */
 export function isMonitored(): boolean {
   const monitored = process.env[MONITORED_ENV] !== undefined;
   delete process.env[MONITORED_ENV];
@@ -35,19 +35,18 @@ export function isMonitored(): boolean {
 }
 
 /**
- * Starts this very program, with the same arguments, and watches it until it ends for good.
+ * Re-executes this program with the same arguments, and restarts it whenever it crashes.
  *
- * @param pass what the first child inherits besides: a descriptor, and environment that names it.
- * @param onCrash says that it died, and what happens next.
- * @returns its exit status.
+ * @param pass readiness pipe for the first child to inherit.
+ * @param onCrash logs each crash.
+ * @returns the daemon's exit status.
  */
 export async function runProcessMonitor(
   pass: ReadinessPipe["pass"] | null,
   onCrash: (text: string) => Promise<void> | void,
 ): Promise<number> {
   const env = { ...process.env, [MONITORED_ENV]: "1" };
-  // The daemon begins where the user was, since its arguments may say so; this process keeps no directory in
-  // use.
+  // The daemon's arguments may be relative to the original directory, but the monitor must not keep it busy.
   const cwd = process.cwd();
   process.chdir("/");
   closeInspector();
@@ -55,7 +54,7 @@ export async function runProcessMonitor(
   pass?.passed();
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.on(signal, () => {
-      // Between two daemons there is none that would end and so end this.
+      // Between restarts there is no child to forward the signal to.
       if (!child.kill(signal)) process.exit(0);
     });
   }
@@ -75,7 +74,7 @@ export async function runProcessMonitor(
   }
 }
 
-/** @param descriptor of this process, which the child has under the same number. */
+/** @param descriptor file descriptor that the child inherits under the same number. */
 function spawnDaemon(cwd: string, env: NodeJS.ProcessEnv, descriptor: number | null): ChildProcess {
   const inherited = descriptor === null ? [] : [descriptor];
   const { file, args, options } = selfExecCommand();

@@ -1,4 +1,4 @@
-/** What every daemon does when it starts, with errors in the words of the C programs. */
+/** Startup steps shared by all daemons. Error messages follow those of OVN. */
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/system-calls-koffi";
@@ -7,7 +7,7 @@ import { strerror } from "./unixctl-client.ts";
 import type { UnixctlCommand } from "./unixctl-server.ts";
 import { UnixctlServer } from "./unixctl-server.ts";
 
-/** A daemon can't start. The message is for the user. */
+/** Thrown if a daemon cannot start. The message is user-facing. */
 export class DaemonError extends Error {
   override readonly name = "DaemonError";
 }
@@ -15,7 +15,7 @@ export class DaemonError extends Error {
 /**
  * Writes and locks a pidfile.
  *
- * @param warn told if there is no lock.
+ * @param warn called if locking is unavailable.
  * @throws DaemonError
  */
 export async function createPidfile(
@@ -25,7 +25,7 @@ export async function createPidfile(
 ): Promise<Pidfile> {
   const syscalls = await loadSyscalls();
   if (syscalls === null) {
-    warn(`${path} will not be locked, so ovn-appctl by name takes it for stale: ${KOFFI_INSTALL_HINT}`);
+    warn(`${path} will not be locked, so ovn-appctl -t NAME will treat it as stale: ${KOFFI_INSTALL_HINT}`);
   }
   try {
     return Pidfile.create(path, overwrite, syscalls);
@@ -49,19 +49,19 @@ export async function openControlSocket(
   }
 }
 
-/** What to do where a directory is at fault: OVN's isn't there on a machine without its packages. */
+/** Returns a hint for a missing or read-only run directory, which is common without OVN's packages. */
 function getRunDirectoryHint(directory: string): string {
-  const others = "or name another one in OVN_RUNDIR, or another socket by --unixctl=FILE";
-  if (!existsSync(directory)) return `: there is no directory ${directory}: make it, ${others}`;
+  const others = "set OVN_RUNDIR, or pass --unixctl=FILE";
+  if (!existsSync(directory)) return `\nhint: ${directory} does not exist; create it, ${others}`;
   try {
     accessSync(directory, constants.W_OK | constants.X_OK);
     return "";
   } catch {
-    return `: this user may not write to ${directory}: let it, ${others}`;
+    return `\nhint: ${directory} is not writable; change its permissions, ${others}`;
   }
 }
 
-/** The command that ends a daemon. */
+/** Creates the `exit` command. */
 export function createExitCommand(exit: () => void): UnixctlCommand {
   return {
     name: "exit",

@@ -1,10 +1,10 @@
-/** Writing to stdout and stderr so that nothing is lost when the process ends right after. */
 import { writeSync } from "node:fs";
 
 /**
- * Writes all of a text before it returns. A reader that is gone (`| head`) is no error, as in the C programs.
+ * Writes to stdout or stderr synchronously, so that no output is lost on exit. As in OVN's utilities, a
+ * closed pipe (`| head`) is not an error.
  *
- * @returns whether somebody still reads.
+ * @returns false if the reader has gone.
  */
 export function writeStdio(descriptor: 1 | 2, text: string): boolean {
   const bytes = Buffer.from(text);
@@ -13,7 +13,7 @@ export function writeStdio(descriptor: 1 | 2, text: string): boolean {
       at += writeSync(descriptor, bytes, at);
     } catch (error) {
       if (!(error instanceof Error && "code" in error) || error.code !== "EAGAIN") return false;
-      // A pipe that is full and doesn't block: wait a moment for the reader, without giving up the thread.
+      // The non-blocking pipe is full. Sleep briefly without yielding to the event loop.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2);
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Syslog: where `--syslog-method` and `--syslog-target` (ovs-vswitchd(8), "Logging Options") send log lines,
- * in the forms in which the C programs send them. What nobody takes is lost: a log must not hold up a daemon.
+ * Implements `--syslog-method` and `--syslog-target` (ovs-vswitchd(8), "Logging Options"), using the message
+ * formats of OVS. Undeliverable messages are dropped, because logging must not block the daemon.
  */
 import { isIPv6 } from "node:net";
 import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/system-calls-koffi";
@@ -8,26 +8,26 @@ import type { LogLevel } from "./log-levels.ts";
 import type { LogRecord } from "./log-pattern.ts";
 import { formatLogRecord, syslogPriority } from "./log-pattern.ts";
 
-/** A way to syslog. */
+/** A syslog destination. */
 export interface SyslogTarget {
-  /** The datagram that a message becomes. `line`: as the pattern for syslog has it. */
+  /** Builds a datagram. `line` is the record formatted with the syslog pattern. */
   readonly format: (record: LogRecord, line: string) => string;
   readonly send: (datagram: string) => void;
 }
 
-/** Ways to syslog, and what is to be said in the log about those that were asked for. */
+/** Syslog destinations, and messages to log about their setup. */
 export interface SyslogSetup {
   readonly targets: SyslogTarget[];
   readonly startupMessages: { readonly level: LogLevel; readonly module: string; readonly text: string }[];
 }
 
-/** Where syslog(3) of the C library sends. */
+/** Socket used by syslog(3). */
 const LOCAL_SOCKET = "/dev/log";
-/** Milliseconds that a receiver has for a line … */
+/** Maximum time to wait for the receiver to accept a message. */
 const SEND_TIMEOUT_MS = 500;
-/** … and for which one that didn't take a line in that time is not waited for. */
+/** After a timeout, messages are sent without waiting for this long. */
 const NONBLOCKING_PERIOD_MS = 10_000;
-/** RFC 5424 §6.2.1: the facility when nobody has named one. */
+/** Default facility (RFC 5424 §6.2.1). */
 const FACILITY_DAEMON = 3;
 const RFC_5424_PATTERN = "<%B>1 %D{%Y-%m-%dT%H:%M:%S.###Z} %E %A %P %c - \ufeff%m";
 
@@ -42,11 +42,10 @@ export function isSyslogMethod(text: string): boolean {
 }
 
 /**
- * Looks for the ways to syslog.
+ * Opens the syslog destinations.
  *
- * @param method `libc`, `null`, `unix:FILE` or `udp:HOST:PORT`; null: nothing was said about it, so it is
- *   `libc` where that is possible.
- * @param target HOST:PORT, to which everything goes as well, whatever the method is.
+ * @param method `libc`, `null`, `unix:FILE` or `udp:HOST:PORT`. null selects `libc` if it is available.
+ * @param target additional HOST:PORT destination, independent of `method`.
  */
 export async function openSyslog(method: string | null, target: string | null): Promise<SyslogSetup> {
   const syslog: SyslogSetup = { targets: [], startupMessages: [] };
@@ -61,7 +60,7 @@ export async function openSyslog(method: string | null, target: string | null): 
   return syslog;
 }
 
-/** @param path of a unix socket; null: as the C library does it. */
+/** @param path unix socket, or null for the socket and format of syslog(3). */
 async function addUnixTarget(syslog: SyslogSetup, path: string | null, method: string | null): Promise<void> {
   const syscalls = await loadSyscalls();
   if (syscalls !== null) {
@@ -70,12 +69,12 @@ async function addUnixTarget(syslog: SyslogSetup, path: string | null, method: s
     );
     syslog.targets.push({ format: path === null ? formatLibc : formatPlain, send });
   } else if (method !== null) {
-    const text = `nothing is sent to syslog (${method}): ${KOFFI_INSTALL_HINT}`;
+    const text = `cannot log to syslog (${method}): ${KOFFI_INSTALL_HINT}`;
     syslog.startupMessages.push({ level: "WARN", module: "vlog", text });
   }
 }
 
-/** A receiver that has fallen behind is waited for; one that takes nothing is not, for a while. */
+/** Creates a sender that waits for a slow receiver, but temporarily stops waiting for a stuck one. */
 function createSender(send: (datagram: string, timeoutMs: number) => boolean): SyslogTarget["send"] {
   let stuckUntil = 0;
   return (datagram) => {

@@ -1,4 +1,4 @@
-/** Tells systemd how a service is (sd_notify(3)), and that it is still alive (sd_watchdog_enabled(3)). */
+/** Sends status notifications (sd_notify(3)) and watchdog pings (sd_watchdog_enabled(3)) to systemd. */
 import { spawn } from "node:child_process";
 import type { Syscalls } from "#platform/system-calls";
 import { loadSyscalls } from "#platform/system-calls-koffi";
@@ -14,7 +14,8 @@ export class SystemdNotifier {
   }
 
   /**
-   * What the environment says; null: nobody wants to know. Children of this process are not asked to tell.
+   * Creates a notifier, or returns null without NOTIFY_SOCKET. Unsets the variables so that children do not
+   * inherit them.
    */
   static async fromEnvironment(environment: NodeJS.ProcessEnv): Promise<SystemdNotifier | null> {
     const { NOTIFY_SOCKET: address, WATCHDOG_USEC: period, WATCHDOG_PID: pid } = environment;
@@ -30,8 +31,7 @@ export class SystemdNotifier {
   /** Sends assignments, such as `READY=1`, `STATUS=...`, `STOPPING=1`. */
   notify(...assignments: string[]): void {
     if (this.#syscalls?.sendDatagram(this.#address, assignments.join("\n")) === true) return;
-    // Without the system call, the program that is made for it: the unit has to accept that from it
-    // (NotifyAccess=all).
+    // Fall back to systemd-notify(1), which requires NotifyAccess=all.
     const options = { stdio: "ignore", env: { ...process.env, NOTIFY_SOCKET: this.#address } } as const;
     spawn("systemd-notify", assignments, options).once("error", () => undefined);
   }
@@ -40,7 +40,7 @@ export class SystemdNotifier {
     clearInterval(this.#watchdog);
   }
 
-  /** Twice in each period, by the event loop: if that hangs, nothing is sent. */
+  /** Pings twice per period from the event loop, so that a hang stops the pings. */
   #startWatchdog(period: number): void {
     this.#watchdog = setInterval(() => this.notify("WATCHDOG=1"), period / 2);
     this.#watchdog.unref();

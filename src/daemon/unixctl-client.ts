@@ -1,18 +1,14 @@
-/**
- * Asks a daemon to do something, over its control socket: what `ovs-appctl -t SOCKET COMMAND` does
- * (ovs-appctl(8)).
- */
+/** Control socket client, equivalent to `ovs-appctl -t SOCKET COMMAND` (ovs-appctl(8)). */
 import { connect } from "node:net";
 import { getSystemErrorMap } from "node:util";
 import { JsonStreamParser } from "./json-stream-parser.ts";
 
-/** What a daemon answered. */
 export type UnixctlReply = { readonly result: string } | { readonly error: string };
 
-/** Nobody listens at a control socket, or what listens there doesn't answer. `message` is the mere reason. */
+/** Thrown if the connection fails or no valid reply arrives. `message` contains only the reason. */
 export class UnixctlConnectionError extends Error {
   override readonly name = "UnixctlConnectionError";
-  /** Whether the connection came about. */
+  /** Whether the connection was established. */
   readonly connected: boolean;
 
   constructor(reason: string, connected: boolean) {
@@ -22,10 +18,11 @@ export class UnixctlConnectionError extends Error {
 }
 
 /**
- * Sends a command to a daemon and waits for its answer; without limit, since commands may take long.
+ * Sends a command and waits for the reply. There is no timeout, because commands may take a long time.
  *
  * @throws UnixctlConnectionError
- * @example await callUnixctl("/var/run/ovn/ovn-ic.1234.ctl", "version", []); // { result: "ovn-ic 0.1.0 …\n" }
+ * @example await callUnixctl("/var/run/ovn/ovn-ic.1234.ctl", "version", []); // { result: "ovn-ic 0.1.0 …
+ * " }
  */
 export function callUnixctl(path: string, method: string, args: readonly string[]): Promise<UnixctlReply> {
   return new Promise((resolve, reject) => {
@@ -39,7 +36,7 @@ export function callUnixctl(path: string, method: string, args: readonly string[
     socket.once("connect", () => {
       connected = true;
     });
-    // Written before it is connected: it leaves as soon as it can.
+    // The socket buffers the request until it is connected.
     socket.write(JSON.stringify({ id: 0, method, params: args }));
     socket.on("data", (chunk) => {
       try {
@@ -48,7 +45,7 @@ export function callUnixctl(path: string, method: string, args: readonly string[
         resolve(parseReply(reply));
         socket.destroy();
       } catch {
-        fail("the answer is not in the protocol of a control socket");
+        fail("invalid control socket reply");
       }
     });
     socket.once("error", (error) => fail(strerror(error)));
@@ -61,10 +58,10 @@ function parseReply(reply: unknown): UnixctlReply {
     if ("error" in reply && typeof reply.error === "string") return { error: reply.error };
     if ("result" in reply && typeof reply.result === "string") return { result: reply.result };
   }
-  throw new SyntaxError("a reply needs a result or an error");
+  throw new SyntaxError("reply has neither a result nor an error");
 }
 
-/** The system's words for an error, as strerror(3) has them. */
+/** Describes a system error like strerror(3). */
 export function strerror(error: Error): string {
   if (!("code" in error)) return error.message;
   const text = [...getSystemErrorMap().values()].find(([name]) => name === error.code)?.[1];

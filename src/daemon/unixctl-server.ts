@@ -1,9 +1,9 @@
 /**
- * The control socket of a daemon: `ovs-appctl -t SOCKET COMMAND` and `ovn-appctl` speak to it
- * (ovs-appctl(8)). JSON-RPC 1.0 over a unix stream socket; arguments and replies are strings.
+ * A control socket for `ovs-appctl` and `ovn-appctl` (ovs-appctl(8)): JSON-RPC 1.0 over a unix stream socket,
+ * with string arguments and replies.
  *
- * Invariants: of one connection the requests are answered in order, one at a time; what a peer sends can end
- * its own connection and nothing else; a reply that is on its way arrives before `close` resolves.
+ * Requests on one connection are handled in order, one at a time. Invalid input closes only the connection
+ * that sent it. Pending replies are sent before `close` resolves.
  */
 import { existsSync, lstatSync, unlinkSync } from "node:fs";
 import type { Server, Socket } from "node:net";
@@ -12,39 +12,39 @@ import { dirname } from "node:path";
 import { JsonStreamParser } from "./json-stream-parser.ts";
 import { strerror } from "./unixctl-client.ts";
 
-/** What a command sees besides its arguments. */
+/** Context of one command invocation. */
 export interface UnixctlCall {
-  /** Aborted when the peer is gone. */
+  /** Aborted when the client disconnects or the server closes. */
   readonly signal: AbortSignal;
 }
 
 /** A command of a control socket. */
 export interface UnixctlCommand {
   readonly name: string;
-  /** The arguments, for `list-commands`. */
+  /** Argument synopsis for `list-commands`. */
   readonly usage: string;
   readonly args: readonly [min: number, max: number];
   /** Returns the reply. @throws UnixctlError with the text of an error reply. */
   run(args: readonly string[], call: UnixctlCall): string | Promise<string>;
-  /** The reply for who asked for JSON, if it has more to say than the text. */
+  /** Returns a structured reply for clients that requested JSON. */
   readonly json?: () => Readonly<Record<string, string>>;
 }
 
-/** The text is what the caller gets to read. */
+/** An error whose message is sent to the client. */
 export class UnixctlError extends Error {
   override readonly name = "UnixctlError";
 }
 
 export interface UnixctlServerOptions {
   readonly path: string;
-  /** What `version` replies. */
+  /** Reply to `version`. */
   readonly version: string;
   readonly commands: readonly UnixctlCommand[];
-  /** Told what comes in and goes out. */
+  /** Logs requests and replies. */
   readonly debug?: (text: () => string) => void;
 }
 
-/** What every control socket knows. */
+/** Commands that every control socket supports. */
 export const BUILT_IN_COMMANDS = [
   { name: "list-commands", usage: "" },
   { name: "set-options", usage: "[--format text|json]" },
@@ -55,12 +55,12 @@ type Reply =
   | { readonly result: string; readonly json?: Readonly<Record<string, string>> }
   | { readonly error: string };
 
-/** What one peer wants: `set-options --format json` changes how plain replies look. */
+/** State of one connection. `set-options --format json` changes its reply format. */
 interface Peer {
   readonly socket: Socket;
   readonly abortController: AbortController;
   format: "text" | "json";
-  /** Settles when all requests up to now are answered. */
+  /** Settles when all requests received so far have been answered. */
   replyQueue: Promise<void>;
 }
 
@@ -83,7 +83,7 @@ export class UnixctlServer {
         run: () => this.#listCommands(),
         json: () => Object.fromEntries([...this.#commands.values()].map(({ name, usage }) => [name, usage])),
       },
-      // Answered where the peer is known.
+      // Handled in #runCommand, which has access to the peer.
       { ...setOptions, args: [1, 2], run: () => "" },
       { ...versionCommand, args: [0, 0], run: () => version },
     ];
@@ -92,9 +92,9 @@ export class UnixctlServer {
   }
 
   /**
-   * Listens at a path, with mode 0770 less the umask. A socket that nobody listens at any more is replaced.
+   * Listens on a socket with mode 0770, minus the umask. A stale socket is replaced.
    *
-   * @throws Error with the reason: another process listens there, or what the system says.
+   * @throws Error if another process is listening there, or on a system error.
    * @example await UnixctlServer.listen({ path: "/run/x.ctl", version: "x 1.0", commands: [] });
    */
   static async listen(options: UnixctlServerOptions): Promise<UnixctlServer> {
@@ -110,21 +110,21 @@ export class UnixctlServer {
         if (!("code" in error) || error.code !== "EADDRINUSE")
           throw new Error(describeListenError(path, error));
         if (!isSocketOrMissing(path))
-          throw new Error("what is there is no socket: remove it, or name another");
+          throw new Error("file exists and is not a socket; remove it or choose another path");
         if (attempt === 3 || !(await removeStaleSocket(path)))
-          throw new Error("another process listens there");
+          throw new Error("in use by another process");
       }
     }
   }
 
   /**
-   * Stops listening, removes the socket, and ends the connections. What is under way is told so by its
-   * signal; its reply is still sent.
+   * Stops listening, removes the socket and closes all connections. Running commands are aborted, but their
+   * replies are still sent.
    */
   async close(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
     for (const { socket, abortController, replyQueue } of this.#peers) {
-      abortController.abort(new UnixctlError("the daemon ends"));
+      abortController.abort(new UnixctlError("daemon is shutting down"));
       void replyQueue.then(() => socket.destroySoon());
     }
     await closed;
@@ -149,11 +149,11 @@ export class UnixctlServer {
     socket.on("error", () => socket.destroy());
     socket.on("close", () => {
       this.#peers.delete(peer);
-      peer.abortController.abort(new UnixctlError("the caller is gone"));
+      peer.abortController.abort(new UnixctlError("client disconnected"));
     });
   }
 
-  /** @throws SyntaxError for what is no request. */
+  /** @throws SyntaxError if `message` is not a valid request. */
   #handleRequest(peer: Peer, message: unknown): void {
     const { id, method, params } = parseRequest(message);
     peer.replyQueue = peer.replyQueue.then(async () => {
@@ -186,8 +186,7 @@ export class UnixctlServer {
       return command.json === undefined ? { result } : { result, json: command.json() };
     } catch (error) {
       if (error instanceof UnixctlError) return { error: error.message };
-      // A mistake in this program must not end a daemon that others use; the caller is told as much as there
-      // is.
+      // A bug in one command must not stop a daemon that other clients use.
       return { error: `internal error: ${error instanceof Error ? error.message : String(error)}` };
     }
   }
@@ -201,17 +200,17 @@ export class UnixctlServer {
 }
 
 function parseRequest(message: unknown): { id: unknown; method: string; params: readonly unknown[] } {
-  if (typeof message !== "object" || message === null) throw new SyntaxError("no request");
-  if (!("method" in message) || typeof message.method !== "string") throw new SyntaxError("no method");
-  if (!("params" in message) || !Array.isArray(message.params)) throw new SyntaxError("no parameters");
-  if (!("id" in message) || message.id === null) throw new SyntaxError("no id");
+  if (typeof message !== "object" || message === null) throw new SyntaxError("request is not an object");
+  if (!("method" in message) || typeof message.method !== "string") throw new SyntaxError("missing method");
+  if (!("params" in message) || !Array.isArray(message.params)) throw new SyntaxError("missing params");
+  if (!("id" in message) || message.id === null) throw new SyntaxError("missing id");
   return { id: message.id, method: message.method, params: message.params };
 }
 
 /**
- * The format that `set-options` asks for; null: none. What is no option ends the options.
+ * Returns the format that `set-options` selects, or null. Parsing stops at the first non-option.
  *
- * @throws UnixctlError in the words of getopt_long(3).
+ * @throws UnixctlError worded as by getopt_long(3).
  */
 function parseFormat(args: readonly string[]): Peer["format"] | null {
   const [first = ""] = args;
@@ -232,7 +231,7 @@ function parseFormatOption([option = "", next]: readonly string[]): Peer["format
   return value;
 }
 
-/** Texts end with a newline, unless they are empty. */
+/** Encodes a reply. Non-empty text always ends with a newline. */
 function encodeReply(reply: Reply, format: Peer["format"]) {
   if ("error" in reply) return { result: null, error: ensureTrailingNewline(reply.error) };
   const text = ensureTrailingNewline(reply.result);
@@ -244,10 +243,7 @@ function ensureTrailingNewline(text: string): string {
   return text === "" || text.endsWith("\n") ? text : `${text}\n`;
 }
 
-/**
- * Listens. The mode comes from the umask at the moment of bind(2), so that nobody else can connect in
- * between.
- */
+/** Listens with a restricted umask, because a chmod after bind(2) would leave a window for other users. */
 function listen(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", reject);
@@ -264,7 +260,7 @@ function listen(server: Server, path: string): Promise<void> {
   });
 }
 
-/** Node says "permission denied" also for a directory that isn't there. */
+/** Node.js reports a missing directory as "permission denied". */
 function describeListenError(path: string, error: Error): string {
   return existsSync(dirname(path)) ? strerror(error) : "No such file or directory";
 }
@@ -273,12 +269,12 @@ function isSocketOrMissing(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isSocket() !== false;
 }
 
-/** Removes a socket that nobody listens at. False: somebody does, or it is no socket. */
+/** Removes a stale socket. Returns false if the socket is in use or the file is not a socket. */
 async function removeStaleSocket(path: string): Promise<boolean> {
   const before = lstatSync(path, { throwIfNoEntry: false });
   if (before === undefined) return true;
   if (!before.isSocket() || (await canConnect(path))) return false;
-  // Another one may have replaced it meanwhile.
+  // Another process may have replaced the socket meanwhile.
   if (lstatSync(path, { throwIfNoEntry: false })?.ino === before.ino) unlinkSync(path);
   return true;
 }

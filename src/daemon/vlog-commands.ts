@@ -1,4 +1,4 @@
-/** The commands `vlog/*` of a control socket (ovs-appctl(8), "Logging Commands"). */
+/** The `vlog/` commands of a control socket (ovs-appctl(8), "Logging Commands"). */
 
 import { LogSpecError } from "./log-levels.ts";
 import type { Logger } from "./logger.ts";
@@ -13,7 +13,7 @@ export function createVlogCommands(log: Logger): UnixctlCommand[] {
       name: "vlog/set",
       usage: "{spec | PATTERN:destination:pattern}",
       args: [0, UNLIMITED_ARGS],
-      // Nothing at all means as much as possible.
+      // No arguments means maximum verbosity.
       run: (specs) => setLogSpecs(log, specs.length === 0 ? [""] : specs),
     },
     { name: "vlog/list", usage: "", args: [0, 0], run: () => formatLevels(log) },

@@ -1,12 +1,12 @@
-/** Functions of the C library, where the runtime is Bun: it calls them by itself. */
+/** Calls libc through Bun's built-in FFI. */
 
-/** What a function takes or gives, in Bun's words (https://bun.sh/docs/api/ffi). */
+/** A parameter or return type (https://bun.sh/docs/api/ffi). */
 type CType = "i32" | "i64" | "u32" | "u64" | "ptr";
 
-/** Of these functions each gives a number; -1 for one that isn't there. */
+/** Calls a loaded function. Returns its result, or -1 for an unknown name. */
 export type LibcCall = (name: string, ...values: readonly unknown[]) => number;
 
-/** As far as it is used here. */
+/** The subset of `bun:ffi` that is used here. */
 interface Ffi {
   readonly dlopen: (
     library: string,
@@ -16,14 +16,16 @@ interface Ffi {
 }
 
 /**
- * @param functions by their names: what they give, and then what they take
- * @throws where the runtime has no such thing, or the library lies elsewhere
+ * Loads libc functions.
+ *
+ * @param functions signatures by name: the return type, then the parameter types.
+ * @throws Error if the runtime is not Bun or libc.so.6 cannot be loaded.
  * @example const { call } = await loadLibc({ close: ["i32", "i32"] }); call("close", 7);
  */
 export async function loadLibc(
   functions: Readonly<Record<string, readonly [returns: CType, ...args: CType[]]>>,
 ): Promise<{ readonly call: LibcCall; readonly pointerTo: Ffi["ptr"] }> {
-  // Only Bun has it: no bundler is to look for it.
+  // A variable keeps bundlers from resolving this Bun-only module.
   const name = "bun:ffi";
   const { dlopen, ptr }: Ffi = await import(name);
   const signatures = Object.entries(functions).map(([name, [returns, ...args]]) => [name, { returns, args }]);

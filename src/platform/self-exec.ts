@@ -1,21 +1,23 @@
 /**
- * How this very program is started again, since no runtime can fork: by the runtime and a script, or, where
- * all is one executable (`npm run build:native`), by that alone. Which program that is it knows by its name.
+ * Re-executes this program, because JavaScript runtimes cannot fork. The standalone executable (`npm run
+ * build:native`) selects the program by argv[0].
  */
 
-/** For `spawn` and `spawnSync`. */
+/** Arguments for `spawn` and `spawnSync`. */
 export interface SelfExecCommand {
   readonly file: string;
   readonly args: readonly string[];
   readonly options: { readonly argv0?: string };
 }
 
-/** Whether the program is one executable, with its runtime in it. */
+/** Whether the program is a single executable with an embedded runtime. */
 export const IS_STANDALONE_EXECUTABLE = "bun" in process.versions;
 
 /**
- * @param args the command line; default: the same again
- * @example const { file, args, options } = itself(); spawn(file, args, { ...options, detached: true });
+ * Returns the command that runs this program again.
+ *
+ * @param args defaults to the current arguments.
+ * @example const { file, args, options } = selfExecCommand(); spawn(file, args, options);
  */
 export function selfExecCommand(args: readonly string[] = process.argv.slice(2)): SelfExecCommand {
   return IS_STANDALONE_EXECUTABLE

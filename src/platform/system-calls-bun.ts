@@ -1,4 +1,3 @@
-/** The system calls of system-calls-koffi.ts, where the runtime is Bun. */
 import { loadLibc } from "./bun-ffi.ts";
 import type { Syscalls } from "./system-calls.ts";
 
@@ -8,7 +7,7 @@ const SOCK_DGRAM = 2;
 const MSG_DONTWAIT = 0x40;
 const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
 
-/** @param encodeSockaddrUn a `struct sockaddr_un` */
+/** Loads the system calls through Bun's FFI, or returns null if that fails. */
 export async function loadBunSyscalls(
   encodeSockaddrUn: (address: string) => Buffer,
 ): Promise<Syscalls | null> {

@@ -1,18 +1,17 @@
 /**
- * System calls that Node lacks, by way of the package koffi. It is optional: where it is not installed, or
- * has no binary for this machine, there are none of them. Bun has a way of its own. To be loaded only by
- * what runs for long, since that takes some 10 ms.
+ * Provides system calls through the optional koffi package, or through the built-in FFI on Bun. Loading takes
+ * about 10 ms, so only long-running processes should use it.
  */
 import { endianness } from "node:os";
 import { IS_STANDALONE_EXECUTABLE } from "./self-exec.ts";
 import type { Syscalls } from "./system-calls.ts";
 
-/** What to tell a person who misses it. */
-export const KOFFI_INSTALL_HINT = "install the package koffi beside ovn-ic-tools (npm install koffi)";
+/** Hint for messages about features that require koffi. */
+export const KOFFI_INSTALL_HINT = "install the koffi package alongside ovn-ic-tools (npm install koffi)";
 
 let loading: Promise<Syscalls | null> | null = null;
 
-/** The system calls, or null. */
+/** Loads the system calls. Returns null if koffi is not installed or has no binary for this platform. */
 export function loadSyscalls(): Promise<Syscalls | null> {
   loading ??= loadForRuntime();
   return loading;
@@ -22,7 +21,7 @@ const F_TLOCK = 2;
 const AF_UNIX = 1;
 const SOCK_DGRAM = 2;
 const MSG_DONTWAIT = 0x40;
-/** On the machines that koffi has binaries for; elsewhere nothing is waited for. */
+/** Valid on the platforms that koffi ships binaries for. Elsewhere, sends do not wait. */
 const [SOL_SOCKET, SO_SNDTIMEO] = [1, 20];
 
 async function loadForRuntime(): Promise<Syscalls | null> {
@@ -31,7 +30,7 @@ async function loadForRuntime(): Promise<Syscalls | null> {
   try {
     const { default: koffi } = await import("koffi");
     const library = koffi.load(null);
-    // lockf(3) is fcntl(F_SETLK) without its structure, which differs from system to system.
+    // lockf(3) is equivalent to fcntl(F_SETLK), but avoids the platform-specific struct flock.
     const lockf = library.func("int lockf(int, int, long)");
     const socket = library.func("int socket(int, int, int)");
     const sendto = library.func("long sendto(int, const uint8_t *, size_t, int, const uint8_t *, uint32_t)");
@@ -65,7 +64,7 @@ async function loadForRuntime(): Promise<Syscalls | null> {
   }
 }
 
-/** A `struct sockaddr_un` of Linux. */
+/** Encodes a Linux `struct sockaddr_un`. */
 function encodeSockaddrUn(address: string): Buffer {
   const family = Buffer.alloc(2);
   if (endianness() === "LE") family.writeUInt16LE(AF_UNIX);

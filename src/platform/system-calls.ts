@@ -1,13 +1,13 @@
-/** System calls that runtimes lack: see system-calls-koffi.ts. */
+/** System calls that JavaScript runtimes do not expose. See system-calls-koffi.ts. */
 export interface Syscalls {
   /**
-   * Locks a file that is open for writing, from the descriptor's position on, as fcntl(2) does. False:
-   * another process has a lock on it.
+   * Takes an fcntl(2) lock on a writable file, from the current offset. Returns false if another process
+   * holds one.
    */
   lockFile(descriptor: number): boolean;
   /**
-   * Sends a datagram to a unix socket; "@NAME" is one in the abstract namespace. False: nobody took it in so
-   * many milliseconds, less than 1000.
+   * Sends a datagram to a unix socket ("@NAME" for an abstract one). Returns false if it is not accepted
+   * within `timeoutMs`, which must be less than 1000.
    */
   sendDatagram(address: string, text: string, timeoutMs?: number): boolean;
 }

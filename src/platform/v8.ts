@@ -1,30 +1,29 @@
 /**
- * V8 set up for controllers, and for commands that look at much (bench/NOTES.md has the figures).
+ * V8 tuning for controllers and for commands that load large databases (measurements: bench/NOTES.md).
  *
- * It collects garbage of long life only when the heap has become several times as large as what was alive the
- * last time. While 100,000 routes load that makes twice the peak, for 5 % of the time.
+ * By default, V8 runs a full collection only after the heap has grown severalfold. With 100,000 routes, that
+ * doubles peak memory to save 5% of the time.
  *
- * Its young generation grows up to 48 MiB while things come and go, be it routes or clients of the metrics
- * port, and hardly shrinks again. While much is loaded and planned that saves a fifth of the CPU; afterwards
- * it is memory that nobody uses.
+ * The young generation grows to 48 MiB under load and rarely shrinks. That saves 20% CPU during the initial
+ * sync, but wastes memory afterwards.
  *
- * It optimises a function early, on a thread beside the main one. On machines with two cores, which servers
- * want, too, that costs more than it saves: with 1000 routes almost half of all CPU.
+ * V8 optimizes functions early, on a background thread. On two cores shared with the database servers, this
+ * is a net loss: almost half of all CPU time with 1000 routes.
  */
 import { setFlagsFromString } from "node:v8";
 
-/** Percent by which the heap grows between two collections of the whole. */
+/** Heap growth between full collections, in percent. */
 const GROWTH = 60;
 
-/** Bytes of bytecode that a function runs before V8 thinks of optimising it; by default 67584. */
+/** Bytes of bytecode that a function executes before V8 considers optimizing it. V8's default is 67584. */
 const INTERRUPT_BUDGET = 400_000;
 
-/** Later versions have other means, and say on stderr that they don't know this one. */
+/** Later V8 versions lack this flag and print a warning for it. */
 const knowsBudget = process.versions.v8.startsWith("11.3.");
 
 let isSetUp = false;
 
-/** Has this process hold little garbage, and compile little. To be called before there is much. */
+/** Reduces heap growth and JIT compilation. Call it before loading data. */
 export function setUpV8(): void {
   if (isSetUp) return;
   isSetUp = true;
@@ -34,10 +33,7 @@ export function setUpV8(): void {
 
 let mayGrow = true;
 
-/**
- * Whether the young generation may grow: yes while much is to come, no once it is there. Called after every
- * turn: V8 is told only when that changes.
- */
+/** Allows or stops young generation growth. Allow it only during bulk loading. Repeated calls are cheap. */
 export function letYoungGenerationGrow(may: boolean): void {
   if (may === mayGrow) return;
   mayGrow = may;

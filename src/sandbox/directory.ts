@@ -1,14 +1,13 @@
-// A sandbox's directory, and what is written there for those who come later:
+// Layout of a sandbox directory:
 //
-//   sandbox.json      what the sandbox is; its creation claims the directory
-//   processes.jsonl   one line per process started, written before anything waits for it
-//   ic/, AZ/          run directories with OVN's own file names, so that OVN_RUNDIR=DIR/AZ suits every OVN program
-//   config.toml       the zones, for `ovn-ic status` and others that look at all of them
-//   az-bin/           in_AZ, by which to run a command in a zone
-//   bin/, c-bin/      with another OVN installation: its programs
+//   sandbox.json      the layout; creating this file claims the directory
+//   processes.jsonl   one line per process, written as soon as it is spawned
+//   ic/, AZ/          run directories with OVN's standard file names, usable as OVN_RUNDIR
+//   config.toml       the zones, for commands such as `ovn-icctl status`
+//   az-bin/           in_AZ scripts, which run a command in a zone
+//   bin/, c-bin/      programs of a non-system OVN installation
 //
-// Nothing else in the directory is ever touched. A directory or a file of another user is not believed: see
-// ownership.ts.
+// Other files are never touched. Files owned by another user are not trusted (see ownership.ts).
 
 import {
   appendFileSync,
@@ -36,51 +35,51 @@ export interface SandboxZone {
   readonly sb: string;
 }
 
-/** What sandbox.json says. */
+/** Contents of sandbox.json. */
 export interface SandboxLayout {
   readonly dir: string;
-  /** Whether the sandbox made the directory itself, and so removes it. */
+  /** Whether the sandbox created the directory, and must therefore remove it. */
   readonly ownsDirectory: boolean;
   readonly icDir: string;
   readonly icNb: string;
   readonly icSb: string;
   readonly azs: readonly SandboxZone[];
-  /** Where in_AZ are. */
+  /** Directory of the in_AZ scripts. */
   readonly azBin: string;
-  /** What a user's PATH gets in front. */
+  /** Directories to prepend to PATH. */
   readonly path: string;
 }
 
 /**
- * A line of processes.jsonl. The owner is a foreground `ovn-ic sandbox`, which stops the others when it ends.
+ * A line of processes.jsonl. The owner is a foreground `ovn-icctl sandbox`, which stops the others on exit.
  */
 export interface RecordedProcess extends ProcessIdentity {
   readonly name: string;
   readonly role: "owner" | "client" | "server";
 }
 
-/** The file by which commands of ours that look at all zones find them. */
+/** Returns the path of the config file that lists the sandbox's zones. */
 export function getSandboxConfigPath({ dir }: Pick<SandboxLayout, "dir">): string {
   return join(dir, "config.toml");
 }
 
 function formatConfig({ icNb, icSb, azs }: SandboxLayout): string {
-  // What JSON has for a text is a basic string of TOML too.
+  // A JSON string is also a valid TOML basic string.
   const section = (name: string, nb: string, sb: string) =>
     `[${name}]\nnb = ${JSON.stringify(nb)}\nsb = ${JSON.stringify(sb)}\n`;
   const zones = azs.map(({ name, nb, sb }) => section(`zones.${JSON.stringify(name)}`, nb, sb));
   return [section("ic", icNb, icSb), ...zones].join("\n");
 }
 
-/** Bytes that a unix socket's path may have: sun_path (unix(7)) less the final NUL. */
+/** Size of sun_path (unix(7)), minus the terminating NUL. */
 const MAX_SOCKET_PATH_BYTES = 107;
-/** The longest name of a socket in a zone's run directory, with the longest process id. */
+/** Longest socket name in a zone's run directory, assuming the largest pid. */
 const LONGEST_SOCKET_NAME = "ovn-northd.4194304.ctl";
 
 /**
- * Claims a directory for a new sandbox: a fresh temporary one, or `dir`, which must not exist or be empty.
+ * Claims a directory for a new sandbox: a temporary one, or `dir`, which must be missing or empty.
  *
- * @throws SandboxError if the directory is in use, has other things in it, or is too deep for unix sockets.
+ * @throws SandboxError if the directory is in use or not empty, or its path is too long for unix sockets.
  */
 export function createSandboxDirectory(azs: readonly string[], dir?: string, hasBin = false): SandboxLayout {
   const path = dir === undefined ? mkdtempSync(join(tmpdir(), "ovn-ic-")) : resolve(dir);
@@ -91,7 +90,7 @@ export function createSandboxDirectory(azs: readonly string[], dir?: string, has
     assertOwnedByUser(path);
     const layout = buildLayout(path, azs, ownsDirectory, hasBin);
     assertEmptyDirectory(path);
-    // "wx": of two sandboxes that start at the same moment one gets the directory.
+    // "wx" ensures that only one of two concurrent sandboxes claims the directory.
     writeFileSync(join(path, "sandbox.json"), `${JSON.stringify(layout, undefined, 2)}\n`, {
       flag: "wx",
     });
@@ -108,12 +107,12 @@ export function createSandboxDirectory(azs: readonly string[], dir?: string, has
 
 function checkPath(path: string, azs: readonly string[]): void {
   if (/[,\n]/.test(path))
-    throw new SandboxError(`--dir ${path}: OVSDB remotes cannot hold a comma or line break`);
+    throw new SandboxError(`--dir ${path}: OVSDB remotes cannot contain commas or line breaks`);
   for (const az of azs) {
     const surplus = Buffer.byteLength(join(path, az, LONGEST_SOCKET_NAME)) - MAX_SOCKET_PATH_BYTES;
     if (surplus > 0) {
       throw new SandboxError(
-        `--dir ${path}: too long for unix sockets by ${surplus} bytes: use a shorter path`,
+        `--dir ${path}: path is ${surplus} bytes too long for unix sockets`,
       );
     }
   }
@@ -123,15 +122,15 @@ function assertEmptyDirectory(path: string): void {
   const entries = readdirSync(path);
   if (entries.includes("sandbox.json")) throw directoryInUseError(path);
   if (entries.length > 0) {
-    throw new SandboxError(`--dir ${path}: the directory isn't empty: a sandbox needs a new or an empty one`);
+    throw new SandboxError(`--dir ${path}: directory is not empty`);
   }
 }
 
 function directoryInUseError(path: string): SandboxError {
   const alive = readProcesses(path).filter(isProcessAlive);
-  const state = alive.length > 0 ? "a sandbox is running there" : "an earlier sandbox has left things there";
+  const state = alive.length > 0 ? "a sandbox is already running there" : "contains files from an earlier sandbox";
   return new SandboxError(
-    `--dir ${path}: ${state}: use another directory, or: ovn-ic sandbox --stop ${path}`,
+    `--dir ${path}: ${state}\nhint: use another directory, or run ovn-icctl sandbox --stop ${path}`,
   );
 }
 
@@ -160,20 +159,20 @@ function buildLayout(
 }
 
 /**
- * Reads what the sandbox in `dir` is.
+ * Reads the layout of the sandbox in `dir`.
  *
- * @throws SandboxError if there is none.
+ * @throws SandboxError if `dir` is not a sandbox.
  */
 export function readSandboxLayout(dir: string): SandboxLayout {
   const path = resolve(dir);
   if (existsSync(path)) assertOwnedByUser(path);
   const text = readOwnedFile(join(path, "sandbox.json"));
-  if (text === null) throw new SandboxError(`${path}: there is no sandbox here (no sandbox.json)`);
+  if (text === null) throw new SandboxError(`${path}: not a sandbox (no sandbox.json)`);
   const value = parseObject(text);
   const azs = value?.azs;
   if (value === undefined || typeof value.ownsDirectory !== "boolean" || !Array.isArray(azs)) {
     throw new SandboxError(
-      `${path}/sandbox.json: not written by this program; if it is in the way, remove it`,
+      `${path}/sandbox.json: not a valid sandbox file; remove it if it is not needed`,
     );
   }
   const names = azs.map((zone: unknown) => (isObject(zone) ? zone.name : undefined)).filter(isValidZoneName);
@@ -181,19 +180,19 @@ export function readSandboxLayout(dir: string): SandboxLayout {
 }
 
 /**
- * The same, of a sandbox that runs: at least one of its processes lives.
+ * Reads the layout of a sandbox that has at least one running process.
  *
- * @throws SandboxError if there is none, or all its processes have ended.
+ * @throws SandboxError if `dir` is not a sandbox, or all its processes have exited.
  */
 export function readRunningSandbox(dir: string): SandboxLayout {
   const layout = readSandboxLayout(dir);
   if (readProcesses(layout.dir).some(isProcessAlive)) return layout;
   throw new SandboxError(
-    `${layout.dir}: this sandbox has ended; to clean up: ovn-ic sandbox --stop ${layout.dir}`,
+    `${layout.dir}: sandbox is not running\nhint: clean up with ovn-icctl sandbox --stop ${layout.dir}`,
   );
 }
 
-/** Whether `name` may be that of an AZ in a sandbox: the name is also that of a directory. */
+/** Returns whether `name` is valid for a zone. It is also used as a directory name. */
 export function isValidZoneName(name: unknown): name is string {
   return typeof name === "string" && /^[A-Za-z0-9_][A-Za-z0-9_.-]*$/.test(name) && !RESERVED_NAMES.has(name);
 }
@@ -208,22 +207,22 @@ const RESERVED_NAMES: ReadonlySet<string> = new Set([
   "processes.jsonl",
 ]);
 
-/** Notes down a process; to be called as soon as it has an id. */
+/** Appends a process to processes.jsonl. Call it as soon as the pid is known. */
 export function recordProcess(dir: string, process: RecordedProcess): void {
   appendFileSync(join(dir, "processes.jsonl"), `${JSON.stringify(process)}\n`);
 }
 
 /**
- * All processes ever noted down, dead ones included.
+ * Returns all recorded processes, including those that have exited.
  *
- * @throws SandboxError if somebody else has noted them down.
+ * @throws SandboxError if the file belongs to another user.
  */
 export function readProcesses(dir: string): RecordedProcess[] {
   const text = readOwnedFile(join(dir, "processes.jsonl"));
   if (text === null) return [];
   return text.split("\n").flatMap((line) => {
     const value = line === "" ? undefined : parseObject(line);
-    if (value === undefined) return []; // a last line that was cut off
+    if (value === undefined) return []; // truncated last line
     const { name, role, pid, startTime } = value;
     if (typeof name !== "string" || typeof startTime !== "string") return [];
     if (typeof pid !== "number" || !Number.isSafeInteger(pid) || pid < 2) return [];
@@ -232,15 +231,12 @@ export function readProcesses(dir: string): RecordedProcess[] {
   });
 }
 
-/** Whether a directory is one of those of a sandbox that programs are in. */
+/** Returns whether `path` is a program directory of a sandbox. */
 export function isSandboxBin(path: string): boolean {
   return existsSync(join(path, "../sandbox.json"));
 }
 
-/**
- * Removes what a sandbox made in its directory, and the directory too if the sandbox made it and nothing else
- * is in it.
- */
+/** Removes the sandbox's files. Also removes the directory if the sandbox created it and it is now empty. */
 export function removeSandboxDirectory(layout: SandboxLayout): void {
   const { dir } = layout;
   const made = [

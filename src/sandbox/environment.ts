@@ -1,32 +1,32 @@
-// How to reach a sandbox: environment variables, and lines for a shell to `eval`.
+// Environment variables and shell code for using a sandbox.
 
 import type { SandboxLayout, SandboxZone } from "./directory.ts";
 import { getSandboxConfigPath } from "./directory.ts";
 import { SandboxError } from "./error.ts";
 import { quoteForShell } from "./installation.ts";
 
-/** The name of an AZ as a part of a shell name: `eu-west.1` is `eu_west_1`. */
+/** Converts a zone name for use in a shell identifier: `eu-west.1` becomes `eu_west_1`. */
 export function toShellName(az: string): string {
   return az.replaceAll(/[^A-Za-z0-9_]/g, "_");
 }
 
-/** @throws SandboxError if two AZs would share their variables. */
+/** @throws SandboxError if two zones map to the same shell name. */
 export function checkShellNames(azs: readonly string[]): void {
   const seen = new Map<string, string>();
   for (const az of azs) {
     const name = toShellName(az);
     const other = seen.get(name);
-    if (other === az) throw new SandboxError(`--az ${az}: given twice`);
+    if (other === az) throw new SandboxError(`--az ${az}: specified more than once`);
     if (other !== undefined) {
       throw new SandboxError(
-        `--az ${az}: shell variables end in _${name} for this AZ and for ${other}: rename one`,
+        `--az ${az}: shell variable suffix _${name} conflicts with zone ${other}; rename one of the zones`,
       );
     }
     seen.set(name, az);
   }
 }
 
-/** What programs need to find one AZ's databases and its daemons' control sockets. */
+/** Returns the variables that select a zone's databases and control sockets. */
 export function getZoneEnv(zone: SandboxZone): Record<string, string> {
   return {
     OVN_NB_DB: zone.nb,
@@ -38,22 +38,22 @@ export function getZoneEnv(zone: SandboxZone): Record<string, string> {
 }
 
 /**
- * By these variables programs find a daemon of theirs, which has databases of its own. Empty ones count as
+ * Variables that redirect ctl programs to a daemon, which may use other databases. Empty values count as
  * unset.
  */
 const DAEMON_ENV_VARS = ["OVN_IC_NB_DAEMON", "OVN_IC_SB_DAEMON", "OVN_NB_DAEMON", "OVN_SB_DAEMON"];
 
 /**
- * Where there are several AZs none is this one. What the environment says of a real zone must not stay: a
- * controller that finds that and the sandbox's global databases takes back what the zone has learned.
+ * With several zones, there is no default zone. Inherited variables must be unset, because a controller that
+ * combined a real zone with the sandbox's IC databases would remove that zone's learned routes.
  */
 const UNSET_ZONE_ENV = { OVN_NB_DB: undefined, OVN_SB_DB: undefined, OVN_RUNDIR: undefined };
 
 /**
- * The variables that describe a whole sandbox: `OVN_IC_NB_DB` and `OVN_IC_SB_DB`, which all OVN programs
- * know, and per AZ `OVN_NB_DB_az1`, `OVN_SB_DB_az1` and `OVN_RUNDIR_az1`; `OVN_NB_DB` and the like
- * where there is one AZ only. PATH begins with the programs of another OVN installation, if one is used, and
- * `in_az1`. What is undefined is to be unset.
+ * Returns a sandbox's environment, in which undefined values must be unset. It contains `OVN_IC_NB_DB`,
+ * `OVN_IC_SB_DB`, and per-zone variables such as `OVN_NB_DB_az1`, `OVN_SB_DB_az1` and `OVN_RUNDIR_az1`. With
+ * a single zone, it also contains the unsuffixed names. PATH starts with the programs of a non-system OVN
+ * installation, if any, and the `in_AZ` scripts.
  */
 export function getSandboxEnv(layout: SandboxLayout): Record<string, string | undefined> {
   const env: Record<string, string | undefined> = {
@@ -68,15 +68,15 @@ export function getSandboxEnv(layout: SandboxLayout): Record<string, string | un
   }
   const [only, ...others] = layout.azs;
   Object.assign(env, only !== undefined && others.length === 0 ? getZoneEnv(only) : UNSET_ZONE_ENV);
-  // A program that talks to a daemon asks that one, whatever the other variables say.
+  // A daemon variable would override the database variables.
   for (const name of DAEMON_ENV_VARS) env[name] = "";
   env.PATH = `${layout.path}:${process.env.PATH ?? ""}`;
   return env;
 }
 
 /**
- * The same as lines for a POSIX shell, and per AZ a function that runs a command in it:
- * `in_az1 ovn-nbctl show`, `in_az1 ovn-appctl -t ovn-northd status`, `in_az1 ovn-ic sync --once`.
+ * Formats the environment for a POSIX shell, with one function per zone that runs a command there, as in
+ * `in_az1 ovn-nbctl show`.
  */
 export function formatShellExports(layout: SandboxLayout): string {
   const { PATH: _, ...variables } = getSandboxEnv(layout);
@@ -95,15 +95,15 @@ function formatEnvAssignments(zone: SandboxZone): string {
 }
 
 /**
- * The same as programs, for what is no shell, and for whatever a shell starts: `in_az1 COMMAND [ARG...]`.
+ * Builds the `in_AZ COMMAND [ARG...]` scripts, for callers that cannot use shell functions.
  *
- * @returns scripts by their names.
+ * @returns script contents by name.
  */
 export function buildZoneScripts(layout: SandboxLayout): Map<string, string> {
   return new Map(
     layout.azs.map((zone) => {
       const name = `in_${toShellName(zone.name)}`;
-      const usage = `${name}: say which command: ${name} COMMAND [ARG...]`;
+      const usage = `usage: ${name} COMMAND [ARG...]`;
       const usageCheck = `[ $# -gt 0 ] || { echo '${usage}' >&2; exit 2; }`;
       return [name, `#!/bin/sh\n${usageCheck}\n${formatEnvAssignments(zone)} exec "$@"\n`];
     }),

@@ -1,4 +1,4 @@
-/** A sandbox that cannot start or stop: the message says what was wanted, what is wrong and what to do. */
+/** Thrown if a sandbox cannot start or stop. The message is user-facing. */
 export class SandboxError extends Error {
   override readonly name = "SandboxError";
 }

@@ -1,11 +1,11 @@
-// Daemons that somebody has started in a sandbox's zones, by `in_az1 ovn-ic --detach` for one: nothing notes
-// them down, and they would stay, with their databases gone.
+// Finds daemons that the user started in a sandbox, for example with `in_az1 ovn-ic --detach`. They are not
+// recorded, and would otherwise outlive their databases.
 
 import { readdirSync, readFileSync } from "node:fs";
 import type { RecordedProcess, SandboxLayout } from "./directory.ts";
 import { readProcessStatus } from "./process-identity.ts";
 
-/** Those of this user that have no terminal and whose run directory is one of the sandbox's. */
+/** Returns this user's processes that have no terminal and use one of the sandbox's run directories. */
 export function findSandboxDaemons({ azs }: SandboxLayout): RecordedProcess[] {
   const directories = new Set(azs.map(({ dir }) => dir));
   const isWithin = (pid: number) => directories.has(readRunDirectory(pid) ?? "");
@@ -14,13 +14,13 @@ export function findSandboxDaemons({ azs }: SandboxLayout): RecordedProcess[] {
     const status = Number.isInteger(pid) && isWithin(pid) ? readProcessStatus(pid) : undefined;
     if (status === undefined) return [];
     const { startTime, program, session, terminal } = status;
-    // A command of somebody's script has no terminal either, but is in the session of that script.
+    // A script's command also has no terminal, but belongs to the script's session.
     const isDaemon = terminal === 0 && (session === pid || isWithin(session));
     return isDaemon ? [{ pid, startTime, name: program, role: "client" }] : [];
   });
 }
 
-/** @returns null if the process has none, has ended, or is another user's */
+/** Returns a process's OVN_RUNDIR, or null if it is unset or unreadable. */
 function readRunDirectory(pid: number): string | null {
   const variable = "OVN_RUNDIR=";
   try {

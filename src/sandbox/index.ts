@@ -1,4 +1,4 @@
-// What tests, the demo, benchmarks and `ovn-ic sandbox` use.
+// Sandbox API for tests, the demo, benchmarks and `ovn-icctl sandbox`.
 
 export { readRunningSandbox, recordProcess, type SandboxLayout, type SandboxZone } from "./directory.ts";
 export { formatShellExports, getSandboxEnv, toShellName } from "./environment.ts";

@@ -1,6 +1,5 @@
-// Where the programs and schemas of an OVN installation are: the system's own (PATH), a prefix such as
-// /opt/ovn, or the root directory of another Debian, whose programs run as ordinary processes through that
-// root's own loader.
+// Locates the programs and schemas of an OVN installation: the system's (PATH), a prefix such as /opt/ovn, or
+// a Debian root file system, whose programs run through its own dynamic loader.
 
 import {
   accessSync,
@@ -49,11 +48,11 @@ export type OvnSchemaFile = keyof typeof SCHEMA_PACKAGES;
 
 const PROGRAM_NAMES = Object.keys(PROGRAM_PACKAGES) as OvnProgram[];
 
-/** These three have namesakes in this package, which must stay in front on the user's PATH. */
+/** This package has programs with the same names, which must take precedence in the user's PATH. */
 const IC_PROGRAMS: ReadonlySet<string> = new Set(["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl"]);
 
 export interface OvnInstallation {
-  /** Where it is, in words for error messages. */
+  /** Description of the location, for error messages. */
   readonly location: string;
   /** The root directory or prefix; undefined for the system's own installation. */
   readonly root: string | undefined;
@@ -69,12 +68,11 @@ interface DynamicLoader {
 }
 
 /**
- * Looks for OVN's programs and schemas.
+ * Locates OVN's programs and schemas. Use `requirePrograms` to check that they were found.
  *
- * @param root A prefix or a root directory; default: the system's own installation, by PATH.
- * @param schemas A directory with the .ovsschema files; default: that of the installation.
- * @throws SandboxError if `root` or `schemas` is no directory. What is missing within is found out by
- *   `requirePrograms`.
+ * @param root prefix or root directory. Defaults to the system's installation.
+ * @param schemas directory of the .ovsschema files. Defaults to the installation's.
+ * @throws SandboxError if `root` or `schemas` is not a directory.
  * @example const installation = findInstallation("/opt/ovn");
  */
 export function findInstallation(root?: string, schemas?: string): OvnInstallation {
@@ -97,7 +95,7 @@ export function findInstallation(root?: string, schemas?: string): OvnInstallati
 
 function requireDirectory(option: string, path: string): string {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return resolve(path);
-  throw new SandboxError(`${option} ${path}: there is no such directory`);
+  throw new SandboxError(`${option} ${path}: no such directory`);
 }
 
 function listPrefixedDirs(base: string, names: readonly string[]): string[] {
@@ -105,9 +103,9 @@ function listPrefixedDirs(base: string, names: readonly string[]): string[] {
 }
 
 function systemProgramDirs(): string[] {
-  // Servers are in the sbin directories, which the PATH of an ordinary user leaves out.
+  // Servers are installed in sbin directories, which an unprivileged user's PATH omits.
   const dirs = [...(process.env.PATH ?? "").split(delimiter), "/usr/local/sbin", "/usr/sbin", "/sbin"];
-  // The programs of another sandbox may be of another release than the system's schemas.
+  // Another sandbox's programs may not match the system's schemas.
   return dirs.filter((path) => path !== "" && !isSandboxBin(path));
 }
 
@@ -123,7 +121,7 @@ function findFiles<Name extends string>(
 ): Map<Name, string> {
   const found = new Map<Name, string>();
   for (const name of names) {
-    // Where our Debian package has taken the names, OVN's own programs are kept as .distrib.
+    // This project's Debian package diverts OVN's programs to NAME.distrib.
     const files = IC_PROGRAMS.has(name) ? [name, `${name}.distrib`] : [name];
     const path = dirs
       .flatMap((dir) => files.map((file) => resolve(dir, file)))
@@ -137,8 +135,8 @@ function findFiles<Name extends string>(
 }
 
 /**
- * Whether a program is one of this package's own, which may well come first on the PATH: theirs are neither
- * written for Node nor have Bun in them, whose section is named at the end of the file.
+ * Returns whether a program belongs to this package, which may come first in PATH. Such a program has either
+ * a Node.js shebang or a `.bun` section, whose name appears at the end of the file.
  */
 function isOwnProgram(path: string): boolean {
   const head = Buffer.alloc(64);
@@ -162,7 +160,7 @@ function isAccessibleFile(path: string, mode: number): boolean {
   }
 }
 
-/** A root directory of a whole system has its own loader and C library; its programs don't run with ours. */
+/** Finds the dynamic loader of a root file system, whose programs need its own libc. */
 function findDynamicLoader(root: string): DynamicLoader | undefined {
   const lib = join(root, "usr/lib");
   if (!existsSync(join(root, "etc")) || !existsSync(lib)) return undefined;
@@ -175,9 +173,9 @@ function findDynamicLoader(root: string): DynamicLoader | undefined {
 }
 
 /**
- * Checks that an installation has what is needed.
+ * Checks that an installation has `programs` and all schemas.
  *
- * @throws SandboxError that names all that is missing, and the Debian packages that bring it.
+ * @throws SandboxError listing the missing files and their Debian packages.
  */
 export function requirePrograms(installation: OvnInstallation, programs: readonly OvnProgram[]): void {
   const missing = programs.filter((name) => !installation.programs.has(name));
@@ -192,16 +190,15 @@ export function requirePrograms(installation: OvnInstallation, programs: readonl
   const install = `apt-get install --no-install-recommends ${[...new Set(packages)].join(" ")}`;
   const where = installation.root === undefined ? "" : ` inside ${installation.root}`;
   throw new SandboxError(
-    `not found ${installation.location}: ${[...missing, ...schemas].join(", ")}. Debian: ${install}${where}`,
+    `not found ${installation.location}: ${[...missing, ...schemas].join(", ")}\nhint: on Debian, run ${install}${where}`,
   );
 }
 
 /**
- * Makes the programs of an installation other than the system's own runnable by a plain path: wrappers or
- * symbolic links in `dir`/bin, and for those with namesakes in this package in `dir`/c-bin, which is not for
- * the PATH.
+ * Creates wrappers or symbolic links in `dir`/bin for the programs of a non-system installation. Programs
+ * with the same name as one of this package's go in `dir`/c-bin, which is not added to PATH.
  *
- * @returns The path by which to run each program.
+ * @returns the path of each program.
  */
 export function linkPrograms(installation: OvnInstallation, dir: string): ReadonlyMap<OvnProgram, string> {
   const { root, loader, programs } = installation;
@@ -223,7 +220,7 @@ function formatWrapperScript(name: OvnProgram, target: string, loader: DynamicLo
   return `#!/bin/sh\nexec ${words.map(quoteForShell).join(" ")} "$@"\n`;
 }
 
-/** A word that a POSIX shell reads as exactly `text`. */
+/** Quotes `text` as one word for a POSIX shell. */
 export function quoteForShell(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }

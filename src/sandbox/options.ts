@@ -1,4 +1,3 @@
-// What a sandbox is asked to be, and what that requires.
 
 import { isValidZoneName } from "./directory.ts";
 import { checkShellNames } from "./environment.ts";
@@ -6,7 +5,7 @@ import { SandboxError } from "./error.ts";
 import type { OvnProgram } from "./installation.ts";
 import type { SandboxProcess } from "./processes.ts";
 
-/** Who interconnects an AZ: the C `ovn-ic`, or this package's `ovn-ic sync --watch`. */
+/** A zone's controller: OVN's ovn-ic ("c") or this package's ("builtin"). */
 export type ControllerKind = "c" | "builtin";
 
 export interface SandboxOptions {
@@ -24,39 +23,41 @@ export interface SandboxOptions {
   ovnRoot?: string;
   /** Directory of the .ovsschema files; default: the installation's. */
   schemas?: string;
-  /** The command that is this package's `ovn-ic`; needed for controllers of kind "builtin". */
+  /** Command that runs this package's `ovn-ic`. Required for "builtin" controllers. */
   ovnIc?: readonly string[];
-  /** The servers outlive this process; default false: they end with it, however it ends. */
+  /**
+   * Whether the sandbox outlives this process. By default it stops when this process exits for any reason.
+   */
   keep?: boolean;
-  /** Abandons the start-up: all that has been started is stopped, and the promise is rejected. */
+  /** Cancels startup: stops everything started so far and rejects the promise. */
   signal?: AbortSignal;
-  /** Called when a process ends that nobody has stopped. */
+  /** Called when a process exits without having been stopped. */
   onUnexpectedExit?: (process: SandboxProcess) => void;
 }
 
-/** @throws SandboxError if the options contradict each other or a name is impossible. */
+/** @throws SandboxError if the options conflict or a zone name is invalid. */
 export function validateSandboxOptions(options: SandboxOptions, azs: readonly string[]): void {
-  if (process.platform !== "linux") throw new SandboxError("a sandbox needs Linux");
-  if (azs.length === 0) throw new SandboxError("a sandbox needs at least one AZ");
+  if (process.platform !== "linux") throw new SandboxError("sandboxes require Linux");
+  if (azs.length === 0) throw new SandboxError("a sandbox requires at least one zone");
   for (const az of azs) {
     if (!isValidZoneName(az)) {
       throw new SandboxError(
-        `--az ${az}: the name is also that of a directory: use letters, digits, "_", "." and "-"`,
+        `--az ${az}: invalid or reserved zone name: use letters, digits, "_", "." and "-"`,
       );
     }
   }
   checkShellNames(azs);
   for (const [az, kind] of options.controllers ?? []) {
-    if (!azs.includes(az)) throw new SandboxError(`--controller ${az}=${kind}: there is no AZ ${az}`);
+    if (!azs.includes(az)) throw new SandboxError(`--controller ${az}=${kind}: unknown zone "${az}"`);
     if (kind === "builtin" && options.ovnIc === undefined) {
       throw new SandboxError(
-        `--controller ${az}=builtin: the path of this package's ovn-ic isn't known (ovnIc)`,
+        `--controller ${az}=builtin: the ovnIc option is required`,
       );
     }
   }
 }
 
-/** The programs that a sandbox with these options runs, or has for who is in it. */
+/** Returns the programs that a sandbox with these options runs or provides. */
 export function listRequiredPrograms(options: SandboxOptions): OvnProgram[] {
   const needed: OvnProgram[] = [
     "ovsdb-server",

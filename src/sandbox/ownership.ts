@@ -1,36 +1,36 @@
-// Whose a sandbox is. What its files say is done: processes are ended, directories removed, and a shell
-// evaluates lines. So they must be those of the user who asks, also if that is root, and above all then.
+// Sandbox files determine which processes are killed, which directories are removed and what a shell
+// evaluates. They must therefore belong to the current user, especially if that user is root.
 
 import { closeSync, constants, fstatSync, openSync, readFileSync, statSync } from "node:fs";
 import { describeErrno } from "#core/util/system-error";
 import { SandboxError } from "./error.ts";
 
-/** @throws SandboxError if a file or directory is another user's. */
+/** @throws SandboxError if `path` belongs to another user. */
 export function assertOwnedByUser(path: string): void {
   checkOwner(path, statSync(path).uid);
 }
 
 /**
- * The text of a file; null: there is none.
+ * Reads a file, or returns null if it does not exist.
  *
- * @throws SandboxError if it is another user's, or leads elsewhere.
+ * @throws SandboxError if it belongs to another user or is not a regular file.
  */
 export function readOwnedFile(path: string): string | null {
   let file: number;
   try {
-    // A FIFO would be waited for.
+    // O_NONBLOCK prevents blocking on a FIFO.
     file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
     throw new SandboxError(
-      `${path}: not written by a sandbox (${describeErrno(error)}); if it is in the way, remove it`,
+      `${path}: not a valid sandbox file (${describeErrno(error)}); remove it if it is not needed`,
     );
   }
   try {
     const stats = fstatSync(file);
     checkOwner(path, stats.uid);
     if (!stats.isFile())
-      throw new SandboxError(`${path}: not written by a sandbox; if it is in the way, remove it`);
+      throw new SandboxError(`${path}: not a valid sandbox file; remove it if it is not needed`);
     return readFileSync(file, "utf8");
   } finally {
     closeSync(file);
@@ -41,6 +41,6 @@ function checkOwner(path: string, owner: number): void {
   const uid = process.geteuid?.() ?? owner;
   if (owner === uid) return;
   throw new SandboxError(
-    `${path}: belongs to the user with the number ${owner}, and this is ${uid}: only who has started a sandbox can use it`,
+    `${path}: owned by uid ${owner}, not ${uid}: only the user who started a sandbox can use it`,
   );
 }

@@ -1,28 +1,24 @@
-// Which process a process id means: ids are given out again, the pair of id and start time is not.
+// Identifies processes by pid and start time, because pids are reused.
 
 import { readFileSync } from "node:fs";
 
-/**
- * A process, beyond doubt: its id, and its start in clock ticks after boot (proc(5), /proc/PID/stat, field
- * 22).
- */
+/** A pid and its start time in clock ticks since boot (proc(5), /proc/PID/stat, field 22). */
 export interface ProcessIdentity {
   readonly pid: number;
   readonly startTime: string;
 }
 
-/** What the system says of a process. */
+/** Fields of /proc/PID/stat. */
 export interface ProcessStatus extends ProcessIdentity {
   readonly program: string;
-  /** The process that leads its session. */
+  /** Pid of the session leader. */
   readonly session: number;
-  /** 0: it has none. */
+  /** Controlling terminal, or 0 if there is none. */
   readonly terminal: number;
 }
 
 /**
- * The living process `pid`; undefined if there is none, or if it has ended and only waits to be reaped.
- *
+ * Returns the status of a process, or undefined if it does not exist or is a zombie.
  * @example readProcessStatus(process.pid)?.program; // "node"
  */
 export function readProcessStatus(pid: number): ProcessStatus | undefined {
@@ -32,7 +28,7 @@ export function readProcessStatus(pid: number): ProcessStatus | undefined {
   } catch {
     return undefined;
   }
-  // The second field, the program's name in parentheses, may hold spaces and parentheses of its own.
+  // The second field (the program name in parentheses) may itself contain spaces and parentheses.
   const end = stat.lastIndexOf(")");
   const [state, ...fields] = stat.slice(end + 2).split(" ");
   const startTime = fields[18];
@@ -42,16 +38,16 @@ export function readProcessStatus(pid: number): ProcessStatus | undefined {
 }
 
 /**
- * The identity of the living process `pid`; undefined as with `readProcessStatus`.
+ * Returns the identity of a process, or undefined if it does not exist or is a zombie.
  *
- * @example const me = identify(process.pid);
+ * @example const self = identifyProcess(process.pid);
  */
 export function identifyProcess(pid: number): ProcessIdentity | undefined {
   const status = readProcessStatus(pid);
   return status && { pid, startTime: status.startTime };
 }
 
-/** Whether exactly this process still lives. */
+/** Returns whether the process with this pid and start time is still running. */
 export function isProcessAlive(identity: ProcessIdentity): boolean {
   return readProcessStatus(identity.pid)?.startTime === identity.startTime;
 }

@@ -1,12 +1,10 @@
-// The processes of a sandbox: started as children, noted down, stopped in order.
+// Starts, records and stops a sandbox's child processes.
 //
-// A process: down -> (start) -> up -> (its end, for whatever reason) -> down. The group: open -> (stop) ->
-// closed; a closed group starts nothing any more, so that a start-up which is abandoned halfway leaves
-// nothing behind.
+// A stopped group cannot start processes, so an aborted startup leaves nothing running.
 //
-// Unless the sandbox is to outlive this process (`keep`), the kernel ends the children when this process
-// dies, even of SIGKILL (PDEATHSIG, prctl(2)). Every child has a session of its own: a terminal's Ctrl-C
-// reaches only this process, which then stops its children in order.
+// Unless `keep` is set, the kernel terminates the children when this process dies, even by SIGKILL
+// (PDEATHSIG, prctl(2)). Each child has its own session, so Ctrl-C reaches only this process, which then
+// stops the children in order.
 
 import type { ChildProcess, ExecFileException } from "node:child_process";
 import { execFile, spawn } from "node:child_process";
@@ -19,7 +17,7 @@ import { recordProcess } from "./directory.ts";
 import { SandboxError } from "./error.ts";
 import { identifyProcess } from "./process-identity.ts";
 
-/** Milliseconds that a process gets to end by itself before it is killed. */
+/** Grace period between SIGTERM and SIGKILL. */
 export const STOP_TIMEOUT_MS = 5_000;
 const LISTEN_TIMEOUT_MS = 20_000;
 const RUN_TIMEOUT_MS = 60_000;
@@ -33,7 +31,7 @@ export interface ProcessSpec {
   readonly args: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly log: string;
-  /** The unix socket on which it must accept connections to count as started. */
+  /** Unix socket that must accept connections before startup is complete. */
   readonly socket?: string;
 }
 
@@ -57,7 +55,7 @@ export class SandboxProcess {
     this.#group = group;
   }
 
-  /** The process id of the last start; 0 before it. */
+  /** Pid from the most recent start, or 0 before the first. */
   get pid(): number {
     return this.#child?.pid ?? 0;
   }
@@ -66,15 +64,15 @@ export class SandboxProcess {
     return this.#up;
   }
 
-  /** Resolves when the process, if it is up, has ended. */
+  /** Resolves when the process is no longer running. */
   get ended(): Promise<void> {
     return this.#ended;
   }
 
   /**
-   * Starts the program (again), and waits until it listens, if it is a server.
+   * Starts or restarts the process. For a server, waits until it is listening.
    *
-   * @throws SandboxError with the end of its log, if it ends first or takes more than 20 s.
+   * @throws SandboxError with the log tail if the process exits or is not listening within 20 s.
    */
   async start(): Promise<void> {
     this.#spawn();
@@ -107,20 +105,20 @@ export class SandboxProcess {
     if (this.#group.keep) child.unref();
   }
 
-  /** Sends a signal. After SIGKILL or SIGTERM, wait for `ended`; `start` brings the process back. */
+  /** Sends a signal. After SIGKILL or SIGTERM, await `ended` before calling `start` again. */
   kill(signal: NodeJS.Signals): void {
     if (!this.#up) return;
     if (signal === "SIGKILL" || signal === "SIGTERM" || signal === "SIGINT") this.#shouldRun = false;
     this.#child?.kill(signal);
   }
 
-  /** Ends the process, politely first. */
+  /** Sends SIGTERM, then SIGKILL after a timeout. */
   async stop(): Promise<void> {
     if (!this.#up) return;
     this.#child?.ref();
     const killTimer = setTimeout(() => this.kill("SIGKILL"), STOP_TIMEOUT_MS);
     this.kill("SIGTERM");
-    this.kill("SIGCONT"); // in case that it was stopped
+    this.kill("SIGCONT"); // A suspended process cannot handle SIGTERM.
     await this.#ended;
     clearTimeout(killTimer);
   }
@@ -128,31 +126,31 @@ export class SandboxProcess {
   async #waitUntilListening(path: string): Promise<void> {
     const deadline = Date.now() + LISTEN_TIMEOUT_MS;
     for (let pause = 2; !(await canConnect(path)); pause = Math.min(pause * 2, 20)) {
-      if (!this.#up) throw this.errorWithLog("ended");
-      if (Date.now() > deadline) throw this.errorWithLog(`doesn't listen on ${path}`);
+      if (!this.#up) throw this.errorWithLog("exited");
+      if (Date.now() > deadline) throw this.errorWithLog(`is not listening on ${path}`);
       await delay(pause);
     }
   }
 
   /**
-   * `work` that waits for what the process does, or a rejection as soon as the process ends.
+   * Awaits `work`, but rejects as soon as the process exits.
    *
-   * @throws SandboxError of the work, with the end of the log, which may tell why it didn't come to its end.
+   * @throws SandboxError with the process's log tail appended.
    */
   whileUp<T>(work: Promise<T>): Promise<T> {
     const end = this.#ended.then((): never => {
-      throw this.errorWithLog("ended");
+      throw this.errorWithLog("exited");
     });
     const explained = work.catch((error: unknown): never => {
       if (!(error instanceof SandboxError) || !this.#up) throw error;
-      throw new SandboxError(`${error.message}\n${this.errorWithLog("is up").message}`, { cause: error });
+      throw new SandboxError(`${error.message}\n${this.errorWithLog("is still running").message}`, { cause: error });
     });
     return Promise.race([explained, end]);
   }
 
-  /** What became of this process, with the last lines of its log. */
+  /** Creates an error that describes the process's state and includes its log tail. */
   errorWithLog(what: string): SandboxError {
-    return new SandboxError(`${this.name} ${what}. The end of its log:\n${this.#lastLines(8)}`);
+    return new SandboxError(`${this.name} ${what}; last log lines:\n${this.#lastLines(8)}`);
   }
 
   #lastLines(count: number): string {
@@ -167,7 +165,7 @@ export class SandboxProcess {
 export class ProcessGroup {
   readonly dir: string;
   readonly keep: boolean;
-  /** What stands before the command of each process. */
+  /** Prefix for each command line. */
   readonly launcher: readonly string[];
   readonly processes = new Map<string, SandboxProcess>();
   onUnexpectedExit: (process: SandboxProcess) => void = () => {};
@@ -180,7 +178,7 @@ export class ProcessGroup {
     this.launcher = keep ? [] : [setpriv, "--pdeathsig", "TERM"];
   }
 
-  /** Starts a process that the sandbox didn't have yet. */
+  /** Adds a process to the group and starts it. */
   async start(spec: ProcessSpec): Promise<SandboxProcess> {
     const process = new SandboxProcess(this, spec);
     this.processes.set(spec.name, process);
@@ -196,7 +194,7 @@ export class ProcessGroup {
     recordProcess(this.dir, process);
   }
 
-  /** Ends all processes, first the clients, then the servers; nothing can be started after that. */
+  /** Stops the clients, then the servers, and prevents further starts. */
   async stop(): Promise<void> {
     this.#open = false;
     for (const role of ["client", "server"] as const) {
@@ -219,9 +217,9 @@ function canConnect(path: string): Promise<boolean> {
 }
 
 /**
- * Runs a program to its end; gives its standard output. `signal`, which is not aborted yet, ends it early.
+ * Runs a program and returns its standard output. `signal` cancels it, and must not be aborted already.
  *
- * @throws SandboxError with its standard error if the exit status isn't 0 or it takes more than 60 s.
+ * @throws SandboxError with the program's standard error if it fails or runs longer than 60 s.
  */
 export function runToCompletion(
   file: string,
@@ -237,24 +235,24 @@ export function runToCompletion(
       const failure = new SandboxError(`${file} ${args.join(" ")}: ${describeExit(error, stderr)}`, {
         cause: error,
       });
-      // An abandoned program has been sent a signal, but may still be there.
+      // A cancelled program has been signalled, but may not have exited yet.
       const running = child.pid !== undefined && child.exitCode === null && child.signalCode === null;
       if (running) child.once("exit", () => reject(failure));
       else reject(failure);
     });
     child.stdin?.end();
-    // Not execFile's own option: dozens of programs run at once, and each would listen to the signal.
+    // execFile's `signal` option would add a listener for each of dozens of concurrent programs.
     const removeAbortListener = onAbort(signal, () => child.kill());
   });
 }
 
-/** How a program failed, and what it said. */
+/** Describes a program's failure, including its standard error. */
 function describeExit(error: ExecFileException, stderr: string): string {
   const { code, killed, signal } = error;
   const stderrText = stderr.trim();
-  // That it could not be started at all is said by the system.
+  // A string code means that the program could not be started.
   if (typeof code === "string") return error.message;
-  const timedOut = killed === true ? `not done within ${RUN_TIMEOUT_MS / 1000} s` : undefined;
+  const timedOut = killed === true ? `timed out after ${RUN_TIMEOUT_MS / 1000} s` : undefined;
   const end = timedOut ?? (signal ? `killed (${signal})` : `exit status ${code}`);
-  return stderrText === "" ? `${end}, and it said nothing` : `${end}: ${stderrText}`;
+  return stderrText === "" ? `${end} (no error output)` : `${end}: ${stderrText}`;
 }

@@ -1,5 +1,5 @@
-// OVN Interconnection on one machine: the IC databases and any number of availability zones, on unix sockets
-// in one directory. One ovsdb-server per database, as in reality. Everything starts in parallel.
+// Runs OVN Interconnection on one machine: the IC databases and any number of availability zones, on unix
+// sockets in one directory. Each database has its own ovsdb-server, as in production.
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -25,34 +25,35 @@ export interface Sandbox {
   readonly icNb: string;
   readonly icSb: string;
   readonly azs: ReadonlyMap<string, SandboxZone>;
-  /** For child processes: see `getSandboxEnv`. */
+  /** Environment for child processes. See `getSandboxEnv`. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly layout: SandboxLayout;
-  /** All that was started, by name: `ic-nb`, `ic-sb`, `az1/nb`, `az1/sb`, `az1/northd`, `az1/ovn-ic`. */
+  /** Processes by name: `ic-nb`, `ic-sb`, `az1/nb`, `az1/sb`, `az1/northd`, `az1/ovn-ic`. */
   readonly processes: ReadonlyMap<string, SandboxProcess>;
-  /** Starts a controller, one more if the AZ has some; resolves when the AZ is in the IC-SB. */
+  /**
+   * Starts a controller, in addition to any that are running. Resolves when the zone is registered in IC-SB.
+   */
   startController(az: string, kind: ControllerKind): Promise<SandboxProcess>;
   /**
-   * Runs one of the installation's programs to its end with the sandbox's environment, in an AZ if `az` says
-   * so.
+   * Runs an OVN program in the sandbox's environment, or in that of zone `az`, and returns its output.
    *
-   * @throws SandboxError with the program's standard error if the exit status isn't 0.
+   * @throws SandboxError with the program's standard error if it fails.
    */
   run(program: OvnProgram, args: readonly string[], az?: string): Promise<string>;
-  /** Ends all processes and removes the directory. */
+  /** Stops all processes and removes the directory. */
   stop(): Promise<void>;
 }
 
 /**
- * Starts a sandbox; resolves when the databases are filled by northd and the controllers have registered
- * their AZs.
+ * Starts a sandbox. Resolves when ovn-northd has populated the databases and the controllers have registered
+ * their zones.
  *
- * @throws SandboxError with everything stopped again, if a program is missing, the directory is in use, or a
- *   server fails.
+ * @throws SandboxError if a program is missing, the directory is in use or a server fails. All processes are
+ *   stopped first.
  * @example
- * const sandbox = await startSandbox({ azs: ["az1", "az2"], routes: true, controllers: new Map([["az1", "c"]]) });
- * await sandbox.run("ovn-nbctl", ["lr-add", "lr1"], "az1");
- * await sandbox.stop();
+ *   const sandbox = await startSandbox({ azs: ["az1", "az2"], routes: true, controllers: new Map([["az1", "c"]]) });
+ *   await sandbox.run("ovn-nbctl", ["lr-add", "lr1"], "az1");
+ *   await sandbox.stop();
  */
 export async function startSandbox(options: SandboxOptions = {}): Promise<Sandbox> {
   const azs = options.azs ?? ["az1", "az2"];
@@ -61,7 +62,7 @@ export async function startSandbox(options: SandboxOptions = {}): Promise<Sandbo
   requirePrograms(installation, listRequiredPrograms(options));
   const setpriv = findInstallation().programs.get("setpriv");
   if (setpriv === undefined)
-    throw new SandboxError("not found on this system's PATH: setpriv. Debian: util-linux");
+    throw new SandboxError("setpriv not found in PATH\nhint: on Debian, run apt-get install util-linux");
   options.signal?.throwIfAborted();
   const layout = createSandboxDirectory(azs, options.dir, installation.root !== undefined);
   const group = new ProcessGroup(layout.dir, setpriv, options.keep ?? false);
@@ -80,7 +81,7 @@ export async function startSandbox(options: SandboxOptions = {}): Promise<Sandbo
   }
 }
 
-/** The caller's environment less what would lead OVN's programs elsewhere. */
+/** Returns the current environment without OVN and OVS variables. */
 function getCleanEnv(): NodeJS.ProcessEnv {
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^OV[NS]_/.test(name)));
 }
@@ -93,7 +94,7 @@ class RunningSandbox implements Sandbox {
   readonly #options: SandboxOptions;
   readonly #abortController = new AbortController();
   #commands: ReadonlyMap<OvnProgram, string> = new Map();
-  /** Programs that are being run to their end. */
+  /** Programs started by `#run` that have not exited. */
   readonly #running = new Set<Promise<string>>();
 
   constructor(
@@ -173,7 +174,7 @@ class RunningSandbox implements Sandbox {
     try {
       writeFileSync(file, formatDatabaseFile(readFileSync(source, "utf8"), rows), { mode: 0o640 });
     } catch (error) {
-      throw new SandboxError(`cannot make ${file} of ${source}: ${describeErrno(error)}`, { cause: error });
+      throw new SandboxError(`cannot create ${file} from ${source}: ${describeErrno(error)}`, { cause: error });
     }
     await this.#group.start({
       name,
@@ -234,7 +235,7 @@ class RunningSandbox implements Sandbox {
     if (kind === "c") return [this.#command("ovn-ic")];
     const { ovnIc } = this.#options;
     if (ovnIc === undefined)
-      throw new SandboxError('a controller of kind "builtin" needs the path of our ovn-ic');
+      throw new SandboxError("a \"builtin\" controller requires the ovnIc option");
     return [...ovnIc];
   }
 
@@ -243,7 +244,7 @@ class RunningSandbox implements Sandbox {
     return runToCompletion(this.#command(program), args, { ...getCleanEnv(), ...this.env, ...zone });
   }
 
-  /** Breaks off what is under way. */
+  /** Cancels startup. */
   abort(): void {
     this.#abortController.abort();
   }
@@ -251,7 +252,7 @@ class RunningSandbox implements Sandbox {
   async stop(): Promise<void> {
     this.abort();
     await this.#group.stop();
-    await Promise.allSettled(this.#running); // else one of them may yet write into the directory
+    await Promise.allSettled(this.#running); // They could still write to the directory.
     removeSandboxDirectory(this.layout);
   }
 
@@ -276,7 +277,7 @@ class RunningSandbox implements Sandbox {
   #zone(az: string): SandboxZone {
     const zone = this.azs.get(az);
     if (zone === undefined)
-      throw new SandboxError(`this sandbox has no AZ ${az}, only ${[...this.azs.keys()].join(", ")}`);
+      throw new SandboxError(`unknown zone "${az}": this sandbox has ${[...this.azs.keys()].join(", ")}`);
     return zone;
   }
 
@@ -285,7 +286,7 @@ class RunningSandbox implements Sandbox {
   }
 }
 
-/** What every OVS or OVN daemon is told: its pidfile, and to log to its file only. */
+/** Returns the arguments that make an OVS or OVN daemon write a pidfile and log only to a file. */
 function daemonArgs(base: string): string[] {
   return [`--pidfile=${base}.pid`, `--log-file=${base}.log`, "-vconsole:off", "-vsyslog:off"];
 }

@@ -1,4 +1,3 @@
-// Ends a sandbox from outside, by what its directory says: one that was kept, or one whose owner was killed.
 
 import { setTimeout as delay } from "node:timers/promises";
 import type { RecordedProcess } from "./directory.ts";
@@ -9,12 +8,12 @@ import { isProcessAlive } from "./process-identity.ts";
 import { STOP_TIMEOUT_MS } from "./processes.ts";
 
 /**
- * Ends the processes of the sandbox in `dir` that still live, and daemons that were started in its zones, and
- * removes its files. Only a process whose id and start time were noted down, or just found, is signalled. If
- * a foreground `ovn-ic sandbox` holds the sandbox, it is asked to end, and does the rest.
+ * Stops the sandbox in `dir`, including daemons started in its zones, and removes its files. Processes are
+ * signalled only if both their pid and start time match. A foreground `ovn-icctl sandbox` is stopped first,
+ * so that it can clean up.
  *
- * @returns The processes that were ended.
- * @throws SandboxError if there is no sandbox, or a process cannot be ended (another user's, say).
+ * @returns the processes that were stopped.
+ * @throws SandboxError if there is no sandbox, or a process cannot be stopped.
  * @example await stopSandbox("/tmp/lab");
  */
 export async function stopSandbox(dir: string): Promise<RecordedProcess[]> {
@@ -32,7 +31,7 @@ export async function stopSandbox(dir: string): Promise<RecordedProcess[]> {
 }
 
 async function terminateProcess(target: RecordedProcess): Promise<void> {
-  // An owner ends all the others first, each of which may take all the patience there is.
+  // The owner first stops the clients and then the servers, and each step may take the full timeout.
   const timeoutMs = target.role === "owner" ? 3 * STOP_TIMEOUT_MS : STOP_TIMEOUT_MS;
   for (const signal of ["SIGTERM", "SIGKILL"] as const) {
     if (!isProcessAlive(target)) return;
@@ -42,7 +41,7 @@ async function terminateProcess(target: RecordedProcess): Promise<void> {
     while (isProcessAlive(target) && Date.now() < deadline) await delay(5);
   }
   if (isProcessAlive(target))
-    throw new SandboxError(`${target.name} (process ${target.pid}) doesn't end, even when killed`);
+    throw new SandboxError(`${target.name} (process ${target.pid}) is still running after SIGKILL`);
 }
 
 function sendSignal(target: RecordedProcess, signal: NodeJS.Signals): void {

@@ -1,4 +1,3 @@
-// What a log shows, and how its lines look.
 
 import { mkdtempSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -34,7 +33,7 @@ function createFileLogger(): { log: Logger; path: string; read: () => string[] }
   return { log, path, read };
 }
 
-test("lines look as those of the C programs", () => {
+test("formats lines as OVS does", () => {
   expect(formatLogRecord(DEFAULT_PATTERNS.file, record)).toBe(
     "2026-01-31T12:00:00.123Z|00042|ovn_ic|WARN|text",
   );
@@ -54,7 +53,7 @@ test("lines look as those of the C programs", () => {
   });
 });
 
-test("a level for each destination and module", () => {
+test("applies levels per destination and module", () => {
   const levels = new LogLevels({ modules: ["ovn_ic"], console: "WARN", quiet: ["reconnect"] });
   expect(levels.isEnabled("file", "ovn_ic", "INFO")).toBe(true);
   expect(levels.isEnabled("file", "reconnect", "INFO")).toBe(false);
@@ -66,7 +65,7 @@ test("a level for each destination and module", () => {
   expect(() => levels.set("foo:bar")).toThrow(new LogSpecError('no destination, level, or module "foo"'));
 });
 
-test("a file is opened anew when somebody has taken it away, and only then", () => {
+test("reopens the log file only after it has been moved", () => {
   const { log, path, read } = createFileLogger();
   expect(statSync(path).mode & 0o777).toBe(0o640);
   expect(log.reopenFile()).toBeNull();
@@ -81,13 +80,13 @@ test("a file is opened anew when somebody has taken it away, and only then", () 
   expect(read()).toHaveLength(2);
 });
 
-test("what names of rows hold can't forge a line or reach a terminal", () => {
+test("escapes control characters so that row names cannot forge lines or control the terminal", () => {
   const { log, read } = createFileLogger();
   log.warn("ovn_ic", "a\nb\u001b[31m\u009b\ud800");
   expect(read()[1]).toBe("00002|ovn_ic|WARN|a\\nb\\x1b[31m\\x9b\\ud800");
 });
 
-test("what is said about rows is cut, and what looks alike then is said once", () => {
+test("truncates long messages and suppresses the resulting duplicates", () => {
   const { log, read } = createFileLogger();
   const limit = new LogRateLimiter(20, 20, () => 0);
   const long = (n: number) => `Chassis ${"x".repeat(500_000)}${n}${"x".repeat(500_000)} is bad`;
@@ -104,7 +103,7 @@ test("what is said about rows is cut, and what looks alike then is said once", (
   ]);
 });
 
-test("the rate is limited, and what was left out is counted", () => {
+test("limits the rate and reports the number of dropped messages", () => {
   const { log, read } = createFileLogger();
   let now = 0;
   const limit = new LogRateLimiter(6, 2, () => now);

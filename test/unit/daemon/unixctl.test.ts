@@ -1,4 +1,4 @@
-// The control socket, spoken to by our client, by the C program, and by what knows nothing of the protocol.
+// Tests the control socket with this package's client, with ovs-appctl, and with raw bytes.
 
 import { execFile, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -40,10 +40,7 @@ async function listen(
   return server;
 }
 
-/**
- * Writes bytes to a socket, and returns all that comes back until it is closed, or until `enough` of it is
- * there.
- */
+/** Writes bytes to a socket, and returns the data received until it closes or `enough` has arrived. */
 function sendRaw(path: string, text: string | Buffer, enough = Number.POSITIVE_INFINITY): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect({ path });
@@ -58,7 +55,7 @@ function sendRaw(path: string, text: string | Buffer, enough = Number.POSITIVE_I
   });
 }
 
-test("replies and errors are lines of text", async () => {
+test("terminates replies and errors with a newline", async () => {
   const { path } = await listen();
   expect(await callUnixctl(path, "echo", ["a", "b c"])).toEqual({ result: "a b c\n" });
   expect(await callUnixctl(path, "echo", ["two\nlines\n"])).toEqual({ result: "two\nlines\n" });
@@ -67,7 +64,7 @@ test("replies and errors are lines of text", async () => {
   expect(await callUnixctl(path, "version", [])).toEqual({ result: "test 1.0\n" });
 });
 
-test("the number of arguments is checked, and unknown commands are refused, in the words of C", async () => {
+test("rejects wrong argument counts and unknown commands with the messages of OVS", async () => {
   const { path } = await listen();
   expect(await callUnixctl(path, "echo", [])).toEqual({
     error: '"echo" command requires at least 1 arguments\n',
@@ -80,9 +77,9 @@ test("the number of arguments is checked, and unknown commands are refused, in t
   });
 });
 
-test("the C program understands it", async () => {
+test("serves requests from ovs-appctl", async () => {
   const server = await listen([echoCommand]);
-  // Asynchronous, since the server lives in this process.
+  // Run asynchronously, because the server is in this process.
   const appctl = (...words: string[]) =>
     new Promise<{ stdout: string; stderr: string; status: number | null }>((resolve) => {
       execFile("ovs-appctl", ["-t", server.path, ...words], (error, stdout, stderr) => {
@@ -105,7 +102,7 @@ test("the C program understands it", async () => {
   });
 });
 
-test("the socket is for its owner and group alone, whatever happens to be the umask", async () => {
+test("restricts the socket to its owner and group regardless of the umask", async () => {
   const old = process.umask(0o022);
   onTestFinished(() => {
     process.umask(old);
@@ -138,7 +135,7 @@ test("set-options --format json changes the replies of one connection", async ()
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
 });
 
-test("requests of one connection are answered in order, those of others meanwhile", async () => {
+test("answers one connection's requests in order without blocking other connections", async () => {
   let release: () => void = () => undefined;
   const slow: UnixctlCommand = {
     name: "slow",
@@ -171,19 +168,19 @@ test.each([
   ["parameters that are no list", '{"id":1,"method":"echo","params":{"a":1}}'],
   ["brackets that don't match", '{"id":1]'],
   ["binary", Buffer.from([0xff, 0xfe, 0x00, 0x80])],
-])("%s ends that connection, and no other", async (_, bytes) => {
+])("%s closes only the offending connection", async (_, bytes) => {
   const { path } = await listen();
   expect(await sendRaw(path, bytes)).toBe("");
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
 });
 
-test("arguments that are no strings are refused", async () => {
+test("rejects non-string arguments", async () => {
   const { path } = await listen();
   const expected = '{"id":"x","result":null,"error":"\\"echo\\" command has non-string argument\\n"}';
   expect(await sendRaw(path, '{"id":"x","method":"echo","params":[1]}', expected.length)).toBe(expected);
 });
 
-test("a mistake in a command is an error for its caller, and the daemon lives on", async () => {
+test("returns an internal error to the caller when a command throws, and keeps running", async () => {
   const broken: UnixctlCommand = {
     name: "broken",
     usage: "",
@@ -195,13 +192,13 @@ test("a mistake in a command is an error for its caller, and the daemon lives on
   expect(await callUnixctl(path, "version", [])).toEqual({ result: "test 1.0\n" });
 });
 
-test("a request in many pieces, and a reply of many megabytes", async () => {
+test("handles a fragmented request and a multi-megabyte reply", async () => {
   const { path } = await listen();
   const word = '\\"{[é'.repeat(1_000_000);
   expect(await callUnixctl(path, "echo", [word])).toEqual({ result: `${word}\n` });
 });
 
-test("a stale socket is replaced; one that somebody listens at, or a file, is not", async () => {
+test("replaces a stale socket, but not a live socket or a regular file", async () => {
   const path = makePath();
   const program = `require("node:net").createServer().listen(${JSON.stringify(path)}, () => process.kill(process.pid, "SIGKILL"))`;
   expect(spawnSync(process.execPath, ["-e", program]).signal).toBe("SIGKILL");
@@ -217,7 +214,7 @@ test("a stale socket is replaced; one that somebody listens at, or a file, is no
   await expect(listen([echoCommand], "/nonexistent/x.ctl")).rejects.toThrow("No such file or directory");
 });
 
-test("closing answers what is under way, and removes the socket", async () => {
+test("close sends pending replies and removes the socket", async () => {
   const waiting: UnixctlCommand = {
     name: "wait",
     usage: "",
@@ -237,7 +234,7 @@ test("closing answers what is under way, and removes the socket", async () => {
   await expect(callUnixctl(path, "echo", ["a"])).rejects.toThrow("No such file or directory");
 });
 
-test("a caller that leaves is noticed", async () => {
+test("aborts a command when its client disconnects", async () => {
   let noticed: (reason: unknown) => void = () => undefined;
   const gone = new Promise<unknown>((resolve) => {
     noticed = resolve;
@@ -269,7 +266,7 @@ test("a caller that leaves is noticed", async () => {
   expect(await callUnixctl(path, "version", [])).toEqual({ result: "test 1.0\n" });
 });
 
-test("what answers in another protocol is reported", async () => {
+test("reports a reply in the wrong protocol", async () => {
   const path = makePath();
   const server = createServer((socket) => socket.resume().end("hello"));
   await new Promise<void>((resolve) => server.listen(path, () => resolve()));

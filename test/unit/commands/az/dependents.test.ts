@@ -1,10 +1,9 @@
-// Who names a zone that gets another name, and what tells them.
 import { expect, test } from "vitest";
 import { listBackendRenameCommands } from "#commands/az/dependents";
 import { toFleetState } from "#test/harness/memory/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
-test("load balancers that name a zone are listed, each with the command that tells them its new name", () => {
+test("lists load balancers that reference a renamed zone, each with a command to update it", () => {
   const monitor = { ip: "10.0.2.5", port: 80, logical_port: "vm2", src_ip: "10.0.2.9", remote: true };
   const fleet = new MemoryZone({
     nb: {

@@ -1,4 +1,3 @@
-// The command tables: complete, consistent, and what --help makes of them.
 
 import { parseSchema } from "ovsdb-client-ts";
 import { describe, expect, test } from "vitest";
@@ -12,7 +11,7 @@ import { sbctl } from "#commands/sbctl/program";
 import { Logger } from "#daemon/logger";
 
 describe.each([nbctl, sbctl])("$name", (program: Program) => {
-  test("every handler belongs to a command, and only what does nothing has none", async () => {
+  test("every handler has a command, and only no-op commands lack a handler", async () => {
     for (const group of program.groups) {
       const behaviours = await group.load();
       const names = group.commands.map(({ name }) => name);
@@ -22,7 +21,7 @@ describe.each([nbctl, sbctl])("$name", (program: Program) => {
     }
   });
 
-  test("the schema that it knows is the one that it says", async () => {
+  test("the declared schema details match the bundled schema", async () => {
     const schema = parseSchema(await program.loadSchema());
     expect(schema.version).toBe(program.schemaVersion);
     expect(schema.name).toBe(program.databaseName);
@@ -33,7 +32,7 @@ describe.each([nbctl, sbctl])("$name", (program: Program) => {
     }
   });
 
-  test("--help lists every command that has a line there, --commands all", () => {
+  test("--help lists the documented commands, and --commands lists all", () => {
     const help = describeProgram(program, "help", {});
     const commands = describeProgram(program, "commands", {});
     for (const { name, help: lines } of program.groups.flatMap((group) => group.commands)) {
@@ -43,7 +42,7 @@ describe.each([nbctl, sbctl])("$name", (program: Program) => {
   });
 });
 
-test("lines of --help stand as in the C programs", () => {
+test("--help lines are aligned as in OVN's utilities", () => {
   const help = describeProgram(nbctl, "help", {});
   for (const line of [
     "ovn-ic-nbctl: OVN interconnection northbound DB management utility",
@@ -63,7 +62,7 @@ test("lines of --help stand as in the C programs", () => {
   );
 });
 
-test("show of the southbound database doesn't ask for routes", async () => {
+test("ovn-ic-sbctl show does not monitor routes", async () => {
   const commands = new Map(sbctl.groups.flatMap((group) => group.commands).map((one) => [one.name, one]));
   const parsed = parseCommands(["show"], commands, new Map());
   const handler = (await sbctl.groups[0]?.load())?.show ?? {};

@@ -1,4 +1,3 @@
-// What a command would bring about, in all zones, without being run.
 import { describe, expect, it } from "vitest";
 import { simulateNbctlCommand } from "#commands/doctor/simulate-command";
 import { FleetState } from "#core/state/fleet-state";
@@ -7,8 +6,8 @@ import { FleetFixture } from "#test/unit/core/doctor/fleet-fixture";
 const listSwitchNames = (fleet: FleetState, zone: string) =>
   [...(fleet.zones.get(zone)?.view?.nb.Logical_Switch ?? [])].map(({ name }) => name);
 
-describe("a command that is only supposed", () => {
-  it("is followed by what controllers do, and leaves the world as it is", async () => {
+describe("simulating a command", () => {
+  it("includes the controllers' reactions and does not modify the input state", async () => {
     const fleet = new FleetState(new FleetFixture().dumps);
     const then = await simulateNbctlCommand(fleet, "ts-add ts8 -- ts-add ts9");
     expect(["az1", "az2"].map((zone) => listSwitchNames(then, zone))).toEqual([
@@ -26,7 +25,7 @@ describe("a command that is only supposed", () => {
     expect(less.zones.get("az2")?.view?.nb.Logical_Router_Static_Route.size).toBe(0);
   });
 
-  it("changes nothing in a zone that has left something undone", async () => {
+  it("reports no changes in a zone that was already out of sync", async () => {
     const rooms = new FleetFixture().set("az2.nb", "NB_Global", "az2", {
       options: { "ic-route-learn": "false" },
     });
@@ -34,7 +33,7 @@ describe("a command that is only supposed", () => {
     expect([listSwitchNames(then, "az1"), listSwitchNames(then, "az2")]).toEqual([["ts1", "ts9"], ["ts1"]]);
   });
 
-  it("is refused as the program refuses it", async () => {
+  it("rejects an invalid command with the program's error", async () => {
     const fleet = new FleetState(new FleetFixture().dumps);
     await expect(simulateNbctlCommand(fleet, "ts-add ts1")).rejects.toThrow(
       "ts1: a transit switch with this name already exists",

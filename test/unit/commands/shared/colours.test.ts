@@ -7,11 +7,11 @@ describe("colours", () => {
     ["a file", { isTTY: false }, {}],
     ["NO_COLOR", { isTTY: true }, { NO_COLOR: "1" }],
     ["a dumb terminal", { isTTY: true }, { TERM: "dumb" }],
-  ])("are left out for %s", async (_, output, env) => {
+  ])("are disabled for %s", async (_, output, env) => {
     expect(await selectPalette(output as Pick<WriteStream, "isTTY">, env)).toBe(PLAIN_PALETTE);
   });
 
-  it("are there on a terminal", async () => {
+  it("are enabled on a terminal", async () => {
     const palette = await selectPalette({ isTTY: true }, { TERM: "xterm", NO_COLOR: "" });
     expect(palette.insert("new")).toBe("\u001b[32mnew\u001b[39m");
   });

@@ -12,7 +12,7 @@ const parseSyncArguments = (...args: string[]) => {
 };
 const parseDaemonArguments = (...args: string[]) => parseDaemonOptions(args, {});
 
-test("TLS options reach the client's names, in the daemon and in `sync`", () => {
+test("the daemon and `sync` map TLS flags to client options", () => {
   const args = ["-p", "/k", "-c", "/c", "-C", "/ca", "--ssl-server-name=s", "--ssl-check-name"];
   const tls = { privateKey: "/k", certificate: "/c", caCert: "/ca", serverName: "s", checkName: true };
   expect(parseDaemonArguments(...args).tls).toEqual(tls);
@@ -20,7 +20,7 @@ test("TLS options reach the client's names, in the daemon and in `sync`", () => 
   expect([parseDaemonArguments().tls, parseSyncArguments().tls]).toEqual([{}, {}]);
 });
 
-test("--max-message-size is a number of MiB", () => {
+test("--max-message-size is parsed as MiB", () => {
   for (const parse of [parseDaemonArguments, parseSyncArguments]) {
     expect(parse().maxMessageSize).toBeUndefined();
     expect(parse("--max-message-size=512").maxMessageSize).toBe(512 * MIB);

@@ -1,4 +1,3 @@
-// Writing over what is there: never over what is no file.
 import { execFileSync, spawn } from "node:child_process";
 import {
   lstatSync,
@@ -15,7 +14,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { writeFileAtomically } from "#commands/shared/files";
 
-test("a link leads on, a pipe stays one, and nothing is left of what fails", () => {
+test("writing follows symbolic links, preserves FIFOs, and leaves no file behind on failure", () => {
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-write-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const at = (name: string) => join(directory, name);
@@ -24,7 +23,7 @@ test("a link leads on, a pipe stays one, and nothing is left of what fails", () 
   writeFileAtomically(at("link"), "new");
   expect(readFileSync(at("file"), "utf8")).toBe("new");
   expect(lstatSync(at("link")).isSymbolicLink()).toBe(true);
-  // As /dev/null, which root could replace.
+  // The FIFO stands in for /dev/null, which root could otherwise replace.
   execFileSync("mkfifo", [at("pipe")]);
   const reader = spawn("cat", [at("pipe")], { stdio: "ignore" });
   onTestFinished(() => void reader.kill());

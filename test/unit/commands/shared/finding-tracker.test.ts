@@ -14,7 +14,7 @@ const stubReconciler: Reconciler = {
   plan: () => {},
 };
 
-/** Plans a unit, of which all that is in `found` is found. */
+/** Plans a work item that reports the findings in `found`. */
 function runPass(): void {
   const unit = { reconciler: stubReconciler, key: "unit" };
   findings.beforePlan(unit);
@@ -36,7 +36,7 @@ beforeEach(() => {
 
 afterEach(() => vi.useRealTimers());
 
-test("what is there for some seconds is said once", () => {
+test("logs a finding once after it has persisted for several seconds", () => {
   found = ["a"];
   runPass();
   vi.advanceTimersByTime(4000);
@@ -47,7 +47,7 @@ test("what is there for some seconds is said once", () => {
   expect(reported).toEqual(["a"]);
 });
 
-test("what comes back within a minute, and stays, is said again after it", () => {
+test("logs a finding that returns within a minute again when the minute has passed", () => {
   found = ["a"];
   runPass();
   vi.advanceTimersByTime(6000);
@@ -61,7 +61,7 @@ test("what comes back within a minute, and stays, is said again after it", () =>
   expect(reported).toEqual(["a", "a"]);
 });
 
-test("of many, each is said in the end, twenty a minute", () => {
+test("eventually logs each of many findings, at 20 per minute", () => {
   found = Array.from({ length: 50 }, (_, i) => `f${i}`);
   runPass();
   vi.advanceTimersByTime(6000);
@@ -72,7 +72,7 @@ test("of many, each is said in the end, twenty a minute", () => {
   expect([...reported].sort()).toEqual([...found].sort());
 });
 
-test("there may be as much as another zone has routes", () => {
+test("tracks as many findings as a remote zone has routes", () => {
   found = Array.from({ length: 600_000 }, (_, n) => String(n));
   runPass();
   vi.advanceTimersByTime(66_000);

@@ -2,7 +2,7 @@ import type { WriteStream } from "node:tty";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { ProgressLine } from "#commands/shared/progress";
 
-/** What a terminal of some width is given. */
+/** Records the output sent to a terminal of a given width. */
 class FakeTerminal {
   readonly isTTY = true;
   readonly written: string[] = [];
@@ -17,7 +17,7 @@ class FakeTerminal {
     return true;
   }
 
-  /** As the program sees it. */
+  /** The stream passed to the code under test. */
   get stream(): WriteStream {
     return this as unknown as WriteStream;
   }
@@ -29,7 +29,7 @@ describe("progress", () => {
   beforeEach(() => void vi.useFakeTimers());
   afterEach(() => void vi.useRealTimers());
 
-  it("is shown after a while, on one line, and gone at the end", () => {
+  it("appears on one line after a delay and is cleared at the end", () => {
     const terminal = new FakeTerminal(40);
     let count = 0;
     const progress = new ProgressLine(terminal.stream, true, () => `${++count} ${"x".repeat(100)}`);
@@ -45,7 +45,7 @@ describe("progress", () => {
     expect(terminal.written.slice(2)).toEqual([ERASE_LINE]);
   });
 
-  it("is written only when told to, and not each time, if others write to the terminal between", () => {
+  it("in manual mode, is drawn only on updates and is throttled", () => {
     const terminal = new FakeTerminal(40);
     let count = 0;
     const progress = new ProgressLine(terminal.stream, true, () => `${count}`, "manual");
@@ -60,7 +60,7 @@ describe("progress", () => {
     expect(terminal.written).toEqual([`${ERASE_LINE}0`, `${ERASE_LINE}2`, `${ERASE_LINE}4`, ERASE_LINE]);
   });
 
-  it("is not shown when a run is over soon, or to who does not want it", () => {
+  it("is not shown for short runs or when disabled", () => {
     const terminal = new FakeTerminal(40);
     const soon = new ProgressLine(terminal.stream, true, () => "soon");
     vi.advanceTimersByTime(400);

@@ -1,4 +1,3 @@
-// Who listens to a live page's events, over real connections: nobody is waited for.
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, createServer } from "node:net";
@@ -18,7 +17,7 @@ async function createSocketPair(): Promise<{ serverSide: Socket; clientSide: Soc
   return { serverSide, clientSide };
 }
 
-test("who doesn't read is dropped when too much waits, and others hear all", async () => {
+test("drops a client that stops reading, while other clients receive every event", async () => {
   const clients = new SseClients();
   onTestFinished(() => clients.close());
   const [deaf, keen] = [await createSocketPair(), await createSocketPair()];

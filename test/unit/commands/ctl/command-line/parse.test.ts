@@ -87,11 +87,11 @@ describe("options", () => {
     [["--timeout"], "option '--timeout' requires an argument"],
     [["-x"], "invalid option -- 'x'"],
     [["-Vt"], "option requires an argument -- 't'"],
-  ])("%j is refused", (args, message) => {
+  ])("rejects %j", (args, message) => {
     expect(() => read(...args)).toThrow(message);
   });
 
-  test("what stands before a mistake is seen first", () => {
+  test("yields the options that precede an invalid one before throwing", () => {
     const options = readOptions(["-V", "--foo"], specs);
     expect(options.next().value).toMatchObject({ spec: { name: "version" } });
     expect(() => options.next()).toThrow("unrecognized option '--foo'");
@@ -111,19 +111,19 @@ function parse(...words: string[]) {
   ]);
 }
 
-describe("lines", () => {
-  test("options of the first command may stand among the global ones, abbreviated", () => {
+describe("command lines", () => {
+  test("accepts abbreviated options of the first command among the global options", () => {
     expect(parse("--may", "-t5", "ts-add", "x")).toEqual([["ts-add", ["x"], [["may-exist", null]]]]);
   });
 
-  test("later commands have theirs after --", () => {
+  test("parses the options of later commands after --", () => {
     expect(parse("ts-add", "a", "--", "--may-exist", "ts-add", "b", "--")).toEqual([
       ["ts-add", ["a"], []],
       ["ts-add", ["b"], [["may-exist", null]]],
     ]);
   });
 
-  test("what follows a command's name is an argument", () => {
+  test("treats words after the command name as arguments", () => {
     expect(parse("ts-add", "-1")).toEqual([["ts-add", ["-1"], []]]);
   });
 });
@@ -132,7 +132,7 @@ describe("settings", () => {
   const settings = (environment: Record<string, string>, ...words: string[]) =>
     parseGlobalOptions(words, "icNb", commands.values(), environment).settings;
 
-  test("defaults", () => {
+  test("uses defaults without options or environment variables", () => {
     expect(settings({})).toMatchObject({
       remote: "unix:/var/run/ovn/ovn_ic_nb_db.sock",
       leaderOnly: true,
@@ -141,7 +141,7 @@ describe("settings", () => {
     });
   });
 
-  test("the environment, and options over it", () => {
+  test("options override the environment", () => {
     const environment = { OVN_IC_NB_DB: "tcp:1.2.3.4:6645", OVS_CTL_TIMEOUT: "7" };
     expect(settings(environment)).toMatchObject({ remote: "tcp:1.2.3.4:6645", timeout: 7 });
     expect(settings(environment, "--db=unix:/x", "-t3", "--no-leader-only")).toMatchObject({
@@ -152,7 +152,7 @@ describe("settings", () => {
     expect(settings({ OVN_RUNDIR: "/run/x" }).remote).toBe("unix:/run/x/ovn_ic_nb_db.sock");
   });
 
-  test("TLS options reach the client's names", () => {
+  test("maps TLS flags to client options", () => {
     const tls = settings(
       {},
       "-p",

@@ -36,10 +36,10 @@ const noSymbols = () => {
   throw new Error("no symbol was expected");
 };
 
-/** Texts as databases can hold them. */
+/** Arbitrary strings that are valid in OVSDB. */
 const text = fc.string({ unit: "grapheme" }).filter((one) => !one.includes("\0"));
 
-describe("what is printed can be read back", () => {
+describe("formatted values parse back unchanged", () => {
   const roundTrip = (value: Datum, type: DatumParseType) => {
     expect(parseDatum(formatDatum(value, type), type, noSymbols)).toEqual(value);
   };
@@ -75,7 +75,7 @@ test.each([
   expect(formatAtom(value)).toBe(shown);
 });
 
-test("widths of columns count bytes", () => {
+test("column widths are measured in bytes", () => {
   const style = {
     format: "table",
     cellFormat: null,

@@ -1,4 +1,4 @@
-// Tables as text, where the comparison with the C programs doesn't reach: sizes.
+// Large tables, which the comparison with OVN's utilities does not cover.
 
 import { expect, test } from "vitest";
 import type { OutputStyle, OutputTable } from "#commands/shared/datum/table";

@@ -1,4 +1,4 @@
-// The words of a batch's line are those that a POSIX shell would make of it, as far as nothing is expanded.
+// Batch lines are split as by a POSIX shell, without expansions.
 
 import { execFileSync } from "node:child_process";
 import fc from "fast-check";
@@ -16,7 +16,7 @@ test.each<[string, string[]]>([
   [`"a\\"b" 'a\\b' "a\\b" a\\ b`, ['a"b', "a\\b", "a\\b", "a b"]],
   [`external_ids:a="b c" {=} $HOME * ; |`, ["external_ids:a=b c", "{=}", "$HOME", "*", ";", "|"]],
   ["größe '日本 語' 😀", ["größe", "日本 語", "😀"]],
-])("%j", (text, words) => {
+])("splits %j", (text, words) => {
   expect(splitShellWords(text)).toEqual(words);
 });
 
@@ -25,12 +25,12 @@ test.each([
   ['ab "c', 'no second " follows the one at character 4'],
   ['"a\\"', 'no second "'],
   ["a\\", "nothing follows the backslash at character 2"],
-])("%j is refused", (text, message) => {
+])("rejects %j", (text, message) => {
   expect(() => splitShellWords(text)).toThrow(message);
 });
 
-test("random lines give what sh gives", () => {
-  // Without what sh expands or takes for an operator.
+test("splits random lines as sh does", () => {
+  // Exclude characters that sh expands or treats as operators.
   const alphabet = fc.constantFrom("a", "b", " ", "\t", "'", '"', "\\", "#", "=", "-", ".", "ü");
   const line = fc.array(alphabet, { maxLength: 12 }).map((parts) => parts.join(""));
   fc.assert(
@@ -48,7 +48,7 @@ test("random lines give what sh gives", () => {
       const output = execFileSync("sh", ["-c", define + script], { encoding: "utf8" });
       const groups = output.split("\u0001\0").slice(0, -1);
       const expected = groups.map((group) => (group === "" ? [] : group.split("\0").slice(0, -1)));
-      // Without any argument printf prints its format once, with an empty string.
+      // Without arguments, printf prints its format once with an empty string.
       const words = good
         .map((text) => splitShellWords(text))
         .map((found) => (found.length === 0 ? [""] : found));
@@ -58,7 +58,7 @@ test("random lines give what sh gives", () => {
   );
 });
 
-test("long lines", () => {
+test("splits very long lines", () => {
   const quoted = `"${'x\\"'.repeat(1_000_000)}"`;
   expect(splitShellWords(quoted)[0]).toHaveLength(2_000_000);
   expect(splitShellWords("a ".repeat(500_000))).toHaveLength(500_000);
