@@ -21,7 +21,9 @@ export class HttpTokenAuth {
     try {
       token = readFileSync(file, "utf8").trim();
     } catch (error) {
-      throw new DaemonError(`cannot read token file: ${error instanceof Error ? error.message : String(error)}`);
+      throw new DaemonError(
+        `cannot read token file: ${error instanceof Error ? error.message : String(error)}`,
+      );
     }
     if (!/^[\x21-\x7e]+$/.test(token) || token.length < MIN_TOKEN_LENGTH)
       throw new DaemonError(
@@ -38,7 +40,10 @@ export class HttpTokenAuth {
     // Compare fixed-length digests so that timing reveals nothing about the token.
     if (timingSafeEqual(sha256(presented), this.#digest)) return null;
     return {
-      ...textResponse(401, "authentication required: send the token as the password or as `Authorization: Bearer TOKEN`\n"),
+      ...textResponse(
+        401,
+        "authentication required: send the token as the password or as `Authorization: Bearer TOKEN`\n",
+      ),
       headers: ['WWW-Authenticate: Basic realm="ovn-ic", charset="UTF-8"'],
     };
   }

@@ -131,9 +131,7 @@ function openExisting(path: string): number {
 }
 
 function notAPidfileError(path: string): PidfileHeldError {
-  return new PidfileHeldError(
-    `${path}: not a regular file; remove it or choose another pidfile`,
-  );
+  return new PidfileHeldError(`${path}: not a regular file; remove it or choose another pidfile`);
 }
 
 /** Runs `act`. Returns false if it fails with the `expected` error code. */

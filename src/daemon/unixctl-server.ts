@@ -111,8 +111,7 @@ export class UnixctlServer {
           throw new Error(describeListenError(path, error));
         if (!isSocketOrMissing(path))
           throw new Error("file exists and is not a socket; remove it or choose another path");
-        if (attempt === 3 || !(await removeStaleSocket(path)))
-          throw new Error("in use by another process");
+        if (attempt === 3 || !(await removeStaleSocket(path))) throw new Error("in use by another process");
       }
     }
   }

@@ -111,9 +111,7 @@ function checkPath(path: string, azs: readonly string[]): void {
   for (const az of azs) {
     const surplus = Buffer.byteLength(join(path, az, LONGEST_SOCKET_NAME)) - MAX_SOCKET_PATH_BYTES;
     if (surplus > 0) {
-      throw new SandboxError(
-        `--dir ${path}: path is ${surplus} bytes too long for unix sockets`,
-      );
+      throw new SandboxError(`--dir ${path}: path is ${surplus} bytes too long for unix sockets`);
     }
   }
 }
@@ -128,7 +126,8 @@ function assertEmptyDirectory(path: string): void {
 
 function directoryInUseError(path: string): SandboxError {
   const alive = readProcesses(path).filter(isProcessAlive);
-  const state = alive.length > 0 ? "a sandbox is already running there" : "contains files from an earlier sandbox";
+  const state =
+    alive.length > 0 ? "a sandbox is already running there" : "contains files from an earlier sandbox";
   return new SandboxError(
     `--dir ${path}: ${state}\nhint: use another directory, or run ovn-icctl sandbox --stop ${path}`,
   );
@@ -171,9 +170,7 @@ export function readSandboxLayout(dir: string): SandboxLayout {
   const value = parseObject(text);
   const azs = value?.azs;
   if (value === undefined || typeof value.ownsDirectory !== "boolean" || !Array.isArray(azs)) {
-    throw new SandboxError(
-      `${path}/sandbox.json: not a valid sandbox file; remove it if it is not needed`,
-    );
+    throw new SandboxError(`${path}/sandbox.json: not a valid sandbox file; remove it if it is not needed`);
   }
   const names = azs.map((zone: unknown) => (isObject(zone) ? zone.name : undefined)).filter(isValidZoneName);
   return buildLayout(path, names, value.ownsDirectory, existsSync(join(path, "bin")));

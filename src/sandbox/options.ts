@@ -1,4 +1,3 @@
-
 import { isValidZoneName } from "./directory.ts";
 import { checkShellNames } from "./environment.ts";
 import { SandboxError } from "./error.ts";
@@ -50,9 +49,7 @@ export function validateSandboxOptions(options: SandboxOptions, azs: readonly st
   for (const [az, kind] of options.controllers ?? []) {
     if (!azs.includes(az)) throw new SandboxError(`--controller ${az}=${kind}: unknown zone "${az}"`);
     if (kind === "builtin" && options.ovnIc === undefined) {
-      throw new SandboxError(
-        `--controller ${az}=builtin: the ovnIc option is required`,
-      );
+      throw new SandboxError(`--controller ${az}=builtin: the ovnIc option is required`);
     }
   }
 }

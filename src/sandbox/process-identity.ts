@@ -13,7 +13,7 @@ export interface ProcessStatus extends ProcessIdentity {
   readonly program: string;
   /** Pid of the session leader. */
   readonly session: number;
-  /** Controlling terminal, or 0 if there is none. */
+  /** Controlling terminal; 0 means no terminal. */
   readonly terminal: number;
 }
 

@@ -143,7 +143,9 @@ export class SandboxProcess {
     });
     const explained = work.catch((error: unknown): never => {
       if (!(error instanceof SandboxError) || !this.#up) throw error;
-      throw new SandboxError(`${error.message}\n${this.errorWithLog("is still running").message}`, { cause: error });
+      throw new SandboxError(`${error.message}\n${this.errorWithLog("is still running").message}`, {
+        cause: error,
+      });
     });
     return Promise.race([explained, end]);
   }

@@ -174,7 +174,9 @@ class RunningSandbox implements Sandbox {
     try {
       writeFileSync(file, formatDatabaseFile(readFileSync(source, "utf8"), rows), { mode: 0o640 });
     } catch (error) {
-      throw new SandboxError(`cannot create ${file} from ${source}: ${describeErrno(error)}`, { cause: error });
+      throw new SandboxError(`cannot create ${file} from ${source}: ${describeErrno(error)}`, {
+        cause: error,
+      });
     }
     await this.#group.start({
       name,
@@ -234,8 +236,7 @@ class RunningSandbox implements Sandbox {
   #controllerCommand(kind: ControllerKind): string[] {
     if (kind === "c") return [this.#command("ovn-ic")];
     const { ovnIc } = this.#options;
-    if (ovnIc === undefined)
-      throw new SandboxError("a \"builtin\" controller requires the ovnIc option");
+    if (ovnIc === undefined) throw new SandboxError('a "builtin" controller requires the ovnIc option');
     return [...ovnIc];
   }
 

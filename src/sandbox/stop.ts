@@ -1,4 +1,3 @@
-
 import { setTimeout as delay } from "node:timers/promises";
 import type { RecordedProcess } from "./directory.ts";
 import { readProcesses, readSandboxLayout, removeSandboxDirectory } from "./directory.ts";

@@ -80,6 +80,6 @@ test("the stack in the daemon's last words names the sources", async () => {
   child.kill("SIGHUP");
   await ended;
   const log = readFileSync(join(directory, "ovn-ic.log"), "utf8");
-  expect(log).toContain("mistake in this program: Error: on purpose");
+  expect(log).toContain("internal error: Error: on purpose");
   expect(parseTopFrame(log)).toEqual({ name: "isOpen", line: expect.stringContaining("statSync(path") });
 });

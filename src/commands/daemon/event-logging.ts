@@ -98,10 +98,7 @@ function logCommit(log: Logger, controller: Controller, { database, parts }: Pla
   if (registers) log.info("ovn_ic", `Register AZ ${zone} to interconnection DB.`);
   if (!controller.status.locked && parts[0]?.item.reconciler === CONTROLLER_RULES.failover?.moves) {
     const moves = toPrintable(operations.map(({ why }) => why).join("; "));
-    log.warn(
-      "ovn_ic",
-      `active instance did not write a gateway move; this standby wrote it: ${moves}`,
-    );
+    log.warn("ovn_ic", `active instance did not write a gateway move; this standby wrote it: ${moves}`);
   }
   log.debug(
     "ovn_ic",

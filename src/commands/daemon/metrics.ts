@@ -33,7 +33,8 @@ export const METRICS = {
   ovn_ic_ic_nb_connection_status: "Whether the IC-NB database is connected (1) or not (0).",
   ovn_ic_ic_sb_connection_status: "Whether the IC-SB database is connected (1) or not (0).",
   ovn_ic_read_behind_seconds: "Most recently measured replication lag of the relay, by database.",
-  ovn_ic_zone_info: "Always 1, labeled with the availability zone name (az). Absent while the name is unknown.",
+  ovn_ic_zone_info:
+    "Always 1, labeled with the availability zone name (az). Absent while the name is unknown.",
   ovn_ic_build_info: "Always 1, labeled with the version.",
   ovn_ic_txn_success_total: "Number of committed transactions.",
   ovn_ic_txn_error_total: "Number of transactions rejected by a server.",
@@ -45,7 +46,8 @@ export const METRICS = {
   ovn_ic_dropped_candidates: "Number of objects currently filtered out, by reason.",
   ovn_ic_findings: "Number of likely configuration errors, by reason. See the log for details.",
   ovn_ic_az_config_lag: "Number of nb_ic_cfg increments that a zone has not acknowledged.",
-  ovn_ic_series_left_out: "Number of series omitted, by metric. Each metric keeps the 1000 series with the highest values.",
+  ovn_ic_series_left_out:
+    "Number of series omitted, by metric. Each metric keeps the 1000 series with the highest values.",
   ovn_ic_problems: "Number of objects that repeatedly fail to reconcile. See the log for details.",
   process_cpu_seconds_total: "User and system CPU time of this process, in seconds.",
   process_resident_memory_bytes: "Resident set size of this process, in bytes.",

@@ -74,7 +74,7 @@ test("the lines of a batch run in order, each sees what those before it did, and
   const { stdout, stderr, status } = await nbctl(remote, "--batch", path);
   expect(stdout).toBe('"#e"\n"b c"\n"ts 2"\n');
   expect(stderr).toBe(
-    `ovn-ic-nbctl: ${path}:8: option '--bare' is for the whole batch: put it before --batch, not in a line\n`,
+    `ovn-ic-nbctl: ${path}:8: option '--bare' is not allowed in a batch line; pass it on the command line\n`,
   );
   expect(status).toBe(1);
   expect(await listSwitchNames(remote)).toEqual(["ts 2", "ts1"]);
@@ -123,14 +123,14 @@ test("--batch --keep-going reports each line that fails, with its number, and ru
   const { stderr, status } = await nbctl(remote, "--batch", path, "--keep-going");
   expect(status).toBe(1);
   expect(stderr.split("\n")).toEqual([
-    `ovn-ic-nbctl: ${path}:3: unterminated quotation: no second ' follows the one at character 8`,
+    `ovn-ic-nbctl: ${path}:3: unterminated ' quote at character 8`,
     `ovn-ic-nbctl: ${path}:5: ts1: a transit switch with this name already exists`,
     `ovn-ic-nbctl: ${path}:6: unknown command 'ts-ad'; use --help for help`,
     "Did you mean 'ts-add'?",
     `ovn-ic-nbctl: ${path}:7: unknown table "Nothing"`,
     `ovn-ic-nbctl: ${path}:8: Transit_Switch does not contain a column whose name matches "nothing"`,
-    `ovn-ic-nbctl: ${path}:9: option '--db' is for the whole batch: put it before --batch, not in a line`,
-    `ovn-ic-nbctl: ${path}:10: nothing follows the backslash at character 11`,
+    `ovn-ic-nbctl: ${path}:9: option '--db' is not allowed in a batch line; pass it on the command line`,
+    `ovn-ic-nbctl: ${path}:10: trailing backslash at character 11`,
     `ovn-ic-nbctl: ${path}:11: no row "ts1x" in table Transit_Switch`,
     "",
   ]);
@@ -237,9 +237,9 @@ test("a batch without commands does nothing, and one that can't be read is an er
 });
 
 test.each([
-  [["--single-transaction", "ts-list"], "--single-transaction needs --batch"],
-  [["--keep-going", "ts-list"], "--keep-going needs --batch"],
-  [["--batch", "-", "--keep-going", "--single-transaction"], "--single-transaction and --keep-going exclude"],
+  [["--single-transaction", "ts-list"], "--single-transaction requires --batch"],
+  [["--keep-going", "ts-list"], "--keep-going requires --batch"],
+  [["--batch", "-", "--keep-going", "--single-transaction"], "--single-transaction and --keep-going are mutually exclusive"],
   [["--batch", "-", "ts-list"], 'unexpected argument "ts-list"'],
   [["--batch", "-", "--may-exist"], 'unexpected argument "--may-exist"'],
   [["--batch"], "option '--batch' requires an argument"],

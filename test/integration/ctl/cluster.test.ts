@@ -53,7 +53,7 @@ interface Progress {
 }
 
 const CONNECT_FAILED_PATTERN = /^ovn-ic-nbctl: \S+: database connection failed \([^)]*\)\n$/;
-const CONNECTION_LOST_MESSAGE = "ovn-ic-nbctl: the connection was lost while the transaction was under way: ";
+const CONNECTION_LOST_MESSAGE = "ovn-ic-nbctl: connection lost during commit: ";
 
 /** Runs a line until it is told what came of it. */
 async function retryUntilDone(
@@ -77,7 +77,9 @@ async function retryUntilDone(
     }
     progress.failures += 1;
     if (stderr.startsWith(CONNECTION_LOST_MESSAGE)) {
-      const outcome = stderr.includes("the new rows are there") ? "there, uuid unknown" : "unknown";
+      const outcome = stderr.includes("the transaction was applied, but the new UUIDs are unknown")
+        ? "there, uuid unknown"
+        : "unknown";
       progress.told.push({ id, kind, outcome });
       return;
     }
@@ -217,7 +219,7 @@ async function cutAtCommit(how: "cutWhen" | "cutBefore" = "cutWhen") {
   return { server, proxy, cut };
 }
 
-const lost = "ovn-ic-nbctl: the connection was lost while the transaction was under way: ";
+const lost = "ovn-ic-nbctl: connection lost during commit: ";
 
 test.each([
   [["ts-add", "ts1"], ""],
@@ -225,7 +227,10 @@ test.each([
   [["ts-del", "common"], ""],
   [["add", "Transit_Switch", "common", "external_ids", "a=b"], ""],
   [["set", "Transit_Switch", "common", "other_config:a=b"], ""],
-  [["create", "Transit_Switch", "name=ts1"], `${lost}the new rows are there\n`],
+  [
+    ["create", "Transit_Switch", "name=ts1"],
+    `${lost}the transaction was applied, but the new UUIDs are unknown\n`,
+  ],
 ])("%j is done once when its answer is lost", async (line, stderr) => {
   const { server, proxy, cut } = await cutAtCommit();
   const ended = await nbctl(proxy.remote, ...line);
@@ -279,6 +284,6 @@ test("a line whose outcome can't be found out says so, within a while", async ()
   const { status, stderr } = await ended;
   expect({ status, stderr }).toEqual({
     status: 1,
-    stderr: `${lost}it is not known whether it was applied\n`,
+    stderr: `${lost}the transaction may or may not have been applied\n`,
   });
 });

@@ -210,8 +210,8 @@ test("what keeps a ctl daemon from starting is reported by the process that the 
   const start = (...options: string[]) => runNbctl(env, "--db=unix:/nonexistent/db", "--detach", ...options);
   expect(await start("-u", "/nonexistent/x.ctl")).toEqual(
     failureResult(
-      "/nonexistent/x.ctl: could not initialize control socket (No such file or directory): there is no " +
-        "directory /nonexistent: make it, or name another one in OVN_RUNDIR, or another socket by --unixctl=FILE",
+      "/nonexistent/x.ctl: could not initialize control socket (No such file or directory)\n" +
+        "hint: /nonexistent does not exist; create it, set OVN_RUNDIR, or pass --unixctl=FILE",
     ),
   );
   expect(await start("--pidfile=/nonexistent/x.pid")).toEqual(
@@ -231,7 +231,7 @@ test("a second ctl daemon with the same pidfile, or at the same socket, is refus
     failureResult(`${directory}/ovn-ic-nbctl.pid: already running as pid ${pid}, aborting`),
   );
   expect(await second()).toEqual(
-    failureResult(`${directory}/x.ctl: could not initialize control socket (another process listens there)`),
+    failureResult(`${directory}/x.ctl: could not initialize control socket (in use by another process)`),
   );
   expect(await second("--pidfile", "--overwrite-pidfile")).toMatchObject({ status: 1 });
   expect(await run("ts-list")).toEqual(successResult(""));

@@ -131,7 +131,7 @@ test("on a server without these tables such commands say so and write nothing", 
   expect({ status, stderr }).toEqual({
     status: 1,
     stderr:
-      "ovn-ic-nbctl: the database (OVN_IC_Northbound 1.0.0) lacks table Transit_Router; upgrade its schema to that of OVN 26.03 or newer\n",
+      "ovn-ic-nbctl: the database (OVN_IC_Northbound 1.0.0) lacks table Transit_Router; upgrade its schema to OVN 26.03 or newer\n",
   });
   expect(await nbctl(old.remote, "ts-list", "--", "tr-list")).toMatchObject({
     status: 0,

@@ -145,7 +145,7 @@ test("a web page that has a name of its own lead to the metrics' port is not ans
   for (const host of ["rebound.example", "127.0.0.1.rebound.example", "localhost.rebound.example"])
     expect(await statusFor(`${host}:${port}`), host).toEqual([421]);
   expect((await sendRequest(port, request("/metrics", "rebound.example"))).received).toContain(
-    '"rebound.example" is no name of this server: ask for its address, or start it with --metrics-host=rebound.example\n',
+    'host "rebound.example" is not allowed: use the server\'s IP address, or start the server with --metrics-host=rebound.example\n',
   );
   expect(await statusFor("a b")).toEqual([400]);
 });

@@ -123,7 +123,7 @@ test("an address for metrics that can't be had, or is none, keeps the daemon fro
   const { daemon, address } = await start({});
   const env = buildDaemonEnv(createTempDirectory());
   for (const [where, reason] of [
-    [address, `${address}: could not listen there (Address already in use)`],
+    [address, `${address}: cannot listen (Address already in use)`],
     ["host:port", '"host:port": expected PORT, ADDRESS:PORT or [ADDRESS]:PORT'],
   ]) {
     const ended = await runProgram(

@@ -38,7 +38,7 @@ test("a database that is away is one warning, which says what is stopped by it; 
   const args = ["-vconsole:off", `--ic-sb-db=unix:${socket}`];
   const daemon = await DetachedDaemon.start(OVN_IC_COMMAND, { args, databases: getDatabaseEnv() });
   await waitUntil(() => warnings(daemon).length > 0, "there is a warning");
-  const output = /^ovn_ic\|WARN\|(OVN_IC_Southbound is not connected for \d+ s \(.*\)): (.*)$/.exec(
+  const output = /^ovn_ic\|WARN\|(OVN_IC_Southbound has been disconnected for \d+ s \(.*\)): (.*)$/.exec(
     warnings(daemon)[0] ?? "",
   );
   expect(output?.[1]).toContain(`(unix:${socket}: No such file or directory)`);
@@ -50,7 +50,7 @@ test("a database that is away is one warning, which says what is stopped by it; 
   const attempts = () => daemon.log.filter((line) => line.includes(`${socket}: connecting...`)).length;
   symlinkSync(sandbox.icSb.replace("unix:", ""), socket);
   await waitUntil(
-    () => daemon.log.some((line) => /^ovn_ic\|INFO\|OVN_IC_Southbound is connected again/.test(line)),
+    () => daemon.log.some((line) => /^ovn_ic\|INFO\|OVN_IC_Southbound reconnected/.test(line)),
     "it is back",
   );
   expect(attempts()).toBeGreaterThan(2);
@@ -162,7 +162,7 @@ test("a peer that speaks no OVSDB is named, in one line", async () => {
     databases: { ...getDatabaseEnv(), OVN_IC_SB_DB: remote },
   });
   await waitUntil(() => warnings(daemon).length > 0, "there is a warning");
-  expect(warnings(daemon)[0]).toMatch(/^ovn_ic\|WARN\|OVN_IC_Southbound is not connected/);
+  expect(warnings(daemon)[0]).toMatch(/^ovn_ic\|WARN\|OVN_IC_Southbound has been disconnected/);
   expect(warnings(daemon)[0]).toContain(output);
   expect(daemon.log.filter((line) => /^\s+at /.test(line))).toEqual([]);
 });

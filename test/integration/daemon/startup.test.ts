@@ -129,7 +129,7 @@ test("of ten daemons that start at once with one pidfile, one runs", async () =>
 test.each([
   [
     ["--unixctl=/nix/x.ctl"],
-    "ovn-ic: /nix/x.ctl: could not initialize control socket (No such file or directory): there is no directory /nix: make it, or name another one in OVN_RUNDIR, or another socket by --unixctl=FILE",
+    "ovn-ic: /nix/x.ctl: could not initialize control socket (No such file or directory)\nhint: /nix does not exist; create it, set OVN_RUNDIR, or pass --unixctl=FILE",
   ],
   [["--pidfile=/nix/x.pid"], "ovn-ic: /nix/x.pid.tmp: create failed (No such file or directory)"],
   [["--log-file=/nix/x"], "vlog|WARN|failed to open /nix/x for logging: No such file or directory"],
@@ -140,7 +140,7 @@ test.each([
   [["--syslog-method=nix"], "ovn-ic: unsupported syslog method 'nix'"],
   [["--user=nix"], "ovn-ic: user nix not found, aborting."],
   [["--user=nobody:nix"], "ovn-ic: group nix not found, aborting."],
-  [["--pidfile", "word"], 'ovn-ic: "word" is one word too many: the daemon takes options only'],
+  [["--pidfile", "word"], 'ovn-ic: unexpected argument "word": the daemon accepts only options'],
 ])("the daemon refuses %j, in the foreground and in the background", async (args, message) => {
   const env = buildDaemonEnv(createTempDirectory());
   for (const form of [[], ["--detach"]]) {

@@ -53,12 +53,12 @@ const UNSAFE_FILE_CASES: readonly [
       symlinkSync(file, path);
       lchownSync(path, NOBODY_UID, NOBODY_UID);
     },
-    "it is a link: with --user, name the file itself",
+    "symbolic links are not allowed with --user",
   ],
   [
     "a second name",
     (path, { file }) => linkSync(file, path),
-    "with --user, it must be a regular file without other names",
+    "--user requires a regular file with a single hard link",
   ],
   [
     "a FIFO",
@@ -66,7 +66,7 @@ const UNSAFE_FILE_CASES: readonly [
       execFileSync("mkfifo", [path]);
       chownSync(path, NOBODY_UID, NOBODY_UID);
     },
-    "with --user, it must be a regular file without other names",
+    "--user requires a regular file with a single hard link",
   ],
 ];
 
@@ -97,7 +97,7 @@ test("--log-file below a link to a directory: only one that root made is followe
   expect(await runProgram(words, buildDaemonEnv(theirs))).toMatchObject({
     status: 1,
     stderr: expect.stringContaining(
-      `failed to open ${log} for logging: logs on the way there is a link of another user: with --user, name the directory itself`,
+      `failed to open ${log} for logging: path component logs is a symbolic link owned by another user, which is not allowed with --user`,
     ),
   });
   expect(lstatSync(join(roots, "x.log"), { throwIfNoEntry: false })).toBeUndefined();
@@ -138,7 +138,7 @@ test("a pidfile's place that holds a link or a FIFO is left as it is", async () 
     expect(await runProgram(words, buildDaemonEnv(theirs))).toEqual({
       stdout: "",
       status: 1,
-      stderr: `ovn-ic: ${pidfile}: what is there is no pidfile, but a link or the like: remove it, or name another\n`,
+      stderr: `ovn-ic: ${pidfile}: not a regular file; remove it or choose another pidfile\n`,
     });
     expect(lstatSync(pidfile).ino).toBe(ino);
     execFileSync("rm", [pidfile]);
@@ -155,7 +155,7 @@ test("a control socket's place that holds something else is left as it is", asyn
     expect(await runProgram(words, buildDaemonEnv(theirs))).toEqual({
       stdout: "",
       status: 1,
-      stderr: `ovn-ic: ${socket}: could not initialize control socket (what is there is no socket: remove it, or name another)\n`,
+      stderr: `ovn-ic: ${socket}: could not initialize control socket (file exists and is not a socket; remove it or choose another path)\n`,
     });
     expect(lstatSync(socket).isSymbolicLink()).toBe(true);
     execFileSync("rm", [socket]);

@@ -9,13 +9,13 @@ test("without koffi the daemon runs, says what is missing, and its pidfile still
   const daemon = await DetachedDaemon.start(ours, { args: ["-vconsole:off"] });
   // On a slow machine it warns of the databases, too, which are not there.
   expect(daemon.log.filter((line) => line.startsWith("daemon_unix|WARN|"))).toEqual([
-    `daemon_unix|WARN|${daemon.pidfile} will not be locked, so ovn-appctl by name takes it for stale: ` +
-      "install the package koffi beside ovn-ic-tools (npm install koffi)",
+    `daemon_unix|WARN|${daemon.pidfile} will not be locked, so ovn-appctl -t NAME will treat it as stale: ` +
+      "install the koffi package alongside ovn-ic-tools (npm install koffi)",
   ]);
   const words = ["-vconsole:off", "--syslog-method=unix:/nowhere"];
   const other = await DetachedDaemon.start(ours, { args: words });
   expect(other.log).toContain(
-    "vlog|WARN|nothing is sent to syslog (unix:/nowhere): install the package koffi beside ovn-ic-tools (npm install koffi)",
+    "vlog|WARN|cannot log to syslog (unix:/nowhere): install the koffi package alongside ovn-ic-tools (npm install koffi)",
   );
   const again = [...ours, "--pidfile", "--detach", "-vconsole:off"];
   expect(await runProgram(again, daemon.env)).toMatchObject({

@@ -112,9 +112,9 @@ test("a sandbox killed by SIGKILL takes its servers with it; --stop removes the 
   await expect.poll(() => findProcessesUnder(dir), { timeout: 20_000 }).toEqual([]);
   expect(await runSandbox("--env", dir)).toMatchObject({
     status: 1,
-    stderr: `ovn-ic: ${dir}: this sandbox has ended; to clean up: ovn-ic sandbox --stop ${dir}\n`,
+    stderr: `ovn-ic: ${dir}: sandbox is not running\nhint: clean up with ovn-icctl sandbox --stop ${dir}\n`,
   });
-  expect((await runSandbox("--dir", dir)).stderr).toContain("an earlier sandbox has left things there");
+  expect((await runSandbox("--dir", dir)).stderr).toContain("contains files from an earlier sandbox");
   expect((await runSandbox("--stop", dir)).status).toBe(0);
   expect(readdirSync(dir)).toEqual([]);
 });
@@ -156,7 +156,7 @@ test("sandbox --keep returns, --env tells how to reach it, --stop ends it", asyn
   expect(await runSandbox("--stop", dir)).toEqual({
     status: 1,
     stdout: "",
-    stderr: `ovn-ic: ${dir}: there is no sandbox here (no sandbox.json)\n`,
+    stderr: `ovn-ic: ${dir}: not a sandbox (no sandbox.json)\n`,
   });
 });
 
@@ -241,7 +241,7 @@ test("in_AZ is a program in every form: for a command, its children, a shell, an
   expect(await runSandbox(...zones, "--", "in_b", "sh", "-c", "exit 7")).toMatchObject({ status: 7 });
   expect(await runSandbox(...zones, "--", "in_b")).toMatchObject({
     status: 2,
-    stderr: expect.stringContaining("in_b: say which command: in_b COMMAND [ARG...]\n"),
+    stderr: expect.stringContaining("usage: in_b COMMAND [ARG...]\n"),
   });
   const kept = await runSandbox(...zones, "--keep");
   onTestFinished(async () => {
@@ -326,12 +326,14 @@ test("what a program of a sandbox that fails has said is shown, and the log of w
     return runSandboxWithEnv({ ...process.env, PATH }, "--az", "a", "--", "true");
   };
   const told = (how: string) =>
-    new RegExp(`^ovn-ic: \\S+ovn-nbctl .* --wait=sb sync: ${how}\na/northd is up. The end of its log:\n`);
+    new RegExp(
+      `^ovn-ic: \\S+ovn-nbctl .* --wait=sb sync: ${how}\na/northd is still running; last log lines:\n`,
+    );
   const loud = await run("echo of no use here >&2; exit 3");
   expect(loud).toMatchObject({ status: 1, stdout: "" });
   expect(loud.stderr).toMatch(told("exit status 3: of no use here"));
   const silent = await run("exit 3");
-  expect(silent.stderr).toMatch(told("exit status 3, and it said nothing"));
+  expect(silent.stderr).toMatch(told("exit status 3 \\(no error output\\)"));
   const northdSays = `log=$(echo "$1" | sed "s/^--db=unix://; s/ovnnb_db.sock$/ovn-northd.log/"); until [ -s "$log" ]; do sleep 0.05; done`;
   const waiting = await run(`${northdSays}; echo no answer >&2; kill -9 $$`);
   expect(waiting.stderr).toMatch(told("killed \\(SIGKILL\\): no answer"));
@@ -357,8 +359,8 @@ test("wrong options of a sandbox are errors with a status of 1, without a stack 
   writeFileSync(file, "[]");
   const wrong: [string[], string][] = [
     [["--controller", "maybe"], '"maybe": must be none, c or builtin'],
-    [["--controller", "az9=c"], "ovn-ic: --controller az9=c: there is no AZ az9"],
-    [["--stop", join(file, "..")], "not written by this program"],
+    [["--controller", "az9=c"], 'ovn-ic: --controller az9=c: unknown zone "az9"'],
+    [["--stop", join(file, "..")], "not a valid sandbox file"],
     [["--stop", "/a", "--env", "/b"], "cannot be used with"],
     [["--keep", "--", "true"], "--keep and a COMMAND exclude each other"],
     [["--example", "--controller", "az1=none"], "--example needs a controller in each AZ"],

@@ -58,7 +58,7 @@ test.each(FOREIGN_FILE_CASES)("--stop, --env and --dir refuse another user's %s"
   const { dir, child } = makeFiles();
   const path = join(dir, name);
   change(path);
-  const refused = `${path}: belongs to the user with the number ${NOBODY_UID}, and this is 0: only who has started a sandbox can use it`;
+  const refused = `${path}: owned by uid ${NOBODY_UID}, not 0: only the user who started a sandbox can use it`;
   const all = [["--stop"], ["--env"], ["--no-northd", "--dir"]];
   // A new sandbox doesn't read what an old one is.
   for (const words of name === "sandbox.json" ? all.slice(0, 2) : all) {
@@ -79,7 +79,7 @@ test("an empty directory of another user is not used for a sandbox either", asyn
   expect(await runSandbox("--no-northd", "--dir", theirs)).toEqual({
     stdout: "",
     status: 1,
-    stderr: `ovn-ic: ${theirs}: belongs to the user with the number ${NOBODY_UID}, and this is 0: only who has started a sandbox can use it\n`,
+    stderr: `ovn-ic: ${theirs}: owned by uid ${NOBODY_UID}, not 0: only the user who started a sandbox can use it\n`,
   });
 });
 
@@ -100,7 +100,7 @@ test.each([
   for (const word of ["--stop", "--env"]) {
     const { stderr, status } = await runSandbox(word, dir);
     expect(status).toBe(1);
-    expect(stderr).toContain(`${dir}/processes.jsonl: not written by a sandbox`);
+    expect(stderr).toContain(`${dir}/processes.jsonl: not a valid sandbox file`);
   }
   for (const one of [child, other.child]) expect(one.exitCode ?? one.signalCode).toBe(null);
 });

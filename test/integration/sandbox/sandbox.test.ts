@@ -57,7 +57,7 @@ test("a sandbox has by default no route options, no controllers; AZs as named; w
   ).not.toBe("");
   expect(sandbox.env.OVN_NB_DB_eu_west_1).toBe(sandbox.azs.get("eu-west.1")?.nb);
   await expect(sandbox.run("ovn-nbctl", ["show"], "us")).rejects.toThrow(
-    "this sandbox has no AZ us, only eu-west.1",
+    'unknown zone "us": this sandbox has eu-west.1',
   );
 });
 
@@ -77,13 +77,13 @@ test("the directory of a sandbox is used again after stop; what a user put there
   writeFileSync(join(dir, "notes"), "mine");
   await sandbox.stop();
   expect(readdirSync(dir)).toEqual(["notes"]);
-  await expect(startSandbox({ dir })).rejects.toThrow(`--dir ${dir}: the directory isn't empty`);
+  await expect(startSandbox({ dir })).rejects.toThrow(`--dir ${dir}: directory is not empty`);
 });
 
 test("the directory of a sandbox in use is refused, and its sandbox goes on", async () => {
   const sandbox = await start({ azs: ["az1"], northd: false });
   await expect(startSandbox({ dir: sandbox.dir })).rejects.toThrow(
-    `--dir ${sandbox.dir}: a sandbox is running there: use another directory, or: ovn-ic sandbox --stop ${sandbox.dir}`,
+    `--dir ${sandbox.dir}: a sandbox is already running there\nhint: use another directory, or run ovn-icctl sandbox --stop ${sandbox.dir}`,
   );
   await sandbox.run("ovn-nbctl", ["show"], "az1");
   // Both at the same moment: one of them wins.
@@ -93,18 +93,21 @@ test("the directory of a sandbox in use is refused, and its sandbox goes on", as
 });
 
 test.each([
-  [{ azs: ["a/b"] }, '--az a/b: the name is also that of a directory: use letters, digits, "_", "." and "-"'],
-  [{ azs: ["ic"] }, "--az ic: the name is also that of a directory"],
-  [{ azs: [".."] }, "--az ..: the name is also that of a directory"],
-  [{ azs: ["a", "a"] }, "--az a: given twice"],
-  [{ azs: ["a.b", "a-b"] }, "--az a-b: shell variables end in _a_b for this AZ and for a.b: rename one"],
-  [{ azs: [] }, "a sandbox needs at least one AZ"],
-  [{ controllers: new Map([["az3", "c"]]) }, "--controller az3=c: there is no AZ az3"],
+  [{ azs: ["a/b"] }, '--az a/b: invalid or reserved zone name: use letters, digits, "_", "." and "-"'],
+  [{ azs: ["ic"] }, "--az ic: invalid or reserved zone name"],
+  [{ azs: [".."] }, "--az ..: invalid or reserved zone name"],
+  [{ azs: ["a", "a"] }, "--az a: specified more than once"],
+  [
+    { azs: ["a.b", "a-b"] },
+    "--az a-b: shell variable suffix _a_b conflicts with zone a.b; rename one of the zones",
+  ],
+  [{ azs: [] }, "a sandbox requires at least one zone"],
+  [{ controllers: new Map([["az3", "c"]]) }, '--controller az3=c: unknown zone "az3"'],
   [{ controllers: new Map([["az1", "builtin"]]) }, "ovnIc"],
-  [{ ovnRoot: "/nonexistent" }, "--ovn-root /nonexistent: there is no such directory"],
-  [{ schemas: "/nonexistent" }, "--schemas /nonexistent: there is no such directory"],
-  [{ dir: `/tmp/${"x".repeat(90)}` }, "too long for unix sockets by 15 bytes: use a shorter path"],
-  [{ dir: "/tmp/a,b" }, "OVSDB remotes cannot hold a comma"],
+  [{ ovnRoot: "/nonexistent" }, "--ovn-root /nonexistent: no such directory"],
+  [{ schemas: "/nonexistent" }, "--schemas /nonexistent: no such directory"],
+  [{ dir: `/tmp/${"x".repeat(90)}` }, "path is 15 bytes too long for unix sockets"],
+  [{ dir: "/tmp/a,b" }, "OVSDB remotes cannot contain commas"],
   [{ dir: "/proc/nowhere" }, "--dir /proc/nowhere: no such file or directory"],
 ] satisfies [SandboxOptions, string][])(
   "what cannot be is refused with the reason: %j",
@@ -119,7 +122,7 @@ test("programs and schemas that a sandbox lacks are all named, with the Debian p
     new RegExp(
       [
         `^not found in ${ovnRoot}: ovsdb-server, ovsdb-tool, .*ovn-northd, ovn-ic, .*ovn-ic-sb.ovsschema`,
-        "Debian: apt-get install .*openvswitch-common ovn-common ovn-central ovn-ic ovn-ic-db",
+        "\nhint: on Debian, run apt-get install .*openvswitch-common ovn-common ovn-central ovn-ic ovn-ic-db",
       ].join(".*"),
     ),
   );
@@ -131,7 +134,7 @@ test("a start of a sandbox that fails halfway stops what it had started and says
     symlinkSync(join(installedSchemas, `${name}.ovsschema`), join(schemas, `${name}.ovsschema`));
   }
   writeFileSync(join(schemas, "ovn-sb.ovsschema"), '{"name": "OVN_Southbound"}');
-  await expect(startSandbox({ dir, schemas })).rejects.toThrow(/^az\d\/sb ended.*database schema/s);
+  await expect(startSandbox({ dir, schemas })).rejects.toThrow(/^az\d\/sb exited.*database schema/s);
   expect(findProcessesUnder(dir)).toEqual([]);
   expect(readdirSync(dir)).toEqual([]);
 });

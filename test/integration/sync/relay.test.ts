@@ -117,11 +117,11 @@ describe("a relay to read from", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const status = async () => (await daemon.appctl("status")).stdout;
     await expect
       .poll(status, { timeout: WAIT_TIMEOUT_MS })
-      .toMatch(/^Status: active\nOVN_IC_Southbound is read from unix:\S+ \(a relay, \d+ ms behind\)\n$/);
+      .toMatch(/^Status: active\nOVN_IC_Southbound is read from unix:\S+ \(relay, \d+ ms behind\)\n$/);
     await relay.kill("SIGKILL");
     await expect
       .poll(status, { timeout: WAIT_TIMEOUT_MS })
-      .toBe(`Status: active\nOVN_IC_Southbound is read from ${direct.icSb} (no relay is there)\n`);
+      .toBe(`Status: active\nOVN_IC_Southbound is read from ${direct.icSb} (no relay available)\n`);
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
     await expect
       .poll(() => selectRows(sandbox, "ic.sb", "Datapath_Binding", "transit_switch"), {

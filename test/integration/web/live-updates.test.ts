@@ -143,7 +143,7 @@ test("with a token only who knows it is answered; without one nobody else can re
   expect(refused.stderr).toContain("other machines can reach this address: say --http-token-file, too");
   writeFileSync(file, "short\n");
   const short = await runSyncCommand(sandbox, "--watch", "--http=0", `--http-token-file=${file}`);
-  expect(short.stderr).toContain("a token has 16 characters or more");
+  expect(short.stderr).toContain("invalid token: expected at least 16 characters");
   expect((await runSyncCommand(sandbox, "--http=0")).stderr).toContain("say --watch, too");
 });
 

@@ -161,13 +161,13 @@ test("answers one connection's requests in order without blocking other connecti
 test.each([
   ["no JSON", "hello\n"],
   ["half JSON", '{"id":1,"method":}'],
-  ["no request", '{"id":1}'],
+  ["an object without a method", '{"id":1}'],
   ["a reply", '{"id":1,"result":"x","error":null}'],
   ["a notification", '{"id":null,"method":"echo","params":["a"]}'],
   ["an array", "[1,2,3]"],
-  ["parameters that are no list", '{"id":1,"method":"echo","params":{"a":1}}'],
-  ["brackets that don't match", '{"id":1]'],
-  ["binary", Buffer.from([0xff, 0xfe, 0x00, 0x80])],
+  ["a request with non-array params", '{"id":1,"method":"echo","params":{"a":1}}'],
+  ["a mismatched bracket", '{"id":1]'],
+  ["binary data", Buffer.from([0xff, 0xfe, 0x00, 0x80])],
 ])("%s closes only the offending connection", async (_, bytes) => {
   const { path } = await listen();
   expect(await sendRaw(path, bytes)).toBe("");
@@ -205,11 +205,11 @@ test("replaces a stale socket, but not a live socket or a regular file", async (
   expect(existsSync(path)).toBe(true);
   await listen([echoCommand], path);
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
-  await expect(listen([echoCommand], path)).rejects.toThrow("another process listens there");
+  await expect(listen([echoCommand], path)).rejects.toThrow("in use by another process");
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
   const file = makePath();
   writeFileSync(file, "precious");
-  await expect(listen([echoCommand], file)).rejects.toThrow("what is there is no socket");
+  await expect(listen([echoCommand], file)).rejects.toThrow("file exists and is not a socket");
   expect(existsSync(file)).toBe(true);
   await expect(listen([echoCommand], "/nonexistent/x.ctl")).rejects.toThrow("No such file or directory");
 });
@@ -229,7 +229,7 @@ test("close sends pending replies and removes the socket", async () => {
   const reply = callUnixctl(path, "wait", []);
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
   await server.close();
-  expect(await reply).toEqual({ error: "the daemon ends\n" });
+  expect(await reply).toEqual({ error: "daemon is shutting down\n" });
   expect(existsSync(path)).toBe(false);
   await expect(callUnixctl(path, "echo", ["a"])).rejects.toThrow("No such file or directory");
 });
@@ -262,7 +262,7 @@ test("aborts a command when its client disconnects", async () => {
   socket.write('{"id":0,"method":"wait","params":[]}');
   await started;
   socket.destroy();
-  expect(String(await gone)).toContain("the caller is gone");
+  expect(String(await gone)).toContain("client disconnected");
   expect(await callUnixctl(path, "version", [])).toEqual({ result: "test 1.0\n" });
 });
 
@@ -271,5 +271,5 @@ test("reports a reply in the wrong protocol", async () => {
   const server = createServer((socket) => socket.resume().end("hello"));
   await new Promise<void>((resolve) => server.listen(path, () => resolve()));
   onTestFinished(() => new Promise<void>((resolve) => server.close(() => resolve())));
-  await expect(callUnixctl(path, "echo", [])).rejects.toThrow("not in the protocol of a control socket");
+  await expect(callUnixctl(path, "echo", [])).rejects.toThrow("invalid control socket reply");
 });

@@ -1,4 +1,3 @@
-
 import { CONNECTION_METHODS_HELP } from "#commands/shared/index";
 import type { Environment } from "#core/util/default-remotes";
 import { getDefaultRemote } from "#core/util/default-remotes";

@@ -71,7 +71,7 @@ export const EXTENSION_OPTION_GROUPS: Readonly<
   "Batch options": [
     [
       option("batch", "required", ({ batch }, value) => (batch.file = value)),
-      ["--batch=FILE", "run each line of FILE (\"-\" for stdin)"],
+      ["--batch=FILE", 'run each line of FILE ("-" for stdin)'],
     ],
     [
       option("single-transaction", "none", ({ batch }) => (batch.singleTransaction = true)),

@@ -34,7 +34,7 @@ const setConnection: CommandHandler = {
     const connections = args.map((target) => {
       const known = TARGET_METHODS.some((method) => target.startsWith(`${method}:`));
       if (!known) context.warn(`target type "${target}" is possibly erroneous`);
-      // Like strtoll(3): parse the leading digits, and use 0 if there are none.
+      // Like strtoll(3): parse the leading digits, defaulting to 0.
       const rest = probe === null ? {} : { inactivity_probe: Number.parseInt(probe, 10) || 0 };
       return txn.insert("Connection", { target, ...rest });
     });

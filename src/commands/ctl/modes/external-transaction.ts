@@ -1,4 +1,3 @@
-
 import type { DatabaseSchema, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 import { Logger } from "#daemon/logger";

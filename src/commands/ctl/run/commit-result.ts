@@ -35,7 +35,9 @@ export async function handleCommitResult(
       if (outcome === "notApplied") return "retry";
       if (outcome === "applied" && !attempt.needsUuids) return "done";
       const what =
-        outcome === "applied" ? "the transaction was applied, but the new UUIDs are unknown" : "the transaction may or may not have been applied";
+        outcome === "applied"
+          ? "the transaction was applied, but the new UUIDs are unknown"
+          : "the transaction may or may not have been applied";
       throw new CommandError(`connection lost during commit: ${what}`, {
         cause: result.cause,
       });

@@ -1,4 +1,3 @@
-
 import { CommandError } from "#commands/shared/index";
 import type { Logger } from "#daemon/logger";
 import type { Command, CommandHandler, Program } from "../command/index.ts";

@@ -25,9 +25,7 @@ export function collectPrerequisites(
   const { program, log, settings } = line;
   const { globalTable, recordNames, logModule } = program;
   if (!schema.tables.has(globalTable)) {
-    throw new CommandError(
-      `wrong database for ${program.name}: ${schema.name} has no table ${globalTable}`,
-    );
+    throw new CommandError(`wrong database for ${program.name}: ${schema.name} has no table ${globalTable}`);
   }
   // Always monitor the global table, to detect whether its row exists.
   const requests = new Map<string, TablePrerequisites>([[globalTable, { columns: new Set(), where: true }]]);

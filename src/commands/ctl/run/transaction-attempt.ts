@@ -100,7 +100,8 @@ export class TransactionAttempt {
     const { globalTable, recordNames, logModule } = program;
     const output = this.#outputs[index];
     const line = commands[index];
-    if (output === undefined || line === undefined) throw new RangeError(`command index ${index} is out of range`);
+    if (output === undefined || line === undefined)
+      throw new RangeError(`command index ${index} is out of range`);
     return {
       args: line.args,
       options: line.options,

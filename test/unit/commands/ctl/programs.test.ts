@@ -1,4 +1,3 @@
-
 import { parseSchema } from "ovsdb-client-ts";
 import { describe, expect, test } from "vitest";
 import type { Program } from "#commands/ctl/command/command";

@@ -33,7 +33,8 @@ export const create: CommandHandler = {
 function insertRow({ symbols, txn }: CommandContext, table: TableSchema, id: string | null): Uuid {
   const chosen = id?.toLowerCase() ?? "";
   if (isUuid(chosen)) {
-    if (txn.get(table.name, chosen) !== undefined) throw new CommandError(`--id=${id}: UUID is already in use`);
+    if (txn.get(table.name, chosen) !== undefined)
+      throw new CommandError(`--id=${id}: UUID is already in use`);
     return txn.insert(table.name, {}, { uuid: chosen });
   }
   const ahead = id === null ? null : symbols.define(id);

@@ -1,4 +1,3 @@
-
 import type { CommandHandler } from "#commands/ctl/command/index";
 import { TryAgain } from "#commands/ctl/command/index";
 import {

@@ -26,7 +26,7 @@ export async function* readLines(file: string): AsyncGenerator<InputLine, void, 
     yield* splitLines(file === "-" ? process.stdin : createReadStream(file));
   } catch (error) {
     if (!(error instanceof Error) || !("syscall" in error)) throw error;
-    throw new CommandError(`${formatInputName(file)}: read failed (${describeErrno(error)})`, {
+    throw new CommandError(`${formatInputName(file)}: could not be read (${describeErrno(error)})`, {
       cause: error,
     });
   }

@@ -51,8 +51,7 @@ function readSegment(text: string, at: number): WordSegment {
     case '"':
       return readDoubleQuoted(text, at);
     case "\\":
-      if (at + 1 === text.length)
-        throw new CommandError(`trailing backslash at character ${at + 1}`);
+      if (at + 1 === text.length) throw new CommandError(`trailing backslash at character ${at + 1}`);
       return { value: text.charAt(at + 1), end: at + 2 };
     default: {
       UNQUOTED_TEXT.lastIndex = at;
@@ -75,7 +74,5 @@ function readDoubleQuoted(text: string, at: number): WordSegment {
 }
 
 function unterminatedQuoteError(quote: string, at: number): CommandError {
-  return new CommandError(
-    `unterminated ${quote} quote at character ${at + 1}`,
-  );
+  return new CommandError(`unterminated ${quote} quote at character ${at + 1}`);
 }

@@ -1,4 +1,3 @@
-
 import { CommandError } from "#commands/shared/index";
 import { daemonize } from "#daemon/daemonize";
 import type { Logger } from "#daemon/logger";

@@ -27,7 +27,7 @@ function read(...args: string[]) {
 describe("options", () => {
   test.each<[string, string[], [string, string | null][], string[]]>([
     [
-      "long, with = and without",
+      "parses long options with and without =",
       ["--timeout=5", "--format", "csv", "x"],
       [
         ["timeout", "5"],
@@ -36,7 +36,7 @@ describe("options", () => {
       ["x"],
     ],
     [
-      "abbreviated",
+      "parses abbreviated options",
       ["--time=5", "--pre"],
       [
         ["timeout", "5"],
@@ -45,7 +45,7 @@ describe("options", () => {
       [],
     ],
     [
-      "short, joined",
+      "parses combined short options",
       ["-Vfcsv", "-t", "5"],
       [
         ["version", null],
@@ -55,7 +55,7 @@ describe("options", () => {
       [],
     ],
     [
-      "optional values are joined",
+      "accepts optional values only when attached",
       ["-v", "-vinfo", "--verbose", "x"],
       [
         ["verbose", null],
@@ -65,10 +65,10 @@ describe("options", () => {
       ["x"],
     ],
     ["-- ends them", ["--pretty", "--", "--pretty"], [["pretty", null]], ["--pretty"]],
-    ["the first word ends them", ["x", "--pretty"], [], ["x", "--pretty"]],
-    ["a dash alone is a word", ["-", "--pretty"], [], ["-", "--pretty"]],
+    ["stops at the first non-option", ["x", "--pretty"], [], ["x", "--pretty"]],
+    ["treats a lone dash as a non-option", ["-", "--pretty"], [], ["-", "--pretty"]],
     [
-      "an empty value is a value",
+      "accepts empty values",
       ["--timeout=", "-f", ""],
       [
         ["timeout", ""],

@@ -26,7 +26,7 @@ test.each([
   ["csv", ROWS + 1],
   ["html", 3 * ROWS + 5],
   ["json", 1],
-] as const)("%s of hundreds of thousands of rows", (format, lines) => {
+] as const)("formats hundreds of thousands of rows as %s", (format, lines) => {
   const text = formatTable(table, { ...style, format }, true);
   expect(text.match(/\n/g)).toHaveLength(lines);
   expect(text).toContain(`ts${ROWS - 1}`);

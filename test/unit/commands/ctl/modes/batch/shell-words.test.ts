@@ -21,10 +21,10 @@ test.each<[string, string[]]>([
 });
 
 test.each([
-  ["'a", "no second ' follows the one at character 1"],
-  ['ab "c', 'no second " follows the one at character 4'],
-  ['"a\\"', 'no second "'],
-  ["a\\", "nothing follows the backslash at character 2"],
+  ["'a", "unterminated ' quote at character 1"],
+  ['ab "c', 'unterminated " quote at character 4'],
+  ['"a\\"', 'unterminated " quote'],
+  ["a\\", "trailing backslash at character 2"],
 ])("rejects %j", (text, message) => {
   expect(() => splitShellWords(text)).toThrow(message);
 });
