@@ -200,7 +200,7 @@ function validateHostName(text: string): string {
 function parseMaxMessageSize(text: string): number {
   const size = parseMebibytesToBytes(text);
   if (size !== null) return size;
-  throw new CommandError(`invalid --max-message-size "${text}": expected 1 to 1024 (MiB)`);
+  throw new CommandError(`invalid --max-message-size "${text}": expected a number of MiB from 1 to 1024`);
 }
 
 function parseLogFormat(text: string): boolean {

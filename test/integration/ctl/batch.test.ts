@@ -239,7 +239,10 @@ test("a batch without commands does nothing, and one that can't be read is an er
 test.each([
   [["--single-transaction", "ts-list"], "--single-transaction requires --batch"],
   [["--keep-going", "ts-list"], "--keep-going requires --batch"],
-  [["--batch", "-", "--keep-going", "--single-transaction"], "--single-transaction and --keep-going are mutually exclusive"],
+  [
+    ["--batch", "-", "--keep-going", "--single-transaction"],
+    "--single-transaction and --keep-going are mutually exclusive",
+  ],
   [["--batch", "-", "ts-list"], 'unexpected argument "ts-list"'],
   [["--batch", "-", "--may-exist"], 'unexpected argument "--may-exist"'],
   [["--batch"], "option '--batch' requires an argument"],
