@@ -52,7 +52,7 @@ test.each([
   expect(status).toBe(3);
   expect(stderr).toMatch(/^Error: on purpose\n/m);
   expect(parseTopFrame(stderr)).toEqual({
-    name: "write",
+    name: "writeStdio",
     line: expect.stringContaining("writeSync(descriptor"),
   });
   expect(stderr).toContain(`(${join(ROOT, also)}:`);
@@ -81,5 +81,5 @@ test("the stack in the daemon's last words names the sources", async () => {
   await ended;
   const log = readFileSync(join(directory, "ovn-ic.log"), "utf8");
   expect(log).toContain("internal error: Error: on purpose");
-  expect(parseTopFrame(log)).toEqual({ name: "isOpen", line: expect.stringContaining("statSync(path") });
+  expect(parseTopFrame(log)).toEqual({ name: "isSameFile", line: expect.stringContaining("statSync(path") });
 });
