@@ -1,6 +1,6 @@
 /**
- * What a client does: counted, and told on channels of `node:diagnostics_channel`. Logs, metrics and traces
- * can be made from these. One that nobody listens to costs no more than a look whether somebody does.
+ * Client counters and `node:diagnostics_channel` channels, for logs, metrics and traces. A channel without
+ * subscribers costs only the `hasSubscribers` check.
  */
 import { channel } from "node:diagnostics_channel";
 import type { ChangeSet } from "./replica/changes.ts";
@@ -10,39 +10,39 @@ import type { CommitStatus, SentTransaction } from "./txn/commit-host.ts";
 
 interface MessageOrigin {
   readonly database: string;
-  /** The server that is connected, or was tried last. */
+  /** The connected or last attempted server. */
   readonly remote: string | null;
 }
 
-/** A message of the channel `ovsdb:transact`: a transaction that was sent, when it has ended. */
+/** Message published on `ovsdb:transact` when a sent transaction completes. */
 export type TransactMessage = MessageOrigin & SentTransaction;
 
-/** A message of the channel `ovsdb:update`: a batch that a replica has applied. */
+/** Message published on `ovsdb:update` when a replica applies a batch. */
 export type UpdateMessage = MessageOrigin & { readonly changes: ChangeSet };
 
-/** A message of the channel `ovsdb:state`: the state that a session has now, and why it is not up. */
+/** Message published on `ovsdb:state`: the session's new state and, unless it is up, the last error. */
 export type StateMessage = MessageOrigin & {
   readonly state: SessionState;
   readonly error: OvsdbError | null;
 };
 
 /**
- * A message of the channel `ovsdb:schema-mismatch`, once for each connection to such a server: what the
- * program describes and the server lacks (`OvsdbClient.missingFromServer`).
+ * Message published on `ovsdb:schema-mismatch`, once per connection, when the server lacks tables or columns
+ * of the client schema. See `OvsdbClient.missingFromServer`.
  */
 export type SchemaMismatchMessage = MessageOrigin & { readonly missing: readonly string[] };
 
-/** What a client has done so far, and holds now. */
+/** Cumulative counters and current row counts of a client. */
 export interface ClientStats extends MessageOrigin {
   readonly state: SessionState;
-  /** How often a server could be used. */
+  /** Number of successful connections. */
   readonly connections: number;
-  /** Transactions that were sent, by how they ended. */
+  /** Number of transactions sent, by status. */
   readonly transactions: Readonly<Record<CommitStatus, number>>;
-  /** Batches that replicas have applied, and the rows that came, went or changed with them. */
+  /** Number of batches applied to replicas. `changes` counts the row changes in them. */
   readonly batches: number;
   readonly changes: number;
-  /** The rows that replicas hold, by table. */
+  /** Number of rows in all replicas, by table. */
   readonly rows: Readonly<Record<string, number>>;
 }
 

@@ -1,9 +1,6 @@
 /**
- * One database at one server or cluster: the session to it, its schema, replicas, transactions, and one-shot
- * reads.
- *
- * States follow the session's. Each time it comes up the schema is fetched first, and only then do replicas
- * begin: nothing is asked for that the server doesn't have.
+ * The client follows its session's state. On each connection it fetches the server's schema before starting
+ * the replicas, so that they request only tables and columns that exist.
  */
 
 import type { ClientStats } from "./client-diagnostics.ts";
@@ -35,15 +32,12 @@ import { Replica } from "./txn/writable-replica.ts";
 import type { Condition } from "./wire/condition.ts";
 import { encodeCondition } from "./wire/condition.ts";
 
-/**
- * Where to connect to, and what the program knows of the database: a description (`schema`), or its name
- * alone.
- */
+/** Connection options, plus either a client schema (`schema`) or a database name. */
 export type ClientOptions<S extends OvsSchema> = Omit<SessionOptions, "database"> & {
   /**
-   * Relays of the database (ovsdb(7), "Relay Service Model") that feed the replicas, so that the servers at
-   * `remotes` have locks, transactions and `select` to do only. What is committed shows in the replicas when
-   * `commit` resolves, as without relays. While none of them can be used, `remotes` feed the replicas.
+   * Relays to replicate from (ovsdb(7), "Relay Service Model"), leaving only locks, transactions and `select`
+   * to the servers at `remotes`. Committed changes are still visible in the replicas when `commit` resolves.
+   * Replication falls back to `remotes` while no relay is usable.
    */
   readonly readFrom?: string | readonly string[];
   /**
@@ -59,20 +53,19 @@ export type ClientOptions<S extends OvsSchema> = Omit<SessionOptions, "database"
   );
 
 export interface SelectOptions<C extends string> extends WaitOptions {
-  /** All of these must hold. */
+  /** Conditions that a row must all satisfy. */
   readonly where?: readonly Condition<C>[];
-  /** The columns to read; the others of the rows have their defaults. */
+  /** Columns to read. Other columns get their default values. */
   readonly columns?: readonly C[];
 }
 
 /**
- * A client of one database.
- *
+ * A client for one database on a server or cluster.
  * @example
- * const client = await OvsdbClient.connect({ remotes: "unix:/var/run/ovn/ovn_ic_nb_db.sock", schema: icNb });
- * const replica = await client.replica({ Transit_Switch: {} }).synced();
- * for (const ts of replica.table("Transit_Switch")) console.log(ts.name);
- * await client.close();
+ *   const client = await OvsdbClient.connect({ remotes: "unix:/var/run/ovn/ovn_ic_nb_db.sock", schema: icNb });
+ *   const replica = await client.replica({ Transit_Switch: {} }).synced();
+ *   for (const ts of replica.table("Transit_Switch")) console.log(ts.name);
+ *   await client.close();
  */
 export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   readonly database: string;
@@ -81,15 +74,15 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   readonly #log: Log;
   readonly #replicas = new Set<ReplicaLink>();
   readonly #readyListeners = new Set<() => void>();
-  /** Tables as transactions write to them, made when they are first needed. */
+  /** Cache of the table schemas that transactions use. */
   readonly #writableTables = new Map<string, TableSchema>();
   readonly #diagnostics = new ClientDiagnostics(() => ({
     database: this.database,
     remote: this.session.remote,
   }));
-  /** With `readFrom`: whose replicas are ours, and what keeps them up to date. */
+  /** With `readFrom`: the inner client that owns the replicas, and its relay manager. */
   #relayReader: { readonly client: OvsdbClient<S>; readonly relays: RelayManager } | null = null;
-  /** Whether replicas may follow the server: it may be a relay that is behind. */
+  /** False while the server is a relay that may not have caught up with its source. */
   #replicationEnabled = true;
   #connection: Connection | null = null;
   #serverSchema: DatabaseSchema | null = null;
@@ -110,9 +103,9 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Makes a client, and resolves once it is connected and knows the server's schema.
+   * Creates a client and waits until it is connected and has the server's schema.
    *
-   * @throws ConnectionError for a remote that can't be read; as `ready`.
+   * @throws ConnectionError for an invalid remote; any error of `ready`.
    * @example await OvsdbClient.connect({ remotes: "ssl:10.0.0.1:6645", database: "OVN_IC_Northbound", tls, timeout: 5000 });
    */
   static async connect<S extends OvsSchema = OvsSchema>(
@@ -130,8 +123,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Begins to connect. Replicas can be made before or after.
-   *
+   * Starts connecting. Replicas can be created before or after this call.
    * @example const client = new OvsdbClient(options); client.start();
    */
   start(): void {
@@ -139,15 +131,15 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     this.#relayReader?.client.start();
   }
 
-  /** Whether requests can be made now. */
+  /** Whether the client is ready for requests. */
   get connected(): boolean {
     return this.#ready;
   }
 
   /**
-   * Resolves once the client is connected and knows the server's schema.
+   * Waits until the client is connected and has the server's schema.
    *
-   * @throws ConnectionError when the session gives up (`retry: false`) or is closed; TimeoutError;
+   * @throws ConnectionError if the session is closed or runs out of attempts (`retry: false`); TimeoutError;
    *   `signal.reason`.
    * @example await client.ready({ timeout: 5000 });
    */
@@ -155,16 +147,15 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     await this.#waitForConnection(options);
   }
 
-  /** The schema that the server has. @throws ConnectionError before the first connection. */
+  /** The server's schema. @throws ConnectionError before the first connection. */
   get serverSchema(): DatabaseSchema {
     if (this.#serverSchema === null)
-      throw new ConnectionError(`database ${this.database}: the server's schema is not known yet`);
+      throw new ConnectionError(`database ${this.database}: the server's schema has not been received yet`);
     return this.#serverSchema;
   }
 
   /**
-   * Whether the server has a table, or a column of it. False before the first connection.
-   *
+   * Checks whether the server has a table or column. Returns false before the first connection.
    * @example client.has("Transit_Router") // with OVN 25.09 and later
    */
   has<T extends TableName<S>>(table: T, column?: ColumnName<S, T>): boolean {
@@ -173,10 +164,9 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * What the program describes and the server lacks, or has with another type: "Table", "Table.column". It
-   * stays empty. The log says so once for each connection (`ovsdb_cs`, info), and so does the channel
-   * `ovsdb:schema-mismatch`. Empty before the first connection.
-   *
+   * Tables ("Table") and columns ("Table.column") of the client schema that the server lacks or has with an
+   * incompatible type. They read as empty. Once per connection, the list is also logged (`ovsdb_cs`, info)
+   * and published on `ovsdb:schema-mismatch`. Empty before the first connection.
    * @example for (const name of client.missingFromServer) console.warn(`not in the server's schema: ${name}`);
    */
   get missingFromServer(): readonly string[] {
@@ -184,11 +174,11 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Starts to replicate some tables; `await replica.synced()` waits for their contents. Tables and columns
-   * that the server lacks stay empty.
+   * Starts replicating the given tables. Use `await replica.synced()` to wait for their contents. Tables and
+   * columns that the server lacks stay empty.
    *
-   * @throws SchemaError for a condition that can't be right by the description. Without a description that
-   *   turns out later, and ends the replica: `synced` then rejects with it.
+   * @throws SchemaError if a condition is invalid for the client schema. Without a client schema, conditions
+   *   are validated after connecting: an invalid one closes the replica, and `synced` rejects.
    * @example client.replica({ Gateway: {}, Route: { columns: ["ip_prefix"], where: [["transit_switch", "==", "ts1"]] } })
    */
   replica(tables: TableRequests<S>, options: ReplicaOptions = {}): Replica<S> {
@@ -214,21 +204,20 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Resolves once the replicas hold all that was committed before, by whomever.
+   * Waits until the replicas include every transaction that any client committed before this call.
    *
-   * @throws ConnectionError when there is no connection, or it is lost; TimeoutError; `signal.reason`.
-   * @example await client.sync(); // what another program has written, and told us of, is there now
+   * @throws ConnectionError if the client is or becomes disconnected; TimeoutError; `signal.reason`.
+   * @example await client.sync(); // earlier commits by other clients are now visible
    */
   async sync(options: WaitOptions = {}): Promise<void> {
-    // A server sends changes before the answer to what was asked after them.
+    // The server sends pending updates before it replies to a later request.
     if (this.#relayReader === null) await this.session.request("echo", [], options);
     else await this.#relayReader.relays.waitForCatchUp(options);
   }
 
   /**
-   * Sets the probe interval in milliseconds (`Session.setProbeInterval`), with `readFrom` to relays as well:
-   * they may be as far behind.
-   *
+   * Sets the probe interval in milliseconds; see `Session.setProbeInterval`. With `readFrom`, this also sets
+   * the relays' probe interval and maximum lag.
    * @example client.setProbeInterval(10_000);
    */
   setProbeInterval(milliseconds: number): void {
@@ -237,23 +226,21 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * The session by which replicas are fed: `session`, unless there is `readFrom`.
-   *
+   * The session that the replicas use. Same as `session` unless `readFrom` is set.
    * @example client.replicationSession.onStateChange((state) => console.log(state));
    */
   get replicationSession(): Session {
     return (this.#relayReader?.client ?? this).session;
   }
 
-  /** With `readFrom`: who feeds the replicas now. Otherwise null: whom `session` is connected to. */
+  /** The server that the replicas currently follow. Null without `readFrom`. */
   get replicationSource(): ReplicationSource | null {
     return this.#relayReader?.relays.replicationSource ?? null;
   }
 
   /**
-   * A new transaction, which sees nothing but its own writes; `replica.transaction()` makes one that sees the
-   * replica.
-   *
+   * Creates a transaction that can read only its own writes. To read replicated rows as well, use
+   * `replica.transaction()`.
    * @example const txn = client.transaction(); txn.insert("Transit_Switch", { name: "ts1" }); await txn.commit();
    */
   transaction(): Transaction<S> {
@@ -271,11 +258,11 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Reads rows once (`select`, RFC 7047 §5.2.2), when the client is connected; again if the connection is
-   * lost before the answer.
+   * Reads rows once (`select`, RFC 7047 §5.2.2). Waits for a connection, and retries if it is lost before the
+   * reply.
    *
-   * @throws SchemaError for a condition that can't be right, or on a column that the server lacks;
-   *   TransactionError; as `ready`.
+   * @throws SchemaError if a condition is invalid or uses a column that the server lacks; TransactionError;
+   *   any error of `ready`.
    * @example await client.select("Availability_Zone", { where: [["name", "==", "az1"]], columns: ["name"] });
    */
   async select<T extends TableName<S>>(
@@ -292,19 +279,22 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       const select = buildSelectOperation(table, where, layout.monitored);
       const reply = await connection.request("transact", [this.database, select], remaining);
       const rows = parseSelectReply(reply, select).map((row) => layout.decode(parseRowUuid(row), row));
-      // The layout gave the rows the columns of the table's description, which is what Row<S, T> says.
+      // The layout guarantees that the rows match Row<S, T>.
       return rows as unknown as Row<S, T>[];
     });
   }
 
-  /** A lock of this session at the server (RFC 7047 §4.1.8). @example await client.lock("ovn_ic").acquire(); */
+  /**
+   * Returns the named server lock (RFC 7047 §4.1.8).
+   *
+   * @example await client.lock("ovn_ic").acquire();
+   */
   lock(name: string): Lock {
     return this.session.lock(name);
   }
 
   /**
-   * What this client has done so far, and what its replicas hold. Counting costs nothing.
-   *
+   * Returns the client's counters and its replicas' row counts.
    * @example console.log(client.stats().transactions.committed);
    */
   stats(): ClientStats {
@@ -316,9 +306,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Closes the connection for good. Everything that still waits is rejected with ConnectionError, and so is
-   * what is asked for afterwards; a commit that is under way ends as "unknown".
-   *
+   * Closes the client permanently. Pending and later requests reject with ConnectionError. A commit in flight
+   * resolves with status "unknown".
    * @example await client.close();
    */
   async close(): Promise<void> {
@@ -374,7 +363,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       up: (connection) => {
         this.#connection = connection;
         const onSchemaReply = (reply: JsonValue) => this.#onSchemaReply(connection, reply);
-        // What is refused or can't be understood ends this connection; the next one tries again.
+        // On an error or invalid reply, reconnect and request the schema again.
         connection
           .request("get_schema", [this.database], { onResult: onSchemaReply })
           .catch((error: unknown) => {
@@ -403,8 +392,8 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       this.#clientSchema === null ? [] : findMissingFromServer(this.#clientSchema, schema);
     if (this.#missingFromServer.length > 0) {
       const where = `${this.session.remote}: database ${this.database} (version ${schema.version})`;
-      // No warning: who can do with older servers would have it for good.
-      this.#log("info", "ovsdb_cs", `${where} lacks ${this.#missingFromServer.join(", ")}`);
+      // Not a warning: programs that support older servers would log it on every connection.
+      this.#log("info", "ovsdb_cs", `${where} is missing ${this.#missingFromServer.join(", ")}`);
       this.#diagnostics.recordSchemaMismatch(this.#missingFromServer);
     }
     this.#ready = true;
@@ -414,7 +403,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     for (const listener of [...this.#readyListeners]) listener();
   }
 
-  /** A connection is in use once all that was asked for at its beginning is there. */
+  /** Marks the connection as in use once every replica has its initial contents. */
   #markInUseIfSynced(): void {
     if (this.#ready && [...this.#replicas].every(({ complete }) => complete)) this.session.inUse();
   }
@@ -438,13 +427,13 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     const { name: database, version, tables } = this.serverSchema;
     const server = tables.get(name);
     if (server === undefined)
-      throw new SchemaError(`database ${database} of the server (version ${version}) has no table ${name}`);
+      throw new SchemaError(`database ${database} on the server (version ${version}) has no table ${name}`);
     const table = withClientColumnTypes(server, this.#clientSchema?.tables.get(name));
     this.#writableTables.set(name, table);
     return table;
   }
 
-  /** @param diagnostics where it is counted what replicas do */
+  /** @param diagnostics receives the replicas' update counts */
   #createReplicaHost(diagnostics: ClientDiagnostics): ReplicaHost {
     return {
       database: this.database,
@@ -462,13 +451,13 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     for (;;) {
       await this.session.whenUp(withRemainingTimeout(options, startedAt));
       if (this.#ready && this.#connection !== null) return this.#connection;
-      // Unless the session went down again before this could go on.
+      // The session may have gone down again since `whenUp` resolved.
       if (this.session.connected)
         await this.#waitForSchemaOrStateChange(withRemainingTimeout(options, startedAt));
     }
   }
 
-  /** A read changes nothing, so one that a lost connection cut off is simply made again on the next. */
+  /** Runs a read, retrying after a lost connection. This is safe because reads are idempotent. */
   async #readWithRetry<R>(
     options: WaitOptions,
     request: (connection: Connection, remaining: WaitOptions) => Promise<R>,
@@ -479,7 +468,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
       try {
         return await request(connection, withRemainingTimeout(options, startedAt));
       } catch (error) {
-        // Who answers nonsense can't be talked to; on another connection it may be another one.
+        // Drop a peer that violates the protocol. The next connection may reach another server.
         if (error instanceof ProtocolError) connection.close(error);
         if (!(error instanceof ConnectionError) || !connection.closed || this.session.state === "closed")
           throw error;
@@ -487,7 +476,6 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
     }
   }
 
-  /** Resolves when a schema was learned, or the session has changed its state meanwhile. */
   #waitForSchemaOrStateChange(options: WaitOptions): Promise<void> {
     const { remote } = this.session;
     return waitFor<void>(options, {
@@ -499,7 +487,7 @@ export class OvsdbClient<S extends OvsSchema = OvsSchema> {
           this.#readyListeners.delete(resolve);
         };
       },
-      timeoutMessage: () => `database ${this.database}: the server at ${remote} does not tell its schema`,
+      timeoutMessage: () => `database ${this.database}: timed out waiting for the schema from ${remote}`,
     });
   }
 

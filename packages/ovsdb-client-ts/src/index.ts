@@ -1,5 +1,5 @@
 /**
- * OVSDB for Node: a client of RFC 7047 and of ovsdb-server's extensions.
+ * An OVSDB client implementing RFC 7047 and the ovsdb-server extensions.
  *
  * @packageDocumentation
  */

@@ -1,11 +1,11 @@
 /**
- * A schema as it is the same from every source. Files have tables and columns in an order that their authors
- * like, and say what is the default anyway; servers have them in the order of a hash table, and leave it out.
+ * Normalizes a schema so that a file and a server produce the same output. Files use the author's order and
+ * may spell out defaults; servers use hash order and omit them.
  */
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 
-/** @returns the schema itself, where it is none: whoever reads it says what is wrong */
+/** Returns the canonical form. Invalid input passes through for `parseSchema` to report. */
 export function canonicalizeSchema(schema: JsonValue): JsonValue {
   return mapMember(schema, "tables", (tables) =>
     mapSortedMembers(tables, (table) =>
@@ -16,7 +16,7 @@ export function canonicalizeSchema(schema: JsonValue): JsonValue {
   );
 }
 
-/** An object with one of its members changed; anything else as it is. */
+/** Transforms one member of an object. Returns any other value unchanged. */
 function mapMember(value: JsonValue, name: string, change: (member: JsonValue) => JsonValue): JsonValue {
   const member = isJsonObject(value) ? value[name] : undefined;
   return isJsonObject(value) && member !== undefined ? { ...value, [name]: change(member) } : value;
@@ -28,7 +28,7 @@ function mapSortedMembers(value: JsonValue, change: (member: JsonValue) => JsonV
   return Object.fromEntries(members.map(([name, member]) => [name, change(member)]));
 }
 
-/** `<type>` of RFC 7047, §3.2. */
+/** Normalizes a `<type>` (RFC 7047 §3.2). */
 function canonicalizeType(type: JsonValue): JsonValue {
   if (!isJsonObject(type) || type.key === undefined) return type;
   const { min = 1, max = 1 } = type;
@@ -38,11 +38,11 @@ function canonicalizeType(type: JsonValue): JsonValue {
   return typeof key === "string" && type.value === undefined ? key : { key, ...value };
 }
 
-/** `<base-type>` of it. */
+/** Normalizes a `<base-type>` (RFC 7047 §3.2). */
 function canonicalizeBaseType(base: JsonValue): JsonValue {
   if (!isJsonObject(base) || base.type === undefined) return base;
   const { type, refTable, refType, enum: values, ...limits } = base;
-  // The least before the greatest, as people have them.
+  // Reverse order puts `min*` before `max*`.
   const ordered = Object.entries(limits).sort(([a], [b]) => (a < b ? 1 : -1));
   const members: JsonObject = {
     type,

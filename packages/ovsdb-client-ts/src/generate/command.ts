@@ -1,4 +1,4 @@
-/** `ovsdb-client-ts generate`: argv in, texts and an exit status out. */
+/** The `ovsdb-client-ts generate` command. */
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { canonicalizeSchema } from "./canonicalize-schema.ts";
@@ -9,19 +9,21 @@ import { parseDocumentation } from "./xml-documentation.ts";
 
 const USAGE = `usage: ovsdb-client-ts generate SCHEMA|REMOTE [OPTION...]
 
-Writes a TypeScript module from a database's schema: the constant that OvsdbClient takes as its "schema", and a type
-for the rows of each table.
+Generate a TypeScript module from a database schema. The module exports a constant for OvsdbClient's "schema"
+option and a row type for each table.
 
-  SCHEMA    a schema file, as /usr/share/ovn/ovn-nb.ovsschema
-  REMOTE    a running server: unix:PATH, tcp:HOST:PORT or ssl:HOST:PORT
+  SCHEMA    Schema file, e.g. /usr/share/ovn/ovn-nb.ovsschema
+  REMOTE    Running server: unix:PATH, tcp:HOST:PORT or ssl:HOST:PORT
 
-  --database NAME               the database, if the server has several
-  --tables TABLE[:COLUMN,...]   only this table, or these columns of it; once for each table, or "TABLE TABLE" in quotes
-  --documentation FILE          the schema's documentation, as ovn-nb.xml of OVN's sources: it becomes comments
-  --name NAME                   what the constant is called (by default like the database: ovnNorthbound)
-  --output FILE                 where the module goes (by default to standard output)
-  --check                       write nothing; exit with 2 if FILE says something else than would be written
-  -p, --private-key FILE   -c, --certificate FILE   -C, --ca-cert FILE   for ssl:
+  --database NAME               Database to use if the server has several
+  --tables TABLE[:COLUMN,...]   Include only this table or these columns; repeat, or quote a space-separated list
+  --documentation FILE          Generate comments from XML documentation, e.g. OVN's ovn-nb.xml
+  --name NAME                   Name of the constant (default: derived from the database, e.g. ovnNorthbound)
+  --output FILE                 Output file (default: standard output)
+  --check                       Do not write; exit 2 if the output file is out of date
+  -p, --private-key FILE        Private key for ssl: remotes
+  -c, --certificate FILE        Certificate for ssl: remotes
+  -C, --ca-cert FILE            CA certificate for ssl: remotes
   -h, --help
 `;
 
@@ -40,9 +42,7 @@ const OPTIONS = {
 
 const REQUEST_TIMEOUT_MS = 10_000;
 
-/**
- * What a run says, and its exit status: 0 done, 1 it could not be done, 2 `--check` has found a difference.
- */
+/** Command output and exit status: 0 on success, 1 on error, 2 if `--check` found a difference. */
 export interface CliResult {
   readonly status: 0 | 1 | 2;
   readonly stdout?: string;
@@ -52,8 +52,8 @@ export interface CliResult {
 /**
  * Runs the command.
  *
- * @param argv the words after the program's name
- * @example await run(["generate", "ovn-ic-nb.ovsschema", "--name", "icNb", "--output", "ic-nb.ts"]);
+ * @param argv arguments after the program name
+ * @example await runCli(["generate", "ovn-ic-nb.ovsschema", "--name", "icNb", "--output", "ic-nb.ts"]);
  */
 export async function runCli(argv: readonly string[]): Promise<CliResult> {
   try {
@@ -69,13 +69,13 @@ async function generate(argv: readonly string[]): Promise<CliResult> {
   const [command, source, ...more] = positionals;
   if (command === "generate" && more.length > 0 && values.tables !== undefined)
     return errorResult(
-      `generate reads one schema, and these are several: ${[source, ...more].join(" ")}. ` +
-        'If some are tables, quote them together, as --tables "Cage Keeper", or give each a --tables of its own',
+      `expected one schema, got several: ${[source, ...more].join(" ")}\n` +
+        'hint: to select several tables, repeat --tables or quote the list, e.g. --tables "Bridge Port"',
     );
   if (command !== "generate" || source === undefined || more.length > 0) return { status: 1, stderr: USAGE };
   const { output, documentation } = values;
   if (values.check === true && output === undefined)
-    return errorResult("--check needs --output FILE, the file to look at");
+    return errorResult("--check requires --output FILE");
   const json = await readSchema(source, {
     database: values.database,
     tls: { privateKey: values["private-key"], certificate: values.certificate, caCert: values["ca-cert"] },
@@ -90,12 +90,12 @@ async function generate(argv: readonly string[]): Promise<CliResult> {
   if (output === undefined) return { status: 0, stdout: text };
   const isUpToDate = existsSync(output) && isSameModule(readFileSync(output, "utf8"), text);
   if (values.check !== true) {
-    // Who has formatted the file keeps it as it is.
+    // Skip the write to preserve the user's formatting.
     if (!isUpToDate) writeFileSync(output, text);
     return { status: 0 };
   }
   if (isUpToDate) return { status: 0 };
-  const stderr = `${output} is not what the schema at ${source} says: run the same without --check\n`;
+  const stderr = `${output} is out of date with the schema at ${source}\nhint: rerun without --check\n`;
   return { status: 2, stderr };
 }
 
@@ -103,7 +103,7 @@ function errorResult(message: string): CliResult {
   return { status: 1, stderr: `ovsdb-client-ts: ${message}\n` };
 }
 
-/** "NB_Global:name,options Logical_Switch", in one text or several. */
+/** Parses `--tables` values such as "NB_Global:name,options Logical_Switch". */
 function parseSelection(texts: readonly string[]): SchemaSelection {
   const words = texts.flatMap((text) => text.split(/\s+/)).filter((word) => word !== "");
   return new Map(

@@ -1,5 +1,4 @@
 #!/usr/bin/env node
-/** The program `ovsdb-client-ts`. */
 import { runCli } from "./command.ts";
 
 const { status, stdout = "", stderr = "" } = await runCli(process.argv.slice(2));

@@ -1,23 +1,26 @@
-/** Values as TypeScript literals, laid out as formatters do: on one line if they fit, else part by part. */
+/** Prints values as TypeScript literals: on one line if they fit, otherwise one member per line. */
 
-/** What a schema is made of, but for integers that no number holds. */
+/** A JSON value in a schema, excluding bigints. */
 export type Literal = string | number | boolean | readonly Literal[] | { readonly [key: string]: Literal };
 
-/** What stands above a member of an object, by its path ("tables.NB_Global.columns.name"). */
+/** Returns the comment for the member at a path such as "tables.NB_Global.columns.name". */
 export type CommentLookup = (path: string) => string | undefined;
 
-/** Columns that a line of the module may have. */
+/** Maximum line width of the generated module. */
 export const MAX_LINE_WIDTH = 110;
 
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
 
-/** Objects at these depths have one member a line, however short: tables and columns are easier found so. */
+/**
+ * Objects nested less deeply than this always get one member per line, to make tables and columns easy to
+ * find.
+ */
 const MULTILINE_DEPTH = 4;
 
 /**
- * Writes a value.
+ * Formats a value as a TypeScript literal.
  *
- * @param startColumn how much of its first line is taken already
+ * @param startColumn number of characters already on the first line
  */
 export function printLiteral(value: Literal, commentAt: CommentLookup, startColumn: number): string {
   return printValue(value, { commentAt, path: "", depth: 0, startColumn });
@@ -35,7 +38,7 @@ function printValue(value: Literal, context: PrintContext): string {
   if (typeof value !== "object") return JSON.stringify(value);
   const flat = printFlat(value);
   const isOpen = !Array.isArray(value) && depth < MULTILINE_DEPTH && flat !== "{}";
-  // What follows is a comma.
+  // Leave room for the trailing comma.
   if (!isOpen && startColumn + flat.length < MAX_LINE_WIDTH) return flat;
   const indent = "  ".repeat(depth + 1);
   const end = `\n${"  ".repeat(depth)}`;
@@ -72,7 +75,7 @@ function printKey(key: string): string {
   return IDENTIFIER.test(key) ? key : JSON.stringify(key);
 }
 
-/** A text as a comment, with its line end; lines are broken between words. */
+/** Formats text as a word-wrapped doc comment with a trailing newline. */
 export function printComment(text: string, indent: string): string {
   const safe = text.replaceAll("*/", "* /");
   if (!safe.includes("\n") && indent.length + safe.length + 7 <= MAX_LINE_WIDTH)

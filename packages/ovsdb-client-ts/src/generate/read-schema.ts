@@ -1,4 +1,3 @@
-/** Where `generate` has a schema from: a file, or a server that is asked for it. */
 import { readFileSync } from "node:fs";
 import { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -9,18 +8,18 @@ import { isPassive, parseRemotes } from "../transport/remote.ts";
 import type { TlsOptions } from "../transport/tls.ts";
 
 export interface ReadSchemaOptions {
-  /** The database, of a server that has several. */
+  /** Database to read if the server has several. */
   readonly database?: string;
   readonly tls?: TlsOptions;
-  /** Milliseconds for each answer. */
+  /** Timeout for each request, in milliseconds. */
   readonly timeout: number;
 }
 
 /**
- * Reads a schema.
+ * Reads a schema from a file or a server.
  *
  * @param source `unix:PATH`, `tcp:HOST:PORT`, `ssl:HOST:PORT`, or the path of an .ovsschema file
- * @throws OvsdbError that says what is wrong with the source; what reading a file throws.
+ * @throws OvsdbError if the source is invalid or unreachable; file system errors.
  */
 export async function readSchema(source: string, options: ReadSchemaOptions): Promise<JsonValue> {
   if (!/^(unix|tcp|ssl):/.test(source)) {
@@ -28,11 +27,11 @@ export async function readSchema(source: string, options: ReadSchemaOptions): Pr
     try {
       return parseJson(text);
     } catch (cause) {
-      throw new SchemaError(`${source}: this is no schema, for it is no JSON`, { cause });
+      throw new SchemaError(`${source}: invalid schema: not valid JSON`, { cause });
     }
   }
   const [remote] = parseRemotes(source);
-  if (remote === undefined || isPassive(remote)) throw new OvsdbError("connection", `${source}: no server`);
+  if (remote === undefined || isPassive(remote)) throw new OvsdbError("connection", `${source}: expected an active remote`);
   const { tls, timeout } = options;
   const stream = await connect(remote, { tls, signal: AbortSignal.timeout(timeout) });
   const connection = new Connection(stream, {}, { remote: source });
@@ -47,7 +46,7 @@ export async function readSchema(source: string, options: ReadSchemaOptions): Pr
 async function findOnlyDatabase(connection: Connection, timeout: number): Promise<string> {
   const reply = await connection.request("list_dbs", [], { timeout });
   const names = isJsonArray(reply) ? reply.filter((name) => typeof name === "string") : [];
-  // What servers say of themselves.
+  // Skip internal databases such as _Server.
   const databases = names.filter((name) => !name.startsWith("_"));
   const [only, ...more] = databases;
   if (only !== undefined && more.length === 0) return only;

@@ -1,14 +1,12 @@
 /**
- * What a database's own manual says of its tables and columns: the XML from which Open vSwitch and OVN make
- * their manual pages (`vswitch.xml`, `ovn-nb.xml`).
- *
- * Only what a program's author wants to know at a glance is taken: the first paragraph of each description,
- * and of the keys of a map column the first sentence.
+ * Extracts table and column descriptions from the XML sources of the Open vSwitch and OVN manual pages
+ * (`vswitch.xml`, `ovn-nb.xml`). Keeps the first paragraph of each description and the first sentence for
+ * each map key.
  */
 import { SchemaError } from "../support/errors.ts";
 
 export interface SchemaDocumentation {
-  /** By "TABLE" and "TABLE.COLUMN". */
+  /** Descriptions keyed by "TABLE" or "TABLE.COLUMN". */
   readonly texts: ReadonlyMap<string, string>;
 }
 
@@ -44,15 +42,15 @@ const BLOCK_ELEMENTS = new Set([
 ]);
 
 /**
- * Reads a database's documentation.
+ * Parses a database's XML documentation.
  *
- * @throws SchemaError for what is no such XML.
+ * @throws SchemaError if it describes no tables.
  */
 export function parseDocumentation(xml: string): SchemaDocumentation {
   const texts = new Map<string, string>();
   let table = "";
   let column: { readonly name: string; readonly key: string | undefined } | null = null;
-  // What introduces a group of columns says nothing of the table.
+  // A column group's introduction is not part of the table's description.
   let groups = 0;
   let text = "";
   const flushParagraph = () => {
@@ -84,7 +82,7 @@ export function parseDocumentation(xml: string): SchemaDocumentation {
     else if (token.name === "ref") text += formatReference(token.attributes);
   }
   if (texts.size === 0)
-    throw new SchemaError("the documentation describes no table: it must be XML like ovn-nb.xml");
+    throw new SchemaError("no tables found in the documentation: expected XML such as ovn-nb.xml");
   return { texts };
 }
 
@@ -115,7 +113,7 @@ function decodeEntities(text: string): string {
   return text.replace(/&(\w+);/g, (all, name: string) => ENTITIES[name] ?? all);
 }
 
-/** `<ref table="T" column="c" key="k"/>` is printed as the manual pages print it: by the last name. */
+/** Formats `<ref table="T" column="c" key="k"/>` by its most specific name, as the manual pages do. */
 function formatReference(attributes: Attributes): string {
   const [table, column, key, db] = ["table", "column", "key", "db"].map((name) => attributes.get(name));
   const inner = key === undefined ? (column ?? table) : `${column}:${key}`;

@@ -1,27 +1,23 @@
 /**
- * The slow parser: JSON text to values, integers beyond 2^53−1 as bigint. Only text that holds a long run of
- * digits comes here; everything else goes through JSON.parse. It accepts exactly what JSON.parse accepts, but
- * for integers that no database has.
+ * Slow-path JSON parser that returns integers beyond 2^53−1 as bigint. Used only for text with a long run of
+ * digits. Accepts the same input as JSON.parse, except for integers of more than 20 digits.
  */
 import type { JsonValue } from "./json-value.ts";
 import { setOwnProperty } from "./json-value.ts";
 
-/**
- * The longest integers of 64 bits have 20 digits. What is longer is no value of a database, and takes long to
- * be made a bigint.
- */
+/** A 64-bit integer has at most 20 digits. Longer ones are invalid in OVSDB and slow to convert to bigint. */
 const MAX_INTEGER_DIGITS = 20;
 
 const NUMBER = /-?(?:0|[1-9][0-9]*)(\.[0-9]+)?([eE][+-]?[0-9]+)?/y;
 const WHITESPACE = /[ \t\n\r]*/y;
 
 /**
- * Parses one JSON text.
+ * Parses a JSON text.
  *
- * @throws SyntaxError with the offset (in UTF-16 units) of the first character that does not fit; RangeError
- *   for an integer of more than 20 digits.
+ * @throws SyntaxError with the UTF-16 offset of the first invalid character; RangeError for an integer of
+ *   more than 20 digits.
  * @example
- * parseJsonWithBigInt("18446744073709551615"); // 18446744073709551615n
+ *   parseJsonWithBigInt("18446744073709551615"); // 18446744073709551615n
  */
 export function parseJsonWithBigInt(text: string): JsonValue {
   const parser = new BigIntJsonParser(text);
@@ -95,8 +91,7 @@ class BigIntJsonParser {
     while (close > 0 && this.#isEscaped(close, start));
     if (close < 0) this.#fail(this.#text.length);
     this.#position = close + 1;
-    // Nearly all strings hold neither an escape nor a control character, which JSON.parse would have to
-    // judge.
+    // Most strings have no escapes or control characters, so they do not need JSON.parse.
     const inner = this.#text.slice(start + 1, close);
     return hasEscapeOrControlCharacter(inner)
       ? String(JSON.parse(this.#text.slice(start, close + 1)))
@@ -120,7 +115,7 @@ class BigIntJsonParser {
     if (!integer || Number.isSafeInteger(value)) return value;
     const digits = match[0].length - (match[0].startsWith("-") ? 1 : 0);
     if (digits > MAX_INTEGER_DIGITS)
-      throw new RangeError(`an integer of ${digits} digits: more than ${MAX_INTEGER_DIGITS} fit no 64 bits`);
+      throw new RangeError(`integer has ${digits} digits, exceeding the limit of ${MAX_INTEGER_DIGITS}`);
     return BigInt(match[0]);
   }
 
@@ -130,7 +125,7 @@ class BigIntJsonParser {
     return value;
   }
 
-  /** Takes the given character if it comes next, whitespace aside. */
+  /** Skips whitespace, then consumes `character` if it is next. */
   #consume(character: string): boolean {
     this.#skipWhitespace();
     if (this.#text[this.#position] !== character) return false;

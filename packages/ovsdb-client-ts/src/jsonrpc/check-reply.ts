@@ -1,13 +1,10 @@
-/**
- * Answers that say no more than that something was done. Who gives another one can't be talked to, which ends
- * the connection.
- */
+/** Validates replies that carry no data. An invalid reply closes the connection. */
 import { ProtocolError } from "../support/errors.ts";
 import type { JsonValue } from "./json.ts";
 import { isJsonArray, isJsonObject } from "./json.ts";
 
 /**
- * Checks the result of a request that is answered with `{}`.
+ * Validates the result of a request whose reply is `{}`.
  *
  * @throws ProtocolError
  * @example connection.request("unlock", [name], { onResult: (result) => checkObjectReply("unlock", result) });
@@ -17,12 +14,12 @@ export function checkObjectReply(method: string, result: JsonValue): void {
 }
 
 /**
- * Checks the result of an `echo` without parameters, which is what was sent (RFC 7047 §4.1.11).
+ * Validates the result of an `echo` without parameters, which must be `[]` (RFC 7047 §4.1.11).
  *
  * @throws ProtocolError
  */
 export function checkEchoReply(result: JsonValue): void {
   if (!isJsonArray(result) || result.length > 0) {
-    throw new ProtocolError("the reply to echo is not what was sent");
+    throw new ProtocolError("the reply to echo does not match the request");
   }
 }

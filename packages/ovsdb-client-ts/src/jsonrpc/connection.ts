@@ -1,12 +1,12 @@
 /**
- * One JSON-RPC connection (RFC 7047 §4, JSON-RPC 1.0) over a byte stream that is open already.
+ * A JSON-RPC 1.0 connection (RFC 7047 §4) over an open byte stream.
  *
  * Invariants:
- * - Handlers and `onResult` are called synchronously, in the order of the stream: an update is processed
- *   before the reply that follows it resolves, and with `onResult` a reply before the update that follows it.
- * - `echo` is answered always and here (§4.1.11); nobody above sees it.
- * - Everything in flight is rejected when the connection closes, and `closed` is called exactly once.
- * - What the peer sends can close the connection with ProtocolError, and nothing worse.
+ * - Handlers and `onResult` run synchronously, in stream order. An update is processed before a later reply
+ *   resolves, and `onResult` runs before a later update.
+ * - This layer replies to `echo` requests (§4.1.11) and does not pass them on.
+ * - Closing the connection rejects all pending requests and calls `closed` exactly once.
+ * - Invalid input from the peer can only close the connection with a ProtocolError.
  */
 import type { OvsdbError } from "../support/errors.ts";
 import {
@@ -25,42 +25,40 @@ import { isJsonArray, isJsonObject, stringifyJson } from "./json.ts";
 import type { PartialMessage, PartialMessageReader } from "./partial-json-builder.ts";
 
 export interface ConnectionHandlers {
-  /**
-   * A notification other than echo ("update", "update2", "update3", "locked", "stolen", "monitor_canceled").
-   */
+  /** Called for each notification: "update", "update2", "update3", "locked", "stolen", "monitor_canceled". */
   notification?(method: string, params: readonly JsonValue[]): void;
-  /** The connection is over. `null` when this side closed it without an error. */
+  /** Called when the connection closes. `error` is null after a clean local close. */
   closed?(error: OvsdbError | null): void;
-  /** Bytes arrived: a sign of life, however little they say. */
+  /** Called whenever bytes arrive, for inactivity detection. */
   received?(): void;
-  /** A message is sent, or was received: for logs. */
+  /** Called for each message sent or received, for logging. */
   message?(direction: "send" | "received", message: JsonObject): void;
-  /** Whether messages are logged now: then they stay whole. */
+  /** Returns true while messages are logged, which disables partial message readers. */
   isLogging?(): boolean;
 }
 
 export interface ConnectionOptions {
   /** Name of the peer for error messages, in the syntax of ovsdb(7). */
   remote?: string;
-  /** Bytes; default 1 GiB. */
+  /** Maximum message size in bytes. Default 1 GiB. */
   maxMessageSize?: number;
-  /** Values in one message, at least 65536. Default: one for each 8 bytes of `maxMessageSize`. */
+  /** Maximum number of JSON values per message, at least 65536. Default `maxMessageSize / 8`. */
   maxNodes?: number;
 }
 
 export interface RequestOptions {
   /** Cancels the request; the promise is rejected with `signal.reason`. */
   signal?: AbortSignal;
-  /** Milliseconds until the request is cancelled with TimeoutError; 0 or absent: no limit. */
+  /** Milliseconds until the request is cancelled with TimeoutError. 0 or undefined disables the timeout. */
   timeout?: number;
   /**
-   * Called synchronously with the result, before anything that follows it in the stream is processed (a
-   * promise resolves later than that). What it throws closes the connection, as for any handler.
+   * Called synchronously with the result, before later messages are processed and before the promise
+   * resolves. An exception closes the connection.
    */
   onResult?: (result: JsonValue) => void;
 }
 
-/** Characters of answers that may wait for a peer to read them. */
+/** Maximum total length of replies that the peer has not read yet. */
 const MAX_REPLY_BACKLOG_CHARS = 1024 * 1024;
 
 interface PendingRequest {
@@ -84,15 +82,14 @@ export class Connection {
   readonly #handlers: ConnectionHandlers;
   readonly #framer: Framer;
   readonly #pending = new Map<number, PendingRequest>();
-  /** Requests that nobody waits for any more and that the server may yet answer. */
+  /** IDs of cancelled requests that may still get a reply. */
   readonly #cancelled = new Set<number>();
   readonly #partialMessageReaders = new Set<PartialMessageReader>();
   #lastId = 0;
   #bytesReceived = 0;
-  /** Length of the answers that have not left yet. */
+  /** Total length of unflushed replies. */
   #replyBacklog = 0;
   #closed = false;
-  /** Whether any message made sense so far. */
   #receivedValidMessage = false;
 
   constructor(stream: ByteStream, handlers: ConnectionHandlers = {}, options: ConnectionOptions = {}) {
@@ -119,17 +116,16 @@ export class Connection {
     return this.#closed;
   }
 
-  /** The id of the request that was sent last; 0 before the first. */
+  /** ID of the most recent request; 0 before the first. */
   get lastId(): number {
     return this.#lastId;
   }
 
-  /** Bytes that were handed to the stream and have not left yet. */
+  /** Number of bytes written to the stream but not yet flushed. */
   get backlog(): number {
     return this.#stream.writableLength;
   }
 
-  /** Bytes that have arrived so far. */
   get bytesReceived(): number {
     return this.#bytesReceived;
   }
@@ -137,12 +133,11 @@ export class Connection {
   /**
    * Sends a request (RFC 7047 §4.1) and resolves with its result.
    *
-   * Cancelling a `transact` sends the `cancel` notification (§4.1.4), since it may still be waiting at the
-   * server; whether it took effect is unknown. Cancelling any other request sends nothing; its reply is
-   * dropped.
+   * Cancelling a `transact` sends a `cancel` notification (§4.1.4), but the transaction may still commit.
+   * Cancelling any other request only discards its reply.
    *
-   * @throws RequestError when the server answers with an error; ConnectionError when the connection closes
-   *   first; TimeoutError; `signal.reason`.
+   * @throws RequestError if the server returns an error; ConnectionError if the connection closes first;
+   *   TimeoutError; `signal.reason`.
    */
   request(method: string, params: readonly JsonValue[], options: RequestOptions = {}): Promise<JsonValue> {
     const { signal, onResult } = options;
@@ -164,8 +159,8 @@ export class Connection {
   }
 
   /**
-   * Sends the requests that `send` makes in one piece. A peer that hangs up at the first of several is not
-   * met by the next ones then, and what it has said before is read: a write that fails loses what came in.
+   * Sends all requests made by `send` in a single write. With separate writes, a peer that disconnects after
+   * the first request makes the next write fail, which discards any data it had already sent.
    */
   sendBatch<R>(send: () => R): R {
     this.#stream.cork();
@@ -176,13 +171,13 @@ export class Connection {
     }
   }
 
-  /** Offers somebody the parts of large messages, while these arrive. Returns what ends that. */
+  /** Registers a reader for parts of large messages as they arrive. Returns a function that removes it. */
   addPartialMessageReader(reader: PartialMessageReader): () => void {
     this.#partialMessageReaders.add(reader);
     return () => this.#partialMessageReaders.delete(reader);
   }
 
-  /** Sends a notification (JSON-RPC 1.0: a request whose id is null), which nobody answers. */
+  /** Sends a notification: a JSON-RPC 1.0 request with a null id, which gets no reply. */
   notify(method: string, params: readonly JsonValue[]): void {
     if (this.#closed) return;
     const message = { method, params, id: null };
@@ -190,14 +185,14 @@ export class Connection {
     this.#stream.write(stringifyJson(message));
   }
 
-  /** Ends the connection; what is in flight is rejected with `error`, or with ConnectionError without one. */
+  /** Closes the connection and rejects pending requests with `error` (default: a ConnectionError). */
   close(error: OvsdbError | null = null): void {
     if (this.#closed) return;
     this.#closed = true;
     this.#stream.on("error", () => {});
     this.#stream.destroy();
     const named = error === null ? null : this.#withRemote(error);
-    const rejection = named ?? this.#connectionError("connection closed by this side");
+    const rejection = named ?? this.#connectionError("connection closed locally");
     const pending = [...this.#pending.values()];
     this.#pending.clear();
     this.#cancelled.clear();
@@ -215,7 +210,7 @@ export class Connection {
       this.#handlers.received?.();
       this.#framer.push(chunk);
     } catch (error) {
-      // What has no remote yet comes from the framer, which knows of none.
+      // Errors from the framer do not include the remote.
       const unnamed = error instanceof ProtocolError && error.remote === null;
       this.close(unnamed ? this.#protocolError(error.reason) : asOvsdbError(error));
     }
@@ -231,7 +226,7 @@ export class Connection {
   }
 
   #dispatch(message: JsonValue): void {
-    // A handler of an earlier message may have closed the connection; what came with it in one chunk is void.
+    // A handler may have closed the connection while processing an earlier message in the same chunk.
     if (this.#closed) return;
     if (!isJsonObject(message)) throw this.#protocolError("message is not an object");
     this.#handlers.message?.("received", message);
@@ -253,12 +248,12 @@ export class Connection {
     }
   }
 
-  /** A peer that asks on and on and reads no answers must not fill our memory. */
+  /** Sends a reply. The backlog limit stops a peer that never reads from exhausting memory. */
   #sendReply(reply: JsonObject): void {
     this.#handlers.message?.("send", reply);
     const text = stringifyJson(reply);
     if (this.#replyBacklog > MAX_REPLY_BACKLOG_CHARS)
-      throw this.#protocolError("requests come faster than their answers are read");
+      throw this.#protocolError("the peer sends requests faster than it reads the replies");
     this.#replyBacklog += text.length;
     this.#stream.write(text, () => {
       this.#replyBacklog -= text.length;
@@ -267,11 +262,11 @@ export class Connection {
 
   #handleReply(message: JsonObject): void {
     const { id, result, error } = message;
-    if (typeof id !== "number") throw this.#protocolError("a reply carries an id that was never sent");
+    if (typeof id !== "number") throw this.#protocolError("reply has an invalid id");
     if (this.#cancelled.delete(id)) return;
     const request = this.#pending.get(id);
     if (request === undefined)
-      throw this.#protocolError(`a reply carries the id ${id}, which no request in flight has`);
+      throw this.#protocolError(`reply id ${id} does not match any pending request`);
     if (result === undefined && error === undefined) {
       throw this.#protocolError(`the reply to ${request.method} has neither result nor error`);
     }
@@ -307,7 +302,7 @@ export class Connection {
     return new ProtocolError(`${problem}: ${what}`, { remote: this.remote });
   }
 
-  /** An error with our remote in it, as one for which a connection can end. */
+  /** Converts an error to a ConnectionError or ProtocolError that names the remote. */
   #withRemote(error: OvsdbError): ConnectionError | ProtocolError {
     if (!(error instanceof ProtocolError)) return asConnectionError(error, this.remote);
     if (error.remote !== null) return error;
@@ -320,10 +315,9 @@ export class Connection {
 }
 
 /**
- * Reads member "error" of a response. RFC 7047 says an `<error>` object or a string; servers send both.
- *
+ * Parses the "error" member of a response, which is an `<error>` object or a string (RFC 7047).
  * @example
- * parseServerError({ error: "unknown database", details: "no such database" }).error; // "unknown database"
+ *   parseServerError({ error: "unknown database", details: "no such database" }).error; // "unknown database"
  */
 export function parseServerError(json: JsonValue): { error: string; details: string | null } {
   if (typeof json === "string") return { error: json, details: null };

@@ -1,22 +1,22 @@
 /**
- * Bytes to messages: finds the JSON texts that follow each other in a stream (RFC 7047 §4: nothing separates
- * them) and decodes them. `push` in, `onMessage` out.
+ * Splits a byte stream into JSON messages, which have no delimiter (RFC 7047 §4), and decodes them.
  *
- * One pass over every byte tracks strings, nesting and runs of digits. A small message is decoded as a whole
- * when its end is found. A large one is decoded in batches while it arrives, so that neither its bytes nor
- * its text ever exist in one piece: once `DECODE_BATCH_BYTES` bytes are pending, what lies before the last
- * comma of each open container is parsed and added to the tree that grows in `PartialJsonBuilder`, and its
- * bytes are dropped.
+ * A single pass tracks strings, nesting and runs of digits. A small message is decoded once it is complete. A
+ * large message is decoded incrementally, so that its full text is never in memory: whenever
+ * `DECODE_BATCH_BYTES` bytes are pending, everything before the last comma of each open container is parsed,
+ * added to the `PartialJsonBuilder` and dropped from the buffer.
  *
- * States, by what the next byte belongs to:
- * - between messages (depth 0): whitespace stays here; `{` and `[` open a message; all else is an error.
- * - in a message (depth ≥ 1): a quote leads into a string; the bracket that closes depth 1 ends the message.
- * - in a string: an unescaped quote leads back.
- * After an exception the framer is done for; whoever pushes must drop it along with the stream.
+ * States:
+ * - Between messages (depth 0): whitespace is skipped, `{` or `[` starts a message, anything else is an
+ *   error.
+ * - In a message (depth ≥ 1): a quote starts a string; the bracket that closes depth 1 ends the message.
+ * - In a string: an unescaped quote ends it.
+ * After an exception, the caller must discard both the framer and the stream.
  *
- * Invariants, all positions counted in `#buffer`: `#start` ≤ `#scanned` ≤ `#end` (or one more: a byte that is
- * escaped is passed before it has come); the bytes before `#start` are decoded; the containers at depths 1 …
- * `#builder.depth` are in the spine, and `#start` lies in the last of them.
+ * Invariants (positions are offsets in `#buffer`):
+ * - `#start` ≤ `#scanned` ≤ `#end`. After a trailing backslash, `#scanned` is `#end` + 1.
+ * - All bytes before `#start` have been decoded.
+ * - The builder holds the containers at depths 1 to `#builder.depth`, and `#start` is inside the innermost.
  */
 import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { ProtocolError } from "../support/errors.ts";
@@ -27,27 +27,27 @@ import type { PartialMessageReader } from "./partial-json-builder.ts";
 import { PartialJsonBuilder } from "./partial-json-builder.ts";
 
 export interface FramerOptions {
-  /** Greatest size of one message in bytes. Default 1 GiB. */
+  /** Maximum message size in bytes. Default 1 GiB. */
   maxMessageSize?: number;
   /**
-   * Greatest number of values in one message, at least 65536: brackets and commas are counted. Default: one
-   * for each 8 bytes of `maxMessageSize`, which is more than databases have.
+   * Maximum number of JSON values per message (counted as opening brackets and commas), at least 65536. The
+   * default, `maxMessageSize / 8`, is enough for real databases.
    */
   maxNodes?: number;
-  /** Greatest nesting of arrays and objects. Default 1000, as in the C library. */
+  /** Maximum nesting depth of arrays and objects. Default 1000, as in Open vSwitch. */
   maxDepth?: number;
-  /** Is offered what is decoded of a large message while it arrives. */
+  /** Receives decoded parts of a large message as it arrives. */
   onPartialMessage?: PartialMessageReader;
 }
 
-/** Pending bytes from which on a message is decoded in batches. */
+/** Number of pending bytes that triggers incremental decoding. */
 const DECODE_BATCH_BYTES = 256 * 1024;
-/** Greatest piece of a chunk that is taken in at once. */
+/** Maximum number of bytes appended and scanned at a time. */
 const MAX_SLICE_BYTES = 64 * 1024;
 /**
- * Bytes of a message for each value that it may hold. What is parsed takes 10 to 100 bytes for a value,
- * however short its text: 10 MB of `{},{},…` become 218 MB. Rows of OVN's databases have 12 bytes of text and
- * more for each.
+ * Ratio of `maxMessageSize` to the default `maxNodes`. A parsed value takes 10 to 100 bytes of memory
+ * regardless of its text: 10 MB of `{},{},…` expands to 218 MB. OVN rows have at least 12 bytes of text per
+ * value.
  */
 const BYTES_PER_NODE = 8;
 
@@ -89,17 +89,17 @@ export class Framer {
   #end = 0;
   #scanned = 0;
   #start = 0;
-  /** Where the message began; negative once its first bytes were dropped. */
+  /** Offset of the start of the message; negative once its first bytes have been dropped. */
   #messageAt = 0;
-  /** Opening brackets and commas of the message so far. */
+  /** Number of opening brackets and commas in the current message. */
   #nodes = 0;
   #inString = false;
   #depth = 0;
-  /** Position after the last digit that made a number long enough not to fit a double. */
+  /** End offset of the last number that may be too long for a double. */
   #longNumberAt = -1;
   /**
-   * Per depth: the opening bracket, its position, the position of the last comma since (or −1). Out of a
-   * Float64Array positions come as reals, and all loops over bytes would count in those.
+   * Per depth: the opening bracket, its offset, and the offset of the last comma (or −1). These are plain
+   * arrays because offsets read from a Float64Array would make the byte loops use floating point.
    */
   readonly #kind = [0];
   readonly #openAt = [0];
@@ -109,7 +109,7 @@ export class Framer {
     this.#onMessage = onMessage;
     this.#builder = new PartialJsonBuilder(options.onPartialMessage);
     this.#maxMessageSize = options.maxMessageSize ?? 2 ** 30;
-    // A piece is counted before it is parsed, so that a message within one piece needs no count of its own.
+    // The limit is checked once per slice, so it cannot be lower than the slice size.
     this.#maxNodes = Math.max(
       MAX_SLICE_BYTES,
       options.maxNodes ?? Math.floor(this.#maxMessageSize / BYTES_PER_NODE),
@@ -118,10 +118,10 @@ export class Framer {
   }
 
   /**
-   * Takes in the next bytes of the stream and calls `onMessage` for every message that they complete.
+   * Consumes a chunk of the stream and calls `onMessage` for each message that it completes.
    *
-   * @throws ProtocolError when the stream is not JSON, not UTF-8, or exceeds a limit; what `onMessage`
-   *   throws.
+   * @throws ProtocolError if the stream is not valid JSON or UTF-8, or exceeds a limit; any error from
+   *   `onMessage`.
    */
   push(chunk: Uint8Array): void {
     for (let at = 0; at < chunk.length; at += MAX_SLICE_BYTES) {
@@ -157,8 +157,8 @@ export class Framer {
   }
 
   /**
-   * Goes on within a message, until a bracket that ends something to be decoded, or is one too deep. Nearly
-   * all bytes are seen here only: it is small, and so is compiled early and once.
+   * Scans up to a bracket that ends a decodable container or exceeds the depth limit. This is the hot loop;
+   * it is kept small so that the JIT compiles it early and only once.
    */
   #scanWithinMessage(): void {
     let depth = this.#depth;
@@ -195,7 +195,7 @@ export class Framer {
     const end = this.#end;
     let to = from + 1;
     while (to < end && BYTE_CLASSES[bytes[to] ?? 0] === DIGIT) to++;
-    // The first digits may have come with an earlier piece.
+    // The number may have started in an earlier slice.
     let first = from;
     while (to - first < LONG_INTEGER_DIGITS && first > 0 && BYTE_CLASSES[bytes[first - 1] ?? 0] === DIGIT)
       first--;
@@ -203,7 +203,9 @@ export class Framer {
     return to;
   }
 
-  /** A bracket that `#scanWithinMessage` has not taken: the first of a message, unless it is too deep. */
+  /**
+   * Handles an opening bracket that `#scanWithinMessage` left: it starts a message or is nested too deeply.
+   */
   #beginMessage(bracket: number, at: number): void {
     if (this.#depth === this.#maxDepth) {
       throw new ProtocolError(`message is nested deeper than the limit of ${this.#maxDepth}`);
@@ -241,7 +243,7 @@ export class Framer {
     this.#onMessage(message);
   }
 
-  /** Decodes all that is complete of the message, down to the innermost open container. */
+  /** Decodes all complete members of the message, down to the innermost open container. */
   #decodeBatch(): void {
     if (this.#depth === 0) return;
     if (this.#builder.depth === 0) this.#builder.enter(null, this.#kind[1] === OPEN_OBJECT);
@@ -256,9 +258,7 @@ export class Framer {
     }
   }
 
-  /**
-   * Adds to the spine the container at `depth`, which is the last, still open member of the spine's last one.
-   */
+  /** Opens the container at `depth` in the builder, as the last member of the innermost container. */
   #enter(depth: number): void {
     const at = this.#openAt[depth] ?? 0;
     const from = this.#builder.fresh ? this.#start : this.#skipSpace(this.#start);
@@ -273,20 +273,20 @@ export class Framer {
   }
 
   /**
-   * Adds to the spine's last container its members from `#start` to `to`, where a comma or (`closing`) its
-   * closing bracket stands. `#start` is at its opening bracket if the container is fresh, else behind its
-   * last member.
+   * Adds the members between `#start` and `to` to the builder's innermost container. `to` points at a comma
+   * or, if `closing`, the closing bracket. `#start` points at the opening bracket of a fresh container,
+   * otherwise just past its last decoded member.
    */
   #decodeMembers(depth: number, to: number, closing: boolean): void {
     const { fresh } = this.#builder;
     const bytes = this.#buffer;
     const from = fresh ? this.#start : this.#skipSpace(this.#start);
     const opening = this.#kind[depth] ?? 0;
-    const bracket = opening + 2; // "{" and "}" as well as "[" and "]" are two apart
+    const bracket = opening + 2; // in ASCII, each closing bracket is two code points after its opening bracket
     if (closing && bytes[to] !== bracket) this.#failSyntax(String.fromCharCode(bytes[to] ?? 0));
     if (from === to) return;
     if (!fresh && bytes[from] !== COMMA) this.#failSyntax(this.#decode(from, to));
-    // What stands between two commas becomes a JSON text of its own by putting brackets in their place.
+    // Replacing the surrounding commas with brackets turns the members into a complete JSON text.
     bytes[from] = opening;
     bytes[to] = bracket;
     const count = this.#builder.add(this.#parse(from, to + 1));
@@ -321,7 +321,7 @@ export class Framer {
     return bytes.toString("utf8");
   }
 
-  /** Moves what is not decoded yet to the beginning of the buffer. */
+  /** Moves the undecoded bytes to the start of the buffer. */
   #dropDecoded(): void {
     const shift = this.#depth === 0 ? this.#end : this.#start;
     if (shift === 0) return;
@@ -361,7 +361,7 @@ export class Framer {
   }
 }
 
-/** Where the quote is that ends a string; or, if that has not come, where to go on. */
+/** Returns the offset of the closing quote or, if it has not arrived yet, the offset to resume at. */
 function findStringEnd(bytes: Uint8Array, from: number, end: number): number {
   let at = from;
   for (; at < end; at++) {

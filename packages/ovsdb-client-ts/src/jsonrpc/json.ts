@@ -1,10 +1,9 @@
 /**
- * JSON values in which 64-bit integers survive. Integers within ±(2^53−1) and all reals are `number`;
- * integers beyond are `bigint`; those of more than 20 digits, which have no 64 bits, are refused. This is the
- * only place that decides so.
+ * JSON with lossless 64-bit integers. Reals and integers within ±(2^53−1) are `number`, larger integers are
+ * `bigint`, and integers of more than 20 digits are rejected.
  *
- * Invariant: `parseJson(stringifyJson(v))` equals `v` for every finite JsonValue with integers of at most 20
- * digits, the types of numbers included.
+ * Invariant: `parseJson(stringifyJson(v))` equals `v`, including number types, for every finite JsonValue
+ * whose integers have at most 20 digits.
  */
 import { parseJsonWithBigInt } from "./bigint-parser.ts";
 import type { JsonObject, JsonValue } from "./json-value.ts";
@@ -12,43 +11,43 @@ import { isJsonArray } from "./json-value.ts";
 
 export { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "./json-value.ts";
 
-/** A token with this many digits may exceed 2^53−1 (9007199254740991 has 16), one with fewer cannot. */
+/** Minimum number of digits at which an integer can exceed 2^53−1 (9007199254740991). */
 export const LONG_INTEGER_DIGITS = 16;
 
 const LONG_DIGITS = new RegExp(`[0-9]{${LONG_INTEGER_DIGITS}}`);
 
 /**
- * Parses one JSON text (RFC 8259) exactly.
+ * Parses a JSON text (RFC 8259) without losing integer precision.
  *
- * @throws SyntaxError when the text is not JSON; RangeError for an integer of more than 20 digits.
+ * @throws SyntaxError for invalid JSON; RangeError for an integer of more than 20 digits.
  * @example
- * parseJson("[9007199254740993, 1.5]"); // [9007199254740993n, 1.5]
+ *   parseJson("[9007199254740993, 1.5]"); // [9007199254740993n, 1.5]
  */
 export function parseJson(text: string): JsonValue {
   return LONG_DIGITS.test(text) ? parseJsonWithBigInt(text) : parseJsonNative(text);
 }
 
-/** Parses a JSON text that is known to hold no integer beyond 2^53−1. */
+/** Parses a JSON text that contains no integer beyond 2^53−1. */
 export function parseJsonNative(text: string): JsonValue {
-  // JSON.parse returns what JSON can say and nothing else, so that this annotation needs no check.
+  // JSON.parse returns only JSON values, so the annotation is safe.
   const value: JsonValue = JSON.parse(text);
   return value;
 }
 
 /**
- * Writes one JSON text. Integral numbers beyond 2^53−1 are written with an exponent, so that they are read
- * back as numbers and not as bigint. Members that are undefined are left out, as JSON.stringify does.
+ * Serializes a JSON value. An integral `number` beyond 2^53−1 is written with an exponent so that it parses
+ * back as a number, not a bigint. Undefined members are omitted, as with JSON.stringify.
  *
- * @throws TypeError for NaN, infinities and what is not JSON.
+ * @throws TypeError for NaN, infinities and non-JSON values.
  * @example
- * stringifyJson({ key: 9007199254740993n }); // '{"key":9007199254740993}'
+ *   stringifyJson({ key: 9007199254740993n }); // '{"key":9007199254740993}'
  */
 export function stringifyJson(value: JsonValue): string {
-  // Natively it takes a quarter of the time, and leaves no pieces behind.
+  // JSON.stringify is four times as fast and creates no intermediate strings.
   return canStringifyNatively(value) ? JSON.stringify(value) : stringifyWithBigInt(value);
 }
 
-/** Whether JSON.stringify writes a value as `stringifyWithBigInt` does. */
+/** Checks whether JSON.stringify produces the same output as `stringifyWithBigInt`. */
 function canStringifyNatively(value: JsonValue): boolean {
   switch (typeof value) {
     case "string":

@@ -1,24 +1,24 @@
 /**
- * The part of a large message that has been decoded: the containers that are still open, outermost first,
- * each holding its complete members and, as its last member, the next one.
+ * Builds a large message incrementally as a stack of open containers, outermost first. Each container holds
+ * its complete members, followed by the next open container.
  */
 import type { JsonObject, JsonValue } from "./json-value.ts";
 import { isJsonArray, isJsonObject, setOwnProperty } from "./json-value.ts";
 
 type Container = JsonValue[] | { [key: string]: JsonValue };
 
-/** Some members of an object in a large message that is still arriving. */
+/** A batch of object members from a large message that is still arriving. */
 export interface PartialMessage {
-  /** As much of the message as has come before. */
+  /** The message as decoded so far. */
   readonly message: JsonObject;
-  /** The keys that lead to the object; arrays on the way have none. */
+  /** Path of keys to the object. Array levels are omitted. */
   readonly keys: readonly string[];
-  /** The object, as it will be in the message. */
+  /** The object that the members belong to. The final message contains this same instance. */
   readonly container: JsonObject;
   readonly members: JsonObject;
 }
 
-/** Says whether it has taken a part, which then is left out of the message. */
+/** Returns true if it consumed the part, which is then omitted from the message. */
 export type PartialMessageReader = (part: PartialMessage) => boolean;
 
 export class PartialJsonBuilder {
@@ -36,12 +36,12 @@ export class PartialJsonBuilder {
     return this.#openContainers.length;
   }
 
-  /** Whether the last container has just been entered, so that no text of its members was taken yet. */
+  /** Whether the innermost container was just opened and has no members yet. */
   get fresh(): boolean {
     return this.#fresh;
   }
 
-  /** Opens a container as the last member of the last one: under `key` in an object, appended to an array. */
+  /** Opens a child of the innermost container: under `key` in an object, or appended to an array. */
   enter(key: string | null, isObject: boolean): void {
     const child: Container = isObject ? {} : [];
     const parent = this.#openContainers.at(-1);
@@ -52,17 +52,19 @@ export class PartialJsonBuilder {
     this.#fresh = true;
   }
 
-  /** Adds the members of `batch` to the last container, which is of the same kind. Returns their number. */
+  /**
+   * Adds the members of `batch` to the innermost container, which must be the same kind. Returns their count.
+   */
   add(batch: JsonValue): number {
     this.#fresh = false;
     const last = this.#openContainers.at(-1);
     if (Array.isArray(last)) {
-      if (!isJsonArray(batch)) throw new TypeError("a batch for an array is an array");
+      if (!isJsonArray(batch)) throw new TypeError("expected an array batch");
       for (const value of batch) last.push(value);
       return batch.length;
     }
     if (last === undefined) return 0;
-    if (!isJsonObject(batch)) throw new TypeError("a batch for an object is an object");
+    if (!isJsonObject(batch)) throw new TypeError("expected an object batch");
     const keys = Object.keys(batch);
     if (!this.#offerToReader(last, batch))
       for (const key of keys) setOwnProperty(last, key, batch[key] ?? null);
@@ -75,7 +77,7 @@ export class PartialJsonBuilder {
     return this.#reader({ message, keys: this.#keys.filter((key) => key !== null), container, members });
   }
 
-  /** Closes the last container and returns it. */
+  /** Closes and returns the innermost container. */
   leave(): JsonValue {
     this.#fresh = false;
     this.#keys.pop();

@@ -1,9 +1,8 @@
 /**
- * What a server does at the end of a transaction (RFC 7047 §3.2): rows of non-root tables that nothing holds
- * any more go, weak references to rows that are gone vanish; strong ones have to lead somewhere, and what has
- * to be unique must be.
+ * Emulates a server's commit processing (RFC 7047 §3.2): garbage-collects unreferenced rows of non-root
+ * tables, removes dangling weak references, and enforces referential integrity and unique indexes.
  *
- * Only what the transaction has touched is looked at: a copy may lack rows and columns that nobody asked for.
+ * Only rows that the transaction touched are checked, because a replica may omit rows and columns.
  */
 
 import { AnyChange } from "../replica/changes.ts";
@@ -17,14 +16,14 @@ import type { WritableTable } from "./copy-on-write-table.ts";
 import type { ReferenceColumn, ReferenceColumns } from "./reference-columns.ts";
 import { getReferencedUuids, getReferrerIndex, withoutReferences } from "./reference-columns.ts";
 
-/** What a row is to be; null: it is to be deleted. */
+/** New contents of a row. A null `row` deletes it. */
 export interface RowEdit {
   readonly table: string;
   readonly uuid: Uuid;
   readonly row: AnyRow | null;
 }
 
-/** What a database in memory is made of. */
+/** Tables and schemas of an in-memory database. */
 export interface MemoryState {
   readonly tables: ReadonlyMap<string, WritableTable>;
   readonly clientSchema: DatabaseSchema;
@@ -33,9 +32,9 @@ export interface MemoryState {
 }
 
 /**
- * Makes some changes at once, and what follows from them.
+ * Applies edits atomically, including garbage collection and weak reference removal.
  *
- * @throws TransactionError for what a server would refuse; then nothing has changed.
+ * @throws TransactionError if a server would reject the edits. The tables are then unchanged.
  */
 export function applyRowEdits(rows: MemoryState, edits: Iterable<RowEdit>): AnyChange[] {
   const change = new EditBatch(rows);
@@ -54,7 +53,7 @@ export function applyRowEdits(rows: MemoryState, edits: Iterable<RowEdit>): AnyC
 
 class EditBatch {
   readonly #state: MemoryState;
-  /** Rows that were written to, as they were. */
+  /** Original contents of the edited rows. */
   readonly #before = new Map<Uuid, { readonly table: string; readonly old: AnyRow | null }>();
 
   constructor(rows: MemoryState) {
@@ -78,7 +77,7 @@ class EditBatch {
     return changes.filter(({ old, new: now }) => !isSameRow(old, now));
   }
 
-  /** Deletes what nothing holds any more, and what only that has held. */
+  /** Recursively deletes rows that have no strong references left. */
   collectGarbage(): void {
     const candidates: [string, Atom][] = [];
     const addCandidates = (table: string, old: AnyRow | null, now: AnyRow | null) => {
@@ -100,7 +99,6 @@ class EditBatch {
     }
   }
 
-  /** Takes weak references to rows that are gone out of the rows that have them. */
   removeDanglingWeakReferences(): void {
     for (const [uuid, { table, old }] of [...this.#before]) {
       const now = this.#currentRow(table, uuid);
@@ -122,7 +120,7 @@ class EditBatch {
   }
 
   /**
-   * Rows that are deleted may not be held, not even by one that is about to go because nothing holds it.
+   * Checks that no deleted row is still strongly referenced, even by a row about to be garbage-collected.
    *
    * @throws TransactionError
    */
@@ -156,7 +154,7 @@ class EditBatch {
     this.put(reference.table, row._uuid, left);
   }
 
-  /** References that a row has got, and that lead to nothing. */
+  /** Returns the newly added references whose target does not exist. */
   #findDangling(reference: ReferenceColumn, old: AnyRow | null, now: AnyRow): Atom[] {
     return findRemovedReferences(reference, now, old).filter(
       (uuid) => this.#currentRow(reference.to, String(uuid)) === null,
@@ -178,7 +176,7 @@ class EditBatch {
     if (store.size > maxRows)
       throw transactionError(
         "constraint violation",
-        `table ${table} can have ${maxRows} rows, not ${store.size}`,
+        `table ${table} would have ${store.size} rows, exceeding the limit of ${maxRows}`,
       );
     for (const columns of indexes) {
       if (!columns.every((column) => store.has(column))) continue;
@@ -186,12 +184,11 @@ class EditBatch {
       if (store.index(columns).count(...values) > 1)
         throw transactionError(
           "constraint violation",
-          `table ${table} has another row with ${columns.map((column, i) => `${column}=${values[i]}`).join(", ")}`,
+          `table ${table} already has a row with ${columns.map((column, i) => `${column}=${values[i]}`).join(", ")}`,
         );
     }
   }
 
-  /** Whether rows of a table are there only as long as others hold them. */
   #isGarbageCollected(table: string): boolean {
     return this.#state.clientSchema.tables.get(table)?.isRoot === false;
   }
@@ -219,7 +216,7 @@ const NO_LIMITS: Pick<TableSchema, "indexes" | "maxRows"> = {
   maxRows: Number.POSITIVE_INFINITY,
 };
 
-/** What the first row refers to in a column, and the second doesn't. */
+/** Returns the references in a column that `first` has and `second` does not. */
 function findRemovedReferences(
   reference: ReferenceColumn,
   first: AnyRow | null,
@@ -241,7 +238,7 @@ function referentialIntegrityError(
   row: AnyRow,
   uuid: Atom,
 ): TransactionError {
-  const details = `table ${table}, row ${row._uuid}: column ${column.name} refers to ${to} ${uuid}, which is not there`;
+  const details = `table ${table}, row ${row._uuid}: column ${column.name} references nonexistent ${to} row ${uuid}`;
   return transactionError("referential integrity violation", details);
 }
 

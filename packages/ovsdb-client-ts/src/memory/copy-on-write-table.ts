@@ -1,8 +1,6 @@
 /**
- * A copy of a table that can be written to. Rows that are not written stay the original's, with its indexes:
- * to copy 100,000 of them costs nothing.
- *
- * The original must not change while its copy is in use.
+ * A writable overlay on a table. Unmodified rows and their indexes are shared with the original, so creating
+ * a copy takes constant time. The original must not change while the copy is in use.
  */
 import type { JsonObject } from "../jsonrpc/json.ts";
 import type { Index, IndexKey, KeyExtractor } from "../replica/row-index.ts";
@@ -11,15 +9,14 @@ import type { AnyRow } from "../replica/row-layout.ts";
 import type { ReplicaTable } from "../replica/table.ts";
 import type { Uuid } from "../schema/atom.ts";
 
-/** A table that can be written to. */
 export interface WritableTable extends ReplicaTable<AnyRow> {
-  /** Puts a row in place of what was there; null removes it. */
+  /** Inserts or replaces a row. Null deletes it. */
   set(uuid: Uuid, row: AnyRow | null): void;
 }
 
 export class CopyOnWriteTable implements WritableTable {
   readonly #original: ReplicaTable<AnyRow>;
-  /** Rows of the original that are not to be seen any more. */
+  /** Rows of the original that have been replaced or deleted. */
   readonly #hiddenRows = new Map<Uuid, AnyRow>();
   readonly #writtenRows = new Map<Uuid, AnyRow>();
   readonly #indexes = new Map<string, CopyOnWriteIndex>();
@@ -107,7 +104,7 @@ class CopyOnWriteIndex implements Index<AnyRow> {
   readonly #original: Index<AnyRow>;
   readonly hidden: RowIndex<AnyRow>;
   readonly own: RowIndex<AnyRow>;
-  /** The index on the first of several columns; null if there is just one. */
+  /** Returns the index on the first column of a multi-column index; null for a single-column index. */
   readonly #byFirst: () => Index<AnyRow> | null;
 
   constructor(

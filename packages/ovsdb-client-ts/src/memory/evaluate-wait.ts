@@ -1,4 +1,3 @@
-/** `wait` (RFC 7047 §5.2.6) on rows in memory: whether what it waits for is so. */
 
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
@@ -11,7 +10,11 @@ import { SchemaError } from "../support/errors.ts";
 import { evaluateCondition, findConditionColumn } from "../wire/condition.ts";
 import { decodeDatum } from "../wire/datum.ts";
 
-/** @param operation as a transaction makes it: with all members, and of columns that there are */
+/**
+ * Evaluates a `wait` operation (RFC 7047 §5.2.6) against an in-memory table.
+ *
+ * @param operation as built by a transaction: all members are present and all columns exist
+ */
 export function isWaitSatisfied(
   operation: JsonObject,
   table: ReplicaTable<AnyRow>,
@@ -32,7 +35,7 @@ export function isWaitSatisfied(
   return equal === (until === "==");
 }
 
-/** The row that conditions name by its uuid, or all. */
+/** Returns the row selected by a `_uuid ==` condition, or all rows if there is no such condition. */
 function findCandidateRows(where: JsonValue | undefined, table: ReplicaTable<AnyRow>): readonly AnyRow[] {
   for (const condition of asArray(where)) {
     const [column, func, value] = asArray(condition);

@@ -1,4 +1,3 @@
-/** Rows without a server: of a snapshot, or of what a program would like to try before it does it. */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonObject } from "../jsonrpc/json.ts";
@@ -27,35 +26,33 @@ import { isWaitSatisfied } from "./evaluate-wait.ts";
 import type { ReferenceColumns } from "./reference-columns.ts";
 import { getReferenceColumns } from "./reference-columns.ts";
 
-/** Whatever has rows to be copied: a replica, or another database in memory. */
+/** A source of rows to copy: a replica, a snapshot or another in-memory database. */
 export interface CopySource<S extends OvsSchema> {
   table<T extends TableName<S>>(name: T): ReplicaTable<Row<S, T>, ColumnName<S, T>>;
 }
 
 /**
- * A database in memory, with the tables, indexes and rows of a replica. It can be written to, and keeps what
- * a server keeps: references lead somewhere, rows that nothing holds are gone, unique indexes are unique.
- *
+ * A writable in-memory database with the same table API as a replica, for offline analysis and dry runs. Like
+ * a server, it enforces referential integrity and unique indexes and garbage-collects unreferenced rows.
  * @example
- * const database = new MemoryDatabase(icSb, parseSchema(schemaOfTheServer));
- * database.load("Route", replyToSelect.rows);
- * for (const route of database.table("Route")) console.log(route.ip_prefix);
+ *   const database = new MemoryDatabase(icSb, parseSchema(schemaOfTheServer));
+ *   database.load("Route", replyToSelect.rows);
+ *   for (const route of database.table("Route")) console.log(route.ip_prefix);
  */
 export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
-  /** What the server has, or had. */
+  /** Schema of the server that the data came from. */
   readonly serverSchema: DatabaseSchema;
   readonly #clientSchema: DatabaseSchema;
   readonly #references: ReferenceColumns;
   readonly #tables: ReadonlyMap<string, WritableTable>;
   readonly #listeners = new Set<(changes: ChangeSet<S>) => void>();
-  /** How often it has been written to. */
+  /** Incremented by each `change`. */
   #version = 0;
 
   /**
-   * @param description the tables and columns that the program knows
-   * @param server what the server has of them. Default: all.
-   * @param original where the rows are: nothing that is written here is written there. It must not change
-   *   while this is in use.
+   * @param description the client schema
+   * @param server the server's schema. Default: the client schema.
+   * @param original initial rows, shared copy-on-write. It must not change while this database is in use.
    */
   constructor(description: S, server?: DatabaseSchema, original?: CopySource<S>) {
     this.#clientSchema = parseConstantSchema(description);
@@ -71,18 +68,16 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
     );
   }
 
-  /** @throws SchemaError if the program doesn't describe it. */
+  /** Returns a table. @throws SchemaError if it is not in the client schema. */
   table<T extends TableName<S>>(name: T): ReplicaTable<Row<S, T>, ColumnName<S, T>> {
-    // As in a replica: a store's rows have the columns that the description of this table gave them.
+    // The row layout guarantees that the rows match Row<S, T>.
     return this.#table(name) as unknown as ReplicaTable<Row<S, T>, ColumnName<S, T>>;
   }
 
   /**
-   * Puts rows into a table as they are, in the form in which `select` gives them (RFC 7047 §5.2.2), `_uuid`
-   * included.
+   * Loads rows in `select` result format (RFC 7047 §5.2.2), including `_uuid`, without checking constraints.
    *
-   * @throws SchemaError without such a table; ProtocolError for what is no row, and for values of another
-   *   type than the column's.
+   * @throws SchemaError for an unknown table; ProtocolError for a malformed row or a value of the wrong type.
    */
   load(table: string, rows: Iterable<JsonValue>): void {
     const store = this.#table(table);
@@ -94,9 +89,9 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Takes rows out of a table, and touches nothing else. Those that are not there don't matter.
+   * Removes rows without affecting any others. Unknown UUIDs are ignored.
    *
-   * @throws SchemaError without such a table
+   * @throws SchemaError for an unknown table.
    */
   unload(table: string, uuids: Iterable<Uuid>): void {
     const store = this.#table(table);
@@ -104,10 +99,10 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Changes rows at once, and whatever follows from that, as a server does for a transaction. Returns all
-   * that changed, in the form in which replicas announce it.
+   * Applies edits atomically, with the same side effects as a server transaction. Returns all resulting
+   * changes in the format that replicas emit.
    *
-   * @throws TransactionError for what a server would refuse; then nothing has changed.
+   * @throws TransactionError if a server would reject the edits. The database is then unchanged.
    */
   change(edits: Iterable<RowEdit>): ChangeSet<S> {
     const [tables, clientSchema, server, references] = [
@@ -118,27 +113,27 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
     ];
     const made = createChangeSet(applyRowEdits({ tables, clientSchema, server, references }, edits), false);
     this.#version++;
-    // As in a replica: rows are typed by the table that they are in.
+    // Each change's rows have the type of its table.
     const changes = made as unknown as ChangeSet<S>;
     notifyListeners(this.#listeners, changes);
     return changes;
   }
 
-  /** Calls a listener for every change, until the function that is returned is called. */
+  /** Calls a listener after every change. Returns a function that unsubscribes. */
   subscribe(listener: (changes: ChangeSet<S>) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
   /**
-   * A transaction as a replica makes them, whose `commit` writes here, and at once. Others that were begun
-   * before that can't be committed any more ("tryAgain").
+   * Creates a transaction that commits immediately to this database. After a commit, transactions created
+   * earlier fail with "tryAgain".
    *
    * @example
    * const trial = new MemoryDatabase(icNb, client.serverSchema, replica);
    * const txn = trial.transaction();
    * txn.insert("Transit_Switch", { name: "ts1" });
-   * await txn.commit(); // no server knows of it
+   * await txn.commit(); // nothing is sent to the server
    */
   transaction(): Transaction<S> {
     const version = this.#version;
@@ -158,19 +153,19 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
     { rows, rawOperationCount: given, operations: buildOperations }: TransactionPayload,
   ): CommitResult {
     const operations = buildOperations(true);
-    if (given > 0) throw new OvsdbError("transaction", "operations as they are need a server");
+    if (given > 0) throw new OvsdbError("transaction", "raw operations are not supported by an in-memory database");
     if (operations.length === 0) return { status: "unchanged" };
-    if (version !== this.#version) return { status: "tryAgain", reason: "other rows were written meanwhile" };
+    if (version !== this.#version) return { status: "tryAgain", reason: "the database changed after the transaction began" };
     for (const operation of operations) {
       if (!isJsonObject(operation)) continue;
       const table = String(operation.table);
       if (operation.op === "select")
-        throw new OvsdbError("transaction", `table ${table}: no server counts here`);
+        throw new OvsdbError("transaction", `table ${table}: increment is not supported by an in-memory database`);
       if (
         operation.op === "wait" &&
         !isWaitSatisfied(operation, this.#table(table), this.#getWritableTable(table))
       )
-        return { status: "tryAgain", reason: `table ${table} is not as it was read` };
+        return { status: "tryAgain", reason: `table ${table} changed after it was read` };
     }
     try {
       this.change(rows.flatMap(toRowEdits));
@@ -182,7 +177,7 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
     return { status: "committed", uuids: new Map(inserted.map(({ uuid }) => [uuid, uuid])) };
   }
 
-  /** A table with what the server has of it. */
+  /** Returns the server's table schema with the client's column types. */
   #getWritableTable(name: string): TableSchema {
     const server = this.serverSchema.tables.get(name);
     if (server === undefined) throw new SchemaError(`the database has no table ${name}`);
@@ -191,18 +186,18 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
 
   #layout(name: string): RowLayout {
     const table = this.#clientSchema.tables.get(name);
-    if (table === undefined) throw new SchemaError(`the program describes no table ${name}`);
+    if (table === undefined) throw new SchemaError(`the client schema has no table ${name}`);
     return new RowLayout(table, this.serverSchema.tables.get(name));
   }
 
   #table(name: string): WritableTable {
     const table = this.#tables.get(name);
-    if (table === undefined) throw new SchemaError(`the program describes no table ${name}`);
+    if (table === undefined) throw new SchemaError(`the client schema has no table ${name}`);
     return table;
   }
 }
 
-/** Rows that are not there can't be written to, nor deleted: no server minds. */
+/** Converts a pending row to edits. As on a server, updating or deleting a nonexistent row is a no-op. */
 function toRowEdits({ table, uuid, kind, old, result }: PendingRow): RowEdit[] {
   if (kind !== "insert" && old === undefined) return [];
   return [{ table: table.name, uuid, row: result ?? null }];
@@ -217,6 +212,6 @@ function decodeRow(layout: RowLayout, json: JsonValue): AnyRow {
   const { _uuid: named, ...columns } = json;
   const uuid: unknown = Array.isArray(named) && named[0] === "uuid" ? named[1] : undefined;
   if (typeof uuid !== "string" || !isUuid(uuid))
-    throw new ProtocolError(`table ${layout.table}: a row without _uuid`);
+    throw new ProtocolError(`table ${layout.table}: row has no _uuid`);
   return layout.decode(uuid satisfies Uuid, columns);
 }

@@ -1,4 +1,3 @@
-/** Which columns of a database refer to rows, and to whose. */
 
 import { extractReferences, getReferencedTable } from "../replica/references.ts";
 import type { Index } from "../replica/row-index.ts";
@@ -8,7 +7,7 @@ import type { Atom, Datum } from "../schema/atom.ts";
 import { makeMap, makeSet } from "../schema/atom.ts";
 import type { ColumnSchema, DatabaseSchema } from "../schema/schema.ts";
 
-/** A column with references to rows of a table. */
+/** A column that references rows of table `to`. */
 export interface ReferenceColumn {
   readonly table: string;
   readonly column: ColumnSchema;
@@ -16,13 +15,13 @@ export interface ReferenceColumn {
   readonly strong: boolean;
 }
 
-/** All of them: by the table that they are in, and by the one that they lead to. */
+/** A database's reference columns, by owning table and by referenced table. */
 export interface ReferenceColumns {
   readonly byTable: ReadonlyMap<string, readonly ReferenceColumn[]>;
   readonly byTarget: ReadonlyMap<string, readonly ReferenceColumn[]>;
 }
 
-/** The same for all databases of one description, of which there may be many in one program. */
+/** Shared because a program may create many databases from one schema. */
 const referenceColumnsCache = new WeakMap<DatabaseSchema, ReferenceColumns>();
 
 export function getReferenceColumns(clientSchema: DatabaseSchema): ReferenceColumns {
@@ -49,19 +48,19 @@ function findReferenceColumns(clientSchema: DatabaseSchema): ReferenceColumns {
   return found;
 }
 
-/** The uuids that a row has in such a column. */
+/** Returns the UUIDs in a row's reference column. */
 export function getReferencedUuids(row: AnyRow | null, { column }: ReferenceColumn): readonly Atom[] {
   return row === null ? [] : extractReferences(row[column.name] ?? null, column);
 }
 
-/** Finds the rows that refer to one in such a column. */
+/** Returns an index from a referenced UUID to the rows that reference it. */
 export function getReferrerIndex(table: ReplicaTable<AnyRow>, reference: ReferenceColumn): Index<AnyRow> {
   const { name, kind } = reference.column;
   if (kind !== "map") return table.index([name]);
   return table.indexBy(`references in ${name}`, (row) => getReferencedUuids(row, reference));
 }
 
-/** A row without some of these references; null if the column must not be without them. */
+/** Returns the row with the given references removed, or null if that violates the column's minimum size. */
 export function withoutReferences(
   row: AnyRow,
   { column }: ReferenceColumn,

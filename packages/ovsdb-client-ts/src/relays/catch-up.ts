@@ -1,10 +1,9 @@
 /**
- * Waiting until a relay has come as far as its source: what ZooKeeper calls `sync`.
+ * Waits for a relay to catch up with its source, like ZooKeeper's `sync`.
  *
- * A relay of a cluster knows transactions by the same ids as the members do, whichever of these feeds it. So
- * the source is asked for its last one, and the relay whether it has that, until it does. Servers that stand
- * alone number nothing. Their relays pass on transactions that could write, one that writes nothing too, and
- * give the answer after the changes that came before it.
+ * A cluster's members and relays share transaction IDs, so the client gets the source's last ID and polls the
+ * relay until it has that transaction. Standalone servers have no transaction IDs. For them, the client sends
+ * a no-op write, which the relay forwards to the source and answers only after all earlier updates.
  */
 import type { Connection } from "../jsonrpc/connection.ts";
 import { stringifyJson } from "../jsonrpc/json.ts";
@@ -16,23 +15,24 @@ import { monotonicNow } from "../support/clock.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { withRemainingTimeout } from "../support/wait.ts";
 
-/** Milliseconds between two questions whether the relay has a transaction, at first and at most. */
+/** Initial and maximum interval between polls of the relay. */
 const POLL_INTERVAL_MS = { min: 1, max: 50 };
 
-/** Connections to servers that number no transactions. */
+/** Connections to servers without transaction IDs. */
 const standaloneConnections = new WeakSet<Connection>();
 
 /**
- * Questions after one transaction, at first: when a hundred others have followed, a server may have forgotten
- * it. Each time twice as many, for a relay that is always some time behind has the later ones later, too.
+ * Initial number of polls before switching to a newer transaction ID, since a server may drop an ID from its
+ * history after 100 more transactions. The limit doubles each round so that a relay with constant lag
+ * succeeds.
  */
 const INITIAL_MAX_POLLS = 8;
 
 /**
- * Resolves once a relay has all that its source had committed before.
+ * Waits until a relay has every transaction that its source committed before this call.
  *
- * @param schema of the database, which both have
- * @throws TimeoutError; ConnectionError when one of the connections is lost; `signal.reason`.
+ * @param schema the database schema, common to both servers
+ * @throws TimeoutError; ConnectionError if either connection is lost; `signal.reason`.
  */
 export async function waitForRelayCatchUp(
   source: Session,
@@ -56,7 +56,7 @@ export async function waitForRelayCatchUp(
     let pause = POLL_INTERVAL_MS.min;
     for (let poll = 0; poll < maxPolls; poll++) {
       if ((await queryTransactionHistory(relay, schema, last, remaining())).found) return;
-      // Whether the time is up, or a signal says to stop, the next question finds out.
+      // The next request checks the timeout and the abort signal.
       await new Promise((resolve) => setTimeout(resolve, pause));
       pause = Math.min(2 * pause, POLL_INTERVAL_MS.max);
     }
@@ -64,10 +64,10 @@ export async function waitForRelayCatchUp(
 }
 
 /**
- * Whether two servers have the same database, as far as it shows in the rows of tables that have one row.
- * Clusters tell by their transactions, which others don't have.
+ * Checks whether two servers have the same database by comparing the row UUIDs of single-row tables.
+ * Standalone servers have no transaction IDs to compare.
  *
- * @throws ConnectionError when one of the connections is lost; `signal.reason`.
+ * @throws ConnectionError if either connection is lost; `signal.reason`.
  */
 export async function hasSameDatabase(
   source: Session,

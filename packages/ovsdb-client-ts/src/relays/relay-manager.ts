@@ -1,14 +1,12 @@
 /**
- * Reading from relays (ovsdb(7), "Relay Service Model"), while locks and transactions are their source's.
+ * Replicates from relays (ovsdb(7), "Relay Service Model") while locks and transactions go to the source.
  *
- * States, of who feeds the replicas:
- * - relay: one of the relays does, or they are being tried. All of them failed in a row → source.
- * - source: the servers that transactions go to do, for want of a relay. One can be used again (they are
- *   tried about each minute) → relay.
+ * States:
+ * - relay: replicating from a relay, or trying the relays. All relays fail consecutively → source.
+ * - source: replicating from the source. A relay is usable again (retried about once a minute) → relay.
  *
- * Invariant: the replicas follow their feed only while the source is connected too, and from a moment on at
- * which they have all that the source had when both were. A relay that falls back by more than a probe
- * interval is left for the next one.
+ * Invariant: replication runs only while both sessions are connected, and starts only after the relay has
+ * caught up with the source. A relay that lags by more than one probe interval is dropped for the next one.
  */
 
 import { watchSchemaChanges } from "../replica/empty-monitor.ts";
@@ -22,25 +20,25 @@ import { ConnectionError, ProtocolError, RequestError } from "../support/errors.
 import type { WaitOptions } from "../support/wait.ts";
 import { hasSameDatabase, waitForRelayCatchUp } from "./catch-up.ts";
 
-/** Milliseconds that a relay may be behind its source: a probe interval, if there are probes. */
+/** Returns the maximum allowed relay lag: the probe interval, or 5 s if probes are disabled. */
 function getMaxLagMs(probeInterval = 0): number {
   return probeInterval > 0 ? Math.max(probeInterval, 1000) : 5000;
 }
 
-/** Bytes that are more than short answers, which a relay without a source gives as well. */
+/** Minimum traffic that counts as progress. A relay that has lost its source still sends short replies. */
 const MIN_PROGRESS_BYTES = 256 * 1024;
 
 /** Default for `ClientOptions.relayRetryInterval`. */
 const RETRY_INTERVAL_MS = 64_000;
 
-/** Who feeds replicas, and how far that is behind. */
+/** The server that replicas follow, and its lag. */
 export interface ReplicationSource {
-  /** The server that is connected, or was tried last. */
+  /** The connected or last attempted server. */
   readonly remote: string | null;
-  /** Whether that is a relay, and not the source itself. */
+  /** False after falling back to the source. */
   readonly isRelay: boolean;
   /**
-   * Milliseconds until it had all that the source had, when that was looked at last; null: it has not been.
+   * Milliseconds that the server took to catch up with the source at the last check; null before the first.
    */
   readonly lagMs: number | null;
 }
@@ -49,35 +47,35 @@ export interface RelayManagerOptions {
   readonly relays: readonly string[];
   readonly source: readonly string[];
   readonly timing: Pick<SessionOptions, "probeInterval"> & { readonly relayRetryInterval?: number };
-  /** The session that transactions go to. */
+  /** Session for transactions and locks. */
   readonly writeSession: Session;
-  /** The session that feeds the replicas: on relays, to begin with. */
+  /** Session for replication, initially pointed at the relays. */
   readonly readSession: Session;
-  /** Makes a session on the relays that tries each once. */
+  /** Creates a session that tries each relay once. */
   readonly createProbeSession: () => Session;
-  /** What each of the two servers has, if both can be used now; else null. */
+  /** Returns the read (`from`) and write (`to`) servers' schemas, or null unless both are ready. */
   readonly ready: () => { readonly from: DatabaseSchema; readonly to: DatabaseSchema } | null;
-  /** Whether one of the replicas has asked the feeding server for something, and has no answer yet. */
+  /** Checks whether any replica has an outstanding request of this kind. */
   readonly isAwaiting: (what: OutstandingRequest) => boolean;
-  /** Has the replicas follow the feeding server, or keeps them from it. */
+  /** Resumes or suspends replication. */
   readonly setReplicationEnabled: (enabled: boolean) => void;
 }
 
 export class RelayManager {
   readonly #options: RelayManagerOptions;
-  /** Milliseconds that a relay may be behind, and between two looks at how far it is. */
+  /** Maximum allowed relay lag, and the interval between lag checks. */
   #maxLagMs: number;
   readonly #retryIntervalMs: number;
   #usingRelay = true;
-  /** When `#usingRelay` got its value, by `monotonicNow`. */
+  /** When `#usingRelay` was last set, as a `monotonicNow` timestamp. */
   #switchedAt = monotonicNow();
-  /** Tries in a row that led to no relay. */
+  /** Consecutive failed connection attempts. */
   #failures = 0;
   #previousState: SessionState = "void";
   #lagMs: number | null = null;
-  /** Aborted when one of the two servers can't be used any more; null while that is so. */
+  /** Aborted when either server becomes unusable; null until both are usable again. */
   #run: AbortController | null = null;
-  /** Of the next look; undefined during one. */
+  /** Timer for the next lag check; undefined during a check. */
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: RelayManagerOptions) {
@@ -96,7 +94,7 @@ export class RelayManager {
     return { remote: this.#options.readSession.remote, isRelay: this.#usingRelay, lagMs: this.#lagMs };
   }
 
-  /** As `Session.setProbeInterval`; from the next look on a relay may be as far behind. */
+  /** Sets the read session's probe interval and, from the next check on, the maximum lag. */
   setProbeInterval(milliseconds: number): void {
     this.#options.readSession.setProbeInterval(milliseconds);
     const isSooner = getMaxLagMs(milliseconds) < this.#maxLagMs;
@@ -105,10 +103,10 @@ export class RelayManager {
   }
 
   /**
-   * Resolves once the feeding server has all that the source had committed before. One that takes too long
-   * for that is left, which ends the wait.
+   * Waits until the read server has every transaction that the source committed before this call. Disconnects
+   * from a server that exceeds the maximum lag, which ends the wait.
    *
-   * @throws ConnectionError when a connection is lost; TimeoutError; `signal.reason`.
+   * @throws ConnectionError if either connection is lost; TimeoutError; `signal.reason`.
    */
   async waitForCatchUp(options: WaitOptions = {}): Promise<void> {
     const { writeSession: to, readSession: from, ready } = this.#options;
@@ -129,7 +127,7 @@ export class RelayManager {
       await waitForRelayCatchUp(to, from, schemas.from, options);
       this.#lagMs = monotonicNow() - startedAt;
     } catch (error) {
-      // A server that can't be asked is of no more use.
+      // A server whose lag cannot be queried is unusable.
       if (error instanceof RequestError || error instanceof ProtocolError) disconnect(error.message);
       throw error;
     } finally {
@@ -138,11 +136,11 @@ export class RelayManager {
   }
 
   /**
-   * Calls a function when the feeding server has had its time to catch up. It is no fault of its own if the
-   * source says nothing, to us neither, if replicas have yet to get their first contents, or while many
-   * rows arrive that they have asked for since.
+   * Calls `onTimeout` when the read server exceeds the maximum lag. The timer is extended while the source
+   * itself is unresponsive, while replicas load their initial contents, and while a condition change
+   * transfers many rows.
    *
-   * @returns what ends that
+   * @returns a function that cancels the timer
    */
   #startLagTimer(onTimeout: () => void): () => void {
     const { writeSession: to, readSession: from, isAwaiting: awaits } = this.#options;
@@ -172,7 +170,7 @@ export class RelayManager {
     };
   }
 
-  /** To be called when it may have changed whether both servers can be used. */
+  /** Starts or stops replication. Call this whenever either session's readiness may have changed. */
   update(): void {
     const schemas = this.#options.ready();
     if (schemas === null) {
@@ -184,26 +182,26 @@ export class RelayManager {
       this.#timer = undefined;
       this.#options.setReplicationEnabled(false);
     } else if (schemas.from.version !== schemas.to.version) {
-      // A relay keeps the schema that its source had when it connected there.
-      this.#options.readSession.forceReconnect(`it has version ${schemas.from.version} of the schema`);
+      // A relay keeps the schema that its source had when the relay connected.
+      this.#options.readSession.forceReconnect(`schema version ${schemas.from.version} differs from the source's`);
     } else if (this.#run === null) {
       this.#run = new AbortController();
       void this.#startReplication(schemas.to, this.#run.signal);
     }
   }
 
-  /** @param source what the source has now */
+  /** @param source the source's current schema */
   async #startReplication(source: DatabaseSchema, signal: AbortSignal): Promise<void> {
     try {
       await watchSchemaChanges(this.#options.writeSession, source);
       await this.waitForCatchUp({ signal });
       const { writeSession: to, readSession: from } = this.#options;
       if (!(await hasSameDatabase(to, from, source, { signal }))) {
-        from.forceReconnect("it has another database than the source");
+        from.forceReconnect("database differs from the source's");
         return;
       }
     } catch {
-      // The next connection leads here again.
+      // `update` retries on the next connection.
       return;
     }
     this.#failures = 0;
@@ -211,7 +209,7 @@ export class RelayManager {
     this.#scheduleLagCheck(signal);
   }
 
-  /** Looks now and then how far the relay is, or whether there is one again. */
+  /** Periodically checks the relay's lag or, after a fallback, retries the relays. */
   #scheduleLagCheck(signal: AbortSignal): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(
@@ -222,7 +220,7 @@ export class RelayManager {
           else if (monotonicNow() - this.#switchedAt >= this.#retryIntervalMs) await this.#tryRelays(signal);
           if (!signal.aborted) this.#scheduleLagCheck(signal);
         } catch {
-          // The connection is lost.
+          // The connection was lost; `update` restarts the checks.
         }
       },
       Math.min(this.#maxLagMs, this.#retryIntervalMs, RETRY_INTERVAL_MS),
@@ -241,11 +239,11 @@ export class RelayManager {
       const options = { wait: true, timeout: this.#maxLagMs, signal };
       const schema = parseSchema(await session.request("get_schema", [source.name], options));
       if (schema.version !== source.version) return;
-      // The replicas have a server that is up to date, and don't leave it for one that is not.
+      // Do not leave an up-to-date source for a lagging relay.
       await waitForRelayCatchUp(to, session, source, { timeout: this.#maxLagMs, signal });
       if (await hasSameDatabase(to, session, source, { signal })) this.#switchSource(true);
     } catch {
-      // There is none yet.
+      // No relay is usable yet.
     } finally {
       await session.close();
     }
@@ -256,7 +254,7 @@ export class RelayManager {
     this.#previousState = state;
     if (!failed) return;
     this.#failures++;
-    // The session is about to choose the next remote itself.
+    // Deferred because the session is about to select its next remote.
     if (this.#usingRelay && this.#failures >= this.#options.relays.length)
       queueMicrotask(() => this.#usingRelay && this.#switchSource(false));
   }
@@ -265,7 +263,7 @@ export class RelayManager {
     this.#usingRelay = relayed;
     this.#switchedAt = monotonicNow();
     this.#failures = 0;
-    // That the present connection ends is no failure.
+    // Do not count the intentional disconnect as a failure.
     this.#previousState = "void";
     const { readSession: from, relays, source } = this.#options;
     from.setRemotes(relayed ? relays : source);

@@ -1,4 +1,3 @@
-/** What a replica tells its subscribers: which rows changed, from what to what. */
 
 import type { Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
@@ -6,25 +5,25 @@ import type { ColumnName, Row, TableName } from "../schema/infer.ts";
 import type { OvsSchema } from "../schema/schema.ts";
 import type { AnyRow } from "./row-layout.ts";
 
-/** A row that came (`old` null), went (`new` null) or changed. Typed by its table's name. */
+/** An inserted (`old` is null), deleted (`new` is null) or updated row, discriminated by `table`. */
 export type Change<S extends OvsSchema = OvsSchema> = {
   [T in TableName<S>]: {
     readonly table: T;
     readonly uuid: Uuid<T>;
     readonly old: Row<S, T> | null;
     readonly new: Row<S, T> | null;
-    /** The columns in which the two differ, worked out when asked for; all, of a row that came or went. */
+    /** Columns that differ, computed on access. Includes all columns for an insert or delete. */
     readonly changed: ReadonlySet<ColumnName<S, T>>;
   };
 }[TableName<S>];
 
 /**
- * All that changed in one batch: one notification of the server, or the difference that a fresh dump made.
- * `initial` is true for the first dump, which announces every row.
+ * The changes in one batch: a server notification, or the difference between the cache and a new dump.
+ * `initial` is true for the first dump, which reports every row.
  */
 export type ChangeSet<S extends OvsSchema = OvsSchema> = readonly Change<S>[] & { readonly initial: boolean };
 
-/** The untyped form, as the replica makes it. */
+/** Untyped implementation of `Change`. */
 export class AnyChange {
   readonly table: string;
   readonly uuid: Uuid;
@@ -46,7 +45,6 @@ export class AnyChange {
   }
 }
 
-/** Makes a ChangeSet from a list of changes. */
 export function createChangeSet(
   changes: AnyChange[],
   initial: boolean,

@@ -1,11 +1,12 @@
 /**
- * Which rows of each table a replica wants, and which the server is known to have sent.
+ * Tracks the desired and acknowledged monitor conditions of each table.
  *
- * A table's condition is *new* until it was sent, *requested* while the server has not answered, then
- * *acknowledged*: from then on the replica holds every row that satisfies it. One `monitor_cond_change` is in
- * flight at a time; what is asked for meanwhile goes with the next one.
+ * A condition is *new* until it is sent, *requested* until the server replies, then *acknowledged*: the
+ * replica contains every matching row. Only one `monitor_cond_change` is in flight at a time; later changes
+ * go into the next one.
  *
- * Invariant: `acknowledged` names a table only while no other condition of it may be in force at the server.
+ * Invariant: a table is in `#acknowledged` only while no other condition for it can be in effect on the
+ * server.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -19,9 +20,8 @@ import type { Condition } from "../wire/condition.ts";
 import { encodeCondition, findConditionColumn } from "../wire/condition.ts";
 
 /**
- * The rows of a table that a replica holds: those that satisfy any of the conditions; all (true); none
- * (false). A condition on a column that the server lacks picks no row, whatever it says, as with the C
- * library of Open vSwitch 4.0.
+ * A monitor condition: rows that match any of the clauses, all rows (true) or none (false). A clause on a
+ * column that the server lacks matches no rows, as in the Open vSwitch 4.0 C library.
  */
 export type Where<C extends string = string> = readonly Condition<C>[] | boolean;
 
@@ -29,19 +29,19 @@ interface Waiter extends Deferred<void> {
   readonly version: number;
 }
 
-/** Conditions that were sent, and what is to be done when the answer comes. */
+/** Conditions in flight, with the state needed to acknowledge or roll them back. */
 export interface SentConditions {
   readonly conditions: readonly (readonly [string, Where])[];
-  /** Everything that was asked for up to this version is in it. */
+  /** Covers all requests up to this version. */
   readonly version: number;
-  /** What was in force before. */
+  /** The previously acknowledged conditions. */
   readonly previous: ReadonlyMap<string, Where>;
 }
 
 export class ConditionSet {
   readonly #desired = new Map<string, Where>();
   readonly #acknowledged = new Map<string, Where>();
-  /** What the copy was made with when the connection was lost. */
+  /** Conditions that the cache reflected when the connection was lost. */
   #cachedConditions: ReadonlyMap<string, Where> = new Map();
   #waiters: Waiter[] = [];
   #version = 0;
@@ -50,16 +50,16 @@ export class ConditionSet {
     for (const [table, where] of initial) this.#desired.set(table, where);
   }
 
-  /** Asks for other rows. Resolves once the server has acknowledged that the replica holds them. */
+  /** Sets the desired conditions. Resolves when the server acknowledges them. */
   request(changes: Iterable<readonly [string, Where]>): Promise<void> {
     for (const [table, where] of changes) {
-      // The same one, by which the others are compared.
+      // Keep the existing object, because other methods compare by identity.
       if (!isSameWhere(this.#desired.get(table), where)) this.#desired.set(table, where);
     }
     const version = ++this.#version;
     const waiter = { version, ...deferred<void>() };
     this.#waiters.push(waiter);
-    // Who does not wait for it need not handle that the replica was closed before.
+    // Avoid an unhandled rejection if the caller ignores the promise and the replica closes.
     waiter.promise.catch(() => {});
     return waiter.promise;
   }
@@ -68,12 +68,12 @@ export class ConditionSet {
     return this.#desired.get(table) ?? true;
   }
 
-  /** All conditions go out with a monitor request. */
+  /** Marks all conditions as sent, for a monitor request. */
   sendAll(): SentConditions {
     return this.#send([...this.#desired]);
   }
 
-  /** Those go out that the server has not acknowledged. */
+  /** Marks the unacknowledged conditions as sent. */
   sendOutstanding(): SentConditions {
     return this.#send([...this.#desired].filter(([table, where]) => this.#acknowledged.get(table) !== where));
   }
@@ -82,15 +82,14 @@ export class ConditionSet {
     return this.#acknowledged.has(table) && this.#acknowledged.get(table) === this.#desired.get(table);
   }
 
-  /** The server has answered. */
   acknowledge({ conditions, version }: SentConditions): void {
     for (const [table, where] of conditions) this.#acknowledged.set(table, where);
     for (const waiter of this.#takeWaiters(version)) waiter.resolve();
   }
 
   /**
-   * The server refuses a change: what was in force stays so, and is what is wanted unless that has changed
-   * again meanwhile.
+   * Rolls back a change that the server rejected. The desired condition reverts too, unless it has changed
+   * again.
    */
   reject({ conditions, version, previous: before }: SentConditions, error: unknown): void {
     for (const [table, where] of conditions) {
@@ -103,20 +102,21 @@ export class ConditionSet {
   }
 
   /**
-   * The connection is lost: nothing is acknowledged any more. @param wasInSync whether the copy was of what
-   * was acknowledged
+   * Clears all acknowledgements after a disconnect.
+   *
+   * @param wasInSync whether the cache reflected the acknowledged conditions
    */
   resetAcknowledged(wasInSync: boolean): void {
     if (wasInSync) this.#cachedConditions = new Map(this.#acknowledged);
     this.#acknowledged.clear();
   }
 
-  /** Whether the copy that was left when the connection was lost is of what is wanted now. */
+  /** Whether the cache from the previous connection was built with the currently desired conditions. */
   get matchesCache(): boolean {
     return [...this.#desired].every(([table, where]) => this.#cachedConditions.get(table) === where);
   }
 
-  /** Ends everybody's wait: the replica is closed. */
+  /** Rejects all pending requests when the replica closes. */
   rejectAll(error: unknown): void {
     for (const waiter of this.#takeWaiters(this.#version)) waiter.reject(error);
   }
@@ -135,13 +135,11 @@ export class ConditionSet {
 }
 
 /**
- * Encodes a table's condition for `monitor_cond` (ovsdb-server(7) §4.1.12). What it says of columns that the
- * server lacks is left out: by those no row can be told from another, and all of them for the sake of one
- * condition would be a surprise. What can't be put to this server, for the column is of another type there,
- * becomes "all rows": more than was asked for and never less.
+ * Encodes a table's condition for `monitor_cond` (ovsdb-server(7) §4.1.12). Clauses on columns that the
+ * server lacks are dropped, so that they do not unexpectedly select the whole table. If a column has a
+ * different type on the server, the condition becomes "all rows", a safe superset.
  *
- * @throws SchemaError when it is wrong by the description, or by the server's schema if there is no
- *   description.
+ * @throws SchemaError if the condition is invalid for the client schema or, without one, the server's schema.
  */
 export function encodeWhere(
   where: Where,
@@ -160,14 +158,13 @@ export function encodeWhere(
   }
 }
 
-/** The columns by which a server decides about a condition. */
+/** Returns the server columns that a condition uses. */
 export function getConditionColumns(where: Where, server: TableSchema): string[] {
   if (typeof where === "boolean") return [];
   const names = [...new Set<string>(where.map(([column]) => column))];
   return names.filter((name) => findConditionColumn(name, server.columns) !== undefined);
 }
 
-/** Whether two conditions are the same, so that a server need not be told of the second. */
 function isSameWhere(a: Where | undefined, b: Where): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a.length !== b.length) return false;
@@ -184,13 +181,13 @@ function isSameInput(a: DatumInput, b: DatumInput): boolean {
   return x.length === y.length && x.every((part, i) => part === y[i]);
 }
 
-/** Elements, or keys and values in turn. */
+/** Returns a set's elements, or a map's alternating keys and values. */
 function flattenDatumInput(value: Exclude<DatumInput, Atom | null>): unknown[] {
   if (Array.isArray(value) || value instanceof Set) return [...value];
   return (value instanceof Map ? [...value] : Object.entries(value)).flat();
 }
 
-/** @throws SchemaError unless a table of this schema can be asked for these rows. */
+/** Validates a condition against a table schema. @throws SchemaError */
 export function checkWhere(where: Where, schema: TableSchema): void {
   if (typeof where === "boolean") return;
   for (const condition of where) encodeCondition(condition, schema.name, schema.columns);

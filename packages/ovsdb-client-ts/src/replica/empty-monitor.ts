@@ -1,4 +1,4 @@
-/** What a server tells only who has a monitor, asked by monitors of no rows. */
+/** Uses monitors that select no rows to get information that servers provide only through monitors. */
 
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -21,13 +21,13 @@ function buildEmptyMonitorParams(
 }
 
 /**
- * Has a server say when its database is converted (`monitor_canceled`), on a connection that may have no
- * other monitor: one that stands alone tells it in no other way. Never rejects: a second request on the same
- * connection is refused, and the first one stands.
+ * Subscribes to schema conversions on a connection that may have no other monitor. A standalone server
+ * reports them only through `monitor_canceled`. Never rejects: a repeated request on the same connection
+ * fails, and the first stays in effect.
  */
 export async function watchSchemaChanges(server: Requester, schema: DatabaseSchema): Promise<void> {
-  // Like monitors share what they remember: with one like this `queryTransactionHistory` would find what the
-  // server forgot.
+  // The server shares state between identical monitors. This one must differ from
+  // `queryTransactionHistory`'s, or that query would find transactions that have left the server's history.
   const params = buildEmptyMonitorParams(schema, "conversions", {
     insert: false,
     delete: false,
@@ -39,8 +39,8 @@ export async function watchSchemaChanges(server: Requester, schema: DatabaseSche
 let queryCount = 0;
 
 /**
- * Asks a server for its last transaction, and whether it has another one: only who holds one that it
- * has gets less than a whole dump (ovsdb-server(7) §4.1.15).
+ * Returns the server's last transaction ID and whether `since` is still in its history. If it is not, the
+ * client needs a full dump (ovsdb-server(7) §4.1.15).
  */
 export async function queryTransactionHistory(
   server: Requester,

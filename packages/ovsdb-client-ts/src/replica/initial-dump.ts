@@ -1,9 +1,9 @@
 /**
- * All rows of a new monitor, in the way that costs a server least: the monitor is one of no rows, and its
- * conditions are changed at once. Both requests leave together, so that it takes no round trip more.
+ * Fetches a monitor's initial rows at minimal cost to the server: creates a monitor that selects no rows,
+ * then changes its conditions. Both requests are sent together, so this adds no round trip.
  *
- * For the rows in the reply to a monitor request ovsdb-server first copies all rows of the tables, wanted or
- * not, and serves nobody else meanwhile. For a change of conditions it reads them where they are
+ * To reply to a monitor request, ovsdb-server copies every row of the tables, matching or not, and blocks
+ * other clients while it does. For a condition change, it reads the rows in place
  * (findings/monitor-copies-rows.sh).
  */
 
@@ -17,18 +17,18 @@ import { ProtocolError, RequestError } from "../support/errors.ts";
 export interface InitialDumpRequest {
   readonly monitor: string;
   readonly method: "monitor_cond_since" | "monitor_cond";
-  /** Of that method, with conditions that no row satisfies. */
+  /** Parameters for `method`, with conditions that match no rows. */
   readonly params: readonly JsonValue[];
-  /** The real ones, as `monitor_cond_change` takes them. */
+  /** The actual conditions, in `monitor_cond_change` format. */
   readonly conditions: JsonObject;
-  /** Is given what the method would have replied with those, in the order of the stream. */
+  /** Called in stream order with the reply that `method` would have returned for the actual conditions. */
   readonly onReply: (reply: JsonValue) => void;
 }
 
 export class InitialDump {
   /**
-   * False: the server has the monitor, but takes no such change of it. Rejects as the monitor request does,
-   * and when the connection is lost.
+   * Resolves to false if the server created the monitor but rejected the condition change. Rejects if the
+   * monitor request fails or the connection is lost.
    */
   readonly done: Promise<boolean>;
   #reply: JsonValue = null;
@@ -39,7 +39,8 @@ export class InitialDump {
       const isSince = method === "monitor_cond_since";
       const rows = isSince ? isJsonArray(reply) && reply[2] : reply;
       if (!isJsonObject(rows)) throw new ProtocolError(`the reply to ${method} has no table updates`);
-      // Others may write before the conditions change: only an update tells of what moment the rows are.
+      // Other clients may commit before the condition change, so only the update has the rows' transaction
+      // ID.
       this.#reply = isSince ? [false, ZERO_UUID, rows] : rows;
     };
     const onResult = (result: JsonValue) => {
@@ -57,7 +58,7 @@ export class InitialDump {
     this.done = Promise.all(replies).then(([, changed]) => changed !== false);
   }
 
-  /** Takes the update with the rows: it comes between the two replies, unless there are none. */
+  /** Stores the update with the rows. It arrives between the two replies, unless no rows match. */
   notification(method: string, [, ...params]: readonly JsonValue[]): void {
     this.#reply = method === "update3" ? [false, ...params] : (params[0] ?? null);
   }

@@ -1,4 +1,3 @@
-/** A replica's table, whose rows can be followed one by one. */
 
 import type { Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
@@ -12,47 +11,44 @@ import type { AnyRow, RowLayout } from "./row-layout.ts";
 import type { ReplicaTable } from "./table.ts";
 import { TableStore } from "./table.ts";
 
-/** What is called for each row, after the whole batch was applied. */
+/** Per-row callbacks, invoked after the whole batch has been applied. */
 export interface RowHandlers<R> {
   readonly insert?: (row: R) => void;
-  /** Also with the same row twice: when only a row that it refers to came or went. */
+  /** `row` and `old` are the same object if only a referenced row was inserted or deleted. */
   readonly update?: (row: R, old: R) => void;
-  /** With the row as it was last. */
+  /** Receives the row's last contents. */
   readonly delete?: (row: R) => void;
 }
 
-/** Which changes are told. */
+/** Selects the changes to report. */
 export interface RowFilter<R, C extends string> {
-  /** Updates are told only if one of these columns has changed. */
+  /** Report updates only if one of these columns changed. */
   readonly columns?: readonly C[];
-  /**
-   * Only these rows. One that comes to be among them counts as inserted, one that ceases to be as deleted.
-   */
+  /** Report only matching rows. A row that starts or stops matching is reported as inserted or deleted. */
   readonly where?: (row: R) => boolean;
   /**
-   * Columns that refer to rows of the replica: a row counts as updated, too, when one that it refers to there
-   * comes or goes.
+   * Reference columns to watch. A row is also reported as updated when a row that it references is inserted
+   * into or deleted from the replica.
    */
   readonly references?: readonly C[];
 }
 
-/** A table of a replica that follows its server. */
+/** A replica table with change events and ordered indexes. */
 export interface LiveTable<R extends { readonly _uuid: Uuid } = AnyRow, C extends string = string>
   extends ReplicaTable<R, C> {
   /**
-   * Calls functions for each row that changes from now on. Returns what ends that.
-   *
+   * Calls the handlers for each subsequent row change. Returns a function that unsubscribes.
    * @example
-   * const end = replica.table("Gateway").on(
-   *   { insert: (gateway) => console.log(gateway.name), delete: (gateway) => console.log("gone", gateway.name) },
-   *   { where: (gateway) => gateway.availability_zone === az1 },
-   * );
+   *   const end = replica.table("Gateway").on(
+   *     { insert: (gateway) => console.log(gateway.name), delete: (gateway) => console.log("gone", gateway.name) },
+   *     { where: (gateway) => gateway.availability_zone === az1 },
+   *   );
    */
   on(handlers: RowHandlers<R>, filter?: RowFilter<R, C>): () => void;
   /**
-   * The rows in the order of some columns, none of them a set or map. Asked for again it is the same one.
+   * Returns a cached index that orders the rows by the given scalar or optional columns.
    *
-   * @throws SchemaError for other columns.
+   * @throws SchemaError for a set, map or unknown column.
    * @example for (const route of replica.table("Route").ordered(["ip_prefix"])) console.log(route.ip_prefix);
    */
   ordered(columns: readonly C[]): OrderedIndex<R>;
@@ -64,7 +60,7 @@ export class LiveTableStore extends TableStore implements LiveTable {
   readonly #subscribe: Subscribe;
   readonly #ordered = new Map<string, OrderedRowIndex>();
 
-  /** @param subscribe has a function called after each batch of the replica */
+  /** @param subscribe registers a listener for the replica's batches */
   constructor(layout: RowLayout, subscribe: Subscribe) {
     super(layout);
     this.#subscribe = subscribe;
@@ -78,7 +74,7 @@ export class LiveTableStore extends TableStore implements LiveTable {
       const kind = this.layout.column(column)?.kind;
       if (kind !== "scalar" && kind !== "optional")
         throw new SchemaError(
-          `table ${this.name}: rows can't be in the order of column ${column}, ${kind ?? "unknown"}`,
+          `table ${this.name}: cannot order rows by ${kind ?? "unknown"} column ${column}`,
         );
     }
     const made = new OrderedRowIndex(this, columns);
@@ -105,7 +101,7 @@ export class LiveTableStore extends TableStore implements LiveTable {
     });
   }
 
-  /** Tells of rows that are the same, and refer to others that came or went. */
+  /** Reports unchanged rows that reference an inserted or deleted row. */
   #notifyReferrers(
     name: string,
     changes: readonly AnyChange[],

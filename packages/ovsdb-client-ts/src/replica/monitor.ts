@@ -1,19 +1,19 @@
 /**
- * The monitor of one replica at the server: chooses the best method that the server has, loads the first dump
- * or what is new since the last time, applies notifications in order, and carries changes of conditions.
+ * Manages a replica's server-side monitor: selects the best supported method, loads the initial dump or the
+ * changes since the last transaction, applies updates in order, and sends condition changes.
  *
- * States, and what leaves each:
- *   idle      nothing runs                   `up` → loading
- *   loading   request sent, or put off       reply → live; refused → idle, and the host is told
- *   live      the copy follows the server    `down` → idle; a condition names a new column → live, and another
- *                                            monitor is loaded, which takes this one's place when it answers
- * `down` leads to idle from anywhere. A batch that can't be decoded asks the host for a new connection, with
- * the transaction id forgotten so that a whole dump comes: a copy that may be wrong is never kept.
+ * States:
+ * - idle: no monitor. `up` → loading.
+ * - loading: request sent or deferred. Reply → live; error → idle, reported to the host.
+ * - live: the cache follows the server. If a condition uses a new column, a second monitor is loaded and
+ *   replaces this one.
+ * `down` leads to idle from any state. If a batch cannot be decoded, the monitor clears the transaction ID
+ * and requests a reconnect, so that a full dump replaces the possibly corrupt cache.
  *
- * Invariants: each `up` begins a run with an id of its own, for `up` may follow `down` on the same connection
- * while replies are still on their way: what belongs to an earlier run changes nothing, and a monitor that an
- * earlier run leaves at the server is cancelled. Replies are processed in stream order with notifications
- * (`onResult`), so no update overtakes the dump that it builds on.
+ * Invariants:
+ * - Each `up` creates an instance with a new ID, because `up` can follow `down` on the same connection with
+ *   replies still in flight. Messages for an earlier instance are ignored, and its monitor is cancelled.
+ * - Replies and notifications are processed in stream order (`onResult`), so no update precedes its dump.
  */
 
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
@@ -41,11 +41,11 @@ const MONITOR_METHODS: readonly MonitorMethod[] = ["monitor_cond_since", "monito
 
 export type OutstandingRequest = "contents" | "change" | null;
 
-/** A replica has a connection again. */
+/** A pending reload of a replica after a reconnect. */
 export interface ReloadRequest {
-  /** Sends the request. Does nothing the second time, or if that connection is of no more use. */
+  /** Sends the monitor request. Does nothing if it was already sent or the connection is gone. */
   readonly send: () => void;
-  /** Whether the server would send all rows, not only what has changed. Never rejects. */
+  /** Checks whether the server would send a full dump rather than only changes. Never rejects. */
   readonly needsDump: () => Promise<boolean>;
 }
 
@@ -53,32 +53,32 @@ export interface MonitorHost {
   readonly database: string;
   readonly tables: ReadonlyMap<string, TableStore>;
   readonly conditions: ConditionSet;
-  /** The program's description of a table; undefined if it has none. */
+  /** Returns the table from the client schema, if any. */
   describedTable(table: string): TableSchema | undefined;
-  /** The columns that conditions of a table may name later. */
+  /** Returns the columns that the table's future conditions may use. */
   conditionColumns(table: string): readonly string[];
   /** `ReplicaOptions.onReload`. */
   readonly onReload: ((reload: ReloadRequest) => void) | undefined;
   apply(changes: AnyChange[]): void;
-  /** The first dump, or what it takes to catch up after a reconnect: with it the copy is complete. */
+  /** Applies the initial dump, or the changes since the last connection, and marks the replica complete. */
   load(changes: AnyChange[]): void;
-  /** The server refuses the monitor, or has sent what can't be understood. */
+  /** Called if the server rejects the monitor or sends invalid data. */
   failed(error: OvsdbError): void;
 }
 
-/** What is between an `up` and a `down`. */
+/** Monitor state between `up` and `down`. */
 interface MonitorInstance {
   readonly id: string;
   readonly connection: Connection;
   readonly schema: DatabaseSchema;
-  /** By table, what the server was asked for besides the columns that the rows have: what conditions name. */
+  /** Columns that are monitored only because conditions use them, by table. */
   readonly conditionOnlyColumns: ReadonlyMap<string, ReadonlySet<string>>;
-  /** The id of the request for the first dump. */
+  /** JSON-RPC ID of the initial dump request. */
   requestId?: number;
-  /** That dump, while it is asked for as a change of conditions. */
+  /** Set if the dump is fetched through a condition change. */
   dump?: InitialDump;
   live: boolean;
-  /** A change of conditions is in flight. */
+  /** Whether a condition change is in flight. */
   changing: boolean;
 }
 
@@ -92,7 +92,7 @@ export class Monitor {
   #stopReading: (() => void) | undefined;
   #lastTransaction: string = ZERO_UUID;
 
-  /** @param best the first method to try, for servers or tests that want an older one */
+  /** @param best the first method to try */
   constructor(host: MonitorHost, best: MonitorMethod = "monitor_cond_since") {
     this.#host = host;
     this.#methods = MONITOR_METHODS.slice(MONITOR_METHODS.indexOf(best));
@@ -103,21 +103,19 @@ export class Monitor {
     return this.#method;
   }
 
-  /** What was asked for, and has not been answered: all rows, or those of other conditions. */
+  /** The request awaiting a reply, if any: the initial contents or a condition change. */
   get outstanding(): OutstandingRequest {
     const instance = this.#instance;
     if (instance?.live === true) return instance.changing ? "change" : null;
     return instance?.requestId === undefined ? null : "contents";
   }
 
-  /** The last transaction that the copy holds; null if the server doesn't tell. */
+  /** ID of the last transaction in the cache; null if the server does not provide IDs. */
   get lastTransaction(): string | null {
     return this.#lastTransaction === ZERO_UUID ? null : this.#lastTransaction;
   }
 
-  /**
-   * @param resume whether what is known is still of this schema, so that the server may send only what is new
-   */
+  /** @param resume whether the cache is still valid for this schema, which allows an incremental reload */
   up(connection: Connection, schema: DatabaseSchema, resume: boolean): void {
     const instance = this.#createInstance(connection, schema, null);
     this.#instance = instance;
@@ -137,7 +135,7 @@ export class Monitor {
     if (instance.requestId === undefined) void watchSchemaChanges(connection, schema);
   }
 
-  /** The transaction from which on changes would do. */
+  /** Transaction ID to resume from, or the zero UUID if a full dump is needed. */
   get #since(): string {
     return this.#host.conditions.matchesCache ? this.#lastTransaction : ZERO_UUID;
   }
@@ -149,14 +147,14 @@ export class Monitor {
   }
 
   down(): void {
-    // Conditions that are being changed count as not reflected: the copy may hold rows of the old ones, of
-    // the new ones, or both.
+    // A condition change in flight invalidates the cache, which may contain rows for the old conditions, the
+    // new ones or both.
     this.#host.conditions.resetAcknowledged(this.#instance?.live === true);
     this.#instance = null;
     this.#stopReading?.();
   }
 
-  /** A notification of the current connection; those of other monitors are ignored. */
+  /** Handles a notification. Ignores those for other monitors. */
   notification(method: string, params: readonly JsonValue[]): void {
     const instance = this.#instance;
     if (instance === null || params[0] !== instance.id) return;
@@ -168,7 +166,7 @@ export class Monitor {
     }
   }
 
-  /** Sends conditions that have changed, unless a change is in flight: then its reply calls this again. */
+  /** Sends changed conditions. If a change is already in flight, its reply triggers the next one. */
   changeConditions(): void {
     const instance = this.#instance;
     if (instance === null || !instance.live || instance.changing) return;
@@ -200,13 +198,12 @@ export class Monitor {
     };
     const params = [instance.id, instance.id, Object.fromEntries(requests)];
     instance.connection.request("monitor_cond_change", params, { onResult }).catch((error: unknown) => {
-      // After a lost connection `down` and `up` follow, and the conditions go out with the next monitor
-      // request.
+      // After a disconnect, the next monitor request carries the conditions.
       if (!(error instanceof ConnectionError)) finishChange(() => conditions.reject(sent, error));
     });
   }
 
-  /** Stops the monitor at the server. One that is still being loaded is stopped when it answers. */
+  /** Cancels the server-side monitor. A monitor that is still loading is cancelled when its reply arrives. */
   cancel(): void {
     if (this.#instance?.live === true) sendMonitorCancel(this.#instance);
     this.down();
@@ -249,10 +246,7 @@ export class Monitor {
     if (this.#instance === instance) await this.#loadWithMethod(instance, method, false);
   }
 
-  /**
-   * Asks for everything again, with the columns that conditions name now, while the copy goes on following
-   * the server.
-   */
+  /** Loads a new monitor that includes the columns that conditions now use. The old one runs until then. */
   #replaceMonitor(instance: MonitorInstance): void {
     const method = this.#method;
     if (method === null) return;
@@ -275,7 +269,7 @@ export class Monitor {
       });
   }
 
-  /** @param before the run whose place it takes: what that has asked for may be named again */
+  /** @param before the instance being replaced, whose condition columns stay monitored */
   #createInstance(
     connection: Connection,
     schema: DatabaseSchema,
@@ -331,7 +325,10 @@ export class Monitor {
     );
   }
 
-  /** Takes rows out of a message that has said by now that it is for this monitor, as servers' do. */
+  /**
+   * Decodes rows from a partial message. Requires `id` or the monitor ID to precede them, as ovsdb-server
+   * does.
+   */
   #readPartialMessage({ message: { id, params }, keys, container: of, members }: PartialMessage): boolean {
     const instance = this.#instance;
     const store = this.#host.tables.get(keys[1] ?? "");
@@ -360,7 +357,7 @@ export class Monitor {
   #decodeReply(method: MonitorMethod, reply: JsonValue): AnyChange[] {
     const { tables } = this.#host;
     if (method !== "monitor_cond_since") {
-      // What is known from another server is overtaken by what this one says from now on.
+      // These methods have no transaction IDs, so an ID from a previous server becomes stale.
       this.#lastTransaction = ZERO_UUID;
       const format: UpdateFormat = method === "monitor" ? "update" : "update2";
       return decodeDump(reply, format, tables);
@@ -374,7 +371,7 @@ export class Monitor {
     return changes;
   }
 
-  /** @param where of all tables, instead of what is wanted of each */
+  /** @param where overrides the conditions of all tables */
   #monitorParams(
     instance: MonitorInstance,
     method: MonitorMethod,
@@ -416,12 +413,12 @@ export class Monitor {
 }
 
 /**
- * A server copies all rows of a table for the initial dump, and also if the conditions leave none: for
- * 200,000 rows that takes it a second.
+ * The server copies all of a table's rows for the initial dump even if none match, which takes 1 s for
+ * 200,000 rows.
  */
 const SKIP_INITIAL_ROWS = { select: { initial: false } } as const;
 
-/** A refusal is of no interest: a server that no longer knows the monitor has nothing to stop. */
+/** Sends `monitor_cancel`. Errors are ignored, since they mean that the monitor is already gone. */
 function sendMonitorCancel(instance: MonitorInstance): void {
   const onResult = (result: JsonValue) => checkObjectReply("monitor_cancel", result);
   instance.connection.request("monitor_cancel", [instance.id], { onResult }).catch(() => undefined);

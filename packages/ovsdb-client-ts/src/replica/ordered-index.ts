@@ -1,29 +1,24 @@
 /**
- * The rows of a replica's table in the order of some columns, kept so while the table changes.
- *
- * They are sorted when they are first asked for. From then on a changed row is put into its place, unless so
- * many have changed since the last question that sorting anew is quicker.
+ * A sorted index over a replica table. Rows are sorted on first use and then maintained incrementally, unless
+ * so many change between queries that sorting again is faster.
  */
 import type { Uuid } from "../schema/atom.ts";
 import { compareAtoms } from "../schema/atom.ts";
 import type { IndexKey } from "./row-index.ts";
 import type { AnyRow } from "./row-layout.ts";
 
-/** Where a range of rows begins and ends, both included. */
+/** An inclusive range of index keys. */
 export interface IndexRange {
-  /**
-   * Values of the first columns, or of all; what begins with them is in the range. Default: the first row.
-   */
+  /** Lower bound: values for all columns, or for a prefix of them. Default: the first row. */
   readonly from?: readonly IndexKey[];
-  /** The same for the end. Default: the last row. */
+  /** Upper bound, in the same format. Default: the last row. */
   readonly to?: readonly IndexKey[];
 }
 
-/** Rows in the order of some columns: numbers by value, texts by code points, an empty optional first. */
+/** Rows ordered by columns: numbers by value, strings by code point, empty optional values first. */
 export interface OrderedIndex<R> extends Iterable<R> {
   /**
-   * The rows within a range, in order.
-   *
+   * Returns the rows in a range, in order.
    * @example replica.table("Route").ordered(["transit_switch", "ip_prefix"]).range({ from: ["ts1"], to: ["ts1"] })
    */
   range(range: IndexRange): readonly R[];
@@ -34,7 +29,7 @@ interface Entry {
   readonly uuid: Uuid;
 }
 
-/** Changes since the last question after which everything is sorted anew. */
+/** Number of changes between queries above which the index is rebuilt. */
 const MAX_INCREMENTAL_CHANGES = 1000;
 
 interface RowSource extends Iterable<AnyRow> {
@@ -47,7 +42,7 @@ export class OrderedRowIndex implements OrderedIndex<AnyRow> {
   #entries: Entry[] | null = null;
   #changes = 0;
 
-  /** @param columns scalar or optional ones */
+  /** @param columns scalar or optional columns */
   constructor(rows: RowSource, columns: readonly string[]) {
     this.#rows = rows;
     this.#columns = columns;
@@ -64,7 +59,7 @@ export class OrderedRowIndex implements OrderedIndex<AnyRow> {
     return entries.slice(first, end).flatMap(({ uuid }) => this.#rows.get(uuid) ?? []);
   }
 
-  /** A row came (no `old`), went (no `row`), or changed. */
+  /** Records an insert (no `old`), a delete (no `row`) or an update. */
   replace(old: AnyRow | undefined, row: AnyRow | undefined): void {
     const entries = this.#entries;
     if (entries === null) return;
@@ -98,7 +93,9 @@ function findEntryPosition(entries: readonly Entry[], entry: Entry): number {
   return partitionPoint(entries, (other) => compareEntries(other, entry) >= 0);
 }
 
-/** The first place from which on something is true, of a list in which it is first false and then true. */
+/**
+ * Finds the first index at which `predicate` is true, by binary search. All false entries must come first.
+ */
 function partitionPoint(entries: readonly Entry[], predicate: (entry: Entry) => boolean): number {
   let low = 0;
   let high = entries.length;
@@ -115,7 +112,7 @@ function compareEntries(a: Entry, b: Entry): number {
   return compareKeys(a.keys, b.keys) || compareAtoms(a.uuid, b.uuid);
 }
 
-/** Compares as many values as the shorter list has. */
+/** Compares the keys up to the length of the shorter list. */
 function compareKeys(a: readonly IndexKey[], b: readonly IndexKey[]): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {

@@ -1,4 +1,3 @@
-/** From uuids in columns to the rows that they name. */
 import type { Atom, Datum, Uuid, UuidTarget } from "../schema/atom.ts";
 import type { Row, TableName } from "../schema/infer.ts";
 import type { ColumnSchema, OvsSchema } from "../schema/schema.ts";
@@ -6,14 +5,13 @@ import type { AnyChange } from "./changes.ts";
 import type { AnyRow } from "./row-layout.ts";
 
 /**
- * The table that a column's values refer to (its values, if it is a map both of whose sides do); null if it
- * holds no references.
+ * Returns the table that a column references, or null. For a map, the values take precedence over the keys.
  */
 export function getReferencedTable(column: ColumnSchema): string | null {
   return column.value?.refTable ?? column.key.refTable;
 }
 
-/** The uuids in a column that refer to rows of `getReferencedTable`. */
+/** Returns the UUIDs in a column that reference rows of `getReferencedTable`. */
 export function extractReferences(value: Datum, column: ColumnSchema): Atom[] {
   if (value instanceof Map) {
     return [...((column.value?.refTable ?? null) === null ? value.keys() : value.values())];
@@ -24,7 +22,7 @@ export function extractReferences(value: Datum, column: ColumnSchema): Atom[] {
 
 const previousRowsCache = new WeakMap<readonly AnyChange[], ReadonlyMap<Uuid, AnyRow | null>>();
 
-/** What the rows that a batch has changed were before it; null for those that it brought. */
+/** Returns the previous contents of the rows in a batch; null for inserted rows. */
 export function getPreviousRows(changes: readonly AnyChange[]): ReadonlyMap<Uuid, AnyRow | null> {
   const known = previousRowsCache.get(changes) ?? new Map(changes.map(({ uuid, old }) => [uuid, old]));
   previousRowsCache.set(changes, known);
@@ -39,7 +37,7 @@ type RefTarget<V> = V extends readonly (infer U)[]
       : RefTarget<W>
     : UuidTarget<V>;
 
-/** The rows that a reference column's type points to. */
+/** Array of the row type that a reference column points to. */
 export type RefRows<S extends OvsSchema, V> = Datum extends V
   ? Row<S, TableName<S>>[]
   : Row<S, RefTarget<V> & TableName<S>>[];

@@ -1,9 +1,10 @@
 /**
- * A live, in-memory copy of some tables of a database (RFC 7047 §4.1.5–4.1.7 and ovsdb-server's extensions of
- * it).
+ * A live in-memory cache of selected tables (RFC 7047 §4.1.5–4.1.7 and the ovsdb-server extensions).
  *
- * Invariants: rows are immutable, and unchanged rows stay the same objects, across reconnects too; a batch is
- * applied whole, indexes included, and then announced once; what was announced adds up to what is there.
+ * Invariants:
+ * - Rows are immutable. Unchanged rows keep their identity, even across reconnects.
+ * - A batch is applied in full, including indexes, and then emitted once.
+ * - Replaying all emitted changes yields the current contents.
  */
 
 import type { Connection } from "../jsonrpc/connection.ts";
@@ -58,7 +59,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   #loadedOnce = false;
   #closeError: OvsdbError | null = null;
 
-  /** Replicas are made by `OvsdbClient.replica`, and can write too: see txn/replica.ts. */
+  /** Use `OvsdbClient.replica`, which returns the writable subclass in txn/writable-replica.ts. */
   constructor(host: ReplicaHost, requests: TableRequests<S>, options: ReplicaOptions = {}) {
     this.#host = host;
     this.#requests = new Map(
@@ -69,7 +70,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
       [...this.#requests].map(([name, { where }]) => [name, where ?? true]),
     );
     const subscribe = (listener: (changes: readonly AnyChange[]) => void) => {
-      // Made of the same changes, which are typed by their tables.
+      // The typed and untyped changes are the same objects.
       return this.subscribe(listener as unknown as (changes: ChangeSet<S>) => void);
     };
     for (const name of this.#requests.keys())
@@ -94,17 +95,14 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Whether the copy is whole and follows the server. False before the first dump, and while there is no
-   * connection: then the rows are those of the last time.
+   * Whether the replica is in sync with the server. False before the first dump and while disconnected, when
+   * the rows may be stale.
    */
   get complete(): boolean {
     return this.#complete;
   }
 
-  /**
-   * Why the replica follows the server no more: it or its client was closed, or can't go on. Null while it
-   * does.
-   */
+  /** The error that ended replication, such as the replica or its client being closed. Null until then. */
   get ended(): OvsdbError | null {
     return this.#closeError;
   }
@@ -113,7 +111,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     return this.#host.database;
   }
 
-  /** The database and the server, in words. @internal */
+  /** Database and server name, for messages. @internal */
   get source(): string {
     const remote = this.#host.remote();
     return `database ${this.database}${remote === null ? "" : ` at ${remote}`}`;
@@ -125,53 +123,49 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * A table of this replica.
+   * Returns a table.
    *
-   * @throws SchemaError if the replica was made without it.
+   * @throws SchemaError if the replica does not include it.
    * @example for (const ts of replica.table("Transit_Switch")) console.log(ts.name);
    */
   table<T extends TableName<S>>(name: T): LiveTable<Row<S, T>, ColumnName<S, T>> {
-    // A store's rows have the columns that the description of this table gave them, which is what Row<S, T>
-    // says.
+    // The row layout guarantees that the rows match Row<S, T>.
     return this.#store(name) as unknown as LiveTable<Row<S, T>, ColumnName<S, T>>;
   }
 
   /**
-   * All tables as they are now, for good: what a program looks at for a while, or writes to a file. Rows are
-   * shared, so that it costs little.
-   *
+   * Returns an immutable snapshot of all tables. This is cheap because rows are shared.
    * @example const { transaction } = replica.snapshot();
    */
   snapshot(): Snapshot<S> {
     return new Snapshot<S>(this.database, this.#monitor.lastTransaction, this.#tables);
   }
 
-  /** All its tables. @internal */
+  /** @internal */
   get tables(): Iterable<TableStore> {
     return this.#tables.values();
   }
 
   /**
-   * The table as transactions see it, whatever its type; undefined if the replica was made without it.
+   * Returns the untyped table, or undefined if the replica does not include it.
    * @internal
    */
   store(name: string): TableStore | undefined {
     return this.#tables.get(name);
   }
 
-  /** The described schema of a table, as the replica's rows have it. */
+  /** Returns the schema of a table's rows: the client's if there is one, otherwise the server's. */
   tableSchema(name: string): TableSchema {
     return this.#host.describedTable(name) ?? this.#schema?.tables.get(name) ?? emptyTableSchema(name);
   }
 
   /**
-   * The rows that a reference column points to, in the order of the column: of a map its values, or if these
-   * are no references its keys. Those that the replica doesn't hold are left out. With `before`, a batch of
-   * changes, the rows are given as they were before it: so the old contents of a row lead to others that were
-   * deleted together with it.
+   * Returns the rows that a reference column points to, in column order. For a map, follows the values if
+   * they are references, otherwise the keys. Rows that are not in the replica are omitted. With `before`,
+   * returns the rows as they were before that batch, so that an old row's references resolve even if their
+   * targets were deleted with it.
    *
-   * @throws SchemaError if the column holds no references, or the replica was made without the table that
-   *   they lead to.
+   * @throws SchemaError if the column is not a reference or the replica does not include the target table.
    * @example replica.deref("Gateway", gateway, "encaps"); // Row<…, "Encap">[]
    * @example replica.deref("Gateway", change.old, "encaps", { before: changes });
    */
@@ -186,13 +180,11 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     const store = target === null ? undefined : this.#tables.get(target);
     if (described === undefined || store === undefined) {
       throw new SchemaError(
-        `${table}.${column} can't be followed: it refers to ${target ?? "nothing"}, which the replica doesn't hold`,
+        `cannot dereference ${table}.${column}: ${target === null ? "not a reference column" : `the replica does not include table ${target}`}`,
       );
     }
-    // A column's type that follows from the description is a Datum; the store holds rows of the table that it
-    // refers to.
+    // Every inferred column type is a Datum, and `store` is the referenced table.
     const uuids = extractReferences(row[column] as Datum, described);
-    // The same changes without their types.
     const earlier = before && getPreviousRows(before as unknown as readonly AnyChange[]);
     const rows = uuids.flatMap((uuid) => {
       if (typeof uuid !== "string") return [];
@@ -203,10 +195,10 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Resolves once the copy is complete.
+   * Waits until the replica is complete.
    *
-   * @throws TimeoutError; ConnectionError if the client is closed; SchemaError if the server can't be asked
-   *   for these rows; `signal.reason`.
+   * @throws TimeoutError; ConnectionError if the client is closed; SchemaError if a condition is invalid for
+   *   the server's schema; `signal.reason`.
    * @example const replica = await client.replica({ Gateway: {} }).synced({ timeout: 5000 });
    */
   async synced(options: WaitOptions = {}): Promise<this> {
@@ -215,10 +207,10 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Waits for a condition on the copy: tried now if it is complete, and after each later batch.
+   * Waits until `predicate` succeeds. It runs immediately if the replica is complete, and after each batch.
    *
-   * @returns what `predicate` returned, once that is neither undefined nor false.
-   * @throws as `synced`, and what `predicate` throws.
+   * @returns the first result of `predicate` that is neither undefined nor false.
+   * @throws any error of `synced` or `predicate`.
    * @example await replica.when((r) => r.table("Transit_Switch").index(["name"]).get("ts1"), { timeout: 5000 });
    */
   when<R>(predicate: (replica: this) => R | undefined | false, options: WaitOptions = {}): Promise<R> {
@@ -226,9 +218,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Calls a function after each batch, synchronously, with all that the batch changed. Returns what ends the
-   * subscription.
-   *
+   * Calls a listener synchronously with the changes of each batch. Returns a function that unsubscribes.
    * @example replica.subscribe((changes) => { for (const c of changes) if (c.table === "Route") console.log(c.old, c.new); });
    */
   subscribe(listener: (changes: ChangeSet<S>) => void): () => void {
@@ -237,9 +227,8 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Calls a function when `complete` has changed, after the batch that completed the copy was announced.
-   * Returns what ends the subscription.
-   *
+   * Calls a listener when `complete` changes. The batch that completes the replica is emitted first. Returns
+   * a function that unsubscribes.
    * @example replica.onStateChange((complete) => console.log(complete ? "up to date" : "disconnected"));
    */
   onStateChange(listener: (complete: boolean) => void): () => void {
@@ -248,8 +237,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * The batches from the first step of the iteration on, one after the other; ends when the replica is
-   * closed.
+   * Iterates over batches, starting at the first call of `next`. Ends when the replica is closed.
    *
    * @throws `signal.reason`.
    * @example for await (const changes of replica.changes({ signal })) console.log(changes.length);
@@ -259,12 +247,11 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Changes which rows the replica holds. Resolves once the server has acknowledged, that is when all rows
-   * that satisfy the new conditions are there; rows that no longer do go away like deleted ones. A table that
-   * is not named keeps its condition.
+   * Changes the monitor conditions of the given tables. Resolves when the server acknowledges the change, at
+   * which point the replica contains all matching rows. Rows that no longer match are reported as deleted.
    *
-   * @throws SchemaError for a condition that can't be right; RequestError if the server refuses it, which
-   *   then changes nothing; ConnectionError if the replica or its client is closed.
+   * @throws SchemaError for an invalid condition; RequestError if the server rejects the change, which keeps
+   *   the old conditions; ConnectionError if the replica or its client is closed.
    * @example await replica.setConditions({ Route: [["transit_switch", "==", "ts1"]] });
    */
   setConditions(requests: WhereRequests<S>): Promise<void> {
@@ -286,8 +273,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Whether the replica holds all rows that satisfy the table's present condition.
-   *
+   * Checks whether the replica contains all rows that match the table's current condition.
    * @example if (replica.conditionsAcknowledged("Route")) plan();
    */
   conditionsAcknowledged(table: TableName<S>): boolean {
@@ -295,8 +281,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   }
 
   /**
-   * Stops following the server. The rows stay as they are.
-   *
+   * Stops replication. The cached rows remain readable.
    * @example replica.close();
    */
   close(): void {
@@ -321,7 +306,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     try {
       for (const name of this.#tables.keys()) this.#checkWhere(name, this.#conditions.desired(name));
     } catch (error) {
-      // Without a description only now can be said that this will never work.
+      // Without a client schema, this is the first chance to detect an invalid condition.
       this.#host.detach(this);
       this.end(error instanceof OvsdbError ? error : new SchemaError(String(error), { cause: error }));
       return;
@@ -368,7 +353,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     );
   }
 
-  /** @throws SchemaError for a condition that is wrong, as far as that can be said now. */
+  /** Validates a condition against whichever schema is available. @throws SchemaError */
   #checkWhere(name: string, where: Where): void {
     const described = this.#host.describedTable(name);
     const server = this.#schema?.tables.get(name);
@@ -379,7 +364,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
   #store(name: string): TableStore {
     const store = this.#tables.get(name);
     if (store === undefined)
-      throw new SchemaError(`the replica of database ${this.#host.database} was made without table ${name}`);
+      throw new SchemaError(`the replica of database ${this.#host.database} does not include table ${name}`);
     return store;
   }
 
@@ -388,7 +373,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     this.#complete = true;
     this.#host.loaded();
     this.#apply(changes);
-    // A listener may have closed it meanwhile.
+    // A listener may have closed the replica.
     if (this.#complete && !wasComplete) notifyListeners(this.#stateListeners, true);
   }
 
@@ -397,8 +382,7 @@ export class ReadReplica<S extends OvsSchema = OvsSchema> implements ReplicaLink
     const initial = !this.#loadedOnce;
     this.#loadedOnce = true;
     if (changes.length === 0 && !initial) return;
-    // The untyped changes come from tables whose rows have the described columns: the same step as in
-    // `table`.
+    // Safe for the same reason as the cast in `table`.
     const made = createChangeSet(changes, initial) as unknown as ChangeSet<S>;
     this.#host.updated(made as unknown as ChangeSet);
     notifyListeners(this.#listeners, made);

@@ -1,25 +1,25 @@
 /**
- * Secondary indexes over the rows of a replica's table, kept current by the table.
+ * Secondary indexes over a replica table.
  *
- * A key path has one level for each indexed column. A bucket is a Set of uuids only if there are several,
- * which saves a Set for each row of a unique index. The first row under a plain key is the bucket itself, and
- * need not be looked up once more among 100,000. Under paths and lists of keys rows are there by uuid, so
- * that one which changes in one of 100,000 keys costs the index no more than that one.
+ * A multi-column index has one map level per column. A bucket becomes a Set of UUIDs only when it has several
+ * rows, which saves one Set per row in a unique index. A single row under a plain key is stored directly, to
+ * save a lookup. Under key paths and key lists, rows are stored by UUID, so that changing one of a row's
+ * 100,000 keys updates only that entry.
  */
 import type { Atom, Datum, Uuid } from "../schema/atom.ts";
 
-/** A value that rows are found by. An empty optional column is found as null. */
+/** An index key. Null matches an empty optional column. */
 export type IndexKey = Atom | null;
 
-/** Finds rows by the values of some columns, or by a computed key. */
+/** Finds rows by column values or by a computed key. */
 export interface Index<R> {
-  /** The row with these values, or any one of several; undefined if there is none. */
+  /** Returns a matching row (an arbitrary one if several match), or undefined. */
   get(...values: readonly IndexKey[]): R | undefined;
-  /** All rows with these values, as they are now. */
+  /** Returns all rows that currently match. */
   find(...values: readonly IndexKey[]): readonly R[];
-  /** How many rows have these values. */
+  /** Returns the number of matching rows. */
   count(...values: readonly IndexKey[]): number;
-  /** The distinct values of the first column, or the distinct computed keys. */
+  /** Returns the distinct values of the first column, or the distinct computed keys. */
   keys(): Iterable<IndexKey>;
 }
 
@@ -28,8 +28,8 @@ type Bucket<R> = R | Uuid | Set<Uuid>;
 type IndexLevel<R> = Map<IndexKey, IndexLevel<R> | Bucket<R>>;
 
 /**
- * What a row is found under: a key, each of several distinct keys, or not at all; of a path, the values of
- * its levels.
+ * Extracts a row's keys: one key, a list of distinct keys, or undefined to skip the row. If `isPath` is set,
+ * the list has one key per index level.
  */
 export interface KeyExtractor<R> {
   readonly isPath: boolean;
@@ -39,17 +39,14 @@ export interface KeyExtractor<R> {
 const EMPTY: readonly never[] = [];
 
 /**
- * An index over rows of type R. The owner calls `replace` for every change.
- *
- * It is made when it is first asked for something: whoever looks at a table once hardly ever needs all of
- * its indexes.
+ * An index over rows of type R. The owner calls `replace` for every change. The index is built on first use,
+ * because short-lived readers rarely need all indexes.
  */
 export class RowIndex<R extends HasUuid> implements Index<R> {
   readonly #keys: KeyExtractor<R>;
   readonly #rows: ReadonlyMap<Uuid, R>;
   #root: IndexLevel<R> | null = null;
 
-  /** @param rows the rows by uuid */
   constructor(keys: KeyExtractor<R>, rows: ReadonlyMap<Uuid, R>) {
     this.#keys = keys;
     this.#rows = rows;
@@ -98,7 +95,7 @@ export class RowIndex<R extends HasUuid> implements Index<R> {
     return this.#root;
   }
 
-  /** A row came (no `old`), went (no `row`), or changed. */
+  /** Records an insert (no `old`), a delete (no `row`) or an update. */
   replace(old: R | undefined, row: R | undefined): void {
     const uuid = (row ?? old)?._uuid;
     const root = this.#root;
@@ -107,7 +104,7 @@ export class RowIndex<R extends HasUuid> implements Index<R> {
     const after = row === undefined ? undefined : this.#keys.of(row);
     if (this.#keys.isPath) replacePath(root, toKeyList(before), toKeyList(after), uuid);
     else if (isList(before) || isList(after)) {
-      // The old row must not stay under a key that is one of several now.
+      // Key lists store UUIDs, so replace the directly stored row, which is now stale.
       if (before !== undefined && !isList(before)) addKey(root, before, uuid);
       if (before !== after) replaceList(root, toKeyList(before), toKeyList(after), uuid);
     } else {
@@ -138,8 +135,8 @@ function replacePath<R extends HasUuid>(
 }
 
 /**
- * One walk along both lists: of sorted keys only those are touched that came or went. In another order a key
- * may seem to do both, so that none is added before all are removed.
+ * Diffs two key lists in one pass. With sorted lists, only added and removed keys are touched. With unsorted
+ * lists, a key can appear to be both, so all removals happen before any additions.
  */
 function replaceList<R extends HasUuid>(
   root: IndexLevel<R>,
@@ -173,7 +170,7 @@ function addPath<R extends HasUuid>(root: IndexLevel<R>, path: readonly IndexKey
   addKey(level, path.at(-1) ?? null, uuid);
 }
 
-/** Removes a row from below `level`, and the levels that this leaves empty. */
+/** Removes a row below `level` and prunes empty levels. */
 function removePath<R extends HasUuid>(
   level: IndexLevel<R>,
   path: readonly IndexKey[],
@@ -190,7 +187,7 @@ function removePath<R extends HasUuid>(
   }
 }
 
-/** A row that is there already keeps its place. */
+/** Adds a row under a key. An existing entry keeps its position. */
 function addKey<R extends HasUuid>(level: IndexLevel<R>, key: IndexKey, uuid: Uuid, row?: R): void {
   const bucket = level.get(key);
   if (bucket instanceof Set) bucket.add(uuid);
@@ -216,8 +213,8 @@ function removeKey<R extends HasUuid>(level: IndexLevel<R>, key: IndexKey, uuid:
 }
 
 /**
- * The keys of an index on columns. A set column is indexed by each of its elements and a map column by each
- * of its keys, as "the logical switch that has this port" asks for; such a column must be the only one.
+ * Creates the key extractor for a column index. A set is indexed by its elements and a map by its keys, e.g.
+ * to find the logical switch that contains a port. A set or map must be the index's only column.
  */
 export function createColumnKeyExtractor<R extends { readonly [column: string]: Datum }>(
   columns: readonly string[],
@@ -238,7 +235,7 @@ export function createColumnKeyExtractor<R extends { readonly [column: string]: 
   };
 }
 
-/** The keys of an index by a computed key: none for undefined. */
+/** Creates the key extractor for a computed index. Rows whose key is undefined are not indexed. */
 export function createComputedKeyExtractor<R>(
   key: (row: R) => IndexKey | readonly IndexKey[] | undefined,
 ): KeyExtractor<R> {

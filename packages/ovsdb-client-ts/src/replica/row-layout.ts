@@ -1,10 +1,8 @@
 /**
- * How the rows of one table are laid out in memory, and how they come from the wire: the columns that the
- * program described, each with what the server has for it. The border from JSON to rows is here and in
- * updates.ts, nowhere else.
+ * The in-memory layout of a table's rows, and their conversion from and to JSON.
  *
- * Invariants: every row has the same properties in the same order (`_uuid`, then the described columns),
- * whatever the server lacks; a row is never changed once made.
+ * Invariants: rows are immutable, and all rows of a table have the same properties in the same order
+ * (`_uuid`, then the client schema's columns), even if the server lacks some.
  */
 
 import type { JsonObject } from "../jsonrpc/json.ts";
@@ -27,31 +25,30 @@ export type AnyRow = { readonly _uuid: Uuid; readonly [column: string]: Datum };
 
 interface ColumnLayout {
   readonly column: ColumnSchema;
-  /** The server's own description, null when it lacks the column or has it with another type. */
+  /** The server's column schema; null if the column is missing, incompatible or not requested. */
   readonly server: ColumnSchema | null;
   readonly initial: Datum;
-  /** The value decoded last. */
+  /** The most recently decoded value. */
   last: Datum;
 }
 
-/** The layout of one table's rows. */
 export class RowLayout {
   readonly table: string;
   /** Whether the server has the table. */
   readonly exists: boolean;
   readonly columns: readonly ColumnLayout[];
   readonly #byName: ReadonlyMap<string, ColumnLayout>;
-  /** A row of defaults: a copy has its shape at once, and need not grow column by column. */
+  /** Template row. Copying it gives a new row its final shape in one step. */
   readonly #defaultRow: Record<string, Datum> = { _uuid: "" };
-  /** The columns to be monitored: wanted by the program and known to the server. */
+  /** Requested columns that the server has. */
   readonly monitored: readonly string[];
-  /** Layouts with the same signature make the same rows of the same contents. */
+  /** Layouts with equal signatures decode the same JSON to equal rows. */
   readonly signature: string;
 
   /**
-   * @param described what the program says of the table
-   * @param server what the server has, undefined if it lacks the table
-   * @param wanted the columns that the program wants to see; undefined for all described ones
+   * @param described the client's table schema
+   * @param server the server's table schema; undefined if the server lacks the table
+   * @param wanted columns to monitor. Default: all columns of `described`.
    */
   constructor(described: TableSchema, server: TableSchema | undefined, wanted?: readonly string[]) {
     this.table = described.name;
@@ -76,17 +73,17 @@ export class RowLayout {
     this.signature = types.join(" ");
   }
 
-  /** Whether rows carry the server's value of a column. */
+  /** Checks whether a column is monitored. */
   has(column: string): boolean {
     return (this.#byName.get(column)?.server ?? null) !== null;
   }
 
-  /** The described column, undefined if there is none of that name. */
+  /** Returns the client's schema for a column, if any. */
   column(name: string): ColumnSchema | undefined {
     return this.#byName.get(name)?.column;
   }
 
-  /** A row from its JSON; what is left out has its default. */
+  /** Decodes a row. Omitted columns get their default values. */
   decode(uuid: Uuid, json: Readonly<Record<string, unknown>>): AnyRow {
     const row = { ...this.#defaultRow };
     row._uuid = uuid;
@@ -98,7 +95,7 @@ export class RowLayout {
     return row as AnyRow;
   }
 
-  /** A row as `select` gives it, with those columns that the server has and the program wants. */
+  /** Encodes the monitored columns in `select` result format. */
   encode(row: AnyRow): JsonObject {
     const columns = this.columns.flatMap(({ column, server, initial }) =>
       server === null ? [] : [[column.name, encodeDatum(row[column.name] ?? initial, server)] as const],
@@ -106,14 +103,13 @@ export class RowLayout {
     return { _uuid: encodeUuid(row._uuid), ...Object.fromEntries(columns) };
   }
 
-  /** A row with some columns replaced by their JSON (`update`, "new" of a row that is there already). */
+  /** Returns a copy of `old` with the columns in `json` replaced (the "new" member of an `update`). */
   replace(old: AnyRow, json: Readonly<Record<string, unknown>>): AnyRow {
     return this.#derive(old, json, (_laidOut, _oldValue, value) => value);
   }
 
   /**
-   * A row with the differences of a "modify" applied (ovsdb-server(7) §4.1.14): the same one if they are all
-   * in columns that are monitored for conditions only.
+   * Applies a "modify" diff (ovsdb-server(7) §4.1.14). Returns `old` if only condition-only columns changed.
    */
   patch(old: AnyRow, json: Readonly<Record<string, unknown>>): AnyRow {
     if (!this.monitored.some((column) => Object.hasOwn(json, column))) return old;
@@ -122,7 +118,7 @@ export class RowLayout {
     );
   }
 
-  /** Whether a row, perhaps of an earlier layout, is the same as one of this layout. */
+  /** Compares row `a`, which may have an earlier layout, with row `b` of this layout. */
   equals(a: AnyRow, b: AnyRow): boolean {
     if (Object.keys(a).length !== this.columns.length + 1) return false;
     return this.columns.every(({ column }) => {
@@ -151,8 +147,8 @@ export class RowLayout {
   }
 
   /**
-   * In many columns one row has what the row before it had (the same zone, the same options): these share one
-   * value, which takes a third off the memory of 100,000 routes.
+   * Decodes a column, reusing the previous row's value if it is equal. Consecutive rows often share values
+   * (zone, options), so this saves a third of the memory for 100,000 routes.
    */
   #decodeColumn(uuid: Uuid, value: unknown, columnLayout: ColumnLayout): Datum {
     if (jsonEqualsDatum(value, columnLayout.last, columnLayout.column)) return columnLayout.last;
@@ -167,12 +163,12 @@ export class RowLayout {
   }
 }
 
-/** A member of a JSON object, unlike what every object inherits: a column may be called "constructor". */
+/** Returns an own property. A column may have an inherited name such as "constructor". */
 function getOwnMember(json: Readonly<Record<string, unknown>>, name: string): unknown {
   return Object.hasOwn(json, name) ? json[name] : undefined;
 }
 
-/** A server's table as a program writes to it: its columns, with the described types where those fit. */
+/** Returns the server's table schema with the client's column types wherever they are compatible. */
 export function withClientColumnTypes(server: TableSchema, described: TableSchema | undefined): TableSchema {
   if (described === undefined) return server;
   const columns = [...server.columns].map(([name, serverColumn]): [string, ColumnSchema] => {
@@ -182,7 +178,7 @@ export function withClientColumnTypes(server: TableSchema, described: TableSchem
   return { ...server, columns: new Map(columns) };
 }
 
-/** What a program describes and a server lacks, or has with another type: "Table" and "Table.column". */
+/** Lists the tables ("Table") and columns ("Table.column") that are missing or incompatible on the server. */
 export function findMissingFromServer(described: DatabaseSchema, server: DatabaseSchema): string[] {
   return [...described.tables.values()].flatMap(({ name, columns }) => {
     const serverColumn = server.tables.get(name)?.columns;
@@ -198,8 +194,8 @@ export function findMissingFromServer(described: DatabaseSchema, server: Databas
 const KIND_RANK = { scalar: 0, optional: 1, set: 2, map: 3 } as const;
 
 /**
- * Whether each value of a server's column is one of the described column: the same atoms, in the same or a
- * narrower container.
+ * Checks whether the server's column has the same atomic types as the client's, in the same or a narrower
+ * container.
  */
 function isReadableAs(server: ColumnSchema, described: ColumnSchema): boolean {
   if (server.key.type !== described.key.type || server.value?.type !== described.value?.type) return false;

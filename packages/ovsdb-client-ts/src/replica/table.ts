@@ -1,8 +1,4 @@
-/**
- * The in-memory copy of one table: rows by uuid, and the indexes over them.
- *
- * Invariant: between two batches an index holds exactly the rows of the table, once it was asked for some.
- */
+/** The cache of one table. Invariant: between batches, every built index covers exactly the table's rows. */
 
 import type { JsonObject } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";
@@ -11,46 +7,40 @@ import type { Index, IndexKey, KeyExtractor } from "./row-index.ts";
 import { createColumnKeyExtractor, createComputedKeyExtractor, RowIndex } from "./row-index.ts";
 import type { AnyRow, RowLayout } from "./row-layout.ts";
 
-/**
- * A table of a replica, to be read. Rows are immutable, and stay the same objects while they don't change.
- */
+/** A read-only replica table. Rows are immutable and keep their identity until they change. */
 export interface ReplicaTable<R extends { readonly _uuid: Uuid } = AnyRow, C extends string = string>
   extends Iterable<R> {
   readonly name: string;
-  /** Whether the server has this table. Without it the table is simply empty. */
+  /** Whether the server has this table. If not, the table is empty. */
   readonly exists: boolean;
   readonly size: number;
   get(uuid: Uuid): R | undefined;
-  /** Whether rows carry a column: the server has it, and it is among those that the replica was asked for. */
+  /** Checks whether a column is monitored: the replica requested it and the server has it. */
   has(column: C): boolean;
   /**
-   * The index on some columns; asked for again it is the same one. A single set column is indexed by its
-   * elements, a single map column by its keys.
-   *
+   * Returns a cached index on the given columns. A single set column is indexed by its elements, and a single
+   * map column by its keys.
    * @example replica.table("Route").index(["transit_switch", "availability_zone"]).find("ts1", azUuid)
    */
   index(columns: readonly C[]): Index<R>;
   /**
-   * An index by a computed key, under a name that is unique in the table. A row is found under each key that
-   * the function returns, and not at all for undefined. The function must give the same for the same row each
-   * time.
-   *
+   * Returns a cached index on a computed key. `name` must be unique within the table, and `key` must be
+   * deterministic. A row is indexed under each key returned, or skipped for undefined.
    * @example table.indexBy("interconn-ts", (ls) => ls.other_config.get("interconn-ts"))
    */
   indexBy(name: string, key: (row: R) => IndexKey | readonly IndexKey[] | undefined): Index<R>;
   /**
-   * A row in the form in which `select` gives it (RFC 7047 §5.2.2), `_uuid` included: to be kept, and loaded
-   * into a `MemoryDatabase` later.
+   * Encodes a row in `select` result format (RFC 7047 §5.2.2), including `_uuid`, for `MemoryDatabase.load`.
    */
   encode(row: R): JsonObject;
 }
 
-/** The table as its replica sees it: it alone writes. */
+/** The writable side of a table, used by its owner. */
 export class TableStore implements ReplicaTable<AnyRow> {
   layout: RowLayout;
   readonly #rows: Map<Uuid, AnyRow>;
   readonly #indexes = new Map<string, RowIndex<AnyRow>>();
-  /** The same, to be gone through for every row without an iterator. */
+  /** The values of `#indexes`, to avoid allocating an iterator for each row. */
   #allIndexes: readonly RowIndex<AnyRow>[] = [];
 
   constructor(layout: RowLayout, rows: ReadonlyMap<Uuid, AnyRow> = new Map()) {
@@ -58,7 +48,7 @@ export class TableStore implements ReplicaTable<AnyRow> {
     this.#rows = new Map(rows);
   }
 
-  /** The table as it is now, for good. Rows are shared; indexes are made when they are asked for. */
+  /** Returns a point-in-time copy. Rows are shared; indexes are rebuilt on demand. */
   copy(): TableStore {
     return new TableStore(this.layout, this.#rows);
   }
@@ -91,7 +81,7 @@ export class TableStore implements ReplicaTable<AnyRow> {
     for (const name of columns) {
       const column = this.layout.column(name);
       if (column === undefined)
-        throw new SchemaError(`table ${this.name} has no column ${name} to be indexed`);
+        throw new SchemaError(`table ${this.name} has no column ${name} to index`);
       if (columns.length > 1 && (column.kind === "set" || column.kind === "map")) {
         throw new SchemaError(`table ${this.name}: ${column.kind} column ${name} can only be indexed alone`);
       }
@@ -107,7 +97,7 @@ export class TableStore implements ReplicaTable<AnyRow> {
     return this.layout.encode(row);
   }
 
-  /** Puts a row in place of what was there; null removes it. */
+  /** Inserts or replaces a row. Null deletes it. */
   set(uuid: Uuid, row: AnyRow | null): void {
     const old = this.#rows.get(uuid);
     if (row === null) this.#rows.delete(uuid);

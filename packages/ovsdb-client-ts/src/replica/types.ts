@@ -1,4 +1,3 @@
-/** What a replica is asked for, and what it and its client say to each other. */
 
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -9,67 +8,67 @@ import type { ChangeSet } from "./changes.ts";
 import type { Where } from "./conditions.ts";
 import type { MonitorMethod, OutstandingRequest, ReloadRequest } from "./monitor.ts";
 
-/** What a replica holds of one table: all described columns and all rows, unless said otherwise. */
+/** Columns and rows of a table to replicate. Default: all. */
 export interface TableRequest<C extends string = string> {
   readonly columns?: readonly C[];
   readonly where?: Where<C>;
   /**
-   * Columns that later conditions may name. Others can be named too; but the server is asked for them only
-   * then, and for everything else once more with them.
+   * Columns that later conditions may use. Using an unmonitored column that is not listed here reloads the
+   * whole replica.
    */
   readonly conditionColumns?: readonly (C | "_uuid")[];
 }
 
-/** What a replica holds: a request for each table. */
+/** Tables to replicate. */
 export type TableRequests<S extends OvsSchema> = {
   readonly [T in TableName<S>]?: TableRequest<ColumnName<S, T>>;
 };
 
-/** Conditions to be changed. */
+/** New monitor conditions, by table. */
 export type WhereRequests<S extends OvsSchema> = { readonly [T in TableName<S>]?: Where<ColumnName<S, T>> };
 
 export interface ReplicaOptions {
-  /** The best monitor method to use; older ones follow when the server lacks it. */
+  /** Preferred monitor method. Falls back to older methods if the server does not support it. */
   readonly monitorMethod?: MonitorMethod;
-  /** The program promises only to read: `transaction` throws. */
+  /** If true, `transaction` throws. */
   readonly readOnly?: boolean;
   /**
-   * Decides when the contents are asked for again after a reconnect; by default at once. Many clients that
-   * all ask for a dump at once can keep a server from answering probes. Until it has asked, the replica is
-   * not complete, and `client.sync()` says nothing of it.
+   * Controls when the replica reloads after a reconnect. Default: immediately. Staggering reloads keeps many
+   * simultaneous dumps from making the server miss inactivity probes. Until `send` is called, the replica is
+   * not complete and `client.sync()` does not cover it.
    *
-   * @example onReload: async ({ ask, needsDump }) => setTimeout(ask, (await needsDump()) ? Math.random() * 5000 : 0)
+   * @example onReload: async ({ send, needsDump }) => setTimeout(send, (await needsDump()) ? Math.random() * 5000 : 0)
    */
   readonly onReload?: (reload: ReloadRequest) => void;
 }
 
-/** What a replica needs of the client that it belongs to. */
+/** The client, as seen by its replicas. */
 export interface ReplicaHost {
   readonly database: string;
-  /** The server that is connected, or was tried last. */
+  /** Returns the connected or last attempted server. */
   remote(): string | null;
-  /** The program's description of a table; undefined if it has none, and the server's is to be used. */
+  /** Returns the table from the client schema, or undefined to use the server's. */
   describedTable(table: string): TableSchema | undefined;
-  /** What the server sent can't be used: make a new connection. */
+  /** Reconnects after the server sent unusable data. */
   reconnect(error: OvsdbError): void;
-  /** The copy is complete. */
+  /** Called when the replica becomes complete. */
   loaded(): void;
-  /** A batch was applied. */
+  /** Called after each batch. */
   updated(changes: ChangeSet): void;
-  /** The replica is closed and wants to hear no more. */
+  /** Unregisters a closed replica. */
   detach(replica: ReplicaLink): void;
 }
 
-/** What a client tells its replicas. */
+/** A replica, as seen by its client. */
 export interface ReplicaLink {
   readonly complete: boolean;
   readonly outstanding: OutstandingRequest;
   readonly tables: Iterable<{ readonly name: string; readonly size: number }>;
   up(connection: Connection, schema: DatabaseSchema): void;
   down(): void;
-  /** As `down`, while the connection stands: the server is to send no more. */
+  /** Like `down`, but the connection is still open, so the monitor must be cancelled. */
   suspend(): void;
   notification(method: string, params: readonly JsonValue[]): void;
-  /** No connection will ever come again. */
+  /** Ends replication permanently. */
   end(error: OvsdbError): void;
 }

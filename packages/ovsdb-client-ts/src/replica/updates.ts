@@ -1,12 +1,9 @@
 /**
- * The border between JSON and rows: every form in which a server reports contents (`update`, `update2`,
- * `update3`, and the replies of the three monitor methods) becomes a list of changes with whole old and new
- * rows here. Of a large message new rows are decoded while it arrives, so that their JSON, which is
- * several times as large, is never there all at once.
+ * Decodes `update`, `update2` and `update3` notifications and monitor replies into changes with full old and
+ * new rows. In a large message, new rows are decoded as they arrive, because their JSON is several times
+ * larger than the result. The changes in a message are unordered.
  *
- * The changes of one message are in no particular order, as the members of a JSON object are.
- *
- * Invariant: decoding changes nothing. A batch that can't be decoded throws before any of it is applied.
+ * Invariant: decoding has no side effects, so an invalid batch throws before any of it is applied.
  */
 
 import type { Uuid } from "../schema/atom.ts";
@@ -21,14 +18,14 @@ type JsonObject = Readonly<Record<string, unknown>>;
 /** RFC 7047 §4.1.6 `<table-updates>`, or the `<table-updates2>` of ovsdb-server(7) §4.1.14. */
 export type UpdateFormat = "update" | "update2";
 
-/** Rows that were taken out of messages, by the object of their table in there. */
+/** Rows decoded from partial messages, keyed by their table's object in the message. */
 const predecodedRows = new WeakMap<JsonObject, { readonly layout: RowLayout; readonly rows: AnyRow[] }>();
 
 /**
- * Decodes some of a table's `<row-update2>`s, if all of these are whole rows; false: they are left to be
- * decoded with the message, and what is wrong with them is said then.
+ * Decodes a batch of `<row-update2>` objects if they are all valid full rows. Otherwise returns false, and
+ * the batch is decoded with the complete message, which reports any errors.
  *
- * @param container the table's object in the message, from which they are left out
+ * @param container the table's object in the message, from which the decoded rows are omitted
  */
 export function predecodeRows(layout: RowLayout, container: JsonObject, updates: JsonObject): boolean {
   const rows: AnyRow[] = [];
@@ -50,9 +47,9 @@ export function predecodeRows(layout: RowLayout, container: JsonObject, updates:
 }
 
 /**
- * Decodes updates to what is there.
+ * Decodes incremental updates against the cache.
  *
- * @throws ProtocolError when they are malformed, or change a row that is not there.
+ * @throws ProtocolError if they are malformed or modify an unknown row.
  */
 export function decodeUpdates(
   json: unknown,
@@ -68,8 +65,8 @@ export function decodeUpdates(
 }
 
 /**
- * Decodes a complete dump, as the difference to what is there: rows that the dump lacks go, rows that are the
- * same stay as they are.
+ * Decodes a full dump as a diff against the cache. Rows missing from the dump are deleted, and unchanged rows
+ * keep their identity.
  */
 export function decodeDump(
   json: unknown,
@@ -95,7 +92,7 @@ export function decodeDump(
   return changes;
 }
 
-/** What an update makes of a row: `old` itself if it stays as it is, null if it goes. */
+/** Returns the updated row: `old` itself if unchanged, null if deleted. */
 type DecodeRow = (layout: RowLayout, uuid: Uuid, old: AnyRow | null, update: JsonObject) => AnyRow | null;
 
 function forEachRow(
@@ -111,15 +108,15 @@ function forEachRow(
     if (!isObject(rows)) throw new ProtocolError(`table ${table}: the update must be a JSON object`);
     const predecoded = predecodedRows.get(rows);
     if (predecoded !== undefined && predecoded.layout !== store.layout)
-      throw new ProtocolError(`table ${table}: the update began as one for another monitor`);
+      throw new ProtocolError(`table ${table}: the partially decoded update belongs to another monitor`);
     for (const row of predecoded?.rows ?? []) {
       const old = store.get(row._uuid) ?? null;
       visit(store, row._uuid, old, reuseIfEqual(store.layout, old, row));
     }
-    // Not Object.entries: the list of pairs would double the memory that a dump of a large table takes.
+    // Object.entries would double the memory needed for the dump of a large table.
     for (const key of Object.keys(rows)) {
       const uuid = toUuid(key);
-      if (uuid === undefined) throw new ProtocolError(`table ${table}: "${key}" is not a row's uuid`);
+      if (uuid === undefined) throw new ProtocolError(`table ${table}: "${key}" is not a valid row UUID`);
       const update = rows[key];
       if (!isObject(update))
         throw new ProtocolError(`table ${table}, row ${uuid}: the update must be a JSON object`);
@@ -143,8 +140,8 @@ function decodeRowUpdate(
 }
 
 /**
- * ovsdb-server(7) §4.1.14. A row to be deleted that is not there, or one inserted that is, leaves the copy
- * right all the same (both happen around a change of conditions); a difference to an unknown row does not.
+ * Decodes a `<row-update2>` (ovsdb-server(7) §4.1.14). Deleting an unknown row or inserting a known one is
+ * harmless and happens around condition changes. Modifying an unknown row is an error.
  */
 function decodeRowUpdate2(
   layout: RowLayout,
@@ -156,12 +153,12 @@ function decodeRowUpdate2(
   if (whole !== undefined) return decodeFullRow(layout, uuid, old, whole);
   if (update.modify !== undefined) {
     if (old === null)
-      throw new ProtocolError(`table ${layout.table}: row ${uuid} was modified but is not known`);
+      throw new ProtocolError(`table ${layout.table}: received a modification of unknown row ${uuid}`);
     return layout.patch(old, requireRowObject(update.modify, layout.table, uuid));
   }
   if ("delete" in update) return null;
   throw new ProtocolError(
-    `table ${layout.table}, row ${uuid}: the update says neither insert, modify nor delete`,
+    `table ${layout.table}, row ${uuid}: the update has no insert, modify or delete member`,
   );
 }
 

@@ -1,14 +1,13 @@
-/** Waiting for what a replica will hold: one condition, or one batch after the other. */
 import type { OvsdbError } from "../support/errors.ts";
 import type { WaitOptions } from "../support/wait.ts";
 import { waitFor } from "../support/wait.ts";
 
-/** What waiting needs of a replica. */
+/** The subset of a replica needed to wait for changes. */
 export interface ObservableReplica<C> {
   readonly complete: boolean;
-  /** Why no more will come; null while it may. */
+  /** The error that ended replication, or null. */
   readonly ended: OvsdbError | null;
-  /** Where its rows come from, for messages. */
+  /** Database and server name, for messages. */
   readonly source: string;
   subscribe(listener: (changes: C) => void): () => void;
   onStateChange(listener: (complete: boolean) => void): () => void;
@@ -22,7 +21,7 @@ export function waitForPredicate<R>(
 ): Promise<R> {
   const { signal, timeout = 0 } = options;
   const { source } = replica;
-  // Not positive: for ever.
+  // A timeout of zero or less waits indefinitely.
   return waitFor<R>(
     { signal, timeout: Math.max(0, timeout) },
     {
@@ -42,7 +41,7 @@ export function waitForPredicate<R>(
           for (const unsubscribe of unsubscribers) unsubscribe();
         };
       },
-      timeoutMessage: (milliseconds) => `${source}: not as waited for within ${milliseconds} ms`,
+      timeoutMessage: (milliseconds) => `${source}: condition not met within ${milliseconds} ms`,
     },
   );
 }

@@ -147,10 +147,10 @@ export function parseSchema(json: unknown, options: ParseSchemaOptions = {}): Da
   if (!isObject(json)) throw new SchemaError("a database schema must be a JSON object");
   const { name, version = "0.0.0" } = json;
   if (typeof name !== "string" || !ID_PATTERN.test(name))
-    throw new SchemaError(`database schema: "name" must be letters, digits and "_", not ${quoteValue(name)}`);
+    throw new SchemaError(`database schema: "name" must consist of letters, digits and "_", not ${quoteValue(name)}`);
   if (typeof version !== "string" || !VERSION_PATTERN.test(version))
     throw new SchemaError(
-      `schema of database ${name}: "version" must be like 1.2.3, not ${quoteValue(version)}`,
+      `schema of database ${name}: "version" must have the form 1.2.3, not ${quoteValue(version)}`,
     );
   const tables = new Map<string, TableSchema>();
   for (const [tableName, table] of requireEntries(json.tables, `schema of database ${name}: "tables"`)) {
@@ -179,7 +179,7 @@ export function parseConstantSchema(json: object): DatabaseSchema {
 
 function checkName(name: string, where: string): void {
   if (!ID_PATTERN.test(name) || name.startsWith("_"))
-    throw new SchemaError(`${where}: a name must be letters, digits and "_", and not begin with "_"`);
+    throw new SchemaError(`${where}: a name must consist of letters, digits and "_", and must not begin with "_"`);
 }
 
 function checkReferences(database: string, tables: ReadonlyMap<string, TableSchema>): void {
@@ -188,7 +188,7 @@ function checkReferences(database: string, tables: ReadonlyMap<string, TableSche
       const unknown = [key.refTable, value?.refTable ?? null].find((one) => one !== null && !tables.has(one));
       const where = `database ${database}, table ${table.name}, column ${name}`;
       if (unknown !== undefined)
-        throw new SchemaError(`${where} refers to table ${unknown}, which there is not`);
+        throw new SchemaError(`${where} references undefined table ${unknown}`);
     }
   }
 }
@@ -201,7 +201,7 @@ function parseTable(name: string, json: unknown, where: string): TableSchema {
     checkName(columnName, place);
     columns.set(columnName, parseColumn(columnName, column, place));
   }
-  if (columns.size === 0) throw new SchemaError(`${where}: a table must have a column`);
+  if (columns.size === 0) throw new SchemaError(`${where}: a table must have at least one column`);
   const { indexes = [], maxRows = Number.POSITIVE_INFINITY } = json;
   if (!Array.isArray(indexes)) throw new SchemaError(`${where}: "indexes" must be an array`);
   if (typeof maxRows !== "number" || maxRows < 1)
@@ -217,13 +217,13 @@ function parseTable(name: string, json: unknown, where: string): TableSchema {
 
 function parseIndex(json: unknown, columns: ReadonlyMap<string, ColumnSchema>, where: string): string[] {
   if (!Array.isArray(json) || json.length === 0)
-    throw new SchemaError(`${where}: an index must be an array of column names, at least one`);
+    throw new SchemaError(`${where}: an index must be a non-empty array of column names`);
   return json.map((name: unknown) => {
     const column = typeof name === "string" ? columns.get(name) : undefined;
     if (column === undefined)
-      throw new SchemaError(`${where}: an index names ${quoteValue(name)}, which is not a column`);
+      throw new SchemaError(`${where}: an index references unknown column ${quoteValue(name)}`);
     if (column.ephemeral)
-      throw new SchemaError(`${where}: an index can't have the ephemeral column ${column.name}`);
+      throw new SchemaError(`${where}: an index cannot include ephemeral column ${column.name}`);
     return column.name;
   });
 }
@@ -262,10 +262,10 @@ function parseLimits(json: JsonObject, where: string): Pick<BaseType, "min" | "m
   const min = parseLimit(json.minInteger ?? json.minReal ?? json.minLength, where);
   const max = parseLimit(json.maxInteger ?? json.maxReal ?? json.maxLength, where);
   if (min !== null && max !== null && min > max)
-    throw new SchemaError(`${where}: the least value ${min} is greater than the greatest, ${max}`);
+    throw new SchemaError(`${where}: minimum ${min} is greater than maximum ${max}`);
   const lengths = [json.minLength, json.maxLength];
   if (lengths.some((length) => typeof length === "number" && length < 0))
-    throw new SchemaError(`${where}: a length can't be less than 0`);
+    throw new SchemaError(`${where}: a length cannot be negative`);
   return { min, max };
 }
 
@@ -279,7 +279,7 @@ function parseReference(json: JsonObject, where: string): Pick<BaseType, "refTab
   const { refTable, refType = "strong" } = json;
   if (refTable === undefined) return { refTable: null, refType: null };
   if (typeof refTable !== "string" || !ID_PATTERN.test(refTable) || json.type !== "uuid")
-    throw new SchemaError(`${where}: "refTable" must be the name of a table, and the type uuid`);
+    throw new SchemaError(`${where}: "refTable" must be a table name and requires type uuid`);
   if (refType !== "strong" && refType !== "weak")
     throw new SchemaError(`${where}: "refType" must be "strong" or "weak", not ${quoteValue(refType)}`);
   return { refTable, refType };
@@ -299,7 +299,7 @@ function parseEnum(json: unknown, where: string): readonly Atom[] | null {
       return value;
     }
     if (Array.isArray(value) && value[0] === "uuid" && typeof value[1] === "string") return value[1];
-    throw new SchemaError(`${where}: ${quoteValue(value)} can't be a value of an enum`);
+    throw new SchemaError(`${where}: ${quoteValue(value)} is not a valid enum value`);
   });
 }
 

@@ -149,7 +149,7 @@ export class JsonrpcSession {
     this.#listener = null;
     if (!this.#retry) this.#reconnect.setTries(remotes.length);
     this.#reconnect.setRemotes(remotes.length, remotes.some(isPassive), monotonicNow());
-    if (this.#remote === null || !names.has(this.#remote)) this.forceReconnect("other remotes were set");
+    if (this.#remote === null || !names.has(this.#remote)) this.forceReconnect("remotes changed");
     else this.#step();
   }
 
@@ -251,7 +251,7 @@ export class JsonrpcSession {
     }
     if (this.#connection !== null) {
       this.#log("info", "reconnect", `${peer}: new connection replacing active connection`);
-      this.#connection.close(new ConnectionError(`${peer}: connected anew`, { remote: peer }));
+      this.#connection.close(new ConnectionError(`${peer}: replaced by a new connection`, { remote: peer }));
     }
     this.#onConnected(stream, peer);
   }

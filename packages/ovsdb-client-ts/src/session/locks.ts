@@ -113,7 +113,7 @@ class SessionLock implements Lock {
           this.#waiting.delete(reject);
         };
       },
-      timeoutMessage: (milliseconds) => `lock ${this.name} is not ours within ${milliseconds} ms`,
+      timeoutMessage: (milliseconds) => `lock ${this.name} not acquired within ${milliseconds} ms`,
     });
   }
 
@@ -137,7 +137,7 @@ class SessionLock implements Lock {
     this.#requested = false;
     notifyListeners(
       this.#waiting,
-      new OvsdbError("lock", `lock ${this.name} was released before it was ours`),
+      new OvsdbError("lock", `lock ${this.name} was released before it was acquired`),
     );
     const connection = this.#connection;
     const unlocked = connection !== null && this.#queued ? this.#unlock(connection) : null;
@@ -193,7 +193,7 @@ class SessionLock implements Lock {
       onResult: (result) => {
         const locked = isJsonObject(result) ? result["locked"] : undefined;
         if (locked !== true && (locked !== false || method === "steal"))
-          throw new ProtocolError(`the reply to ${method} does not say whether the lock is ours`);
+          throw new ProtocolError(`the reply to ${method} has no valid "locked" member`);
         if (generation === this.#generation && locked) this.#setHeld(true);
       },
     });
@@ -244,7 +244,7 @@ export class LockManager {
     const known = this.#locks.get(name);
     if (known !== undefined) return known;
     if (!/^[a-zA-Z_][a-zA-Z0-9_]*$/.test(name)) {
-      throw new OvsdbError("lock", `lock name "${name}" is not made of letters, digits and "_"`);
+      throw new OvsdbError("lock", `invalid lock name "${name}": expected letters, digits and "_"`);
     }
     const lock = new SessionLock(name);
     this.#locks.set(name, lock);

@@ -54,7 +54,7 @@ export function checkServer(
   if (status === undefined) {
     const reason =
       named.length > 0
-        ? `database ${requirements.database} of cluster ${requirements.clusterId} is not here`
+        ? `database ${requirements.database} of cluster ${requirements.clusterId} not found on this server`
         : formatMissingDatabase(
             requirements.database,
             all.map((row) => row.name),
@@ -68,7 +68,7 @@ export function checkServer(
 /** The error text for a database that a server does not have. */
 export function formatMissingDatabase(database: string, names: readonly string[]): string {
   const others = names.filter((name) => name !== "_Server").sort();
-  const have = others.length === 0 ? "it has none" : `it has ${others.join(", ")}`;
+  const have = others.length === 0 ? "available: none" : `available: ${others.join(", ")}`;
   return `server has no database ${database} (${have})`;
 }
 
@@ -91,7 +91,7 @@ function findClusterRejectionReason(status: DatabaseStatus, requirements: Server
   if (requirements.leaderOnly && !status.leader) return "clustered database server is not cluster leader";
   const seen = requirements.minIndexes.get(status.cid ?? "");
   if (seen !== undefined && status.index !== null && status.index < seen) {
-    return `clustered database server has stale data (index ${status.index}, but ${seen} was seen)`;
+    return `clustered database server has stale data (index ${status.index}, expected at least ${seen})`;
   }
   return null;
 }

@@ -183,7 +183,7 @@ export class Session {
         check();
         return this.onStateChange(check);
       },
-      timeoutMessage: (milliseconds) => this.#notConnectedError(`not up within ${milliseconds} ms`).message,
+      timeoutMessage: (milliseconds) => this.#notConnectedError(`not connected within ${milliseconds} ms`).message,
     });
   }
 
@@ -243,7 +243,7 @@ export class Session {
     this.#connection = connection;
     this.#setState("checking");
     this.#checkTimer = setTimeout(
-      () => this.#tryNextServer("server does not answer"),
+      () => this.#tryNextServer("server is not responding"),
       SERVER_CHECK_TIMEOUT_MS,
     );
     this.#statusMonitor = new ServerStatusMonitor(connection, {
@@ -360,7 +360,7 @@ export class Session {
   #notConnectedError(what: string): ConnectionError {
     const { remote, database } = this;
     const waiting = this.#state === "connecting" || this.#state === "checking";
-    const state = waiting ? `${remote}: no answer yet` : `session is ${this.#state}`;
+    const state = waiting ? `${remote}: no response yet` : `session is ${this.#state}`;
     const why = this.#lastError?.message ?? state;
     return new ConnectionError(`${database}: ${what}: ${why}`, { remote, cause: this.#lastError });
   }

@@ -167,7 +167,7 @@ export class TransactionError extends OvsdbError implements ServerError {
     const where = at === null ? "at commit" : `in operation ${at.index}`;
     super(
       "transaction",
-      sanitizeMessage(`transaction refused ${where}: ${formatServerError(answer)}`),
+      sanitizeMessage(`transaction failed ${where}: ${formatServerError(answer)}`),
       options,
     );
     this.error = answer.error;

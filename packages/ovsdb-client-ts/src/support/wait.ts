@@ -35,7 +35,7 @@ export type TimeoutMessage = (milliseconds: number) => string;
 export function onTimeoutOrAbort(
   { signal, timeout }: WaitOptions,
   onCancel: (reason: unknown) => void,
-  timeoutMessage: TimeoutMessage = (milliseconds) => `not within ${milliseconds} ms`,
+  timeoutMessage: TimeoutMessage = (milliseconds) => `timed out after ${milliseconds} ms`,
 ): () => void {
   const onTimeout = () => onCancel(new TimeoutError(timeoutMessage(Math.ceil(timeout ?? 0))));
   const cancel = timeout ? startTimer(timeout, onTimeout) : undefined;

@@ -73,7 +73,7 @@ function checkListenerTlsOptions(name: string, tls: TlsOptions): void {
   if (findCaFileToBootstrap(name, tls) === null) loadCredentials(name, tls);
   else loadCredentialsToBootstrap(name, tls);
   if (tls.checkName === true && tls.serverName === undefined) {
-    const reason = "the name that certificates of peers are to be checked for must be given";
+    const reason = "checking peer certificate names on a passive remote requires a server name";
     throw new ConnectionError(`${name}: ${reason}`, { remote: name, reason });
   }
 }
@@ -124,7 +124,7 @@ function acceptTls(
   try {
     const missing = findCaFileToBootstrap(peer, options);
     if (missing !== null)
-      throw new Error(`no peer is accepted before there is a CA certificate in ${missing}`);
+      throw new Error(`cannot accept peers until the CA certificate file ${missing} exists`);
     // One TLS server per connection, so that each has the certificates of its moment.
     const tls = createTlsServer({ ...loadCredentials(peer, options), requestCert: true });
     tls.on("secureConnection", (stream) => {

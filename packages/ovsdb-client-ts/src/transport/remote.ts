@@ -51,7 +51,7 @@ export function parseRemote(text: string): Remote {
     default:
       return throwInvalidRemote(
         text,
-        colon < 0 ? "there is no connection method" : `unknown method "${method}"`,
+        colon < 0 ? "missing connection method" : `unknown method "${method}"`,
       );
   }
 }
@@ -69,7 +69,7 @@ export function parseRemotes(remotes: string | readonly string[]): Remote[] {
     .map((text) => text.trim())
     .filter((text) => text !== "")
     .map(parseRemote);
-  if (parsed.length === 0) throwInvalidRemote(String(remotes), "there is no remote in it");
+  if (parsed.length === 0) throwInvalidRemote(String(remotes), "the list is empty");
   return parsed;
 }
 
@@ -129,13 +129,13 @@ function parseHost(text: string, host: string | undefined): string {
   if (host === undefined || host === "") return throwInvalidRemote(text, "the host is missing");
   // Letters, digits, "-", "_" and "." of names and IPv4, ":" and "%scope" of IPv6; other letters for IDN.
   if (!/^[\p{L}\p{N}\-_.:%]+$/u.test(host))
-    throwInvalidRemote(text, `"${host}" is neither an address nor a host name`);
+    throwInvalidRemote(text, `"${host}" is not a valid address or host name`);
   return host;
 }
 
 function parsePort(text: string, port: string, min: number): number {
   const number = /^[0-9]{1,5}$/.test(port) ? Number(port) : Number.NaN;
-  if (!(number >= min && number <= 65535)) throwInvalidRemote(text, `"${port}" is not a port (${min}…65535)`);
+  if (!(number >= min && number <= 65535)) throwInvalidRemote(text, `"${port}" is not a valid port (${min}-65535)`);
   return number;
 }
 
@@ -145,7 +145,7 @@ function throwInvalidRemote(
   problem: string,
   reason = "Address family not supported by protocol",
 ): never {
-  throw new ConnectionError(`remote "${text}": ${problem}; a remote is ${REMOTE_SYNTAX}`, {
+  throw new ConnectionError(`remote "${text}": ${problem}; expected ${REMOTE_SYNTAX}`, {
     remote: text,
     reason,
   });

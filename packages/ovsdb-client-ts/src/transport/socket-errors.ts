@@ -26,15 +26,15 @@ const ERRNO_MESSAGES: { readonly [code: string]: string } = {
 export const END_OF_FILE = "End of file";
 
 const DNS_ERROR_MESSAGES: { readonly [code: string]: string } = {
-  ENOTFOUND: "host name is unknown",
-  EAI_AGAIN: "host name cannot be resolved at the moment",
+  ENOTFOUND: "unknown host name",
+  EAI_AGAIN: "temporary failure in name resolution",
 };
 
 /** Alerts by which a TLS server says what it thinks of our certificate (RFC 8446 §6.2). */
 const CERT_ALERT_PATTERN =
   /alert (unknown ca|bad certificate|certificate \w+|unsupported certificate|decrypt error)/;
 
-const CERT_REJECTED_PREFIX = "the server refused our certificate: ";
+const CERT_REJECTED_PREFIX = "the server rejected the client certificate: ";
 
 /** Whether `describeSocketError` says that the server won't have our certificate. */
 export function isCertificateRejected(reason: string): boolean {

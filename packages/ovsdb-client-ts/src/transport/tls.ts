@@ -72,7 +72,7 @@ export function parseProtocols(text: string): { minVersion: ProtocolVersion; max
   const maxVersion = TLS_VERSIONS[indexes.at(-1) ?? -1];
   if (minVersion === undefined || maxVersion === undefined) {
     throw new ConnectionError(
-      `TLS protocols "${text}": expected names among ${TLS_VERSIONS.join(", ")}, as a list, a range "TLSv1.2-TLSv1.3" or "TLSv1.2+"`,
+      `TLS protocols "${text}": expected any of ${TLS_VERSIONS.join(", ")}, as a list, a range "TLSv1.2-TLSv1.3" or "TLSv1.2+"`,
       { reason: "Protocol not available" },
     );
   }
@@ -98,7 +98,7 @@ export function loadCredentials(peer: string, options: TlsOptions): Credentials 
   if (options.checkName === true)
     throwTlsError(
       peer,
-      'the name in a certificate proves nothing without a CA certificate: "none" and a check of it exclude each other',
+      'cannot check certificate names when the CA certificate is "none"',
     );
   return { ...own, ca: [], rejectUnauthorized: false };
 }
@@ -154,11 +154,11 @@ export function findKeyPairError(peer: string, options: TlsOptions): ConnectionE
 function checkKeyPair(peer: string, { privateKey = "", certificate = "" }: TlsOptions): void {
   const key = parsePem(
     () => createPrivateKey(readPem(peer, "private key", privateKey)),
-    () => throwTlsError(peer, `the private key file ${privateKey} holds no key that can be used`),
+    () => throwTlsError(peer, `the private key file ${privateKey} contains no usable key`),
   );
   const own = parseCertificate(peer, "certificate", certificate, readPem(peer, "certificate", certificate));
   if (!own.checkPrivateKey(key))
-    throwTlsError(peer, `the private key ${privateKey} does not belong to the certificate ${certificate}`);
+    throwTlsError(peer, `the private key ${privateKey} does not match the certificate ${certificate}`);
 }
 
 /** Node takes what is no certificate for none, and an empty text for the CAs of the web. */
@@ -172,7 +172,7 @@ function readCa(peer: string, file: string): string {
 function parseCertificate(peer: string, what: string, file: string, text: string): X509Certificate {
   return parsePem(
     () => new X509Certificate(text),
-    () => throwTlsError(peer, `the ${what} file ${file} holds no certificate`),
+    () => throwTlsError(peer, `the ${what} file ${file} contains no certificate`),
   );
 }
 
@@ -211,7 +211,7 @@ export function findNameMismatch(
   const name = options.serverName ?? host.replace(/%.*/, "");
   if (checkServerIdentity(name, certificate) === undefined) return null;
   const { subjectaltname, subject } = certificate;
-  return `the certificate is not for ${name}, but for ${subjectaltname ?? subject?.CN ?? "nobody"}`;
+  return `the certificate is valid for ${subjectaltname ?? subject?.CN ?? "no names"}, not ${name}`;
 }
 
 /**

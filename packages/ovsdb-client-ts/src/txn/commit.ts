@@ -81,7 +81,7 @@ export async function commit(
     const cause = host.closed();
     if (cause !== null)
       throw new ConnectionError(`database ${host.database}: cannot commit: ${cause.message}`, { cause });
-    const missing = host.isSyncing?.() === true ? "not all read yet: see synced()" : "not connected";
+    const missing = host.isSyncing?.() === true ? "replica is not in sync; await synced() first" : "not connected";
     // Programs try again in a loop, which would otherwise let nothing else happen, a new connection included.
     await new Promise<void>((resolve) => setImmediate(resolve));
     return { status: "tryAgain", reason: `database ${host.database}: ${missing}` };
@@ -214,7 +214,7 @@ function parseOperationError(
   const details = typeof result.details === "string" ? result.details : null;
   if (error === "not owner") return { status: "notLocked" };
   if (error === "timed out" && isJsonObject(operation) && operation.timeout === 0) {
-    return { status: "tryAgain", reason: `table ${String(operation.table)} is not as it was read` };
+    return { status: "tryAgain", reason: `table ${String(operation.table)} changed after it was read` };
   }
   const at = operation === undefined ? null : { index, operation };
   return { status: "error", error: new TransactionError({ error, details }, at, { answer: result }) };

@@ -169,7 +169,7 @@ export class ElementChanges {
       const other = present.find((one) => one !== key && this.#state(one) === null);
       if (other !== undefined) {
         throw new SchemaError(
-          `column ${this.#column.name}: ${key} can't be inserted, it holds ${other} already`,
+          `column ${this.#column.name}: cannot insert ${key}: the optional column already contains ${other}`,
         );
       }
     }

@@ -20,7 +20,7 @@ export function mutate(write: ColumnWrite, mutator: Mutator, value: unknown): vo
   }
   if (column.kind === "scalar")
     throw new SchemaError(
-      `column ${column.name}: ${mutator} needs a set or a map, not one ${column.key.type}`,
+      `column ${column.name}: ${mutator} requires a set or a map, not a scalar ${column.key.type}`,
     );
   if (mutator === "insert") {
     // An optional column takes elements like a set does.

@@ -87,7 +87,7 @@ export class PendingRow {
   #newWrite(name: string): ColumnWrite {
     const column = this.table.columns.get(name);
     if (column === undefined) {
-      throw new SchemaError(`table ${this.table.name} of the server has no column ${name} to be written`);
+      throw new SchemaError(`table ${this.table.name} on the server has no column ${name}`);
     }
     const write = new ColumnWrite(column, this.old && this.#isMonitored(name) ? this.old[name] : undefined);
     this.writes.push(write);

@@ -22,7 +22,7 @@ export function buildSelectOperation(
  */
 export function parseSelectReply(reply: JsonValue, operation: JsonValue): readonly JsonObject[] {
   const result = isJsonArray(reply) ? reply[0] : undefined;
-  if (!isJsonObject(result)) throw new ProtocolError("select: the reply holds no result");
+  if (!isJsonObject(result)) throw new ProtocolError("select: the reply has no result");
   if (typeof result.error === "string") {
     const details = typeof result.details === "string" ? result.details : null;
     throw new TransactionError({ error: result.error, details }, { index: 0, operation });

@@ -101,7 +101,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     const uuid: Uuid<T> = options.uuid ?? newUuid();
     if (!isUuid(uuid)) throw new SchemaError(`table ${table}: "${uuid}" is not a uuid`);
     if (this.#rows.has(uuid))
-      throw new OvsdbError("transaction", `table ${table}: row ${uuid} is in this transaction already`);
+      throw new OvsdbError("transaction", `table ${table}: row ${uuid} is already in this transaction`);
     const row = this.#createPendingRow(table, uuid, "insert", options.uuid !== undefined);
     overwriteAll(row, columns);
     this.#rows.set(uuid, row);
@@ -223,14 +223,14 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     const schema = this.#host.table(table);
     const row = this.#host.row(table, uuid);
     if (row === undefined)
-      throw new SchemaError(`table ${table}: row ${uuid} can't be verified, it was not read`);
+      throw new SchemaError(`table ${table}: cannot verify row ${uuid}: not in the replica`);
     const key = `${table} ${uuid}`;
     const done = this.#verified.get(key);
     const known = columns.filter((name) => schema.columns.has(name) && done?.has(name) !== true);
     if (done !== undefined && known.length === 0) return;
     const unseen = known.find((name) => !this.#host.isMonitored(table, name));
     if (unseen !== undefined)
-      throw new SchemaError(`table ${table}: column ${unseen} can't be verified, it was not read`);
+      throw new SchemaError(`table ${table}: cannot verify column ${unseen}: not monitored`);
     this.#verified.set(key, new Set([...(done ?? []), ...known]));
     const values = Object.fromEntries(known.map((name) => [name, row[name] ?? null]));
     const where = [["_uuid", "==", uuid]] as const;
@@ -288,7 +288,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   ): void {
     this.#checkOpen();
     if (!this.#host.table(table).columns.has(column))
-      throw new SchemaError(`table ${table} of the server has no column ${column}`);
+      throw new SchemaError(`table ${table} on the server has no column ${column}`);
     this.#increment = { table, uuid, column, force: options.force ?? true };
   }
 
@@ -439,7 +439,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
 
   #checkOpen(): void {
     if (!this.#open)
-      throw new OvsdbError("transaction", "the transaction was committed already: make a new one");
+      throw new OvsdbError("transaction", "transaction already committed; create a new one");
   }
 
   #createPendingRow(

@@ -25,7 +25,7 @@ export function buildWaitOperation(
   const encodeColumn = (name: string, value: DatumInput | undefined): [string, JsonValue] => {
     const column = findConditionColumn(name, table.columns);
     if (column === undefined)
-      throw new SchemaError(`table ${table.name} of the server has no column ${name}`);
+      throw new SchemaError(`table ${table.name} on the server has no column ${name}`);
     return [name, encodeDatum(normalizeDatum(value ?? null, column), column)];
   };
   return {

@@ -57,7 +57,7 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
     if (this.#readOnly)
       throw new OvsdbError(
         "transaction",
-        `the replica of database ${this.database} was made to be read only`,
+        `the replica of database ${this.database} is read-only`,
       );
     const { database, table, rowSchema, ended, committed } = this.#link;
     const host: CommitHost = {

@@ -24,12 +24,12 @@ export function applyMutator(
 ): Datum {
   const { type } = column.key;
   if (column.kind === "map" || (type !== "integer" && type !== "real")) {
-    throw new SchemaError(`column ${column.name}: ${mutator} needs a number, or a set of numbers`);
+    throw new SchemaError(`column ${column.name}: ${mutator} requires a number or a set of numbers`);
   }
   const compute = type === "integer" ? computeInteger : computeReal;
   const one = (atom: Atom): Atom => {
     if (!isNumber(atom) || !isNumber(operand))
-      throw new SchemaError(`column ${column.name}: ${mutator} needs a number`);
+      throw new SchemaError(`column ${column.name}: ${mutator} requires a number`);
     if ((mutator === "/=" || mutator === "%=") && Number(operand) === 0) {
       throw new SchemaError(`column ${column.name}: division by zero`);
     }
@@ -73,6 +73,6 @@ function computeReal(a: number | bigint, mutator: ArithmeticMutator, b: number |
     case "/=":
       return x / y;
     case "%=":
-      throw new SchemaError("%= needs integers");
+      throw new SchemaError("%= requires integers");
   }
 }

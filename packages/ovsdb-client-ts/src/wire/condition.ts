@@ -72,7 +72,7 @@ function checkFunction(func: string, column: ColumnSchema, table: string): void 
   if (ORDERING_FUNCTIONS.has(func) && isNumber && (column.kind === "scalar" || column.kind === "optional"))
     return;
   throw new SchemaError(
-    `table ${table}: ${func} can't be a condition on ${column.name} (${describeType(column)})`,
+    `table ${table}: condition function ${func} is not valid for column ${column.name} (${describeType(column)})`,
   );
 }
 

@@ -193,7 +193,7 @@ export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum 
     }
     return makeMap(result);
   }
-  throw new ProtocolError(`column ${column.name}: a difference of another type than ${describeType(column)}`);
+  throw new ProtocolError(`column ${column.name}: diff is not of type ${describeType(column)}`);
 }
 
 /**
@@ -259,7 +259,7 @@ export function encodeDatum(datum: Datum, column: ColumnSchema, uuid: EncodeUuid
   if (datum === null) return ["set", []];
   if (datum instanceof Map) {
     const { key, value } = column;
-    if (value === null) throw new SchemaError(`column ${column.name} is no map`);
+    if (value === null) throw new SchemaError(`column ${column.name} is not a map`);
     const pairs: JsonValue[] = [];
     for (const [k, v] of datum) pairs.push([encodeAtom(k, key, uuid), encodeAtom(v, value, uuid)]);
     return ["map", pairs];
