@@ -51,7 +51,7 @@ test.each(["nb", "sb"] as const)(
     const empty = join(dir, "empty.pem");
     writeFileSync(empty, "");
     expect(await runCtl(which, "-C", pki.ca)).toEqual(SUCCESS);
-    const reason = `the CA certificate file ${empty} holds no certificate`;
+    const reason = `the CA certificate file ${empty} contains no certificate`;
     expect(await runCtl(which, "-C", empty)).toEqual(connectionFailure(which, reason));
     expect(await runCtl(which, `--bootstrap-ca-cert=${empty}`)).toEqual(connectionFailure(which, reason));
   },
@@ -67,7 +67,7 @@ test("--bootstrap-ca-cert: a link that leads nowhere is no file to bootstrap", a
 });
 
 const HOSTNAME_MISMATCH_MESSAGE =
-  "the server's certificate is not trusted: the certificate is not for db.example.org, but for ";
+  "the server's certificate is not trusted: the certificate is valid for IP Address:127.0.0.1, DNS:localhost, not db.example.org";
 
 test.each(["nb", "sb"] as const)("ovn-ic-%sctl: --ssl-check-name", async (which) => {
   const name = "--ssl-server-name=db.example.org";

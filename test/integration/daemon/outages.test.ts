@@ -115,12 +115,12 @@ test("TLS files that can't be used are errors at the start", async () => {
       files(clientKey, clientCert, "/nix/ca"),
       "cannot read the CA certificate file /nix/ca: No such file or directory",
     ],
-    [files(garbage, clientCert, ca), `the private key file ${garbage} holds no key that can be used`],
-    [files(clientKey, garbage, ca), `the certificate file ${garbage} holds no certificate`],
-    [files(clientKey, clientCert, garbage), `the CA certificate file ${garbage} holds no certificate`],
+    [files(garbage, clientCert, ca), `the private key file ${garbage} contains no usable key`],
+    [files(clientKey, garbage, ca), `the certificate file ${garbage} contains no certificate`],
+    [files(clientKey, clientCert, garbage), `the CA certificate file ${garbage} contains no certificate`],
     [
       files(otherClientKey, clientCert, ca),
-      `the private key ${otherClientKey} does not belong to the certificate ${clientCert}`,
+      `the private key ${otherClientKey} does not match the certificate ${clientCert}`,
     ],
     [[], "a private key must be configured to use TLS"],
   ];

@@ -125,7 +125,7 @@ describe("two deployments with one name", { timeout: 4 * WAIT_TIMEOUT_MS }, () =
         timeoutSignal(),
       );
     // It may have lost a race for a tunnel key meanwhile.
-    expect(az3.messages.filter((text) => !/^icSb: transaction refused at commit/.test(text))).toEqual([]);
+    expect(az3.messages.filter((text) => !/^icSb: transaction failed at commit/.test(text))).toEqual([]);
     expect((await selectRows(sandbox, "ic.sb", "Availability_Zone", "name")).flat()).toEqual(["az1", "az3"]);
 
     // What the warning says helps.

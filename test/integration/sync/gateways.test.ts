@@ -100,7 +100,7 @@ describe("gateways", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       AbortSignal.timeout(WAIT_TIMEOUT_MS),
     );
     expect(problems.map((text) => text.slice(0, text.indexOf("(")).trim()).sort()).toEqual([
-      "bad: icSb: transaction refused at commit: constraint violation",
+      "bad: icSb: transaction failed at commit: constraint violation",
     ]);
     await nbctl("az1", "lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.77");
     await sbctl(

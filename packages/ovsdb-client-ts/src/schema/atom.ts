@@ -1,23 +1,19 @@
 /**
- * The JavaScript values of OVSDB atoms and columns, their order and equality.
+ * JavaScript representation, ordering and equality of OVSDB atoms and column values.
  *
- * Integers are 64-bit in OVSDB. The one decision about them: a `number` while it is exact (|n| < 2^53), a
- * `bigint` beyond. Each integer so has exactly one representation, `===` compares right, and `<` does across
- * both.
+ * A 64-bit integer is a `number` if |n| < 2^53 and a `bigint` otherwise. Each integer therefore has exactly
+ * one representation, and both `===` and `<` work as expected.
  *
- * Sets are arrays in ascending order without duplicates, maps are Maps in ascending key order; both are never
- * changed once made, and empty ones are shared.
+ * In canonical form, a set is a sorted array without duplicates and a map is a Map in key order. Both are
+ * immutable, and empty instances are shared.
  */
 
 declare const table: unique symbol;
 
-/**
- * A row's uuid, in lower case text form, tagged with the table that it points into. A row inserted by a
- * transaction that is not committed yet has a temporary one.
- */
+/** A lower-case row UUID, branded with its table. The UUID of an uncommitted row is provisional. */
 export type Uuid<T extends string = string> = string & { readonly [table]?: T };
 
-/** The table that a type of uuids points into; never for what is no uuid. */
+/** The table that a `Uuid` type references; `never` for other types. */
 export type UuidTarget<V> = V extends string
   ? typeof table extends keyof V
     ? V extends Uuid<infer T>
@@ -41,14 +37,13 @@ export const ZERO_UUID = "00000000-0000-0000-0000-000000000000";
 
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 
-/** Whether a text is a whole uuid (RFC 7047 §3.1), in lower case as servers write it. */
+/** Checks whether a string is a UUID (RFC 7047 §3.1) in lower case, as servers send it. */
 export function isUuid(text: string): text is Uuid {
   return UUID.test(text);
 }
 
 /**
- * The uuid that a text is, in whichever case; undefined if it is none.
- *
+ * Parses a UUID case-insensitively. Returns it in lower case, or undefined if it is invalid.
  * @example toUuid("0A3C3F5E-1B0F-4C0E-9D5B-2F6A7C8D9E0F"); // "0a3c3f5e-1b0f-4c0e-9d5b-2f6a7c8d9e0f"
  */
 export function toUuid(text: string): Uuid | undefined {
@@ -57,7 +52,7 @@ export function toUuid(text: string): Uuid | undefined {
   return UUID.test(lower) ? lower : undefined;
 }
 
-/** The one representation of a 64-bit integer: a number where that is exact. */
+/** Converts a bigint to a number if that is lossless. */
 export function normalizeInteger(value: number | bigint): Integer {
   if (typeof value === "number") return value;
   const number = Number(value);
@@ -65,9 +60,8 @@ export function normalizeInteger(value: number | bigint): Integer {
 }
 
 /**
- * Orders two atoms of one type as OVSDB does: numbers by value, false before true, strings and uuids by code
- * points.
- *
+ * Compares two atoms of the same type in OVSDB order: numbers by value, false before true, strings and UUIDs
+ * by code point.
  * @example ["b", "a"].sort(compareAtoms); // ["a", "b"]
  */
 export function compareAtoms(a: Atom, b: Atom): number {
@@ -76,7 +70,7 @@ export function compareAtoms(a: Atom, b: Atom): number {
   return a < b ? -1 : 1;
 }
 
-/** UTF-16 order differs from that of code points (and UTF-8) only where a surrogate meets U+E000 … U+FFFF. */
+/** Compares by code point. UTF-16 order differs only between surrogates and U+E000 to U+FFFF. */
 function compareStrings(a: string, b: string): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
@@ -91,7 +85,7 @@ function compareStrings(a: string, b: string): number {
   return a.length - b.length;
 }
 
-/** Whether two column values are equal. Both must be in the canonical form that this module describes. */
+/** Checks whether two column values are equal. Both must be in canonical form. */
 export function datumEquals(a: Datum, b: Datum): boolean {
   if (a === b) return true;
   if (Array.isArray(a)) {
@@ -108,7 +102,7 @@ export function datumEquals(a: Datum, b: Datum): boolean {
   return false;
 }
 
-/** A set in canonical form: sorted, without duplicates. The input may be in any order and is not changed. */
+/** Returns a canonical set: sorted, without duplicates. Does not modify the input. */
 export function makeSet(atoms: Iterable<Atom>): readonly Atom[] {
   const list = [...atoms];
   if (list.length === 0) return EMPTY_SET;
@@ -118,8 +112,8 @@ export function makeSet(atoms: Iterable<Atom>): readonly Atom[] {
 }
 
 /**
- * A map in canonical form: in key order; a Map that is so already is returned itself. Of several values for
- * one key the last one stays.
+ * Returns a canonical map, sorted by key. A Map that is already sorted is returned as is. For duplicate keys,
+ * the last value wins.
  */
 export function makeMap(pairs: Iterable<readonly [Atom, Atom]>): ReadonlyMap<Atom, Atom> {
   const map = pairs instanceof Map ? (pairs as ReadonlyMap<Atom, Atom>) : new Map(pairs);
@@ -135,12 +129,12 @@ function isAscending(atoms: readonly Atom[]): boolean {
   return true;
 }
 
-/** Whether a set in canonical form has an element: a binary search. */
+/** Checks whether a canonical set contains an element, by binary search. */
 export function setHas(set: readonly Atom[], atom: Atom): boolean {
   return set[findSetPosition(set, atom)] === atom;
 }
 
-/** Where an element is in a set in canonical form, or would be: a binary search, from some position on. */
+/** Returns an element's index or insertion point in a canonical set, by binary search starting at `from`. */
 export function findSetPosition(set: readonly Atom[], atom: Atom, from = 0): number {
   let low = from;
   let high = set.length;
@@ -152,7 +146,7 @@ export function findSetPosition(set: readonly Atom[], atom: Atom, from = 0): num
   return low;
 }
 
-/** The elements of a set or optional value, with null, or the pairs of a map. */
+/** Converts any column value to a Map. The elements of a set or optional value map to null. */
 export function toElementMap(value: Datum): ReadonlyMap<Atom, Atom | null> {
   if (value instanceof Map) return value;
   const atoms: readonly Atom[] = Array.isArray(value) ? value : value === null ? [] : [value as Atom];

@@ -1,10 +1,9 @@
 /**
- * Types of rows, inserts and updates, inferred from a schema that is written down once in TypeScript.
+ * Infers row, insert and update types from a schema constant.
  *
- * The description *is* the schema, in the JSON form of RFC 7047 §3.2 (`{…} as const satisfies OvsSchema`), so
- * the same constant can be written out as an `.ovsschema` file. With the general type `OvsSchema` in place of
- * a constant, tables and columns are plain strings and values are `Datum`: what a program uses that works on
- * any database.
+ * The constant is a regular RFC 7047 §3.2 schema (`{…} as const satisfies OvsSchema`), so it can also be
+ * saved as an `.ovsschema` file. Programs that work with any database use the general `OvsSchema` type
+ * instead, for which names are plain strings and values are `Datum`.
  */
 import type { Atom, Datum, Integer, Uuid } from "./atom.ts";
 import type { OvsSchema, OvsType } from "./schema.ts";
@@ -28,10 +27,7 @@ type NamedAtom<N> = N extends "integer"
           ? Uuid
           : never;
 
-/**
- * The JavaScript type of one element: an enum's values, a reference, an integer that fits a double, or the
- * plain atom.
- */
+/** The JavaScript type of an element: an enum union, a reference, a bounded integer or a plain atom. */
 type AtomOf<B> = B extends {
   readonly enum: readonly ["set", readonly (infer V)[]] | (infer V & (string | number));
 }
@@ -61,10 +57,7 @@ export type ColumnValue<T> = OvsType extends T
           : readonly AtomOf<K>[]
         : never;
 
-/**
- * What a program may hand in for a column: like `ColumnValue`, with a Set for a set and a plain object for a
- * map.
- */
+/** The input type of a column: `ColumnValue`, or a Set for a set, or a plain object for a map. */
 export type ColumnInput<T> = OvsType extends T
   ? DatumInput
   : T extends { readonly key: infer K; readonly value: infer V }
@@ -83,28 +76,24 @@ type TypeOf<S extends OvsSchema, T extends TableName<S>, C> = C extends keyof S[
   : never;
 
 /**
- * A row of a replica: immutable, all described columns present. A column that the server lacks, or that is
- * not monitored, has the default of its type ("" 0 false null [] empty Map).
- *
+ * An immutable row with every column of the client schema. A column that is not monitored or is missing on
+ * the server has its type's default value ("", 0, false, null, [] or an empty Map).
  * @example
- * type TransitSwitch = Row<typeof icNb, "Transit_Switch">; // { _uuid: Uuid<"Transit_Switch">; name: string; … }
+ *   type TransitSwitch = Row<typeof icNb, "Transit_Switch">; // { _uuid: Uuid<"Transit_Switch">; name: string; … }
  */
 export type Row<S extends OvsSchema, T extends TableName<S>> = {
   readonly _uuid: Uuid<T>;
 } & { readonly [C in ColumnName<S, T>]: ColumnValue<TypeOf<S, T, C>> };
 
-/** Columns of a row to be inserted; what is left out gets its default. */
+/** Columns of a new row. Omitted columns get their default values. */
 export type Insert<S extends OvsSchema, T extends TableName<S>> = {
   readonly [C in ColumnName<S, T>]?: ColumnInput<TypeOf<S, T, C>>;
 };
 
-/** Columns to be changed in a row; what is left out stays as it is. */
+/** Columns to update. Omitted columns are unchanged. */
 export type Update<S extends OvsSchema, T extends TableName<S>> = Insert<S, T>;
 
-/**
- * The columns of a table whose values are sets or maps, that is those which `insert` and `delete` mutations
- * can change.
- */
+/** The columns that support `insert` and `delete` mutations: sets, maps and optional values. */
 export type CollectionColumn<S extends OvsSchema, T extends TableName<S>> = {
   [C in ColumnName<S, T>]: OvsType extends TypeOf<S, T, C>
     ? C
@@ -140,14 +129,14 @@ export type MapValue<S extends OvsSchema, T extends TableName<S>, C extends Colu
       ? V
       : never;
 
-/** What an `insert` mutation adds: elements of a set, or pairs of a map. */
+/** The operand of an `insert` mutation: set elements or map pairs. */
 export type InsertElements<
   S extends OvsSchema,
   T extends TableName<S>,
   C extends ColumnName<S, T>,
 > = NonNullable<ColumnInput<TypeOf<S, T, C>>>;
 
-/** What a `delete` mutation removes: elements of a set; keys, or exact pairs, of a map. */
+/** The operand of a `delete` mutation: set elements, map keys or exact map pairs. */
 export type DeleteElements<S extends OvsSchema, T extends TableName<S>, C extends ColumnName<S, T>> =
   OvsType extends TypeOf<S, T, C>
     ? DatumInput

@@ -1,9 +1,8 @@
 /**
- * OVSDB schemas: the JSON form that a server speaks and `.ovsschema` files hold (RFC 7047 §3.2), and the
- * parsed form that the rest of the client works with.
+ * OVSDB schemas in JSON form (RFC 7047 §3.2) and in parsed form.
  *
- * Invariant: a parsed schema is complete and consistent. Every default of the RFC is filled in, and whatever
- * the RFC forbids has been refused with a SchemaError that names the database, table and column.
+ * A parsed schema is valid and has all defaults filled in. Violations of the RFC throw a SchemaError that
+ * names the database, table and column.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -56,8 +55,8 @@ export interface OvsTable {
 }
 
 /**
- * `<database-schema>` in JSON: the content of an `.ovsschema` file. A constant declared `{…} as const
- * satisfies OvsSchema` is at once the description of the database from which the row types follow (`Row`).
+ * `<database-schema>` in JSON: the contents of an `.ovsschema` file. Declare a constant `{…} as const
+ * satisfies OvsSchema` to infer row types from it; see `Row`.
  */
 export interface OvsSchema {
   readonly name: string;
@@ -66,12 +65,12 @@ export interface OvsSchema {
   readonly tables: { readonly [table: string]: OvsTable };
 }
 
-/** A parsed `<base-type>`: what one element of a column may be. */
+/** A parsed `<base-type>`: the type and constraints of a column's elements. */
 export interface BaseType {
   readonly type: AtomicType;
-  /** The allowed values, in the schema's order; null: any. */
+  /** Allowed values in schema order, or null if unrestricted. */
   readonly enum: readonly Atom[] | null;
-  /** Smallest and largest value of an integer or real, or length of a string; null: no limit. */
+  /** Bounds on a number's value or a string's length, or null if unbounded. */
   readonly min: number | bigint | null;
   readonly max: number | bigint | null;
   readonly refTable: string | null;
@@ -79,8 +78,8 @@ export interface BaseType {
 }
 
 /**
- * How a column's values look in JavaScript: `scalar` an atom; `optional` an atom or null; `set` a sorted
- * array of atoms; `map` a Map in key order.
+ * JavaScript representation of a column: an atom (`scalar`), an atom or null (`optional`), a sorted array
+ * (`set`), or a Map in key order (`map`).
  */
 export type ColumnKind = "scalar" | "optional" | "set" | "map";
 
@@ -134,14 +133,13 @@ const ID_PATTERN = /^[a-zA-Z_][a-zA-Z0-9_]*$/;
 const VERSION_PATTERN = /^[0-9]+\.[0-9]+\.[0-9]+$/;
 
 /**
- * Parses a database schema, as `get_schema` returns it or an `.ovsschema` file holds it (RFC 7047 §3.2), or
- * the part of one that a program describes. What no server would take is refused; references to tables that
- * are not in it only with `checkReferences`.
+ * Parses and validates a full or partial database schema (RFC 7047 §3.2), such as a `get_schema` reply or an
+ * `.ovsschema` file. References to undefined tables are allowed unless `checkReferences` is set.
  *
- * @throws SchemaError naming the place that breaks the rules.
+ * @throws SchemaError with the location of the problem.
  * @example
- * const schema = parseSchema(JSON.parse(await readFile("ovn-ic-nb.ovsschema", "utf8")));
- * schema.tables.get("Transit_Switch")?.columns.get("name")?.kind; // "scalar"
+ *   const schema = parseSchema(JSON.parse(await readFile("ovn-ic-nb.ovsschema", "utf8")));
+ *   schema.tables.get("Transit_Switch")?.columns.get("name")?.kind; // "scalar"
  */
 export function parseSchema(json: unknown, options: ParseSchemaOptions = {}): DatabaseSchema {
   if (!isObject(json)) throw new SchemaError("a database schema must be a JSON object");
@@ -165,10 +163,9 @@ export function parseSchema(json: unknown, options: ParseSchemaOptions = {}): Da
 const constantSchemaCache = new WeakMap<object, DatabaseSchema>();
 
 /**
- * `parseSchema` for an object that stays as it is, like a constant of a program: whoever asks for it again
- * gets the same answer at once.
+ * Parses a schema like `parseSchema`, caching the result by object identity. The object must not change.
  *
- * @throws SchemaError as `parseSchema`
+ * @throws SchemaError
  * @example parseConstantSchema(icNb).tables.get("Transit_Switch");
  */
 export function parseConstantSchema(json: object): DatabaseSchema {
@@ -230,7 +227,7 @@ function parseIndex(json: unknown, columns: ReadonlyMap<string, ColumnSchema>, w
 
 function parseColumn(name: string, json: unknown, where: string): ColumnSchema {
   if (!isObject(json)) throw new SchemaError(`${where}: a column schema must be a JSON object`);
-  // An atomic type is short for one with that key alone (RFC 7047 §3.2).
+  // An atomic type is shorthand for `{ key: type }` (RFC 7047 §3.2).
   const type = isAtomicType(json.type) ? { key: json.type } : json.type;
   if (!isObject(type)) throw new SchemaError(`${where}: ${quoteValue(type)} is not a column type`);
   const key = parseBaseType(type.key, where);
@@ -242,7 +239,7 @@ function parseColumn(name: string, json: unknown, where: string): ColumnSchema {
   }
   const kind = value !== null ? "map" : max > 1 ? "set" : min === 0 ? "optional" : "scalar";
   const [ephemeral, mutable] = [json.ephemeral === true, json.mutable !== false];
-  // In one piece: to spread another object into it takes ten times as long, and a schema has hundreds.
+  // A single literal: object spread is ten times slower, and a schema has hundreds of columns.
   return { name, kind, key, value, min, max, ephemeral, mutable };
 }
 
@@ -303,12 +300,8 @@ function parseEnum(json: unknown, where: string): readonly Atom[] | null {
   });
 }
 
-/**
- * What is wrong in a schema, which may be anything: also what JSON.stringify doesn't take, like an integer of
- * 64 bits.
- */
+/** Formats any schema value for an error message, including bigints, which JSON.stringify rejects. */
 function quoteValue(value: unknown): string {
-  // A schema is JSON, be it a server's or a program's.
   return value === undefined ? "undefined" : stringifyJson(value as JsonValue);
 }
 

@@ -1,10 +1,9 @@
 /**
- * Keeps a JSON-RPC connection to one of several remotes: the driver of `Reconnect`, which says when to try,
- * probe and give up, with `connect` and `listen`, which say how. What a connection is good for is the
- * business of the owner.
+ * Maintains a JSON-RPC connection to one of several remotes. `Reconnect` decides when to connect, probe and
+ * disconnect; this class performs those actions.
  *
- * States: those of `Reconnect`. Invariant: `connected` and `ended` are told in turn, `ended` also for tries
- * that led to no connection; after `ended` with `final` nothing follows.
+ * Invariant: each `connected` is followed by an `ended`. A failed attempt produces only `ended`. No handler
+ * is called after a `final` `ended`.
  */
 import { setImmediate } from "node:timers";
 import { checkEchoReply } from "../jsonrpc/check-reply.ts";
@@ -24,20 +23,17 @@ import { END_OF_FILE } from "../transport/socket-errors.ts";
 import { Reconnect } from "./reconnect.ts";
 import type { Log, LogModule, SessionOptions } from "./types.ts";
 
-/**
- * Default interval of probes in milliseconds; a unix socket needs none, because the kernel tells when its
- * peer dies.
- */
+/** Default inactivity probe interval. Unix sockets need no probe because the kernel detects a dead peer. */
 const DEFAULT_PROBE_INTERVAL_MS = 5000;
 
 export interface JsonrpcSessionHandlers {
-  /** A stream is being opened, or waited for. */
+  /** Called when a connection attempt or listening starts. */
   attemptStarted(how: "connecting" | "listening"): void;
-  /** A connection was made. Nothing was sent on it yet. */
+  /** Called with a new connection before anything is sent on it. */
   connected(connection: Connection): void;
-  /** See Connection: in stream order, for the connection last told of. */
+  /** Called in stream order for each notification on the current connection. */
   notification(method: string, params: readonly JsonValue[]): void;
-  /** The connection or try ended. `final`: there will be no other. */
+  /** Called when a connection or attempt ends. `final` means that there will be no retry. */
   ended(error: OvsdbError, final: boolean): void;
 }
 
@@ -62,7 +58,7 @@ export class JsonrpcSession {
   #approved = false;
   #cancelTimer: (() => void) | undefined;
 
-  /** @throws ConnectionError when a remote cannot be read. */
+  /** @throws ConnectionError for an invalid remote. */
   constructor(options: JsonrpcSessionOptions, handlers: JsonrpcSessionHandlers) {
     this.#options = options;
     this.#handlers = handlers;
@@ -79,7 +75,7 @@ export class JsonrpcSession {
     });
   }
 
-  /** The remote that is connected, or tried last. With a passive one: the server that connected. */
+  /** The connected or last attempted remote. For a passive remote, the peer that connected. */
   get remote(): string | null {
     return this.#remote;
   }
@@ -89,7 +85,7 @@ export class JsonrpcSession {
     this.#step();
   }
 
-  /** The connection is good: failures so far are no reason any more for anything that may come. */
+  /** Marks the server as suitable and clears the recorded failures. */
   approve(): void {
     this.#failures.length = 0;
     this.#reconnect.approve();
@@ -98,45 +94,42 @@ export class JsonrpcSession {
     this.#approved = true;
   }
 
-  /** The connection does what it is there for: if it must be dropped, no pause follows. */
+  /** Marks the connection as in use, so that a deliberate disconnect skips the backoff. */
   inUse(): void {
     this.#reconnect.inUse();
   }
 
-  /** Whether what is tried without success is of no interest any more, for it is what was tried before. */
+  /** Whether attempts are logged only at debug level because the backoff has reached its maximum. */
   get #isLoggingSuppressed(): boolean {
     return this.#reconnect.isAtMaxBackoff && !this.#approved;
   }
 
-  /**
-   * Says something about a try, unless that was said often enough; then only who looks for faults hears of
-   * it.
-   */
+  /** Logs a message about a connection attempt: at info level, or at debug level after repeated failures. */
   logAttempt(module: LogModule, text: string): void {
     this.#log(this.#isLoggingSuppressed ? "debug" : "info", module, text);
   }
 
-  /** Ends the current connection for a reason, and goes on to the next remote. */
+  /** Closes the current connection with an error and moves to the next remote. */
   drop(error: OvsdbError): void {
     this.#reconnect.allowImmediateReconnect(monotonicNow());
     this.#connection?.close(error);
   }
 
-  /** Ends the current connection or try, if any, and goes on to the next remote. */
+  /** Aborts the current connection or attempt, if any, and moves to the next remote. */
   forceReconnect(reason: string): void {
     this.#forceReconnectReason = reason;
     this.#reconnect.forceReconnect(monotonicNow());
     this.#step();
   }
 
-  /** Whether the remotes are tried again for as long as it takes, or each once more. */
+  /** Sets whether to retry indefinitely or to try each remote once more. */
   setRetry(retry: boolean): void {
     this.#retry = retry;
     this.#failures.length = 0;
     this.#reconnect.setTries(retry ? null : this.#remotes.length);
   }
 
-  /** Changes the remotes. A connection to one that is still among them stays, any other is dropped. */
+  /** Replaces the remotes. The current connection is kept only if its remote is in the new list. */
   setRemotes(texts: string | readonly string[]): void {
     const remotes = this.#parseAndShuffleRemotes(texts);
     const names = new Set(remotes.map(formatRemote));
@@ -153,7 +146,7 @@ export class JsonrpcSession {
     else this.#step();
   }
 
-  /** @throws ConnectionError when a remote cannot be read, or is passive and not the only one. */
+  /** @throws ConnectionError for an invalid remote, or a passive remote combined with others. */
   #parseAndShuffleRemotes(texts: string | readonly string[]): readonly Remote[] {
     const remotes = parseRemotes(texts);
     const passive = remotes.find(isPassive);
@@ -170,7 +163,7 @@ export class JsonrpcSession {
     this.#step();
   }
 
-  /** Ends it all; `ended` is told once, with this error. */
+  /** Closes the session permanently and calls `ended` once with `error`. */
   async close(error: OvsdbError): Promise<void> {
     if (this.#closed) return;
     this.#reconnect.disable(monotonicNow());
@@ -180,7 +173,7 @@ export class JsonrpcSession {
     await this.#listener?.close();
   }
 
-  /** Does what the state machine says, and waits for its next deadline. */
+  /** Performs the state machine's pending actions and schedules its next deadline. */
   #step(): void {
     this.#cancelTimer?.();
     for (;;) {
@@ -192,8 +185,7 @@ export class JsonrpcSession {
     }
     const deadline = this.#reconnect.deadline();
     if (deadline === null) return;
-    // setImmediate: after a long computation, what the peer has sent meanwhile is read before its silence is
-    // judged.
+    // After the event loop was blocked, setImmediate lets pending input be read before the inactivity check.
     const onTimer = () => setImmediate(() => this.#step());
     this.#cancelTimer = startTimer(Math.max(0, deadline - monotonicNow()), onTimer);
   }
@@ -280,7 +272,9 @@ export class JsonrpcSession {
 
   readonly #isLogging = (): boolean => this.#log.isEnabled?.("debug", "jsonrpc") === true;
 
-  /** Has messages logged while somebody wants to read them, in C's form. */
+  /**
+   * Creates a function that logs JSON-RPC messages in Open vSwitch's format while debug logging is enabled.
+   */
   #createMessageLogger(name: string): (direction: "send" | "received", message: JsonObject) => void {
     return (direction, message) => {
       if (!this.#isLogging()) return;
@@ -298,11 +292,11 @@ export class JsonrpcSession {
 
   #probe(): void {
     this.#log("debug", "reconnect", `${this.#remote}: idle, sending inactivity probe`);
-    // The reply counts as activity like everything that is received, an error too; a loss is seen elsewhere.
+    // Any reply, even an error, counts as activity. A lost connection is handled elsewhere.
     this.#connection?.request("echo", [], { onResult: checkEchoReply }).catch(() => {});
   }
 
-  /** A try took too long, a probe was not answered, or somebody forced it. */
+  /** Disconnects after a connection timeout, an unanswered probe or `forceReconnect`. */
   #disconnect(): void {
     const remote = this.#remote;
     const { state, probeInterval } = this.#reconnect;
@@ -328,7 +322,7 @@ export class JsonrpcSession {
     );
   }
 
-  /** A try or a connection is over; what follows is up to the state machine. */
+  /** Reports a failed attempt or lost connection to the state machine. */
   #onFailure(cause: unknown, what: string): void {
     this.#attempt = null;
     if (this.#closed) return;
@@ -338,28 +332,28 @@ export class JsonrpcSession {
       return;
     }
     const { reason } = error;
-    // Two lines of C's.
+    // Both messages match Open vSwitch's.
     const text = reason === END_OF_FILE ? "connection closed by peer" : `${what} (${reason})`;
     this.logAttempt("reconnect", `${this.#remote}: ${text}`);
     if (!this.#retry) this.#failures.push(error);
-    const { isAtMaxBackoff: weary } = this.#reconnect;
+    const { isAtMaxBackoff } = this.#reconnect;
     if (!this.#reconnect.disconnected(monotonicNow())) {
       this.#finish(combineFailures(this.#failures));
       return;
     }
     this.#approved = false;
-    this.#logBackoff(weary);
+    this.#logBackoff(isAtMaxBackoff);
     this.#handlers.ended(error, false);
     this.#step();
   }
 
-  /** @param wasAtMaxBackoff whether it was said already that no more will be said */
+  /** @param wasAtMaxBackoff whether the "suppressing further logging" message was already logged */
   #logBackoff(wasAtMaxBackoff: boolean): void {
-    const { backoffMs: pause, isAtMaxBackoff: weary } = this.#reconnect;
-    const what = !weary
+    const { backoffMs: pause, isAtMaxBackoff } = this.#reconnect;
+    const what = !isAtMaxBackoff
       ? `waiting ${pause / 1000} seconds before reconnect`
       : "continuing to reconnect in the background but suppressing further logging";
-    if (pause > 0 && !(weary && wasAtMaxBackoff)) this.#log("info", "reconnect", `${this.#remote}: ${what}`);
+    if (pause > 0 && !(isAtMaxBackoff && wasAtMaxBackoff)) this.#log("info", "reconnect", `${this.#remote}: ${what}`);
   }
 
   #finish(error: OvsdbError): void {
@@ -375,7 +369,7 @@ function shuffled<T>(values: readonly T[]): T[] {
   return keyed.sort((a, b) => a.key - b.key).map(({ value }) => value);
 }
 
-/** What became of the remotes, one after the other, as one error. */
+/** Combines the errors from all remotes into one. */
 function combineFailures(failures: readonly ConnectionError[]): ConnectionError {
   const last = failures.at(-1) ?? new ConnectionError("not connected");
   if (failures.length < 2) return last;

@@ -1,17 +1,16 @@
 /**
- * The locks of a session (RFC 7047 §4.1.8 to §4.1.10, "Lock Operations").
+ * Session locks (RFC 7047 §4.1.8 to §4.1.10, "Lock Operations").
  *
- * States of one lock, and what leaves each:
- * - idle: not asked for. `request` or `steal` → asked.
- * - asked: `lock` or `steal` is to be sent or was sent, and the server has not said that the lock is ours. A
- *   reply `locked: true` or the notification `locked` → held; `release` → idle.
- * - held: ours. The notification `stolen` → asked; `release` → idle. The server keeps us in line, unless we
- *   had stolen the lock ourselves: then we ask anew.
- * The end of the connection turns held into asked, and a new connection asks again.
+ * States of a lock:
+ * - idle: `request` or `steal` → requested.
+ * - requested: a `locked: true` reply or a `locked` notification → held; `release` → idle.
+ * - held: a `stolen` notification → requested; `release` → idle. The server requeues the client, unless the
+ *   client had itself stolen the lock, in which case it sends a new request.
+ * A disconnect turns held into requested, and the request is sent again on the next connection.
  *
- * Invariant: `held` is true only while the server, as far as the stream has been read, says so. Replies and
- * notifications for a request that was taken back are recognized by `#generation`: it changes with each
- * `lock`, `steal` and `unlock`, and notifications count only when no `unlock` is unanswered.
+ * Invariant: `held` reflects the latest server message that has been read. `#generation` changes with each
+ * `lock`, `steal` and `unlock`, so that stale replies are ignored. Notifications are ignored while an
+ * `unlock` is pending.
  */
 
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
@@ -24,60 +23,58 @@ import type { WaitOptions } from "../support/wait.ts";
 import { waitFor } from "../support/wait.ts";
 
 /**
- * A lock of the server, by name. `Session.lock` gives the same object for the same name.
- *
+ * A named server lock. `Session.lock` returns the same object for the same name.
  * @example
- * const lock = session.lock("ovn_ic_sb");
- * lock.onChange((held) => console.log(held ? "leader" : "standby"));
- * await lock.acquire();
+ *   const lock = session.lock("ovn_ic_sb");
+ *   lock.onChange((held) => console.log(held ? "leader" : "standby"));
+ *   await lock.acquire();
  */
 export interface Lock {
   readonly name: string;
-  /** Whether it is ours. */
+  /** Whether this session holds the lock. */
   readonly held: boolean;
-  /** Whether we want it. */
+  /** Whether this session holds or is waiting for the lock. */
   readonly requested: boolean;
-  /** Asks for the lock and waits in line for it, again after every reconnect (§4.1.8). */
+  /** Queues for the lock (§4.1.8). The request is repeated after every reconnect. */
   request(): void;
   /**
-   * Asks for the lock as `request` does, and resolves when it is ours: it stays so while nobody steals it,
-   * and the connection lasts. If the wait ends early, the lock is still requested: `release` leaves the line.
+   * Requests the lock and waits until it is held. The lock is lost if another client steals it or the
+   * connection drops. After a timeout or abort, the request stays queued until `release` is called.
    *
-   * @throws ConnectionError when the session is closed; OvsdbError when the lock is released meanwhile;
-   *   TimeoutError; `signal.reason`.
+   * @throws ConnectionError if the session is closed; OvsdbError if `release` is called first; TimeoutError;
+   *   `signal.reason`.
    * @example await client.lock("example").acquire({ timeout: 5000 });
    */
   acquire(options?: WaitOptions): Promise<void>;
   /**
-   * Takes the lock from whoever holds it (§4.1.9); resolves when it is ours. Afterwards it counts as
-   * requested.
+   * Takes the lock from its current owner (§4.1.9) and marks it as requested. Resolves when it is held.
    *
-   * @throws ConnectionError when the session is not up or the connection ends; RequestError or ProtocolError
-   *   when the server answers otherwise, which ends the connection.
+   * @throws ConnectionError if the session is not up or the connection closes; RequestError or ProtocolError
+   *   for an unexpected reply, which also closes the connection.
    */
   steal(): Promise<void>;
   /**
-   * Gives the lock back, or leaves the line (§4.1.10); resolves when the server has done so, or its
-   * connection has ended, with which locks end too. Never rejects.
+   * Releases the lock or cancels the request (§4.1.10). Resolves when the server confirms or the connection
+   * closes, which also releases the lock. Never rejects.
    */
   release(): Promise<void>;
-  /** Calls the listener after each change of `held`; returns the function that ends this. */
+  /** Calls a listener when `held` changes. Returns a function that unsubscribes. */
   onChange(listener: (held: boolean) => void): () => void;
 }
 
 class SessionLock implements Lock {
   readonly name: string;
   readonly #listeners = new Set<(held: boolean) => void>();
-  /** Whoever waits for it, to be told that it will not come. */
+  /** Reject callbacks of pending `acquire` calls. */
   readonly #waiting = new Set<(error: OvsdbError) => void>();
   #closeError: OvsdbError | null = null;
   #connection: Connection | null = null;
   #requested = false;
   #held = false;
   #generation = 0;
-  /** Number of unanswered `unlock`s. */
+  /** Number of `unlock` requests in flight. */
   #unlocking = 0;
-  /** Whether the server has a request of ours that was not taken back. */
+  /** Whether the server has an active request for this lock from this session. */
   #queued = false;
   /** Whether that request was a `steal`. */
   #stealing = false;
@@ -122,7 +119,7 @@ class SessionLock implements Lock {
     if (connection === null) throw new ConnectionError(`cannot steal lock ${this.name}: not connected`);
     this.#requested = true;
     if (this.#held) return;
-    // The server takes no second request for the same lock from the same client.
+    // The server rejects a second request for the same lock from the same client.
     if (this.#queued) void this.#unlock(connection);
     try {
       await this.#send("steal", connection);
@@ -164,17 +161,17 @@ class SessionLock implements Lock {
     this.#setHeld(false);
   }
 
-  /** There will be no connection any more. */
+  /** Rejects current and future `acquire` calls after the session has closed. */
   closed(error: OvsdbError): void {
     this.#closeError = error;
     notifyListeners(this.#waiting, error);
   }
 
-  /** The server said `locked` or `stolen`. */
+  /** Handles a `locked` or `stolen` notification. */
   onNotification(held: boolean): void {
     if (!this.#queued || this.#unlocking > 0) return;
     if (!held && this.#stealing && this.#connection !== null) {
-      // Out of the line, we can't ask again before we have left it.
+      // The server does not requeue a client that stole the lock, and requires `unlock` before a new request.
       void this.#unlock(this.#connection);
       this.#sendLockRequest(this.#connection);
     }
@@ -199,7 +196,7 @@ class SessionLock implements Lock {
     });
   }
 
-  /** Resolves when the server has answered, or its connection has ended; never rejects. */
+  /** Sends `unlock`. Resolves on the reply or a disconnect; never rejects. */
   async #unlock(connection: Connection): Promise<void> {
     this.#generation++;
     this.#queued = false;
@@ -221,24 +218,23 @@ class SessionLock implements Lock {
 }
 
 /**
- * A server has no reason to refuse what we ask about locks; if it does, what we know of its state is wrong.
- * It drops the locks of a client whose connection ends, so after that we are of one mind again. What has
- * ended already stays so.
+ * Closes the connection after a failed lock request, which means that client and server disagree on the
+ * lock's state. Disconnecting releases all locks, so both sides start from a known state.
  */
 function closeOnLockError(connection: Connection, error: unknown): void {
   connection.close(asOvsdbError(error));
 }
 
-/** All locks of a session. */
+/** The locks of a session. */
 export class LockManager {
   readonly #locks = new Map<string, SessionLock>();
   #connection: Connection | null = null;
   #closeError: OvsdbError | null = null;
 
   /**
-   * The lock of that name.
+   * Returns the named lock, creating it on first use.
    *
-   * @throws OvsdbError when the name is not an `<id>` (RFC 7047 §3.1), which servers refuse.
+   * @throws OvsdbError if the name is not a valid `<id>` (RFC 7047 §3.1).
    */
   get(name: string): Lock {
     const known = this.#locks.get(name);
@@ -263,13 +259,12 @@ export class LockManager {
     for (const lock of this.#locks.values()) lock.disconnected();
   }
 
-  /** The session is over. */
   closed(error: OvsdbError): void {
     this.#closeError = error;
     for (const lock of this.#locks.values()) lock.closed(error);
   }
 
-  /** Takes `locked` and `stolen` of these locks; returns whether it was one of them. */
+  /** Handles `locked` and `stolen` notifications. Returns whether the notification was for a known lock. */
   notification(method: string, params: readonly JsonValue[]): boolean {
     if (method !== "locked" && method !== "stolen") return false;
     const [name] = params;

@@ -1,26 +1,21 @@
 /**
- * When to connect, probe and give up: a pure state machine. It knows no sockets and no clock; the owner tells
- * it what happened and what time it is (milliseconds, any origin), and does what `run` says. Modelled on the
- * ideas of OVS's reconnect library.
+ * A pure state machine that decides when to connect, probe and disconnect, modeled on Open vSwitch's
+ * reconnect library. The caller reports events with the current time (milliseconds, any origin) and performs
+ * the actions that `run` returns.
  *
- * States, and what leaves each:
- * - void: not to be connected. `enable` → backoff (with no delay) or, after the last try, nothing.
- * - backoff: waiting before the next try. The deadline → `run` says "connect".
- * - connecting: a try is on its way. `connected` → active; `disconnected` → backoff; the deadline →
- *   "disconnect".
- * - listening: passive, waiting for a server. `connected` → active; `disconnected` (listening failed) →
- *   backoff.
- * - active: connected, and the peer was heard from within a probe interval. Silence for that long → "probe",
- *   idle.
- * - idle: a probe is on its way. `activity` → active; silence for another probe interval → "disconnect".
- * - reconnect: `forceReconnect` was called while connected or connecting: → "disconnect" at once.
- * From every state `disconnected` leads to backoff, or to void when no tries are left, and `disable` to void.
+ * States:
+ * - void: disabled. `enable` → backoff with no delay, unless no attempts are left.
+ * - backoff: waiting for the next attempt. At the deadline, `run` returns "connect".
+ * - connecting: `connected` → active. At the deadline, `run` returns "disconnect".
+ * - listening: waiting for a server to connect. `connected` → active.
+ * - active: connected. After one probe interval of inactivity, `run` returns "probe" → idle.
+ * - idle: probe sent. `activity` → active. After another probe interval, `run` returns "disconnect".
+ * - reconnect: `forceReconnect` was called. `run` returns "disconnect" immediately.
+ * In any state, `disconnected` leads to backoff (void if no attempts are left), and `disable` leads to void.
  *
- * Backoff: of `remotes` tries in a row all but the last are followed by the next one at once, because they go
- * to different servers. Then there is a pause, `min` at first and doubling up to `max`. A connection that was
- * of use for as long as the current pause makes the pause `min` again, and the row start anew. So does one
- * that was in use and is given up on purpose, and then the next try follows at once: its server was good
- * until then, and another one is.
+ * Backoff: each remote is tried once without delay. The delay between rounds starts at `min` and doubles up
+ * to `max`. It resets after an approved connection stays active for as long as the current delay. It also
+ * resets when a connection in use is dropped deliberately, and the next attempt then starts immediately.
  */
 
 export type ReconnectState =
@@ -33,7 +28,7 @@ export type ReconnectState =
   | "reconnect";
 
 /**
- * What the owner has to do: connect (or listen) by calling `connecting` or `listening`; send an echo;
+ * An action for the caller: connect or listen (then call `connecting` or `listening`), send an echo, or
  * disconnect.
  */
 export type ReconnectAction = "connect" | "probe" | "disconnect";
@@ -41,40 +36,41 @@ export type ReconnectAction = "connect" | "probe" | "disconnect";
 export interface ReconnectOptions {
   /** See `SessionOptions.backoff`. */
   backoff?: { readonly min: number; readonly max: number; readonly jitter?: number };
-  /** Milliseconds of silence until a probe, 0 for never. Default 5000. */
+  /** Milliseconds of inactivity before a probe; 0 disables probes. Default 5000. */
   probeInterval?: number;
-  /** Number of different servers that are tried in turn. Default 1. */
+  /** Number of remotes, which are tried in turn. Default 1. */
   remotes?: number;
-  /** Number of tries until it gives up for good. Default: it never does. */
+  /** Maximum number of connection attempts. Default: unlimited. */
   maxTries?: number | null;
   /** See `SessionOptions.connectTimeout`. */
   connectTimeout?: number | null;
-  /** Servers connect to us, so that there is nothing to pause for. */
+  /** Whether servers initiate the connection. If so, there is no backoff after a disconnect. */
   passive?: boolean;
 }
 
-/** The shortest probe interval, as in C: anything faster would be taken for a failure under load. */
+/** As in Open vSwitch. Shorter intervals cause false failures under load. */
 const MIN_PROBE_INTERVAL_MS = 1000;
 
-/** As in C: two hosts that swallow packets must leave a caller with little time enough for the third. */
+/** As in Open vSwitch. Short enough to get past two unreachable hosts within a caller's timeout. */
 const MIN_CONNECT_TIMEOUT_MS = 1000;
 
-/** Upper limit of the default connection timeout, whatever the backoff: TLS handshakes can be slow. */
+/**
+ * Upper limit of the default connection timeout. Independent of the backoff, as TLS handshakes can be slow.
+ */
 const MAX_CONNECT_TIMEOUT_MS = 8000;
 
 /**
- * How often within the longest pause a connection in use may be given up without a pause: a server whose
- * contents can't be read can't be read the next time either.
+ * Maximum number of reconnects without backoff per maximum backoff period. This prevents a tight loop when a
+ * server keeps sending unusable data.
  */
 const MAX_IMMEDIATE_RECONNECTS = 3;
 
 /**
- * The state machine of one session.
- *
+ * The reconnect state machine of a session.
  * @example
- * const reconnect = new Reconnect({ remotes: 3 });
- * reconnect.enable(Date.now());
- * if (reconnect.run(Date.now()) === "connect") reconnect.connecting(Date.now());
+ *   const reconnect = new Reconnect({ remotes: 3 });
+ *   reconnect.enable(Date.now());
+ *   if (reconnect.run(Date.now()) === "connect") reconnect.connecting(Date.now());
  */
 export class Reconnect {
   readonly #minBackoffMs: number;
@@ -85,25 +81,26 @@ export class Reconnect {
   #passive: boolean;
   #probeInterval = 0;
   #state: ReconnectState = "void";
-  /** When the current state was entered. */
   #stateEnteredAt = 0;
   #lastActivity = 0;
-  /** null while no connection was made since the last one ended. */
+  /** When the current connection was established; null while disconnected. */
   #connectedAt: number | null = null;
-  /** The pause of the current backoff state. */
+  /** Duration of the current backoff. */
   #backoffMs = 0;
-  /** Doubles with each pause; 0 before the first. Determines the pause and the default connection timeout. */
+  /**
+   * Doubles with each round; 0 before the first. Determines the backoff and the default connection timeout.
+   */
   #backoffLevel = 0;
-  /** Tries that may yet be made without a pause. */
+  /** Remaining attempts without backoff in this round. */
   #backoffFreeTries: number;
   #triesLeft: number | null;
-  /** The server at the other end will do. */
+  /** Whether the connected server passed the suitability check. */
   #approved = false;
   #inUse = false;
-  /** A connection in use is being given up. */
+  /** Set when a connection in use is dropped deliberately. */
   #skipBackoff = false;
   #immediateReconnects = 0;
-  /** When the first of `#immediateReconnects` was given. */
+  /** Start of the period that `#immediateReconnects` counts. */
   #immediateReconnectsSince = 0;
 
   constructor(options: ReconnectOptions = {}) {
@@ -126,27 +123,27 @@ export class Reconnect {
     return this.#probeInterval;
   }
 
-  /** Milliseconds that the current backoff lasts in all; 0 in other states. */
+  /** Total duration of the current backoff; 0 in other states. */
   get backoffMs(): number {
     return this.#state === "backoff" ? this.#backoffMs : 0;
   }
 
-  /** Whether pauses have become as long as they can be: then nobody wants to read of every try. */
+  /** Whether the backoff has reached its maximum. */
   get isAtMaxBackoff(): boolean {
     return this.#baseBackoffMs >= this.#maxBackoffMs;
   }
 
-  /** Sets the interval of probes; 0 switches them off, less than 1000 counts as 1000. */
+  /** Sets the probe interval. 0 disables probes; other values are raised to at least 1000. */
   setProbeInterval(milliseconds: number): void {
     this.#probeInterval = milliseconds > 0 ? Math.max(MIN_PROBE_INTERVAL_MS, milliseconds) : 0;
   }
 
-  /** Sets how many more tries there may be; null: any number. */
+  /** Sets the number of remaining attempts. Null means unlimited. */
   setTries(tries: number | null): void {
     this.#triesLeft = tries;
   }
 
-  /** There are other servers, so that what was tried says nothing any more: the next try follows at once. */
+  /** Resets the backoff for a new list of remotes, so that the next attempt starts immediately. */
   setRemotes(remotes: number, passive: boolean, now: number): void {
     this.#remotes = remotes;
     this.#passive = passive;
@@ -157,33 +154,31 @@ export class Reconnect {
     this.#enter("backoff", now);
   }
 
-  /** Wants to be connected from now on. */
+  /** Enables connection attempts. */
   enable(now: number): void {
     if (this.#state !== "void" || this.#triesLeft === 0) return;
     this.#backoffMs = 0;
     this.#enter("backoff", now);
   }
 
-  /** Wants to be connected no more; the owner drops what connection there is. */
+  /** Disables connection attempts. The caller closes any open connection. */
   disable(now: number): void {
     this.#enter("void", now);
   }
 
-  /**
-   * The server at the other end will do: however long it took to find out that one won't, that was no use.
-   */
+  /** Marks the server as suitable. Only time spent on an approved connection can reset the backoff. */
   approve(): void {
     this.#approved = true;
   }
 
-  /** The connection does what it is there for. */
+  /** Marks the connection as having done useful work. */
   inUse(): void {
     this.#inUse = true;
   }
 
   /**
-   * The connection will be dropped on purpose: of one in use that says nothing against its server, or any
-   * other.
+   * Skips the next backoff if the connection is in use, because a deliberate disconnect is not a server
+   * failure.
    */
   allowImmediateReconnect(now: number): void {
     if (!this.#inUse) return;
@@ -195,7 +190,7 @@ export class Reconnect {
     this.#skipBackoff = this.#immediateReconnects <= MAX_IMMEDIATE_RECONNECTS;
   }
 
-  /** Drops the connection, or the try, and makes another. Does nothing while there is neither. */
+  /** Aborts the current connection or attempt, if any, and starts another. */
   forceReconnect(now: number): void {
     this.allowImmediateReconnect(now);
     if (this.#state === "connecting" || this.#state === "active" || this.#state === "idle") {
@@ -203,19 +198,19 @@ export class Reconnect {
     }
   }
 
-  /** A try to connect began. */
+  /** Reports that a connection attempt has started. */
   connecting(now: number): void {
     this.#countTry();
     this.#enter("connecting", now);
   }
 
-  /** Listening for servers began. */
+  /** Reports that listening has started. */
   listening(now: number): void {
     this.#countTry();
     this.#enter("listening", now);
   }
 
-  /** A connection was made. */
+  /** Reports an established connection. */
   connected(now: number): void {
     this.#connectedAt = now;
     this.#lastActivity = now;
@@ -225,13 +220,13 @@ export class Reconnect {
     this.#enter("active", now);
   }
 
-  /** Something was received. */
+  /** Reports received data. */
   activity(now: number): void {
     this.#lastActivity = now;
     if (this.#state === "idle") this.#enter("active", now);
   }
 
-  /** A connection or a try ended, for whatever reason. Returns whether there will be another. */
+  /** Reports the end of a connection or attempt. Returns whether there will be another attempt. */
   disconnected(now: number): boolean {
     if (this.#state === "void" || this.#state === "backoff") return this.#state === "backoff";
     if (this.#triesLeft === 0) {
@@ -256,7 +251,7 @@ export class Reconnect {
     return true;
   }
 
-  /** When `run` will have something to do; null if time alone changes nothing. */
+  /** Returns when `run` next has an action, or null if no timer is needed. */
   deadline(): number | null {
     switch (this.#state) {
       case "void":
@@ -281,8 +276,8 @@ export class Reconnect {
   }
 
   /**
-   * What is to be done now, or null. "probe" moves on to idle by itself; the others wait for the owner's
-   * report.
+   * Returns the action to perform now, or null. "probe" changes the state to idle; after the other actions,
+   * the caller must report the result.
    */
   run(now: number): ReconnectAction | null {
     const deadline = this.deadline();
@@ -319,7 +314,7 @@ export class Reconnect {
     return Math.round(this.#baseBackoffMs * (1 - this.#jitter * Math.random()));
   }
 
-  /** The latest pause in milliseconds, without jitter; 0 before the first. */
+  /** The latest backoff without jitter; 0 before the first. */
   get #baseBackoffMs(): number {
     return Math.min(this.#backoffLevel, this.#maxBackoffMs);
   }

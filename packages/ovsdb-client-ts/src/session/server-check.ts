@@ -1,17 +1,14 @@
-/**
- * Whether a server is fit for use, judged by what its database `_Server` says (ovsdb-server(5), table
- * Database). Pure: rows in, verdict out.
- */
+/** Decides whether a server is suitable, based on its `_Server.Database` table (ovsdb-server(5)). */
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 
-/** A row of `_Server.Database`. What a server does not know is null. */
+/** A row of `_Server.Database`. Columns that the server does not report are null. */
 export interface DatabaseStatus {
   readonly name: string;
   readonly model: string;
   readonly connected: boolean;
   readonly leader: boolean;
-  /** The schema as a text; null while a relay or a joining member has none. */
+  /** The schema as JSON text; null until a relay or joining cluster member has received it. */
   readonly schema: string | null;
   /** Cluster id. */
   readonly cid: string | null;
@@ -21,24 +18,26 @@ export interface DatabaseStatus {
   readonly index: number | bigint | null;
 }
 
-/** What the session asks of a server. */
+/** A session's requirements for a server. */
 export interface ServerRequirements {
   readonly database: string;
   readonly leaderOnly: boolean;
   readonly allowRelays: boolean;
   readonly clusterId: string | null;
-  /** Per cluster id, the greatest index that was seen: a server that is behind has stale data. */
+  /** Highest log index seen, by cluster ID. A server with a lower index has stale data. */
   readonly minIndexes: ReadonlyMap<string, number | bigint>;
 }
 
-/** The row of our database, if the server is fit, else the reason why it is not. */
+/** The database's status if the server is suitable, otherwise the reason for rejecting it. */
 export type ServerCheckResult = { readonly status: DatabaseStatus } | { readonly reason: string };
 
 /**
- * Judges a server by the rows of its table Database.
+ * Checks a server's `Database` rows against the requirements.
  *
  * @example
- * checkServer(rows, { database: "OVN_Northbound", leaderOnly: true, clusterId: null, seen: new Map() });
+ * checkServer(rows, {
+ *   database: "OVN_Northbound", leaderOnly: true, allowRelays: false, clusterId: null, minIndexes: new Map(),
+ * });
  */
 export function checkServer(
   rows: Iterable<DatabaseStatus>,
@@ -46,7 +45,7 @@ export function checkServer(
 ): ServerCheckResult {
   const all = [...rows];
   const named = all.filter((row) => row.name === requirements.database);
-  // A relay doesn't know of which cluster it is.
+  // Relays do not report a cluster ID.
   const status = named.find(
     ({ cid, model }) =>
       requirements.clusterId === null || cid === requirements.clusterId || model === "relay",
@@ -65,7 +64,7 @@ export function checkServer(
   return reason === null ? { status } : { reason };
 }
 
-/** The error text for a database that a server does not have. */
+/** Formats the error for a missing database, listing the available ones. */
 export function formatMissingDatabase(database: string, names: readonly string[]): string {
   const others = names.filter((name) => name !== "_Server").sort();
   const have = others.length === 0 ? "available: none" : `available: ${others.join(", ")}`;
@@ -74,7 +73,7 @@ export function formatMissingDatabase(database: string, names: readonly string[]
 
 function findRejectionReason(status: DatabaseStatus, requirements: ServerRequirements): string | null {
   if (status.model === "clustered") return findClusterRejectionReason(status, requirements);
-  // A relay grants locks that its source knows nothing of.
+  // A relay's locks are local and have no effect on its source.
   if (status.model === "relay" && !requirements.allowRelays)
     return "relay database server cannot be a leader";
   if (!status.connected) {
@@ -96,7 +95,7 @@ function findClusterRejectionReason(status: DatabaseStatus, requirements: Server
   return null;
 }
 
-/** The columns of Database that are watched, as far as the server has them. */
+/** Columns of `Database` to monitor, if the server has them. */
 export const STATUS_COLUMNS = [
   "name",
   "model",
@@ -109,12 +108,11 @@ export const STATUS_COLUMNS = [
 ] as const;
 
 /**
- * Reads a row of Database in wire form (RFC 7047 §5.1), all of whose columns are scalar or optional. Columns
- * that are absent keep the value that they have in `before`.
+ * Decodes a `Database` row from wire format (RFC 7047 §5.1). Absent columns keep their value from `before`.
  *
- * @returns null when the row is malformed.
+ * @returns null if the row is malformed.
  * @example
- * decodeDatabaseStatus({ name: "OVN_Northbound", connected: true, schema: ["set", []] }, null)?.schema; // null
+ *   decodeDatabaseStatus({ name: "OVN_Northbound", connected: true, schema: ["set", []] }, null)?.schema; // null
  */
 export function decodeDatabaseStatus(
   row: JsonValue | undefined,
@@ -143,7 +141,7 @@ export function decodeDatabaseStatus(
   };
 }
 
-/** The value of an optional column, uuids as strings; null for the empty set. */
+/** Decodes an optional column: UUIDs become strings, and the empty set becomes null. */
 function decodeOptional(value: JsonValue | undefined): JsonValue {
   if (!isJsonArray(value)) return value ?? null;
   if (value[0] === "uuid") return value[1] ?? null;

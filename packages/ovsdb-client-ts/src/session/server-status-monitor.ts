@@ -1,11 +1,10 @@
 /**
- * Watches table Database of a server's database `_Server` (ovsdb-server(5)) over one connection, from the
- * first request until the connection ends. Servers before OVS 2.9 have no `_Server`: for them there is only
- * the list of databases (RFC 7047 §4.1.1).
+ * Monitors `_Server.Database` (ovsdb-server(5)) for the lifetime of a connection. Servers before Open vSwitch
+ * 2.9 have no `_Server` database, so `list_dbs` (RFC 7047 §4.1.1) is used instead.
  *
- * The watch speaks first on a connection: `set_db_change_aware` (ovsdb-server(7) §4.1.16), so that the server
- * tells of changes instead of dropping the connection, together with `get_schema`; then `monitor_cond`, or
- * `monitor` where that is unknown (`ovs-appctl ovsdb-server/disable-monitor-cond`).
+ * The first requests on a connection are `get_schema` and `set_db_change_aware` (ovsdb-server(7) §4.1.16),
+ * which makes the server report database changes instead of disconnecting. They are followed by
+ * `monitor_cond`, or by `monitor` if that is unsupported (`ovs-appctl ovsdb-server/disable-monitor-cond`).
  */
 
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";
@@ -16,11 +15,11 @@ import { isUnknownMethod, ProtocolError, RequestError } from "../support/errors.
 import type { DatabaseStatus } from "./server-check.ts";
 import { decodeDatabaseStatus, STATUS_COLUMNS } from "./server-check.ts";
 
-/** What the session is told. Called synchronously, in stream order. */
+/** Callbacks to the session, invoked synchronously in stream order. */
 export interface ServerStatusHandlers {
-  /** The rows of Database, first as they are and then after every change. */
+  /** Called with all `Database` rows, initially and after every change. */
   changed(rows: readonly DatabaseStatus[]): void;
-  /** The server is too old for `_Server`; these are its databases. */
+  /** Called with the database names if the server has no `_Server` database. */
   unsupported(databases: readonly string[]): void;
 }
 
@@ -37,11 +36,11 @@ export class ServerStatusMonitor {
   }
 
   /**
-   * Begins. Rejects when the server's answers make no sense, or the connection ends before the first rows are
-   * here.
+   * Starts monitoring. Rejects on an invalid reply, or if the connection closes before the initial rows
+   * arrive.
    */
   async start(): Promise<void> {
-    // Servers that are too old for this answer with an error, which changes nothing.
+    // Older servers return errors for these requests, which is harmless.
     const tryRequest = (method: string, params: JsonValue[]) =>
       this.#connection.request(method, params).catch(ignoreRequestError);
     const [aware, schema] = await this.#connection.sendBatch(() =>
@@ -64,7 +63,7 @@ export class ServerStatusMonitor {
     });
   }
 
-  /** Takes a notification if it belongs to this watch; returns whether it does. */
+  /** Handles a notification. Returns whether it was for this monitor. */
   notification(method: string, params: readonly JsonValue[]): boolean {
     if (params[0] !== MONITOR_ID) return false;
     if (method === "update2" || method === "update") this.#update(params[1]);
@@ -80,7 +79,7 @@ export class ServerStatusMonitor {
     });
   }
 
-  /** `<table-updates2>` of ovsdb-server(7) §4.1.14, or `<table-updates>` of RFC 7047 §4.1.6. */
+  /** Applies `<table-updates2>` (ovsdb-server(7) §4.1.14) or `<table-updates>` (RFC 7047 §4.1.6). */
   #update(tables: JsonValue | undefined): void {
     if (!isJsonObject(tables)) throw new ProtocolError("the update of _Server is not an object");
     const updates = tables["Database"] ?? {};
@@ -98,7 +97,7 @@ export class ServerStatusMonitor {
       this.#rows.delete(uuid);
       return;
     }
-    // A change of a column that is scalar or optional is its new value, and Database has no others.
+    // All `Database` columns are scalar or optional, so a diff is simply the new value.
     const before = modify === undefined ? null : (this.#rows.get(uuid) ?? null);
     const row = decodeDatabaseStatus(contents, before);
     if (row === null) throw new ProtocolError(`row ${uuid} of _Server.Database has no name`);

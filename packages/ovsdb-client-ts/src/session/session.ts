@@ -1,22 +1,20 @@
 /**
- * A session: one database of one of several servers, kept usable. `JsonrpcSession` keeps a connection,
- * `ServerStatusMonitor` and `checkServer` say whether its server will do; this file makes a usable session of
- * it.
+ * Maintains a usable connection to a database on one of several servers. `JsonrpcSession` provides the
+ * connection; `ServerStatusMonitor` and `checkServer` decide whether the server is suitable.
  *
- * States, and what leaves each:
- * - void: made, not started. `start` → backoff, which ends at once.
- * - backoff: between two tries. Its deadline → connecting, or listening for a passive remote.
- * - connecting: a stream is being opened. It opens → checking; it fails or takes too long → backoff.
- * - listening: waiting for a server to connect. One does → checking; the port cannot be had → backoff.
- * - checking: connected, and `_Server` is asked about the server. Fit → up; unfit (no such database, not the
- *   leader, stale …), no answer, connection lost → backoff.
- * - up: usable. Lost, silent beyond the probe, or unfit by a change of `_Server` → backoff; schema changed,
- *   or monitors cancelled → checking for one round trip and up again on the same connection.
- * - closed: over for good, by `close` from any state, or instead of backoff when `retry` is false and every
- *   remote had its try.
+ * States:
+ * - void: not started. `start` → backoff with no delay.
+ * - backoff: between attempts. Deadline → connecting, or listening for a passive remote.
+ * - connecting: success → checking; failure or timeout → backoff.
+ * - listening: a server connects → checking; listening fails → backoff.
+ * - checking: querying `_Server`. Suitable → up; unsuitable (missing database, not the leader, stale data),
+ *   timeout or disconnect → backoff.
+ * - up: disconnect, probe timeout or server becomes unsuitable → backoff. Schema change or cancelled monitors
+ *   → checking for one round trip, then up on the same connection.
+ * - closed: final. Entered by `close`, or when `retry` is false and every remote has been tried.
  *
- * Invariants: participants get `up` and `down` strictly in turn. When a connection ends, locks are lost
- * first, then the state changes, then participants hear of it, then state listeners.
+ * Invariants: calls of a participant's `up` and `down` strictly alternate. On disconnect, the order is: locks
+ * are lost, the state changes, participants are notified, state listeners are notified.
  */
 
 import { checkEchoReply } from "../jsonrpc/check-reply.ts";
@@ -42,7 +40,7 @@ import type {
   SessionState,
 } from "./types.ts";
 
-/** A server that accepts connections and then says nothing for this many milliseconds is given up. */
+/** Timeout for a server that accepts the connection but does not respond. */
 const SERVER_CHECK_TIMEOUT_MS = 30_000;
 
 /**
@@ -56,7 +54,7 @@ const SERVER_CHECK_TIMEOUT_MS = 30_000;
  */
 export class Session {
   readonly database: string;
-  /** Resolves once the session is closed for good, by close() or because `retry` is false; never rejects. */
+  /** Resolves when the session has closed, through `close` or because `retry` is false. Never rejects. */
   readonly closed: Promise<void>;
   readonly #closed = deferred<void>();
   readonly #leaderOnly: boolean;
@@ -67,21 +65,21 @@ export class Session {
   readonly #locks = new LockManager();
   readonly #participants = new Set<SessionParticipant>();
   readonly #listeners = new Set<(state: SessionState) => void>();
-  /** Per cluster id, the greatest log index that any server of it has shown. */
+  /** Highest log index seen on any server, by cluster ID. */
   readonly #minIndexes = new Map<string, number | bigint>();
   #state: SessionState = "void";
   #lastError: OvsdbError | null = null;
   #connection: Connection | null = null;
   #statusMonitor: ServerStatusMonitor | null = null;
-  /** The row of our database, as judged last; null with servers that have no `_Server`. */
+  /** The database's most recent status; null if the server has no `_Server` database. */
   #status: DatabaseStatus | null = null;
-  /** Monitors were cancelled: the change of the schema that the server may announce next is no news. */
+  /** Set after `monitor_canceled`, so that the schema change that follows does not cause a second resync. */
   #expectSchemaChange = false;
   #checkTimer: NodeJS.Timeout | undefined;
-  /** An echo is on its way, before whose reply the signs of one change have all come in. */
+  /** Whether the echo sent by `#resync` is in flight. */
   #resyncing = false;
 
-  /** @throws ConnectionError when a remote cannot be read. */
+  /** @throws ConnectionError for an invalid remote. */
   constructor(options: SessionOptions) {
     this.database = options.database;
     this.#leaderOnly = options.leaderOnly ?? true;
@@ -106,7 +104,7 @@ export class Session {
     return this.#state === "up";
   }
 
-  /** The remote that is connected, or tried last. With a passive one: the server that connected. */
+  /** The connected or last attempted remote. For a passive remote, the peer that connected. */
   get remote(): string | null {
     return this.#jsonrpc.remote;
   }
@@ -116,12 +114,12 @@ export class Session {
     return this.connected ? this.#connection : null;
   }
 
-  /** Why the session is not up, as far as it is known; null while it is. */
+  /** The most recent reason why the session is not up, if any; null while it is up. */
   get lastError(): OvsdbError | null {
     return this.#lastError;
   }
 
-  /** Begins to connect. Does nothing the second time. */
+  /** Starts connecting. Later calls have no effect. */
   start(): void {
     if (this.#state !== "void") return;
     this.#setState("backoff");
@@ -129,8 +127,8 @@ export class Session {
   }
 
   /**
-   * Has `up`, `down` and notifications told to a participant, `up` at once if it is up. Returns what detaches
-   * it.
+   * Registers a participant, and calls its `up` immediately if the session is up. Returns a function that
+   * detaches it.
    */
   attach(participant: SessionParticipant): () => void {
     this.#participants.add(participant);
@@ -139,11 +137,11 @@ export class Session {
   }
 
   /**
-   * Sends a request over the usable connection. It is never sent twice: when the connection ends before the
-   * reply, its outcome is unknown.
+   * Sends a request on the current connection. It is never retried: if the connection closes before the
+   * reply, the outcome is unknown.
    *
-   * @throws ConnectionError when the session is not up (at once, unless `wait`), or the connection ends;
-   *   RequestError, TimeoutError (`timeout` includes the waiting) and `signal.reason` as Connection.request.
+   * @throws ConnectionError if the session is not up (unless `wait` is set) or the connection closes;
+   *   RequestError; TimeoutError (`timeout` includes the wait for a connection); `signal.reason`.
    */
   async request(
     method: string,
@@ -159,9 +157,10 @@ export class Session {
   }
 
   /**
-   * Notes that the connection does what it is there for. One that is in use and has to be given up (its
-   * server is the leader no more, `forceReconnect`) is followed by the next at once; any other failure is
-   * followed by a pause. @internal
+   * Marks the connection as in use. Dropping such a connection deliberately (leader change, `forceReconnect`)
+   * skips the backoff.
+   *
+   * @internal
    */
   inUse(): void {
     this.#jsonrpc.inUse();
@@ -188,53 +187,53 @@ export class Session {
   }
 
   /**
-   * Drops the connection or the try that there is, and goes on to the next remote: at once if the connection
+   * Aborts the current connection or attempt and moves to the next remote, without backoff if the connection
    * was in use.
    */
   forceReconnect(reason: string): void {
     this.#jsonrpc.forceReconnect(reason);
   }
 
-  /**
-   * Changes `retry` of the options: whether from now on the remotes are tried for as long as it takes, or
-   * once more each.
-   */
+  /** Changes the `retry` option: retry indefinitely (true), or try each remote once more (false). */
   setRetry(retry: boolean): void {
     this.#jsonrpc.setRetry(retry);
   }
 
   /**
-   * Changes the remotes of the options. A connection to one that is still among them stays; any other is
-   * dropped, and the new ones are tried at once.
+   * Replaces the remotes. The current connection is kept if its remote is in the new list. Otherwise, it is
+   * closed and the new remotes are tried immediately.
    *
-   * @throws ConnectionError when a remote cannot be read; then nothing changes.
+   * @throws ConnectionError for an invalid remote. The old remotes then stay in effect.
    * @example client.session.setRemotes("ssl:10.0.0.1:6641,ssl:10.0.0.2:6641");
    */
   setRemotes(remotes: string | readonly string[]): void {
     this.#jsonrpc.setRemotes(remotes);
   }
 
-  /** Sets the probe interval in milliseconds, of unix remotes too; 0: never; otherwise at least 1000. */
+  /**
+   * Sets the probe interval in milliseconds, including for unix remotes. 0 disables probes; other values are
+   * raised to at least 1000.
+   */
   setProbeInterval(milliseconds: number): void {
     this.#jsonrpc.setProbeInterval(milliseconds);
   }
 
   /**
-   * The lock of that name; nothing is asked of the server yet.
+   * Returns the named lock without requesting it.
    *
-   * @throws OvsdbError when no server would take the name.
+   * @throws OvsdbError for an invalid name.
    */
   lock(name: string): Lock {
     return this.#locks.get(name);
   }
 
-  /** Calls the listener after each change of `state`; returns the function that ends this. */
+  /** Calls a listener when `state` changes. Returns a function that unsubscribes. */
   onStateChange(listener: (state: SessionState) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Ends the session and what connection it has. */
+  /** Closes the session and its connection. */
   close(): Promise<void> {
     return this.#jsonrpc.close(new ConnectionError("session is closed", { remote: this.remote }));
   }
@@ -293,8 +292,8 @@ export class Session {
   }
 
   /**
-   * Takes participants down, and up again when the server answers an echo: it cancels all monitors of a
-   * database before it reads on, so that no further sign of the same change comes after that.
+   * Takes the participants down until the server answers an echo. The server cancels all of a database's
+   * monitors before it reads the next request, so the reply follows every notification for this change.
    */
   #resync(reason: string): void {
     const connection = this.#connection;
@@ -334,7 +333,6 @@ export class Session {
     this.#jsonrpc.drop(new UnsuitableServerError(`${remote}: ${reason}`, { remote, reason }));
   }
 
-  /** The connection or a try for one ended. */
   #onDisconnected(error: OvsdbError, final: boolean): void {
     clearTimeout(this.#checkTimer);
     this.#resyncing = false;

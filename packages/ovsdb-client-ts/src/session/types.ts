@@ -1,4 +1,3 @@
-/** The types through which a Session is made and listened to. */
 
 import type { Connection, RequestOptions } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -10,28 +9,30 @@ export type LogModule = "reconnect" | "jsonrpc" | "stream_ssl" | "ovsdb_cs";
 export interface Log {
   (level: LogLevel, module: LogModule, text: string): void;
   /**
-   * Whether anybody reads such lines now. Each message to and from the server is a line of `jsonrpc` at
-   * `debug`, as in C programs; since that takes time, it is made only if this says so.
+   * Checks whether a level is enabled for a module. As in Open vSwitch, every JSON-RPC message can be logged
+   * at `debug` in module `jsonrpc`. This is expensive, so it happens only if this function returns true.
    */
   readonly isEnabled?: (level: LogLevel, module: LogModule) => boolean;
 }
 
 export interface SessionOptions {
-  /** Remotes in the syntax of ovsdb(7), "Connection Methods": one string, comma separated, or a list. */
+  /** Remotes in ovsdb(7) "Connection Methods" syntax, as a comma-separated string or an array. */
   remotes: string | readonly string[];
   /** Name of the database, for example "OVN_IC_Northbound". */
   database: string;
-  /** Use only the leader of a clustered database, and no relay, whose locks are its own. Default true. */
+  /**
+   * Use only the leader of a clustered database. Also excludes relays, whose locks are local. Default true.
+   */
   leaderOnly?: boolean;
   /** Allows connections to relay servers. Default `!leaderOnly`. */
   allowRelays?: boolean;
   /** Try the remotes in random order. Default true. */
   shuffle?: boolean;
-  /** Take only servers of the cluster with this id (`cid` in `_Server.Database`). */
+  /** Accept only servers of the cluster with this ID (`cid` in `_Server.Database`). */
   clusterId?: string;
   /**
-   * Milliseconds of silence after which the peer is asked for a sign of life; 0: never; otherwise at least
-   * 1000.
+   * Milliseconds of inactivity before sending a probe. 0 disables probes; other values are raised to at least
+   * 1000. Default 5000, or 0 for unix sockets.
    */
   probeInterval?: number;
   /**
@@ -45,38 +46,38 @@ export interface SessionOptions {
   connectTimeout?: number;
   tls?: TlsOptions;
   /**
-   * false: every remote is tried once; when none works the session closes with a ConnectionError. Default
+   * If false, each remote is tried once, and the session closes with a ConnectionError if all fail. Default
    * true.
    */
   retry?: boolean;
   log?: Log;
-  /** Greatest size of what the server sends at once, in bytes; default 1 GiB. More ends the connection. */
+  /** Maximum size of a received message in bytes. A larger one closes the connection. Default 1 GiB. */
   maxMessageSize?: number;
   /**
-   * Greatest number of values in what the server sends at once, at least 65536: 10 MB of nonsense can take
-   * 218 MB when parsed. Default: one for each 8 bytes of `maxMessageSize`.
+   * Maximum number of JSON values in a received message, at least 65536. Limits memory use: a malicious 10 MB
+   * message can expand to 218 MB when parsed. Default `maxMessageSize / 8`.
    */
   maxNodes?: number;
 }
 
-/** What leaves each state stands at the head of session.ts. */
+/** Connection state of a session. See session.ts for the transitions. */
 export type SessionState = "void" | "backoff" | "connecting" | "listening" | "checking" | "up" | "closed";
 
-/** What lives on a session and wants to know when a usable connection comes and goes. */
+/** A component that is notified when a session's connection becomes usable or unusable. */
 export interface SessionParticipant {
-  /** A usable connection is there. Everything known from an earlier one may be out of date. */
+  /** Called with a usable connection. State from earlier connections may be stale. */
   up(connection: Connection): void;
   /**
-   * The connection is not usable any more. Also called when the schema of the database changed at the server,
-   * or the server cancelled its monitors: then `up` follows, often with the same connection, and schema and
-   * contents must be learned anew.
+   * Called when the connection becomes unusable, the schema changes, or the server cancels monitors. In the
+   * last two cases, `up` usually follows with the same connection, and the participant must reload the schema
+   * and contents.
    */
   down(error: OvsdbError): void;
-  /** A notification of the connection last given to `up`, in stream order. */
+  /** Called in stream order for each notification on the current connection. */
   notification(method: string, params: readonly JsonValue[]): void;
 }
 
 export interface SessionRequestOptions extends RequestOptions {
-  /** Wait until the session is up, instead of failing at once when it is not. Default false. */
+  /** Wait for the session to come up instead of failing immediately. Default false. */
   wait?: boolean;
 }

@@ -1,14 +1,15 @@
 /**
- * Listening to AbortSignals, of which a program may hand the same one to hundreds of calls: a signal gets one
- * listener from here, however many wait, since Node takes more than ten for a leak.
+ * Shares one event listener per AbortSignal. A program may pass the same signal to hundreds of calls, and
+ * Node.js warns about a leak above ten listeners.
  */
 
 const listenersBySignal = new WeakMap<AbortSignal, Set<() => void>>();
 
 /**
- * Calls `listener` when the signal is aborted, which it must not be yet. Returns what ends that.
+ * Calls `listener` when the signal is aborted. The signal must not already be aborted. Returns a function
+ * that removes the listener.
  *
- * @example const leave = onAbort(signal, () => reject(signal.reason));
+ * @example const removeListener = onAbort(signal, () => reject(signal.reason));
  */
 export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
   if (signal === undefined) return () => {};

@@ -1,17 +1,16 @@
 /**
- * Milliseconds of a clock that only ever goes forward, from no particular beginning.
- * `performance.now()` would do, but it loads a dozen modules when it is first used, which costs each
- * start 1.5 ms.
+ * Returns monotonic time in milliseconds from an arbitrary origin. Avoids `performance.now()`, whose first
+ * call loads a dozen modules and adds 1.5 ms to startup.
  */
 export function monotonicNow(): number {
   const [seconds, nanoseconds] = process.hrtime();
   return seconds * 1e3 + nanoseconds / 1e6;
 }
 
-/** A timer of more milliseconds, some 25 days, goes off at once. */
+/** Maximum `setTimeout` delay (about 25 days). Longer delays fire immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
-/** Calls a function after any number of milliseconds. Returns what keeps it from being called. */
+/** Starts a timer that, unlike `setTimeout`, supports any delay. Returns a function that cancels it. */
 export function startTimer(milliseconds: number, callback: () => void): () => void {
   let timer: NodeJS.Timeout;
   const wait = (remaining: number) => {

@@ -1,4 +1,4 @@
-/** A promise, and what settles it: for who waits here is told by somebody else. */
+/** A promise with its resolve and reject functions. */
 export interface Deferred<T> {
   readonly promise: Promise<T>;
   readonly resolve: (value: T) => void;
@@ -6,7 +6,8 @@ export interface Deferred<T> {
 }
 
 /**
- * What `Promise.withResolvers` is from Node 22 on. @example const { promise, resolve } = deferred<void>();
+ * Creates a `Deferred`, like `Promise.withResolvers` in Node.js 22 and later.
+ * @example const { promise, resolve } = deferred<void>();
  */
 export function deferred<T>(): Deferred<T> {
   let resolve: (value: T) => void = () => undefined;

@@ -1,7 +1,6 @@
 /**
- * The errors of this package. Every one is an `OvsdbError`: `code` says which kind without `instanceof`
- * (stable across bundles), `cause` carries what lies below. Cancelling through an AbortSignal is no error of
- * ours: the promise is rejected with `signal.reason`, as the platform does everywhere else.
+ * Error classes. Each is an `OvsdbError` whose `code` identifies its kind even across bundles, where
+ * `instanceof` fails. Aborted operations reject with `signal.reason` instead, as in the Node.js APIs.
  */
 
 export interface OvsdbErrorOptions {
@@ -9,10 +8,9 @@ export interface OvsdbErrorOptions {
 }
 
 /**
- * Base of all errors of this package.
- *
+ * Base class of this package's errors.
  * @example
- * try { await session.whenUp(); } catch (error) { if (error instanceof OvsdbError) console.error(error.code); }
+ *   try { await session.whenUp(); } catch (error) { if (error instanceof OvsdbError) console.error(error.code); }
  */
 export class OvsdbError extends Error {
   readonly code: string;
@@ -29,15 +27,14 @@ export interface ConnectionErrorOptions extends OvsdbErrorOptions {
   reason?: string;
 }
 
-/** Longest text of an error: more than a person reads, and no more than a log should hold. */
 const MAX_MESSAGE_LENGTH = 2000;
 
 /**
- * What a peer has said may be of any length, and hold anything: as one line that does no harm in a terminal.
+ * Truncates text and escapes control characters, so that peer-supplied text is safe for logs and terminals.
  */
 function sanitizeMessage(text: string): string {
   const short = text.length > MAX_MESSAGE_LENGTH ? `${text.slice(0, MAX_MESSAGE_LENGTH / 2)}…` : text;
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: it is these that are looked for
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: the purpose is to escape control characters
   const line = short.replace(/[\u0000-\u001f\u007f-\u009f\u2028\u2029]/g, escapeControlCharacter);
   return line.length > MAX_MESSAGE_LENGTH ? `${line.slice(0, MAX_MESSAGE_LENGTH - 1)}…` : line;
 }
@@ -47,8 +44,8 @@ function escapeControlCharacter(character: string): string {
 }
 
 /**
- * A connection could not be made, was lost, or is not there. `remote` is the one tried, in the syntax of
- * ovsdb(7), and `reason` the bare text that the C programs would print in parentheses ("Connection refused").
+ * A connection failed, was lost or is unavailable. `remote` is in ovsdb(7) syntax. `reason` is the short text
+ * that Open vSwitch tools print in parentheses, e.g. "Connection refused".
  */
 export class ConnectionError extends OvsdbError {
   readonly remote: string | null;
@@ -66,8 +63,8 @@ export interface ProtocolErrorOptions extends OvsdbErrorOptions {
 }
 
 /**
- * The peer sent something that RFC 7047 or JSON does not allow. The connection that it came on is closed.
- * `reason` is the message without the remote.
+ * The peer violated RFC 7047 or sent invalid JSON, and the connection was closed. `reason` is the message
+ * without the remote.
  */
 export class ProtocolError extends OvsdbError {
   readonly remote: string | null;
@@ -92,30 +89,29 @@ export class SchemaError extends OvsdbError {
 }
 
 /**
- * A server was reached, and this side turned it down: it lacks the database, or `leaderOnly` wants another.
- * The connection itself was in order, so for it the C programs print no reason at all; `reason` is for people
- * all the same.
+ * The client connected but rejected the server, e.g. because it lacks the database or is not the leader. Open
+ * vSwitch tools print no reason in this case, so `reason` is this package's own text.
  *
- * @example if (error instanceof UnsuitableServerError) console.error(`${error.remote} won't do: ${error.reason}`);
+ * @example if (error instanceof UnsuitableServerError) console.error(`skipped ${error.remote}: ${error.reason}`);
  */
 export class UnsuitableServerError extends ConnectionError {}
 
-/** Something was not done within the time that the caller allowed. */
+/** An operation exceeded the caller's timeout. */
 export class TimeoutError extends OvsdbError {
   constructor(message: string, options: OvsdbErrorOptions = {}) {
     super("timeout", sanitizeMessage(message), options);
   }
 }
 
-/** The server's `<error>` object (RFC 7047 §3.1), whatever else it held. */
+/** The standard members of a server's `<error>` object (RFC 7047 §3.1). */
 export interface ServerError {
   readonly error: string;
   readonly details: string | null;
 }
 
 /**
- * The server answered a request with an error as a whole (RFC 7047 §4.1, member "error" of the response), for
- * example "unknown database". `canceled` answers a transaction that was cancelled (§4.1.4).
+ * The server returned a JSON-RPC error (RFC 7047 §4.1), such as "unknown database", or "canceled" for a
+ * cancelled transaction (§4.1.4).
  */
 export class RequestError extends OvsdbError implements ServerError {
   readonly method: string;
@@ -136,8 +132,7 @@ export class RequestError extends OvsdbError implements ServerError {
 }
 
 /**
- * Whether a server answered that it knows no such method, so that an older one may be tried.
- *
+ * Checks whether the server rejected a request's method as unknown.
  * @internal
  */
 export function isUnknownMethod(error: unknown): boolean {
@@ -145,18 +140,15 @@ export function isUnknownMethod(error: unknown): boolean {
 }
 
 /**
- * The server refused a transaction (RFC 7047 §4.1.3, §5.2). `index` is the position of the operation that the
- * error answers and `operation` that operation as sent; both are null when the transaction failed as a whole
- * at commit (referential integrity, for example).
+ * The server rejected a transaction (RFC 7047 §4.1.3, §5.2). `index` and `operation` identify the failed
+ * operation. Both are null if the transaction failed at commit, e.g. on a referential integrity violation.
  */
 export class TransactionError extends OvsdbError implements ServerError {
   readonly error: string;
   readonly details: string | null;
   readonly index: number | null;
   readonly operation: unknown;
-  /**
-   * The server's whole `<error>` object as it came, with members such as "syntax" that not every error has.
-   */
+  /** The complete `<error>` object, including optional members such as "syntax". */
   readonly rawError: unknown;
 
   constructor(
@@ -179,21 +171,19 @@ export class TransactionError extends OvsdbError implements ServerError {
 }
 
 /**
- * Text of a server's error object: the error and, when there is more to say, its details.
- *
+ * Formats a server error, with its details in parentheses if it has any.
  * @example
- * formatServerError({ error: "unknown database", details: null }); // "unknown database"
+ *   formatServerError({ error: "unknown database", details: null }); // "unknown database"
  */
 export function formatServerError(serverError: ServerError): string {
   return serverError.details === null ? serverError.error : `${serverError.error} (${serverError.details})`;
 }
 
 /**
- * Any error as one of this package: what was thrown while a message was processed becomes the cause of a
- * ProtocolError, since it was the message that could not be processed.
- *
+ * Converts an exception thrown while processing a message to an OvsdbError. Other errors are wrapped in a
+ * ProtocolError.
  * @example
- * promise.catch((error) => connection.close(asOvsdbError(error)));
+ *   promise.catch((error) => connection.close(asOvsdbError(error)));
  */
 export function asOvsdbError(error: unknown): OvsdbError {
   if (error instanceof OvsdbError) return error;
@@ -202,8 +192,7 @@ export function asOvsdbError(error: unknown): OvsdbError {
 }
 
 /**
- * Why a connection to a remote ended, from what was wrong with it.
- *
+ * Converts any error to a ConnectionError for the given remote.
  * @internal
  * @example session.lastError = asConnectionError(error, "tcp:10.0.0.1:6641");
  */

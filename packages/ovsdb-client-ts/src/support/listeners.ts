@@ -1,17 +1,15 @@
-/** Telling those who listen what happened. */
 
 /**
- * Calls each listener. What one throws is a mistake of the program, not of the server that the news came
- * from: the others still hear it, the data stay as they are, and the process learns of it as of any exception
- * that nobody catches.
+ * Calls each listener. An exception from a listener is rethrown asynchronously as an uncaught exception, so
+ * that it affects neither the other listeners nor the connection.
  *
- * @example tell(this.#listeners, changes);
+ * @example notifyListeners(this.#listeners, changes);
  */
 export function notifyListeners<T>(listeners: Iterable<(event: T) => void>, event: T): void {
   for (const listener of [...listeners]) callListener(() => listener(event));
 }
 
-/** Calls a function of the program's: see `notifyListeners`. */
+/** Calls a user callback, handling exceptions as `notifyListeners` does. */
 export function callListener(call: () => void): void {
   try {
     call();

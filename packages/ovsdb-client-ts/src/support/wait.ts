@@ -1,36 +1,34 @@
-/** Waiting for what others bring about, until the time is up or a signal says to stop. */
 
 import { onAbort } from "./abort.ts";
 import { monotonicNow, startTimer } from "./clock.ts";
 import { TimeoutError } from "./errors.ts";
 
-/** How long to wait, and what ends the wait early. */
+/** Timeout and cancellation options. */
 export interface WaitOptions {
   readonly signal?: AbortSignal;
-  /** Milliseconds; 0 or absent: for ever. */
+  /** Timeout in milliseconds. 0 or undefined waits indefinitely. */
   readonly timeout?: number;
 }
 
 /**
- * The options for the rest of a wait that is made of several: the time that is left of `timeout`, at least 1
- * ms.
+ * Returns the options with the elapsed time subtracted from `timeout`, leaving at least 1 ms.
  *
- * @param startedAt when the wait began, by `monotonicNow()`
- * @example await second(rest(options, began));
+ * @param startedAt a `monotonicNow()` timestamp
+ * @example await secondStep(withRemainingTimeout(options, startedAt));
  */
 export function withRemainingTimeout<O extends WaitOptions>(options: O, startedAt: number): O {
   const { timeout } = options;
   return timeout ? { ...options, timeout: Math.max(1, timeout - (monotonicNow() - startedAt)) } : options;
 }
 
-/** What a TimeoutError says, after that many milliseconds. */
+/** Builds the message of a TimeoutError. */
 export type TimeoutMessage = (milliseconds: number) => string;
 
 /**
- * Calls `onCancel` with the reason, a TimeoutError or `signal.reason`, when a wait has to end early. Returns
- * what ends that. The signal must not be aborted yet.
+ * Calls `onCancel` with a TimeoutError or `signal.reason`. The signal must not already be aborted. Returns a
+ * function that stops the timer and removes the abort listener.
  *
- * @example const dispose = limit(options, (reason) => cancel(id, reason), (milliseconds) => `no reply within ${milliseconds} ms`);
+ * @example const dispose = onTimeoutOrAbort(options, (reason) => cancel(id, reason));
  */
 export function onTimeoutOrAbort(
   { signal, timeout }: WaitOptions,
@@ -46,24 +44,24 @@ export function onTimeoutOrAbort(
   };
 }
 
-/** What is waited for. */
+/** An event source for `waitFor`. */
 export interface WaitSource<T> {
   /**
-   * Begins to listen for what settles the wait, and returns what ends that, which is called once, before the
-   * promise settles. Either function may be called at once, and again: only the first call counts.
+   * Subscribes to the event and returns a cleanup function, which is called once when the wait ends.
+   * `resolve` and `reject` may be called synchronously or repeatedly; only the first call counts.
    */
   listen(resolve: (value: T) => void, reject: (error: unknown) => void): () => void;
   readonly timeoutMessage?: TimeoutMessage;
 }
 
 /**
- * Waits. Nothing is begun if the signal is aborted already.
+ * Waits for an event, with timeout and cancellation. Does not subscribe if the signal is already aborted.
  *
- * @throws what `reject` was called with; TimeoutError; `signal.reason`.
+ * @throws the error passed to `reject`; TimeoutError; `signal.reason`.
  * @example
  * await waitFor<void>(options, {
  *   listen: (resolve) => lock.onChange((held) => held && resolve()),
- *   late: (milliseconds) => `the lock is not ours within ${milliseconds} ms`,
+ *   timeoutMessage: (milliseconds) => `lock not acquired within ${milliseconds} ms`,
  * });
  */
 export function waitFor<T>(options: WaitOptions, source: WaitSource<T>): Promise<T> {
@@ -81,7 +79,7 @@ export function waitFor<T>(options: WaitOptions, source: WaitSource<T>): Promise
     const fail = (error: unknown) => settle(() => reject(error));
     cleanups.push(onTimeoutOrAbort(options, fail, source.timeoutMessage));
     const stop = source.listen((value) => settle(() => resolve(value)), fail);
-    // It may have been told at once, before there was anything to end.
+    // `listen` may have settled the promise synchronously.
     if (settled) stop();
     else cleanups.push(stop);
   });

@@ -1,21 +1,21 @@
-/** Files of standalone databases, as ovsdb(5) describes them under "File Formats". */
+/** Writes standalone database files (ovsdb(5), "File Formats"). */
 import { createHash, randomUUID } from "node:crypto";
 import type { JsonObject } from "../jsonrpc/json.ts";
 
-/** A record, which is a line of JSON; before it stands how long it is, in bytes, and its sum. */
+/** Formats a record: a header with the byte length and SHA-1 hash, followed by one line of JSON. */
 function formatRecord(json: string): string {
   const line = `${json.trim().replaceAll("\n", " ")}\n`;
   return `OVSDB JSON ${Buffer.byteLength(line)} ${createHash("sha1").update(line).digest("hex")}\n${line}`;
 }
 
 /**
- * The file of a new database, as `ovsdb-tool create` makes it, and rows that it holds from the beginning.
+ * Returns the contents of a new database file, like `ovsdb-tool create`, with optional initial rows.
  *
- * @param schema the text of a `.ovsschema`; it is for the server to refuse it
- * @param rows for each table that has one: its row, with values as they are sent (RFC 7047, 5.1)
+ * @param schema the contents of an `.ovsschema` file; not validated
+ * @param rows one row per table, in wire format (RFC 7047 §5.1)
  * @example
- * const schema = readFileSync("/usr/share/ovn/ovn-nb.ovsschema", "utf8");
- * writeFileSync("nb.db", formatDatabaseFile(schema, { NB_Global: { name: "az1" } }), { mode: 0o640 });
+ *   const schema = readFileSync("/usr/share/ovn/ovn-nb.ovsschema", "utf8");
+ *   writeFileSync("nb.db", formatDatabaseFile(schema, { NB_Global: { name: "az1" } }), { mode: 0o640 });
  */
 export function formatDatabaseFile(schema: string, rows: Readonly<Record<string, JsonObject>> = {}): string {
   const tables = Object.entries(rows).map(([table, row]) => [table, { [randomUUID()]: row }]);

@@ -1,6 +1,6 @@
 /**
- * Real servers for tests: `ovsdb-server` from Open vSwitch, standalone, as a cluster or as a relay, each on a
- * new database in a directory of its own. They end with the program that started them.
+ * Runs Open vSwitch's `ovsdb-server` for tests: standalone, clustered or as a relay. Each server gets a new
+ * database in a temporary directory and is stopped when the process exits.
  *
  * @packageDocumentation
  */

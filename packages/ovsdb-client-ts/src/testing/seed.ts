@@ -1,22 +1,20 @@
-/** What a test's database holds at first, written as programs write. */
 import { OvsdbClient } from "../client.ts";
 import type { OvsSchema } from "../schema/schema.ts";
 import type { Transaction } from "../txn/transaction.ts";
 
 /**
- * Writes the first rows: one transaction, which is committed when the function returns.
- *
+ * A function that adds a test database's initial rows to a transaction, which is committed after it returns.
  * @example
- * const seed: Seed = (txn) => {
- *   const encap = txn.insert("Encap", { type: "geneve", ip: "10.0.0.1" });
- *   txn.insert("Gateway", { name: "gw1", encaps: [encap] });
- * };
+ *   const seed: Seed = (txn) => {
+ *     const encap = txn.insert("Encap", { type: "geneve", ip: "10.0.0.1" });
+ *     txn.insert("Gateway", { name: "gw1", encaps: [encap] });
+ *   };
  */
 export type Seed<S extends OvsSchema = OvsSchema> = (txn: Transaction<S>) => unknown;
 
 const WAIT_OPTIONS = { timeout: 60_000 };
 
-/** Whether the rows are there now; if not, a cluster was changing its leader. */
+/** Commits the seed. Returns false if a leader change requires a retry. */
 async function commitSeed<S extends OvsSchema>(client: OvsdbClient<S>, seed: Seed<S>): Promise<boolean> {
   await client.ready(WAIT_OPTIONS);
   const txn = client.transaction();
@@ -27,7 +25,7 @@ async function commitSeed<S extends OvsSchema>(client: OvsdbClient<S>, seed: See
   return result.status === "committed" || result.status === "unchanged";
 }
 
-/** Gives the server or cluster, with the rows in it; stops it if they can't be written. */
+/** Seeds a started server or cluster and returns it. Stops it if seeding fails. */
 export async function seedDatabase<S extends OvsSchema, T extends { stop(): Promise<void> }>(
   started: T,
   { remote, database }: { readonly remote: string; readonly database: string },

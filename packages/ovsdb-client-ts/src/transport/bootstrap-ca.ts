@@ -1,9 +1,8 @@
 /**
- * A CA certificate that is learned from the first server (`--bootstrap-ca-cert`).
+ * Obtains the CA certificate from the first server (`--bootstrap-ca-cert`).
  *
- * Invariant: a process trusts a server without proof only while the file does not exist and has never been
- * seen. A file that can't be read, a link that leads nowhere, a file that went away again: all these are
- * errors of whoever needs the certificate.
+ * Invariant: a server is trusted without verification only if the CA file does not exist and this process has
+ * never seen it. An unreadable file, a dangling symlink or a file that was later deleted is an error.
  */
 import { randomBytes } from "node:crypto";
 import {
@@ -23,26 +22,26 @@ import { ConnectionError } from "../support/errors.ts";
 import { getPeerCertificateChain } from "./certificate-chain.ts";
 import { describeSocketError } from "./socket-errors.ts";
 
-/** The files of `TlsOptions` that matter here. */
+/** The CA file members of `TlsOptions`. */
 export interface CaFiles {
   readonly caCert?: string;
   readonly bootstrapCaCert?: string;
 }
 
-/** Files that are or were there: from then on every connection of this process is verified with them. */
+/** CA files that this process has seen. They are never bootstrapped again, even if deleted. */
 const existingCaFiles = new Set<string>();
 
 /**
- * The CA file that has yet to be made from what a server presents; null: there is one, or none is wanted.
+ * Returns the CA file to bootstrap, or null if it exists or bootstrapping is not configured.
  *
- * @throws ConnectionError when it can't be told whether it exists, or the file couldn't be made.
+ * @throws ConnectionError if the file's existence cannot be checked or its directory is not writable.
  * @example findCaFileToBootstrap("ssl:10.0.0.1:6640", { bootstrapCaCert: "/etc/ca.pem" });
  */
 export function findCaFileToBootstrap(peer: string, options: CaFiles): string | null {
   const file = options.caCert === undefined ? options.bootstrapCaCert : undefined;
   if (file === undefined || existingCaFiles.has(resolve(file))) return null;
   try {
-    // The link itself: one that leads nowhere is no file that doesn't exist.
+    // lstat, because a dangling symlink must not count as a missing file.
     if (lstatSync(file, { throwIfNoEntry: false }) === undefined) {
       accessSync(dirname(file), constants.W_OK);
       return file;
@@ -55,11 +54,10 @@ export function findCaFileToBootstrap(peer: string, options: CaFiles): string | 
 }
 
 /**
- * Saves the CA that the server presented as the last certificate of its chain, whole or not at all. A file
- * that exists meanwhile stays as it is.
+ * Atomically saves the last certificate of the server's chain as the CA. Does not overwrite an existing file.
  *
- * @returns whether it was saved.
- * @throws ConnectionError when the server presents no CA, or the file cannot be written.
+ * @returns whether the file was created.
+ * @throws ConnectionError if the server presents no CA certificate or the file cannot be written.
  * @example saveBootstrapCa("ssl:10.0.0.1:6640", socket, "/etc/ca.pem");
  */
 export function saveBootstrapCa(peer: string, socket: TLSSocket, file: string): boolean {
@@ -77,7 +75,7 @@ export function saveBootstrapCa(peer: string, socket: TLSSocket, file: string): 
   }
 }
 
-/** Makes a file that has its contents from the first moment on. Returns false if there is one already. */
+/** Atomically creates a file with its contents. Returns false if it already exists. */
 function createFileAtomically(file: string, contents: string): boolean {
   const temporary = `${file}.${process.pid}.${randomBytes(6).toString("hex")}`;
   const descriptor = openSync(temporary, "wx", 0o444);
@@ -88,7 +86,7 @@ function createFileAtomically(file: string, contents: string): boolean {
     } finally {
       closeSync(descriptor);
     }
-    // Unlike rename(2) this replaces nothing.
+    // Unlike rename(2), link(2) does not replace an existing file.
     linkSync(temporary, file);
     return true;
   } catch (error) {

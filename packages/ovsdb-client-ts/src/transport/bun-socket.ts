@@ -1,15 +1,15 @@
 /**
- * Plain sockets where the runtime is Bun, by its own interface: there `node:net`, and the streams that it is
- * made of, take as long to load as all else that a short command does.
+ * Non-TLS sockets using Bun's native API. On Bun, loading `node:net` and its streams would double the run
+ * time of a short command.
  */
 import { Buffer } from "node:buffer";
 import { waitFor } from "../support/wait.ts";
 import type { ByteStream } from "./byte-stream.ts";
 
-/** Where a plain socket leads to. */
+/** A unix socket path or a TCP endpoint. */
 export type SocketAddress = { readonly path: string } | { readonly host: string; readonly port: number };
 
-/** As far as it is used here (https://bun.sh/docs/api/tcp). */
+/** The subset of Bun's socket API used here (https://bun.sh/docs/api/tcp). */
 interface BunSockets {
   connect(
     options: ({ readonly unix: string } | { readonly hostname: string; readonly port: number }) & {
@@ -19,7 +19,7 @@ interface BunSockets {
 }
 
 interface BunSocket {
-  /** @returns how many bytes were taken; the others may be offered again after `drain`. Negative: closed. */
+  /** @returns the number of bytes accepted, or a negative number if closed. Write the rest after `drain`. */
   write(bytes: Uint8Array): number;
   setNoDelay(noDelay: boolean): boolean;
   terminate(): void;
@@ -53,7 +53,7 @@ export async function connectWithBun(address: SocketAddress, signal?: AbortSigna
     {
       listen: (resolve, reject) => {
         connecting.then(() => resolve(stream), reject);
-        // What comes too late is of no use to anybody.
+        // Close a connection that completes after the abort.
         return () => signal?.aborted === true && stream.destroy();
       },
     },
@@ -67,7 +67,7 @@ type Listeners = {
   close: () => void;
 };
 
-/** A socket of Bun's with the manners of a Node stream. */
+/** Adapts a Bun socket to the Node.js stream interface. */
 class BunStream implements ByteStream {
   #socket: BunSocket | null = null;
   readonly #listeners: { [E in keyof Listeners]: Listeners[E][] } = {
@@ -76,13 +76,13 @@ class BunStream implements ByteStream {
     end: [],
     close: [],
   };
-  /** What happened before anybody listened. */
+  /** Events received before the first "data" listener was added. */
   #bufferedEvents: (() => void)[] | null = [];
   #writeQueue: Buffer[] = [];
   #length = 0;
   #writeCallbacks: (() => void)[] = [];
   #corked = false;
-  /** Whether the socket takes no more until `drain`. To offer it all again each time would copy it, too. */
+  /** Set until `drain`, to avoid copying the whole queue on every write. */
   #full = false;
   #destroyed = false;
 
@@ -115,7 +115,8 @@ class BunStream implements ByteStream {
 
   on<E extends keyof Listeners>(event: E, listener: Listeners[E]): this {
     this.#listeners[event].push(listener);
-    // As with a Node stream, who listens for data sets it flowing; the other listeners come in the same turn.
+    // As in Node.js, a "data" listener starts the flow. The microtask lets the caller add its other
+    // listeners.
     if (event === "data" && this.#bufferedEvents !== null) queueMicrotask(() => this.#flushBufferedEvents());
     return this;
   }

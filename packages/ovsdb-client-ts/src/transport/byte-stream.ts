@@ -1,15 +1,14 @@
-/** What a connection needs of the stream below it: a `Duplex` of Node's is one. */
+/** The subset of a Node.js `Duplex` that a connection uses. */
 import type { Buffer } from "node:buffer";
 
 export interface ByteStream {
-  /** Bytes that were written and have not left yet. */
+  /** Number of bytes written but not yet flushed. */
   readonly writableLength: number;
   on(event: "data", listener: (chunk: Buffer) => void): ByteStream;
   on(event: "error", listener: (error: Error) => void): ByteStream;
   on(event: "end" | "close", listener: () => void): ByteStream;
-  /** @param onFlushed called when the text has left */
   write(text: string, onFlushed?: () => void): unknown;
-  /** Holds back what is written from now on, until `uncork`. */
+  /** Buffers writes until `uncork`. */
   cork(): void;
   uncork(): void;
   destroy(): unknown;

@@ -35,24 +35,22 @@ export interface ConnectOptions {
   tls?: TlsOptions;
   /** Cancels the attempt; the promise is rejected with `signal.reason`. */
   signal?: AbortSignal;
-  /**
-   * Called with what a person should know about a connection that was made ("successfully bootstrapped …").
-   */
+  /** Receives informational messages, such as "successfully bootstrapped CA cert to …". */
   notice?: (text: string) => void;
 }
 
 const IS_BUN = "bun" in process.versions;
 
-/** Longest path that fits into a socket address on Linux; macOS and BSD have four bytes less. */
+/** Maximum portable socket path length: 107 bytes on Linux, 103 on macOS and BSD. */
 const MAX_SOCKET_PATH_BYTES = 103;
 
 /**
- * Connects to a remote. With a CA certificate to bootstrap, the first connection only serves to learn and
- * save it; the one returned is a second one, verified with it.
+ * Connects to a remote. When bootstrapping a CA certificate, the first connection only saves the certificate,
+ * and a second, verified connection is returned.
  *
- * @throws ConnectionError with the remote and the reason; `signal.reason`.
+ * @throws ConnectionError; `signal.reason`.
  * @example
- * const stream = await connect({ method: "unix", path: "/run/ovn/ovn_ic_nb_db.sock" });
+ *   const stream = await connect({ method: "unix", path: "/run/ovn/ovn_ic_nb_db.sock" });
  */
 export async function connect(remote: ActiveRemote, options: ConnectOptions = {}): Promise<ByteStream> {
   options.signal?.throwIfAborted();
@@ -60,7 +58,7 @@ export async function connect(remote: ActiveRemote, options: ConnectOptions = {}
     return await openStream(remote, options);
   } catch (error) {
     if (options.signal?.aborted) throw error;
-    // Node refuses some paths and options before it tries.
+    // Node.js throws synchronously for some invalid paths and options.
     throw error instanceof ConnectionError ? error : toConnectionError(formatRemote(remote), asError(error));
   }
 }
@@ -75,8 +73,7 @@ async function openStream(remote: ActiveRemote, options: ConnectOptions): Promis
   const peer = formatRemote(remote);
   const missing = findCaFileToBootstrap(peer, tls);
   if (missing !== null) {
-    // Whatever becomes of the file meanwhile, this connection is the only one that isn't verified, and is
-    // good for nothing else.
+    // This is the only unverified connection, and it never carries data, even if the file changes meanwhile.
     const unnamed = { ...tls, checkName: false };
     const first = await connectOverTls(remote, unnamed, loadCredentialsToBootstrap(peer, tls), signal);
     try {
@@ -90,10 +87,10 @@ async function openStream(remote: ActiveRemote, options: ConnectOptions): Promis
 }
 
 /**
- * The certificates that a server presents, its own first, whether or not they are trusted: so one can see
- * when they end. Nothing is said to the server. Empty for remotes without TLS.
+ * Fetches a server's certificate chain, leaf first, without verifying it or sending any request. Useful for
+ * checking expiry dates. Returns an empty array for non-TLS remotes.
  *
- * @throws ConnectionError with the remote and the reason; `signal.reason`.
+ * @throws ConnectionError; `signal.reason`.
  * @example (await fetchPeerCertificates("ssl:10.0.0.1:6640", { tls }))[0]?.validTo;
  */
 export async function fetchPeerCertificates(
@@ -131,7 +128,7 @@ async function connectOverTls(
   }
 }
 
-/** Which of our files a connection has failed for, as far as it is one of them. */
+/** Returns the local certificate or CA file that caused a connection failure, if any. */
 function findOffendingFile({ reason, cause }: ConnectionError, options: TlsOptions): string | undefined {
   if (isCertificateRejected(reason)) return options.certificate;
   return isUnknownCaError(cause) ? (options.caCert ?? options.bootstrapCaCert) : undefined;
@@ -153,33 +150,29 @@ function openTls(remote: TlsRemote, options: TlsOptions, credentials: Credential
       ...credentials,
     });
   } catch (error) {
-    // The files could be read, but OpenSSL makes nothing of them (or of the ciphers).
+    // The files were readable, but OpenSSL rejected their contents or the cipher list.
     const peer = formatRemote(remote);
     throw findKeyPairError(peer, options) ?? toConnectionError(peer, asError(error));
   }
 }
 
-/** Emitted on a socket when the server has accepted our certificate, as far as can be told. */
+/** Emitted on a socket once the server appears to have accepted the client certificate. */
 const ACCEPTED_EVENT = "accepted";
 
-/**
- * Milliseconds in which a server has said what it thinks of our certificate. Those that say nothing if they
- * like it are few.
- */
+/** How long to wait for a certificate rejection from the few servers that send no session ticket. */
 const CERT_REJECTION_WAIT_MS = 250;
 
 /**
- * With TLS 1.3 the handshake is over for us before the server has seen our certificate (RFC 8446 §2). If we
- * wrote at once, what we learn of a refusal would be a matter of luck: its alert, or that the connection
- * broke while we wrote. A server that accepts sends session tickets (§4.6.1), so that we need but wait for
- * either.
+ * Waits for the server to accept the client certificate. In TLS 1.3, the client finishes the handshake before
+ * the server has checked it (RFC 8446 §2). Writing immediately would race with the rejection alert and could
+ * report a broken pipe instead. Acceptance is signaled by a session ticket (§4.6.1).
  */
 async function waitForCertificateAccepted(
   socket: TLSSocket,
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<TLSSocket> {
-  // OpenSSL is still reading when it tells of a ticket: what is written in that moment spoils the connection.
+  // OpenSSL is still reading when it emits the ticket, and writing at that point corrupts the connection.
   const onTicket = () => void setImmediate(() => socket.emit(ACCEPTED_EVENT));
   socket.once("session", onTicket);
   await waitForSocketEvent(socket, "secureConnect", peer, signal);
@@ -198,7 +191,7 @@ async function connectPlain(
   peer: string,
   signal: AbortSignal | undefined,
 ): Promise<ByteStream> {
-  // Its own sockets take a fraction of the time to load.
+  // Bun's native sockets load much faster than node:net.
   if (IS_BUN) return (await import("./bun-socket.ts")).connectWithBun(address, signal);
   return waitForSocketEvent(connectNet({ ...address, noDelay: true }), "connect", peer, signal);
 }
@@ -207,7 +200,7 @@ async function connectUnix(path: string, peer: string, signal: AbortSignal | und
   if (Buffer.byteLength(path) <= MAX_SOCKET_PATH_BYTES || process.platform !== "linux") {
     return connectPlain({ path }, peer, signal);
   }
-  // As C does: a path that is too long is reached through a descriptor of its directory.
+  // Like Open vSwitch, reach an overlong path through a file descriptor for its directory.
   let directory: number;
   try {
     directory = openSync(dirname(path), constants.O_DIRECTORY | constants.O_RDONLY);
@@ -259,7 +252,7 @@ function asError(error: unknown): Error {
 }
 
 function toConnectionError(remote: string, error: Error): ConnectionError {
-  // Several addresses of one name fail together (RFC 8305); the last one's error speaks for all.
+  // If all addresses of a host name fail (RFC 8305), report the last error.
   const last: unknown = error instanceof AggregateError ? error.errors.at(-1) : error;
   const reason = describeSocketError(last instanceof Error ? last : error);
   return new ConnectionError(`${remote}: ${reason}`, { remote, reason, cause: error });

@@ -1,6 +1,4 @@
-/**
- * Waits for servers to connect to us: punix, ptcp and pssl (ovsdb(7), "Passive Database Connection Methods").
- */
+/** Accepts connections on punix, ptcp and pssl remotes (ovsdb(7), "Passive Database Connection Methods"). */
 import { lstatSync, unlinkSync } from "node:fs";
 import type { ListenOptions, Server, Socket } from "node:net";
 import { createServer } from "node:net";
@@ -15,27 +13,27 @@ import type { TlsOptions } from "./tls.ts";
 import { findKeyPairError, findNameMismatch, loadCredentials, loadCredentialsToBootstrap } from "./tls.ts";
 
 export interface ListenHandlers {
-  /** A server connected (over TLS: and proved who it is). `peer` names it, for messages. */
+  /** Called when a server has connected and, for TLS, authenticated. `peer` is its name for messages. */
   accepted(stream: ByteStream, peer: string): void;
-  /** A connection was refused, because TLS failed. Listening goes on. */
+  /** Called when a TLS connection is rejected. Listening continues. */
   refused(error: ConnectionError): void;
 }
 
 export interface Listener {
-  /** The remote listened on, with the port that the system chose for port 0. */
+  /** The bound remote, with the actual port if port 0 was requested. */
   readonly remote: PassiveRemote;
-  /** Stops listening, and resolves when the connections that were accepted have ended too. */
+  /** Stops listening. Resolves when all accepted connections have closed. */
   close(): Promise<void>;
 }
 
 /**
- * Listens on a passive remote. A socket left over at a punix path is replaced. With TLS, peers must present a
- * certificate of the configured CA; the files are read anew for every connection. While there is no CA yet
- * (`bootstrapCaCert`), all are refused: who connects to us is not who should tell us whom to believe.
+ * Listens on a passive remote, replacing a stale punix socket. With TLS, peers must present a certificate
+ * signed by the configured CA, and the files are reread for each connection. If `bootstrapCaCert` does not
+ * exist yet, all peers are rejected, because an inbound connection must not choose the trusted CA.
  *
- * @throws ConnectionError when it cannot listen there.
+ * @throws ConnectionError if listening fails.
  * @example
- * const listener = await listen({ method: "ptcp", port: 6640, host: null }, {}, { accepted, refused });
+ *   const listener = await listen({ method: "ptcp", port: 6640, host: null }, {}, { accepted, refused });
  */
 export async function listen(
   remote: PassiveRemote,
@@ -44,7 +42,7 @@ export async function listen(
 ): Promise<Listener> {
   const name = formatRemote(remote);
   const server = createServer({ noDelay: true });
-  /** Connections that have yet to prove who they are. */
+  /** Connections whose TLS handshake is in progress. */
   const handshaking = new Set<Socket>();
   server.on("connection", (socket: Socket) => {
     const peer = formatPeer(remote, socket);
@@ -68,7 +66,7 @@ export async function listen(
   };
 }
 
-/** What would have every peer refused for ever. @throws ConnectionError */
+/** Detects TLS options that would reject every peer. @throws ConnectionError */
 function checkListenerTlsOptions(name: string, tls: TlsOptions): void {
   if (findCaFileToBootstrap(name, tls) === null) loadCredentials(name, tls);
   else loadCredentialsToBootstrap(name, tls);
@@ -125,7 +123,7 @@ function acceptTls(
     const missing = findCaFileToBootstrap(peer, options);
     if (missing !== null)
       throw new Error(`cannot accept peers until the CA certificate file ${missing} exists`);
-    // One TLS server per connection, so that each has the certificates of its moment.
+    // One TLS server per connection, so that each uses the current certificate files.
     const tls = createTlsServer({ ...loadCredentials(peer, options), requestCert: true });
     tls.on("secureConnection", (stream) => {
       const reason = findNameMismatch(options, "", stream.getPeerCertificate());

@@ -1,20 +1,20 @@
 /**
- * Remotes, the addresses of OVSDB: ovsdb(7), "Active Database Connection Methods" and "Passive Database
- * Connection Methods". Invariant: `parseRemote(formatRemote(r))` equals `r`.
+ * Parses and formats remotes (ovsdb(7), "Connection Methods"). Invariant: `parseRemote(formatRemote(r))`
+ * equals `r`.
  */
 import { ConnectionError } from "../support/errors.ts";
 
 /** The port that IANA assigned to OVSDB (RFC 7047 §6). */
 const DEFAULT_PORT = 6640;
 
-/** We connect to the server. */
+/** A remote that the client connects to. */
 export type ActiveRemote =
   | { readonly method: "unix"; readonly path: string }
   | { readonly method: "tcp" | "ssl"; readonly host: string; readonly port: number };
 
 /**
- * The server connects to us. `host` is the local address to listen on, null for all. Port 0: the system
- * chooses.
+ * A remote that the client listens on. `host` is the local address, or null for all addresses. Port 0 selects
+ * a free port.
  */
 export type PassiveRemote =
   | { readonly method: "punix"; readonly path: string }
@@ -26,12 +26,12 @@ const REMOTE_SYNTAX =
   "unix:PATH, tcp:HOST[:PORT], ssl:HOST[:PORT], punix:PATH, ptcp:[PORT][:HOST] or pssl:[PORT][:HOST]";
 
 /**
- * Parses one remote. Hosts are IPv4 addresses, IPv6 addresses in brackets (with `%SCOPE` if need be) or DNS
- * names; the port is 6640 when left out.
+ * Parses a remote. The host is an IPv4 address, a bracketed IPv6 address with optional `%SCOPE`, or a DNS
+ * name. The port defaults to 6640.
  *
- * @throws ConnectionError when the text is not a remote.
+ * @throws ConnectionError for an invalid remote.
  * @example
- * parseRemote("tcp:[fe80::1%eth0]"); // { method: "tcp", host: "fe80::1%eth0", port: 6640 }
+ *   parseRemote("tcp:[fe80::1%eth0]"); // { method: "tcp", host: "fe80::1%eth0", port: 6640 }
  */
 export function parseRemote(text: string): Remote {
   const colon = text.indexOf(":");
@@ -57,11 +57,11 @@ export function parseRemote(text: string): Remote {
 }
 
 /**
- * Parses a comma separated list of remotes, or several such lists. What is empty between commas is skipped.
+ * Parses one or more comma-separated lists of remotes, skipping empty entries.
  *
- * @throws ConnectionError when one of them is not a remote, or when there is none.
+ * @throws ConnectionError if a remote is invalid or the list is empty.
  * @example
- * parseRemotes("tcp:10.0.0.1:6641,tcp:10.0.0.2:6641").length; // 2
+ *   parseRemotes("tcp:10.0.0.1:6641,tcp:10.0.0.2:6641").length; // 2
  */
 export function parseRemotes(remotes: string | readonly string[]): Remote[] {
   const texts = (typeof remotes === "string" ? [remotes] : remotes).flatMap((list) => list.split(","));
@@ -74,10 +74,9 @@ export function parseRemotes(remotes: string | readonly string[]): Remote[] {
 }
 
 /**
- * Writes a remote, its port always included.
- *
+ * Formats a remote, always including the port.
  * @example
- * formatRemote({ method: "ssl", host: "::1", port: 6640 }); // "ssl:[::1]:6640"
+ *   formatRemote({ method: "ssl", host: "::1", port: 6640 }); // "ssl:[::1]:6640"
  */
 export function formatRemote(remote: Remote): string {
   switch (remote.method) {
@@ -94,10 +93,9 @@ export function formatRemote(remote: Remote): string {
 }
 
 /**
- * Whether the server connects to us.
- *
+ * Checks whether a remote is one that the client listens on.
  * @example
- * isPassive(parseRemote("ptcp:6640")); // true
+ *   isPassive(parseRemote("ptcp:6640")); // true
  */
 export function isPassive(remote: Remote): remote is PassiveRemote {
   return remote.method.startsWith("p");
@@ -109,7 +107,8 @@ function formatHost(host: string): string {
 
 function parseHostAndPort(text: string, rest: string): { host: string; port: number } {
   const bracketed = /^\[([^\]]*)\](?::(.*))?$/.exec(rest);
-  // As in C, an IPv6 address without brackets is taken whole: there is no telling a port from its last group.
+  // As in Open vSwitch, an unbracketed IPv6 address has no port, which would be ambiguous with its last
+  // group.
   const bare = rest.split(":").length > 2 ? [rest, rest, undefined] : /^([^:]*)(?::(.*))?$/.exec(rest);
   const [, host, port] = bracketed ?? bare ?? [];
   return { host: parseHost(text, host), port: port === undefined ? DEFAULT_PORT : parsePort(text, port, 1) };
@@ -127,7 +126,7 @@ function parsePortAndHost(text: string, rest: string): { port: number; host: str
 
 function parseHost(text: string, host: string | undefined): string {
   if (host === undefined || host === "") return throwInvalidRemote(text, "the host is missing");
-  // Letters, digits, "-", "_" and "." of names and IPv4, ":" and "%scope" of IPv6; other letters for IDN.
+  // Allow DNS names (including IDNs), IPv4 addresses, and IPv6 addresses with a scope.
   if (!/^[\p{L}\p{N}\-_.:%]+$/u.test(host))
     throwInvalidRemote(text, `"${host}" is not a valid address or host name`);
   return host;
@@ -139,7 +138,7 @@ function parsePort(text: string, port: string, min: number): number {
   return number;
 }
 
-/** @param reason what the C programs print; for most remotes that they cannot read it is the same. */
+/** @param reason the text that Open vSwitch tools print for this error */
 function throwInvalidRemote(
   text: string,
   problem: string,

@@ -1,4 +1,4 @@
-/** Why a connection failed, in words: the C library's for system errors, plain ones for TLS. */
+/** Messages for connection failures. System errors use strerror(3) text, as Open vSwitch does. */
 
 const ERRNO_MESSAGES: { readonly [code: string]: string } = {
   EACCES: "Permission denied",
@@ -22,7 +22,7 @@ const ERRNO_MESSAGES: { readonly [code: string]: string } = {
   ETIMEDOUT: "Connection timed out",
 };
 
-/** The peer hung up without a word. */
+/** Reason reported when the peer closes the connection. */
 export const END_OF_FILE = "End of file";
 
 const DNS_ERROR_MESSAGES: { readonly [code: string]: string } = {
@@ -30,18 +30,18 @@ const DNS_ERROR_MESSAGES: { readonly [code: string]: string } = {
   EAI_AGAIN: "temporary failure in name resolution",
 };
 
-/** Alerts by which a TLS server says what it thinks of our certificate (RFC 8446 §6.2). */
+/** TLS alerts that indicate a rejected client certificate (RFC 8446 §6.2). */
 const CERT_ALERT_PATTERN =
   /alert (unknown ca|bad certificate|certificate \w+|unsupported certificate|decrypt error)/;
 
 const CERT_REJECTED_PREFIX = "the server rejected the client certificate: ";
 
-/** Whether `describeSocketError` says that the server won't have our certificate. */
+/** Checks whether a `describeSocketError` result means that the server rejected the client certificate. */
 export function isCertificateRejected(reason: string): boolean {
   return reason.startsWith(CERT_REJECTED_PREFIX);
 }
 
-/** What OpenSSL's verification ends with if no CA that we know has signed the server's certificate. */
+/** OpenSSL verification errors for a server certificate that no trusted CA has signed. */
 const UNKNOWN_CA_CODES = new Set([
   "DEPTH_ZERO_SELF_SIGNED_CERT",
   "SELF_SIGNED_CERT_IN_CHAIN",
@@ -54,7 +54,7 @@ export function isUnknownCaError(error: unknown): boolean {
   return UNKNOWN_CA_CODES.has(getErrorCode(error));
 }
 
-/** What it can end with. */
+/** OpenSSL verification errors for an untrusted server certificate. */
 const UNTRUSTED_CERT_CODES = new Set([
   ...UNKNOWN_CA_CODES,
   "CERT_SIGNATURE_FAILURE",
@@ -69,10 +69,9 @@ const UNTRUSTED_CERT_CODES = new Set([
 ]);
 
 /**
- * Describes an error of a socket in the words that the C programs use, as far as they have some.
- *
+ * Describes a socket error, using Open vSwitch's wording where there is one.
  * @example
- * describeSocketError(Object.assign(new Error("connect ECONNREFUSED"), { code: "ECONNREFUSED" })); // "Connection refused"
+ *   describeSocketError(Object.assign(new Error("connect ECONNREFUSED"), { code: "ECONNREFUSED" })); // "Connection refused"
  */
 export function describeSocketError(error: Error): string {
   const code = getErrorCode(error);

@@ -1,10 +1,10 @@
 /**
- * How TLS connections prove who they are and whom they trust, as ovsdb(7) and the C programs have it: a chain
- * that leads to a CA in the given file is all that is asked of a peer. **Host names are not compared** unless
- * `checkName` says so, since OVS certificates name switches, not hosts; whoever holds a certificate of the CA
- * may be the server. A certificate that does not verify is an error, never a fallback.
+ * TLS credentials and peer verification, following ovsdb(7). A peer needs only a certificate signed by a
+ * configured CA. **Host names are not checked** unless `checkName` is set, because Open vSwitch certificates
+ * identify switches, not hosts; any holder of a certificate from the CA can act as the server. A verification
+ * failure is always an error.
  *
- * Files are read anew for every connection, so that replaced certificates are used from the next one on.
+ * Files are reread for each connection, so rotated certificates take effect on the next one.
  */
 import type { KeyObject } from "node:crypto";
 import { createPrivateKey, X509Certificate } from "node:crypto";
@@ -19,15 +19,13 @@ import { describeSocketError } from "./socket-errors.ts";
 export interface TlsOptions {
   /** PEM file with the private key (`--private-key`). */
   privateKey?: string;
-  /** PEM file with the certificate for it (`--certificate`). */
+  /** PEM file with the matching certificate (`--certificate`). */
   certificate?: string;
-  /**
-   * PEM file with the CA certificates that the peer's must be signed by (`--ca-cert`). "none": trust anybody.
-   */
+  /** PEM file with the trusted CA certificates (`--ca-cert`). "none" disables peer verification. */
   caCert?: string;
   /**
-   * Like `caCert`, but a file that does not exist yet is made from the first CA presented
-   * (`--bootstrap-ca-cert`). A passive remote refuses peers until there is one.
+   * Like `caCert`, but if the file does not exist, it is created from the first server's CA certificate
+   * (`--bootstrap-ca-cert`). A passive remote rejects peers until the file exists.
    */
   bootstrapCaCert?: string;
   /** `--ssl-protocols`: "TLSv1.2,TLSv1.3", "TLSv1.2-TLSv1.3" or "TLSv1.2+". Default "TLSv1.2+". */
@@ -39,8 +37,8 @@ export interface TlsOptions {
   /** `--ssl-server-name`: name sent as SNI. Default: the host of the remote when it is a DNS name. */
   serverName?: string;
   /**
-   * `--ssl-check-name`: the peer's certificate must be for `serverName`, or without one for the host of the
-   * remote, be it a name or an address. For a passive remote `serverName` must be given. Default false.
+   * `--ssl-check-name`: require the peer's certificate to match `serverName` or, if that is unset, the
+   * remote's host name or address. A passive remote requires `serverName`. Default false.
    */
   checkName?: boolean;
 }
@@ -50,13 +48,12 @@ type ProtocolVersion = "TLSv1" | "TLSv1.1" | "TLSv1.2" | "TLSv1.3";
 const TLS_VERSIONS: readonly ProtocolVersion[] = ["TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"];
 
 /**
- * Parses the value of `--ssl-protocols`: a list (separated by commas or spaces) of names, which stands for
- * the range from its lowest to its highest; a range "TLSv1.2-TLSv1.3"; or "TLSv1.2+", that one and all later
- * ones.
+ * Parses `--ssl-protocols`: a range ("TLSv1.2-TLSv1.3"), a minimum ("TLSv1.2+"), or a comma- or
+ * space-separated list, which means the range from its lowest to its highest version.
  *
- * @throws ConnectionError for an unknown name.
+ * @throws ConnectionError for an unknown version.
  * @example
- * parseProtocols("TLSv1.2+"); // { minVersion: "TLSv1.2", maxVersion: "TLSv1.3" }
+ *   parseProtocols("TLSv1.2+"); // { minVersion: "TLSv1.2", maxVersion: "TLSv1.3" }
  */
 export function parseProtocols(text: string): { minVersion: ProtocolVersion; maxVersion: ProtocolVersion } {
   const range = /^([^-+]+)(?:-([^-+]+)|(\+))$/.exec(text.trim());
@@ -79,16 +76,16 @@ export function parseProtocols(text: string): { minVersion: ProtocolVersion; max
   return { minVersion, maxVersion };
 }
 
-/** What a secure context of Node is made of. */
+/** Options for a Node.js secure context. */
 export type Credentials = SecureContextOptions & { readonly rejectUnauthorized: boolean };
 
 /**
- * Reads the files, for connections whose peer proves who it is; unless `caCert` is "none".
+ * Loads the key, certificate and CA files. The peer is verified unless `caCert` is "none".
  *
- * @param peer remote, for error messages.
- * @throws ConnectionError when a file cannot be read or used, or what TLS needs is not configured.
+ * @param peer remote name for error messages
+ * @throws ConnectionError if a required file is not configured, unreadable or invalid.
  * @example
- * tls.connect({ host, port, ...loadCredentials("ssl:10.0.0.1:6640", { privateKey, certificate, caCert }) });
+ *   tls.connect({ host, port, ...loadCredentials("ssl:10.0.0.1:6640", { privateKey, certificate, caCert }) });
  */
 export function loadCredentials(peer: string, options: TlsOptions): Credentials {
   const own = loadOwnCredentials(peer, options);
@@ -103,7 +100,7 @@ export function loadCredentials(peer: string, options: TlsOptions): Credentials 
   return { ...own, ca: [], rejectUnauthorized: false };
 }
 
-/** The same without what is needed of the peer: any is believed, to learn its CA. @throws ConnectionError */
+/** Loads credentials without peer verification, for fetching the peer's CA. @throws ConnectionError */
 export function loadCredentialsToBootstrap(peer: string, options: TlsOptions): Credentials {
   return { ...loadOwnCredentials(peer, options), ca: [], rejectUnauthorized: false };
 }
@@ -113,7 +110,7 @@ function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOpt
   if (options.certificate === undefined) throwTlsError(peer, "a certificate must be configured to use TLS");
   const key = readPem(peer, "private key", options.privateKey);
   const cert = readPem(peer, "certificate", options.certificate);
-  // Node takes an empty text for none at all, and then it is the server that complains.
+  // Node.js treats an empty string as no credentials, which would surface only as a server-side rejection.
   if (key.trim() === "" || cert.trim() === "") checkKeyPair(peer, options);
   return {
     key,
@@ -124,10 +121,10 @@ function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOpt
 }
 
 /**
- * Says at once what would keep every connection from being made: files that can't be read or used, or don't
- * belong together.
+ * Validates TLS options without connecting: the files must be readable and valid, and the key must match the
+ * certificate.
  *
- * @param peer remote, for error messages.
+ * @param peer remote name for error messages
  * @throws ConnectionError
  * @example checkCredentials("ssl:10.0.0.1:6640", { privateKey, certificate, caCert });
  */
@@ -138,8 +135,7 @@ export function checkCredentials(peer: string, options: TlsOptions): void {
 }
 
 /**
- * Which of our own files OpenSSL could make nothing of, in words that name it; null if they are in order.
- *
+ * Returns an error that names the invalid key or certificate file, or null if both are valid.
  * @example throw findKeyPairError(peer, options) ?? error;
  */
 export function findKeyPairError(peer: string, options: TlsOptions): ConnectionError | null {
@@ -161,14 +157,17 @@ function checkKeyPair(peer: string, { privateKey = "", certificate = "" }: TlsOp
     throwTlsError(peer, `the private key ${privateKey} does not match the certificate ${certificate}`);
 }
 
-/** Node takes what is no certificate for none, and an empty text for the CAs of the web. */
+/**
+ * Reads and validates the CA file. Node.js ignores invalid contents and uses the public CAs for an empty
+ * string.
+ */
 function readCa(peer: string, file: string): string {
   const text = readPem(peer, "CA certificate", file);
   parseCertificate(peer, "CA certificate", file, text);
   return text;
 }
 
-/** The first certificate in a file. */
+/** Parses the first certificate in a file. */
 function parseCertificate(peer: string, what: string, file: string, text: string): X509Certificate {
   return parsePem(
     () => new X509Certificate(text),
@@ -185,8 +184,8 @@ function parsePem<T extends KeyObject | X509Certificate>(parse: () => T, refuse:
 }
 
 /**
- * Node takes suites of TLS 1.3 and ciphers of older versions in one list; what is not given keeps its
- * default.
+ * Combines TLS 1.3 suites and older ciphers into the single list that Node.js expects. An unspecified part
+ * keeps its default.
  */
 function cipherOptions(options: TlsOptions): { ciphers?: string } {
   if (options.ciphers === undefined && options.ciphersuites === undefined) return {};
@@ -197,9 +196,8 @@ function cipherOptions(options: TlsOptions): { ciphers?: string } {
 }
 
 /**
- * Why a certificate that verified won't do; null if it will. With `checkName` it must be for the name that is
- * asked for, else for the host that is connected to.
- *
+ * With `checkName`, checks a verified certificate against `serverName` or `host`. Returns the reason for a
+ * mismatch, or null.
  * @example findNameMismatch({ checkName: true }, "10.0.0.1", socket.getPeerCertificate());
  */
 export function findNameMismatch(
@@ -215,10 +213,9 @@ export function findNameMismatch(
 }
 
 /**
- * The name to send as SNI: never an address (RFC 6066 §3).
- *
+ * Returns the SNI name. IP addresses are not allowed (RFC 6066 §3), so they yield an empty string.
  * @example
- * getSniName({}, "10.0.0.1"); // ""
+ *   getSniName({}, "10.0.0.1"); // ""
  */
 export function getSniName(options: TlsOptions, host: string): string {
   return options.serverName ?? (isIP(host.replace(/%.*/, "")) === 0 ? host : "");

@@ -1,10 +1,9 @@
 /**
- * What a transaction does to one column of one row: overwrite it, or change it relative to what it is. Writes
- * that follow one another become one; writes that change nothing vanish.
+ * A transaction's pending write to one column of one row: an overwrite or a sequence of mutations.
+ * Consecutive writes are merged, and no-op writes are dropped.
  *
- * Invariant: `result` is the value that the column will have if the row is as the transaction saw it, the
- * same as if each write had been made for itself; and the encoded operation touches no element but those that
- * the program named.
+ * Invariants: if the row has not changed since it was read, `result` equals the outcome of applying each
+ * write separately. The encoded mutations touch only elements that the caller named.
  */
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Datum } from "../schema/atom.ts";
@@ -22,16 +21,16 @@ interface Arithmetic {
   readonly operand: Datum;
 }
 
-/** Most columns are overwritten: 100,000 of them need no list each. */
+/** Shared to avoid an allocation per column, since most columns are simply overwritten. */
 const EMPTY: readonly never[] = [];
 
 export class ColumnWrite {
   readonly column: ColumnSchema;
-  /** The value that the transaction saw; undefined if it did not see the row. */
+  /** The value that was read; undefined if unknown. */
   readonly #old: Datum | undefined;
   /** Set once the whole column is overwritten. */
   #replacement: Datum | undefined;
-  /** Otherwise what is done to it, in this order. */
+  /** Pending mutations in order, unless the column is overwritten. */
   #steps: readonly (ElementChanges | Arithmetic)[] = EMPTY;
 
   constructor(column: ColumnSchema, old: Datum | undefined) {
@@ -39,11 +38,11 @@ export class ColumnWrite {
     this.#old = old;
   }
 
-  /** The column's value after the transaction; undefined if that depends on what was not seen. */
+  /** The column's value after the transaction; undefined if it depends on an unknown value. */
   get result(): Datum | undefined {
     if (this.#replacement !== undefined) return this.#replacement;
     const last = this.#steps.at(-1);
-    // Changes of elements were given the value that the steps before them lead to.
+    // An ElementChanges step already includes the result of the steps before it.
     if (last instanceof ElementChanges) return last.result;
     let value = this.#old;
     for (const step of this.#steps) {
@@ -53,37 +52,30 @@ export class ColumnWrite {
     return value;
   }
 
-  /** Whether nothing is left to be written. */
+  /** Whether there is nothing to write. */
   get isEmpty(): boolean {
     if (this.#replacement !== undefined)
       return this.#old !== undefined && datumEquals(this.#replacement, this.#old);
     return this.#steps.every((step) => step instanceof ElementChanges && step.isEmpty);
   }
 
-  /**
-   * Whether something of what was asked for is not written, since the value that the transaction saw has it
-   * already.
-   */
+  /** Whether a requested write was dropped because the value that was read already satisfies it. */
   get hasSkippedWrite(): boolean {
     if (this.#replacement !== undefined) return this.isEmpty;
     return this.#steps.some((step) => step instanceof ElementChanges && step.hasSkippedWrite);
   }
 
-  /** The value to be overwritten with; undefined if the column is to be mutated instead. */
+  /** The new value; undefined if the column is mutated instead. */
   get replacement(): Datum | undefined {
     return this.#replacement;
   }
 
-  /**
-   * Elements (or keys) that must be there, and must not, once the transaction is committed; null if that
-   * can't be told.
-   */
+  /** Elements or keys that the commit adds and removes; null if the write cannot be expressed that way. */
   get delta(): ElementChanges["net"] | null {
     const [step] = this.#steps;
     return this.#steps.length === 1 && step instanceof ElementChanges ? step.net : null;
   }
 
-  /** Overwrites the column. */
   overwrite(value: Datum): void {
     this.#replacement = value;
     this.#steps = EMPTY;
@@ -105,12 +97,12 @@ export class ColumnWrite {
     change(last);
   }
 
-  /** Adds elements to a set, or pairs to a map: see ElementChanges. */
+  /** Adds elements to a set or pairs to a map. See `ElementChanges.insert`. */
   insert(elements: Elements, replace: boolean): void {
     this.changeElements((changes) => changes.insert(elements, replace));
   }
 
-  /** Arithmetic on a number, or on every element of a set of numbers. */
+  /** Applies an arithmetic mutator to a number or to each element of a set. */
   applyArithmetic(mutator: ArithmeticMutator, operand: Datum): void {
     if (isNoOp(mutator, operand)) return;
     if (this.#replacement !== undefined)
@@ -118,10 +110,7 @@ export class ColumnWrite {
     else this.#steps = [...this.#steps, { mutator, operand }];
   }
 
-  /**
-   * The mutations (RFC 7047 §5.1) that bring the column from what it is to the result; none if it is
-   * overwritten.
-   */
+  /** Encodes the mutations (RFC 7047 §5.1). Returns none if the column is overwritten. */
   mutations(uuid: EncodeUuid): JsonValue[] {
     const operandColumn: ColumnSchema = { ...this.column, kind: "scalar", value: null };
     return this.#steps.flatMap((step): JsonValue[] =>

@@ -1,4 +1,3 @@
-/** What committing needs of the client, and what the program can ask of it. */
 
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -9,75 +8,69 @@ import type { PendingRow } from "./pending-row.ts";
 
 export interface CommitHost {
   readonly database: string;
-  /** The connection to commit on; null while there is none that can be used. */
+  /** Returns the connection to commit on, or null if none is usable. */
   connection(): Connection | null;
-  /** Why there will be none any more; null while there may. */
+  /** Returns the error that closed the client or replica, or null if it is open. */
   closed(): OvsdbError | null;
-  /** Whether all that is missing is what the replica has not read yet. */
+  /** Checks whether the client is connected but the replica is still loading. */
   isSyncing?(): boolean;
-  /**
-   * Reads once there is a connection, and a replica that has caught up on it; again when the connection is
-   * lost meanwhile.
-   */
+  /** Runs a read once the client is connected and the replica is in sync. Retries after a lost connection. */
   read<R>(
     options: WaitOptions,
     request: (connection: Connection, remaining: WaitOptions) => Promise<R>,
   ): Promise<R>;
-  /** Begins to note which rows come, since one of them may be an inserted one. */
+  /** Starts recording new rows, which may be the transaction's own inserts. */
   trackInserts(): InsertTracker;
-  /** A transaction was sent, and has ended. */
+  /** Called when a sent transaction completes. */
   ended(transaction: SentTransaction): void;
 }
 
-/** What a transaction sends. */
+/** The contents of a transaction. */
 export interface TransactionPayload {
-  /** What becomes of rows. */
+  /** The modified rows. */
   readonly rows: readonly PendingRow[];
-  /** How many operations, the last ones, the program gave as they are. */
+  /** Number of trailing operations added with `Transaction.operation`. */
   readonly rawOperationCount: number;
   /**
-   * The operations (RFC 7047 §5.2); none if nothing is to be done.
+   * Builds the operations (RFC 7047 §5.2). Returns none if there is nothing to write.
    *
-   * @param uuids whether inserted rows carry their uuids, which servers take since Open vSwitch 3.1
+   * @param uuids whether inserts specify their UUIDs, which requires Open vSwitch 3.1 or later
    */
   operations(uuids: boolean): readonly JsonValue[];
 }
 
-/** How a commit ended: see `CommitResult`. */
+/** The status of a `CommitResult`. */
 export type CommitStatus = "unchanged" | "committed" | "tryAgain" | "notLocked" | "error" | "unknown";
 
 /** A transaction that was sent to a server. */
 export interface SentTransaction {
-  /** Of the JSON-RPC request: servers log it with `-vjsonrpc:dbg`. */
+  /** JSON-RPC request ID, which the server logs with `-vjsonrpc:dbg`. */
   readonly id: number;
   /** RFC 7047 §5.2. */
   readonly operations: readonly JsonValue[];
   readonly status: CommitStatus;
-  /** From sending it to the answer. */
+  /** Time from sending the request to its completion. */
   readonly milliseconds: number;
 }
 
-/** The rows that come while a commit is on its way. */
+/** Records the rows that arrive while a commit is in flight. */
 export interface InsertTracker {
   /**
-   * The rows of these tables that were there before, as far as the replica can tell while it is as it was
-   * when the answer was lost.
+   * Returns the rows of these tables that the replica had before the commit. Call this as soon as the reply
+   * is lost, before the replica reloads.
    */
   rowsBefore(tables: Iterable<string>): ReadonlySet<Uuid>;
-  /** Ends the noting. */
+  /** Stops recording. */
   end(): void;
 }
 
 export interface CommitOptions {
-  /**
-   * Gives up waiting. The outcome is then unknown to the caller, and the promise rejects with
-   * `signal.reason`.
-   */
+  /** Aborts the wait and rejects with `signal.reason`. The transaction may still commit. */
   readonly signal?: AbortSignal;
   /**
-   * Milliseconds to wait for the answer; 0 or absent: for ever. When they are over the result is "unknown".
+   * Milliseconds to wait for the reply before resolving with "unknown". 0 or undefined waits indefinitely.
    */
   readonly timeout?: number;
-  /** Has the server check and execute the transaction, then abort it (`abort`, RFC 7047 §5.2.8). */
+  /** Makes the server execute the transaction and then roll it back (`abort`, RFC 7047 §5.2.8). */
   readonly dryRun?: boolean;
 }

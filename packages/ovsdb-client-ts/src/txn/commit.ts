@@ -1,8 +1,6 @@
 /**
- * Sending a transaction and understanding the answer (RFC 7047 §4.1.3).
- *
- * The answer is a list of results, one for each operation until the first that failed; one more than
- * operations were sent when the commit as a whole failed, as for a broken reference.
+ * Sends a transaction and interprets the reply (RFC 7047 §4.1.3). The reply has one result per operation up
+ * to the first failure. An extra result means that the commit itself failed, e.g. on a dangling reference.
  */
 import { setImmediate } from "node:timers";
 import type { Connection } from "../jsonrpc/connection.ts";
@@ -27,19 +25,18 @@ import { resolveOutcome } from "./outcome.ts";
 import type { PendingRow } from "./pending-row.ts";
 
 /**
- * How a commit ended.
+ * The result of a commit.
  *
- * - `unchanged`: there was nothing to write; nothing was sent.
- * - `committed`: done. `uuids` leads from the uuids that `insert` returned to those that the rows have (the
- *   same, unless the server is older than Open vSwitch 3.1); `newValue` is what `increment` made; `results`
- *   are what the server answered to what was given to `operation`.
- * - `tryAgain`: nothing was written, since what was verified has changed, or there is no connection. Read
- *   again, and make a new one.
- * - `notLocked`: nothing was written, since a lock that was asserted isn't held.
- * - `error`: nothing was written; the server refused it (`error.error` is its word: "constraint violation",
- *   …).
- * - `unknown`: the connection was lost, or the time was up, before the answer. `resolve` finds out by
- *   looking.
+ * - `unchanged`: there was nothing to write, so nothing was sent.
+ * - `committed`: success. `uuids` maps the UUIDs returned by `insert` to the rows' actual UUIDs, which differ
+ *   only before Open vSwitch 3.1. `newValue` is the result of `increment`. `results` has the replies to raw
+ *   operations.
+ * - `tryAgain`: not committed, because verified data changed or there is no connection. Read the data again
+ *   and build a new transaction.
+ * - `notLocked`: not committed, because an asserted lock is not held.
+ * - `error`: rejected by the server. `error.error` is the server's error, e.g. "constraint violation".
+ * - `unknown`: the connection was lost or the timeout expired before the reply. `resolve` queries the server
+ *   to determine the outcome.
  */
 export type CommitResult =
   | { readonly status: "unchanged" }
@@ -58,13 +55,13 @@ export type CommitResult =
       resolve(options?: WaitOptions): Promise<CommitOutcome>;
     };
 
-/** Connections to servers that take no uuids of inserted rows. */
+/** Connections to servers that reject client-chosen UUIDs in inserts. */
 const connectionsWithoutInsertUuid = new WeakSet<Connection>();
 
 /**
- * Sends what a transaction has to do, as one transaction.
+ * Sends a transaction.
  *
- * @throws ConnectionError when nothing will be committed any more: trying again would never end.
+ * @throws ConnectionError if the client or replica is closed, so that retry loops terminate.
  */
 export async function commit(
   host: CommitHost,
@@ -82,7 +79,7 @@ export async function commit(
     if (cause !== null)
       throw new ConnectionError(`database ${host.database}: cannot commit: ${cause.message}`, { cause });
     const missing = host.isSyncing?.() === true ? "replica is not in sync; await synced() first" : "not connected";
-    // Programs try again in a loop, which would otherwise let nothing else happen, a new connection included.
+    // Yield to the event loop. Otherwise, a caller's retry loop would prevent reconnecting.
     await new Promise<void>((resolve) => setImmediate(resolve));
     return { status: "tryAgain", reason: `database ${host.database}: ${missing}` };
   }
@@ -96,12 +93,12 @@ export async function commit(
   try {
     result = await pendingResult;
   } catch (error) {
-    // Who gives up waiting does not know what becomes of it.
+    // An aborted transaction may still commit.
     ended("unknown");
     throw error;
   }
   if (uuids && isInsertUuidUnsupported(result)) {
-    // It was not even begun.
+    // The server failed to parse the transaction, so it is safe to resend without UUIDs.
     connectionsWithoutInsertUuid.add(connection);
     return commit(host, payload, withRemainingTimeout(options, startedAt));
   }
@@ -112,7 +109,7 @@ export async function commit(
 interface CommitRequest {
   readonly payload: TransactionPayload;
   readonly operations: readonly JsonValue[];
-  /** Whether inserted rows carry their uuids. */
+  /** Whether inserts specify their UUIDs. */
   readonly uuids: boolean;
   readonly dryRun: boolean;
 }
@@ -132,7 +129,7 @@ async function sendTransaction(
     return parseTransactReply(reply, sent);
   } catch (error) {
     if (error instanceof RequestError) return { status: "error", error };
-    // Who answers nonsense can't be talked to; on another connection it may be another one.
+    // Drop a peer that violates the protocol. The next connection may reach another server.
     if (error instanceof ProtocolError) connection.close(error);
     if (
       error instanceof ConnectionError ||
@@ -151,7 +148,7 @@ async function sendTransaction(
   }
 }
 
-/** Whether a server did not understand that inserted rows carry their uuids. */
+/** Checks whether the server rejected the "uuid" member of an insert. */
 function isInsertUuidUnsupported(result: CommitResult): boolean {
   if (result.status !== "error" || !(result.error instanceof TransactionError)) return false;
   const { error, details, operation } = result.error;
@@ -162,7 +159,7 @@ function isInsertWithUuid(operation: unknown): boolean {
   return typeof operation === "object" && operation !== null && "uuid" in operation;
 }
 
-/** @throws TransactionError if the transaction was committed, but what the answer was to tell is lost. */
+/** @throws TransactionError if an earlier run committed the transaction and its results are lost. */
 function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult {
   const { payload, operations, dryRun } = sent;
   if (!isJsonArray(reply)) throw new ProtocolError("transact: the result must be an array");
@@ -184,9 +181,9 @@ function parseTransactReply(reply: JsonValue, sent: CommitRequest): CommitResult
 }
 
 /**
- * Whether a transaction is in the database already. The leader of a cluster runs one again that was under way
- * when it lost the others; the first run may be committed all the same. Then the uuids of the inserted rows
- * are taken, and nobody else has those that were made here.
+ * Checks whether a "duplicate uuid" error means that the transaction has already been committed. A leader
+ * that loses quorum reruns transactions in flight, although the first run may have committed. Generated UUIDs
+ * are random, so only that first run can have used them.
  */
 function wasAlreadyCommitted(failure: CommitResult, { rows }: TransactionPayload): failure is Failure {
   if (failure.status !== "error" || failure.error.error !== "duplicate uuid") return false;
@@ -228,7 +225,7 @@ function parseInsertedUuids(
   const results = operations.flatMap((operation, index) =>
     isJsonObject(operation) && operation.op === "insert" ? [reply[index]] : [],
   );
-  // Operations stand in the order of the rows that they are for.
+  // Insert operations are in the same order as their rows.
   const inserted = rows.filter(({ kind }) => kind === "insert");
   return new Map(inserted.map((row, index) => [row.uuid, parseInsertedUuid(results[index])]));
 }
@@ -239,7 +236,7 @@ function parseInsertedUuid(result: JsonValue | undefined): Uuid {
   throw new ProtocolError("transact: the result of an insert has no uuid");
 }
 
-/** The only `select` that a transaction makes is that of `increment`. */
+/** Reads the result of `increment`, the only `select` that a transaction generates. */
 function parseIncrementResult(
   reply: readonly JsonValue[],
   operations: readonly JsonValue[],

@@ -1,10 +1,9 @@
 /**
- * Elements that a transaction adds to a set or map column and takes from it, so that elements which others
- * write meanwhile survive.
+ * Tracks a transaction's additions to and removals from a set or map column as mutations, which preserves
+ * concurrent changes to other elements.
  *
- * For each element that the program named stands what is wanted of it in the end, whatever came before: there
- * (with a value, in a map) or not there. Only where that depends on a value that was not seen are mutations
- * kept as they were asked for; these go first, and what is wanted for certain comes after them.
+ * For each element that the caller named, only the final desired state is kept: present (with its value, in a
+ * map) or absent. Mutations whose effect depends on an unknown value are kept verbatim and sent first.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -15,7 +14,7 @@ import { SchemaError } from "../support/errors.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
 import { encodeDatum, symmetricDifference } from "../wire/datum.ts";
 
-/** Elements of a set, with null, or pairs of a map. */
+/** The pairs of a map, or the elements of a set mapped to null. */
 export type Elements = ReadonlyMap<Atom, Atom | null>;
 
 const ABSENT = Symbol("absent");
@@ -28,20 +27,17 @@ interface ConditionalMutation {
 
 export class ElementChanges {
   readonly #column: ColumnSchema;
-  /** The value to be changed; undefined if it was not seen. */
+  /** The original value; undefined if unknown. */
   readonly #base: Datum | undefined;
   readonly #desired = new Map<Atom, DesiredElement>();
   readonly #conditional: ConditionalMutation[] = [];
-  /**
-   * Keys of a map whose pair has to make way whatever its value is by then, also one that was not there when
-   * it was read.
-   */
+  /** Map keys to delete regardless of their current value, even if they were absent when read. */
   readonly #overwritten = new Set<Atom>();
-  /** Whether something was asked for that the keys and pairs which are there make void. */
+  /** Whether a requested change had no effect on the known contents. */
   #hasNoOpChange = false;
-  /** Pairs that have to go only if they still are as they were read. */
+  /** Pairs to delete only if their value is unchanged. */
   readonly #exactDeletes = new Map<Atom, Atom>();
-  /** The last result, and the keys that were named since: who reads after each write pays for that one. */
+  /** Cached result and the keys changed since, which keeps alternating writes and reads cheap. */
   #result: Datum | undefined;
   readonly #dirtyKeys = new Set<Atom>();
 
@@ -50,10 +46,7 @@ export class ElementChanges {
     this.#base = this.#result = base;
   }
 
-  /**
-   * Adds elements, or pairs; `replace` says whether the value of a key that is there changes (RFC 7047 §5.1:
-   * it stays).
-   */
+  /** Adds elements or pairs. An existing key keeps its value (RFC 7047 §5.1) unless `replace` is set. */
   insert(elements: Elements, replace: boolean): void {
     for (const [key, element] of elements) {
       const now = this.#state(key);
@@ -73,14 +66,14 @@ export class ElementChanges {
     }
   }
 
-  /** Removes pairs of a map that are exactly so. */
+  /** Removes map pairs whose key and value both match. */
   removePairs(pairs: ReadonlyMap<Atom, Atom>): void {
     for (const [key, value] of pairs) {
       const now = this.#state(key);
       if (now === undefined) this.#addConditional("delete", key, value);
       else if (now === value) {
         this.#setDesired(key, ABSENT);
-        // What the transaction itself has put in the place of the pair that was read is never there.
+        // A value that this transaction wrote never reaches the server, so it needs no exact delete.
         if (!this.#overwritten.has(key) && !this.#exactDeletes.has(key)) this.#exactDeletes.set(key, value);
       } else this.#hasNoOpChange = true;
     }
@@ -91,12 +84,12 @@ export class ElementChanges {
     return added.size + removed.size + this.#conditional.length === 0;
   }
 
-  /** Whether something that was asked for is so already, and therefore not written. */
+  /** Whether a requested change was dropped because the original value already satisfies it. */
   get hasSkippedWrite(): boolean {
     return this.#hasNoOpChange || [...this.#desired].some(([key, desired]) => this.#before(key) === desired);
   }
 
-  /** The value after the changes; undefined if that depends on what was not seen. */
+  /** The value after the changes; undefined if the original value is unknown. */
   get result(): Datum | undefined {
     if (this.#result !== undefined && this.#dirtyKeys.size > 0)
       this.#result = this.#applyDirtyKeys(this.#result);
@@ -118,22 +111,21 @@ export class ElementChanges {
     return this.#datum(elements);
   }
 
-  /** What has to go, and then to be added, to bring about what is wanted for certain. */
+  /** The net unconditional changes. Removals apply before additions. */
   get net(): { readonly added: Elements; readonly removed: ReadonlySet<Atom> } {
     const added = new Map<Atom, Atom | null>();
     const removed = new Set<Atom>();
     for (const [key, desired] of this.#desired) {
       const before = this.#before(key);
       if (before === desired) continue;
-      // "insert" leaves a key that is there alone, so the old pair has to go first; a set's element needs no
-      // such thing.
+      // "insert" does not replace an existing map key, so the old pair must be deleted first.
       if (desired !== null && (before !== ABSENT || this.#overwritten.has(key))) removed.add(key);
       if (desired !== ABSENT) added.set(key, desired);
     }
     return { added, removed };
   }
 
-  /** The mutations (RFC 7047 §5.1) that do it. */
+  /** Encodes the changes as mutations (RFC 7047 §5.1). */
   mutations(uuid: EncodeUuid): JsonValue[] {
     const column = this.#column;
     const keys: ColumnSchema = { ...column, kind: "set", value: null };
@@ -183,12 +175,12 @@ export class ElementChanges {
     else last.pairs.set(key, value);
   }
 
-  /** An element as it is after the changes so far; undefined if that was not seen. */
+  /** Returns an element's state after the changes so far; undefined if unknown. */
   #state(key: Atom): DesiredElement | undefined {
     return this.#desired.get(key) ?? (this.#desired.has(key) ? null : this.#before(key));
   }
 
-  /** An element as it was; undefined if that was not seen. */
+  /** Returns an element's original state; undefined if unknown. */
   #before(key: Atom): DesiredElement | undefined {
     const base = this.#base;
     if (base === undefined) return undefined;

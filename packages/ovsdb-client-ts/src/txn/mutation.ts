@@ -1,6 +1,4 @@
-/**
- * The mutators of RFC 7047 §5.1 (`<mutation>`), as a transaction is told them, on what it does to a column.
- */
+/** Applies RFC 7047 §5.1 `<mutation>` operations to a pending column write. */
 
 import { toElementMap } from "../schema/atom.ts";
 import type { ColumnSchema } from "../schema/schema.ts";
@@ -11,7 +9,7 @@ import type { ColumnWrite } from "./column-write.ts";
 
 export type Mutator = "insert" | "delete" | ArithmeticMutator;
 
-/** @throws SchemaError for a value that the mutator can't take, or a column that it can't change. */
+/** @throws SchemaError if the mutator is not valid for the value or the column. */
 export function mutate(write: ColumnWrite, mutator: Mutator, value: unknown): void {
   const { column } = write;
   if (mutator !== "insert" && mutator !== "delete") {
@@ -23,7 +21,7 @@ export function mutate(write: ColumnWrite, mutator: Mutator, value: unknown): vo
       `column ${column.name}: ${mutator} requires a set or a map, not a scalar ${column.key.type}`,
     );
   if (mutator === "insert") {
-    // An optional column takes elements like a set does.
+    // An optional column is mutated like a set.
     const collection: ColumnSchema = column.kind === "map" ? column : { ...column, kind: "set" };
     write.insert(toElementMap(normalizeDatum(value, collection)), false);
   } else if (column.kind === "map" && !isKeyList(value)) {
@@ -34,7 +32,7 @@ export function mutate(write: ColumnWrite, mutator: Mutator, value: unknown): vo
   }
 }
 
-/** Sets one key of a map, whatever it was. */
+/** Sets a map key, replacing any existing value. */
 export function setKey(write: ColumnWrite, key: unknown, value: unknown): void {
   write.insert(toElementMap(normalizeDatum(new Map([[key, value]]), write.column)), true);
 }

@@ -1,10 +1,9 @@
 /**
- * Finding out what became of a transaction whose answer was lost, by looking for what it would have left
- * behind.
+ * Determines whether a transaction with a lost reply was committed, by querying the rows that it wrote.
  *
- * A transaction is all or nothing, so any of its rows bears witness. Only an inserted row with the uuid that
- * was made for it is proof: for others, somebody else may have written the same, or undone it since. Where
- * witnesses disagree, or there are none, the outcome stays undetermined.
+ * Transactions are atomic, so any row is evidence for the whole. Only an inserted row with a client-generated
+ * UUID is proof, since another client could have made or reverted any other change. If the evidence is
+ * missing or contradictory, the outcome is undetermined.
  */
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
@@ -19,24 +18,21 @@ import type { PendingRow } from "./pending-row.ts";
 import { buildSelectOperation, parseRowUuid, parseSelectReply } from "./select.ts";
 
 /**
- * What became of a transaction whose answer was lost, as far as servers show it. A cluster that is changing
- * its leader may still come to apply what is "notApplied".
+ * The outcome of a transaction whose reply was lost, based on the server's current contents. During a leader
+ * change, a "notApplied" transaction may still be applied later.
  */
 export type CommitOutcome = "applied" | "notApplied" | "undetermined";
 
-/** What is known of a transaction whose answer was lost. */
+/** A transaction whose reply was lost. */
 export interface UnconfirmedCommit {
   readonly rows: readonly PendingRow[];
-  /** Rows that were there before the commit was sent. */
+  /** Rows that existed before the commit was sent. */
   readonly before: ReadonlySet<Uuid>;
-  /** Whether inserted rows have the uuids that they were sent with: then they prove it. */
+  /** Whether the inserts specified their UUIDs, which makes the inserted rows proof of the commit. */
   readonly uuids: boolean;
 }
 
-/**
- * Waits for the connection to come back, then asks the server for the rows of a transaction; again if it is
- * lost meanwhile.
- */
+/** Waits for a connection and queries the transaction's rows. Retries if the connection is lost again. */
 export async function resolveOutcome(
   host: CommitHost,
   unconfirmed: UnconfirmedCommit,
@@ -83,8 +79,8 @@ async function checkRowOutcome(
 }
 
 /**
- * An inserted row is known by an index of its table, or else by all that was written to it, but for rows of
- * the same transaction.
+ * Builds conditions that identify an inserted row: a table index if all its columns were written, otherwise
+ * all written columns. UUID columns are skipped, since they may reference rows of the same transaction.
  */
 function buildInsertedRowWhere(row: PendingRow): JsonValue[] {
   const index = row.table.indexes.find((columns) =>
@@ -122,14 +118,14 @@ function checkWriteOutcome(write: ColumnWrite, now: Datum, old: Datum | undefine
   const isGone = [...removed].every((key) => added.has(key) || !hasElement(now, key, null));
   if (isThere && isGone) return "applied";
   if (old === undefined) return "undetermined";
-  // Others may have changed the rest of the column meanwhile.
+  // Other clients may have changed the rest of the column.
   const isAsBefore = [...added.keys(), ...removed].every(
     (key) => getElement(now, key) === getElement(old, key),
   );
   return isAsBefore ? "notApplied" : "undetermined";
 }
 
-/** The value of a key, or null for an element of a set; undefined if it isn't there. */
+/** Returns a map key's value, null for a set element that is present, or undefined if absent. */
 function getElement(value: Datum, key: Atom): Atom | null | undefined {
   if (value instanceof Map) return value.get(key);
   return hasElement(value, key, null) ? null : undefined;

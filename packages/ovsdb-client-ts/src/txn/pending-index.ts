@@ -1,7 +1,6 @@
 /**
- * Finds the rows that a transaction has written to by the value of one column. It is told which rows have
- * been touched, and looks at them when something is searched for: many writes and searches in turn cost no
- * more than their number.
+ * Indexes a transaction's pending rows by one column. Touched rows are indexed lazily on the next search, so
+ * alternating writes and searches take linear time.
  */
 import type { IndexKey } from "../replica/row-index.ts";
 import type { Uuid } from "../schema/atom.ts";
@@ -12,10 +11,10 @@ const EMPTY: readonly never[] = [];
 export class PendingIndex {
   readonly #table: string;
   readonly #column: string;
-  /** The row itself while there is just one, as in a replica's index. */
+  /** A single row is stored without a Set, as in a replica's index. */
   readonly #byKey = new Map<IndexKey, PendingRow | Set<PendingRow>>();
   readonly #keys = new Map<Uuid, IndexKey>();
-  /** How many of the touched rows have been looked at. */
+  /** Number of `touched` entries indexed so far. */
   #indexedCount = 0;
 
   constructor(table: string, column: string) {
@@ -23,7 +22,11 @@ export class PendingIndex {
     this.#column = column;
   }
 
-  /** The rows with a value. @param touched all rows written to, in order, some of them more than once */
+  /**
+   * Returns the rows with the given value.
+   *
+   * @param touched all written rows in order, possibly with duplicates
+   */
   find(key: IndexKey, touched: readonly PendingRow[]): Iterable<PendingRow> {
     for (; this.#indexedCount < touched.length; this.#indexedCount++) {
       const row = touched[this.#indexedCount];

@@ -1,7 +1,6 @@
 /**
- * What a transaction does to one row. Operations that follow one another on a row become one: updates merge,
- * an update of an inserted row goes into the insert, a deleted row forgets what was written to it, and an
- * inserted row that is deleted leaves no trace.
+ * A transaction's pending changes to one row. Consecutive operations are merged: updates combine with each
+ * other or with the insert, a delete discards earlier writes, and a delete cancels an insert.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -18,21 +17,16 @@ export type RowKind = "insert" | "update" | "delete";
 
 export interface PendingRowOptions {
   readonly table: TableSchema;
-  /** The columns that rows of the table have, those that the server lacks included. */
+  /** All columns of the client's rows, including those that the server lacks. */
   readonly rowSchema: TableSchema;
   readonly uuid: Uuid;
-  /**
-   * By which other operations of the transaction refer to the row if it is inserted (RFC 7047 §5.1 `<id>`).
-   */
+  /** The "uuid-name" by which other operations reference an inserted row (RFC 7047 §5.1 `<id>`). */
   readonly name: string;
   readonly kind: RowKind;
   readonly old: AnyRow | undefined;
-  /** Whether the program chose the uuid of an inserted row, rather than the server. */
+  /** Whether the caller specified the inserted row's UUID. */
   readonly hasExplicitUuid?: boolean;
-  /**
-   * Whether `old` carries the server's value of a column; what was not seen can't be left unwritten as
-   * unchanged.
-   */
+  /** Checks whether `old` has the server's value for a column. Writes to other columns are never skipped. */
   isMonitored(column: string): boolean;
 }
 
@@ -42,9 +36,9 @@ export class PendingRow {
   readonly name: string;
   readonly hasExplicitUuid: boolean;
   kind: RowKind;
-  /** The row as the transaction saw it; undefined if it is new, or was not seen. */
+  /** The row as read; undefined if it is new or not in the replica. */
   readonly old: AnyRow | undefined;
-  /** One for each column that is written. They are few, and a Map is larger than all of them. */
+  /** One entry per written column. An array, because a Map would be larger than the few entries. */
   readonly writes: ColumnWrite[] = [];
   readonly #rowSchema: TableSchema;
   readonly #isMonitored: (column: string) => boolean;
@@ -60,13 +54,12 @@ export class PendingRow {
     this.#isMonitored = row.isMonitored;
   }
 
-  /** The write of a column, if there is one. */
   findWrite(name: string): ColumnWrite | undefined {
     for (const write of this.writes) if (write.column.name === name) return write;
     return undefined;
   }
 
-  /** The write of a column, to be added to. @throws SchemaError if the server has no such column. */
+  /** Returns or creates a column's write. @throws SchemaError if the server has no such column. */
   write(name: string): ColumnWrite {
     const known = this.findWrite(name);
     if (known !== undefined) return known;
@@ -75,10 +68,7 @@ export class PendingRow {
     return write;
   }
 
-  /**
-   * Overwrites a column. @throws SchemaError if the server has no such column, or the value is not of its
-   * type.
-   */
+  /** Overwrites a column. @throws SchemaError for an unknown column or a value of the wrong type. */
   overwrite(name: string, value: DatumInput): void {
     const write = this.findWrite(name) ?? this.#newWrite(name);
     write.overwrite(normalizeDatum(value, write.column));
@@ -101,12 +91,12 @@ export class PendingRow {
     return true;
   }
 
-  /** The columns in which at least one write is left out, as the row has the value already. */
+  /** Columns with a write that was dropped because the row already had the value. */
   get skippedColumns(): string[] {
     return this.writes.filter((write) => write.hasSkippedWrite).map(({ column }) => column.name);
   }
 
-  /** The row as it will be; undefined if it is deleted, or was not seen. */
+  /** The row after the transaction; undefined if it is deleted or was not read. */
   get result(): AnyRow | undefined {
     if (this.kind === "delete") return undefined;
     if (this.kind === "update" && this.old === undefined) return undefined;
@@ -120,7 +110,7 @@ export class PendingRow {
     return row as AnyRow;
   }
 
-  /** One column of it. */
+  /** Returns one column of `result` without building the whole row. */
   getResultColumn(name: string): Datum | undefined {
     if (this.kind === "delete" || (this.kind === "update" && this.old === undefined)) return undefined;
     const written = this.findWrite(name)?.result;
@@ -129,7 +119,7 @@ export class PendingRow {
     return column === undefined ? undefined : (this.old?.[name] ?? defaultDatum(column));
   }
 
-  /** The operations of RFC 7047 §5.2 that do it. @param uuids whether an inserted row carries its uuid */
+  /** Encodes the row's operations (RFC 7047 §5.2). @param uuids whether an insert specifies its UUID */
   operations(uuid: EncodeUuid, uuids: boolean): JsonValue[] {
     const table = this.table.name;
     if (this.kind === "insert") {

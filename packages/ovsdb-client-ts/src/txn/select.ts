@@ -1,4 +1,3 @@
-/** `select` (RFC 7047 §5.2.2): the operation, and the rows in its reply. */
 
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
@@ -6,7 +5,7 @@ import type { Uuid } from "../schema/atom.ts";
 import { isUuid } from "../schema/atom.ts";
 import { ProtocolError, TransactionError } from "../support/errors.ts";
 
-/** A select of some columns, and of the uuid. */
+/** Builds a `select` operation (RFC 7047 §5.2.2) for the given columns plus `_uuid`. */
 export function buildSelectOperation(
   table: string,
   where: readonly JsonValue[],
@@ -16,9 +15,9 @@ export function buildSelectOperation(
 }
 
 /**
- * The rows in the reply to a transaction of one select.
+ * Returns the rows from the reply to a transaction with a single `select`.
  *
- * @throws TransactionError if the server refused it.
+ * @throws TransactionError if the server rejected it.
  */
 export function parseSelectReply(reply: JsonValue, operation: JsonValue): readonly JsonObject[] {
   const result = isJsonArray(reply) ? reply[0] : undefined;
@@ -34,7 +33,6 @@ export function parseSelectReply(reply: JsonValue, operation: JsonValue): readon
   });
 }
 
-/** The uuid of a selected row. */
 export function parseRowUuid(row: JsonObject): Uuid {
   const json = row._uuid;
   const uuid = isJsonArray(json) ? json[1] : undefined;

@@ -1,9 +1,6 @@
 /**
- * A transaction being put together (RFC 7047 §4.1.3, §5.2): writes are collected here, seen by later reads of
- * the same transaction, and sent by `commit` as one.
- *
- * States: open (reads and writes) → committing → done. Writing to a transaction that is not open is a mistake
- * in the program, and throws.
+ * Builds a transaction (RFC 7047 §4.1.3, §5.2). Writes are buffered, visible to the transaction's own reads,
+ * and sent atomically by `commit`. Writing after `commit` throws.
  */
 
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
@@ -40,56 +37,52 @@ import { PendingRow } from "./pending-row.ts";
 import { newUuid, rewriteUuids } from "./uuids.ts";
 import { buildWaitOperation } from "./wait-operation.ts";
 
-/** What a transaction needs of whoever it is for: a client, a replica, or a database in memory. */
+/** The client, replica or in-memory database that a transaction belongs to. */
 export interface TransactionHost {
-  /** Has everything done as one transaction. */
   commit(payload: TransactionPayload, options: CommitOptions): Promise<CommitResult>;
   /**
-   * A table with the columns that the server has, of the types that the program describes as far as these
-   * fit.
+   * Returns the server's table schema with the client's column types wherever they are compatible.
    *
    * @throws SchemaError if the server has no such table; ConnectionError before the first connection.
    */
   table(name: string): TableSchema;
-  /** The program's description of a table, or else the server's: the columns that its rows have. */
+  /** Returns the schema of a table's rows: the client's if there is one, otherwise the server's. */
   rowSchema(name: string): TableSchema;
-  /** The row that the transaction sees before its own writes; undefined without a replica. */
+  /** Returns a row without this transaction's writes; undefined if it is not replicated. */
   row(table: string, uuid: Uuid): AnyRow | undefined;
   rows(table: string): Iterable<AnyRow>;
-  /** Those of them with a value in a column. */
+  /** Returns the replicated rows that have `value` in `column`. */
   find(table: string, column: string, value: IndexKey): Iterable<AnyRow>;
-  /** Whether such rows carry the server's value of a column. */
+  /** Checks whether replicated rows have the server's value for a column. */
   isMonitored(table: string, column: string): boolean;
 }
 
 export class Transaction<S extends OvsSchema = OvsSchema> {
   readonly #host: TransactionHost;
   readonly #rows = new Map<Uuid, PendingRow>();
-  /** The rows that were written to, in order, some of them more than once. */
+  /** Written rows in order, possibly with duplicates. */
   readonly #touched: PendingRow[] = [];
   readonly #indexes = new Map<string, PendingIndex>();
   readonly #waits: JsonValue[] = [];
-  /** Columns that `verify` has waits for, by table and row. */
+  /** Columns already covered by `verify`, keyed by table and row. */
   readonly #verified = new Map<string, Set<string>>();
   readonly #locks = new Set<string>();
   readonly #comments: string[] = [];
-  /** Operations as the program gave them. */
   readonly #rawOperations: JsonObject[] = [];
   #increment: { table: string; uuid: Uuid; column: string; force: boolean } | null = null;
   #open = true;
 
-  /** Transactions are made by `transaction()` of a replica, a client or a database in memory. */
+  /** Use `transaction()` on a replica, a client or an in-memory database. */
   constructor(host: TransactionHost) {
     this.#host = host;
   }
 
   /**
-   * Inserts a row (RFC 7047 §5.2.1). Returns the uuid that it will have, by which other rows of this
-   * transaction can refer to it. Servers older than Open vSwitch 3.1 choose another: the result of `commit`
-   * tells it. With `options.uuid` the row gets that one, or is refused: by older servers, and as "duplicate
-   * uuid" if it is taken already.
+   * Inserts a row (RFC 7047 §5.2.1) and returns its UUID, which other rows in this transaction can reference.
+   * Servers before Open vSwitch 3.1 assign a different UUID, reported in the result of `commit`. With
+   * `options.uuid`, the commit fails on those servers, and fails with "duplicate uuid" if the UUID is taken.
    *
-   * @throws SchemaError for a table or column that the server lacks, and for a value of the wrong type.
+   * @throws SchemaError for a table or column that the server lacks, or a value of the wrong type.
    * @example const encap = txn.insert("Encap", { type: "geneve", ip: "10.0.0.1" }); txn.insert("Gateway", { name: "gw1", encaps: [encap] });
    */
   insert<T extends TableName<S>>(
@@ -110,11 +103,10 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Overwrites columns of a row (RFC 7047 §5.2.3). Columns that have the value already are left out. If the
-   * row is gone by the time of the commit, so is what would have been written to it: `verify` it where that
-   * matters.
+   * Overwrites columns of a row (RFC 7047 §5.2.3), skipping those that already have the value. If the row is
+   * deleted before the commit, the update is silently lost; use `verify` to detect this.
    *
-   * @throws as `insert`.
+   * @throws SchemaError as for `insert`.
    * @example txn.update("Gateway", gw1, { hostname: "host1" });
    */
   update<T extends TableName<S>>(table: T, uuid: Uuid<T>, columns: Update<S, T>): void {
@@ -122,11 +114,11 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Changes a column relative to what it is (RFC 7047 §5.2.4), so that what others write to it meanwhile
-   * survives. "insert" adds elements to a set, or pairs to a map, whose keys that are there stay as they are;
-   * "delete" removes elements, keys or exact pairs; the rest is arithmetic.
+   * Mutates a column (RFC 7047 §5.2.4), preserving concurrent changes by other clients. "insert" adds set
+   * elements or map pairs, but does not replace existing keys. "delete" removes elements, keys or exact
+   * pairs. The other mutators are arithmetic.
    *
-   * @throws SchemaError as `insert`, and for an element more than an optional column takes.
+   * @throws SchemaError as for `insert`, or when inserting a second element into an optional column.
    * @example txn.mutate("Transit_Switch", ts, "other_config", "delete", ["subnet"]);
    */
   mutate<T extends TableName<S>, C extends CollectionColumn<S, T>>(
@@ -155,9 +147,9 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Sets one key of a map column, whatever it was, and touches no other.
+   * Sets one key of a map column, replacing any existing value. Other keys are unaffected.
    *
-   * @throws as `mutate`.
+   * @throws SchemaError as for `mutate`.
    * @example txn.setKey("Transit_Switch", ts, "other_config", "subnet", "10.0.0.0/16");
    */
   setKey<T extends TableName<S>, C extends MapColumn<S, T>>(
@@ -171,9 +163,9 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Removes one key of a map column, if it is there, and touches no other.
+   * Removes one key of a map column if it exists. Other keys are unaffected.
    *
-   * @throws as `mutate`.
+   * @throws SchemaError as for `mutate`.
    * @example txn.removeKey("Transit_Switch", ts, "other_config", "subnet");
    */
   removeKey<T extends TableName<S>, C extends MapColumn<S, T>>(
@@ -201,8 +193,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Whether this transaction makes the row, so that the server doesn't know it yet.
-   *
+   * Checks whether this transaction inserts the row.
    * @example txn.isInserted(txn.insert("Transit_Switch", { name: "ts1" })); // true
    */
   isInserted(uuid: Uuid): boolean {
@@ -210,11 +201,11 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Makes the commit depend on columns of a row still being as this transaction saw them (`wait` with timeout
-   * 0, RFC 7047 §5.2.6); if they are not, the result is "tryAgain". With no columns: on the row still being
-   * there. Rows that this transaction inserts need none.
+   * Makes the commit return "tryAgain" if the given columns have changed since they were read (`wait` with
+   * timeout 0, RFC 7047 §5.2.6). With no columns, checks only that the row still exists. Has no effect on
+   * rows that this transaction inserts.
    *
-   * @throws SchemaError for a row or column that was not read.
+   * @throws SchemaError if the row is not in the replica or a column is not monitored.
    * @example txn.verify("Gateway", gw1, ["encaps"]);
    */
   verify<T extends TableName<S>>(table: T, uuid: Uuid<T>, columns: readonly ColumnName<S, T>[]): void {
@@ -240,9 +231,8 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Verifies the columns in which this transaction leaves a write out so far, since the row that it saw has
-   * the value already. Without it such a write is lost if somebody else changes the column meanwhile.
-   *
+   * Verifies every column for which a write has so far been skipped because the row already had the value.
+   * Without this, such a write is lost if another client changes the column before the commit.
    * @example txn.update("Gateway", gw1, { hostname: "host1" }); txn.verifySkippedWrites();
    */
   verifySkippedWrites(): void {
@@ -253,11 +243,11 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Makes the commit depend on what the rows that satisfy all of some conditions look like (`wait`, RFC 7047
-   * §5.2.6). With `timeout` 0 (milliseconds) and unmet, the result is "tryAgain", otherwise an error "timed
-   * out".
+   * Makes the commit depend on the contents of the rows that match all conditions (`wait`, RFC 7047 §5.2.6).
+   * If the wait fails, the result is "tryAgain" for a `timeout` of 0 ms (the default), and otherwise a "timed
+   * out" error.
    *
-   * @example txn.waitFor("Datapath_Binding", [["tunnel_key", "==", 16711682]], ["tunnel_key"], "==", []); // nobody has this key
+   * @example txn.waitFor("Datapath_Binding", [["tunnel_key", "==", 16711682]], ["tunnel_key"], "==", []); // key is unused
    */
   waitFor<T extends TableName<S>>(
     table: T,
@@ -273,9 +263,9 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Adds 1 to an integer column, and reads the value that the server made of it: `newValue` of the result.
-   * Without `force` only if the transaction writes something else too. One per transaction. A row that is
-   * gone is no error: then there is no `newValue`.
+   * Adds 1 to an integer column and returns the new value as `newValue` in the commit result. With `force:
+   * false`, this happens only if the transaction has other writes. A transaction supports one increment. If
+   * the row no longer exists, the commit succeeds without `newValue`.
    *
    * @throws SchemaError for a table or column that the server lacks.
    * @example txn.increment("NB_Global", nbGlobal, "nb_cfg");
@@ -293,8 +283,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Has the commit fail with "notLocked" unless this session holds a lock (`assert`, RFC 7047 §5.2.10).
-   *
+   * Makes the commit return "notLocked" unless this session holds the lock (`assert`, RFC 7047 §5.2.10).
    * @example txn.assertLock("ovn_ic_sb");
    */
   assertLock(name: string): void {
@@ -313,10 +302,8 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Adds an operation as it is (RFC 7047 §5.2), for what has no method here. It comes after all others. What
-   * the server answers is among the `results` of the commit, in the order in which operations were given. It
-   * can name rows that this transaction inserts by their uuids.
-   *
+   * Adds a raw operation (RFC 7047 §5.2). Raw operations run after all others, and their replies appear in
+   * order in the commit's `results`. They can reference rows inserted by this transaction by UUID.
    * @example txn.operation({ op: "select", table: "Transit_Switch", where: [], columns: ["name"] });
    */
   operation(operation: JsonObject): void {
@@ -325,21 +312,19 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * A row as this transaction will leave it; undefined if it deletes the row, or has not seen it.
-   *
+   * Returns a row with this transaction's writes applied; undefined if it is deleted or not in the replica.
    * @example txn.get("Transit_Switch", ts)?.other_config.get("subnet")
    */
   get<T extends TableName<S>>(table: T, uuid: Uuid<T>): Row<S, T> | undefined {
     const pending = this.#rows.get(uuid);
     const row =
       pending === undefined || pending.table.name !== table ? this.#host.row(table, uuid) : pending.result;
-    // Both have the columns of the table's description, as in Replica.table.
+    // Both rows match Row<S, T>, as in Replica.table.
     return row as unknown as Row<S, T> | undefined;
   }
 
   /**
-   * The rows of a table as this transaction will leave them.
-   *
+   * Iterates over a table's rows with this transaction's writes applied.
    * @example const names = [...txn.rows("Transit_Switch")].map((ts) => ts.name);
    */
   *rows<T extends TableName<S>>(table: T): IterableIterator<Row<S, T>> {
@@ -355,10 +340,10 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * The rows of a table that will have a value in a scalar or optional column. The replica's index on the
-   * column serves it, and one over the writes of this transaction: searching does not go through all rows.
+   * Finds rows by the value of a scalar or optional column, with this transaction's writes applied. Uses
+   * indexes rather than a table scan.
    *
-   * @throws SchemaError for a column that the table lacks.
+   * @throws SchemaError for an unknown column.
    * @example const [ts] = txn.find("Transit_Switch", "name", "ts1");
    */
   *find<T extends TableName<S>>(
@@ -375,21 +360,20 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
     const index = this.#indexes.get(name) ?? new PendingIndex(table, column);
     this.#indexes.set(name, index);
     for (const pending of index.find(value, this.#touched)) {
-      // An inserted row that is deleted again leaves no trace.
+      // Skip rows that were inserted and then deleted.
       const seen = this.#rows.has(pending.uuid) ? this.get<T>(table, pending.uuid as Uuid<T>) : undefined;
       if (seen !== undefined) yield seen;
     }
   }
 
-  /** Whether there is nothing to be written. */
+  /** Whether there is nothing to write. */
   get isEmpty(): boolean {
     return this.#isEmptyWith(this.#writtenRows());
   }
 
   /**
-   * The operations that `commit` will send (RFC 7047 §5.2); none if nothing is to be written. Inserted rows
-   * have names here, and uuids if the server takes them.
-   *
+   * Returns the operations that `commit` will send (RFC 7047 §5.2), or none if there is nothing to write.
+   * Inserts use "uuid-name" here, whereas `commit` sends UUIDs if the server supports them.
    * @example console.log(stringifyJson(txn.operations()));
    */
   operations(): JsonValue[] {
@@ -417,17 +401,16 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   /**
-   * Sends the transaction. A result that says that it wasn't committed is no exception: see `CommitResult`.
+   * Sends the transaction. A failed commit is reported in the `CommitResult`, not thrown.
    *
-   * When it resolves with "committed", the replica that the transaction was made by already contains the
-   * result; or it is not complete, for the relay that fed it was lost meanwhile, and will contain it once it
-   * is.
+   * When the status is "committed", the transaction's replica already contains the changes. The exception is
+   * a replica that has just lost its relay: it is not complete, and contains the changes once it is.
    *
-   * @throws ConnectionError when the client or the replica is closed, so that who tries again comes to an
-   *   end; `signal.reason`.
+   * @throws ConnectionError if the client or replica is closed, so that retry loops terminate;
+   *   `signal.reason`.
    * @example
-   * const result = await txn.commit({ timeout: 5000 });
-   * if (result.status === "error") throw result.error;
+   *   const result = await txn.commit({ timeout: 5000 });
+   *   if (result.status === "error") throw result.error;
    */
   commit(options: CommitOptions = {}): Promise<CommitResult> {
     this.#checkOpen();

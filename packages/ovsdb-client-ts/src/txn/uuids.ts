@@ -1,10 +1,9 @@
-/** Uuids that a transaction gives, and those that are in what a program gave it. */
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import { isUuid } from "../schema/atom.ts";
 import type { EncodeUuid } from "../wire/datum.ts";
 
-/** JSON with each `["uuid", …]` in it written anew. */
+/** Re-encodes every `["uuid", …]` in a JSON value. */
 export function rewriteUuids(json: JsonValue, uuid: EncodeUuid): JsonValue {
   if (isJsonArray(json)) {
     const [tag, text] = json;
@@ -21,11 +20,11 @@ export function rewriteUuids(json: JsonValue, uuid: EncodeUuid): JsonValue {
 }
 
 /**
- * A uuid for a new row (RFC 9562, version 4). All of it is random, since people and programs tell rows by
- * their first digits. Loading node:crypto for `randomUUID` would take a short program milliseconds.
+ * Generates a version 4 UUID (RFC 9562). It has no sequential prefix, because rows are often identified by
+ * their first digits. Avoids `randomUUID`, since loading node:crypto adds milliseconds to startup.
  */
 export function newUuid(): string {
-  // Character by character: a text that is joined of pieces has to be copied before anything can read it.
+  // Built from character codes because a concatenated string must be flattened before use.
   for (let i = 0; i < UUID_TEMPLATE.length; i++) {
     if (UUID_TEMPLATE[i] === "x") uuidCharCodes[i] = randomCharCode("0123456789abcdef");
     else uuidCharCodes[i] = UUID_TEMPLATE[i] === "v" ? randomCharCode("89ab") : UUID_TEMPLATE.charCodeAt(i);

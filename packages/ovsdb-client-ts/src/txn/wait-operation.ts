@@ -1,4 +1,3 @@
-/** `wait` (RFC 7047 §5.2.6): what a commit depends on. */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { DatumInput } from "../schema/infer.ts";
@@ -17,7 +16,11 @@ export interface WaitSpec {
   readonly timeout: number;
 }
 
-/** @throws SchemaError for a column that the server lacks, and for a value of the wrong type. */
+/**
+ * Builds a `wait` operation (RFC 7047 §5.2.6).
+ *
+ * @throws SchemaError for a column that the server lacks, or a value of the wrong type.
+ */
 export function buildWaitOperation(
   table: TableSchema,
   { where, columns, until, rows, timeout }: WaitSpec,

@@ -1,4 +1,4 @@
-/** A replica that can be written to: what it holds, and transactions that see it. */
+/** Extends a replica with transactions that can read its rows. */
 
 import { ReadReplica } from "../replica/replica.ts";
 import type { ReplicaHost, ReplicaOptions, TableRequests } from "../replica/types.ts";
@@ -14,13 +14,10 @@ import type { CommitHost, CommitOptions, InsertTracker, TransactionPayload } fro
 import type { TransactionHost } from "./transaction.ts";
 import { Transaction } from "./transaction.ts";
 
-/** What transactions need of the client, whatever they see. */
+/** The client functions that every transaction needs. */
 export type TransactionLink = Pick<TransactionHost, "table" | "rowSchema"> &
   Pick<CommitHost, "database" | "connection" | "closed" | "read" | "ended"> & {
-    /**
-     * Waits until the replica shows what was committed, where the server that took it is not the one that
-     * feeds the replica.
-     */
+    /** Waits until the replica contains the commit. Set only when replicating from relays. */
     readonly committed?: (options: WaitOptions) => Promise<void>;
   };
 
@@ -28,7 +25,7 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
   readonly #link: TransactionLink;
   readonly #readOnly: boolean;
 
-  /** Replicas are made by `OvsdbClient.replica`. */
+  /** Use `OvsdbClient.replica`. */
   constructor(
     host: ReplicaHost,
     link: TransactionLink,
@@ -41,17 +38,17 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
   }
 
   /**
-   * A new transaction that sees this replica through its own writes. It can be committed only while the
-   * replica is complete, since otherwise it would rest on what may be out of date.
+   * Creates a transaction that reads this replica plus its own writes. It commits only while the replica is
+   * complete, to avoid acting on stale data.
    *
-   * With `closeReplica` the replica is closed when the transaction is committed, whatever becomes of that.
-   * Then the server doesn't tell what was written, which is a fifth of the time of a large one.
+   * With `closeReplica`, `commit` first closes the replica, regardless of the outcome. The server then does
+   * not send the changes back, which saves a fifth of the time of a large transaction.
    *
-   * @throws OvsdbError if the replica was made `readOnly`.
+   * @throws OvsdbError if the replica is `readOnly`.
    * @example
-   * const txn = replica.transaction();
-   * txn.insert("Transit_Switch", { name: "ts1" });
-   * const result = await txn.commit();
+   *   const txn = replica.transaction();
+   *   txn.insert("Transit_Switch", { name: "ts1" });
+   *   const result = await txn.commit();
    */
   transaction({ closeReplica = false }: { readonly closeReplica?: boolean } = {}): Transaction<S> {
     if (this.#readOnly)
@@ -82,7 +79,7 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
         const result = await commit(host, ...work);
         if (committed === undefined || result.status !== "committed") return result;
         const { signal, timeout } = withRemainingTimeout(work[1], startedAt);
-        // If that fails the replica is not complete, and will be with what was committed.
+        // If this fails, the replica is incomplete and receives the commit when it reloads.
         await committed({ signal, timeout }).catch(() => undefined);
         return result;
       },

@@ -1,7 +1,4 @@
-/**
- * The arithmetic mutators of RFC 7047 §5.1 on JavaScript values, so that a transaction can see what it will
- * have written.
- */
+/** Evaluates arithmetic mutators (RFC 7047 §5.1) locally, so that a transaction can read its own writes. */
 
 import type { Atom, Datum } from "../schema/atom.ts";
 import { makeSet, normalizeInteger } from "../schema/atom.ts";
@@ -11,9 +8,9 @@ import { SchemaError } from "../support/errors.ts";
 export type ArithmeticMutator = "+=" | "-=" | "*=" | "/=" | "%=";
 
 /**
- * The value of a column after a mutation. Integers stay exact beyond 2^53; division truncates, as in C.
+ * Returns a column's value after a mutation. Integers stay exact beyond 2^53, and integer division truncates.
  *
- * @throws SchemaError for a column that holds no numbers, and for division by zero.
+ * @throws SchemaError for a non-numeric column or division by zero.
  * @example applyMutator(41, "+=", 1, nbCfg); // 42
  */
 export function applyMutator(

@@ -1,7 +1,4 @@
-/**
- * Conditions on rows (RFC 7047 §5.1 `<condition>`, and the booleans that ovsdb-server adds in
- * `monitor_cond`), as programs write them and on the wire.
- */
+/** Encodes and evaluates row conditions (RFC 7047 §5.1 `<condition>`). */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Atom, Datum } from "../schema/atom.ts";
@@ -15,8 +12,7 @@ import { describeType, encodeDatum, encodeUuid, normalizeDatum } from "./datum.t
 export type ConditionFunction = "<" | "<=" | "==" | "!=" | ">=" | ">" | "includes" | "excludes";
 
 /**
- * One condition: a column, a function and a value. `_uuid` is a column here.
- *
+ * A condition: a column (or `_uuid`), a function and a value.
  * @example ["transit_switch", "==", "ts1"]
  */
 export type Condition<C extends string = string> = readonly [
@@ -36,7 +32,7 @@ const UUID_COLUMN: ColumnSchema = {
   mutable: false,
 };
 
-/** The schema of a column as conditions see it: `_uuid` is there too. */
+/** Looks up a column that a condition can use, including `_uuid`. */
 export function findConditionColumn(
   name: string,
   columns: ReadonlyMap<string, ColumnSchema>,
@@ -65,7 +61,7 @@ export function encodeCondition(
 const EQUALITY_FUNCTIONS: ReadonlySet<string> = new Set(["==", "!=", "includes", "excludes"]);
 const ORDERING_FUNCTIONS: ReadonlySet<string> = new Set(["<", "<=", ">=", ">"]);
 
-/** RFC 7047 §5.1 `<condition>`: only numbers are in an order; servers take optional ones too. */
+/** Ordering functions require a number (RFC 7047 §5.1). ovsdb-server also accepts optional numbers. */
 function checkFunction(func: string, column: ColumnSchema, table: string): void {
   if (EQUALITY_FUNCTIONS.has(func)) return;
   const isNumber = column.key.type === "integer" || column.key.type === "real";
@@ -77,8 +73,7 @@ function checkFunction(func: string, column: ColumnSchema, table: string): void 
 }
 
 /**
- * `includes` and `excludes` take a part of an optional's or map's value, so an empty one is fine, and keys of
- * a map are not.
+ * Normalizes an operand. For an optional column, `includes` and `excludes` take a set, which may be empty.
  */
 function normalizeConditionValue(value: DatumInput, column: ColumnSchema, func: ConditionFunction) {
   if (column.kind === "optional" && (func === "includes" || func === "excludes") && Array.isArray(value)) {
@@ -87,7 +82,7 @@ function normalizeConditionValue(value: DatumInput, column: ColumnSchema, func: 
   return normalizeDatum(value, column);
 }
 
-/** Whether a column's value satisfies a condition, as servers decide it. */
+/** Evaluates a condition on a column value with the server's semantics. */
 export function evaluateCondition(value: Datum, func: string, operand: Datum): boolean {
   switch (func) {
     case "==":
@@ -103,7 +98,7 @@ export function evaluateCondition(value: Datum, func: string, operand: Datum): b
   }
 }
 
-/** How many elements, or pairs, two values have in common. */
+/** Counts the elements or pairs that two values have in common. */
 function countCommonElements(a: Datum, b: Datum): number {
   const elements = toElementMap(a);
   return [...toElementMap(b)].filter(([key, value]) => elements.has(key) && elements.get(key) === value)

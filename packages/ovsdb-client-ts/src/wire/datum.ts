@@ -1,10 +1,10 @@
 /**
- * Column values on the wire (RFC 7047 §5.1 `<value>`) and in JavaScript (`Datum`), both ways, and the
- * differences that `update2`/`update3` notifications carry (ovsdb-server(7) §4.1.14).
+ * Converts column values between wire format (RFC 7047 §5.1 `<value>`) and `Datum`, and applies `update2` and
+ * `update3` diffs (ovsdb-server(7) §4.1.14).
  *
- * Invariant: whatever `decodeDatum`, `applyDiff` and `normalizeDatum` return is in canonical form (see
- * schema/atom.ts) and of the column's type; all else is refused. Ranges and enums are the server's business:
- * it has checked what it sends, and answers a bad write with a "constraint violation" that names the column.
+ * Invariant: `decodeDatum`, `applyDiff` and `normalizeDatum` return a canonical value (see schema/atom.ts) of
+ * the column's type, or throw. Ranges and enums are left to the server, which rejects an invalid write with a
+ * "constraint violation" that names the column.
  */
 
 import type { JsonValue } from "../jsonrpc/json.ts";
@@ -27,7 +27,7 @@ import { ProtocolError, SchemaError } from "../support/errors.ts";
 const INT64_MIN = -(2n ** 63n);
 const INT64_MAX = 2n ** 63n - 1n;
 
-/** The value of a column that nobody has set (RFC 7047 §5.2.1): 0, "", false, the zero uuid, or empty. */
+/** Returns a column's default value (RFC 7047 §5.2.1): 0, "", false, the zero UUID, or empty. */
 export function defaultDatum(column: ColumnSchema): Datum {
   switch (column.kind) {
     case "scalar":
@@ -77,7 +77,7 @@ export function decodeDatum(json: unknown, column: ColumnSchema): Datum {
   throw invalidDatumError(json, column);
 }
 
-/** Whether JSON is an atom or a map as servers write it, so that it need not be decoded. Never of sets. */
+/** Checks whether JSON encodes a given atom or map, without decoding it. Always false for sets. */
 export function jsonEqualsDatum(json: unknown, datum: Datum, { key, value }: ColumnSchema): boolean {
   if (typeof datum !== "object") return jsonEqualsAtom(json, datum, key);
   const pairs = unwrapTaggedList(json, "map");
@@ -160,7 +160,7 @@ function previewJson(json: unknown): string {
   return text.length > 80 ? `${text.slice(0, 77)}...` : text;
 }
 
-/** A column's type in words, as in "set of up to 3 strings", for messages. */
+/** Formats a column's type for messages, e.g. "set of string". */
 export function describeType(column: ColumnSchema): string {
   const key = column.key.refTable === null ? column.key.type : `uuid of a ${column.key.refTable} row`;
   switch (column.kind) {
@@ -176,10 +176,9 @@ export function describeType(column: ColumnSchema): string {
 }
 
 /**
- * Applies the difference that an `update2`/`update3` "modify" carries for a column: the new value where the
- * column holds at most one element; the elements to add or take away (set); the pairs to add, change, or,
- * where equal, take away (map).
- *
+ * Applies a column diff from an `update2` or `update3` "modify". For a column with at most one element, the
+ * diff is the new value. For a set, it lists the elements to toggle. For a map, it lists the pairs to add or
+ * replace, and a pair equal to the existing one is removed.
  * @example applyDiff(ports, ["a", "b"], ["b", "c"]); // ["a", "c"]
  */
 export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum {
@@ -196,18 +195,12 @@ export function applyDiff(column: ColumnSchema, old: Datum, diff: Datum): Datum 
   throw new ProtocolError(`column ${column.name}: diff is not of type ${describeType(column)}`);
 }
 
-/**
- * Differences with so many times more elements in the set than in themselves are looked up in it, not merged
- * with it.
- */
+/** A diff this many times smaller than the set is applied by binary search instead of a merge. */
 const SPARSE_DIFF_RATIO = 16;
-/** And so many elements at most. */
+/** Maximum diff size for the binary search path. */
 const MAX_SPARSE_DIFF_ELEMENTS = 1000;
 
-/**
- * Both arrays are ascending, so a change to a set of 100,000 elements costs one pass and no sort, or even
- * only a copy.
- */
+/** Returns the symmetric difference of two sorted arrays, in one pass and without sorting. */
 export function symmetricDifference(a: readonly Atom[], b: readonly Atom[]): readonly Atom[] {
   return b.length <= MAX_SPARSE_DIFF_ELEMENTS && b.length * SPARSE_DIFF_RATIO < a.length
     ? toggleElements(a, b)
@@ -224,7 +217,7 @@ function toggleElements(set: readonly Atom[], elements: readonly Atom[]): readon
     if (!isThere) pieces.push([element]);
     from = isThere ? at + 1 : at;
   }
-  // biome-ignore lint/plugin: there are at most twice FEW pieces
+  // biome-ignore lint/plugin: there are at most 2 * MAX_SPARSE_DIFF_ELEMENTS pieces
   return ([] as Atom[]).concat(...pieces, set.slice(from));
 }
 
@@ -246,12 +239,12 @@ function mergeDifference(a: readonly Atom[], b: readonly Atom[]): readonly Atom[
 }
 
 /**
- * How a uuid is written in a request: `["uuid", …]`, or `["named-uuid", …]` for a row of the same
+ * Encodes a UUID for a request: `["uuid", …]`, or `["named-uuid", …]` for a row inserted by the same
  * transaction.
  */
 export type EncodeUuid = (uuid: Uuid) => JsonValue;
 
-/** A uuid that is no row of the transaction at hand. */
+/** Encodes a UUID as `["uuid", …]`. */
 export const encodeUuid: EncodeUuid = (uuid) => ["uuid", uuid];
 
 /** Encodes a column's value for a request (RFC 7047 §5.1). */
@@ -273,10 +266,10 @@ function encodeAtom(atom: Atom, base: BaseType, uuid: EncodeUuid): JsonValue {
 }
 
 /**
- * Brings what a program hands in for a column into canonical form: a Set or array in any order becomes a
- * sorted array, an object a Map; integers get their one representation.
+ * Converts caller input to canonical form: a Set or array becomes a sorted array, an object becomes a Map,
+ * and a bigint becomes a number if that is lossless.
  *
- * @throws SchemaError when it is not a value of the column's type.
+ * @throws SchemaError if the input does not have the column's type.
  * @example normalizeDatum({ b: "2", a: "1" }, externalIds); // Map { "a" => "1", "b" => "2" }
  */
 export function normalizeDatum(input: unknown, column: ColumnSchema): Datum {
@@ -337,14 +330,13 @@ const PRINTABLE_ASCII = /^[ -~]*$/;
 const UNSENDABLE_TEXT = /\0|\p{Surrogate}/u;
 
 /**
- * Servers can't read some texts in JSON, and drop the whole connection when they meet one: these must never
- * be sent.
+ * Checks for NUL and lone surrogates, which make ovsdb-server drop the connection with a JSON parse error.
  */
 function isSendable(text: string): boolean {
   return PRINTABLE_ASCII.test(text) || !UNSENDABLE_TEXT.test(text);
 }
 
-// Nor can they read these.
+// ovsdb-server cannot parse denormal numbers either.
 const SMALLEST_NORMAL = 2 ** -1022;
 
 function isDenormal(value: number): boolean {

@@ -116,7 +116,7 @@ test("what the program describes and the server lacks is told", async () => {
   expect(client.missingFromServer).toEqual(missing);
   const message = { database: "Zoo", remote: server.remote, missing };
   expect(told).toEqual([message]);
-  const line = `info ovsdb_cs ${server.remote}: database Zoo (version 1.0.0) lacks ${missing.join(", ")}`;
+  const line = `info ovsdb_cs ${server.remote}: database Zoo (version 1.0.0) is missing ${missing.join(", ")}`;
   expect(lines.filter((one) => one.includes("lacks"))).toEqual([line]);
   client.session.forceReconnect("test");
   await client.replica({}).synced();

@@ -70,7 +70,7 @@ describe("connect", () => {
     );
     await expect(
       OvsdbClient.connect({ remotes: server.remote, database: "Circus", retry: false }),
-    ).rejects.toThrow("server has no database Circus (it has Zoo, Zoo2)");
+    ).rejects.toThrow("server has no database Circus (available: Zoo, Zoo2)");
     await expect(OvsdbClient.connect({ remotes: "pipe:x", schema: zoo })).rejects.toThrow(/unknown method/);
   });
 
@@ -96,7 +96,7 @@ describe("connect", () => {
         ...(how === "timeout" ? { timeout: 300 } : { signal: abort.signal }),
       });
       const ended = expect(connecting).rejects.toThrow(
-        how === "timeout" ? /does not tell its schema/ : "enough",
+        how === "timeout" ? /timed out waiting for the schema/ : "enough",
       );
       await asked;
       abort.abort(new Error("enough"));

@@ -202,7 +202,7 @@ describe("closing", () => {
     const { say, closed } = createScriptedConnection({ stuck: true });
     const question = { method: "echo", params: ["x".repeat(100_000)], id: 1 };
     for (let asked = 0; asked < 20; asked++) await say(question);
-    expect(closed).toMatchObject([{ message: expect.stringContaining("requests come faster") }]);
+    expect(closed).toMatchObject([{ message: expect.stringContaining("sends requests faster") }]);
   });
 
   test("what a handler throws ends the connection", async () => {

@@ -243,7 +243,7 @@ test.each(["100000000000000000000", "-123456789012345678901", "9".repeat(1_000_0
     const text = Buffer.from(`{"id":1,"result":[${integer}]}`);
     expect(() => frame(cut(text, [65_536]))).toThrow(
       new ProtocolError(
-        `an integer of ${integer.replace("-", "").length} digits: more than 20 fit no 64 bits`,
+        `integer has ${integer.replace("-", "").length} digits, exceeding the limit of 20`,
       ),
     );
     expect(frame([Buffer.from(`[${integer}.5,"${integer}"]`)])).toHaveLength(1);

@@ -66,7 +66,7 @@ describe("numbers", () => {
 
   test.each(["100000000000000000000", "-100000000000000000000"])("%s is refused", (text) => {
     expect(() => parseJson(`[${text}]`)).toThrow(
-      new RangeError("an integer of 21 digits: more than 20 fit no 64 bits"),
+      new RangeError("integer has 21 digits, exceeding the limit of 20"),
     );
   });
 

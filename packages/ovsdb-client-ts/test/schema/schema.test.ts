@@ -34,7 +34,7 @@ describe("parseSchema", () => {
 
   test.each([
     [null, "a database schema must be a JSON object"],
-    [{ version: "1" }, 'database schema: "name" must be letters'],
+    [{ version: "1" }, 'database schema: "name" must consist of letters'],
     [{ name: "D" }, 'schema of database D: "tables" must be a JSON object'],
     [table({ c: {} }), "database D, table T, column c: undefined is not a column type"],
     [table({ c: { type: "text" } }), 'database D, table T, column c: "text" is not a column type'],
@@ -42,7 +42,7 @@ describe("parseSchema", () => {
     [table({ c: { type: { key: "string", min: 2 } } }), '"min" must be 0 or 1'],
     [
       { name: "D", tables: { T: { columns: { c: { type: "string" } }, indexes: [["x"]] } } },
-      'an index names "x", which is not a column',
+      'an index references unknown column "x"',
     ],
   ])("says what is wrong with %j", (json, message) => {
     expect(() => parseSchema(json)).toThrow(message);

@@ -139,13 +139,13 @@ describe("a lock", () => {
     await first.acquire();
     await first.acquire();
     expect(first.held).toBe(true);
-    await expect(second.acquire({ timeout: 1 })).rejects.toThrow("lock main is not ours within 1 ms");
+    await expect(second.acquire({ timeout: 1 })).rejects.toThrow("lock main not acquired within 1 ms");
     const acquired = second.acquire();
     await first.release();
     await acquired;
     expect(second.held).toBe(true);
 
-    const released = expect(first.acquire()).rejects.toThrow("lock main was released before it was ours");
+    const released = expect(first.acquire()).rejects.toThrow("lock main was released before it was acquired");
     await first.release();
     await released;
     const closed = expect(first.acquire()).rejects.toThrow(ConnectionError);

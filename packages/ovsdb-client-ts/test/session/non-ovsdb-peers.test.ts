@@ -139,6 +139,6 @@ test("a wait that is over names the remote, and a round number of milliseconds",
   const remote = await startFakePeer([]);
   const waiting = OvsdbClient.connect({ remotes: remote, database: "Test", timeout: 100 });
   await expect(waiting).rejects.toThrow(
-    new RegExp(`^Test: not up within \\d+ ms: ${remote}: no answer yet$`),
+    new RegExp(`^Test: not connected within \\d+ ms: ${remote}: no response yet$`),
   );
 });

@@ -22,7 +22,7 @@ test("a connection to a server that is no longer named is left for the new one a
   await session.whenUp({ timeout: TIMEOUT_MS });
   expect(session.remote).toBe(second.remote);
   expect(it.events).toEqual(["up", "down", "up"]);
-  expect(it.errors[0]?.message).toContain("other remotes were set");
+  expect(it.errors[0]?.message).toContain("remotes changed");
 });
 
 test("whoever waits for servers that are not there tries the new one at once", async () => {

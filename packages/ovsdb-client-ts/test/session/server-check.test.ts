@@ -114,7 +114,7 @@ describe("a cluster", () => {
     });
     await other.closed;
     expect(other.lastError?.message).toContain(
-      "database Test of cluster 00000000-0000-0000-0000-000000000000 is not here",
+      "database Test of cluster 00000000-0000-0000-0000-000000000000 not found on this server",
     );
   });
 
@@ -134,7 +134,7 @@ describe("a cluster", () => {
     const copy = await startStandalone({ schema, dbFile: old, extraArgs: [`--remote=punix:${backup}`] });
     onTestFinished(() => copy.stop());
     await vi.waitFor(
-      () => expect(session.lastError?.message).toMatch(/stale data \(index \d+, but \d+ was seen\)/),
+      () => expect(session.lastError?.message).toMatch(/stale data \(index \d+, expected at least \d+\)/),
       {
         timeout: TIMEOUT_MS,
         interval: 1,
@@ -251,7 +251,7 @@ describe("judgeServer", () => {
     ["without a majority", { connected: false }, {}, /disconnected from cluster/],
     ["joining", { schema: null }, {}, /has not yet joined/],
     ["as far as was seen", {}, { minIndexes: new Map([["c", 10]]) }, null],
-    ["behind", {}, { minIndexes: new Map([["c", 11]]) }, /stale data \(index 10, but 11 was seen\)/],
+    ["behind", {}, { minIndexes: new Map([["c", 11]]) }, /stale data \(index 10, expected at least 11\)/],
     ["behind by 64 bits", {}, { minIndexes: new Map([["c", 2n ** 60n]]) }, /stale data/],
     ["another cluster's index", {}, { minIndexes: new Map([["d", 11]]) }, null],
     ["standalone", { model: "standalone", cid: null, sid: null, index: null, leader: false }, {}, null],
@@ -267,9 +267,9 @@ describe("judgeServer", () => {
       /not connected to its source/,
     ],
     ["the cluster asked for", {}, { clusterId: "c" }, null],
-    ["another cluster", {}, { clusterId: "d" }, /of cluster d is not here/],
-    ["another database", { name: "A" }, {}, /server has no database Test \(it has A\)/],
-    ["_Server alone", { name: "_Server" }, {}, /server has no database Test \(it has none\)/],
+    ["another cluster", {}, { clusterId: "d" }, /of cluster d not found on this server/],
+    ["another database", { name: "A" }, {}, /server has no database Test \(available: A\)/],
+    ["_Server alone", { name: "_Server" }, {}, /server has no database Test \(available: none\)/],
   ])("%s", (_, status, requirements, reason) => {
     const verdict = checkServer([{ ...good, ...status }], { ...wanted, ...requirements });
     if (reason === null) expect(verdict).toEqual({ status: { ...good, ...status } });

@@ -62,7 +62,7 @@ describe("up", () => {
     await session.whenUp({ timeout: TIMEOUT_MS });
     const other = startSession({ remotes, database: "Other", retry: false });
     await other.closed;
-    expect(other.lastError?.message).toContain("server has no database Other (it has Test)");
+    expect(other.lastError?.message).toContain("server has no database Other (available: Test)");
   });
 
   test("a server that has _Server and lacks monitor_cond is watched with monitor", async () => {
@@ -74,7 +74,7 @@ describe("up", () => {
     // It is told of changes like any other: of the database that goes, and of the one that comes back.
     await server.appctl("ovsdb-server/remove-db", "Test");
     await waitForState(session, "backoff", "connecting");
-    expect(session.lastError?.message).toContain("server has no database Test (it has Other)");
+    expect(session.lastError?.message).toContain("server has no database Test (available: Other)");
     await server.appctl("ovsdb-server/add-db", join(server.dir, "s.db"));
     await waitForState(session, "up");
     expect(it.events).toEqual(["up", "down", "up"]);
@@ -113,7 +113,7 @@ describe("waiting", () => {
     const waiting = session.whenUp({ timeout: 100 });
     await expect(waiting).rejects.toBeInstanceOf(TimeoutError);
     await expect(waiting).rejects.toThrow(
-      "Test: not up within 100 ms: unix:/none/none: No such file or directory",
+      "Test: not connected within 100 ms: unix:/none/none: No such file or directory",
     );
     const abort = new AbortController();
     const cancelled = expect(session.whenUp({ signal: abort.signal })).rejects.toThrow("enough");
@@ -189,7 +189,7 @@ describe("reconnecting", () => {
       retry: false,
     });
     const waiting = expect(session.whenUp()).rejects.toThrow(
-      `unix:/none/none: No such file or directory; tcp:127.0.0.1:1: Connection refused; ${server.remote}: server has no database Other (it has Test)`,
+      `unix:/none/none: No such file or directory; tcp:127.0.0.1:1: Connection refused; ${server.remote}: server has no database Other (available: Test)`,
     );
     await session.closed;
     await waiting;
@@ -292,7 +292,7 @@ describe("reconnecting", () => {
     await session.whenUp();
     await server.appctl("ovsdb-server/remove-db", "Test");
     await waitForState(session, "backoff", "connecting");
-    expect(session.lastError?.message).toContain("server has no database Test (it has Other)");
+    expect(session.lastError?.message).toContain("server has no database Test (available: Other)");
     await server.appctl("ovsdb-server/add-db", join(server.dir, "s.db"));
     await waitForState(session, "up");
     expect(it.events).toEqual(["up", "down", "up"]);
@@ -392,7 +392,7 @@ test("TLS: a wrong certificate keeps the session down with a clear error, until 
   const tls = { privateKey: pki.otherClientKey, certificate: pki.otherClientCert, caCert: pki.ca };
   const session = startSession({ remotes: server.remotes.ssl ?? "", tls });
   await vi.waitFor(
-    () => expect(session.lastError?.message).toContain("server refused our certificate"),
+    () => expect(session.lastError?.message).toContain("server rejected the client certificate"),
     TIMEOUT_MS,
   );
   const single = startSession({
@@ -419,7 +419,7 @@ test("why a server hangs up is told right each time, whether or not something is
     }
   }
   expect([...reasons]).toEqual([
-    `ssl the server refused our certificate: unknown ca (${pki.otherClientCert})`,
+    `ssl the server rejected the client certificate: unknown ca (${pki.otherClientCert})`,
     // As C has it.
     "tcp End of file",
   ]);

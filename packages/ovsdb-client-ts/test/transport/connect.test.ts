@@ -77,12 +77,12 @@ describe("connect", () => {
   test.each([
     ["unix:/none/none.sock", "No such file or directory"],
     ["tcp:127.0.0.1:1", "Connection refused"],
-    ["tcp:name.invalid:1", "host name is unknown"],
+    ["tcp:name.invalid:1", "unknown host name"],
   ])("%s fails with what C says, and names the remote", async (text, reason) => {
     const attempt = connect(parseActiveRemote(text));
     await expect(attempt).rejects.toBeInstanceOf(ConnectionError);
     // Resolvers without a network cannot tell that the name is unknown.
-    const known = reason === "host name is unknown" ? /host name (is unknown|cannot be resolved)/ : reason;
+    const known = reason === "unknown host name" ? /unknown host name|temporary failure in name resolution/ : reason;
     await expect(attempt).rejects.toMatchObject({ remote: text, reason: expect.stringMatching(known) });
   });
 
@@ -189,7 +189,7 @@ describe("listen", () => {
     await expect(connect(remote, { tls: client })).rejects.toThrow(ConnectionError);
     await expect
       .poll(() => refused.map(({ reason }) => reason))
-      .toEqual([`no peer is accepted before there is a CA certificate in ${bootstrapCaCert}`]);
+      .toEqual([`cannot accept peers until the CA certificate file ${bootstrapCaCert} exists`]);
     expect(existsSync(bootstrapCaCert)).toBe(false);
     copyFileSync(pki.ca, bootstrapCaCert);
     const stream = await connect(remote, { tls: client });
@@ -214,7 +214,7 @@ describe("listen", () => {
       (await connect(remote, { tls: client }).catch(() => null))?.on("error", () => {});
       await expect.poll(() => [accepted.length, refused.length]).toEqual([count, 1 - count]);
       if (count === 0)
-        expect(refused[0]?.reason).toMatch(/the certificate is not for db\.example\.org, but for /);
+        expect(refused[0]?.reason).toMatch(/the certificate is valid for .+, not db\.example\.org/);
     }
   });
 

@@ -28,8 +28,8 @@ describe("parseRemote", () => {
   });
 
   test.each([
-    ["", "no connection method"],
-    ["/run/nb.sock", "no connection method"],
+    ["", "missing connection method"],
+    ["/run/nb.sock", "missing connection method"],
     ["udp:10.0.0.1", 'unknown method "udp"'],
     ["unix:", "the path is missing"],
     ["tcp:", "the host is missing"],
@@ -37,11 +37,11 @@ describe("parseRemote", () => {
     ["tcp:[]:1", "the host is missing"],
     ["tcp:a b:1", '"a b" is neither'],
     ["tcp:[::1", '"[::1" is neither'],
-    ["tcp:a:", '"" is not a port'],
-    ["tcp:a:0", '"0" is not a port'],
-    ["tcp:a:65536", '"65536" is not a port'],
-    ["tcp:a:1x", '"1x" is not a port'],
-    ["ptcp:x", '"x" is not a port'],
+    ["tcp:a:", '"" is not a valid port'],
+    ["tcp:a:0", '"0" is not a valid port'],
+    ["tcp:a:65536", '"65536" is not a valid port'],
+    ["tcp:a:1x", '"1x" is not a valid port'],
+    ["ptcp:x", '"x" is not a valid port'],
     ["ptcp:1:", "the host is missing"],
   ])("refuses %j", (text, problem) => {
     expect(() => parseRemote(text)).toThrow(ConnectionError);
@@ -78,7 +78,7 @@ describe("parseRemotes", () => {
   });
 
   test("an empty list is an error", () => {
-    expect(() => parseRemotes(" , ")).toThrow("there is no remote in it");
+    expect(() => parseRemotes(" , ")).toThrow("the list is empty");
   });
 });
 

@@ -89,13 +89,13 @@ describe("refused with a clear error:", () => {
       certificate: pki.otherClientCert,
     });
     await expect(attempt).rejects.toThrow(ConnectionError);
-    const refused = `server refused our certificate: unknown ca (${pki.otherClientCert})`;
+    const refused = `server rejected the client certificate: unknown ca (${pki.otherClientCert})`;
     await expect(attempt).rejects.toThrow(refused);
   });
 
   test("a private key that does not belong to the certificate", async () => {
     await expect(listDatabases({ ...clientTls, privateKey: pki.otherClientKey })).rejects.toThrow(
-      `the private key ${pki.otherClientKey} does not belong to the certificate ${pki.clientCert}`,
+      `the private key ${pki.otherClientKey} does not match the certificate ${pki.clientCert}`,
     );
   });
 
@@ -125,7 +125,7 @@ describe("refused with a clear error:", () => {
     async (contents) => {
       const caCert = join(dir, "empty.pem");
       writeFileSync(caCert, contents);
-      const refused = `the CA certificate file ${caCert} holds no certificate`;
+      const refused = `the CA certificate file ${caCert} contains no certificate`;
       await expect(listDatabases({ ...clientTls, caCert })).rejects.toThrow(refused);
       const tls = { ...clientTls, caCert: undefined, bootstrapCaCert: caCert };
       await expect(listDatabases(tls)).rejects.toThrow(refused);
@@ -136,10 +136,10 @@ describe("refused with a clear error:", () => {
     const file = join(dir, "contents.pem");
     writeFileSync(file, contents);
     await expect(listDatabases({ ...clientTls, privateKey: file })).rejects.toThrow(
-      `the private key file ${file} holds no key that can be used`,
+      `the private key file ${file} contains no usable key`,
     );
     await expect(listDatabases({ ...clientTls, certificate: file })).rejects.toThrow(
-      `the certificate file ${file} holds no certificate`,
+      `the certificate file ${file} contains no certificate`,
     );
   });
 
@@ -303,13 +303,13 @@ describe("a check of the name", () => {
 
   test("refuses another name, though the CA has signed the certificate", async () => {
     await expect(checked({ serverName: "db.example.org" })).rejects.toThrow(
-      /the server's certificate is not trusted: the certificate is not for db\.example\.org, but for IP Address:127\.0\.0\.1, DNS:localhost$/,
+      /the server's certificate is not trusted: the certificate is valid for IP Address:127\.0\.0\.1, DNS:localhost, not db\.example\.org$/,
     );
     await expect(checked({}, "127.0.0.2")).rejects.toThrow(ConnectionError);
   });
 
   test("excludes trust in anybody", async () => {
-    await expect(checked({ caCert: "none" })).rejects.toThrow(/exclude each other/);
+    await expect(checked({ caCert: "none" })).rejects.toThrow(/cannot check certificate names/);
   });
 
   test("comes after a bootstrap too", async () => {
@@ -431,6 +431,6 @@ describe("parseProtocols", () => {
   });
 
   test.each(["", "SSLv3", "TLSv1.2,TLSv9", "TLSv1.2+TLSv1.3", "TLSv1.2-", "+"])("refuses %j", (text) => {
-    expect(() => parseProtocols(text)).toThrow(/expected names among TLSv1, TLSv1.1, TLSv1.2, TLSv1.3/);
+    expect(() => parseProtocols(text)).toThrow(/expected any of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3/);
   });
 });

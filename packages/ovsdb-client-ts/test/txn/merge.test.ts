@@ -214,7 +214,7 @@ test("an optional that holds a value takes no other, unless that one goes first"
   const [uuid] = (await raw({ op: "insert", table: "Cage", row: { few: "f", nick: "a" } })) as [Uuid<"Cage">];
   const txn = replica.transaction();
   expect(() => txn.mutate("Cage", uuid, "nick", "insert", "b")).toThrow(
-    /nick: b can't be inserted, it holds a/,
+    /nick: cannot insert b: the optional column already contains a/,
   );
   txn.mutate("Cage", uuid, "nick", "delete", "a");
   txn.mutate("Cage", uuid, "nick", "insert", "b");
@@ -223,9 +223,9 @@ test("an optional that holds a value takes no other, unless that one goes first"
   expect(replica.table("Cage").get(uuid)?.nick).toBe("b");
   const fresh = replica.transaction();
   const inserted = fresh.insert("Cage", { few: ["f"], nick: "a" });
-  expect(() => fresh.mutate("Cage", inserted, "nick", "insert", "b")).toThrow(/it holds a already/);
+  expect(() => fresh.mutate("Cage", inserted, "nick", "insert", "b")).toThrow(/already contains a/);
   expect(() => fresh.mutate("Cage", uuid, "label" as never, "insert", "b" as never)).toThrow(
-    /label: insert needs a set or a map, not one string/,
+    /label: insert requires a set or a map, not a scalar string/,
   );
 });
 

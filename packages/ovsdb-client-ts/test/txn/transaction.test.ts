@@ -129,7 +129,7 @@ describe("writing", () => {
     txn.setKey("Cage", uuid, "options", "k", "2");
     expect((await txn.commit()).status).toBe("committed");
     await replica.when((r) => r.table("Cage").get(uuid)?.number === 0);
-    expect(() => narrow.transaction().verify("Cage", uuid, ["number"])).toThrow(/number can't be verified/);
+    expect(() => narrow.transaction().verify("Cage", uuid, ["number"])).toThrow(/cannot verify column number/);
   });
 
   test("operations on one row become one, and leave elements of others alone", async () => {
@@ -223,7 +223,7 @@ describe("results", () => {
       where: [["label", "==", "a"]],
       row: { label: "theirs" },
     });
-    expect(await txn.commit()).toEqual({ status: "tryAgain", reason: "table Cage is not as it was read" });
+    expect(await txn.commit()).toEqual({ status: "tryAgain", reason: "table Cage changed after it was read" });
     await replica.when((r) => r.table("Cage").get(uuid)?.label === "theirs");
     const again = replica.transaction();
     again.verify("Cage", uuid, ["label", "strings"]);
@@ -336,7 +336,7 @@ describe("results", () => {
     txn.insert("Keeper", { name: "ann" });
     expect(await txn.commit()).toEqual({
       status: "tryAgain",
-      reason: "database Zoo: not all read yet: see synced()",
+      reason: "database Zoo: replica is not in sync; await synced() first",
     });
   });
 
@@ -382,7 +382,7 @@ describe("results", () => {
     txn.insert("Keeper", { name: "ann" });
     expect(txn.operations().at(-1)).toEqual({ op: "comment", comment: "test: ann" });
     expect((await txn.commit()).status).toBe("committed");
-    expect(() => txn.insert("Keeper", { name: "bob" })).toThrow(/committed already/);
+    expect(() => txn.insert("Keeper", { name: "bob" })).toThrow(/already committed/);
   });
 });
 

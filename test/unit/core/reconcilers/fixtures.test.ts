@@ -48,7 +48,7 @@ describe("rows as fixtures", () => {
   it("can't be what a server would refuse", () => {
     const dangling = { nb: { Logical_Router: [{ name: "lr1", ports: ["lrp1"] }] } };
     expect(() => createZoneView(dangling)).toThrow(
-      "row lr1: column ports refers to Logical_Router_Port lrp1, which is not there",
+      "row lr1: column ports references nonexistent Logical_Router_Port row lrp1",
     );
     expect(() => createZoneView({ nb: { Logical_Router_Port: [{ name: "lrp1" }] } })).toThrow(
       "lrp1 is held by no row",
@@ -62,7 +62,7 @@ describe("rows as fixtures", () => {
           ],
         },
       }),
-    ).toThrow("table Availability_Zone has another row with name=az1");
+    ).toThrow("table Availability_Zone already has a row with name=az1");
   });
 
   it("lack what an older server lacks", () => {
