@@ -100,7 +100,7 @@ test("each path has the JSON of its command", async () => {
   ] as const) {
     const answer = async () => (await fetch(`${address}api/v1/${path}`)).text();
     // Servers are asked about themselves a little later.
-    const isEarly = /says nothing of servers|no (answer|response) yet/;
+    const isEarly = /says nothing of servers|no answer yet/;
     await waitUntil(async () => !isEarly.test(await answer()), "all is known");
     const served = await answer();
     const { stdout } = await runProgram([...OVN_IC_COMMAND, ...words, "--json"], env);

@@ -1,6 +1,6 @@
 /**
- * A sorted index over a replica table. Rows are sorted on first use and then maintained incrementally, unless
- * so many change between queries that sorting again is faster.
+ * A sorted index over a replica table. Rows are sorted on first use and then maintained incrementally. After
+ * a large number of changes between queries, the index is rebuilt instead.
  */
 import type { Uuid } from "../schema/atom.ts";
 import { compareAtoms } from "../schema/atom.ts";

@@ -1,4 +1,4 @@
-// What a client tells of itself: on the channels of node:diagnostics_channel, in figures, and in its log.
+// Diagnostics channels, counters and logging.
 
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type {
@@ -21,7 +21,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-/** What a channel says until the end of the test. */
+/** Collects a channel's messages until the test ends. */
 function recordChannel<M>(channel: string): M[] {
   const messages: M[] = [];
   const note = (message: unknown) => void messages.push(message as M);
@@ -36,7 +36,7 @@ async function connect(): Promise<OvsdbClient<Zoo>> {
   return client;
 }
 
-test("transactions, updates and states are told on channels", async () => {
+test("publishes transactions, updates and state changes on diagnostics channels", async () => {
   const transactions = recordChannel<TransactMessage>("ovsdb:transact");
   const updates = recordChannel<UpdateMessage>("ovsdb:update");
   const states = recordChannel<StateMessage>("ovsdb:state");
@@ -65,7 +65,7 @@ test("transactions, updates and states are told on channels", async () => {
   ]);
 });
 
-test("figures: what was done, and what is held", async () => {
+test("stats() returns counters and row counts", async () => {
   const client = await connect();
   const replica = await client.replica({ Cage: {}, Animal: {} }).synced();
   const before = client.stats();
@@ -79,7 +79,7 @@ test("figures: what was done, and what is held", async () => {
   expect(changes - before.changes).toBe(2);
 });
 
-test("clients and replicas end with the block that they were made in", async () => {
+test("`using` closes clients and replicas at the end of the block", async () => {
   let outside: OvsdbClient<Zoo>;
   {
     await using client = await OvsdbClient.connect({ remotes: server.remote, schema: zoo });
@@ -95,12 +95,12 @@ test("clients and replicas end with the block that they were made in", async () 
   expect(outside.session.state).toBe("closed");
 });
 
-test("a replica that is only to be read makes no transactions", async () => {
+test("a read-only replica cannot create transactions", async () => {
   const replica = (await connect()).replica({ Cage: {} }, { readOnly: true });
   expect(() => replica.transaction()).toThrow("read only");
 });
 
-test("what the program describes and the server lacks is told", async () => {
+test("reports tables and columns that the server lacks", async () => {
   const { Cage, Keeper } = zoo.tables;
   const columns = { ...Cage.columns, doors: { type: "integer" }, weight: { type: "string" } } as const;
   const newer = { ...zoo, tables: { Keeper, Cage: { ...Cage, columns }, Vet: Keeper } } as const;
@@ -123,7 +123,7 @@ test("what the program describes and the server lacks is told", async () => {
   expect(told).toEqual([message, message]);
 });
 
-describe("the messages themselves are logged", () => {
+describe("JSON-RPC message logging", () => {
   async function lines(isEnabled?: () => boolean): Promise<string[]> {
     const said: string[] = [];
     const say = (level: LogLevel, module: string, text: string) =>
@@ -134,7 +134,7 @@ describe("the messages themselves are logged", () => {
     return said.filter((line) => line.includes("jsonrpc"));
   }
 
-  test("in C's form, if somebody wants them", async () => {
+  test("uses Open vSwitch's format when enabled", async () => {
     const said = await lines(() => true);
     expect(said).toContainEqual(
       expect.stringMatching(
@@ -146,7 +146,7 @@ describe("the messages themselves are logged", () => {
     );
   });
 
-  test("and not otherwise", async () => {
+  test("logs nothing when disabled", async () => {
     expect([...(await lines()), ...(await lines(() => false))]).toEqual([]);
   });
 });

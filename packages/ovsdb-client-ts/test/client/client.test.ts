@@ -57,7 +57,7 @@ async function proxy() {
 }
 
 describe("connect", () => {
-  test("without retry: the error says what was tried and why it failed", async () => {
+  test("without retry, the error lists each remote and its failure", async () => {
     const nowhere = join(server.dir, "nobody.sock");
     const options = { schema: zoo, retry: false, shuffle: false } as const;
     await expect(OvsdbClient.connect({ ...options, remotes: `unix:${nowhere}` })).rejects.toThrow(
@@ -74,12 +74,12 @@ describe("connect", () => {
     await expect(OvsdbClient.connect({ remotes: "pipe:x", schema: zoo })).rejects.toThrow(/unknown method/);
   });
 
-  test("is ended by its time limit and by a signal, whatever it waits for", async () => {
+  test("honors the timeout and the abort signal at every stage", async () => {
     const nowhere = { remotes: `unix:${join(server.dir, "nobody.sock")}`, schema: zoo };
     await expect(OvsdbClient.connect({ ...nowhere, timeout: 50 })).rejects.toThrow(TimeoutError);
     const aborted = AbortSignal.abort(new Error("enough"));
     await expect(OvsdbClient.connect({ ...nowhere, signal: aborted })).rejects.toThrow("enough");
-    // The server is there, and says nothing any more once it is asked for its schema.
+    // The server stops responding at the schema request.
     for (const how of ["timeout", "signal"] as const) {
       const mute = await proxy();
       const asked = new Promise<void>((resolve) =>
@@ -104,7 +104,7 @@ describe("connect", () => {
     }
   });
 
-  test("the time limit of a read covers all of it", async () => {
+  test("a read's timeout covers the whole operation", async () => {
     const mute = await proxy();
     const client = await connect(mute.remote);
     mute.stall();
@@ -115,7 +115,7 @@ describe("connect", () => {
 });
 
 describe("close", () => {
-  test("settles everything that waits", async () => {
+  test("settles all pending promises", async () => {
     const mute = await proxy();
     const client = await connect(mute.remote);
     const replica = await client.replica({ Cage: {} }).synced();
@@ -144,7 +144,7 @@ describe("close", () => {
     expect((await client.transaction().commit()).status).toBe("unchanged");
   });
 
-  test("in a listener of the first batch leaves the replica closed", async () => {
+  test("from a listener of the first batch leaves the replica closed", async () => {
     const client = await connect();
     const replica = client.replica({ Cage: {} });
     const states: boolean[] = [];
@@ -158,7 +158,7 @@ describe("close", () => {
     expect([other.complete, client.connected]).toEqual([false, false]);
   });
 
-  test("does not wait for peers that never prove who they are", async () => {
+  test("does not wait for peers that never finish the TLS handshake", async () => {
     const pki = await makeCertificates(createTestDirectory());
     const port = 15_000 + Math.floor(Math.random() * 17_000);
     const tls = pki.client;
@@ -180,7 +180,7 @@ describe("close", () => {
 });
 
 describe("listeners", () => {
-  test("that throw are the program's affair: the others hear, and the copy stays as it is", async () => {
+  test("that throw do not affect other listeners or the replica", async () => {
     const others = process.listeners("uncaughtException");
     process.removeAllListeners("uncaughtException");
     const uncaught: unknown[] = [];
@@ -207,7 +207,7 @@ describe("listeners", () => {
       expect(client.session.connection).toBe(connection);
       await client.close();
       await new Promise((resolve) => setImmediate(resolve));
-      // The lock came and went, and there were two batches.
+      // The lock was acquired and released, and there were two batches.
       expect(uncaught.map(String)).toEqual(Array.from({ length: 4 }, () => "Error: mistaken"));
     } finally {
       process.removeAllListeners("uncaughtException");
@@ -215,7 +215,7 @@ describe("listeners", () => {
     }
   });
 
-  test("by the hundred on one signal draw no warning, and leave nothing behind", async () => {
+  test("can share one signal by the hundreds without a warning or a leak", async () => {
     const warnings: Error[] = [];
     const onWarning = (warning: Error) => warnings.push(warning);
     process.on("warning", onWarning);
@@ -239,10 +239,10 @@ describe("listeners", () => {
   });
 });
 
-describe("a connection in use that has to be given up is followed by the next at once", () => {
+describe("dropping a connection in use", () => {
   const long = { min: 600_000, max: 600_000 };
 
-  test("after an update that can't be right: the whole dump comes again", async () => {
+  test("reconnects immediately and reloads after an invalid update", async () => {
     let spoilt = 0;
     const filter = await startRewritingProxy({
       target: server.remote,
@@ -269,7 +269,7 @@ describe("a connection in use that has to be given up is followed by the next at
     expect(client.session.connection).not.toBe(first);
   });
 
-  test("when its server loses the leadership", async () => {
+  test("reconnects immediately when the server loses leadership", async () => {
     const cluster = await startCluster({ schema: zoo });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
@@ -289,7 +289,7 @@ describe("a connection in use that has to be given up is followed by the next at
     expect(client.session.lastError?.message).toBeDefined();
   });
 
-  test("but one whose first dump can't be read waits, for the next one can't either", async () => {
+  test("backs off if the initial dump is invalid", async () => {
     const filter = await startRewritingProxy({
       target: server.remote,
       toClient: (text) => text.replaceAll('"insert"', '"modify"'),
@@ -307,7 +307,7 @@ describe("a connection in use that has to be given up is followed by the next at
   });
 });
 
-test("where the server lacks the newer monitor methods, a client does all with the oldest", async () => {
+test("falls back to `monitor` if the server lacks the newer methods", async () => {
   const old = await startStandalone({ schema: zoo });
   onTestFinished(() => old.stop());
   await old.appctl("ovsdb-server/disable-monitor-cond");
@@ -322,7 +322,7 @@ test("where the server lacks the newer monitor methods, a client does all with t
 });
 
 describe("one session", () => {
-  test("carries requests to several databases at once, and several locks", async () => {
+  test("handles concurrent requests to several databases, and several locks", async () => {
     const client = await connect();
     const names = ["Zoo", "Zoo2", "_Server"];
     const replies = await Promise.all(
@@ -345,7 +345,7 @@ describe("one session", () => {
 });
 
 test.each(["ptcp", "punix", "pssl"] as const)(
-  "%s: a client that servers connect to does it all",
+  "%s: all operations work over a passive connection",
   async (method) => {
     const port = 15_000 + Math.floor(Math.random() * 17_000);
     const dir = createTestDirectory();
@@ -369,7 +369,7 @@ test.each(["ptcp", "punix", "pssl"] as const)(
   },
 );
 
-test("a relay without its source is left, the rows stay, and it is taken again when it has caught up", async () => {
+test("drops a relay that has no source, keeps the rows, and reconnects once it catches up", async () => {
   const source = await startStandalone({ schema: zoo });
   onTestFinished(() => source.stop());
   const relay = await startRelay({ of: source });
@@ -386,7 +386,7 @@ test("a relay without its source is left, the rows stay, and it is taken again w
       resolve();
     });
   });
-  // A relay admits after 30 s only that its source is gone, but at once if it has not met it yet.
+  // A relay reports a lost source only after 30 s, but immediately if it never connected to it.
   await source.kill("SIGKILL");
   await relay.restart();
   await lost;

@@ -1,6 +1,5 @@
-// Every request that a client sends, and every way in which a server can answer it wrongly: the connection is
-// given up, or, where servers may refuse the request, the refusal is reported. A promise that nobody waits
-// for and that is rejected all the same fails the run.
+// Combines every request with every kind of invalid reply. The client must drop the connection or, if the
+// server may reject the request, report the error. An unhandled rejection fails the run.
 
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { OvsdbClient } from "../../src/client.ts";
@@ -13,16 +12,12 @@ import type { MessageRewriters, Server } from "../fixtures/index.ts";
 import { startRewritingProxy, startStandalone } from "../fixtures/index.ts";
 import { schema } from "../session/helpers.ts";
 
-/**
- * Within this many milliseconds everything here happens, on however busy a machine: the slowest are two
- * probes.
- */
+/** Generous timeout for a busy machine. The slowest case takes two probe intervals. */
 const TIMEOUT_MS = 12_000;
 
-/** Greatest size of a message here. */
 const MAX_MESSAGE_BYTES = 64 * 1024;
 
-/** What is answered instead of what the server says. */
+/** Replacements for the server's reply. */
 const INVALID_REPLIES: Readonly<Record<string, (id: number, honest: string) => string>> = {
   "with an id that nobody used": () => '{"id":4711,"result":{},"error":null}',
   "with an id that is no number": () => '{"id":{},"result":{},"error":null}',
@@ -45,16 +40,16 @@ interface Client {
 }
 
 interface Request {
-  /** Which message is answered wrongly, the first time that it is sent. */
+  /** Matches the request whose first reply is replaced. */
   readonly is: (method: string, params: readonly JsonValue[]) => boolean;
-  /** Has the client send it, once it is up; by itself it sends only what it begins with. */
+  /** Makes the connected client send the request. Not needed for requests sent while connecting. */
   readonly send?: (client: Client) => Promise<unknown>;
-  /** What the server gets to read as something that it doesn't know. */
+  /** Text to rewrite so that the server does not recognize it. */
   readonly unknown?: (method: string, params: readonly JsonValue[]) => boolean;
   readonly monitor?: MonitorMethod;
-  /** Answers to which the connection is not given up. */
+  /** Replies that do not close the connection. */
   readonly goesOn?: readonly string[];
-  /** Of errors among these: what becomes of them. Default: nobody hears of them. */
+  /** How tolerated error replies are reported. Default: they are ignored. */
   readonly reported?: (outcome: PromiseSettledResult<unknown>) => void;
 }
 
@@ -125,7 +120,7 @@ const REQUESTS: Readonly<Record<string, Request>> = {
     goesOn: ERRORS,
     reported: isRejected,
   },
-  // Whoever answers a probe is alive, whatever the answer is.
+  // Any reply to a probe shows that the peer is alive.
   "echo that probes": { is: (method) => method === "echo", goesOn: ERRORS },
   "echo after monitors were cancelled": {
     is: (method) => method === "echo",
@@ -151,7 +146,7 @@ beforeAll(async () => {
 
 afterAll(() => server.stop());
 
-/** A server of one lie: it answers one request wrongly, once. */
+/** Starts a proxy that replaces one reply to the given request. */
 async function startFaultyServer({ is, unknown }: Request, answer: string) {
   const lie = INVALID_REPLIES[answer];
   if (lie === undefined) throw new Error(answer);
@@ -187,7 +182,7 @@ async function startFaultyServer({ is, unknown }: Request, answer: string) {
   return { filter: await startRewritingProxy({ target: server.remote, perConnection: each }), counts };
 }
 
-describe.each(Object.keys(INVALID_REPLIES))("answered %s:", (answer) => {
+describe.each(Object.keys(INVALID_REPLIES))("reply %s:", (answer) => {
   test.concurrent.for(Object.entries(REQUESTS))(
     "%s",
     { timeout: 2 * TIMEOUT_MS },
@@ -198,7 +193,7 @@ describe.each(Object.keys(INVALID_REPLIES))("answered %s:", (answer) => {
         remotes: filter.remote,
         database: "Test",
         maxMessageSize: MAX_MESSAGE_BYTES,
-        // A unix socket is not probed unless it is asked for.
+        // Unix sockets are not probed by default.
         backoff: { min: 20, max: 200 },
         probeInterval: 1000,
       });
@@ -212,7 +207,7 @@ describe.each(Object.keys(INVALID_REPLIES))("answered %s:", (answer) => {
       const goesOn = request.goesOn?.includes(answer) === true;
       if (!goesOn) await vi.waitFor(() => expect(counts.connections).toBe(2), TIMEOUT_MS);
       else if (outcome !== undefined) request.reported?.(outcome);
-      // Afterwards everything is as ever.
+      // The client works normally afterwards.
       await replica.synced({ timeout: TIMEOUT_MS });
       await client.session.request("echo", [], { wait: true, timeout: TIMEOUT_MS });
       expect(counts.connections).toBe(goesOn ? 1 : 2);

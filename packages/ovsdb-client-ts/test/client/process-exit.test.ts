@@ -1,5 +1,4 @@
-// A program whose clients are closed ends by itself, whenever they were closed, and nothing is left
-// unhandled.
+// A program must exit without unhandled errors after closing its clients, regardless of when it closes them.
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

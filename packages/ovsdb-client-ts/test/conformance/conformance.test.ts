@@ -1,5 +1,4 @@
-// One table of what a client promises, run over every way to reach a database: transports, kinds of servers,
-// and monitor methods.
+// Runs the same behavior checks over every transport, server type and monitor method.
 
 import { rmSync } from "node:fs";
 import type { CommitResult, MonitorMethod, Replica, Uuid } from "ovsdb-client-ts";
@@ -20,17 +19,17 @@ import { zoo } from "../fixtures/zoo.ts";
 type Transport = "unix" | "tcp" | "ssl";
 type Remotes = Readonly<Record<Transport, string>>;
 
-/** One way to reach the database. Each test has a label of its own, since all share one database. */
+/** One configuration under test. Tests share a database, so each uses a unique label. */
 interface ConnectionSetup {
   readonly label: string;
   connect(): Promise<OvsdbClient<Zoo>>;
-  /** A second client's replica, which sees only what the server tells it. */
+  /** A second client's replica, which sees only the server's updates. */
   replicate(client: OvsdbClient<Zoo>): Promise<Replica<Zoo>>;
 }
 
 interface Case {
   readonly promise: string;
-  /** The kinds of servers that it is about; all by default. */
+  /** Server types that the check applies to. Default: all. */
   readonly kinds?: readonly string[];
   run(setup: ConnectionSetup): Promise<void>;
 }

@@ -1,5 +1,5 @@
-// The connection is cut after every message of a working client's life, one life for each: no committed write
-// may be lost or doubled unnoticed, and the replica must end as a fresh dump.
+// Repeats a client scenario, cutting the connection after a different message each time. No write may be
+// silently lost or duplicated, and the replica must end up equal to a fresh dump.
 
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -17,8 +17,7 @@ beforeAll(async () => {
 afterAll(() => server.stop());
 
 /**
- * Inserts a row once, through whatever happens to the connection; says how often the outcome had to be found
- * out.
+ * Inserts a row exactly once despite disconnects. Returns the number of unknown outcomes that it resolved.
  */
 async function insertOnce(replica: Replica<Zoo>, label: string): Promise<number> {
   let unknown = 0;
@@ -37,7 +36,7 @@ async function insertOnce(replica: Replica<Zoo>, label: string): Promise<number>
   }
 }
 
-/** A client's life: a dump, writes, a change of conditions, more writes. */
+/** The scenario: initial dump, writes, a condition change, more writes. */
 async function runWorkload(
   proxy: CuttingProxy,
   name: string,
@@ -81,7 +80,7 @@ async function throughProxy(name: string, prepare: (proxy: CuttingProxy) => void
   }
 }
 
-test("a connection cut after any message loses and doubles nothing", { timeout: 300_000 }, async () => {
+test("no write is lost or duplicated when the connection is cut after any message", { timeout: 300_000 }, async () => {
   const { messages } = await throughProxy("uncut", () => undefined);
   expect(messages).toBeGreaterThan(15);
   let unknown = 0;
@@ -89,6 +88,6 @@ test("a connection cut after any message loses and doubles nothing", { timeout: 
     const life = await throughProxy(`cut ${n}`, (proxy) => void proxy.cutAfter(n));
     unknown += life.unknown;
   }
-  // Each write has a moment at which only looking tells what became of it.
+  // For each write, at least one cut leaves the outcome unknown.
   expect(unknown).toBeGreaterThanOrEqual(WRITES);
 });

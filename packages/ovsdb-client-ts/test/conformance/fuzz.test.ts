@@ -1,5 +1,5 @@
-// A real server's messages, mutated on their way to the client: no crash, no hang, and once the mutations
-// stop the replica is right.
+// Mutates a real server's messages in transit. The client must not crash or hang, and its replica must be
+// correct once the mutations stop.
 
 import { rmSync } from "node:fs";
 import type { Socket } from "node:net";
@@ -15,11 +15,11 @@ import { zoo } from "../fixtures/zoo.ts";
 
 const MUTATED_MESSAGE_COUNT = Number(process.env.OVSDB_TEST_MESSAGES ?? 1500);
 const TARGETS = 20;
-/** How many answers others get from the server until a client no longer waits for one. */
+/** Timeout, measured in replies that the server sends to another client. */
 const MAX_WAIT_ROUND_TRIPS = 50;
 const seed = Number(process.env.OVSDB_TEST_SEED ?? Date.now() % 1_000_000);
 
-/** mulberry32: a small generator whose runs can be repeated from the seed. */
+/** mulberry32, a small seeded random number generator. */
 function createRandom(start: number): (below: number) => number {
   let state = start;
   return (below) => {
@@ -52,7 +52,7 @@ const JUNK: readonly unknown[] = [
   { error: "unknown database" },
 ];
 
-/** Replaces, removes or renames one random part of a message, or breaks its bytes. */
+/** Replaces, removes or renames a random part of a message, or corrupts its bytes. */
 function mutate(text: string, random: (below: number) => number): Buffer {
   if (random(4) === 0) return breakBytes(Buffer.from(text), random);
   const places: { holder: unknown[] | Record<string, unknown>; key: string | number }[] = [];
@@ -91,7 +91,7 @@ function breakBytes(bytes: Buffer, random: (below: number) => number): Buffer {
   }
 }
 
-/** Listens, and passes each connection on to the server, whose messages it mutates while it is told to. */
+/** Starts a proxy that mutates the server's messages while enabled. */
 async function startMutator(server: Server, random: (below: number) => number) {
   const dir = makeTempDirectory();
   const state = { mutated: 0, on: true, remote: `unix:${join(dir, "m")}` };
@@ -130,7 +130,7 @@ async function startMutator(server: Server, random: (below: number) => number) {
   return state;
 }
 
-/** Aborts when somebody else has had so many answers: on a busy machine that takes longer. */
+/** Aborts after another client has received enough replies, so that the timeout scales with machine load. */
 function createRoundTripTimeout(other: OvsdbClient<Zoo>): AbortSignal {
   const controller = new AbortController();
   const answers = async () => {
@@ -141,13 +141,13 @@ function createRoundTripTimeout(other: OvsdbClient<Zoo>): AbortSignal {
   return controller.signal;
 }
 
-/** What a client does meanwhile: it writes, changes its conditions, and now and then loses patience. */
+/** Writes and changes conditions, with occasional timeouts. */
 async function runWorkload(
   { client, replica }: { client: OvsdbClient<Zoo>; replica: Replica<Zoo> },
   i: number,
   signal: AbortSignal,
 ): Promise<void> {
-  // What the client has learned of the schema may be mutated as well.
+  // The schema reply may have been mutated too.
   if (client.has("Animal", "name") && client.has("Animal", "kind")) {
     const txn = replica.transaction();
     txn.insert("Animal", { name: `a${i}`, kind: "bird" });
@@ -156,8 +156,7 @@ async function runWorkload(
     });
   }
   if (i % 7 === 0) void replica.setConditions({ Cage: [["number", ">=", -i]] }).catch(() => undefined);
-  // A lie can leave a client waiting for an answer that has come already; it is for its user to lose
-  // patience.
+  // A mutated reply can leave a request pending, and timing it out is the caller's job.
   if (!replica.complete)
     await replica.synced({ signal }).catch(() => client.session.forceReconnect("no progress"));
 }

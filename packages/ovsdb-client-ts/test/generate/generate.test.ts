@@ -1,4 +1,3 @@
-// `ovsdb-client-ts generate`: from a file, from a server, and whether a module is up to date.
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,13 +13,13 @@ afterAll(() => rmSync(dir, { recursive: true }));
 const file = (name: string) => join(dir, name);
 writeFileSync(file("zoo.ovsschema"), JSON.stringify({ cksum: "1 2", ...zoo }));
 
-/** What the constant says that a module exports. */
+/** Returns the value of a module's exported constant. */
 function parseGeneratedSchema(text: string): DatabaseSchema {
   const [, literal] = /export const \w+ = (\{.*?\n\}) as const satisfies OvsSchema;/s.exec(text) ?? [];
   return parseSchema(new Function(`return ${literal}`)());
 }
 
-test("a module says what the schema says, and has a type for the rows of each table", async () => {
+test("generates the schema constant and a row type for each table", async () => {
   const { status, stdout = "" } = await runCli(["generate", file("zoo.ovsschema")]);
   expect(status).toBe(0);
   expect(parseGeneratedSchema(stdout)).toEqual(parseSchema(JSON.parse(JSON.stringify(zoo))));
@@ -29,7 +28,7 @@ test("a module says what the schema says, and has a type for the rows of each ta
   expect(Math.max(...stdout.split("\n").map((line) => line.length))).toBeLessThanOrEqual(110);
 });
 
-test("only some tables and columns, of a server that runs", async () => {
+test("selects tables and columns from a running server", async () => {
   const server = await startStandalone({ schema: zoo });
   onTestFinished(() => server.stop());
   const tables = ["--tables", "Keeper:name Animal"];
@@ -45,7 +44,7 @@ test("only some tables and columns, of a server that runs", async () => {
   );
 });
 
-test("documentation becomes comments: of a key the first sentence, of anything else the first paragraph", async () => {
+test("generates comments from the first paragraph of a description, or the first sentence for a key", async () => {
   writeFileSync(
     file("zoo.xml"),
     `<?xml version="1.0" encoding="utf-8"?>
@@ -74,7 +73,7 @@ test("documentation becomes comments: of a key the first sentence, of anything e
   expect(parseGeneratedSchema(stdout)).toEqual(parseSchema(JSON.parse(JSON.stringify(zoo))));
 });
 
-test("--check says whether a file is up to date, however it was formatted, and writes nothing", async () => {
+test("--check ignores formatting, detects an outdated file and writes nothing", async () => {
   const output = file("zoo.ts");
   const words = ["generate", file("zoo.ovsschema"), "--output", output];
   expect(await runCli([...words, "--check"])).toMatchObject({
@@ -95,7 +94,7 @@ test.each([
   "/usr/share/ovn/ovn-nb.ovsschema",
   "/usr/share/ovn/ovn-sb.ovsschema",
   "/usr/share/openvswitch/vswitch.ovsschema",
-])("a module made from %s is up to date for a server that has it", async (schema) => {
+])("a module generated from %s is up to date for a server with that schema", async (schema) => {
   const server = await startStandalone({ schema });
   onTestFinished(() => server.stop());
   const output = ["--output", file(`${server.database}.ts`)];
@@ -114,6 +113,6 @@ test.each([
   [["generate", file("zoo.ovsschema"), "--check"], "--output"],
   [["generate", file("zoo.ovsschema"), "--tables", "Cage", "Keeper"], '--tables "Cage Keeper"'],
   [["generate", "--tables", "Cage", "Keeper", file("zoo.ovsschema")], '--tables "Cage Keeper"'],
-])("%j is answered with what is wrong", async (words, message) => {
+])("%j reports an error", async (words, message) => {
   expect(await runCli(words)).toEqual({ status: 1, stderr: expect.stringContaining(message) });
 });

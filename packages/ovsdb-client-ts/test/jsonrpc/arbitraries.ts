@@ -11,9 +11,7 @@ const integer = fc.oneof(
     .map((n) => (Number.isSafeInteger(Number(n)) ? Number(n) : n)),
 );
 
-/**
- * Any JSON value in the form that parseJson gives: integers beyond 2^53−1 are bigint, all others number.
- */
+/** Arbitrary JSON values as `parseJson` returns them: only integers beyond 2^53−1 are bigints. */
 export const jsonArbitrary: fc.Arbitrary<JsonValue> = fc.letrec<{ value: JsonValue }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 4 },

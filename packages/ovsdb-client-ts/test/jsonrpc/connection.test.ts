@@ -22,7 +22,7 @@ describe("request", () => {
     expect(await second).toEqual([]);
   });
 
-  test("64-bit integers pass both ways", async () => {
+  test("preserves 64-bit integers in both directions", async () => {
     const { connection, sent, say } = createScriptedConnection();
     const request = connection.request("echo", [2n ** 63n - 1n]);
     expect(sent).toEqual([{ method: "echo", params: [9223372036854775807n], id: 1 }]);
@@ -51,7 +51,7 @@ describe("request", () => {
     expect(closed).toEqual([]);
   });
 
-  test("after the connection closed rejects, and sends nothing", async () => {
+  test("rejects without sending if the connection is closed", async () => {
     const { connection, sent } = createScriptedConnection();
     connection.close();
     await expect(connection.request("echo", [])).rejects.toThrow(
@@ -61,7 +61,7 @@ describe("request", () => {
     expect(sent).toEqual([]);
   });
 
-  test("what is not written yet counts as backlog", () => {
+  test("counts unflushed bytes as backlog", () => {
     const { connection } = createScriptedConnection({ stuck: true });
     expect(connection.backlog).toBe(0);
     connection.request("echo", ["x".repeat(1000)]).catch(() => {});
@@ -86,7 +86,7 @@ describe("order", () => {
     expect(seen).toEqual(["received", 'result {"T":{}}', 'update ["m",1]', 'update ["m",2]', "resolved"]);
   });
 
-  test("bytes count as received before they make a message", async () => {
+  test("reports received bytes before the message is complete", async () => {
     const { say, seen } = createScriptedConnection();
     await say('{"method":"update",');
     await say('"params":[],"id":null}');
@@ -94,8 +94,8 @@ describe("order", () => {
   });
 });
 
-describe("the peer's requests", () => {
-  test("echo is answered, whatever its params and id", async () => {
+describe("requests from the peer", () => {
+  test("echo gets a reply for any params and id", async () => {
     const { sent, say, seen } = createScriptedConnection();
     await say({ method: "echo", params: [1, { a: null }], id: "x" }, { method: "echo", params: [], id: 0 });
     expect(sent).toEqual([
@@ -105,7 +105,7 @@ describe("the peer's requests", () => {
     expect(seen).toEqual(["received"]);
   });
 
-  test("others are refused", async () => {
+  test("other methods get an error", async () => {
     const { sent, say } = createScriptedConnection();
     await say({ method: "transact", params: [], id: 3 });
     expect(sent).toMatchObject([{ result: null, error: { error: "unknown method" }, id: 3 }]);
@@ -125,7 +125,7 @@ describe("cancelling", () => {
     expect(closed).toEqual([]);
   });
 
-  test("any other request sends nothing; its reply is dropped, once", async () => {
+  test("another request sends nothing and drops only its first reply", async () => {
     const { connection, sent, say, closed } = createScriptedConnection();
     const abort = new AbortController();
     const request = connection.request("monitor", [], { signal: abort.signal });
@@ -139,7 +139,7 @@ describe("cancelling", () => {
     expect(closed).toMatchObject([{ code: "protocol" }]);
   });
 
-  test("a signal that is aborted already sends nothing", async () => {
+  test("an already aborted signal sends nothing", async () => {
     const { connection, sent } = createScriptedConnection();
     await expect(connection.request("echo", [], { signal: AbortSignal.abort() })).rejects.toHaveProperty(
       "name",
@@ -148,7 +148,7 @@ describe("cancelling", () => {
     expect(sent).toEqual([]);
   });
 
-  test("a timeout is a TimeoutError; a reply in time disarms it", async () => {
+  test("a timeout rejects with TimeoutError, and a reply cancels the timer", async () => {
     const { connection, sent, say } = createScriptedConnection();
     await expect(connection.request("transact", [], { timeout: 1 })).rejects.toThrow(TimeoutError);
     expect(sent[1]).toMatchObject({ method: "cancel", params: [1] });
@@ -159,7 +159,7 @@ describe("cancelling", () => {
 });
 
 describe("closing", () => {
-  test("by this side rejects what is in flight, and tells once", async () => {
+  test("locally rejects pending requests and calls the handler once", async () => {
     const { connection, closed, stream } = createScriptedConnection();
     const request = expect(connection.request("echo", [])).rejects.toThrow(ConnectionError);
     connection.close();
@@ -178,7 +178,7 @@ describe("closing", () => {
     expect(closed).toMatchObject([{ code: "connection", remote: "unix:/test" }]);
   });
 
-  test("by an error of the stream names it", async () => {
+  test("by a stream error reports that error", async () => {
     const { closed, stream } = createScriptedConnection();
     stream.destroy(Object.assign(new Error("read ECONNRESET"), { code: "ECONNRESET" }));
     await turn();
@@ -192,20 +192,20 @@ describe("closing", () => {
     await request;
   });
 
-  test("in a handler silences what came in the same chunk", async () => {
+  test("in a handler discards the rest of the chunk", async () => {
     const peer = createScriptedConnection({ onNotification: () => peer.connection.close() });
     await peer.say({ method: "a", params: [] }, { method: "b", params: [] });
     expect(peer.seen).toEqual(["received", "a []"]);
   });
 
-  test("a peer that asks on and on and reads no answers is given up", async () => {
+  test("disconnects a peer that sends requests without reading the replies", async () => {
     const { say, closed } = createScriptedConnection({ stuck: true });
     const question = { method: "echo", params: ["x".repeat(100_000)], id: 1 };
     for (let asked = 0; asked < 20; asked++) await say(question);
     expect(closed).toMatchObject([{ message: expect.stringContaining("sends requests faster") }]);
   });
 
-  test("what a handler throws ends the connection", async () => {
+  test("an exception in a handler closes the connection", async () => {
     const broken = () => {
       throw new Error("cannot apply");
     };

@@ -27,7 +27,7 @@ const container = fc.oneof(
   fc.dictionary(fc.string({ unit: "binary" }), jsonArbitrary),
 );
 
-/** A large message, like a monitor's reply, with everything in it that is hard to cut. */
+/** A large message, like a monitor reply, with every construct that is hard to split. */
 function largeMessage(rows: number): JsonValue {
   const table: { [uuid: string]: JsonValue } = {};
   for (let i = 0; i < rows; i++) {
@@ -51,7 +51,7 @@ function largeMessage(rows: number): JsonValue {
 const bytesOf = (value: JsonValue) => Buffer.from(stringifyJson(value));
 
 describe("messages", () => {
-  test("cut anywhere, a stream gives the same messages", () => {
+  test("are the same wherever the stream is split", () => {
     const property = fc.property(
       fc.array(container, { minLength: 1, maxLength: 5 }),
       fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1 }),
@@ -64,7 +64,7 @@ describe("messages", () => {
     fc.assert(property, { numRuns: 500 });
   });
 
-  test("several in one chunk, and one of 0 bytes", () => {
+  test("are decoded from a chunk with several, and empty chunks are ignored", () => {
     expect(frame([Buffer.from('{"a":1}[]\n{"b":["]}"]}'), Buffer.alloc(0)])).toEqual([
       { a: 1 },
       [],
@@ -72,7 +72,7 @@ describe("messages", () => {
     ]);
   });
 
-  test("are delivered as soon as their last byte is there", () => {
+  test("are delivered as soon as their last byte arrives", () => {
     const messages: JsonValue[] = [];
     const framer = new Framer((message) => messages.push(message));
     framer.push(Buffer.from('{"a":[1,2'));
@@ -81,7 +81,7 @@ describe("messages", () => {
     expect(messages).toEqual([{ a: [1, 2] }]);
   });
 
-  test("chunks are not written to", () => {
+  test("are decoded without modifying the chunk", () => {
     const bytes = bytesOf(largeMessage(3000));
     const before = Buffer.from(bytes);
     frame([bytes]);
@@ -107,7 +107,7 @@ describe("large messages, decoded in batches", () => {
     expect(frame(cut(Buffer.from(spaced), [60_000]))).toEqual([parseJson(spaced)]);
   });
 
-  test("of nothing but one long string, or one long key", () => {
+  test("with a single long string or key", () => {
     const long = 'x"\\é'.repeat(500_000);
     for (const message of [[long], { [long]: { [long]: [1] } }]) {
       expect(frame(cut(bytesOf(message), [65_536]))).toEqual([message]);
@@ -142,7 +142,7 @@ describe("large messages, decoded in batches", () => {
     }
   });
 
-  test("what JSON.parse accepts is accepted with the same result, what it refuses is refused", () => {
+  test("accepts and rejects the same input as JSON.parse, with the same result", () => {
     const pad = "x".repeat(9_000);
     const text = (i: number) => `{"a":[{"k":"${pad}${i}","l":[[],{}]},{}],"b":${i}}`;
     const whole = `{"r":{${Array.from({ length: 60 }, (_, i) => `"${i}u":${text(i)}`).join(",")}}}`;
@@ -191,7 +191,7 @@ describe("limits", () => {
     );
   });
 
-  test("size of a message that is decoded in batches counts what was decoded", () => {
+  test("the size limit includes batches that were already decoded", () => {
     const bytes = bytesOf(largeMessage(4000));
     const limits = { maxNodes: bytes.length };
     expect(frame(cut(bytes, [65_536]), { ...limits, maxMessageSize: bytes.length })).toHaveLength(1);
@@ -201,13 +201,13 @@ describe("limits", () => {
   });
 });
 
-describe("values that take more memory than their text", () => {
+describe("maxNodes", () => {
   const message = (count: number) => Buffer.from(`[[${"{},".repeat(count)}0]]`);
-  /** Brackets and commas. */
+  /** Number of opening brackets and commas. */
   const nodes = (count: number) => 2 + 2 * count;
 
   test.each([7001, 65_536])(
-    "are counted, in chunks of %i: with as many as allowed, and one too many",
+    "accepts the limit and rejects one more value, in chunks of %i",
     (size) => {
       const bytes = message(100_000);
       expect(frame(cut(bytes, [size]), { maxNodes: nodes(100_000) })).toHaveLength(1);
@@ -217,20 +217,20 @@ describe("values that take more memory than their text", () => {
     },
   );
 
-  test("are counted for each message by itself, and not in strings", () => {
+  test("counts per message and ignores string contents", () => {
     const [one, text] = [message(40_000), bytesOf(["[,{".repeat(100_000)])];
     const all = cut(Buffer.concat([one, text, one, one]), [65_536]);
     expect(frame(all, { maxNodes: nodes(40_000) })).toHaveLength(4);
   });
 
-  test("are one for each 8 bytes that a message may have, unless that is said", () => {
+  test("defaults to maxMessageSize / 8", () => {
     const bytes = message(100_000);
     expect(frame(cut(bytes, [65_536]), { maxMessageSize: 8 * nodes(100_000) })).toHaveLength(1);
     expect(() => frame(cut(bytes, [65_536]), { maxMessageSize: 8 * nodes(100_000) - 1 })).toThrow(/values/);
   });
 
-  test("end a message before it is parsed whole", () => {
-    // 30 MB, of which the heap has got some 5 when the limit is reached.
+  test("rejects a message before it is fully parsed", () => {
+    // Only about 5 MB of this 30 MB message reaches the heap before the limit applies.
     const before = process.memoryUsage().heapUsed;
     expect(() => frame(cut(message(10_000_000), [65_536]), { maxNodes: 100_000 })).toThrow(/values/);
     expect(process.memoryUsage().heapUsed - before).toBeLessThan(100e6);
@@ -238,7 +238,7 @@ describe("values that take more memory than their text", () => {
 });
 
 test.each(["100000000000000000000", "-123456789012345678901", "9".repeat(1_000_000)])(
-  "an integer of more than 20 digits is refused: %.30s",
+  "rejects an integer of more than 20 digits: %.30s",
   (integer) => {
     const text = Buffer.from(`{"id":1,"result":[${integer}]}`);
     expect(() => frame(cut(text, [65_536]))).toThrow(

@@ -4,7 +4,7 @@ import { stringifyJson } from "../../src/jsonrpc/json.ts";
 import { ConnectionError, ProtocolError } from "../../src/support/errors.ts";
 import { createScriptedConnection } from "./scripted-connection.ts";
 
-test("3000 mutated messages do no worse than ending the connection", async () => {
+test("3000 mutated messages at worst close the connection", async () => {
   const messages = [
     stringifyJson({
       id: 1,

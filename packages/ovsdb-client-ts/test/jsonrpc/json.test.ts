@@ -4,7 +4,7 @@ import { parseJsonWithBigInt } from "../../src/jsonrpc/bigint-parser.ts";
 import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
 import { jsonArbitrary } from "./arbitraries.ts";
 
-test("what was written is read back as it was, types of numbers included", () => {
+test("values round-trip, including number types", () => {
   fc.assert(
     fc.property(jsonArbitrary, (value) => {
       expect(parseJson(stringifyJson(value))).toStrictEqual(value);
@@ -14,7 +14,7 @@ test("what was written is read back as it was, types of numbers included", () =>
   );
 });
 
-test("the exact parser agrees with JSON.parse on every text without long integers", () => {
+test("the bigint parser agrees with JSON.parse on text without long integers", () => {
   const mutated = fc
     .tuple(jsonArbitrary, fc.nat(), fc.constantFrom("", ...'{}[],:"\\0-.eE+ tn\u0001x'.split("")), fc.nat(2))
     .map(([value, at, insertion, removed]) => {
@@ -64,7 +64,7 @@ describe("numbers", () => {
     expect(stringifyJson([2 ** 53, -1e20, 1e300])).toBe("[9.007199254740992e+15,-1e+20,1e+300]");
   });
 
-  test.each(["100000000000000000000", "-100000000000000000000"])("%s is refused", (text) => {
+  test.each(["100000000000000000000", "-100000000000000000000"])("rejects %s", (text) => {
     expect(() => parseJson(`[${text}]`)).toThrow(
       new RangeError("integer has 21 digits, exceeding the limit of 20"),
     );
@@ -75,7 +75,7 @@ describe("numbers", () => {
   });
 });
 
-test("members that are undefined are left out", () => {
+test("omits undefined members", () => {
   const value: { a?: number; b: number } = { a: undefined, b: 1 };
   expect(stringifyJson({ ...value } as { b: number })).toBe('{"b":1}');
 });
@@ -88,7 +88,7 @@ test("a key __proto__ does not change a prototype", () => {
   }
 });
 
-test("a string of megabytes next to a long integer", () => {
+test("parses a multi-megabyte string next to a long integer", () => {
   const text = JSON.stringify(['\\"é'.repeat(1_000_000)]);
   expect(parseJson(`[12345678901234567890,${text.slice(1)}`)).toEqual([
     12345678901234567890n,

@@ -20,7 +20,7 @@ async function open() {
   return connection;
 }
 
-test("a transaction that waits is cancelled at the server", async () => {
+test("aborting a waiting transaction cancels it on the server", async () => {
   const connection = await open();
   const abort = new AbortController();
   const wait = {
@@ -43,7 +43,7 @@ test("a transaction that waits is cancelled at the server", async () => {
   await connection.request("echo", []);
   abort.abort();
   await outcome;
-  // Were it still waiting, this row would let it insert the other one.
+  // If the transaction were still waiting, this row would unblock its insert.
   await connection.request("transact", ["Test", { op: "insert", table: "T", row: { n: 1 } }]);
   const rows = await connection.request("transact", [
     "Test",
@@ -52,7 +52,7 @@ test("a transaction that waits is cancelled at the server", async () => {
   expect(rows).toEqual([{ rows: [{ n: 1 }] }]);
 });
 
-test("integers of 64 bits are stored and read exactly", async () => {
+test("64-bit integers are stored and read exactly", async () => {
   const connection = await open();
   const values = [9007199254740993n, -9223372036854775808n, 9223372036854775807n];
   const inserts = values.map((n) => ({ op: "insert", table: "T", row: { n } }));

@@ -6,10 +6,7 @@ import type { JsonValue } from "../../src/jsonrpc/json.ts";
 import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
 import type { OvsdbError } from "../../src/support/errors.ts";
 
-/**
- * A connection whose peer is the test: `sent` is what went out, `say` is what comes in, `seen` what handlers
- * saw.
- */
+/** Creates a connection whose peer is the test, and records its output and handler calls. */
 export function createScriptedConnection(
   options: { stuck?: boolean; onNotification?: () => void; maxMessageSize?: number } = {},
 ) {

@@ -1,4 +1,4 @@
-// A database in memory does with each transaction what a server does with it.
+// Runs the same transactions on a MemoryDatabase and a real server, and compares the results.
 import { randomUUID } from "node:crypto";
 import fc from "fast-check";
 import type { CommitResult, OvsSchema, Replica, Transaction, Uuid } from "ovsdb-client-ts";
@@ -55,8 +55,8 @@ const TABLES = Object.keys(townSchema.tables);
 type Source = Pick<MemoryDatabase, "table">;
 
 /**
- * Without friends that are gone: ovsdb-server 3.1 keeps a weak reference to a row that is deleted while the
- * referring row is changed (findings/weak-reference-kept.sh).
+ * Removes dangling friend references. ovsdb-server 3.1 keeps a weak reference if its target is deleted while
+ * the referencing row is modified (findings/weak-reference-kept.sh).
  */
 function contents(source: Source) {
   const isThere = (uuid: unknown) => source.table("House").has(String(uuid));
@@ -67,7 +67,7 @@ function contents(source: Source) {
   );
 }
 
-/** What is done, told by numbers: which rows are meant depends on those that there are. */
+/** A random operation. Its numbers select from the rows that exist when it runs. */
 type Step = readonly [what: number, a: number, b: number, c: number];
 
 function fill(txn: Transaction, source: Source, steps: readonly Step[], uuids: readonly Uuid[]): void {
@@ -107,12 +107,12 @@ function fill(txn: Transaction, source: Source, steps: readonly Step[], uuids: r
   }
 }
 
-/** What became of it, without what only one of the two can know. */
+/** Reduces a commit result to the parts that both databases report. */
 function outcome(result: CommitResult): unknown {
   return result.status === "error" && "error" in result.error ? result.error.error : result.status;
 }
 
-test("it keeps what a server keeps, and refuses what a server refuses", async () => {
+test("random transactions have the same results and errors as on a server", async () => {
   const step = fc.tuple(fc.nat(8), fc.nat(20), fc.nat(20), fc.nat(20));
   const seen = new Set<unknown>();
   await fc.assert(

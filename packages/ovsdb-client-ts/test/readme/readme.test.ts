@@ -1,5 +1,5 @@
-// Every example of the README is run as it stands, one after the other on one server, and prints what the
-// README says. With OVSDB_TEST_RUNTIME="deno run -A", or the path of Bun, it is that which runs them.
+// Runs the README examples in order against one server and compares their output with the README. To use
+// another runtime, set OVSDB_TEST_RUNTIME to "deno run -A" or the path of Bun.
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -26,7 +26,7 @@ const examples = [...readme.matchAll(/^```ts\n(.*?)^```\n\n```text\n(.*?)^```/gm
 );
 const [runtime = process.execPath, ...flags] = process.env.OVSDB_TEST_RUNTIME?.split(" ") ?? [];
 
-/** What was printed. Bun and Deno print the same values with other quotes, and break lines elsewhere. */
+/** Normalizes output, because Bun and Deno use different quotes and line breaks. */
 function printed(text: string): string {
   return runtime === process.execPath ? text : text.replaceAll('"', "'").replace(/,?\s+/g, " ");
 }
@@ -39,7 +39,7 @@ beforeAll(async () => {
     seed: (txn) => txn.insert("Transit_Switch", { name: "ts1" }),
     extraSchemas: ["/usr/share/ovn/ovn-nb.ovsschema", "/usr/share/openvswitch/vswitch.ovsschema"],
   });
-  // As ovs-vswitchd leaves it when it has been started.
+  // ovs-vswitchd creates this row at startup.
   await transact(server.remote, "Open_vSwitch", { op: "insert", table: "Open_vSwitch", row: {} });
   dir = mkdtempSync(join(tmpdir(), "readme-"));
 });
@@ -52,7 +52,7 @@ test("each example shows its output", () => {
   expect(examples.length).toBe(readme.match(/^```ts$/gm)?.length);
 });
 
-test("each example has the types that a reader's compiler wants", async () => {
+test("each example passes the type check", async () => {
   const root = resolvePath("../../../..");
   const config = {
     extends: join(root, "tsconfig.base.json"),
@@ -69,7 +69,7 @@ test("each example has the types that a reader's compiler wants", async () => {
   const types = mkdtempSync(join(dir, "types-"));
   for (const [i, { code }] of examples.entries()) writeFileSync(join(types, `example-${i}.mts`), code);
   writeFileSync(join(types, "tsconfig.json"), JSON.stringify(config));
-  // Its errors go to standard output.
+  // tsc prints its errors to standard output.
   const tsc = `"${join(root, "node_modules/.bin/tsc")}" --pretty false -p "${types}" || true`;
   expect(await runProgram("sh", ["-c", tsc])).toBe("");
 });
@@ -93,7 +93,7 @@ test.each(examples)("$heading", async ({ code, output }) => {
   expect(printed(said)).toBe(printed(output));
 });
 
-test("the command makes a module", async () => {
+test("the generate example produces a module", async () => {
   const [, words = ""] = /^npx ovsdb-client-ts (.*) --output \S+$/m.exec(readme) ?? [];
   const { status, stdout } = await runCli(words.split(" "));
   expect(status).toBe(0);

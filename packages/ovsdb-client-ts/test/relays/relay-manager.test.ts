@@ -1,4 +1,4 @@
-// `readFrom`: relays feed the replicas, the source takes what is written.
+// `readFrom`: replicas follow relays while writes go to the source.
 import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -25,7 +25,7 @@ import { zoo } from "../fixtures/zoo.ts";
 const WAIT_OPTIONS = { timeout: 20_000 };
 const SOURCE_KINDS = ["a server that stands alone", "a follower of a cluster"] as const;
 
-/** A source, and relays of it: of a cluster that follow a follower, which is behind most. */
+/** Starts a source and its relays. In a cluster, the relays follow a follower, for maximum lag. */
 async function startSourceWithRelays(
   kind: (typeof SOURCE_KINDS)[number],
   { count = 1, electionTimer = NO_ELECTIONS } = {},
@@ -77,9 +77,9 @@ function writeNewerSchema(): string {
 }
 
 describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
-  test("what is committed is in the replica then, and what others have committed after sync()", async () => {
+  test("the replica has its own commits immediately, and other clients' after sync()", async () => {
     const { leader, relays, remotes } = await startSourceWithRelays(kind);
-    // A relay that is a second behind, on a busy machine, is not to be left for it.
+    // On a busy machine, one second of lag must not cause a failover.
     const client = await connect(remotes, relays, { probeInterval: 20_000 });
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, isRelay: true });
@@ -96,12 +96,12 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     }
   });
 
-  test("a relay that dies is followed by the next, the last one by the source, and that by a relay", async () => {
+  test("fails over to the next relay, then to the source, and back to a relay", async () => {
     const { leader, relays, remotes } = await startSourceWithRelays(kind, { count: 2 });
     const client = await connect(remotes, relays);
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
     let count = 0;
-    /** That server feeds the replica: it shows what is written now. */
+    /** Checks that the replica follows this server and receives a new write. */
     const feeds = async (server: Server | undefined, isRelay: boolean) => {
       await vi.waitFor(
         () => expect(client.replicationSource).toMatchObject({ remote: server?.remote, isRelay }),
@@ -121,7 +121,7 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     await feeds(first, true);
   });
 
-  test("a relay that says nothing any more is left, though its connection stands", async () => {
+  test("drops an unresponsive relay whose connection is still open", async () => {
     const { relays, remotes } = await startSourceWithRelays(kind, { count: 2 });
     const client = await connect(remotes, relays);
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
@@ -136,7 +136,7 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     expect(client.replicationSource?.remote).toBe(second?.remote);
   });
 
-  test("a relay that has kept the schema from before a conversion doesn't feed until it has the new one", async () => {
+  test("does not use a relay with an outdated schema until it has the new one", async () => {
     const { leader, relays, remotes } = await startSourceWithRelays(kind);
     const [relay] = relays;
     const client = await connect(remotes, relays);
@@ -148,10 +148,10 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     txn.insert("Keeper", { name: "new" });
     await replica.synced(WAIT_OPTIONS);
     expect((await txn.commit()).status).toBe("committed");
-    // Another one may have begun to feed it.
+    // The replica may have switched to another server.
     await replica.synced(WAIT_OPTIONS);
     expect(replica.table("Keeper").index(["name"]).get("new")).toBeDefined();
-    // A server that stands alone tells relays the old one until it is started again.
+    // A standalone server sends relays the old schema until it restarts.
     if (kind === SOURCE_KINDS[0]) await leader.restart();
     await relay?.restart();
     await vi.waitFor(
@@ -162,7 +162,7 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     expect(replica.table("Keeper").index(["name"]).get("new")).toBeDefined();
   });
 
-  test("without the source the replicas are not complete, and catch up with it", async () => {
+  test("replicas are incomplete while the source is down, and catch up afterwards", async () => {
     const { source, leader, relays, remotes } = await startSourceWithRelays(kind, { electionTimer: 1000 });
     const client = await connect(remotes, relays);
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
@@ -174,14 +174,14 @@ describe.each(SOURCE_KINDS)("relays of %s", (kind) => {
     const txn = replica.transaction();
     txn.insert("Keeper", { name: "new" });
     expect((await txn.commit()).status).toBe("committed");
-    // Another one may have begun to feed it.
+    // The replica may have switched to another server.
     await replica.synced(WAIT_OPTIONS);
     expect(replica.table("Keeper").index(["name"]).get("new")).toBeDefined();
   });
 });
 
 describe("a relay", () => {
-  test("that is always a little behind feeds, however much others write", async () => {
+  test("with a small constant lag is used despite heavy writes", async () => {
     const source = await startCluster({ schema: zoo, size: 1 });
     onTestFinished(() => source.stop());
     const remote = await startSlowLink(source.remotes, { delay: 200 });
@@ -209,7 +209,7 @@ describe("a relay", () => {
     expect(client.replicationSource).toMatchObject({ remote: relay.remote, isRelay: true });
   });
 
-  test("is not left for what its source does: a busy one would have to feed all besides", async () => {
+  test("is not dropped when its source is slow", async () => {
     const { source, relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     if ("members" in source) throw new Error("a cluster");
     const client = await connect(remotes, relays);
@@ -223,7 +223,7 @@ describe("a relay", () => {
     expect(client.replicationSource).toMatchObject({ remote: relays[0]?.remote, isRelay: true });
   });
 
-  test("sends each change once, though the source was lost in between", async () => {
+  test("delivers each change once across a lost source connection", async () => {
     const { leader, relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     const proxy = await startProxy({ target: relays[0]?.remote ?? "" });
     onTestFinished(() => proxy.stop());
@@ -240,7 +240,7 @@ describe("a relay", () => {
   });
 
   test.each(["the first contents", "rows that are asked for later"])(
-    "may take its time for %s",
+    "gets extra time to send %s",
     async (what) => {
       const { leader, relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
       const writer = await OvsdbClient.connect({ schema: zoo, remotes: leader.remote });
@@ -261,7 +261,7 @@ describe("a relay", () => {
   );
 
   test.each(["asks for other rows on and on", "waits to ask for its contents"])(
-    "without a source is left after the probe interval of now, though another replica %s",
+    "without a source is dropped after the current probe interval, even if another replica %s",
     async (what) => {
       const source = await startStandalone({ schema: zoo });
       onTestFinished(() => source.stop());
@@ -287,7 +287,7 @@ describe("a relay", () => {
     },
   );
 
-  test("of another database doesn't feed", async () => {
+  test("of another database is not used", async () => {
     const one = { columns: { name: { type: "string" } }, isRoot: true, maxRows: 1 } as const;
     const schema = { ...zoo, tables: { ...zoo.tables, Owner: one } };
     const [ours, theirs] = await Promise.all(
@@ -307,7 +307,7 @@ describe("a relay", () => {
     expect(client.replicationSource).toMatchObject({ remote: ours.remote, isRelay: false });
   });
 
-  test("feeds who asks for a certain cluster", async () => {
+  test("is used when the client requires a cluster ID", async () => {
     const source = await startCluster({ schema: zoo, size: 1 });
     onTestFinished(() => source.stop());
     const relay = await startRelay({ of: { database: "Zoo", remote: source.remotes } });
@@ -318,7 +318,7 @@ describe("a relay", () => {
     expect(client.replicationSource).toMatchObject({ remote: relay.remote, isRelay: true });
   });
 
-  test("is not waited for longer than the commit may take", async () => {
+  test("does not delay a commit beyond its timeout", async () => {
     const { relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     const client = await connect(remotes, relays, { probeInterval: 600_000 });
     const replica = await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
@@ -336,7 +336,7 @@ describe("a relay", () => {
     const { relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     const proxy = await startProxy({ target: relays[0]?.remote ?? "" });
     onTestFinished(() => proxy.stop());
-    // Looks at how far it is behind come rarely then.
+    // This makes lag checks infrequent.
     const rarely = { probeInterval: 600_000, relayRetryInterval: 600_000 };
     const client = await connect(remotes, [proxy], rarely);
     await client.replica({ Keeper: {} }).synced(WAIT_OPTIONS);
@@ -349,7 +349,7 @@ describe("a relay", () => {
     await probed;
   });
 
-  test("is not looked for any more once the client is closed", async () => {
+  test("is not retried after the client is closed", async () => {
     const source = await startStandalone({ schema: zoo });
     onTestFinished(() => source.stop());
     const path = join(source.dir, "relay");

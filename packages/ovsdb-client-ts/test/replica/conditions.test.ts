@@ -21,8 +21,8 @@ async function connect(remotes = server.remote): Promise<OvsdbClient<Zoo>> {
   return client;
 }
 
-describe("acknowledged", () => {
-  test("is never said while another condition may be in force", async () => {
+describe("conditionsAcknowledged", () => {
+  test("is false while another condition may be in effect", async () => {
     const replica = await (await connect()).replica({ Cage: {} }).synced();
     const seen: [boolean, number][] = [];
     replica.subscribe(() => seen.push([replica.conditionsAcknowledged("Cage"), replica.table("Cage").size]));
@@ -36,7 +36,7 @@ describe("acknowledged", () => {
     expect(seen.filter(([acknowledged, size]) => acknowledged && size < 4)).toEqual([]);
   });
 
-  test("what is asked for while nothing is connected, or the first dump is on its way, is settled then", async () => {
+  test("a change made while disconnected or loading is acknowledged by the dump", async () => {
     const client = new OvsdbClient<Zoo>({ remotes: server.remote, schema: zoo });
     onTestFinished(() => client.close());
     const replica = client.replica({ Cage: {} });
@@ -48,7 +48,7 @@ describe("acknowledged", () => {
     expect(replica.table("Cage").size).toBe(3);
   });
 
-  test("a change that was answered just before the connection went is not asked for again", async () => {
+  test("a change acknowledged just before a disconnect is not sent again", async () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const replica = await (await connect(proxy.remote)).replica({ Cage: {} }).synced();
@@ -61,7 +61,7 @@ describe("acknowledged", () => {
     }
   });
 
-  test("what needs no request is not acknowledged before what was asked for earlier", async () => {
+  test("a change that needs no request is not acknowledged before earlier changes", async () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const replica = await (await connect(proxy.remote)).replica({ Cage: {} }).synced();
@@ -78,11 +78,11 @@ describe("acknowledged", () => {
     expect([...done, replica.table("Cage").size]).toEqual(["first", "same", "nothing", 1]);
   });
 
-  test("a connection that is lost between two changes leaves no rows of either", async () => {
+  test("a disconnect between two changes leaves no stale rows", async () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const replica = await (await connect(proxy.remote)).replica({ Cage: { where: false } }).synced();
-    // Cut after the rows of the first change, its answer, the rows of the second, its answer.
+    // Cut after each of: the first change's rows, its reply, the second change's rows, its reply.
     for (const messages of [1, 2, 3, 4]) {
       await replica.setConditions({ Cage: false });
       const cut = proxy.cutAfter(messages, "server");
@@ -95,7 +95,7 @@ describe("acknowledged", () => {
     }
   });
 
-  test("a server is asked for no dump of tables of which no row is wanted", async () => {
+  test("requests no dump of tables whose condition is false", async () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const requests: string[] = [];
@@ -120,7 +120,7 @@ describe("acknowledged", () => {
     expect(replica.table("Cage").size).toBe(5);
   });
 
-  test("several replicas of one client have conditions of their own", async () => {
+  test("replicas of one client have independent conditions", async () => {
     const client = await connect();
     const replicas = await Promise.all(
       [1, 2, 3].map((number) => client.replica({ Cage: { where: [["number", ">", number]] } }).synced()),
@@ -132,7 +132,7 @@ describe("acknowledged", () => {
     await expect(replicas[1]?.setConditions({ Cage: true })).rejects.toThrow(/closed/);
   });
 
-  test("closing the replica or the client ends the wait", async () => {
+  test("closing the replica or the client rejects pending changes", async () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const client = await connect(proxy.remote);
@@ -149,7 +149,7 @@ describe("acknowledged", () => {
   });
 });
 
-test("a condition that is the same again is not sent again", async () => {
+test("an unchanged condition is not sent again", async () => {
   const proxy = await startProxy({ target: server.remote });
   onTestFinished(() => proxy.stop());
   const sent: string[] = [];
@@ -176,7 +176,7 @@ describe("a condition on a column that the server lacks", () => {
     onTestFinished(() => client.close());
     const two = ["number", "==", 2] as const;
     for (const func of ["==", "!="] as const) {
-      // 0 is what rows show of it.
+      // Rows show the default value, 0, for the missing column.
       const doors = ["doors", func, 0] as const;
       const replica = await client.replica({ Cage: { where: [doors, two] } }).synced();
       expect([...replica.table("Cage")].map(({ number }) => number)).toEqual([2]);
@@ -188,7 +188,7 @@ describe("a condition on a column that the server lacks", () => {
   });
 });
 
-describe("a condition that no server would take", () => {
+describe("an invalid condition", () => {
   const bad = [
     ["number", "==", "five"],
     ["label", "<", "x"],
@@ -196,7 +196,7 @@ describe("a condition that no server would take", () => {
     ["nothing", "==", 1],
   ] as const;
 
-  test.each(bad)("%s %s %s is refused at once by a client with a description", async (...condition) => {
+  test.each(bad)("%s %s %s is rejected immediately with a client schema", async (...condition) => {
     const client = await connect();
     const where = [condition as never];
     expect(() => client.replica({ Cage: { where } })).toThrow(SchemaError);
@@ -207,7 +207,7 @@ describe("a condition that no server would take", () => {
     expect(replica.table("Cage").size).toBe(2);
   });
 
-  test("ends the replica of a client without one, not the client", async () => {
+  test("closes only the replica without a client schema", async () => {
     const client = new OvsdbClient({ remotes: server.remote, database: "Zoo" });
     onTestFinished(() => client.close());
     const replica = client.replica({ Cage: { where: [["number", "==", "five"]] } });
@@ -230,8 +230,8 @@ describe("a condition that no server would take", () => {
   });
 });
 
-describe("what a condition names is among the columns that the server is asked for", () => {
-  /** A client whose monitor requests are noted: the columns of table Cage in each. */
+describe("columns used by conditions are monitored", () => {
+  /** Creates a client and records the Cage columns of each monitor request. */
   async function watched() {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
@@ -250,7 +250,7 @@ describe("what a condition names is among the columns that the server is asked f
     transact(server.remote, "Zoo", { op: "update", table: "Cage", where: [["number", "==", number]], row });
 
   test.each(["monitor_cond_since", "monitor_cond"] as const)(
-    "from the start, and hidden where the program didn't ask for it: %s",
+    "from the start, but hidden unless requested: %s",
     async (monitorMethod) => {
       const { client, asked } = await watched();
       const where = [["number", "<=", 3]] as const;
@@ -262,7 +262,7 @@ describe("what a condition names is among the columns that the server is asked f
       expect(cages.size).toBe(3);
       expect([...cages].map(({ number }) => number)).toEqual([0, 0, 0]);
       expect(cages.has("number")).toBe(false);
-      // A change of it alone is none; one that leads out of the condition takes the row along.
+      // A change to that column is not reported, unless it makes the row stop matching.
       const changes: [string, unknown, unknown][] = [];
       replica.subscribe((batch) => {
         for (const change of batch)
@@ -277,7 +277,7 @@ describe("what a condition names is among the columns that the server is asked f
     },
   );
 
-  test("later too: the rows stay the same objects, none is announced twice, and nothing is missed meanwhile", async () => {
+  test("when added later, without replacing, repeating or missing rows", async () => {
     const { client, asked } = await watched();
     const replica = await client.replica({ Cage: { columns: ["label"] }, Keeper: {} }).synced();
     const before = new Set(replica.table("Cage"));
@@ -290,14 +290,14 @@ describe("what a condition names is among the columns that the server is asked f
     expect(replica.table("Cage").size).toBe(2);
     expect([...replica.table("Cage")].every((row) => before.has(row))).toBe(true);
     expect(announced).toBe(2);
-    // Columns that were asked for once needn't be again.
+    // A column that is already monitored needs no new monitor.
     await replica.setConditions({ Cage: [["number", ">", 3]] });
     await set(4, { label: "fourth" });
     await replica.when((r) => [...r.table("Cage")].some(({ label }) => label === "fourth"));
     expect(asked).toHaveLength(2);
   });
 
-  test("_uuid as well", async () => {
+  test("including _uuid", async () => {
     const { client, asked } = await watched();
     const replica = await client.replica({ Cage: {} }).synced();
     const [one] = replica.table("Cage");
@@ -308,7 +308,7 @@ describe("what a condition names is among the columns that the server is asked f
     expect([...replica.table("Cage")][0]).toBe(one);
   });
 
-  test("what conditions may name later can be said at once", async () => {
+  test("in advance with conditionColumns", async () => {
     const { client, asked } = await watched();
     const request = { columns: ["label"], where: false, conditionColumns: ["_uuid", "number"] } as const;
     const replica = await client.replica({ Cage: request }).synced();
@@ -319,7 +319,7 @@ describe("what a condition names is among the columns that the server is asked f
     expect(asked).toEqual([["label", "_uuid", "number"]]);
   });
 
-  test("a connection that is lost while it is asked for leaves nothing wrong", async () => {
+  test("correctly after a disconnect while the monitor is replaced", async () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const client = await connect(proxy.remote);

@@ -1,4 +1,3 @@
-// How a replica gets all its rows.
 
 import type { ReloadRequest } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -9,7 +8,10 @@ import { zoo } from "../fixtures/zoo.ts";
 
 const WAIT_OPTIONS = { timeout: 25_000 };
 
-/** A client of a server that remembers transactions, no more of them than it has rows. One keeper is Ann. */
+/**
+ * Connects to a server with a transaction history, which is limited by its row count. One keeper is named
+ * Ann.
+ */
 async function start(toServer = (text: string) => text) {
   const cluster = await startCluster({
     schema: zoo,
@@ -18,7 +20,7 @@ async function start(toServer = (text: string) => text) {
   });
   onTestFinished(() => cluster.stop());
   const { remote } = await cluster.leader();
-  // What it began with is not among them.
+  // The initial contents are not in the history.
   await transact(remote, "Zoo", rename("0", "Bob"));
   const said: string[] = [];
   const toClient = (text: string) => {
@@ -43,7 +45,7 @@ const rename = (from: string, name: string) => ({
   row: { name },
 });
 
-test("the server has no rows to copy, and the replica gets them as one first batch", async () => {
+test("the monitor request selects no rows, and the rows arrive as one initial batch", async () => {
   const { client, said } = await start();
   const replica = client.replica(ANN);
   const batches: unknown[] = [];
@@ -54,7 +56,7 @@ test("the server has no rows to copy, and the replica gets them as one first bat
   expect(replica.snapshot().transaction).not.toBeNull();
 });
 
-test("a server that takes no change of conditions is asked the plain way, and keeps one monitor", async () => {
+test("falls back to a single plain monitor if the server rejects the condition change", async () => {
   const { client, remote, said } = await start((text) => text.replace("monitor_cond_change", "unheard_of"));
   const replica = await client.replica(ANN).synced(WAIT_OPTIONS);
   expect([...replica.table("Keeper")].map(({ name }) => name)).toEqual(["Ann"]);
@@ -63,11 +65,11 @@ test("a server that takes no change of conditions is asked the plain way, and ke
   expect(said.filter((text) => text.includes('"update3"'))).toHaveLength(1);
 });
 
-test("a row that left while it was asked for is not taken to be known after a reconnect", async () => {
+test("a row that stops matching during the dump does not corrupt the replica after a reconnect", async () => {
   const { client, remote } = await start();
   const { connection } = client.session;
   if (connection === null) return expect.unreachable();
-  // Somebody writes between the two requests.
+  // Another client writes between the two requests.
   const request = connection.request.bind(connection);
   connection.request = async (method, ...rest) => {
     if (method === "monitor_cond_change") await transact(remote, "Zoo", rename("Ann", "Cy"));

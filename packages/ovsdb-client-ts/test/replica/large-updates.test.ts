@@ -1,4 +1,4 @@
-// Messages so large that their rows are decoded while they arrive.
+// Messages large enough to be decoded incrementally.
 
 import type { ClientOptions, LogLevel } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -28,7 +28,7 @@ async function start(options: Pick<ClientOptions<Zoo>, "log"> = {}) {
 }
 
 test.each(["dump", "update"])(
-  "of a large %s each replica gets its own columns, in one batch",
+  "each replica gets its own columns of a large %s in one batch",
   async (kind) => {
     const { client, fill } = await start();
     if (kind === "dump") await fill();
@@ -46,7 +46,7 @@ test.each(["dump", "update"])(
   },
 );
 
-test("rows that change or go among many new ones are not lost", async () => {
+test("updates and deletes among many inserts are not lost", async () => {
   const { client, fill } = await start();
   await fill();
   const replica = await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);
@@ -59,7 +59,7 @@ test("rows that change or go among many new ones are not lost", async () => {
   expect(sorted(replica.table("Cage"))).toEqual([-1, ...NUMBERS.slice(2), ...more]);
 });
 
-test("a large dump of what is known already changes nothing", async () => {
+test("a large dump of unchanged rows reports no changes", async () => {
   const { client, fill } = await start();
   await fill();
   const replica = await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);
@@ -72,7 +72,7 @@ test("a large dump of what is known already changes nothing", async () => {
   expect(sorted(replica.table("Cage"))).toEqual(NUMBERS);
 });
 
-test("who has messages logged gets a large one whole", async () => {
+test("a large message is logged in full", async () => {
   const said: string[] = [];
   const say = (_level: LogLevel, _module: string, text: string) => void said.push(text);
   const { client, fill } = await start({ log: Object.assign(say, { isEnabled: () => true }) });

@@ -1,5 +1,4 @@
-// What can be asked of one table of a replica: its rows as they come, change and go, in order, and as they
-// were.
+// Row events, ordered indexes and snapshots.
 
 import type { ChangeSet, Replica } from "ovsdb-client-ts";
 import { MemoryDatabase, OvsdbClient, SchemaError } from "ovsdb-client-ts";
@@ -36,7 +35,7 @@ beforeEach(async () => {
   replica = await client.replica({ Cage: {}, Keeper: {}, Animal: {}, Oddity: {} }).synced();
 });
 
-/** Resolves when the replica has everything that was written so far. */
+/** Waits until the replica has all earlier writes. */
 async function waitForSync(): Promise<void> {
   const done = Math.floor(Math.random() * 2 ** 40);
   await write(cage({ number: done }));
@@ -44,7 +43,7 @@ async function waitForSync(): Promise<void> {
 }
 
 describe("on", () => {
-  test("tells of rows that come, change and go, and of no others once it is ended", async () => {
+  test("reports inserts, updates and deletes until unsubscribed", async () => {
     const told: string[] = [];
     const end = replica.table("Cage").on({
       insert: (row) => told.push(`+${row.number}`),
@@ -60,7 +59,7 @@ describe("on", () => {
     expect(told).toEqual(["+3", ">c", "-3"]);
   });
 
-  test("with columns: only of changes in these", async () => {
+  test("with columns, reports only updates to those columns", async () => {
     const told: number[] = [];
     const update1 = (row: { number: number | bigint }) => void told.push(Number(row.number));
     onTestFinished(replica.table("Cage").on({ update: update1 }, { columns: ["label"] }));
@@ -70,7 +69,7 @@ describe("on", () => {
     expect(told).toEqual([2]);
   });
 
-  test("with where: a row that comes to be meant is inserted, one that ceases to be is deleted", async () => {
+  test("with where, reports rows that start or stop matching as inserted or deleted", async () => {
     const told: string[] = [];
     const note = (what: string) => (row: { label: string }) => void told.push(`${what} ${row.label}`);
     const handlers = { insert: note("insert"), update: note("update"), delete: note("delete") };
@@ -83,7 +82,7 @@ describe("on", () => {
     expect(told).toEqual(["insert opened", "update still open", "delete still open"]);
   });
 
-  test("with references: also when a row that it refers to comes or goes, though it stays as it is", async () => {
+  test("with references, reports an unchanged row when a referenced row is inserted or deleted", async () => {
     const animal = {
       op: "insert",
       table: "Animal",
@@ -92,7 +91,7 @@ describe("on", () => {
     };
     const keeper = { op: "insert", table: "Keeper", row: { name: "Ann", animals: ["named-uuid", "iris"] } };
     await write(animal, keeper);
-    // Iris is there only while this replica asks for birds.
+    // Iris is in the replica only while its condition selects birds.
     const birds = await client.replica({ Keeper: {}, Animal: { where: false } }).synced();
     onTestFinished(() => birds.close());
     const told: number[] = [];
@@ -104,7 +103,7 @@ describe("on", () => {
   });
 });
 
-test("a change names the columns that have changed", async () => {
+test("a change lists the changed columns", async () => {
   const changes: string[][] = [];
   onTestFinished(replica.subscribe((batch) => changes.push(...batch.map(({ changed }) => [...changed]))));
   await write(update(1, { label: "c", open: true, weight: 0 }));
@@ -115,7 +114,7 @@ test("a change names the columns that have changed", async () => {
   expect(changes[1]).toEqual(Object.keys(zoo.tables.Cage.columns));
 });
 
-test("what a row has referred to is found, though it was deleted in the same batch", async () => {
+test("deref finds a referenced row that was deleted in the same batch", async () => {
   const animal = { op: "insert", table: "Animal", "uuid-name": "iris", row: { name: "Iris", kind: "bird" } };
   const keeper = { op: "insert", table: "Keeper", row: { name: "Ann", animals: ["named-uuid", "iris"] } };
   await write(animal, keeper);
@@ -134,7 +133,7 @@ describe("ordered", () => {
   const numbers = (rows: Iterable<{ number: number | bigint }>) =>
     [...rows].map(({ number }) => Number(number));
 
-  test("gives rows by the values of columns, while they change, and ranges of them", async () => {
+  test("returns sorted rows and ranges as the table changes", async () => {
     const cages = replica.table("Cage").ordered(["label", "number"]);
     expect(replica.table("Cage").ordered(["label", "number"])).toBe(cages);
     expect(numbers(cages)).toEqual([1, 2]);
@@ -150,7 +149,7 @@ describe("ordered", () => {
     expect(numbers(cages)).toEqual([2, -3, 10]);
   });
 
-  test("is right after very many changes at once, and knows rows without a value", async () => {
+  test("stays correct after a large batch and handles empty values", async () => {
     const cages = replica.table("Cage").ordered(["small"]);
     expect([...cages]).toHaveLength(2);
     await write(...Array.from({ length: 1500 }, (_, number) => cage({ number, small: number % 10 })));
@@ -161,12 +160,12 @@ describe("ordered", () => {
     expect(cages.range({ to: [null] })).toHaveLength(2);
   });
 
-  test("takes no sets and maps", () => {
+  test("rejects set and map columns", () => {
     expect(() => replica.table("Cage").ordered(["strings"])).toThrow(SchemaError);
   });
 });
 
-test("a snapshot stays as it is", async () => {
+test("a snapshot is unaffected by later changes", async () => {
   const before = replica.snapshot();
   await write(update(1, { label: "later" }), cage({ number: 3 }));
   await replica.when((r) => r.table("Cage").size === 3);
@@ -176,7 +175,7 @@ test("a snapshot stays as it is", async () => {
   expect(trial.table("Cage").size).toBe(2);
 });
 
-test("a snapshot names its last transaction, if the server has told it", async () => {
+test("a snapshot has the last transaction ID if the server provides one", async () => {
   expect(replica.snapshot().transaction).toBeNull();
   await using cluster = await startCluster({ schema: zoo, size: 1, seed: (txn) => txn.insert("Keeper", {}) });
   await using member = await OvsdbClient.connect({ remotes: cluster.remotes, schema: zoo });

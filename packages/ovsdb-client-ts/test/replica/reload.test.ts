@@ -1,4 +1,4 @@
-// `onReload`: the program says when a replica asks for its contents again.
+// `onReload`: the caller controls when a replica reloads after a reconnect.
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -39,7 +39,7 @@ async function start(kind: "alone" | "cluster" = "alone") {
   return { remotes, client, replica, add, reconnect, names };
 }
 
-test("a replica keeps what it has until it may ask, and asks once", async () => {
+test("a replica keeps its rows until send() is called, and reloads once", async () => {
   const { client, replica, add, reconnect, names } = await start();
   const [earlier, { send: ask }] = [await reconnect(), await reconnect()];
   await add("second");
@@ -49,18 +49,18 @@ test("a replica keeps what it has until it may ask, and asks once", async () => 
   const before = client.session.connection?.lastId ?? 0;
   ask();
   ask();
-  // The monitor, and the change of its conditions.
+  // One monitor request and one condition change.
   expect(client.session.connection?.lastId).toBe(before + 2);
   await replica.synced(WAIT_OPTIONS);
   expect(names()).toEqual(["first", "second"]);
 });
 
-test("a server that stands alone always sends all rows", async () => {
+test("a standalone server always needs a full dump", async () => {
   const { reconnect } = await start();
   expect(await (await reconnect()).needsDump()).toBe(true);
 });
 
-test("a cluster sends all rows only for other conditions, or if it has forgotten too much", async () => {
+test("a cluster needs a full dump only if the conditions changed or the history expired", async () => {
   const { client, replica, add, reconnect, names } = await start("cluster");
   const first = await reconnect();
   expect(await first.needsDump()).toBe(false);
@@ -79,7 +79,7 @@ test("a cluster sends all rows only for other conditions, or if it has forgotten
   await expect.poll(second.needsDump, WAIT_OPTIONS).toBe(true);
 });
 
-test("a conversion is noticed while a replica waits", async () => {
+test("a schema conversion is detected while a reload is deferred", async () => {
   const { remotes, client, reconnect } = await start();
   const directory = makeTempDirectory();
   onTestFinished(() => rmSync(directory, { recursive: true }));

@@ -22,7 +22,7 @@ const transactExternally = (...operations: object[]) => transact(server.remote, 
 const insertCage = (row: object) => ({ op: "insert", table: "Cage", row: { few: "a", ...row } });
 
 describe("types", () => {
-  test("follow from the description", () => {
+  test("are inferred from the client schema", () => {
     type Cage = Row<Zoo, "Cage">;
     type Keeper = Row<Zoo, "Keeper">;
     expectTypeOf<Cage["number"]>().toEqualTypeOf<number | bigint>();
@@ -32,14 +32,14 @@ describe("types", () => {
     expectTypeOf<Cage["counts"]>().toEqualTypeOf<ReadonlyMap<string, number | bigint>>();
     expectTypeOf<Row<Zoo, "Animal">["kind"]>().toEqualTypeOf<"bird" | "fish" | "mammal">();
     expectTypeOf<Replica<Zoo>["deref"]>().toBeFunction();
-    // @ts-expect-error a keeper is no animal
+    // @ts-expect-error a Keeper UUID is not an Animal UUID
     const wrong = (keeper: Keeper): Row<Zoo, "Animal">["_uuid"] => keeper._uuid;
     expect(wrong).toBeTypeOf("function");
   });
 });
 
 describe("contents", () => {
-  test("the first dump is announced as such, with every kind of value", async () => {
+  test("the first dump is marked as initial and decodes every kind of value", async () => {
     await transactExternally(
       insertCage({
         number: 7,
@@ -100,7 +100,7 @@ describe("contents", () => {
   });
 
   for (const monitorMethod of ["monitor_cond_since", "monitor_cond", "monitor"] as const) {
-    test(`${monitorMethod}: inserts, changes of sets and maps, and deletions arrive as old and new`, async () => {
+    test(`${monitorMethod}: reports inserts, set and map changes, and deletes with old and new rows`, async () => {
       const client = await connect();
       const replica = await client.replica({ Cage: {} }, { monitorMethod }).synced();
       expect(replica.monitorMethod).toBe(monitorMethod);
@@ -164,7 +164,7 @@ describe("contents", () => {
     });
   }
 
-  test("columns that were not asked for, and tables that the server lacks, are empty", async () => {
+  test("unrequested columns and tables that the server lacks are empty", async () => {
     await transactExternally(insertCage({ label: "x", number: 5 }));
     const wider = {
       ...zoo,
@@ -182,7 +182,7 @@ describe("contents", () => {
     );
   });
 
-  test("references lead to rows, and weak ones that vanish are gone from the row", async () => {
+  test("references resolve to rows, and weak references to deleted rows are removed", async () => {
     const client = await connect();
     const replica = await client.replica({ Keeper: {}, Animal: {} }).synced();
     const txn = replica.transaction();
@@ -217,7 +217,7 @@ describe("contents", () => {
 });
 
 describe("indexes", () => {
-  test("stay current, by columns, by elements of a set and by computed keys", async () => {
+  test("on columns, set elements and computed keys stay up to date", async () => {
     const client = await connect();
     const replica = await client.replica({ Cage: {} }).synced();
     const table = replica.table("Cage");
@@ -259,7 +259,7 @@ describe("indexes", () => {
 });
 
 describe("conditions", () => {
-  test("choose rows, and can be changed while running", async () => {
+  test("select rows and can change at run time", async () => {
     await transactExternally(...[1, 2, 3, 4].map((number) => insertCage({ number })));
     const client = await connect();
     const replica = await client.replica({ Cage: { where: [["number", "==", 1]] } }).synced();
@@ -287,7 +287,7 @@ describe("conditions", () => {
     expect(numbers()).toEqual([]);
   });
 
-  test("a change that the connection cuts off is made up for", async () => {
+  test("a change interrupted by a disconnect is applied after reconnecting", async () => {
     await transactExternally(...[1, 2, 3, 4].map((number) => insertCage({ number })));
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
@@ -302,7 +302,7 @@ describe("conditions", () => {
 });
 
 describe("reconnect", () => {
-  test("announces only what has changed meanwhile, and keeps rows that have not", async () => {
+  test("reports only actual changes and keeps the unchanged row objects", async () => {
     await transactExternally(
       insertCage({ label: "same" }),
       insertCage({ label: "gone" }),
@@ -347,7 +347,7 @@ describe("reconnect", () => {
     expect(byLabel.get("same")).toBe(same);
   });
 
-  test("a clustered server sends only what is new, unless the conditions have changed meanwhile", async () => {
+  test("a clustered server sends only new changes, unless the conditions changed", async () => {
     const cluster = await startCluster({ schema: zoo, size: 1 });
     onTestFinished(() => cluster.stop());
     const proxy = await startProxy({ target: cluster.remotes });
@@ -389,7 +389,7 @@ describe("reconnect", () => {
     ]);
   });
 
-  test("ends waiting when the client is closed", async () => {
+  test("rejects pending waits when the client is closed", async () => {
     const client = await connect();
     const replica = await client.replica({ Cage: {} }).synced();
     const waiting = replica.when(() => false);

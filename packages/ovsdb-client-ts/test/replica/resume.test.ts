@@ -1,4 +1,4 @@
-// A server that knows what happened since the last time, after one that didn't say what the last thing was.
+// Reconnecting to a server with transaction history after one that provided no transaction IDs.
 
 import { OvsdbClient } from "ovsdb-client-ts";
 import { startCluster } from "ovsdb-client-ts/testing";
@@ -8,7 +8,7 @@ import { zoo } from "../fixtures/zoo.ts";
 
 const WAIT_OPTIONS = { timeout: 25_000 };
 
-test("differences are never applied to rows that have them already", async () => {
+test("a diff is never applied twice", async () => {
   const cluster = await startCluster({
     schema: zoo,
     size: 1,
@@ -24,7 +24,7 @@ test("differences are never applied to rows that have them already", async () =>
   onTestFinished(() => client.close());
   const replica = await client.replica({ Cage: {} }).synced(WAIT_OPTIONS);
   expect(replica.monitorMethod).toBe("monitor_cond_since");
-  // As if the next server were an older one.
+  // Simulate an older server.
   await server.appctl("ovsdb-server/disable-monitor-cond");
   await replica.when((r) => r.monitorMethod === "monitor", WAIT_OPTIONS);
   const mutations = [["strings", "insert", ["set", ["c"]]]];

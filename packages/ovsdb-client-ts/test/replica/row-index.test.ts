@@ -1,4 +1,4 @@
-// Indexes against what a search through all rows finds, over random changes.
+// Compares indexes with a full table scan under random changes.
 
 import fc from "fast-check";
 import type { Row, Uuid } from "ovsdb-client-ts";
@@ -40,7 +40,7 @@ const step = fc.oneof(
   fc.record({ op: fc.constant("delete" as const), values: fc.constant({}), which: fc.nat() }),
 );
 
-test("find the same rows as a search", async () => {
+test("find the same rows as a table scan", async () => {
   const replica = await client.replica({ Cage: {} }).synced();
   const table = replica.table("Cage");
   const indexes = {
@@ -48,12 +48,12 @@ test("find the same rows as a search", async () => {
     nick: [table.index(["nick"]), (cage: Cage) => [cage.nick]],
     strings: [table.index(["strings"]), (cage: Cage) => cage.strings],
     options: [table.index(["options"]), (cage: Cage) => [...cage.options.keys()]],
-    // The same key twice, and keys in no order.
+    // Duplicate and unsorted keys.
     computed: [
       table.indexBy("computed", (cage) => [...cage.strings, cage.label, ...cage.options.values()].reverse()),
       (cage: Cage) => [...cage.strings, cage.label, ...cage.options.values()],
     ],
-    // Now one key, now several, now none.
+    // Varies between one key, several and none.
     changing: [
       table.indexBy("changing", (cage) => (cage.open ? [cage.label, cage.nick] : (cage.nick ?? undefined))),
       (cage: Cage) => (cage.open ? [cage.label, cage.nick] : cage.nick === null ? [] : [cage.nick]),
@@ -111,7 +111,7 @@ test("find the same rows as a search", async () => {
   replica.close();
 });
 
-test("a set of 100,000 elements changes by one, with an index too", { timeout: 120_000 }, async () => {
+test("updates an indexed set of 100,000 elements one element at a time", { timeout: 120_000 }, async () => {
   const large = await client.replica({ Cage: { columns: ["strings"] } }).synced();
   const size = 100_000;
   const all = Array.from({ length: size }, (_, i) => `element ${String(i).padStart(6, "0")}`);

@@ -1,5 +1,4 @@
-// `ovsdb-client convert` while replicas follow: old and new schema, typed and untyped clients, each kind of
-// server.
+// Runs `ovsdb-client convert` under live replicas, with typed and untyped clients and each server type.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -39,7 +38,7 @@ const schemaV2 = {
     Less: { columns: { name: text }, isRoot: true },
   },
 };
-/** What a program that lives with both versions says. */
+/** The client schema of a program that supports both versions. */
 const clientSchema = {
   name: "Farm",
   version: "2.0.0",
@@ -82,7 +81,7 @@ async function startDatabase(kind: "standalone" | "cluster" | "relay"): Promise<
   if ("members" in source) throw new Error("the relay here is one of a standalone server");
   const relay = await startRelay({ of: source });
   onTestFinished(() => relay.stop());
-  // The relay of OVS 3.1 learns of the new schema only when it connects anew.
+  // An Open vSwitch 3.1 relay gets the new schema only when it reconnects.
   return { remotes: relay.remote, convert: () => convert().then(() => source.restart()) };
 }
 
@@ -101,7 +100,7 @@ const tables = { Barn: {}, Gone: {}, New: {} };
 const barns = (replica: Replica) => new Map([...replica.table("Barn")].map((row) => [row.name, row]));
 
 describe.each(["standalone", "cluster", "relay"] as const)("%s", (kind) => {
-  test("new columns and tables come, dropped ones are empty, and only what really differs is announced", async () => {
+  test("new columns and tables appear, dropped ones are empty, and only actual changes are reported", async () => {
     const { remotes, convert } = await startDatabase(kind);
     const how = { backoff, leaderOnly: kind !== "relay" };
     const typedClient = await OvsdbClient.connect({ remotes, schema: clientSchema, ...how });
@@ -161,8 +160,8 @@ describe.each(["standalone", "cluster", "relay"] as const)("%s", (kind) => {
   });
 });
 
-describe("what is on its way when the schema changes", () => {
-  test("a monitor, a change of conditions and a transaction: all come to an end on the same connection", async () => {
+describe("requests in flight during a schema change", () => {
+  test("a monitor, a condition change and a transaction all complete on the same connection", async () => {
     const { remotes, convert } = await startDatabase("standalone");
     const proxy = await startProxy({ target: remotes });
     onTestFinished(() => proxy.stop());
@@ -186,7 +185,7 @@ describe("what is on its way when the schema changes", () => {
     expect([...live.table("Barn")].map((row) => row.name)).toEqual(["b", "b"]);
     expect(starting.table("Barn").size).toBe(3);
     expect(proxy.connections).toBe(1);
-    // One monitor for each replica that lives, whatever was begun and overtaken.
+    // Exactly one monitor per open replica, despite the superseded requests.
     const more = client.transaction();
     const updates: string[] = [];
     proxy.onMessage(({ from, text }) => {

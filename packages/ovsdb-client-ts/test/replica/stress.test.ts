@@ -1,6 +1,5 @@
-// Everything at once: replicas that come and go, conditions that change, connections that are cut, and
-// writes. In the end nothing waits for ever, each replica holds what its condition says, and what was
-// announced adds up to that.
+// Opens and closes replicas, changes conditions, cuts connections and writes, all concurrently. In the end,
+// nothing may hang, each replica must match its condition, and its change events must add up to its contents.
 
 import fc from "fast-check";
 import type { Replica, Row, Where } from "ovsdb-client-ts";
@@ -25,7 +24,7 @@ const step = fc.oneof(
   fc.record({ what: fc.constantFrom("open", "close", "cut", "force", "pause"), which: fc.nat(20) }),
 );
 
-/** One replica, and its contents as its announcements tell them. */
+/** A replica and its contents as reconstructed from its change events. */
 interface TrackedReplica {
   readonly replica: Replica<Zoo>;
   readonly told: Map<string, Row<Zoo, "Cage">>;
@@ -90,7 +89,7 @@ class StressRun {
     for (const { replica, told, where } of this.#followed) {
       await replica.synced({ timeout: 20_000 });
       expect(replica.conditionsAcknowledged("Cage")).toBe(true);
-      // What was written before is at every replica once a later write of this client is answered.
+      // The reply to this write means that every replica has received the earlier ones.
       const conditions = where === true ? [] : where;
       const rows =
         conditions === false

@@ -1,4 +1,4 @@
-// Columns that are legal and rare, through a whole life.
+// Inserts, updates and deletes rows with valid but unusual column types.
 
 import type { MonitorMethod, OvsSchema, Replica, Row, Uuid } from "ovsdb-client-ts";
 import { OvsdbClient, parseSchema } from "ovsdb-client-ts";
@@ -86,8 +86,8 @@ test.each(["monitor_cond_since", "monitor_cond", "monitor"] as const)("%s", asyn
   const foreseen = change.get("Oddity", uuid);
   expect((await change.commit()).status).toBe("committed");
   expect(row()).toEqual({ ...foreseen, places: row().places });
-  // The eel had no other strong reference, so it is gone. (ovsdb-server 3.1 forgets to remove the weak one
-  // from a row that changes too.)
+  // The eel lost its last strong reference and was garbage-collected. (ovsdb-server 3.1 does not remove the
+  // weak reference from a row that also changes.)
   expect(replica.deref("Oddity", row(), "places").map(({ name }) => name)).toEqual(["gull"]);
   expect((await client.select("Oddity", { where: [["_uuid", "==", uuid]] }))[0]).toEqual(row());
   const swap = replica.transaction();
@@ -105,7 +105,7 @@ test.each(["monitor_cond_since", "monitor_cond", "monitor"] as const)("%s", asyn
   }
 });
 
-test("a schema may name a column like what every object has, and have enums of uuids", async () => {
+test("supports columns named like Object.prototype members, and UUID enums", async () => {
   const which = "00000000-0000-4000-8000-000000000001";
   const schema = {
     name: "D",
@@ -146,7 +146,7 @@ test("a schema may name a column like what every object has, and have enums of u
   expect(await other.select("T", select)).toEqual([row()]);
 });
 
-test("types follow from the rare ones too", () => {
+test("infers types for unusual columns", () => {
   type Oddity = Row<Zoo, "Oddity">;
   expectTypeOf<Oddity["level"]>().toEqualTypeOf<1 | 2 | 3 | null>();
   expectTypeOf<Oddity["ratio"]>().toEqualTypeOf<readonly (0.5 | 1.5)[]>();

@@ -1,4 +1,4 @@
-// What Open vSwitch takes for no schema is none here either.
+// `parseSchema` must reject the schemas that Open vSwitch rejects.
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,7 @@ const dir = makeTempDirectory();
 afterAll(() => rmSync(dir, { recursive: true }));
 
 let files = 0;
-/** Has `ovsdb-tool` make a database of it. */
+/** Tries to create a database from the schema with `ovsdb-tool`. */
 async function isAcceptedByOvsdbTool(schema: object): Promise<boolean> {
   const name = join(dir, String(files++));
   writeFileSync(name, JSON.stringify(schema));

@@ -44,11 +44,11 @@ describe("parseSchema", () => {
       { name: "D", tables: { T: { columns: { c: { type: "string" } }, indexes: [["x"]] } } },
       'an index references unknown column "x"',
     ],
-  ])("says what is wrong with %j", (json, message) => {
+  ])("rejects %j with a specific error", (json, message) => {
     expect(() => parseSchema(json)).toThrow(message);
   });
 
-  test("says so of integers of 64 bits too", () => {
+  test("formats 64-bit integers in errors", () => {
     expect(() => column(12345678901234567890n)).toThrow(
       "column c: 12345678901234567890 is not a column type",
     );
@@ -66,7 +66,7 @@ describe("parseSchema", () => {
     }
   });
 
-  test("a description is an .ovsschema: a server takes it, and gives the same back", async () => {
+  test("a client schema is a valid .ovsschema that round-trips through a server", async () => {
     const server = await startStandalone({ schema: JSON.parse(JSON.stringify(zoo)) });
     onTestFinished(() => server.stop());
     const client = await OvsdbClient.connect({ remotes: server.remote, database: "Zoo" });

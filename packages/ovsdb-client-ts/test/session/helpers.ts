@@ -13,7 +13,7 @@ export const schema = {
   tables: { T: { columns: { n: { type: "integer" } }, isRoot: true } },
 };
 
-/** The same with a column more. */
+/** The same schema with an additional column. */
 export const newSchema = {
   ...schema,
   version: "2.0.0",
@@ -27,7 +27,7 @@ export function createTestDirectory(): string {
   return dir;
 }
 
-/** Within this many milliseconds everything here happens, on however busy a machine. */
+/** Generous timeout for a busy machine. */
 export const TIMEOUT_MS = 25_000;
 
 /** A standalone server of database Test, stopped at the end of the test. */
@@ -37,7 +37,7 @@ export async function startTestServer(options: Partial<Parameters<typeof startSt
   return server;
 }
 
-/** Starts a session on database Test, with short pauses, that is closed at the end of the test. */
+/** Starts a session on database Test with a short backoff. It is closed at the end of the test. */
 export function startSession(options: Partial<SessionOptions> & { remotes: string }): Session {
   const session = new Session({
     database: "Test",
@@ -50,7 +50,7 @@ export function startSession(options: Partial<SessionOptions> & { remotes: strin
   return session;
 }
 
-/** A participant that notes what it is told. */
+/** A participant that records its calls. */
 export class RecordingParticipant implements SessionParticipant {
   readonly events: string[] = [];
   readonly connections: Connection[] = [];
@@ -71,14 +71,14 @@ export class RecordingParticipant implements SessionParticipant {
   }
 }
 
-/** Attaches a witness. */
+/** Attaches a recording participant. */
 export function attachRecorder(session: Session): RecordingParticipant {
   const it = new RecordingParticipant();
   session.attach(it);
   return it;
 }
 
-/** Waits for an event of a session: until `condition` holds after a change of state, or holds already. */
+/** Waits until `condition` is true, checking now and after each state change. */
 export function waitForState(session: Session, ...wanted: SessionState[]): Promise<SessionState> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {

@@ -22,7 +22,7 @@ function recordChanges(lock: Lock): boolean[] {
 const waitForHeld = (lock: Lock, value = true) => vi.waitFor(() => expect(lock.held).toBe(value), TIMEOUT_MS);
 
 describe("a lock", () => {
-  test("is held by one session, waited for by another, and passed on when it is released", async () => {
+  test("passes to the waiting session when released", async () => {
     const { a, b } = await twoSessions();
     const [first, second] = [a.lock("main"), b.lock("main")];
     expect([first.requested, first.held]).toEqual([false, false]);
@@ -36,7 +36,7 @@ describe("a lock", () => {
     await waitForHeld(second);
   });
 
-  test("stays held when who waits for it leaves the line, though the server says that again", async () => {
+  test("stays held when a waiter unlocks and the server repeats `locked`", async () => {
     const { a, b } = await twoSessions();
     const [first, second] = [a.lock("main"), b.lock("main")];
     first.request();
@@ -45,14 +45,14 @@ describe("a lock", () => {
     second.request();
     await b.request("echo", []);
     await second.release();
-    await a.request("echo", []); // what the server said before the answer has come
+    await a.request("echo", []); // flush earlier notifications
     expect([first.held, seen]).toEqual([true, []]);
     await first.release();
     await b.request("echo", []);
     expect(second.held).toBe(false);
   });
 
-  test("is passed on when the holder's session ends", async () => {
+  test("passes to the waiting session when the owner's session closes", async () => {
     const { a, b } = await twoSessions();
     const [first, second] = [a.lock("main"), b.lock("main")];
     first.request();
@@ -65,7 +65,7 @@ describe("a lock", () => {
     await waitForHeld(second);
   });
 
-  test("can be stolen; the victim stays in line and gets it back", async () => {
+  test("can be stolen, and returns to the previous owner afterwards", async () => {
     const { a, b } = await twoSessions();
     const [victim, thief] = [a.lock("main"), b.lock("main")];
     victim.request();
@@ -80,7 +80,7 @@ describe("a lock", () => {
     expect(seen).toEqual([false, true]);
   });
 
-  test("can be stolen by who is waiting for it, and not by who is not up", async () => {
+  test("can be stolen by a waiting session, but not by a disconnected one", async () => {
     const { a, b } = await twoSessions();
     const [victim, thief] = [a.lock("main"), b.lock("main")];
     victim.request();
@@ -95,7 +95,7 @@ describe("a lock", () => {
     await expect(thief.steal()).rejects.toThrow(ConnectionError);
   });
 
-  test("is one of several of a session, with `assert` holding for that one", async () => {
+  test("is independent of the session's other locks, including for `assert`", async () => {
     const { a, b } = await twoSessions();
     const [x, y] = [a.lock("x"), a.lock("y")];
     const z = b.lock("y");
@@ -112,7 +112,7 @@ describe("a lock", () => {
     expect(a.lock("x")).toBe(x);
   });
 
-  test("that is released and requested in one go ends as it was said last", async () => {
+  test("ends in the last requested state after back-to-back release and request calls", async () => {
     const { a, b } = await twoSessions();
     const [lock, other] = [a.lock("main"), b.lock("main")];
     for (let i = 0; i < 20; i++) {
@@ -133,7 +133,7 @@ describe("a lock", () => {
     }
   });
 
-  test("can be waited for, until it is ours or won't be", async () => {
+  test("can be awaited until it is acquired or the wait fails", async () => {
     const { a, b } = await twoSessions();
     const [first, second] = [a.lock("main"), b.lock("main")];
     await first.acquire();
@@ -155,7 +155,7 @@ describe("a lock", () => {
       await expect(lock.acquire()).rejects.toThrow("session is closed");
   });
 
-  test("comes back to who had stolen it, and lost it to another thief", async () => {
+  test("returns to a session that stole it and then lost it to another steal", async () => {
     const { a, b } = await twoSessions();
     const [first, second] = [a.lock("main"), b.lock("main")];
     await first.steal();
@@ -167,14 +167,14 @@ describe("a lock", () => {
     expect([first.held, second.held]).toEqual([true, false]);
   });
 
-  test("name that servers refuse is refused here", async () => {
+  test("with an invalid name is rejected locally", async () => {
     const { a } = await twoSessions();
     for (const name of ["", "a b", "1a", "a-b"]) expect(() => a.lock(name)).toThrow(OvsdbError);
   });
 });
 
 describe("when the connection ends", () => {
-  test("the lock is lost before participants hear of it, and asked for again", async () => {
+  test("the lock is lost before participants are notified, and is requested again", async () => {
     const server = await startStandalone({ schema });
     onTestFinished(() => server.stop());
     const proxy = await startProxy({ target: server.remote });
@@ -192,7 +192,7 @@ describe("when the connection ends", () => {
     expect(it.events).toEqual(["up", "held true", "held false", "down", "up", "held true"]);
   });
 
-  test("releasing needs no server, and what was released is not asked for again", async () => {
+  test("release works without a server, and the lock is not requested again", async () => {
     const server = await startStandalone({ schema });
     onTestFinished(() => server.stop());
     const session = startSession({ remotes: server.remote });
@@ -209,7 +209,7 @@ describe("when the connection ends", () => {
     expect([lock.requested, lock.held]).toEqual([false, false]);
   });
 
-  test("a release in flight is done", async () => {
+  test("a release in flight resolves", async () => {
     const { server, a } = await twoSessions();
     const lock = a.lock("main");
     lock.request();

@@ -1,4 +1,4 @@
-// Peers that speak no OVSDB, or a broken one. They are no databases: what is tested is what is said of them.
+// Error messages for peers that speak another protocol or invalid OVSDB.
 
 import { once } from "node:events";
 import type { Socket } from "node:net";
@@ -11,7 +11,7 @@ import { startSession, startTestServer, TIMEOUT_MS } from "./helpers.ts";
 
 const LONG_TEXT = "y\n".repeat(50_000);
 
-/** What the peer says when it is asked for the first time, and the next times. */
+/** The peer's replies to the first and later requests. */
 const NON_OVSDB_PEERS: Readonly<Record<string, readonly string[]>> = {
   "a web server": [`HTTP/1.1 400 Bad Request\r\n\r\n<html>${"<p>".repeat(50_000)}`],
   "an SSH server": ["SSH-2.0-OpenSSH_9.2p1 Debian-2\r\n"],
@@ -45,7 +45,7 @@ const NON_OVSDB_PEERS: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** A TCP port where the answers are given, one each time that something is said. */
+/** Opens a TCP port that sends the next reply each time it receives data. */
 async function startFakePeer(replies: readonly string[]): Promise<string> {
   const sockets: Socket[] = [];
   const listener = createServer((socket) => {
@@ -62,15 +62,15 @@ async function startFakePeer(replies: readonly string[]): Promise<string> {
   return `tcp:127.0.0.1:${typeof address === "object" && address !== null ? address.port : 0}`;
 }
 
-/** A text that fits into a line of a log. */
+/** Matches text that is safe for a single log line. */
 function expectOneLine(text: string): void {
   expect(text.length).toBeLessThanOrEqual(2000);
   expect(text).not.toMatch(/\p{Cc}/u);
 }
 
-describe("who takes for a database", () => {
+describe("connecting to", () => {
   test.each(Object.entries(NON_OVSDB_PEERS))(
-    "%s, is told so in one line that names the remote",
+    "%s fails with a one-line error that names the remote",
     async (_, replies) => {
       const remote = await startFakePeer(replies);
       const options = { remotes: remote, database: "Test", retry: false, timeout: TIMEOUT_MS } as const;
@@ -81,13 +81,13 @@ describe("who takes for a database", () => {
       expect(error.remote).toBe(remote);
       expectOneLine(error.message);
       expectOneLine(error.reason);
-      // The reason is put after the remote by programs.
+      // Callers print the remote themselves, so the reason must not repeat it.
       expect(error.reason).not.toContain(remote);
     },
   );
 });
 
-test("a peer whose first words make no sense is told from one whose later ones don't", async () => {
+test("an invalid first message and an invalid later message produce different errors", async () => {
   const reason = async (replies: readonly string[]) => {
     const session = startSession({ remotes: await startFakePeer(replies), retry: false });
     await session.closed;
@@ -101,7 +101,7 @@ test("a peer whose first words make no sense is told from one whose later ones d
   );
 });
 
-test("an error of a server names it, is one line, and has the server's words as they were", async () => {
+test("a server error has a one-line message with the remote, and keeps the original text", async () => {
   const server = await startTestServer();
   const filter = await startRewritingProxy({
     target: server.remote,
@@ -118,14 +118,14 @@ test("an error of a server names it, is one line, and has the server's words as 
   expectOneLine(error.message);
 });
 
-test("what can't be connected to for odd reasons is a ConnectionError too", async () => {
+test("unusual connection failures are also ConnectionErrors", async () => {
   const session = startSession({ remotes: "unix:/tmp/a\0b", retry: false });
   await session.closed;
   expect(session.lastError).toBeInstanceOf(ConnectionError);
   expectOneLine(session.lastError?.message ?? "");
 });
 
-test("a handler that throws leads to an OvsdbError", async () => {
+test("an exception in a handler becomes an OvsdbError", async () => {
   const server = await startTestServer();
   const session = startSession({ remotes: server.remote });
   const onResult = () => {
@@ -135,7 +135,7 @@ test("a handler that throws leads to an OvsdbError", async () => {
   await expect(connection.request("echo", [], { onResult })).rejects.toBeInstanceOf(OvsdbError);
 });
 
-test("a wait that is over names the remote, and a round number of milliseconds", async () => {
+test("a timeout error names the remote and a whole number of milliseconds", async () => {
   const remote = await startFakePeer([]);
   const waiting = OvsdbClient.connect({ remotes: remote, database: "Test", timeout: 100 });
   await expect(waiting).rejects.toThrow(

@@ -4,7 +4,7 @@ import { Session } from "../../src/session/session.ts";
 import { attachRecorder, startSession, startTestServer, TIMEOUT_MS, waitForState } from "./helpers.ts";
 
 describe("passive", () => {
-  test("the server connects to us, also anew", async () => {
+  test("accepts a server's connection and its reconnect", async () => {
     const port = 15_000 + Math.floor(Math.random() * 17_000);
     const session = startSession({ remotes: `ptcp:${port}:127.0.0.1` });
     const it = attachRecorder(session);
@@ -26,7 +26,7 @@ describe("passive", () => {
     );
   });
 
-  test("a port that cannot be had is tried again", async () => {
+  test("retries if the port is in use", async () => {
     const blocker = createServer();
     await new Promise<void>((resolve) => blocker.listen(0, "127.0.0.1", resolve));
     const address = blocker.address();

@@ -2,9 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { ReconnectOptions } from "../../src/session/reconnect.ts";
 import { Reconnect } from "../../src/session/reconnect.ts";
 
-/**
- * A reconnect with a clock of its own, driven by a script of words; `log` holds what it said, with the time.
- */
+/** Drives a Reconnect with a fake clock. `log` records its actions with timestamps. */
 class Script {
   now = 0;
   readonly log: string[] = [];
@@ -35,7 +33,7 @@ class Script {
     return this;
   }
 
-  /** Lets time pass until there is something that the owner must do, noted in the log as are probes. */
+  /** Advances the clock to the next action for the caller. Logs that action and any probes. */
   pass(milliseconds: number): this {
     const end = this.now + milliseconds;
     for (let deadline = this.machine.deadline(); deadline !== null && deadline <= end; ) {
@@ -50,7 +48,7 @@ class Script {
     return this;
   }
 
-  /** Tries, and fails after `milliseconds`, `count` times; returns when the tries were made. */
+  /** Makes `count` attempts that each fail after `milliseconds`. Returns their start times. */
   failing(count: number, milliseconds = 0): number[] {
     const tries: number[] = [];
     for (let i = 0; i < count; i++) {
@@ -65,7 +63,7 @@ class Script {
   }
 }
 
-test("nothing happens before it is enabled, then it connects at once", () => {
+test("does nothing until enabled, then connects immediately", () => {
   const script = new Script().pass(10_000);
   expect(script.log).toEqual([]);
   expect(script.do("enable").pass(0).log).toEqual(["10000 connect"]);
@@ -77,11 +75,11 @@ describe("backoff", () => {
     expect(tries).toEqual([0, 1000, 3000, 7000, 15_000, 23_000, 31_000]);
   });
 
-  test("begins with the end of the failed try", () => {
+  test("starts when the failed attempt ends", () => {
     expect(new Script().do("enable").failing(3, 500)).toEqual([0, 1500, 4000]);
   });
 
-  test("other limits", () => {
+  test("honors custom limits", () => {
     expect(new Script({ backoff: { min: 100, max: 250 } }).do("enable").failing(5)).toEqual([
       0, 100, 300, 550, 800,
     ]);
@@ -101,7 +99,7 @@ describe("backoff", () => {
     expect(script.machine.deadline()).toBe(script.now + 8000);
   });
 
-  test("is reset by a connection that was of use for as long as the pause, not by a shorter one", () => {
+  test("is reset only by a connection that stays active for as long as the backoff", () => {
     const script = new Script({ probeInterval: 0 }).do("enable");
     script.failing(4);
     script.pass(100_000).do("connecting").do("connected").do("approve");
@@ -113,26 +111,26 @@ describe("backoff", () => {
     expect(script.machine.backoffMs).toBe(1000);
   });
 
-  test("a connection on which nothing came for long is no good connection", () => {
+  test("is not reset by a long connection without activity", () => {
     const script = new Script({ probeInterval: 0 }).do("enable");
     script.failing(2);
     script.pass(100_000).do("connecting").do("connected").do("approve").pass(60_000).fail();
     expect(script.machine.backoffMs).toBe(4000);
   });
 
-  test("is not reset by a server that takes long to show that it won't do", () => {
+  test("is not reset by a long connection to an unsuitable server", () => {
     const script = new Script({ probeInterval: 0 }).do("enable");
     script.failing(2);
     script.pass(100_000).do("connecting").do("connected").pass(9000).do("activity").fail();
     expect(script.machine.backoffMs).toBe(4000);
   });
 
-  test("with three remotes each is tried once before a pause", () => {
+  test("starts only after each of three remotes has been tried", () => {
     const tries = new Script({ remotes: 3 }).do("enable").failing(8);
     expect(tries).toEqual([0, 0, 0, 1000, 1000, 1000, 3000, 3000]);
   });
 
-  test("after a good connection the other two are tried at once", () => {
+  test("is skipped for the other two remotes after a healthy connection", () => {
     const script = new Script({ remotes: 3 })
       .do("enable")
       .pass(0)
@@ -144,13 +142,13 @@ describe("backoff", () => {
   });
 });
 
-describe("trying", () => {
-  test("takes 1 s at most, so that a host that swallows packets doesn't use up its caller's time", () => {
+describe("connection attempts", () => {
+  test("initially time out after 1 s", () => {
     const script = new Script().do("enable").pass(0).do("connecting").pass(60_000);
     expect(script.log).toEqual(["0 connect", "1000 disconnect"]);
   });
 
-  test("then 1, 2, 4 and 8 s, as the pauses before", () => {
+  test("then time out after 1, 2, 4 and 8 s, following the backoff", () => {
     const script = new Script().do("enable");
     const took: number[] = [];
     for (let i = 0; i < 6; i++) {
@@ -160,26 +158,26 @@ describe("trying", () => {
     expect(took).toEqual([1000, 1000, 2000, 4000, 8000, 8000]);
   });
 
-  test("takes as long as the pause before, when that is more", () => {
+  test("use the previous backoff as the timeout if it is longer", () => {
     const script = new Script().do("enable");
     script.failing(4);
     script.pass(60_000).do("connecting").pass(60_000);
     expect(script.log.slice(-2)).toEqual(["15000 connect", "23000 disconnect"]);
   });
 
-  test("takes as long as it is told", () => {
+  test("honor connectTimeout", () => {
     const script = new Script({ connectTimeout: 200 }).do("enable").pass(0).do("connecting").pass(60_000);
     expect(script.log).toEqual(["0 connect", "200 disconnect"]);
   });
 
-  test("ends after the last try, for good", () => {
+  test("stop after maxTries", () => {
     const script = new Script({ remotes: 2, maxTries: 2 }).do("enable");
     expect(script.failing(2)).toEqual([0, 0]);
     expect(script.machine.state).toBe("void");
     expect(script.do("enable").pass(60_000).machine.state).toBe("void");
   });
 
-  test("a connection on the last try lives; when it ends there is no other", () => {
+  test("keep a connection made on the last attempt, but do not replace it", () => {
     const script = new Script({ maxTries: 1, probeInterval: 0 }).do("enable").pass(0).do("connecting");
     script.do("connected").pass(60_000);
     expect(script.machine.state).toBe("active");
@@ -192,11 +190,11 @@ describe("probes", () => {
   const connected = (options: ReconnectOptions = {}) =>
     new Script(options).do("enable").pass(0).do("connecting").do("connected");
 
-  test("after 5 s of silence, then 5 s for the answer", () => {
+  test("are sent after 5 s of inactivity and time out after another 5 s", () => {
     expect(connected().pass(60_000).log).toEqual(["0 connect", "5000 probe", "10000 disconnect"]);
   });
 
-  test("what is received postpones them, and answers them", () => {
+  test("are postponed or answered by any received data", () => {
     const script = connected().pass(4000).do("activity").pass(4000).do("activity").pass(5000);
     expect(script.log).toEqual(["0 connect", "13000 probe"]);
     script.now += 4999;
@@ -205,13 +203,13 @@ describe("probes", () => {
     expect(script.pass(5000).log.at(-1)).toBe("22999 probe");
   });
 
-  test("0 switches them off", () => {
+  test("are disabled by an interval of 0", () => {
     const script = connected({ probeInterval: 0 }).pass(1_000_000);
     expect(script.log).toEqual(["0 connect"]);
     expect(script.machine.deadline()).toBeNull();
   });
 
-  test("less than 1 s counts as 1 s", () => {
+  test("use an interval of at least 1 s", () => {
     expect(connected({ probeInterval: 10 }).pass(60_000).log).toEqual([
       "0 connect",
       "1000 probe",
@@ -219,7 +217,7 @@ describe("probes", () => {
     ]);
   });
 
-  test("an interval that is set while connected counts from what was received last", () => {
+  test("count a new interval from the last activity", () => {
     const script = connected().pass(3000);
     script.machine.setProbeInterval(2000);
     expect(script.machine.run(script.now)).toBe("probe");
@@ -247,11 +245,11 @@ describe("forceReconnect", () => {
   });
 });
 
-describe("a connection in use that is given up", () => {
+describe("deliberately dropping a connection", () => {
   const inUse = (script: Script) =>
     script.pass(100_000).do("connecting").do("connected").do("inUse").do("forceReconnect");
 
-  test("is followed by the next try at once, by the other remotes too, and by short pauses again", () => {
+  test("in use skips and resets the backoff", () => {
     const script = new Script({ remotes: 2 }).do("enable");
     script.failing(9);
     inUse(script).fail();
@@ -260,14 +258,14 @@ describe("a connection in use that is given up", () => {
     expect(script.failing(4).map((time) => time - end)).toEqual([0, 0, 1000, 1000]);
   });
 
-  test("unless it wasn't in use", () => {
+  test("that was not in use backs off", () => {
     const script = new Script().do("enable");
     script.failing(3);
     script.pass(100_000).do("connecting").do("connected").do("forceReconnect").fail();
     expect(script.machine.backoffMs).toBe(8000);
   });
 
-  test("or it has been so again and again: what can't be read from a server can't be read the next time", () => {
+  test("repeatedly backs off", () => {
     const script = new Script().do("enable");
     const pauses: number[] = [];
     for (let i = 0; i < 5; i++) {
@@ -287,8 +285,8 @@ describe("a connection in use that is given up", () => {
   });
 });
 
-describe("weary", () => {
-  test("once pauses are as long as they can be, until a connection was good", () => {
+describe("isAtMaxBackoff", () => {
+  test("is true from the maximum backoff until a healthy connection", () => {
     const script = new Script({ probeInterval: 0 }).do("enable");
     const weary = [1, 2, 3, 4, 5].map(() => {
       script.failing(1);
@@ -303,7 +301,7 @@ describe("weary", () => {
 });
 
 describe("passive", () => {
-  test("listens without a limit, and again without a pause when a connection ends", () => {
+  test("listens without a timeout, and without backoff after a disconnect", () => {
     const script = new Script({ passive: true }).do("enable").pass(0).do("listening").pass(1_000_000);
     expect(script.log).toEqual(["0 connect"]);
     script.do("connected").fail();
@@ -311,13 +309,13 @@ describe("passive", () => {
     expect(script.pass(0).log.at(-1)).toBe("1000000 connect");
   });
 
-  test("pauses when it cannot listen", () => {
+  test("backs off if listening fails", () => {
     const script = new Script({ passive: true }).do("enable").pass(0).do("listening").fail();
     expect(script.machine.backoffMs).toBe(1000);
   });
 });
 
-test("disable ends everything, enable begins anew", () => {
+test("disable stops all activity, and enable restarts it", () => {
   const script = new Script()
     .do("enable")
     .pass(0)

@@ -1,4 +1,4 @@
-// Remotes that are changed while a session runs.
+// Changing the remotes of a running session.
 
 import { expect, test } from "vitest";
 import {
@@ -10,7 +10,7 @@ import {
   waitForState,
 } from "./helpers.ts";
 
-test("a connection to a server that is no longer named is left for the new one at once", async () => {
+test("switches immediately if the connected remote is removed", async () => {
   const [first, second] = [await startTestServer(), await startTestServer()];
   const session = startSession({ remotes: first.remote, backoff: { min: 60_000, max: 60_000 } });
   const it = attachRecorder(session);
@@ -25,7 +25,7 @@ test("a connection to a server that is no longer named is left for the new one a
   expect(it.errors[0]?.message).toContain("remotes changed");
 });
 
-test("whoever waits for servers that are not there tries the new one at once", async () => {
+test("tries a new remote immediately during backoff", async () => {
   const server = await startTestServer();
   const session = startSession({
     remotes: `unix:${createTestDirectory()}/nobody`,
@@ -36,7 +36,7 @@ test("whoever waits for servers that are not there tries the new one at once", a
   await session.whenUp({ timeout: TIMEOUT_MS });
 });
 
-test("from a passive remote to an active one, and back", async () => {
+test("switches from a passive remote to an active one and back", async () => {
   const passive = `punix:${createTestDirectory()}/listen`;
   const server = await startTestServer({ extraArgs: [`--remote=${passive.slice(1)}`] });
   const session = startSession({ remotes: passive });
@@ -49,7 +49,7 @@ test("from a passive remote to an active one, and back", async () => {
   expect(session.remote).not.toBe(server.remote);
 });
 
-test("what can't be read changes nothing", async () => {
+test("an invalid remote changes nothing", async () => {
   const server = await startTestServer();
   const session = startSession({ remotes: server.remote });
   await session.whenUp({ timeout: TIMEOUT_MS });

@@ -24,7 +24,7 @@ import {
 const insert = (n: number) => ({ op: "insert", table: "T", row: { n } });
 
 describe("a cluster", () => {
-  test("the leader is found from whichever member; when it is killed, the session is up on the next one", async () => {
+  test("finds the leader from any member and fails over when it is killed", async () => {
     const cluster = await startCluster({ schema });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
@@ -50,7 +50,7 @@ describe("a cluster", () => {
     expect(rows).toEqual([{ rows: [{ n: 1 }] }]);
   });
 
-  test("a leader that hands over is left", async () => {
+  test("disconnects from a leader that steps down", async () => {
     const cluster = await startCluster({ schema });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
@@ -58,7 +58,8 @@ describe("a cluster", () => {
     const it = attachRecorder(session);
     await session.whenUp({ timeout: TIMEOUT_MS });
     expect(session.remote).toBe(leader.remote);
-    // A leader that compacts its log on its own asks another to take over; `cluster/leave` does so at once.
+    // A leader transfers leadership when it compacts its log. `cluster/leave` triggers a transfer
+    // immediately.
     await leader.appctl("cluster/leave", "Test");
     await vi.waitFor(() => expect(it.events.slice(0, 3)).toEqual(["up", "down", "up"]), TIMEOUT_MS);
     expect(session.remote).not.toBe(leader.remote);
@@ -67,7 +68,7 @@ describe("a cluster", () => {
     );
   });
 
-  test("a follower will do without leaderOnly, and not with it", async () => {
+  test("accepts a follower only without leaderOnly", async () => {
     const cluster = await startCluster({ schema, electionTimer: NO_ELECTIONS });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
@@ -80,7 +81,7 @@ describe("a cluster", () => {
     expect(strict.lastError?.message).toBe(`${remotes}: clustered database server is not cluster leader`);
   });
 
-  test("a member without a majority is left, and taken again when it has one", async () => {
+  test("disconnects from a member without quorum and reconnects when quorum returns", async () => {
     const cluster = await startCluster({ schema });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
@@ -96,7 +97,7 @@ describe("a cluster", () => {
     await session.whenUp({ timeout: TIMEOUT_MS });
   });
 
-  test("of the given id only", async () => {
+  test("must match clusterId", async () => {
     const cluster = await startCluster({ schema, size: 1 });
     onTestFinished(() => cluster.stop());
     const [database] = await transact(cluster.remotes, "_Server", {
@@ -118,7 +119,7 @@ describe("a cluster", () => {
     );
   });
 
-  test("stale data is refused", async () => {
+  test("rejects a member with stale data", async () => {
     const cluster = await startCluster({ schema, size: 1 });
     onTestFinished(() => cluster.stop());
     const [member] = cluster.members;
@@ -141,11 +142,11 @@ describe("a cluster", () => {
       },
     );
     expect(it.events).toEqual(["up", "down"]);
-    // Who has not seen the newer data takes the same server.
+    // A session that has not seen the newer data accepts the same server.
     await startSession({ remotes: copy.remote }).whenUp({ timeout: TIMEOUT_MS });
   });
 
-  test("a schema that is converted leads to one clean re-learn on each member", async () => {
+  test("a schema conversion causes exactly one resync on each member", async () => {
     const cluster = await startCluster({ schema, electionTimer: NO_ELECTIONS });
     onTestFinished(() => cluster.stop());
     const witnesses = [];
@@ -167,7 +168,7 @@ describe("a cluster", () => {
     }
   });
 
-  test("a schema that is converted is noticed by who monitors nothing", async () => {
+  test("a schema conversion is detected without any monitors", async () => {
     const cluster = await startCluster({ schema, size: 1 });
     onTestFinished(() => cluster.stop());
     const session = startSession({ remotes: cluster.remotes });
@@ -190,7 +191,7 @@ describe("a relay", () => {
     return { cluster, relay };
   };
 
-  test("is refused with leaderOnly, in the words of C, for its locks are its own; the leader behind it is found", async () => {
+  test("is rejected with Open vSwitch's message under leaderOnly, and the leader is used instead", async () => {
     const { cluster, relay } = await aRelay();
     const session = startSession({ remotes: relay.remote, retry: false });
     await session.closed;
@@ -212,7 +213,7 @@ describe("a relay", () => {
     );
   });
 
-  test("will do without leaderOnly", async () => {
+  test("is accepted without leaderOnly", async () => {
     const { relay } = await aRelay();
     const session = startSession({ remotes: relay.remote, leaderOnly: false });
     const it = attachRecorder(session);
@@ -225,7 +226,7 @@ describe("a relay", () => {
   });
 });
 
-describe("judgeServer", () => {
+describe("checkServer", () => {
   const good: DatabaseStatus = {
     name: "Test",
     model: "clustered",
@@ -277,7 +278,7 @@ describe("judgeServer", () => {
   });
 });
 
-test("decodeStatus reads optional columns in either form, keeps what an update leaves out, and refuses junk", () => {
+test("decodeDatabaseStatus reads both optional forms, keeps omitted columns and rejects malformed rows", () => {
   const row = {
     name: "Test",
     model: "clustered",

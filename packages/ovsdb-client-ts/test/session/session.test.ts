@@ -39,7 +39,7 @@ describe("up", () => {
     }
   });
 
-  test("participants are told, those that come later at once, those that left no more", async () => {
+  test("notifies participants, late ones immediately and detached ones not at all", async () => {
     const server = await startTestServer();
     const session = startSession({ remotes: server.remote });
     const early = attachRecorder(session);
@@ -55,7 +55,7 @@ describe("up", () => {
     expect(early.errors[0]?.message).toBe("session is closed");
   });
 
-  test("a server too old for _Server is taken if it has the database", async () => {
+  test("accepts a server without _Server if it has the database", async () => {
     const server = await startTestServer();
     const remotes = await withoutServerDatabase(server.remote);
     const session = startSession({ remotes });
@@ -65,13 +65,13 @@ describe("up", () => {
     expect(other.lastError?.message).toContain("server has no database Other (available: Test)");
   });
 
-  test("a server that has _Server and lacks monitor_cond is watched with monitor", async () => {
+  test("watches _Server with monitor if the server lacks monitor_cond", async () => {
     const server = await startTestServer({ extraSchemas: [{ ...schema, name: "Other" }] });
     await server.appctl("ovsdb-server/disable-monitor-cond");
     const session = startSession({ remotes: server.remote });
     const it = attachRecorder(session);
     await session.whenUp({ timeout: TIMEOUT_MS });
-    // It is told of changes like any other: of the database that goes, and of the one that comes back.
+    // The session still detects that the database is removed and added again.
     await server.appctl("ovsdb-server/remove-db", "Test");
     await waitForState(session, "backoff", "connecting");
     expect(session.lastError?.message).toContain("server has no database Test (available: Other)");
@@ -90,7 +90,7 @@ describe("up", () => {
   });
 });
 
-/** A real server seen through a filter that spoils what servers before OVS 2.9 do not know. */
+/** Simulates a server before Open vSwitch 2.9 with a proxy that breaks the newer requests. */
 async function withoutServerDatabase(target: string): Promise<string> {
   const spoil = (text: string) =>
     text.replaceAll("set_db_change_aware", "unheard_of").replaceAll('"_Server"', '"_None"');
@@ -99,16 +99,16 @@ async function withoutServerDatabase(target: string): Promise<string> {
   return filter.remote;
 }
 
-/** Nobody waits through such a pause. */
+/** Longer than any test waits. */
 const LONG_BACKOFF = { min: 600_000, max: 600_000 };
 
 describe("waiting", () => {
-  test("request without wait fails at once while it is not up", async () => {
+  test("a request without wait fails immediately while disconnected", async () => {
     const session = new Session({ remotes: "unix:/none", database: "Test" });
     await expect(session.request("echo", [])).rejects.toThrow("Test: cannot send echo: session is void");
   });
 
-  test("whenUp times out, saying what is wrong, and is cancelled by a signal", async () => {
+  test("whenUp times out with the last error and honors the abort signal", async () => {
     const session = startSession({ remotes: "unix:/none/none" });
     const waiting = session.whenUp({ timeout: 100 });
     await expect(waiting).rejects.toBeInstanceOf(TimeoutError);
@@ -121,7 +121,7 @@ describe("waiting", () => {
     await cancelled;
   });
 
-  test("closing rejects who waits, and is final", async () => {
+  test("close rejects pending waits and is final", async () => {
     const session = startSession({ remotes: "unix:/none/none" });
     const waiting = expect(session.whenUp()).rejects.toThrow(ConnectionError);
     await session.close();
@@ -132,7 +132,7 @@ describe("waiting", () => {
     expect(session.state).toBe("closed");
   });
 
-  test("a request in flight when the connection ends is rejected, and not repeated", async () => {
+  test("a request in flight during a disconnect is rejected and not retried", async () => {
     const server = await startTestServer();
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
@@ -180,7 +180,7 @@ describe("reconnecting", () => {
     expect(session.remote).toBe(b.remote);
   });
 
-  test("unless retry is false: each remote is tried once, and the error names them", async () => {
+  test("with retry false, tries each remote once and lists them in the error", async () => {
     const server = await startTestServer();
     const session = startSession({
       remotes: `unix:/none/none,tcp:127.0.0.1:1,${server.remote}`,
@@ -203,7 +203,7 @@ describe("reconnecting", () => {
     });
   });
 
-  test("a working remote behind a dead one is found without a pause", async () => {
+  test("reaches a working remote after a dead one without backoff", async () => {
     const server = await startTestServer();
     const session = startSession({
       remotes: `unix:/none/none,tcp:127.0.0.1:1,${server.remote}`,
@@ -213,7 +213,7 @@ describe("reconnecting", () => {
     await session.whenUp({ timeout: TIMEOUT_MS });
   });
 
-  test("two remotes that swallow the connection leave a caller time for the third: tcp, and a TLS handshake", async () => {
+  test("reaches the third remote in time after a TCP and a TLS handshake hang", async () => {
     const server = await startTestServer();
     const pki = await makeCertificates(createTestDirectory());
     const tls = pki.client;
@@ -225,7 +225,7 @@ describe("reconnecting", () => {
     });
     const failures: string[] = [];
     session.onStateChange(() => session.state === "backoff" && failures.push(String(session.lastError)));
-    // What `ovn-ic-nbctl -t 5` allows.
+    // The timeout of `ovn-ic-nbctl -t 5`.
     await session.whenUp({ timeout: 5000 });
     expect(failures).toEqual([
       expect.stringMatching(/tcp:.*: Connection timed out$/),
@@ -233,7 +233,7 @@ describe("reconnecting", () => {
     ]);
   });
 
-  test("a session in use that is given up on demand is up again without a pause", async () => {
+  test("skips the backoff after forceReconnect on a session in use", async () => {
     const server = await startTestServer();
     const session = startSession({ remotes: server.remote, backoff: LONG_BACKOFF });
     await session.request("echo", [], { wait: true });
@@ -241,7 +241,7 @@ describe("reconnecting", () => {
     await session.whenUp({ timeout: TIMEOUT_MS });
   });
 
-  test("remotes are shuffled unless told not to", () => {
+  test("shuffles the remotes unless shuffle is false", () => {
     const remotes = Array.from({ length: 40 }, (_, i) => `unix:/none/${i}`).join(",");
     const first = (shuffle?: boolean) => {
       const session = startSession({ remotes, shuffle });
@@ -252,7 +252,7 @@ describe("reconnecting", () => {
     expect(first(false)).toBe("unix:/none/0");
   });
 
-  test("a server that stops answering is given up after a probe", async () => {
+  test("disconnects from a server that does not answer a probe", async () => {
     const server = await startTestServer({ tcp: true });
     const lines: string[] = [];
     const session = startSession({
@@ -270,7 +270,7 @@ describe("reconnecting", () => {
     expect(lines.join("\n")).toMatch(/debug reconnect tcp:[0-9.:]+: idle, sending inactivity probe/);
   });
 
-  test("a server that answers probes is not given up", async () => {
+  test("stays connected to a server that answers probes", async () => {
     const server = await startTestServer();
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
@@ -285,7 +285,7 @@ describe("reconnecting", () => {
     expect(it.events).toEqual(["up"]);
   });
 
-  test("a database that vanishes, and comes back", async () => {
+  test("when the database is removed and added again", async () => {
     const server = await startTestServer({ extraSchemas: [{ ...schema, name: "Other" }] });
     const session = startSession({ remotes: server.remote });
     const it = attachRecorder(session);
@@ -299,10 +299,10 @@ describe("reconnecting", () => {
   });
 });
 
-describe("what is tried in vain is logged until pauses are longest, and then no more", () => {
+describe("logs failed attempts only until the backoff reaches its maximum", () => {
   const backoff = { min: 10, max: 40 };
 
-  /** A session's log at level info or above, and how often it has tried. */
+  /** Records a session's log at info level and above, and its number of attempts. */
   function logged(remotes: string) {
     const lines: string[] = [];
     let tries = 0;
@@ -318,7 +318,7 @@ describe("what is tried in vain is logged until pauses are longest, and then no 
     };
   }
 
-  test("a server that isn't there, and comes at last", async () => {
+  test("for a server that starts late", async () => {
     const server = await startTestServer();
     await server.kill("SIGTERM");
     const { remote } = server;
@@ -342,13 +342,13 @@ describe("what is tried in vain is logged until pauses are longest, and then no 
     await server.restart();
     await session.whenUp({ timeout: TIMEOUT_MS });
     expect(lines.slice(expected.length)).toEqual([`reconnect ${remote}: connected`]);
-    // What happens to a connection that was good is news again.
+    // Logging resumes after a healthy connection.
     await server.kill("SIGKILL");
     await waitForState(session, "backoff", "connecting");
     expect(lines[expected.length + 1]).toMatch(/^reconnect unix:.*: connection (closed by peer|dropped)/);
   });
 
-  test("a server that is there and won't do", async () => {
+  test("for an unsuitable server", async () => {
     const server = await startTestServer({ schema: { ...schema, name: "Other" } });
     const { lines, tried } = logged(server.remote);
     await tried(10);
@@ -363,7 +363,7 @@ describe("what is tried in vain is logged until pauses are longest, and then no 
   });
 });
 
-test("a schema that is converted leads to one clean re-learn on the same connection; locks stay", async () => {
+test("a schema conversion causes one resync on the same connection and keeps the locks", async () => {
   const server = await startTestServer();
   const session = startSession({ remotes: server.remote });
   const it = attachRecorder(session);
@@ -381,7 +381,7 @@ test("a schema that is converted leads to one clean re-learn on the same connect
   expect(it.errors[0]?.code).toBe("resync");
   expect(lock.held).toBe(true);
   expect(await session.request("get_schema", ["Test"])).toMatchObject({ version: "2.0.0" });
-  // Nothing of the old monitors is left to be told of.
+  // No notifications from the old monitors remain.
   await session.request("transact", ["Test", { op: "insert", table: "T", row: { m: 1 } }]);
   expect(it.events).toEqual(["up", "down", "up"]);
 });
@@ -404,7 +404,7 @@ test("TLS: a wrong certificate keeps the session down with a clear error, until 
   expect(single.lastError?.message).toContain("the server's certificate is not trusted");
 });
 
-test("why a server hangs up is told right each time, whether or not something is being written", async () => {
+test("reports the correct disconnect reason whether or not a write is in progress", async () => {
   const pki = await makeCertificates(createTestDirectory());
   const server = await startTestServer({ tls: pki });
   const remote = server.remotes.ssl ?? "";
@@ -420,12 +420,12 @@ test("why a server hangs up is told right each time, whether or not something is
   }
   expect([...reasons]).toEqual([
     `ssl the server rejected the client certificate: unknown ca (${pki.otherClientCert})`,
-    // As C has it.
+    // Matches Open vSwitch's message.
     "tcp End of file",
   ]);
 });
 
-test("a participant that throws ends the connection, not the process", async () => {
+test("an exception in a participant closes the connection without crashing the process", async () => {
   const server = await startTestServer();
   const session = startSession({ remotes: server.remote });
   let connections = 0;

@@ -1,10 +1,10 @@
-// A wait ends once, whoever ends it, and leaves no listener and no timer behind.
+// A wait settles exactly once and leaks no listeners or timers.
 
 import { TimeoutError } from "ovsdb-client-ts";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { waitFor } from "../../src/support/wait.ts";
 
-/** Something to wait for, with what becomes of its listeners. */
+/** An event source that tracks its listeners. */
 class FakeEventSource {
   readonly stopped = vi.fn();
   resolve: (value: string) => void = () => undefined;
@@ -17,7 +17,7 @@ class FakeEventSource {
   };
 }
 
-test("what is told first counts", async () => {
+test("the first result wins", async () => {
   const source = new FakeEventSource();
   const wait = waitFor<string>({ signal: new AbortController().signal, timeout: 60_000 }, source);
   expect(source.stopped).not.toHaveBeenCalled();
@@ -29,7 +29,7 @@ test("what is told first counts", async () => {
   expect(source.stopped).toHaveBeenCalledTimes(1);
 });
 
-test("what is told before listening has begun is heard, and listening ends all the same", async () => {
+test("a synchronous result resolves the wait and still unsubscribes", async () => {
   const stopped = vi.fn();
   const listen = (resolve: (value: string) => void) => {
     resolve("at once");
@@ -39,7 +39,7 @@ test("what is told before listening has begun is heard, and listening ends all t
   expect(stopped).toHaveBeenCalledTimes(1);
 });
 
-test("an error that is told is thrown", async () => {
+test("rejects with the source's error", async () => {
   const source = new FakeEventSource();
   const wait = waitFor<string>({}, source);
   source.reject(new Error("no"));
@@ -47,7 +47,7 @@ test("an error that is told is thrown", async () => {
   expect(source.stopped).toHaveBeenCalledTimes(1);
 });
 
-test("a signal ends the wait with its reason, before the promise settles", async () => {
+test("an abort unsubscribes and then rejects with the signal's reason", async () => {
   const source = new FakeEventSource();
   const abort = new AbortController();
   const wait = waitFor<string>({ signal: abort.signal }, source);
@@ -57,13 +57,13 @@ test("a signal ends the wait with its reason, before the promise settles", async
   await expect(wait).rejects.toBe(reason);
 });
 
-test("with a signal that is aborted already nothing begins", async () => {
+test("does not subscribe if the signal is already aborted", async () => {
   const listen = vi.fn();
   await expect(waitFor({ signal: AbortSignal.abort("before") }, { listen })).rejects.toBe("before");
   expect(listen).not.toHaveBeenCalled();
 });
 
-test("the time is up", async () => {
+test("rejects with TimeoutError after the timeout", async () => {
   const source = new FakeEventSource();
   const late = (milliseconds: number) => `nothing within ${milliseconds} ms`;
   const wait = waitFor<string>({ timeout: 0.5 }, { listen: source.listen, timeoutMessage: late });
@@ -71,7 +71,7 @@ test("the time is up", async () => {
   expect(source.stopped).toHaveBeenCalledTimes(1);
 });
 
-test("a timeout that is longer than a timer can be ends neither at once nor early", async () => {
+test("a timeout beyond the setTimeout limit does not fire early", async () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const year = 365 * 86_400_000;

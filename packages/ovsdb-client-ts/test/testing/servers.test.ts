@@ -1,4 +1,4 @@
-// What `ovsdb-client-ts/testing` promises to programs that test with it.
+// The public API of `ovsdb-client-ts/testing`.
 
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -28,7 +28,7 @@ const insert = (n: number) => ({ op: "insert", table: "T", row: { n } });
 const rows = async (remote: string) =>
   (await transact(remote, "Fixture", { op: "select", table: "T", where: [], columns: ["n"] }))[0];
 
-test("a database is seeded by a transaction, whose rows may refer to each other", async () => {
+test("seeds a database with rows that reference each other", async () => {
   const seed: Seed<Zoo> = (txn) => {
     const animal = txn.insert("Animal", { name: "Iris", kind: "bird" });
     txn.insert("Keeper", { name: "Ann", animals: [animal] });
@@ -42,18 +42,18 @@ test("a database is seeded by a transaction, whose rows may refer to each other"
   expect(ann === undefined ? [] : replica.deref("Keeper", ann, "animals")).toMatchObject([{ name: "Iris" }]);
 });
 
-test("first rows that the server refuses are an error, and no server is left", async () => {
+test("a rejected seed throws and stops the server", async () => {
   const seed: Seed<Zoo> = (txn) => {
     for (let i = 0; i < 2; i++) txn.insert("Keeper", { name: "Ann" });
   };
   await expect(startStandalone({ schema: zoo, seed })).rejects.toThrow("constraint violation");
 });
 
-test("the file of a new database holds its schema, and the rows that it is to begin with", async () => {
+test("a new database file contains the schema and the initial rows", async () => {
   const dir = makeTempDirectory();
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const dbFile = join(dir, "zoo.db");
-  // It has more bytes than characters.
+  // Non-ASCII, so the byte length differs from the string length.
   writeFileSync(dbFile, formatDatabaseFile(JSON.stringify(zoo, null, 2), { Keeper: { name: "Änne" } }));
   expect((await runProgram("ovsdb-tool", ["db-name", dbFile])).trim()).toBe("Zoo");
   const server = await startStandalone({ schema: zoo, dbFile });
@@ -62,7 +62,7 @@ test("the file of a new database holds its schema, and the rows that it is to be
   expect(await transact(server.remote, "Zoo", select)).toEqual([{ rows: [{ name: "Änne" }] }]);
 });
 
-test("a server ends with the block that it was started in", async () => {
+test("`await using` stops a server at the end of the block", async () => {
   let path: string;
   {
     await using server = await startStandalone({ schema: zoo });
@@ -72,7 +72,7 @@ test("a server ends with the block that it was started in", async () => {
   expect(existsSync(path)).toBe(false);
 });
 
-test("a server that nobody stops ends with the program, which it does not hold up", async () => {
+test("a leaked server does not keep the program alive and exits with it", async () => {
   const dir = makeTempDirectory();
   onTestFinished(() => rmSync(dir, { recursive: true }));
   await build({
@@ -125,13 +125,13 @@ test("one server can hold several databases", async () => {
   ]);
 });
 
-test("a server that cannot start says why", async () => {
+test("a server that fails to start reports the reason", async () => {
   await expect(startStandalone({ schema, extraArgs: ["--no-such-option"] })).rejects.toThrow(
     /no-such-option/,
   );
 });
 
-test("TLS: the server takes its own CA's client and refuses the other one's", async () => {
+test("TLS: the server accepts a client from its own CA and rejects one from another", async () => {
   const dir = makeTempDirectory();
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const tls = await makeCertificates(dir);
@@ -173,7 +173,7 @@ test("a cluster elects a new leader when the old one is killed, and the old one 
   expect(await rows(first.remote)).toEqual({ rows: expect.arrayContaining([{ n: 6 }, { n: 7 }]) });
 });
 
-test("relays of a server and of a cluster pass reads and writes on", async () => {
+test("relays of a server and of a cluster forward reads and writes", async () => {
   const server = await startStandalone({ schema });
   onTestFinished(() => server.stop());
   const cluster = await startCluster({ schema, electionTimer: NO_ELECTIONS });
@@ -188,7 +188,7 @@ test("relays of a server and of a cluster pass reads and writes on", async () =>
   }
 });
 
-test("the log of a server is at hand", async () => {
+test("exposes the server's log", async () => {
   const server = await startStandalone({ schema, extraArgs: ["-vjsonrpc:dbg"] });
   onTestFinished(() => server.stop());
   await rows(server.remote);

@@ -78,15 +78,15 @@ describe("connect", () => {
     ["unix:/none/none.sock", "No such file or directory"],
     ["tcp:127.0.0.1:1", "Connection refused"],
     ["tcp:name.invalid:1", "unknown host name"],
-  ])("%s fails with what C says, and names the remote", async (text, reason) => {
+  ])("%s fails with Open vSwitch's message and names the remote", async (text, reason) => {
     const attempt = connect(parseActiveRemote(text));
     await expect(attempt).rejects.toBeInstanceOf(ConnectionError);
-    // Resolvers without a network cannot tell that the name is unknown.
+    // Without a network, the resolver reports a temporary failure instead.
     const known = reason === "unknown host name" ? /unknown host name|temporary failure in name resolution/ : reason;
     await expect(attempt).rejects.toMatchObject({ remote: text, reason: expect.stringMatching(known) });
   });
 
-  test("a file that is no socket", async () => {
+  test("fails for a file that is not a socket", async () => {
     const path = join(createTestDirectory(), "file");
     writeFileSync(path, "");
     await expect(connect({ method: "unix", path })).rejects.toMatchObject({ reason: "Connection refused" });
@@ -105,7 +105,7 @@ describe("connect", () => {
   });
 });
 
-/** Listens on a socket by a short name, from inside its directory; returns what stops it. */
+/** Listens on a socket through a short relative path. Returns a function that stops listening. */
 async function runInDirectory(dir: string, name: string): Promise<() => void> {
   const before = process.cwd();
   process.chdir(dir);
@@ -134,7 +134,7 @@ describe("listen", () => {
     return { listener, accepted, refused };
   }
 
-  test("ptcp: an ovsdb-server that is told to connects to us", async () => {
+  test("ptcp: accepts a connection from ovsdb-server", async () => {
     const { listener, accepted } = await listening("ptcp:0:127.0.0.1");
     const port = listener.remote.method === "ptcp" ? listener.remote.port : 0;
     expect(port).toBeGreaterThan(0);
@@ -145,7 +145,7 @@ describe("listen", () => {
     expect(accepted[0]?.peer).toMatch(/^tcp:127\.0\.0\.1:\d+$/);
   });
 
-  test("punix: a socket that was left over is replaced, a file is not", async () => {
+  test("punix: replaces a stale socket but not a regular file", async () => {
     const path = join(createTestDirectory(), "s");
     const leave = `require("net").createServer().listen(${JSON.stringify(path)}, () => process.kill(process.pid, "SIGKILL"))`;
     spawnSync(process.execPath, ["-e", leave]);
@@ -160,7 +160,7 @@ describe("listen", () => {
     await expect(listening(`punix:${file}`)).rejects.toMatchObject({ reason: "Address already in use" });
   });
 
-  test("pssl: takes a peer with our CA's certificate, refuses others and goes on listening", async () => {
+  test("pssl: accepts a peer signed by the CA, rejects others and keeps listening", async () => {
     const pki = await makeCertificates(createTestDirectory());
     const tls = { privateKey: pki.serverKey, certificate: pki.serverCert, caCert: pki.ca };
     const { listener, accepted, refused } = await listening("pssl:0:127.0.0.1", tls);
@@ -176,7 +176,7 @@ describe("listen", () => {
     stream.destroy();
   });
 
-  test("pssl: refuses everybody until the CA certificate to bootstrap is there, and learns it from nobody", async () => {
+  test("pssl: rejects all peers until the bootstrap CA file exists, and never creates it", async () => {
     const dir = createTestDirectory();
     const pki = await makeCertificates(dir);
     const bootstrapCaCert = join(dir, "later.pem");
@@ -197,7 +197,7 @@ describe("listen", () => {
     stream.destroy();
   });
 
-  test("pssl: a check of the name is of one that is given, and refuses others' certificates", async () => {
+  test("pssl: checkName requires serverName and rejects other names", async () => {
     const pki = await makeCertificates(createTestDirectory());
     const files = { privateKey: pki.serverKey, certificate: pki.serverCert, caCert: pki.ca };
     const tls = { ...files, checkName: true };
@@ -218,7 +218,7 @@ describe("listen", () => {
     }
   });
 
-  test("a port that is taken, and TLS that is not configured, are errors", async () => {
+  test("fails if the port is in use or TLS is not configured", async () => {
     const { listener } = await listening("ptcp:0:127.0.0.1");
     const port = listener.remote.method === "ptcp" ? listener.remote.port : 0;
     await expect(listening(`ptcp:${port}:127.0.0.1`)).rejects.toMatchObject({

@@ -43,12 +43,12 @@ describe("parseRemote", () => {
     ["tcp:a:1x", '"1x" is not a valid port'],
     ["ptcp:x", '"x" is not a valid port'],
     ["ptcp:1:", "the host is missing"],
-  ])("refuses %j", (text, problem) => {
+  ])("rejects %j", (text, problem) => {
     expect(() => parseRemote(text)).toThrow(ConnectionError);
     expect(() => parseRemote(text)).toThrow(problem);
   });
 
-  test("never fails otherwise, and reads what it writes", () => {
+  test("throws only ConnectionError, and round-trips with formatRemote", () => {
     const method = fc.constantFrom("unix:", "tcp:", "ssl:", "punix:", "ptcp:", "pssl:", "");
     const rest = fc.string({ unit: fc.constantFrom(..."[]:%.0169afé /-") });
     fc.assert(
@@ -68,12 +68,12 @@ describe("parseRemote", () => {
 });
 
 describe("parseRemotes", () => {
-  test("lists, and lists of lists", () => {
+  test("parses comma-separated lists and arrays of them", () => {
     const remotes = parseRemotes(["tcp:a:1, tcp:[::1]:2", "unix:/s,"]);
     expect(remotes.map(formatRemote)).toEqual(["tcp:a:1", "tcp:[::1]:2", "unix:/s"]);
   });
 
-  test("one bad remote spoils the list, and is named", () => {
+  test("rejects a list with an invalid remote and names it", () => {
     expect(() => parseRemotes("tcp:a:1,foo:b")).toThrow('remote "foo:b": unknown method "foo"');
   });
 

@@ -54,10 +54,7 @@ function parseActiveRemote(text: string | undefined): ActiveRemote {
   return remote;
 }
 
-/**
- * Connects and asks for the databases, because a server's refusal of our certificate may come as late as
- * that.
- */
+/** Connects and sends `list_dbs`, because the server may not reject the client certificate until then. */
 async function listDatabases(
   tls: TlsOptions,
   remote = parseActiveRemote(server.remotes.ssl),
@@ -70,19 +67,19 @@ async function listDatabases(
   }
 }
 
-test("with our CA's certificates the server and we trust each other", async () => {
+test("client and server accept certificates from the same CA", async () => {
   expect(await listDatabases(clientTls)).toEqual(["Test", "_Server"]);
 });
 
-describe("refused with a clear error:", () => {
-  test("a server whose certificate another CA signed", async () => {
+describe("fails with a clear error for", () => {
+  test("a server certificate from another CA", async () => {
     const attempt = listDatabases({ ...clientTls, caCert: pki.otherCa });
     await expect(attempt).rejects.toThrow(ConnectionError);
     await expect(attempt).rejects.toThrow(/^ssl:127\.0\.0\.1:\d+: the server's certificate is not trusted: /);
     await expect(attempt).rejects.toThrow(` (${pki.otherCa})`);
   });
 
-  test("our certificate, when another CA signed it", async () => {
+  test("a client certificate from another CA", async () => {
     const attempt = listDatabases({
       ...clientTls,
       privateKey: pki.otherClientKey,
@@ -93,7 +90,7 @@ describe("refused with a clear error:", () => {
     await expect(attempt).rejects.toThrow(refused);
   });
 
-  test("a private key that does not belong to the certificate", async () => {
+  test("a private key that does not match the certificate", async () => {
     await expect(listDatabases({ ...clientTls, privateKey: pki.otherClientKey })).rejects.toThrow(
       `the private key ${pki.otherClientKey} does not match the certificate ${pki.clientCert}`,
     );
@@ -121,7 +118,7 @@ describe("refused with a clear error:", () => {
   });
 
   test.each(["", "\n", "junk", "-----BEGIN CERTIFICATE-----\njunk\n-----END CERTIFICATE-----\n"])(
-    "a CA file without a certificate, which is not the CAs of the web: %j",
+    "a CA file without a certificate, instead of using the public CAs: %j",
     async (contents) => {
       const caCert = join(dir, "empty.pem");
       writeFileSync(caCert, contents);
@@ -147,7 +144,7 @@ describe("refused with a clear error:", () => {
     ["private key", "privateKey"],
     ["certificate", "certificate"],
     ["CA certificate", "caCert"],
-  ])("a %s file that is not there, or is something else", async (what, option) => {
+  ])("a missing or invalid %s file", async (what, option) => {
     const file = join(dir, "none.pem");
     await expect(listDatabases({ ...clientTls, [option]: file })).rejects.toThrow(
       `cannot read the ${what} file ${file}: No such file or directory`,
@@ -158,8 +155,8 @@ describe("refused with a clear error:", () => {
   });
 });
 
-describe("a server whose verdict on our certificate isn't told by tickets is taken all the same:", () => {
-  test("one that sends none", async () => {
+describe("connects regardless of session tickets, to", () => {
+  test("a server that sends none", async () => {
     const args = ["s_server", "-accept", "127.0.0.1:0", "-num_tickets", "0", "-tls1_3"];
     const child = spawn("openssl", [...args, "-key", pki.serverKey, "-cert", pki.serverCert], {
       stdio: ["pipe", "pipe", "ignore"],
@@ -174,7 +171,7 @@ describe("a server whose verdict on our certificate isn't told by tickets is tak
     stream.on("error", () => {}).destroy();
   });
 
-  test("one that sends several with its first words", async () => {
+  test("a server that sends several with its first data", async () => {
     const { remote, accepted } = await tlsServer({ key: pki.serverKey, cert: pki.serverCert });
     const stream = await connect(remote, { tls: clientTls });
     await expect.poll(() => accepted.length).toBe(1);
@@ -186,12 +183,12 @@ describe("a server whose verdict on our certificate isn't told by tickets is tak
   });
 });
 
-test('a CA certificate "none" trusts anybody', async () => {
+test("caCert \"none\" accepts any server", async () => {
   expect(await listDatabases({ ...clientTls, caCert: "none" })).toEqual(["Test", "_Server"]);
 });
 
 describe("bootstrap", () => {
-  test("saves the first CA, verifies with it, and with nothing else from then on", async () => {
+  test("saves the first CA and then trusts only that CA", async () => {
     const bootstrapCaCert = join(dir, "bootstrap.pem");
     const tls = { ...clientTls, caCert: undefined, bootstrapCaCert };
     const notices: string[] = [];
@@ -223,12 +220,12 @@ describe("bootstrap", () => {
   });
 });
 
-describe("bootstrap trusts nobody", () => {
-  /** A server that presents its CA, so that it could be learned. */
+describe("bootstrap does not trust a new CA", () => {
+  /** Starts a server that includes its CA in the chain. */
   const attempt = (bootstrapCaCert: string) =>
     listDatabases({ ...clientTls, caCert: undefined, bootstrapCaCert });
 
-  test("when the file is a link that leads nowhere", async () => {
+  test("when the file is a dangling symlink", async () => {
     const link = join(dir, "dangling.pem");
     symlinkSync(join(dir, "nowhere.pem"), link);
     await expect(attempt(link)).rejects.toThrow(
@@ -237,7 +234,7 @@ describe("bootstrap trusts nobody", () => {
     expect(existsSync(link)).toBe(false);
   });
 
-  test("when the file can't be read, or not even be looked for", async () => {
+  test("when the file or its directory is unreadable", async () => {
     await expect(attempt(dir)).rejects.toThrow(`cannot read the CA certificate file ${dir}: Is a directory`);
     const below = join(pki.ca, "ca.pem");
     await expect(attempt(below)).rejects.toThrow(
@@ -249,7 +246,7 @@ describe("bootstrap trusts nobody", () => {
     );
   });
 
-  test("a second time, when the file has gone away again", async () => {
+  test("after the file has been deleted", async () => {
     const file = join(dir, "gone.pem");
     expect(await attempt(file)).toEqual(["Test", "_Server"]);
     rmSync(file);
@@ -261,7 +258,7 @@ describe("bootstrap trusts nobody", () => {
     expect(await attempt(file)).toEqual(["Test", "_Server"]);
   });
 
-  test("when the file goes away between the connection that learns and the one that is used", async () => {
+  test("when the file is deleted between the bootstrap connection and the verified one", async () => {
     const file = join(dir, "racing.pem");
     const tls = { ...clientTls, caCert: undefined, bootstrapCaCert: file };
     const notice = () => rmSync(file);
@@ -271,7 +268,7 @@ describe("bootstrap trusts nobody", () => {
   });
 });
 
-test("many who bootstrap one file at once all end up with it, whole, and say so once; nothing else is left", async () => {
+test("concurrent bootstraps create one complete file, log once and leave no temporary files", async () => {
   const place = join(dir, "place");
   mkdirSync(place);
   const file = join(place, "ca.pem");
@@ -288,31 +285,31 @@ test("many who bootstrap one file at once all end up with it, whole, and say so 
   expect(readFileSync(file, "utf8").trim()).toBe(readFileSync(pki.ca, "utf8").trim());
 });
 
-describe("a check of the name", () => {
+describe("checkName", () => {
   const checked = (more: TlsOptions = {}, host = "127.0.0.1") =>
     listDatabases({ ...clientTls, checkName: true, ...more }, {
       ...parseActiveRemote(server.remotes.ssl),
       host,
     } as ActiveRemote);
 
-  test("accepts the address and the name in the certificate, and the one that is asked for", async () => {
+  test("accepts the certificate's address and name, and a matching serverName", async () => {
     expect(await checked()).toEqual(["Test", "_Server"]);
     expect(await checked({}, "localhost")).toEqual(["Test", "_Server"]);
     expect(await checked({ serverName: "localhost" })).toEqual(["Test", "_Server"]);
   });
 
-  test("refuses another name, though the CA has signed the certificate", async () => {
+  test("rejects another name even if the CA signed the certificate", async () => {
     await expect(checked({ serverName: "db.example.org" })).rejects.toThrow(
       /the server's certificate is not trusted: the certificate is valid for IP Address:127\.0\.0\.1, DNS:localhost, not db\.example\.org$/,
     );
     await expect(checked({}, "127.0.0.2")).rejects.toThrow(ConnectionError);
   });
 
-  test("excludes trust in anybody", async () => {
+  test("cannot be combined with caCert \"none\"", async () => {
     await expect(checked({ caCert: "none" })).rejects.toThrow(/cannot check certificate names/);
   });
 
-  test("comes after a bootstrap too", async () => {
+  test("also applies after a bootstrap", async () => {
     const bootstrapCaCert = join(dir, "named.pem");
     const tls = { caCert: undefined, bootstrapCaCert };
     await expect(checked({ ...tls, serverName: "db.example.org" })).rejects.toThrow(
@@ -322,7 +319,7 @@ describe("a check of the name", () => {
   });
 });
 
-test("a certificate that is for clients only is refused of a server, whoever has signed it", async () => {
+test("rejects a client-only certificate presented by a server", async () => {
   const certificate = await pki.issueClientOnly();
   const { remote } = await tlsServer({ key: pki.clientKey, cert: certificate });
   await expect(connect(remote, { tls: clientTls })).rejects.toThrow(
@@ -330,9 +327,7 @@ test("a certificate that is for clients only is refused of a server, whoever has
   );
 });
 
-/**
- * A bare TLS server, for what ovsdb-server does not tell: the SNI it got, the version and cipher agreed upon.
- */
+/** Starts a plain TLS server to observe the SNI, version and cipher, which ovsdb-server does not report. */
 async function tlsServer(files: {
   key: string;
   cert: string;
@@ -357,7 +352,7 @@ async function tlsServer(files: {
   return { remote: { method: "ssl", host: "127.0.0.1", port }, accepted };
 }
 
-describe("what is negotiated", () => {
+describe("negotiation", () => {
   async function negotiated(options: TlsOptions, host = "127.0.0.1") {
     const { remote, accepted } = await tlsServer({ key: pki.serverKey, cert: pki.serverCert });
     const stream = await connect({ ...remote, host } as ActiveRemote, { tls: { ...clientTls, ...options } });
@@ -381,7 +376,7 @@ describe("what is negotiated", () => {
     expect((await negotiated({}, "localhost")).serverName).toBe("localhost");
   });
 
-  test("the configured SNI; the certificate need not be for that name", async () => {
+  test("the configured SNI, which need not match the certificate", async () => {
     expect((await negotiated({ serverName: "db.example.org" })).serverName).toBe("db.example.org");
   });
 
@@ -391,7 +386,7 @@ describe("what is negotiated", () => {
     await expect(negotiated({ protocols: "TLSv1.1" })).rejects.toThrow(/TLS: /);
   });
 
-  test("ciphers of TLS 1.2, suites of TLS 1.3, each leaving the other alone", async () => {
+  test("TLS 1.2 ciphers and TLS 1.3 suites are configured independently", async () => {
     const ciphers = "ECDHE-ECDSA-CHACHA20-POLY1305";
     const ciphersuites = "TLS_CHACHA20_POLY1305_SHA256";
     expect((await negotiated({ ciphers, protocols: "TLSv1.2" })).cipher).toBe(ciphers);
@@ -402,7 +397,7 @@ describe("what is negotiated", () => {
   });
 });
 
-test("replaced files are used from the next connection on", async () => {
+test("rotated files take effect on the next connection", async () => {
   const [key, certificate] = [join(dir, "moving-key.pem"), join(dir, "moving-cert.pem")];
   const tls = { ...clientTls, privateKey: key, certificate };
   const put = (from: string, to: string) => {
@@ -430,7 +425,7 @@ describe("parseProtocols", () => {
     expect(parseProtocols(text)).toEqual({ minVersion, maxVersion });
   });
 
-  test.each(["", "SSLv3", "TLSv1.2,TLSv9", "TLSv1.2+TLSv1.3", "TLSv1.2-", "+"])("refuses %j", (text) => {
+  test.each(["", "SSLv3", "TLSv1.2,TLSv9", "TLSv1.2+TLSv1.3", "TLSv1.2-", "+"])("rejects %j", (text) => {
     expect(() => parseProtocols(text)).toThrow(/expected any of TLSv1, TLSv1.1, TLSv1.2, TLSv1.3/);
   });
 });

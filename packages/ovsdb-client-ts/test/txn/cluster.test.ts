@@ -1,4 +1,4 @@
-// A cluster whose leader moves while a client writes and follows. `OVSDB_TEST_FULL=1` has it move 100 times.
+// Changes the cluster leader while a client writes and replicates. `OVSDB_TEST_FULL=1` runs 100 changes.
 
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -12,12 +12,12 @@ import { zoo } from "../fixtures/zoo.ts";
 const WAIT_OPTIONS = { timeout: 60_000 };
 const LEADER_CHANGES = process.env.OVSDB_TEST_FULL === "1" ? 100 : 8;
 
-/** Has the leader do something that happens to it in real life. */
+/** Triggers a realistic leader change. */
 async function injectClusterFailure(cluster: Cluster, what: string): Promise<void> {
   await (await cluster.leader()).appctl("cluster/failure-test", what);
 }
 
-/** Inserts a row until it is there, as a program does that wants it there once. */
+/** Inserts a row exactly once, retrying as needed. */
 async function insertOnce(replica: Replica<Zoo>, number: number): Promise<void> {
   for (;;) {
     await replica.synced(WAIT_OPTIONS);
@@ -66,12 +66,12 @@ test(`two replicas of one client lose nothing while the leader moves ${LEADER_CH
   expect(client.stats().connections).toBeGreaterThan(LEADER_CHANGES / 2);
 }, 600_000);
 
-test("what a leader runs twice is written once, and the client is told the truth", async () => {
+test("a transaction that the leader runs twice is applied once and reported correctly", async () => {
   const cluster = await startCluster({ schema: zoo, electionTimer: 1000 });
   onTestFinished(() => cluster.stop());
   for (let i = 0; i < 3; i++) {
     const leader = await cluster.leader();
-    // It stays with the server, which passes the transaction on when it leads no more.
+    // This client stays connected, and the former leader forwards its transaction.
     const client = await OvsdbClient.connect({
       remotes: leader.remote,
       schema: zoo,

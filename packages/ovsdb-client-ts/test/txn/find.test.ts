@@ -1,4 +1,4 @@
-// Rows found by a column's value: in the replica, and through what the transaction has written.
+// `Transaction.find` over replicated rows and pending writes.
 
 import type { Replica } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -24,7 +24,7 @@ afterAll(async () => {
   await server.stop();
 });
 
-test("a search sees the replica's rows as the transaction will leave them", () => {
+test("finds replicated rows with the transaction's writes applied", () => {
   const txn = replica.transaction();
   const count = (label: string) => [...txn.find("Cage", "label", label)].length;
   expect([count("a"), count("b"), count("c")]).toEqual([1, 2, 0]);
@@ -39,7 +39,7 @@ test("a search sees the replica's rows as the transaction will leave them", () =
   expect([count("a"), count("b"), count("c")]).toEqual([1, 1, 0]);
 });
 
-test("a search sees inserted rows, changed ones, and none that are gone again", () => {
+test("finds inserted and updated rows, but not deleted ones", () => {
   const txn = replica.transaction();
   const found = (label: string) => [...txn.find("Cage", "label", label)].map(({ _uuid }) => _uuid);
   const one = txn.insert("Cage", { few: ["f"], label: "n" });
@@ -51,8 +51,8 @@ test("a search sees inserted rows, changed ones, and none that are gone again", 
   expect([found("n"), found("m")]).toEqual([[two], []]);
 });
 
-// Each search going through all that was inserted would take minutes, and more than the test may.
-test("many searches among many inserts", () => {
+// Scanning all inserts for each search would take minutes and exceed the test timeout.
+test("scales to many searches among many inserts", () => {
   const txn = replica.transaction();
   for (let i = 0; i < 20_000; i++) {
     const label = `cage ${i}`;

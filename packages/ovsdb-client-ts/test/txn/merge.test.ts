@@ -1,5 +1,5 @@
-// Operations on one row merge into one. The property: whatever they are, the row ends as if a server had been
-// given each for itself, and as the transaction itself said that it would.
+// Property: merged operations on a row have the same result as sending each one separately, and that result
+// matches the transaction's own prediction.
 
 import fc from "fast-check";
 import type { Replica, Transaction, Uuid } from "ovsdb-client-ts";
@@ -25,7 +25,7 @@ afterAll(async () => {
   await server.stop();
 });
 
-/** One operation: as this client's transactions are told, and as the same is said in JSON. */
+/** An operation, as a Transaction call and as the equivalent JSON. */
 interface Step {
   readonly name: string;
   apply(txn: Transaction<Zoo>, uuid: Uuid<"Cage">): void;
@@ -169,7 +169,7 @@ describe.each([
   { what: "a row of which some columns are seen", begin: () => narrow.transaction() },
   { what: "a row that is not seen", begin: () => client.transaction() },
 ])("$what", ({ what, begin }) => {
-  test("many operations in one transaction, and each for itself, end in the same", async () => {
+  test("merged updates have the same result as separate ones", async () => {
     await fc.assert(
       fc.asyncProperty(start, steps, async (row, list) => {
         const insert = { op: "insert", table: "Cage", row: { few: "f", ...row } };
@@ -190,7 +190,7 @@ describe.each([
     );
   });
 
-  test("an inserted row likewise", async () => {
+  test("operations merged into an insert have the same result as separate ones", async () => {
     await fc.assert(
       fc.asyncProperty(steps, async (list) => {
         const [one] = (await raw({ op: "insert", table: "Cage", row: { few: "f" } })) as [Uuid<"Cage">];
@@ -210,7 +210,7 @@ describe.each([
   });
 });
 
-test("an optional that holds a value takes no other, unless that one goes first", async () => {
+test("an optional column accepts a new element only after the old one is deleted", async () => {
   const [uuid] = (await raw({ op: "insert", table: "Cage", row: { few: "f", nick: "a" } })) as [Uuid<"Cage">];
   const txn = replica.transaction();
   expect(() => txn.mutate("Cage", uuid, "nick", "insert", "b")).toThrow(
@@ -229,7 +229,7 @@ test("an optional that holds a value takes no other, unless that one goes first"
   );
 });
 
-test("a pair goes, and so does the one that took its place", async () => {
+test("deleting a pair and then its replacement removes the key", async () => {
   const row = { few: "f", options: map({ a: "1" }) };
   const [uuid] = (await raw({ op: "insert", table: "Cage", row })) as [Uuid<"Cage">];
   const txn = replica.transaction();
@@ -240,7 +240,7 @@ test("a pair goes, and so does the one that took its place", async () => {
   expect(replica.table("Cage").get(uuid)?.options).toEqual(new Map());
 });
 
-test("maps of any keys and values, and integers that are -0", async () => {
+test("handles arbitrary map keys and values, and -0", async () => {
   const txn = replica.transaction();
   const uuid = txn.insert("Cage", { few: ["f"], number: -0, numbered: new Map([[1, "one"]]) });
   txn.setKey("Cage", uuid, "numbered", 2n ** 60n, "big");
@@ -255,7 +255,7 @@ test("maps of any keys and values, and integers that are -0", async () => {
   });
 });
 
-test("10,000 elements are added to and taken from sets and maps", () => {
+test("adds and removes 10,000 elements in sets and maps", () => {
   const many = Array.from({ length: 10_000 }, (_, i) => `element ${i}`);
   const txn = replica.transaction();
   const uuid = txn.insert("Cage", { few: ["f"], strings: many });

@@ -1,4 +1,4 @@
-// Operations that a program gives as they are, and the values in them.
+// Raw operations, value encoding and client-chosen UUIDs.
 
 import { decodeDatum, encodeDatum, isJsonObject, normalizeDatum, OvsdbClient } from "ovsdb-client-ts";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -18,12 +18,12 @@ afterAll(async () => {
   await server.stop();
 });
 
-/** A client of the same server as it was before it took uuids of inserted rows. */
+/** Connects through a proxy that simulates a server without support for UUIDs in inserts. */
 async function connectToOlderServer(): Promise<{ client: OvsdbClient<Zoo>; requests: string[] }> {
   const requests: string[] = [];
   const toServer = (text: string) => {
     if (text.includes('"transact"')) requests.push(text);
-    // What it does not know is a member that it does not allow here.
+    // Rename the member to one that the server rejects in an insert.
     return text.replaceAll('"uuid":"', '"\'uuid\'":"');
   };
   const filter = await startRewritingProxy({ target: server.remote, toServer });
@@ -33,7 +33,7 @@ async function connectToOlderServer(): Promise<{ client: OvsdbClient<Zoo>; reque
   return { client: older, requests };
 }
 
-test("an operation is sent as it is, after the others, and its result is told", async () => {
+test("a raw operation is sent unchanged after the others, and its result is returned", async () => {
   const txn = client.transaction();
   const animal = txn.insert("Animal", { name: "Iris", kind: "bird" });
   const row = { name: "Ann", animals: encodeDatum([animal], column("Keeper", "animals")) };
@@ -47,24 +47,24 @@ test("an operation is sent as it is, after the others, and its result is told", 
   expect(rows).toEqual([{ name: "Ann", animals: ["uuid", animal] }]);
 });
 
-test("values go from JSON to JavaScript and back", () => {
+test("values round-trip between JSON and JavaScript", () => {
   const options = column("Cage", "options");
-  const json = ["map", [["a", "1"], ["b", "2"]]]; // biome-ignore format: as it is sent
-  expect(decodeDatum(json, options)).toEqual(new Map([["a", "1"], ["b", "2"]])); // biome-ignore format: so too
+  const json = ["map", [["a", "1"], ["b", "2"]]]; // biome-ignore format: wire format on one line
+  expect(decodeDatum(json, options)).toEqual(new Map([["a", "1"], ["b", "2"]])); // biome-ignore format: same layout as above
   expect(encodeDatum(normalizeDatum({ b: "2", a: "1" }, options), options)).toEqual(json);
 });
 
-test("inserted rows have the uuids that insert has returned", async () => {
+test("inserted rows have the UUIDs that insert returned", async () => {
   const txn = client.transaction();
   const uuids = [1, 2].map((number) => txn.insert("Cage", { few: ["f"], number, label: "own uuid" }));
   await txn.commit();
   const found = await client.select("Cage", { where: [["label", "==", "own uuid"]] });
   expect(found.map(({ _uuid }) => _uuid).sort()).toEqual([...uuids].sort());
-  // Random from the first digits on, by which people tell them.
+  // The first digits must be random, because users identify rows by them.
   expect(new Set(uuids.map((uuid) => uuid.slice(0, 8))).size).toBe(2);
 });
 
-test("with a server that takes none they get others, and references lead to them all the same", async () => {
+test("an older server assigns other UUIDs, and references still resolve", async () => {
   const { client: older, requests } = await connectToOlderServer();
   for (const name of ["Bea", "Cem"]) {
     const txn = older.transaction();
@@ -76,11 +76,11 @@ test("with a server that takes none they get others, and references lead to them
     expect(found).toMatchObject({ _uuid: result.uuids.get(keeper), animals: [result.uuids.get(animal)] });
     expect(result.uuids.get(keeper)).not.toBe(keeper);
   }
-  // The first was refused, and then the client knew.
+  // Only the first attempt was rejected; the client remembers that.
   expect(requests).toHaveLength(3);
 });
 
-test("a uuid that the program has chosen is refused if it is taken", async () => {
+test("an explicit UUID is rejected if it is taken", async () => {
   const uuid = "11111111-2222-4333-8444-555555555555";
   const insert = async () => {
     const txn = client.transaction();

@@ -1,4 +1,4 @@
-// What becomes of rows and transactions that meet others' writes, lost connections, and limits of time.
+// Transactions under concurrent writes, disconnects and timeouts.
 
 import type { CommitResult, OvsSchema, Replica, Transaction, Uuid } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -53,8 +53,8 @@ async function makeCage(label: string): Promise<Uuid<"Cage">> {
   return getCommittedUuid(await txn.commit(), uuid);
 }
 
-describe("rows that others delete", () => {
-  test("take the writes with them, unless they were verified", async () => {
+describe("concurrently deleted rows", () => {
+  test("silently lose their updates unless verified", async () => {
     const uuid = await makeCage("a");
     const [update, verified, increment] = [
       replica.transaction(),
@@ -74,7 +74,7 @@ describe("rows that others delete", () => {
     expect(await client.select("Cage")).toEqual([]);
   });
 
-  test("are verified with columns that have their defaults", async () => {
+  test("are detected by verify even if the columns have default values", async () => {
     const uuid = await makeCage("");
     const columns = [
       "number",
@@ -104,9 +104,9 @@ describe("rows that others delete", () => {
   });
 });
 
-describe("a key of a map that others write meanwhile", () => {
+describe("a concurrently written map key", () => {
   /**
-   * Commits a change of the key `k`, made when the map was `before`, after somebody else has made it
+   * Builds a change to key `k` against the map `before`, and commits it after another client sets `k` to
    * "theirs".
    */
   async function after(
@@ -134,7 +134,7 @@ describe("a key of a map that others write meanwhile", () => {
   test.each([
     ["that was not there", none],
     ["that had another value", one],
-  ])("is ours, %s, if it was set", async (_, before) => {
+  ])("is overwritten by setKey: %s", async (_, before) => {
     expect(await after(before, (txn, uuid) => txn.setKey("Cage", uuid, "options", "k", "ours"))).toEqual(
       new Map([["k", "ours"]]),
     );
@@ -145,7 +145,7 @@ describe("a key of a map that others write meanwhile", () => {
     expect(replaced).toEqual(new Map([["k", "ours"]]));
   });
 
-  test("stays theirs if ours was to be added where there was none, or removed where it was as it was", async () => {
+  test("survives an insert mutation or an exact-pair delete", async () => {
     const theirs = new Map([["k", "theirs"]]);
     expect(
       await after(none, (txn, uuid) =>
@@ -160,7 +160,7 @@ describe("a key of a map that others write meanwhile", () => {
 });
 
 describe("rows of one transaction", () => {
-  test("that are inserted and deleted again leave their references as a server would", async () => {
+  test("that are inserted and then deleted affect references as on a server", async () => {
     const weak = replica.transaction();
     const eel = weak.insert("Animal", { name: "eel", kind: "fish" });
     const ann = weak.insert("Keeper", { name: "ann", favourite: eel });
@@ -184,7 +184,7 @@ describe("rows of one transaction", () => {
     expect((await undone.commit()).status).toBe("committed");
   });
 
-  test("can be counted up, and counted with others", async () => {
+  test("can be incremented and used in arithmetic", async () => {
     const txn = replica.transaction();
     const uuid = txn.insert("Cage", { few: ["f"], number: 6 });
     txn.increment("Cage", uuid, "number");
@@ -196,7 +196,7 @@ describe("rows of one transaction", () => {
     expect(await more.commit()).toMatchObject({ status: "committed", newValue: 1 });
   });
 
-  test("that the conditions leave out are not in the replica, and come with others", async () => {
+  test("that do not match the conditions appear only after the conditions change", async () => {
     const narrow = await client.replica({ Cage: { where: [["label", "==", "in"]] } }).synced();
     const txn = narrow.transaction();
     const [inside, outside] = [
@@ -217,7 +217,7 @@ describe("rows of one transaction", () => {
 });
 
 describe("several transactions", () => {
-  test("in flight at once are answered each for itself", async () => {
+  test("in flight at once get independent results", async () => {
     const uuid = await makeCage("a");
     const results = await Promise.all(
       Array.from({ length: 50 }, (_, i) => {
@@ -234,7 +234,7 @@ describe("several transactions", () => {
     expect(replica.table("Cage").get(uuid)?.strings).toHaveLength(46);
   });
 
-  test("made before a connection was lost and committed after write what they were told", async () => {
+  test("built before a disconnect commit correctly after it", async () => {
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
     const other = await connect(proxy.remote);
@@ -260,8 +260,8 @@ describe("several transactions", () => {
   });
 });
 
-describe("the wait for an answer", () => {
-  test("ends with a signal, before and during the commit", async () => {
+describe("waiting for the reply", () => {
+  test("is aborted by a signal before or during the commit", async () => {
     const before = replica.transaction();
     before.insert("Keeper", { name: "never" });
     await expect(before.commit({ signal: AbortSignal.abort(new Error("enough")) })).rejects.toThrow("enough");
@@ -276,7 +276,7 @@ describe("the wait for an answer", () => {
     expect((await client.select("Keeper")).map((keeper) => keeper.name)).toEqual(["x"]);
   });
 
-  test("that is over leaves the outcome unknown, and it can be found out", async () => {
+  test("times out with an unknown outcome that can be resolved", async () => {
     const txn = replica.transaction();
     txn.waitFor("Keeper", [["name", "==", "x"]], ["name"], "==", [{ name: "x" }], { timeout: 20_000 });
     txn.insert("Keeper", { name: "late" });
@@ -286,7 +286,7 @@ describe("the wait for an answer", () => {
     expect(await result.resolve({ timeout: 20_000 })).toBe("notApplied");
   });
 
-  test("of an insert that was cut off: a row that looked the same before is no witness", async () => {
+  test("to an interrupted insert ignores an identical existing row", async () => {
     await makeCage("twin");
     const proxy = await startProxy({ target: server.remote });
     onTestFinished(() => proxy.stop());
@@ -305,7 +305,7 @@ describe("the wait for an answer", () => {
   });
 });
 
-describe("a change of one element that was cut off, while others changed the rest of the column", () => {
+describe("an interrupted element change, with concurrent changes to the rest of the column", () => {
   test.each([
     [
       "a key that is set",
@@ -343,7 +343,7 @@ describe("a change of one element that was cut off, while others changed the res
   });
 });
 
-describe("a description that differs from the server", () => {
+describe("a client schema that differs from the server's", () => {
   const wider = {
     name: "Zoo",
     version: "9.0.0",
@@ -361,7 +361,7 @@ describe("a description that differs from the server", () => {
     },
   } as const satisfies OvsSchema;
 
-  test("wider columns read, verify and write as described; those that the server lacks are empty", async () => {
+  test("wider columns can be read, verified and written, and missing ones are empty", async () => {
     const uuid = await makeCage("a");
     await transactExternally({ op: "update", table: "Cage", where: [], row: { nick: "n" } });
     const other = await OvsdbClient.connect({ remotes: server.remote, schema: wider });
@@ -398,7 +398,7 @@ describe("a description that differs from the server", () => {
   });
 });
 
-test("types of transactions follow from the description", () => {
+test("transaction types are inferred from the client schema", () => {
   const txn = replica.transaction();
   type Txn = typeof txn;
   expectTypeOf<Txn["insert"]>().toBeFunction();
@@ -407,10 +407,10 @@ test("types of transactions follow from the description", () => {
     const uuid: Uuid<"Cage"> = "";
     // @ts-expect-error no such kind
     txn.insert("Animal", { kind: "insect" });
-    // @ts-expect-error an optional small integer is no bigint
+    // @ts-expect-error an optional small integer is not a bigint
     txn.insert("Cage", { small: 1n });
     txn.insert("Cage", { strings: new Set(["a"]), options: { a: "b" }, numbered: new Map([[1, "a"]]) });
-    // @ts-expect-error a map with integer keys is no object
+    // @ts-expect-error a map with integer keys is not an object
     txn.insert("Cage", { numbered: { 1: "a" } });
     // @ts-expect-error a scalar has no elements
     txn.mutate("Cage", uuid, "label", "insert", "a");

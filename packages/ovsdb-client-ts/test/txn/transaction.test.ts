@@ -43,7 +43,7 @@ function getCommittedUuid<T extends string>(result: CommitResult, uuid: Uuid<T>)
 }
 
 describe("writing", () => {
-  test("rows that refer to each other are inserted together, whatever their order", async () => {
+  test("rows that reference each other can be inserted in any order", async () => {
     const txn = replica.transaction();
     const gull = txn.insert("Animal", { name: "gull", kind: "bird" });
     const ann = txn.insert("Keeper", { name: "ann" });
@@ -54,7 +54,7 @@ describe("writing", () => {
     expect(keeper?.animals).toEqual([getCommittedUuid(result, gull)]);
   });
 
-  test("the last transaction of a replica is written, and the replica is not told", async () => {
+  test("closeReplica commits without updating the replica", async () => {
     const txn = replica.transaction({ closeReplica: true });
     txn.insert("Keeper", { name: "ann" });
     expect((await txn.commit()).status).toBe("committed");
@@ -63,7 +63,7 @@ describe("writing", () => {
     await expect(replica.synced()).rejects.toThrow(/is closed/);
   });
 
-  test("a row gets the uuid that the program chose, unless it is taken", async () => {
+  test("a row gets an explicit UUID unless it is taken", async () => {
     const chosen = "12345678-1234-1234-1234-123456789abc";
     const insert = () => {
       const txn = replica.transaction();
@@ -81,7 +81,7 @@ describe("writing", () => {
     expect(() => replica.transaction().insert("Animal", {}, { uuid: "no" })).toThrow('"no" is not a uuid');
   });
 
-  test("a transaction sees its own writes, and others don't before the commit", async () => {
+  test("a transaction's writes are visible only to itself before the commit", async () => {
     const uuid = await makeCage({ label: "a", strings: ["x"], options: { k: "1" } });
     const txn = replica.transaction();
     txn.update("Cage", uuid, { label: "b" });
@@ -107,7 +107,7 @@ describe("writing", () => {
     expect(replica.table("Cage").get(getCommittedUuid(result, other))?.label).toBe("c");
   });
 
-  test("writes that change nothing vanish, and then nothing is sent", async () => {
+  test("no-op writes are dropped, and nothing is sent", async () => {
     const uuid = await makeCage({ label: "a", strings: ["x", "y"], options: { k: "1" }, nick: "n" });
     const txn = replica.transaction();
     txn.update("Cage", uuid, { label: "a", strings: new Set(["y", "x"]), options: { k: "1" }, nick: "n" });
@@ -121,7 +121,7 @@ describe("writing", () => {
     expect(await txn.commit()).toEqual({ status: "unchanged" });
   });
 
-  test("a column that was not read is written, whatever its default", async () => {
+  test("an unmonitored column is written even with its default value", async () => {
     const uuid = await makeCage({ label: "a", number: 3 });
     const narrow = await client.replica({ Cage: { columns: ["label"] } }).synced();
     const txn = narrow.transaction();
@@ -132,7 +132,7 @@ describe("writing", () => {
     expect(() => narrow.transaction().verify("Cage", uuid, ["number"])).toThrow(/cannot verify column number/);
   });
 
-  test("operations on one row become one, and leave elements of others alone", async () => {
+  test("operations on one row are merged and preserve other clients' elements", async () => {
     const uuid = await makeCage({ options: { mine: "1" }, strings: ["s"] });
     const txn = replica.transaction();
     txn.setKey("Cage", uuid, "options", "mine", "2");
@@ -169,7 +169,7 @@ describe("writing", () => {
     );
   });
 
-  test("pairs of a map are deleted only if they are exactly so", async () => {
+  test("map pairs are deleted only on an exact match", async () => {
     const uuid = await makeCage({ options: { a: "1", b: "2" } });
     const txn = replica.transaction();
     txn.mutate(
@@ -192,7 +192,7 @@ describe("writing", () => {
     expect(replica.table("Cage").get(uuid)?.options.get("b")).toBe("2");
   });
 
-  test("integers beyond 2^53 are read, computed with and written back exactly", async () => {
+  test("integers beyond 2^53 stay exact when read, mutated and written", async () => {
     const big = 9223372036854775807n;
     const uuid = await makeCage({
       number: big,
@@ -212,7 +212,7 @@ describe("writing", () => {
 });
 
 describe("results", () => {
-  test("a row that was verified and has changed: tryAgain, and nothing is written", async () => {
+  test("returns tryAgain and writes nothing if a verified row changed", async () => {
     const uuid = await makeCage({ label: "a" });
     const txn = replica.transaction();
     txn.verify("Cage", uuid, ["label", "strings"]);
@@ -248,13 +248,13 @@ describe("results", () => {
       (txn: Txn, uuid: Uuid<"Cage">) => txn.mutate("Cage", uuid, "options", "delete", new Map([["k", "2"]])),
     ],
   ])(
-    "%s that is left out as the row has the value is not lost with verifySkippedWrites",
+    "verifySkippedWrites protects %s that is skipped as a no-op",
     async (_, change) => {
       const uuid = await makeCage({ label: "a", options: { k: "1" }, strings: ["s"] });
       const txn = replica.transaction();
       change(txn, uuid);
       txn.verifySkippedWrites();
-      // For itself it needs no transaction.
+      // On its own, the skipped write needs no transaction.
       expect(txn.operations()).toEqual([]);
       txn.update("Cage", uuid, { number: 5 });
       const where = [["_uuid", "==", ["uuid", uuid]]];
@@ -264,7 +264,7 @@ describe("results", () => {
     },
   );
 
-  test("a unique index, a broken reference, a wait that ends and a bad value are told apart", async () => {
+  test("distinguishes index, reference, wait and value errors", async () => {
     const error = async (make: (txn: ReturnType<typeof replica.transaction>) => void) => {
       const txn = replica.transaction();
       make(txn);
@@ -295,7 +295,7 @@ describe("results", () => {
     );
   });
 
-  test("a lock that isn't held: notLocked", async () => {
+  test("returns notLocked if an asserted lock is not held", async () => {
     const txn = replica.transaction();
     txn.assertLock("nobody_has_it");
     txn.insert("Keeper", { name: "ann" });
@@ -303,7 +303,7 @@ describe("results", () => {
     expect(replica.table("Keeper").size).toBe(0);
   });
 
-  test("increment tells the new value", async () => {
+  test("increment returns the new value", async () => {
     const uuid = await makeCage({ number: 41 });
     const txn = replica.transaction();
     txn.increment("Cage", uuid, "number");
@@ -323,7 +323,7 @@ describe("results", () => {
     expect(await client.select("Keeper")).toEqual([]);
   });
 
-  test("without a connection: tryAgain, and nothing is sent", async () => {
+  test("returns tryAgain without sending while disconnected", async () => {
     const txn = replica.transaction();
     txn.insert("Keeper", { name: "ann" });
     await server.kill("SIGKILL");
@@ -331,7 +331,7 @@ describe("results", () => {
     expect(await txn.commit()).toMatchObject({ status: "tryAgain" });
   });
 
-  test("before the replica has been read: tryAgain, which names what to wait for", async () => {
+  test("returns tryAgain with a hint before the replica is in sync", async () => {
     const txn = client.replica({ Keeper: {} }).transaction();
     txn.insert("Keeper", { name: "ann" });
     expect(await txn.commit()).toEqual({
@@ -340,7 +340,7 @@ describe("results", () => {
     });
   });
 
-  test("who tries again at once doesn't keep the connection from coming back", async () => {
+  test("a tight retry loop does not block reconnecting", async () => {
     await server.kill("SIGKILL");
     if (replica.complete) await new Promise<void>((resolve) => replica.onStateChange(() => resolve()));
     const restarted = server.restart();
@@ -355,7 +355,7 @@ describe("results", () => {
     await restarted;
   });
 
-  test("who tries again for ever comes to an end when the client is closed, or the replica", async () => {
+  test("a retry loop ends when the client or replica is closed", async () => {
     const tryAgain = async (begin: () => Txn) => {
       let status: string;
       do {
@@ -387,7 +387,7 @@ describe("results", () => {
 });
 
 describe("a connection lost in flight", () => {
-  test("after the last transaction of a replica: found out without the replica", async () => {
+  test("with closeReplica is resolved without the replica", async () => {
     const toClient = (text: string) => (text.includes('"result":[{"uuid"') ? "lost" : text);
     const filter = await startRewritingProxy({ target: server.remote, toClient });
     onTestFinished(() => filter.stop());
@@ -403,7 +403,7 @@ describe("a connection lost in flight", () => {
     { what: "before the server got the transaction", from: "stall", outcome: "notApplied" },
     { what: "before the answer came", from: "answer", outcome: "applied" },
   ] as const) {
-    test(`${what}: unknown, then found out as ${outcome}`, async () => {
+    test(`${what}: unknown, then resolved as ${outcome}`, async () => {
       const proxy = await startProxy({ target: server.remote });
       onTestFinished(() => proxy.stop());
       const uuid = await makeCage({ label: "a", options: { k: "1" } });
@@ -427,7 +427,7 @@ describe("a connection lost in flight", () => {
         expect(result.cause.message).toMatch(/connection|ECONNRESET/i);
         proxy.resume();
         if (outcome === "applied") {
-          // What was sent before the cut is in the server's hands: wait until it has dealt with it.
+          // Wait until the server has processed everything sent before the cut.
           await expect.poll(() => result.resolve({ timeout: 10_000 })).toBe("applied");
         }
         expect(await result.resolve({ timeout: 10_000 })).toBe(outcome);

@@ -1,5 +1,4 @@
-// Values of every column type make the way to a real server and back unchanged, and in the server's own
-// order.
+// Values of every column type must round-trip through a real server, in the server's sort order.
 
 import fc from "fast-check";
 import type { Replica, Uuid } from "ovsdb-client-ts";
@@ -23,7 +22,7 @@ afterAll(async () => {
   await server.stop();
 });
 
-// The server refuses NUL, and what is not Unicode: lone surrogates can't be written in UTF-8.
+// The server rejects NUL, and lone surrogates cannot be encoded in UTF-8.
 const string = fc.string({ unit: "binary", maxLength: 20 }).filter((s) => !/\0|\p{Surrogate}/u.test(s));
 const integer = fc.oneof(
   fc.integer(),
@@ -32,7 +31,7 @@ const integer = fc.oneof(
     .bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })
     .map((n) => (Number.isSafeInteger(Number(n)) ? Number(n) : n)),
 );
-// Servers write reals with 15 digits, and can't read denormal ones.
+// Servers round reals to 15 digits and cannot parse denormals.
 const real = fc
   .double({ noNaN: true, min: -1e300, max: 1e300 })
   .map((x) => (Math.abs(x) < 1e-300 ? 0 : Number(x.toPrecision(15))));
@@ -75,7 +74,7 @@ async function insert(columns: object): Promise<Uuid<"Cage">> {
   return getCommittedUuid(result, temporary);
 }
 
-test("inserted values come back as they were", async () => {
+test("inserted values round-trip", async () => {
   await fc.assert(
     fc.asyncProperty(cage, async (columns) => {
       const row = await insert(columns);
@@ -85,7 +84,7 @@ test("inserted values come back as they were", async () => {
   );
 });
 
-test("changes of values arrive as the values, by every monitor method", async () => {
+test("updated values round-trip with every monitor method", async () => {
   const others = await Promise.all(
     (["monitor_cond", "monitor"] as const).map((monitorMethod) =>
       client.replica({ Cage: {} }, { monitorMethod }).synced(),
@@ -105,7 +104,7 @@ test("changes of values arrive as the values, by every monitor method", async ()
   for (const other of others) other.close();
 });
 
-test("mutations do what the transaction said that they would", async () => {
+test("mutations produce the values that the transaction predicted", async () => {
   const insertion = fc.record({
     strings: fc.array(string).map(makeSet),
     options: fc.array(fc.tuple(string, string)).map(makeMap),
@@ -133,7 +132,7 @@ test("mutations do what the transaction said that they would", async () => {
   );
 });
 
-test("sets are in the order that the server has them in", async () => {
+test("sets have the server's sort order", async () => {
   const strings = ["\u{1f600}", "\u{ffff}", "\u{e000}", "é", "e", "", "Z", "z", "10", "9"];
   const row = await insert({ label: "order", few: ["f"], strings: makeSet(strings) });
   const dump = await ovsdbClient(
@@ -152,7 +151,7 @@ test("sets are in the order that the server has them in", async () => {
   expect([...strings].sort(compareAtoms)).toEqual(theirs);
 });
 
-test("what would make the server drop the connection is refused before it is sent", async () => {
+test("values that would make the server disconnect are rejected before sending", async () => {
   for (const bad of [
     { label: "a\0b" },
     { label: "\ud83d" },
