@@ -97,7 +97,7 @@ test("`using` closes clients and replicas at the end of the block", async () => 
 
 test("a read-only replica cannot create transactions", async () => {
   const replica = (await connect()).replica({ Cage: {} }, { readOnly: true });
-  expect(() => replica.transaction()).toThrow("read only");
+  expect(() => replica.transaction()).toThrow("read-only");
 });
 
 test("reports tables and columns that the server lacks", async () => {

@@ -58,7 +58,7 @@ async function proxy() {
 
 describe("connect", () => {
   test("without retry, the error lists each remote and its failure", async () => {
-    const nowhere = join(server.dir, "nobody.sock");
+    const nowhere = join(server.dir, "missing.sock");
     const options = { schema: zoo, retry: false, shuffle: false } as const;
     await expect(OvsdbClient.connect({ ...options, remotes: `unix:${nowhere}` })).rejects.toThrow(
       `unix:${nowhere}: No such file or directory`,
@@ -75,7 +75,7 @@ describe("connect", () => {
   });
 
   test("honors the timeout and the abort signal at every stage", async () => {
-    const nowhere = { remotes: `unix:${join(server.dir, "nobody.sock")}`, schema: zoo };
+    const nowhere = { remotes: `unix:${join(server.dir, "missing.sock")}`, schema: zoo };
     await expect(OvsdbClient.connect({ ...nowhere, timeout: 50 })).rejects.toThrow(TimeoutError);
     const aborted = AbortSignal.abort(new Error("enough"));
     await expect(OvsdbClient.connect({ ...nowhere, signal: aborted })).rejects.toThrow("enough");

@@ -19,8 +19,8 @@ const MAX_MESSAGE_BYTES = 64 * 1024;
 
 /** Replacements for the server's reply. */
 const INVALID_REPLIES: Readonly<Record<string, (id: number, honest: string) => string>> = {
-  "with an id that nobody used": () => '{"id":4711,"result":{},"error":null}',
-  "with an id that is no number": () => '{"id":{},"result":{},"error":null}',
+  "with an unknown id": () => '{"id":4711,"result":{},"error":null}',
+  "with a non-numeric id": () => '{"id":{},"result":{},"error":null}',
   "with a number": (id) => `{"id":${id},"result":42,"error":null}`,
   "with null": (id) => `{"id":${id},"result":null,"error":null}`,
   "with lists of lists": (id) => `{"id":${id},"result":[[[]]],"error":null}`,
@@ -29,9 +29,9 @@ const INVALID_REPLIES: Readonly<Record<string, (id: number, honest: string) => s
   "with an error that is a list": (id) => `{"id":${id},"result":null,"error":[[1]]}`,
   twice: (_, honest) => honest + honest,
   "without end": (id) => `{"id":${id},"result":[${"0,".repeat(MAX_MESSAGE_BYTES)}`,
-  "not at all, nor anything else": () => "",
+  "never sent": () => "",
 };
-const NO_REPLY = "not at all, nor anything else";
+const NO_REPLY = "never sent";
 const ERRORS = ["with an error", "with an error that is a list"];
 
 interface Client {
@@ -88,7 +88,7 @@ const REQUESTS: Readonly<Record<string, Request>> = {
       { is: (method, params) => method === monitor && params[0] === "Test", monitor },
     ]),
   ),
-  "monitor_cond_change for the first rows": {
+  "monitor_cond_change for the initial dump": {
     is: (method) => method === "monitor_cond_change",
     goesOn: ERRORS,
   },
@@ -121,7 +121,7 @@ const REQUESTS: Readonly<Record<string, Request>> = {
     reported: isRejected,
   },
   // Any reply to a probe shows that the peer is alive.
-  "echo that probes": { is: (method) => method === "echo", goesOn: ERRORS },
+  "echo as a probe": { is: (method) => method === "echo", goesOn: ERRORS },
   "echo after monitors were cancelled": {
     is: (method) => method === "echo",
     send: async ({ client }) => {

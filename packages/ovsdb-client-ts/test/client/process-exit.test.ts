@@ -29,7 +29,7 @@ switch (moment) {
     await client.close();
     break;
   }
-  case "between two tries": {
+  case "during backoff": {
     const client = new OvsdbClient(nowhere);
     client.start();
     await setTimeout(100);
@@ -69,7 +69,7 @@ switch (moment) {
     await client.close();
     break;
   }
-  case "when it has given up": {
+  case "after its last attempt": {
     await OvsdbClient.connect({ ...nowhere, retry: false }).catch((error) => console.log(error.code));
     break;
   }
@@ -102,13 +102,13 @@ afterAll(async () => {
 test.each([
   "never started",
   "while it connects",
-  "between two tries",
+  "during backoff",
   "as a listener",
   "at every step",
   "in full use",
-  "when it has given up",
+  "after its last attempt",
 ])("closed %s", async (moment) => {
   const command = [process.execPath, join(dir, "exit.mjs"), server.remote, moment];
   const output = await runProgram("timeout", ["20", ...command]);
-  expect(output).toBe(moment === "when it has given up" ? "connection\ndone\n" : "done\n");
+  expect(output).toBe(moment === "after its last attempt" ? "connection\ndone\n" : "done\n");
 });

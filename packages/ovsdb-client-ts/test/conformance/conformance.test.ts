@@ -76,7 +76,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "of two that verified the same, one is told to try again",
+    promise: "one of two transactions that verify the same row gets tryAgain",
     async run(setup) {
       const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();

@@ -111,8 +111,8 @@ test.each([
   [["generate", file("zoo.ovsschema"), "--tables", "Lion"], "has no table Lion"],
   [["generate", file("zoo.ovsschema"), "--tables", "Cage:bars"], "table Cage has no column bars"],
   [["generate", file("zoo.ovsschema"), "--check"], "--output"],
-  [["generate", file("zoo.ovsschema"), "--tables", "Cage", "Keeper"], '--tables "Cage Keeper"'],
-  [["generate", "--tables", "Cage", "Keeper", file("zoo.ovsschema")], '--tables "Cage Keeper"'],
+  [["generate", file("zoo.ovsschema"), "--tables", "Cage", "Keeper"], '--tables "Bridge Port"'],
+  [["generate", "--tables", "Cage", "Keeper", file("zoo.ovsschema")], '--tables "Bridge Port"'],
 ])("%j reports an error", async (words, message) => {
   expect(await runCli(words)).toEqual({ status: 1, stderr: expect.stringContaining(message) });
 });

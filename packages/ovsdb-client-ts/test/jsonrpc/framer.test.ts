@@ -126,12 +126,12 @@ describe("large messages, decoded in batches", () => {
   test.each([
     ["a missing comma", (text: string) => text.replace(/},"00000000-0000-0000-0000-3001/, '} "x')],
     ["a missing comma between containers", (text: string) => text.replace(/]],"empty"/, ']]"empty"')],
-    ["a comma too many at the end", (text: string) => `${text.slice(0, -1)},}`],
-    ["a comma too many in the middle", (text: string) => text.replace(',"3003":', ',,"3003":')],
+    ["an extra comma at the end", (text: string) => `${text.slice(0, -1)},}`],
+    ["an extra comma in the middle", (text: string) => text.replace(',"3003":', ',,"3003":')],
     ["a bracket of the wrong kind", (text: string) => `${text.slice(0, -1)}]`],
     ["a missing colon", (text: string) => text.replace('"3003":{', '"3003"{')],
-    ["a key that is no string", (text: string) => text.replace('"3003":{', "3003:{")],
-    ["a value that is no value", (text: string) => text.replace('"3003":{', '"3003":nil,"3006":{')],
+    ["a non-string key", (text: string) => text.replace('"3003":{', "3003:{")],
+    ["an invalid value", (text: string) => text.replace('"3003":{', '"3003":nil,"3006":{')],
   ])("%s is an error", (_, spoil) => {
     const text = bytes.toString();
     const spoiled = spoil(text);

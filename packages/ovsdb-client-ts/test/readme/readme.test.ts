@@ -89,8 +89,8 @@ test.each(examples)("$heading", async ({ code, output }) => {
   });
   writeFileSync(program, outputFiles[0]?.text ?? "");
   const databases = ["OVN_IC_NB_DB", "OVN_NB_DB", "OVS_DB"].map((name) => `${name}=${server.remote}`);
-  const said = await runProgram("env", [...databases, runtime, ...flags, program]);
-  expect(printed(said)).toBe(printed(output));
+  const stdout = await runProgram("env", [...databases, runtime, ...flags, program]);
+  expect(printed(stdout)).toBe(printed(output));
 });
 
 test("the generate example produces a module", async () => {

@@ -330,8 +330,8 @@ describe("a relay", () => {
   });
 
   test.each([
-    ["is probed as often as its source", '"echo"'],
-    ["is asked how far it is as soon as a shorter probe interval says", '"commit"'],
+    ["uses the same probe interval as its source", '"echo"'],
+    ["gets an earlier lag check when the probe interval is shortened", '"commit"'],
   ])("%s", async (_, question) => {
     const { relays, remotes } = await startSourceWithRelays(SOURCE_KINDS[0]);
     const proxy = await startProxy({ target: relays[0]?.remote ?? "" });

@@ -28,29 +28,29 @@ const type = (one: unknown) => table({ c: { type: one } });
 const key = (one: object) => type({ key: one });
 
 test.each([
-  ["a whole one", table({ c: text, t: { type: { key: { type: "uuid", refTable: "T" } } } }), true],
-  ["a version that is none", { version: "1.0", ...table({ c: text }) }, false],
+  ["a valid schema", table({ c: text, t: { type: { key: { type: "uuid", refTable: "T" } } } }), true],
+  ["an invalid version", { version: "1.0", ...table({ c: text }) }, false],
   ["a name with a hyphen", { name: "a-b", ...table({ c: text }) }, false],
   ["a table that begins with _", { tables: { _T: { columns: { c: text } } } }, false],
   ["a column that begins with _", table({ _c: text }), false],
   ["a table without columns", table({}), false],
-  ["no rows at all", table({ c: text }, { maxRows: 0 }), false],
+  ["maxRows 0", table({ c: text }, { maxRows: 0 }), false],
   ["an empty index", table({ c: text }, { indexes: [[]] }), false],
-  ["an index on nothing", table({ c: text }, { indexes: [["d"]] }), false],
+  ["an index on an unknown column", table({ c: text }, { indexes: [["d"]] }), false],
   [
     "an index on an ephemeral column",
     table({ c: { ...text, ephemeral: true } }, { indexes: [["c"]] }),
     false,
   ],
   ["min above max", type({ key: "string", min: 1, max: 0 }), false],
-  ["a least integer above the greatest", key({ type: "integer", minInteger: 2, maxInteger: 1 }), false],
-  ["a least real above the greatest", key({ type: "real", minReal: 2.5, maxReal: 1 }), false],
-  ["a least length above the greatest", key({ type: "string", minLength: 2, maxLength: 1 }), false],
+  ["minInteger above maxInteger", key({ type: "integer", minInteger: 2, maxInteger: 1 }), false],
+  ["minReal above maxReal", key({ type: "real", minReal: 2.5, maxReal: 1 }), false],
+  ["minLength above maxLength", key({ type: "string", minLength: 2, maxLength: 1 }), false],
   ["a negative length", key({ type: "string", minLength: -1 }), false],
-  ["a reference to no table", key({ type: "uuid", refTable: "U" }), false],
-  ["a reference to what is no name", key({ type: "uuid", refTable: 5 }), false],
-  ["a reference by a text", key({ type: "string", refTable: "T" }), false],
-  ["a reference of no kind", key({ type: "uuid", refTable: "T", refType: "loose" }), false],
+  ["a reference to an undefined table", key({ type: "uuid", refTable: "U" }), false],
+  ["a non-string refTable", key({ type: "uuid", refTable: 5 }), false],
+  ["refTable on a string", key({ type: "string", refTable: "T" }), false],
+  ["an invalid refType", key({ type: "uuid", refTable: "T", refType: "loose" }), false],
 ])("%s", async (_what, part, taken) => {
   const schema = { name: "D", version: "1.0.0", ...part };
   expect(await isAcceptedByOvsdbTool(schema)).toBe(taken);

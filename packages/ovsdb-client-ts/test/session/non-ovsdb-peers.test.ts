@@ -23,14 +23,14 @@ const NON_OVSDB_PEERS: Readonly<Record<string, readonly string[]>> = {
   "no UTF-8": ['{"method":"\xff"}'],
   "too deep": ["[".repeat(100_000)],
   "half JSON": ['{"id":1,"result":nothing}'],
-  "a method of many lines": [JSON.stringify({ method: LONG_TEXT, params: 7, id: null })],
-  "a foreign reply": ['{"id":99,"result":[],"error":null}'],
-  "an error of many lines": [
+  "a multi-line method": [JSON.stringify({ method: LONG_TEXT, params: 7, id: null })],
+  "a reply with an unknown id": ['{"id":99,"result":[],"error":null}'],
+  "a multi-line error": [
     `{"id":1,"result":{},"error":null}${JSON.stringify({ id: 2, result: null, error: "unknown database" })}`,
     JSON.stringify({ id: 3, result: null, error: { error: LONG_TEXT, details: LONG_TEXT } }),
   ],
-  "a schema that is none": ['{"id":1,"result":{},"error":null}{"id":2,"result":{"tables":7},"error":null}'],
-  "databases of many lines": [
+  "an invalid schema": ['{"id":1,"result":{},"error":null}{"id":2,"result":{"tables":7},"error":null}'],
+  "multi-line database names": [
     `{"id":1,"result":{},"error":null}${JSON.stringify({ id: 2, result: null, error: "unknown database" })}`,
     JSON.stringify({ id: 3, result: [LONG_TEXT], error: null }),
   ],

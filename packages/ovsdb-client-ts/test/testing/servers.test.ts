@@ -91,8 +91,8 @@ test("a leaked server does not keep the program alive and exits with it", async 
     format: "esm",
     conditions: ["source"],
   });
-  const said = await runProgram(process.execPath, [join(dir, "program.mjs")]);
-  const [pid, path = ""] = said.trim().split(" ");
+  const stdout = await runProgram(process.execPath, [join(dir, "program.mjs")]);
+  const [pid, path = ""] = stdout.trim().split(" ");
   expect(existsSync(path)).toBe(false);
   await expect
     .poll(() => runProgram("ps", ["-o", "args=", "-p", String(pid)]).catch(() => ""))

@@ -201,7 +201,7 @@ describe("listen", () => {
     const pki = await makeCertificates(createTestDirectory());
     const files = { privateKey: pki.serverKey, certificate: pki.serverCert, caCert: pki.ca };
     const tls = { ...files, checkName: true };
-    await expect(listening("pssl:0:127.0.0.1", tls)).rejects.toThrow(/must be given$/);
+    await expect(listening("pssl:0:127.0.0.1", tls)).rejects.toThrow(/requires a server name$/);
     const client = pki.client;
     for (const [serverName, count] of [
       ["localhost", 1],

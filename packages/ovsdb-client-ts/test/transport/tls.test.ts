@@ -313,7 +313,7 @@ describe("checkName", () => {
     const bootstrapCaCert = join(dir, "named.pem");
     const tls = { caCert: undefined, bootstrapCaCert };
     await expect(checked({ ...tls, serverName: "db.example.org" })).rejects.toThrow(
-      /is not for db.example.org/,
+      /is valid for .+, not db.example.org/,
     );
     expect(await checked(tls)).toEqual(["Test", "_Server"]);
   });
