@@ -42,13 +42,13 @@ function getCommittedUuid<T extends string>(result: CommitResult, uuid: Uuid<T>)
 async function openTwoReplicas(setup: ConnectionSetup): Promise<[Replica<Zoo>, Replica<Zoo>]> {
   const clients = await Promise.all([setup.connect(), setup.connect()]);
   const [a, b] = await Promise.all(clients.map((client) => setup.replicate(client)));
-  if (a === undefined || b === undefined) throw new Error("two clients were wanted");
+  if (a === undefined || b === undefined) throw new Error("expected two clients");
   return [a, b];
 }
 
 const cases: readonly Case[] = [
   {
-    promise: "what is committed is in the replica at once, and in every other one soon",
+    promise: "a commit is visible in its own replica immediately and in others eventually",
     async run(setup) {
       const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
@@ -110,7 +110,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "increments by many are all counted",
+    promise: "concurrent increments are all counted",
     async run(setup) {
       const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
@@ -131,7 +131,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "conditions choose rows, or more where the method knows none",
+    promise: "conditions select rows, or all rows if the method does not support them",
     async run(setup) {
       const [mine] = await openTwoReplicas(setup);
       const txn = mine.transaction();
@@ -148,7 +148,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "after a lost connection the replica has caught up, and kept what is the same",
+    promise: "after a reconnect, the replica catches up and keeps unchanged rows",
     async run(setup) {
       const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
@@ -185,7 +185,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "a lock is held by one at a time, handed on, and guards transactions",
+    promise: "a lock is exclusive, passes to the next waiter and guards transactions",
     kinds: ["standalone", "cluster"],
     async run(setup) {
       const lockName = setup.label.replaceAll(" ", "_");
@@ -217,7 +217,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "a relay grants locks of its own, but what they guard is refused rather than written unguarded",
+    promise: "a relay grants local locks but rejects transactions that assert them",
     kinds: ["relay"],
     async run(setup) {
       const client = await setup.connect();
@@ -259,7 +259,7 @@ const kinds: Readonly<
 
 function requireAllRemotes(remotes: { unix: string; tcp?: string; ssl?: string }): Remotes {
   const { unix, tcp, ssl } = remotes;
-  if (tcp === undefined || ssl === undefined) throw new Error("the server was to listen for TCP and TLS");
+  if (tcp === undefined || ssl === undefined) throw new Error("expected TCP and TLS listeners");
   return { unix, tcp, ssl };
 }
 

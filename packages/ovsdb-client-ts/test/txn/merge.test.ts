@@ -165,9 +165,9 @@ const contents = (uuid: string) => {
 };
 
 describe.each([
-  { what: "a row that is seen", begin: () => replica.transaction() },
-  { what: "a row of which some columns are seen", begin: () => narrow.transaction() },
-  { what: "a row that is not seen", begin: () => client.transaction() },
+  { what: "a replicated row", begin: () => replica.transaction() },
+  { what: "a row with some monitored columns", begin: () => narrow.transaction() },
+  { what: "a row without a replica", begin: () => client.transaction() },
 ])("$what", ({ what, begin }) => {
   test("merged updates have the same result as separate ones", async () => {
     await fc.assert(
@@ -184,7 +184,7 @@ describe.each([
         const result = await txn.commit();
         expect(["committed", "unchanged"]).toContain(result.status);
         expect(contents(other)).toEqual(contents(one));
-        if (what === "a row that is seen") expect(replica.table("Cage").get(other)).toEqual(foreseen);
+        if (what === "a replicated row") expect(replica.table("Cage").get(other)).toEqual(foreseen);
       }),
       { numRuns: 300 },
     );
