@@ -74,8 +74,7 @@ async function generate(argv: readonly string[]): Promise<CliResult> {
     );
   if (command !== "generate" || source === undefined || more.length > 0) return { status: 1, stderr: USAGE };
   const { output, documentation } = values;
-  if (values.check === true && output === undefined)
-    return errorResult("--check requires --output FILE");
+  if (values.check === true && output === undefined) return errorResult("--check requires --output FILE");
   const json = await readSchema(source, {
     database: values.database,
     tls: { privateKey: values["private-key"], certificate: values.certificate, caCert: values["ca-cert"] },

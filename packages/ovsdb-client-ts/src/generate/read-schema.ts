@@ -31,7 +31,8 @@ export async function readSchema(source: string, options: ReadSchemaOptions): Pr
     }
   }
   const [remote] = parseRemotes(source);
-  if (remote === undefined || isPassive(remote)) throw new OvsdbError("connection", `${source}: expected an active remote`);
+  if (remote === undefined || isPassive(remote))
+    throw new OvsdbError("connection", `${source}: expected an active remote`);
   const { tls, timeout } = options;
   const stream = await connect(remote, { tls, signal: AbortSignal.timeout(timeout) });
   const connection = new Connection(stream, {}, { remote: source });

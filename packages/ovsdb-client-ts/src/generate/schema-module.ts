@@ -1,4 +1,3 @@
-
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { OvsSchema } from "../schema/schema.ts";
 import { parseSchema } from "../schema/schema.ts";

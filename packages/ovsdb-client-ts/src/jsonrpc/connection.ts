@@ -265,8 +265,7 @@ export class Connection {
     if (typeof id !== "number") throw this.#protocolError("reply has an invalid id");
     if (this.#cancelled.delete(id)) return;
     const request = this.#pending.get(id);
-    if (request === undefined)
-      throw this.#protocolError(`reply id ${id} does not match any pending request`);
+    if (request === undefined) throw this.#protocolError(`reply id ${id} does not match any pending request`);
     if (result === undefined && error === undefined) {
       throw this.#protocolError(`the reply to ${request.method} has neither result nor error`);
     }

@@ -1,4 +1,3 @@
-
 /** An immutable JSON value. Integers beyond 2^53−1 are bigints; see json.ts. */
 export type JsonValue =
   | null

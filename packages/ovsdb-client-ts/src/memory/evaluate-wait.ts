@@ -1,4 +1,3 @@
-
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import type { AnyRow } from "../replica/row-layout.ts";

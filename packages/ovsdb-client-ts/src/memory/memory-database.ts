@@ -1,4 +1,3 @@
-
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonObject } from "../jsonrpc/json.ts";
 import type { ChangeSet } from "../replica/changes.ts";
@@ -153,14 +152,19 @@ export class MemoryDatabase<S extends OvsSchema = OvsSchema> {
     { rows, rawOperationCount: given, operations: buildOperations }: TransactionPayload,
   ): CommitResult {
     const operations = buildOperations(true);
-    if (given > 0) throw new OvsdbError("transaction", "raw operations are not supported by an in-memory database");
+    if (given > 0)
+      throw new OvsdbError("transaction", "raw operations are not supported by an in-memory database");
     if (operations.length === 0) return { status: "unchanged" };
-    if (version !== this.#version) return { status: "tryAgain", reason: "the database changed after the transaction began" };
+    if (version !== this.#version)
+      return { status: "tryAgain", reason: "the database changed after the transaction began" };
     for (const operation of operations) {
       if (!isJsonObject(operation)) continue;
       const table = String(operation.table);
       if (operation.op === "select")
-        throw new OvsdbError("transaction", `table ${table}: increment is not supported by an in-memory database`);
+        throw new OvsdbError(
+          "transaction",
+          `table ${table}: increment is not supported by an in-memory database`,
+        );
       if (
         operation.op === "wait" &&
         !isWaitSatisfied(operation, this.#table(table), this.#getWritableTable(table))

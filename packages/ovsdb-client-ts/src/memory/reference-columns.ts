@@ -1,4 +1,3 @@
-
 import { extractReferences, getReferencedTable } from "../replica/references.ts";
 import type { Index } from "../replica/row-index.ts";
 import type { AnyRow } from "../replica/row-layout.ts";

@@ -183,7 +183,9 @@ export class RelayManager {
       this.#options.setReplicationEnabled(false);
     } else if (schemas.from.version !== schemas.to.version) {
       // A relay keeps the schema that its source had when the relay connected.
-      this.#options.readSession.forceReconnect(`schema version ${schemas.from.version} differs from the source's`);
+      this.#options.readSession.forceReconnect(
+        `schema version ${schemas.from.version} differs from the source's`,
+      );
     } else if (this.#run === null) {
       this.#run = new AbortController();
       void this.#startReplication(schemas.to, this.#run.signal);

@@ -1,4 +1,3 @@
-
 import type { Uuid } from "../schema/atom.ts";
 import { datumEquals } from "../schema/atom.ts";
 import type { ColumnName, Row, TableName } from "../schema/infer.ts";

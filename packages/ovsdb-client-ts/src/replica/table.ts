@@ -80,8 +80,7 @@ export class TableStore implements ReplicaTable<AnyRow> {
   index(columns: readonly string[]): Index<AnyRow> {
     for (const name of columns) {
       const column = this.layout.column(name);
-      if (column === undefined)
-        throw new SchemaError(`table ${this.name} has no column ${name} to index`);
+      if (column === undefined) throw new SchemaError(`table ${this.name} has no column ${name} to index`);
       if (columns.length > 1 && (column.kind === "set" || column.kind === "map")) {
         throw new SchemaError(`table ${this.name}: ${column.kind} column ${name} can only be indexed alone`);
       }

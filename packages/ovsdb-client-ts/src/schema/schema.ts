@@ -145,7 +145,9 @@ export function parseSchema(json: unknown, options: ParseSchemaOptions = {}): Da
   if (!isObject(json)) throw new SchemaError("a database schema must be a JSON object");
   const { name, version = "0.0.0" } = json;
   if (typeof name !== "string" || !ID_PATTERN.test(name))
-    throw new SchemaError(`database schema: "name" must consist of letters, digits and "_", not ${quoteValue(name)}`);
+    throw new SchemaError(
+      `database schema: "name" must consist of letters, digits and "_", not ${quoteValue(name)}`,
+    );
   if (typeof version !== "string" || !VERSION_PATTERN.test(version))
     throw new SchemaError(
       `schema of database ${name}: "version" must have the form 1.2.3, not ${quoteValue(version)}`,
@@ -176,7 +178,9 @@ export function parseConstantSchema(json: object): DatabaseSchema {
 
 function checkName(name: string, where: string): void {
   if (!ID_PATTERN.test(name) || name.startsWith("_"))
-    throw new SchemaError(`${where}: a name must consist of letters, digits and "_", and must not begin with "_"`);
+    throw new SchemaError(
+      `${where}: a name must consist of letters, digits and "_", and must not begin with "_"`,
+    );
 }
 
 function checkReferences(database: string, tables: ReadonlyMap<string, TableSchema>): void {
@@ -184,8 +188,7 @@ function checkReferences(database: string, tables: ReadonlyMap<string, TableSche
     for (const { name, key, value } of table.columns.values()) {
       const unknown = [key.refTable, value?.refTable ?? null].find((one) => one !== null && !tables.has(one));
       const where = `database ${database}, table ${table.name}, column ${name}`;
-      if (unknown !== undefined)
-        throw new SchemaError(`${where} references undefined table ${unknown}`);
+      if (unknown !== undefined) throw new SchemaError(`${where} references undefined table ${unknown}`);
     }
   }
 }

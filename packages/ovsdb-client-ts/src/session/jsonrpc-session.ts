@@ -353,7 +353,8 @@ export class JsonrpcSession {
     const what = !isAtMaxBackoff
       ? `waiting ${pause / 1000} seconds before reconnect`
       : "continuing to reconnect in the background but suppressing further logging";
-    if (pause > 0 && !(isAtMaxBackoff && wasAtMaxBackoff)) this.#log("info", "reconnect", `${this.#remote}: ${what}`);
+    if (pause > 0 && !(isAtMaxBackoff && wasAtMaxBackoff))
+      this.#log("info", "reconnect", `${this.#remote}: ${what}`);
   }
 
   #finish(error: OvsdbError): void {

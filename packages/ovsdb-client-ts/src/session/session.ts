@@ -182,7 +182,8 @@ export class Session {
         check();
         return this.onStateChange(check);
       },
-      timeoutMessage: (milliseconds) => this.#notConnectedError(`not connected within ${milliseconds} ms`).message,
+      timeoutMessage: (milliseconds) =>
+        this.#notConnectedError(`not connected within ${milliseconds} ms`).message,
     });
   }
 

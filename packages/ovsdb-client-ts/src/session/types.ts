@@ -1,4 +1,3 @@
-
 import type { Connection, RequestOptions } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { OvsdbError } from "../support/errors.ts";

@@ -1,4 +1,3 @@
-
 /**
  * Calls each listener. An exception from a listener is rethrown asynchronously as an uncaught exception, so
  * that it affects neither the other listeners nor the connection.

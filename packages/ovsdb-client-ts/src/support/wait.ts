@@ -1,4 +1,3 @@
-
 import { onAbort } from "./abort.ts";
 import { monotonicNow, startTimer } from "./clock.ts";
 import { TimeoutError } from "./errors.ts";

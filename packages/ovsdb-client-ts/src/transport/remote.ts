@@ -49,10 +49,7 @@ export function parseRemote(text: string): Remote {
     case "pssl":
       return { method, ...parsePortAndHost(text, rest) };
     default:
-      return throwInvalidRemote(
-        text,
-        colon < 0 ? "missing connection method" : `unknown method "${method}"`,
-      );
+      return throwInvalidRemote(text, colon < 0 ? "missing connection method" : `unknown method "${method}"`);
   }
 }
 
@@ -134,7 +131,8 @@ function parseHost(text: string, host: string | undefined): string {
 
 function parsePort(text: string, port: string, min: number): number {
   const number = /^[0-9]{1,5}$/.test(port) ? Number(port) : Number.NaN;
-  if (!(number >= min && number <= 65535)) throwInvalidRemote(text, `"${port}" is not a valid port (${min}-65535)`);
+  if (!(number >= min && number <= 65535))
+    throwInvalidRemote(text, `"${port}" is not a valid port (${min}-65535)`);
   return number;
 }
 

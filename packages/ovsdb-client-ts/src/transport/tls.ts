@@ -93,10 +93,7 @@ export function loadCredentials(peer: string, options: TlsOptions): Credentials 
   if (file === undefined) throwTlsError(peer, "a CA certificate must be configured to use TLS");
   if (options.caCert !== "none") return { ...own, ca: [readCa(peer, file)], rejectUnauthorized: true };
   if (options.checkName === true)
-    throwTlsError(
-      peer,
-      'cannot check certificate names when the CA certificate is "none"',
-    );
+    throwTlsError(peer, 'cannot check certificate names when the CA certificate is "none"');
   return { ...own, ca: [], rejectUnauthorized: false };
 }
 

@@ -1,4 +1,3 @@
-
 import type { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";

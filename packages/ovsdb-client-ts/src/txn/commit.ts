@@ -78,7 +78,8 @@ export async function commit(
     const cause = host.closed();
     if (cause !== null)
       throw new ConnectionError(`database ${host.database}: cannot commit: ${cause.message}`, { cause });
-    const missing = host.isSyncing?.() === true ? "replica is not in sync; await synced() first" : "not connected";
+    const missing =
+      host.isSyncing?.() === true ? "replica is not in sync; await synced() first" : "not connected";
     // Yield to the event loop. Otherwise, a caller's retry loop would prevent reconnecting.
     await new Promise<void>((resolve) => setImmediate(resolve));
     return { status: "tryAgain", reason: `database ${host.database}: ${missing}` };

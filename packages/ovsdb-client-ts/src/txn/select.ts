@@ -1,4 +1,3 @@
-
 import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";

@@ -421,8 +421,7 @@ export class Transaction<S extends OvsSchema = OvsSchema> {
   }
 
   #checkOpen(): void {
-    if (!this.#open)
-      throw new OvsdbError("transaction", "transaction already committed; create a new one");
+    if (!this.#open) throw new OvsdbError("transaction", "transaction already committed; create a new one");
   }
 
   #createPendingRow(

@@ -1,4 +1,3 @@
-
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { DatumInput } from "../schema/infer.ts";
 import type { TableSchema } from "../schema/schema.ts";

@@ -52,10 +52,7 @@ export class Replica<S extends OvsSchema = OvsSchema> extends ReadReplica<S> {
    */
   transaction({ closeReplica = false }: { readonly closeReplica?: boolean } = {}): Transaction<S> {
     if (this.#readOnly)
-      throw new OvsdbError(
-        "transaction",
-        `the replica of database ${this.database} is read-only`,
-      );
+      throw new OvsdbError("transaction", `the replica of database ${this.database} is read-only`);
     const { database, table, rowSchema, ended, committed } = this.#link;
     const host: CommitHost = {
       database,

@@ -80,7 +80,9 @@ async function throughProxy(name: string, prepare: (proxy: CuttingProxy) => void
   }
 }
 
-test("no write is lost or duplicated when the connection is cut after any message", { timeout: 300_000 }, async () => {
+test("no write is lost or duplicated when the connection is cut after any message", {
+  timeout: 300_000,
+}, async () => {
   const { messages } = await throughProxy("uncut", () => undefined);
   expect(messages).toBeGreaterThan(15);
   let unknown = 0;

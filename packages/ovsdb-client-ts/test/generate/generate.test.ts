@@ -1,4 +1,3 @@
-
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { DatabaseSchema } from "ovsdb-client-ts";

@@ -206,16 +206,13 @@ describe("maxNodes", () => {
   /** Number of opening brackets and commas. */
   const nodes = (count: number) => 2 + 2 * count;
 
-  test.each([7001, 65_536])(
-    "accepts the limit and rejects one more value, in chunks of %i",
-    (size) => {
-      const bytes = message(100_000);
-      expect(frame(cut(bytes, [size]), { maxNodes: nodes(100_000) })).toHaveLength(1);
-      expect(() => frame(cut(bytes, [size]), { maxNodes: nodes(100_000) - 1 })).toThrow(
-        /^message exceeds the limit of 200001 values \(/,
-      );
-    },
-  );
+  test.each([7001, 65_536])("accepts the limit and rejects one more value, in chunks of %i", (size) => {
+    const bytes = message(100_000);
+    expect(frame(cut(bytes, [size]), { maxNodes: nodes(100_000) })).toHaveLength(1);
+    expect(() => frame(cut(bytes, [size]), { maxNodes: nodes(100_000) - 1 })).toThrow(
+      /^message exceeds the limit of 200001 values \(/,
+    );
+  });
 
   test("counts per message and ignores string contents", () => {
     const [one, text] = [message(40_000), bytesOf(["[,{".repeat(100_000)])];
@@ -242,9 +239,7 @@ test.each(["100000000000000000000", "-123456789012345678901", "9".repeat(1_000_0
   (integer) => {
     const text = Buffer.from(`{"id":1,"result":[${integer}]}`);
     expect(() => frame(cut(text, [65_536]))).toThrow(
-      new ProtocolError(
-        `integer has ${integer.replace("-", "").length} digits, exceeding the limit of 20`,
-      ),
+      new ProtocolError(`integer has ${integer.replace("-", "").length} digits, exceeding the limit of 20`),
     );
     expect(frame([Buffer.from(`[${integer}.5,"${integer}"]`)])).toHaveLength(1);
   },

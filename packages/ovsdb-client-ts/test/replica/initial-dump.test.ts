@@ -1,4 +1,3 @@
-
 import type { ReloadRequest } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { expect, onTestFinished, test } from "vitest";

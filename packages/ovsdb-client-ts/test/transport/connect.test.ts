@@ -82,7 +82,8 @@ describe("connect", () => {
     const attempt = connect(parseActiveRemote(text));
     await expect(attempt).rejects.toBeInstanceOf(ConnectionError);
     // Without a network, the resolver reports a temporary failure instead.
-    const known = reason === "unknown host name" ? /unknown host name|temporary failure in name resolution/ : reason;
+    const known =
+      reason === "unknown host name" ? /unknown host name|temporary failure in name resolution/ : reason;
     await expect(attempt).rejects.toMatchObject({ remote: text, reason: expect.stringMatching(known) });
   });
 

@@ -183,7 +183,7 @@ describe("connects regardless of session tickets, to", () => {
   });
 });
 
-test("caCert \"none\" accepts any server", async () => {
+test('caCert "none" accepts any server', async () => {
   expect(await listDatabases({ ...clientTls, caCert: "none" })).toEqual(["Test", "_Server"]);
 });
 
@@ -305,7 +305,7 @@ describe("checkName", () => {
     await expect(checked({}, "127.0.0.2")).rejects.toThrow(ConnectionError);
   });
 
-  test("cannot be combined with caCert \"none\"", async () => {
+  test('cannot be combined with caCert "none"', async () => {
     await expect(checked({ caCert: "none" })).rejects.toThrow(/cannot check certificate names/);
   });
 

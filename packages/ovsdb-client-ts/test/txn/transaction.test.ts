@@ -129,7 +129,9 @@ describe("writing", () => {
     txn.setKey("Cage", uuid, "options", "k", "2");
     expect((await txn.commit()).status).toBe("committed");
     await replica.when((r) => r.table("Cage").get(uuid)?.number === 0);
-    expect(() => narrow.transaction().verify("Cage", uuid, ["number"])).toThrow(/cannot verify column number/);
+    expect(() => narrow.transaction().verify("Cage", uuid, ["number"])).toThrow(
+      /cannot verify column number/,
+    );
   });
 
   test("operations on one row are merged and preserve other clients' elements", async () => {
@@ -223,7 +225,10 @@ describe("results", () => {
       where: [["label", "==", "a"]],
       row: { label: "theirs" },
     });
-    expect(await txn.commit()).toEqual({ status: "tryAgain", reason: "table Cage changed after it was read" });
+    expect(await txn.commit()).toEqual({
+      status: "tryAgain",
+      reason: "table Cage changed after it was read",
+    });
     await replica.when((r) => r.table("Cage").get(uuid)?.label === "theirs");
     const again = replica.transaction();
     again.verify("Cage", uuid, ["label", "strings"]);
@@ -247,22 +252,19 @@ describe("results", () => {
       "delete of a pair",
       (txn: Txn, uuid: Uuid<"Cage">) => txn.mutate("Cage", uuid, "options", "delete", new Map([["k", "2"]])),
     ],
-  ])(
-    "verifySkippedWrites protects %s that is skipped as a no-op",
-    async (_, change) => {
-      const uuid = await makeCage({ label: "a", options: { k: "1" }, strings: ["s"] });
-      const txn = replica.transaction();
-      change(txn, uuid);
-      txn.verifySkippedWrites();
-      // On its own, the skipped write needs no transaction.
-      expect(txn.operations()).toEqual([]);
-      txn.update("Cage", uuid, { number: 5 });
-      const where = [["_uuid", "==", ["uuid", uuid]]];
-      const row = { label: "b", options: ["map", [["new", "1"]]], strings: ["set", []] };
-      await transactExternally({ op: "update", table: "Cage", where, row });
-      expect((await txn.commit()).status).toBe("tryAgain");
-    },
-  );
+  ])("verifySkippedWrites protects %s that is skipped as a no-op", async (_, change) => {
+    const uuid = await makeCage({ label: "a", options: { k: "1" }, strings: ["s"] });
+    const txn = replica.transaction();
+    change(txn, uuid);
+    txn.verifySkippedWrites();
+    // On its own, the skipped write needs no transaction.
+    expect(txn.operations()).toEqual([]);
+    txn.update("Cage", uuid, { number: 5 });
+    const where = [["_uuid", "==", ["uuid", uuid]]];
+    const row = { label: "b", options: ["map", [["new", "1"]]], strings: ["set", []] };
+    await transactExternally({ op: "update", table: "Cage", where, row });
+    expect((await txn.commit()).status).toBe("tryAgain");
+  });
 
   test("distinguishes index, reference, wait and value errors", async () => {
     const error = async (make: (txn: ReturnType<typeof replica.transaction>) => void) => {
