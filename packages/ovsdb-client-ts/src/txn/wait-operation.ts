@@ -1,5 +1,3 @@
-/** `wait` (RFC 7047 §5.2.6): what a commit depends on. */
-
 import type { JsonValue } from "../jsonrpc/json.ts";
 import type { DatumInput } from "../schema/infer.ts";
 import type { TableSchema } from "../schema/schema.ts";
@@ -17,7 +15,11 @@ export interface WaitSpec {
   readonly timeout: number;
 }
 
-/** @throws SchemaError for a column that the server lacks, and for a value of the wrong type. */
+/**
+ * Builds a `wait` operation (RFC 7047 §5.2.6).
+ *
+ * @throws SchemaError for a column that the server lacks, or a value of the wrong type.
+ */
 export function buildWaitOperation(
   table: TableSchema,
   { where, columns, until, rows, timeout }: WaitSpec,
@@ -25,7 +27,7 @@ export function buildWaitOperation(
   const encodeColumn = (name: string, value: DatumInput | undefined): [string, JsonValue] => {
     const column = findConditionColumn(name, table.columns);
     if (column === undefined)
-      throw new SchemaError(`table ${table.name} of the server has no column ${name}`);
+      throw new SchemaError(`table ${table.name} on the server has no column ${name}`);
     return [name, encodeDatum(normalizeDatum(value ?? null, column), column)];
   };
   return {

@@ -1,7 +1,4 @@
-/**
- * The arithmetic mutators of RFC 7047 §5.1 on JavaScript values, so that a transaction can see what it will
- * have written.
- */
+/** Evaluates arithmetic mutators (RFC 7047 §5.1) locally, so that a transaction can read its own writes. */
 
 import type { Atom, Datum } from "../schema/atom.ts";
 import { makeSet, normalizeInteger } from "../schema/atom.ts";
@@ -11,9 +8,9 @@ import { SchemaError } from "../support/errors.ts";
 export type ArithmeticMutator = "+=" | "-=" | "*=" | "/=" | "%=";
 
 /**
- * The value of a column after a mutation. Integers stay exact beyond 2^53; division truncates, as in C.
+ * Returns a column's value after a mutation. Integers stay exact beyond 2^53, and integer division truncates.
  *
- * @throws SchemaError for a column that holds no numbers, and for division by zero.
+ * @throws SchemaError for a non-numeric column or division by zero.
  * @example applyMutator(41, "+=", 1, nbCfg); // 42
  */
 export function applyMutator(
@@ -24,12 +21,12 @@ export function applyMutator(
 ): Datum {
   const { type } = column.key;
   if (column.kind === "map" || (type !== "integer" && type !== "real")) {
-    throw new SchemaError(`column ${column.name}: ${mutator} needs a number, or a set of numbers`);
+    throw new SchemaError(`column ${column.name}: ${mutator} requires a number or a set of numbers`);
   }
   const compute = type === "integer" ? computeInteger : computeReal;
   const one = (atom: Atom): Atom => {
     if (!isNumber(atom) || !isNumber(operand))
-      throw new SchemaError(`column ${column.name}: ${mutator} needs a number`);
+      throw new SchemaError(`column ${column.name}: ${mutator} requires a number`);
     if ((mutator === "/=" || mutator === "%=") && Number(operand) === 0) {
       throw new SchemaError(`column ${column.name}: division by zero`);
     }
@@ -73,6 +70,6 @@ function computeReal(a: number | bigint, mutator: ArithmeticMutator, b: number |
     case "/=":
       return x / y;
     case "%=":
-      throw new SchemaError("%= needs integers");
+      throw new SchemaError("%= requires integers");
   }
 }

@@ -1,5 +1,4 @@
-// One table of what a client promises, run over every way to reach a database: transports, kinds of servers,
-// and monitor methods.
+// Runs the same behavior checks over every transport, server type and monitor method.
 
 import { rmSync } from "node:fs";
 import type { CommitResult, MonitorMethod, Replica, Uuid } from "ovsdb-client-ts";
@@ -20,17 +19,17 @@ import { zoo } from "../fixtures/zoo.ts";
 type Transport = "unix" | "tcp" | "ssl";
 type Remotes = Readonly<Record<Transport, string>>;
 
-/** One way to reach the database. Each test has a label of its own, since all share one database. */
+/** One configuration under test. Tests share a database, so each uses a unique label. */
 interface ConnectionSetup {
   readonly label: string;
   connect(): Promise<OvsdbClient<Zoo>>;
-  /** A second client's replica, which sees only what the server tells it. */
+  /** A second client's replica, which sees only the server's updates. */
   replicate(client: OvsdbClient<Zoo>): Promise<Replica<Zoo>>;
 }
 
 interface Case {
   readonly promise: string;
-  /** The kinds of servers that it is about; all by default. */
+  /** Server types that the check applies to. Default: all. */
   readonly kinds?: readonly string[];
   run(setup: ConnectionSetup): Promise<void>;
 }
@@ -43,13 +42,13 @@ function getCommittedUuid<T extends string>(result: CommitResult, uuid: Uuid<T>)
 async function openTwoReplicas(setup: ConnectionSetup): Promise<[Replica<Zoo>, Replica<Zoo>]> {
   const clients = await Promise.all([setup.connect(), setup.connect()]);
   const [a, b] = await Promise.all(clients.map((client) => setup.replicate(client)));
-  if (a === undefined || b === undefined) throw new Error("two clients were wanted");
+  if (a === undefined || b === undefined) throw new Error("expected two clients");
   return [a, b];
 }
 
 const cases: readonly Case[] = [
   {
-    promise: "what is committed is in the replica at once, and in every other one soon",
+    promise: "a commit is visible in its own replica immediately and in others eventually",
     async run(setup) {
       const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
@@ -77,7 +76,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "of two that verified the same, one is told to try again",
+    promise: "one of two transactions that verify the same row gets tryAgain",
     async run(setup) {
       const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
@@ -111,7 +110,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "increments by many are all counted",
+    promise: "concurrent increments are all counted",
     async run(setup) {
       const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
@@ -132,7 +131,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "conditions choose rows, or more where the method knows none",
+    promise: "conditions select rows, or all rows if the method does not support them",
     async run(setup) {
       const [mine] = await openTwoReplicas(setup);
       const txn = mine.transaction();
@@ -149,7 +148,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "after a lost connection the replica has caught up, and kept what is the same",
+    promise: "after a reconnect, the replica catches up and keeps unchanged rows",
     async run(setup) {
       const [mine, theirs] = await openTwoReplicas(setup);
       const txn = mine.transaction();
@@ -186,7 +185,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "a lock is held by one at a time, handed on, and guards transactions",
+    promise: "a lock is exclusive, passes to the next waiter and guards transactions",
     kinds: ["standalone", "cluster"],
     async run(setup) {
       const lockName = setup.label.replaceAll(" ", "_");
@@ -218,7 +217,7 @@ const cases: readonly Case[] = [
     },
   },
   {
-    promise: "a relay grants locks of its own, but what they guard is refused rather than written unguarded",
+    promise: "a relay grants local locks but rejects transactions that assert them",
     kinds: ["relay"],
     async run(setup) {
       const client = await setup.connect();
@@ -260,7 +259,7 @@ const kinds: Readonly<
 
 function requireAllRemotes(remotes: { unix: string; tcp?: string; ssl?: string }): Remotes {
   const { unix, tcp, ssl } = remotes;
-  if (tcp === undefined || ssl === undefined) throw new Error("the server was to listen for TCP and TLS");
+  if (tcp === undefined || ssl === undefined) throw new Error("expected TCP and TLS listeners");
   return { unix, tcp, ssl };
 }
 

@@ -34,7 +34,7 @@ describe("parseSchema", () => {
 
   test.each([
     [null, "a database schema must be a JSON object"],
-    [{ version: "1" }, 'database schema: "name" must be letters'],
+    [{ version: "1" }, 'database schema: "name" must consist of letters'],
     [{ name: "D" }, 'schema of database D: "tables" must be a JSON object'],
     [table({ c: {} }), "database D, table T, column c: undefined is not a column type"],
     [table({ c: { type: "text" } }), 'database D, table T, column c: "text" is not a column type'],
@@ -42,13 +42,13 @@ describe("parseSchema", () => {
     [table({ c: { type: { key: "string", min: 2 } } }), '"min" must be 0 or 1'],
     [
       { name: "D", tables: { T: { columns: { c: { type: "string" } }, indexes: [["x"]] } } },
-      'an index names "x", which is not a column',
+      'an index references unknown column "x"',
     ],
-  ])("says what is wrong with %j", (json, message) => {
+  ])("rejects %j with a specific error", (json, message) => {
     expect(() => parseSchema(json)).toThrow(message);
   });
 
-  test("says so of integers of 64 bits too", () => {
+  test("formats 64-bit integers in errors", () => {
     expect(() => column(12345678901234567890n)).toThrow(
       "column c: 12345678901234567890 is not a column type",
     );
@@ -66,7 +66,7 @@ describe("parseSchema", () => {
     }
   });
 
-  test("a description is an .ovsschema: a server takes it, and gives the same back", async () => {
+  test("a client schema is a valid .ovsschema that round-trips through a server", async () => {
     const server = await startStandalone({ schema: JSON.parse(JSON.stringify(zoo)) });
     onTestFinished(() => server.stop());
     const client = await OvsdbClient.connect({ remotes: server.remote, database: "Zoo" });

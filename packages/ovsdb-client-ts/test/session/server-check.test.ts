@@ -24,7 +24,7 @@ import {
 const insert = (n: number) => ({ op: "insert", table: "T", row: { n } });
 
 describe("a cluster", () => {
-  test("the leader is found from whichever member; when it is killed, the session is up on the next one", async () => {
+  test("finds the leader from any member and fails over when it is killed", async () => {
     const cluster = await startCluster({ schema });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
@@ -50,7 +50,7 @@ describe("a cluster", () => {
     expect(rows).toEqual([{ rows: [{ n: 1 }] }]);
   });
 
-  test("a leader that hands over is left", async () => {
+  test("disconnects from a leader that steps down", async () => {
     const cluster = await startCluster({ schema });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
@@ -58,7 +58,8 @@ describe("a cluster", () => {
     const it = attachRecorder(session);
     await session.whenUp({ timeout: TIMEOUT_MS });
     expect(session.remote).toBe(leader.remote);
-    // A leader that compacts its log on its own asks another to take over; `cluster/leave` does so at once.
+    // A leader transfers leadership when it compacts its log. `cluster/leave` triggers a transfer
+    // immediately.
     await leader.appctl("cluster/leave", "Test");
     await vi.waitFor(() => expect(it.events.slice(0, 3)).toEqual(["up", "down", "up"]), TIMEOUT_MS);
     expect(session.remote).not.toBe(leader.remote);
@@ -67,7 +68,7 @@ describe("a cluster", () => {
     );
   });
 
-  test("a follower will do without leaderOnly, and not with it", async () => {
+  test("accepts a follower only without leaderOnly", async () => {
     const cluster = await startCluster({ schema, electionTimer: NO_ELECTIONS });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
@@ -80,7 +81,7 @@ describe("a cluster", () => {
     expect(strict.lastError?.message).toBe(`${remotes}: clustered database server is not cluster leader`);
   });
 
-  test("a member without a majority is left, and taken again when it has one", async () => {
+  test("disconnects from a member without quorum and reconnects when quorum returns", async () => {
     const cluster = await startCluster({ schema });
     onTestFinished(() => cluster.stop());
     const leader = await cluster.leader();
@@ -96,7 +97,7 @@ describe("a cluster", () => {
     await session.whenUp({ timeout: TIMEOUT_MS });
   });
 
-  test("of the given id only", async () => {
+  test("must match clusterId", async () => {
     const cluster = await startCluster({ schema, size: 1 });
     onTestFinished(() => cluster.stop());
     const [database] = await transact(cluster.remotes, "_Server", {
@@ -114,11 +115,11 @@ describe("a cluster", () => {
     });
     await other.closed;
     expect(other.lastError?.message).toContain(
-      "database Test of cluster 00000000-0000-0000-0000-000000000000 is not here",
+      "database Test of cluster 00000000-0000-0000-0000-000000000000 not found on this server",
     );
   });
 
-  test("stale data is refused", async () => {
+  test("rejects a member with stale data", async () => {
     const cluster = await startCluster({ schema, size: 1 });
     onTestFinished(() => cluster.stop());
     const [member] = cluster.members;
@@ -134,18 +135,18 @@ describe("a cluster", () => {
     const copy = await startStandalone({ schema, dbFile: old, extraArgs: [`--remote=punix:${backup}`] });
     onTestFinished(() => copy.stop());
     await vi.waitFor(
-      () => expect(session.lastError?.message).toMatch(/stale data \(index \d+, but \d+ was seen\)/),
+      () => expect(session.lastError?.message).toMatch(/stale data \(index \d+, expected at least \d+\)/),
       {
         timeout: TIMEOUT_MS,
         interval: 1,
       },
     );
     expect(it.events).toEqual(["up", "down"]);
-    // Who has not seen the newer data takes the same server.
+    // A session that has not seen the newer data accepts the same server.
     await startSession({ remotes: copy.remote }).whenUp({ timeout: TIMEOUT_MS });
   });
 
-  test("a schema that is converted leads to one clean re-learn on each member", async () => {
+  test("a schema conversion causes exactly one resync on each member", async () => {
     const cluster = await startCluster({ schema, electionTimer: NO_ELECTIONS });
     onTestFinished(() => cluster.stop());
     const witnesses = [];
@@ -167,7 +168,7 @@ describe("a cluster", () => {
     }
   });
 
-  test("a schema that is converted is noticed by who monitors nothing", async () => {
+  test("a schema conversion is detected without any monitors", async () => {
     const cluster = await startCluster({ schema, size: 1 });
     onTestFinished(() => cluster.stop());
     const session = startSession({ remotes: cluster.remotes });
@@ -190,7 +191,7 @@ describe("a relay", () => {
     return { cluster, relay };
   };
 
-  test("is refused with leaderOnly, in the words of C, for its locks are its own; the leader behind it is found", async () => {
+  test("is rejected with Open vSwitch's message under leaderOnly, and the leader is used instead", async () => {
     const { cluster, relay } = await aRelay();
     const session = startSession({ remotes: relay.remote, retry: false });
     await session.closed;
@@ -212,7 +213,7 @@ describe("a relay", () => {
     );
   });
 
-  test("will do without leaderOnly", async () => {
+  test("is accepted without leaderOnly", async () => {
     const { relay } = await aRelay();
     const session = startSession({ remotes: relay.remote, leaderOnly: false });
     const it = attachRecorder(session);
@@ -225,7 +226,7 @@ describe("a relay", () => {
   });
 });
 
-describe("judgeServer", () => {
+describe("checkServer", () => {
   const good: DatabaseStatus = {
     name: "Test",
     model: "clustered",
@@ -247,17 +248,17 @@ describe("judgeServer", () => {
   test.each<[string, Partial<DatabaseStatus>, Partial<ServerRequirements>, RegExp | null]>([
     ["leader", {}, {}, null],
     ["follower", { leader: false }, {}, /is not cluster leader/],
-    ["follower that will do", { leader: false }, { leaderOnly: false }, null],
+    ["follower without leaderOnly", { leader: false }, { leaderOnly: false }, null],
     ["without a majority", { connected: false }, {}, /disconnected from cluster/],
     ["joining", { schema: null }, {}, /has not yet joined/],
-    ["as far as was seen", {}, { minIndexes: new Map([["c", 10]]) }, null],
-    ["behind", {}, { minIndexes: new Map([["c", 11]]) }, /stale data \(index 10, but 11 was seen\)/],
+    ["at the minimum index", {}, { minIndexes: new Map([["c", 10]]) }, null],
+    ["behind", {}, { minIndexes: new Map([["c", 11]]) }, /stale data \(index 10, expected at least 11\)/],
     ["behind by 64 bits", {}, { minIndexes: new Map([["c", 2n ** 60n]]) }, /stale data/],
     ["another cluster's index", {}, { minIndexes: new Map([["d", 11]]) }, null],
     ["standalone", { model: "standalone", cid: null, sid: null, index: null, leader: false }, {}, null],
     ["standalone, disconnected", { model: "standalone", connected: false }, {}, /storage is not connected/],
     ["relay", { model: "relay", leader: false }, {}, /^relay database server cannot be a leader$/],
-    ["relay that will do", { model: "relay", leader: false }, { allowRelays: true }, null],
+    ["relay with allowRelays", { model: "relay", leader: false }, { allowRelays: true }, null],
     ["relay of any cluster", { model: "relay", cid: null }, { allowRelays: true, clusterId: "c" }, null],
     ["relay without a schema", { model: "relay", schema: null }, { allowRelays: true }, /has no schema yet/],
     [
@@ -266,10 +267,10 @@ describe("judgeServer", () => {
       { allowRelays: true },
       /not connected to its source/,
     ],
-    ["the cluster asked for", {}, { clusterId: "c" }, null],
-    ["another cluster", {}, { clusterId: "d" }, /of cluster d is not here/],
-    ["another database", { name: "A" }, {}, /server has no database Test \(it has A\)/],
-    ["_Server alone", { name: "_Server" }, {}, /server has no database Test \(it has none\)/],
+    ["matching clusterId", {}, { clusterId: "c" }, null],
+    ["another cluster", {}, { clusterId: "d" }, /of cluster d not found on this server/],
+    ["another database", { name: "A" }, {}, /server has no database Test \(available: A\)/],
+    ["_Server alone", { name: "_Server" }, {}, /server has no database Test \(available: none\)/],
   ])("%s", (_, status, requirements, reason) => {
     const verdict = checkServer([{ ...good, ...status }], { ...wanted, ...requirements });
     if (reason === null) expect(verdict).toEqual({ status: { ...good, ...status } });
@@ -277,7 +278,7 @@ describe("judgeServer", () => {
   });
 });
 
-test("decodeStatus reads optional columns in either form, keeps what an update leaves out, and refuses junk", () => {
+test("decodeDatabaseStatus reads both optional forms, keeps omitted columns and rejects malformed rows", () => {
   const row = {
     name: "Test",
     model: "clustered",

@@ -28,27 +28,27 @@ describe("parseRemote", () => {
   });
 
   test.each([
-    ["", "no connection method"],
-    ["/run/nb.sock", "no connection method"],
+    ["", "missing connection method"],
+    ["/run/nb.sock", "missing connection method"],
     ["udp:10.0.0.1", 'unknown method "udp"'],
     ["unix:", "the path is missing"],
     ["tcp:", "the host is missing"],
     ["tcp::6640", "the host is missing"],
     ["tcp:[]:1", "the host is missing"],
-    ["tcp:a b:1", '"a b" is neither'],
-    ["tcp:[::1", '"[::1" is neither'],
-    ["tcp:a:", '"" is not a port'],
-    ["tcp:a:0", '"0" is not a port'],
-    ["tcp:a:65536", '"65536" is not a port'],
-    ["tcp:a:1x", '"1x" is not a port'],
-    ["ptcp:x", '"x" is not a port'],
+    ["tcp:a b:1", '"a b" is not a valid address'],
+    ["tcp:[::1", '"[::1" is not a valid address'],
+    ["tcp:a:", '"" is not a valid port'],
+    ["tcp:a:0", '"0" is not a valid port'],
+    ["tcp:a:65536", '"65536" is not a valid port'],
+    ["tcp:a:1x", '"1x" is not a valid port'],
+    ["ptcp:x", '"x" is not a valid port'],
     ["ptcp:1:", "the host is missing"],
-  ])("refuses %j", (text, problem) => {
+  ])("rejects %j", (text, problem) => {
     expect(() => parseRemote(text)).toThrow(ConnectionError);
     expect(() => parseRemote(text)).toThrow(problem);
   });
 
-  test("never fails otherwise, and reads what it writes", () => {
+  test("throws only ConnectionError, and round-trips with formatRemote", () => {
     const method = fc.constantFrom("unix:", "tcp:", "ssl:", "punix:", "ptcp:", "pssl:", "");
     const rest = fc.string({ unit: fc.constantFrom(..."[]:%.0169afé /-") });
     fc.assert(
@@ -68,17 +68,17 @@ describe("parseRemote", () => {
 });
 
 describe("parseRemotes", () => {
-  test("lists, and lists of lists", () => {
+  test("parses comma-separated lists and arrays of them", () => {
     const remotes = parseRemotes(["tcp:a:1, tcp:[::1]:2", "unix:/s,"]);
     expect(remotes.map(formatRemote)).toEqual(["tcp:a:1", "tcp:[::1]:2", "unix:/s"]);
   });
 
-  test("one bad remote spoils the list, and is named", () => {
+  test("rejects a list with an invalid remote and names it", () => {
     expect(() => parseRemotes("tcp:a:1,foo:b")).toThrow('remote "foo:b": unknown method "foo"');
   });
 
   test("an empty list is an error", () => {
-    expect(() => parseRemotes(" , ")).toThrow("there is no remote in it");
+    expect(() => parseRemotes(" , ")).toThrow("the list is empty");
   });
 });
 
