@@ -1,4 +1,4 @@
-/** What is asked of our controllers, wherever they run in this process. */
+/** Helpers for in-process controllers. */
 
 import type { Controller } from "#core/controller/controller";
 import { DATABASE_NAMES } from "#core/model/databases";
@@ -14,7 +14,7 @@ export function describePlan(plan: readonly PlannedTransaction[]): string[] {
   );
 }
 
-/** What a full pass, from scratch, would write. */
+/** Returns the writes that a full reconciliation would plan. */
 export function listPendingWrites(
   controller: Controller,
   options: Parameters<typeof planFullPass>[2] = {},
@@ -23,8 +23,8 @@ export function listPendingWrites(
 }
 
 /**
- * Waits until it knows all that was committed before: what a server committed before it answers an `echo` has
- * been told before that.
+ * Waits until the replicas contain all earlier commits. A server sends their updates before it replies to
+ * `echo`.
  */
 export async function waitForReplicas(controller: Controller): Promise<void> {
   await Promise.all(

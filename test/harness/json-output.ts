@@ -1,6 +1,4 @@
-/**
- * What `--json` prints is what the package's JSON Schemas say: no less, and nothing that they don't know.
- */
+/** Validates `--json` output against the package's JSON Schemas. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
@@ -10,8 +8,8 @@ import { ROOT } from "./programs/ic-daemon.ts";
 const SCHEMA_DIRECTORY = join(ROOT, "json-schema");
 
 /**
- * Schemas let today's readers take what later versions add. A test is stricter: all that is printed is
- * described.
+ * The published schemas allow additional properties for forward compatibility. Tests reject them, so that all
+ * output is documented.
  */
 function forbidAdditionalProperties(schema: unknown): unknown {
   if (Array.isArray(schema)) return schema.map(forbidAdditionalProperties);
@@ -31,8 +29,7 @@ for (const name of readdirSync(SCHEMA_DIRECTORY)) {
 }
 
 /**
- * Reads an output of a subcommand, and checks it.
- *
+ * Parses and validates the JSON output of a subcommand.
  * @example expect(parseJsonOutput((await ovnIc(sandbox, "status", "--json")).stdout)).toMatchObject({ zones: [] });
  */
 export function parseJsonOutput(stdout: string): unknown {

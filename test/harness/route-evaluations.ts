@@ -1,24 +1,24 @@
 /**
- * What `ovn-ic route` says of all routes of a world, as ladders: each either ends at a rule that stops the
- * route, or the route is where it leads.
+ * Rule evaluations of the `route` subcommand for all routes of a fleet. Either a rule rejects a route, or the
+ * route must be installed.
  */
 import type { FailedRule, RouteExplanation, RuleResult } from "#core/explain/index";
 import { explainRoute, findNextFailedRule, listFailedRules, listRoutes } from "#core/explain/index";
 import type { FleetState } from "#core/state/fleet-state";
 
 export interface RouteEvaluation {
-  /** What it is of, for people, and to find it again. */
+  /** A readable, unique name. */
   readonly name: string;
-  /** The zone whose rules these are. */
+  /** The zone whose rules are evaluated. */
   readonly zone: string;
   readonly results: readonly RuleResult[];
-  /** Whether the route is where the ladder ends. */
+  /** Whether the route exists at the destination. */
   readonly isInstalled: boolean;
-  /** Whether it got to the first rung. */
+  /** Whether the route reached the first rule. */
   readonly isReached: boolean;
 }
 
-/** All ladders of a world: to the global database, and from there to each port. */
+/** Returns all evaluations: advertisement to IC-SB, and learning on each port. */
 export function collectRouteEvaluations(fleet: FleetState): RouteEvaluation[] {
   const prefixes = new Set(listRoutes(fleet).map(({ prefix }) => prefix));
   const found = [...prefixes].map((text) => explainRoute(fleet, { text, from: null, to: null }));
@@ -46,20 +46,20 @@ export function collectRouteEvaluations(fleet: FleetState): RouteEvaluation[] {
   return evaluations.filter(({ results }) => results.length > 0);
 }
 
-/** Of controllers that have nothing left to do: the ladders that lead elsewhere than the route is. */
+/** Returns the evaluations that contradict the databases. The controllers must have settled. */
 export function findInconsistentEvaluations(evaluations: readonly RouteEvaluation[]): string[] {
   return evaluations.flatMap(({ name, zone, results, isInstalled, isReached }) => {
     const stops = listFailedRules(results);
-    // A zone that takes no part leaves everything as it is.
+    // An unregistered zone changes nothing.
     if (!isReached || stops[0]?.reason === "zone-not-registered" || isInstalled === (stops.length === 0))
       return [];
     return [
-      `${zone}: ${name}: ${isInstalled ? "it is there" : "it is not there"}, ${stops.map(formatRuleResult).join(", ")}`,
+      `${zone}: ${name}: ${isInstalled ? "installed" : "not installed"}, ${stops.map(formatRuleResult).join(", ")}`,
     ];
   });
 }
 
-/** The first stops of ladders that one command is said to mend. */
+/** Returns the evaluations whose first failed rule has a single-command fix. */
 export function findFixableEvaluations(
   evaluations: readonly RouteEvaluation[],
 ): { readonly evaluation: RouteEvaluation; readonly stop: FailedRule }[] {
@@ -70,8 +70,8 @@ export function findFixableEvaluations(
 }
 
 /**
- * Where the routes of a ladder stop once its first stop is mended, as it is foretold: by the names of
- * ladders. What gets out of its zone then meets the rules of those who learn.
+ * Predicts the failed rules after the first one is fixed, by evaluation name. A route that is then advertised
+ * is subject to the learning rules of the other zones.
  */
 export function predictStopsAfterFix(
   evaluations: readonly RouteEvaluation[],
@@ -91,7 +91,7 @@ export function predictStopsAfterFix(
   ]);
 }
 
-/** Where these ladders stop. */
+/** Returns the current failed rules of these evaluations. */
 export function getCurrentStops(
   evaluations: readonly RouteEvaluation[],
   names: Iterable<string>,

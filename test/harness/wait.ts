@@ -1,23 +1,20 @@
-/** How long tests wait, and how. */
 import { deepStrictEqual } from "node:assert/strict";
 import { setTimeout as delay } from "node:timers/promises";
 
-/**
- * Milliseconds after which something that should happen is given up: for what hangs. On a quiet machine it
- * takes a second at most.
- */
+/** Timeout that detects hangs. On an idle machine, waits take a second at most. */
 export const WAIT_TIMEOUT_MS = 60_000;
 
-/** For tests that may be told to let a fault strike many times. */
+/** Timeout for fault tests, which can be configured to run many rounds. */
 export const HOUR_MS = 3_600_000;
 
-/**
- * Milliseconds between two looks at what tells nobody when it changes: files, processes, programs that are
- * not ours.
- */
+/** Polling interval for state without change notifications: files, processes and external programs. */
 const POLL_INTERVAL_MS = 10;
 
-/** Waits until a condition holds. @throws Error when it doesn't come true. */
+/**
+ * Waits until a condition is true.
+ *
+ * @throws Error on timeout.
+ */
 export async function waitUntil(
   condition: () => boolean | Promise<boolean>,
   description: string,
@@ -25,12 +22,16 @@ export async function waitUntil(
 ): Promise<void> {
   const deadline = performance.now() + timeoutMs;
   while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`in ${timeoutMs / 1000} s not true: ${description}`);
+    if (performance.now() > deadline) throw new Error(`timed out after ${timeoutMs / 1000} s waiting until: ${description}`);
     await delay(POLL_INTERVAL_MS);
   }
 }
 
-/** Asks until the answer is as expected. @throws AssertionError with the last answer when it never is. */
+/**
+ * Polls until the result equals `expected`.
+ *
+ * @throws AssertionError with the last result on timeout.
+ */
 export async function expectEventually<T>(poll: () => Promise<T>, expected: T): Promise<void> {
   const deadline = performance.now() + WAIT_TIMEOUT_MS;
   for (;;) {

@@ -1,13 +1,13 @@
 /**
- * Values of rows as tests write them down: sets are sorted arrays (of two or more, or none), maps are
- * objects, uuids are texts.
+ * Column values in test notation: sets are sorted arrays (except single elements), maps are objects, UUIDs
+ * are strings.
  */
 import type { JsonValue } from "ovsdb-client-ts";
 import type { JsonRow } from "./transact.ts";
 
 export type Cell = string | number | boolean | null | Cell[] | { [key: string]: Cell };
 
-/** Some columns of rows, in an order that is always the same. */
+/** Returns the given columns of each row, in a stable order. */
 export function toSortedCells(rows: readonly JsonRow[], columns: readonly string[]): Cell[][] {
   const list = rows.map((row) => columns.map((column) => toCell(row[column] ?? null)));
   return list.sort((a, b) => (JSON.stringify(a) < JSON.stringify(b) ? -1 : 1));
@@ -15,7 +15,7 @@ export function toSortedCells(rows: readonly JsonRow[], columns: readonly string
 
 function toCell(value: JsonValue): Cell {
   if (typeof value === "object" && value !== null && !Array.isArray(value))
-    throw new Error(`this is no value of a column: ${JSON.stringify(value)}`);
+    throw new Error(`invalid column value: ${JSON.stringify(value)}`);
   if (typeof value === "bigint") return String(value);
   if (!Array.isArray(value)) return value;
   const [kind, content] = value;

@@ -1,4 +1,4 @@
-/** The databases of several zones, read and written directly by those who judge. */
+/** Direct connections to the databases of several zones, for test setup and assertions. */
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
 import { WAIT_TIMEOUT_MS } from "../wait.ts";
@@ -27,14 +27,15 @@ export class DatabaseClients {
     return remote;
   }
 
-  /** The file of a database, if it is one of a sandbox. */
+  /** Returns the file of a sandbox database. */
   file(database: DatabaseId): string {
     return getDatabaseFile(this.remote(database));
   }
 
   /**
-   * Sends operations of RFC 7047, once there is a connection; again when it is lost. @throws Error when one
-   * of them fails.
+   * Sends RFC 7047 operations, and retries if the connection is lost.
+   *
+   * @throws Error if an operation fails.
    */
   async transact(database: DatabaseId, operations: readonly JsonValue[]): Promise<JsonRow[]> {
     const client = this.#client(database);
@@ -47,20 +48,20 @@ export class DatabaseClients {
     }
   }
 
-  /** All rows of a table. */
+  /** Returns all rows of a table. */
   async select(database: DatabaseId, table: string): Promise<JsonRow[]> {
     const [result] = await this.transact(database, [selectAll(table)]);
     return getSelectedRows(result);
   }
 
-  /** The tables that a server has. */
+  /** Returns the tables in the server's schema. */
   async listTables(database: DatabaseId): Promise<readonly string[]> {
     const client = this.#client(database);
     await client.ready();
     return [...client.serverSchema.tables.keys()];
   }
 
-  /** All rows that are compared, of all databases or of some. */
+  /** Returns the rows of the compared tables. */
   async dumpContents(names: readonly DatabaseId[] = this.names): Promise<DatabaseContents> {
     const entries = names.map(async (database) => {
       const known = new Set(await this.listTables(database));
@@ -71,12 +72,12 @@ export class DatabaseClients {
     return new Map(await Promise.all(entries));
   }
 
-  /** Waits until the servers of these have answered. */
+  /** Waits for a reply from the server of each database. */
   async ping(names: readonly DatabaseId[]): Promise<void> {
     await Promise.all(names.map((database) => this.transact(database, [])));
   }
 
-  /** Waits until the northd of each of these zones has done what NB asks for, as `--wait=sb` does. */
+  /** Waits until each zone's northd has processed NB, like `--wait=sb`. */
   async waitForNorthd(zones: Iterable<string>): Promise<void> {
     await Promise.all([...zones].map((zone) => this.#waitForZoneNorthd(`${zone}.nb`)));
   }
@@ -90,7 +91,7 @@ export class DatabaseClients {
     };
     const requested = await numbers({ op: "mutate", ...common, mutations: [["nb_cfg", "+=", 1]] });
     let done = requested.sb_cfg;
-    // Others ask, too: it may be at a number before this one, or beyond.
+    // Other clients also increment nb_cfg, so northd may skip the requested value.
     while (Number(done) < Number(requested.nb_cfg)) {
       const rows = [{ sb_cfg: done ?? 0 }];
       const wait = {
@@ -123,7 +124,7 @@ export class DatabaseClients {
   }
 }
 
-/** The file of a database of a sandbox, by its remote. */
+/** Returns the database file for a sandbox remote. */
 export function getDatabaseFile(remote: string): string {
   return remote.replace(/^unix:(.*)\.sock$/, "$1.db");
 }

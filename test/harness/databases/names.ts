@@ -1,17 +1,17 @@
 /**
- * What databases are called. Those of several zones: `ic.nb` and `ic.sb`, which all share, and of each zone
- * `az1.nb` and `az1.sb`. Those that one controller joins: `nb`, `sb`, `icNb`, `icSb`.
+ * Database names. A deployment has `ic.nb`, `ic.sb`, and per zone `az1.nb` and `az1.sb`. A controller refers
+ * to its four databases as `nb`, `sb`, `icNb` and `icSb`.
  */
 import type { DatabaseName } from "#core/model/databases";
 import { SCHEMAS } from "#core/model/databases";
 import type { Sandbox } from "#sandbox/index";
 
-/** `ic.nb`, `ic.sb`, or of a zone `az1.nb`, `az1.sb`. */
+/** A database of a deployment, such as `ic.nb` or `az1.sb`. */
 export type DatabaseId = `${string}.nb` | `${string}.sb`;
 
 export type ZoneRemotes = Readonly<Record<DatabaseName, string>>;
 
-/** Files of their schemas, without the ending. */
+/** Schema file names without the extension. */
 export const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nb",
   sb: "ovn-sb",
@@ -19,7 +19,7 @@ export const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
   icSb: "ovn-ic-sb",
 };
 
-/** Tables with one row, which stays for ever. */
+/** The single-row table of each database. */
 export const GLOBAL_TABLES: Readonly<Record<DatabaseName, string>> = {
   nb: "NB_Global",
   sb: "SB_Global",
@@ -27,31 +27,31 @@ export const GLOBAL_TABLES: Readonly<Record<DatabaseName, string>> = {
   icSb: "IC_SB_Global",
 };
 
-/** What a zone's controller calls a database. */
+/** Returns the controller's name for a database. */
 export function toDatabaseName(database: DatabaseId): DatabaseName {
   if (database === "ic.nb") return "icNb";
   if (database === "ic.sb") return "icSb";
   return database.endsWith(".sb") ? "sb" : "nb";
 }
 
-/** What servers call a database: `OVN_Northbound`. */
+/** Returns the schema name, such as `OVN_Northbound`. */
 export function getSchemaName(database: DatabaseId): string {
   return SCHEMAS[toDatabaseName(database)].name;
 }
 
-/** The zone whose database it is; null if all share it. */
+/** Returns the zone that owns a database, or null for an IC database. */
 export function getDatabaseZone(database: DatabaseId): string | null {
   return database.startsWith("ic.") ? null : database.slice(0, -3);
 }
 
-/** The database that a zone's controller means by a name. */
+/** Resolves a controller's database name in `zone`. */
 export function toDatabaseId<Z extends string>(zone: Z, name: DatabaseName): `${Z | "ic"}.${"nb" | "sb"}` {
   if (name === "icNb") return "ic.nb";
   if (name === "icSb") return "ic.sb";
   return `${zone}.${name}`;
 }
 
-/** What a zone's controller connects to. */
+/** Returns the remotes for a zone's controller. */
 export function getZoneRemotes<Z extends string>(
   zone: Z,
   remote: (database: `${Z | "ic"}.${"nb" | "sb"}`) => string,
@@ -60,7 +60,7 @@ export function getZoneRemotes<Z extends string>(
   return { nb: of("nb"), sb: of("sb"), icNb: of("icNb"), icSb: of("icSb") };
 }
 
-/** Where the databases of a sandbox are. */
+/** Returns the remote of each sandbox database. */
 export function getSandboxRemotes({ icNb, icSb, azs }: Sandbox): Map<DatabaseId, string> {
   const remotes = new Map<DatabaseId, string>([
     ["ic.nb", icNb],

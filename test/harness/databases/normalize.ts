@@ -1,6 +1,6 @@
 /**
- * What databases hold, in a form in which those of two places can be compared: rows are known by their names
- * instead of uuids, and tunnel keys are only right or wrong.
+ * Normalizes database contents so that two deployments can be compared. Names replace UUIDs, and tunnel keys
+ * are reduced to whether they are correct.
  */
 import type { JsonValue } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/model/databases";
@@ -9,13 +9,10 @@ import { toDatabaseName } from "./names.ts";
 import type { JsonRow } from "./transact.ts";
 import { getRowUuid } from "./transact.ts";
 
-/** Database, table, rows. */
+/** Rows by database and table. */
 export type DatabaseContents = Map<DatabaseId, Map<string, JsonRow[]>>;
 
-/**
- * Tables that controllers read or write, with what in them is not compared: northd's own work, counters, and
- * what uuids are for.
- */
+/** The compared tables, each with its ignored columns: northd's output, counters and UUIDs. */
 const IGNORED_COLUMNS_BY_TABLE: {
   readonly [D in DatabaseName]: { readonly [table: string]: readonly string[] };
 } = {
@@ -54,13 +51,10 @@ const IGNORED_COLUMNS_BY_TABLE: {
   },
 };
 
-/**
- * Keys of maps that hold uuids only for the controllers' own use; and one that C writes since 25.03, ours to
- * every NB.
- */
+/** Ignored map keys: internal UUIDs, and one key that OVN's ovn-ic writes only since 25.03. */
 const IGNORED_MAP_KEYS = new Set(["lr-id", "nb-id", "router-id"]);
 const NEWER_KEYS = new Set(["ic-vxlan_mode"]);
-/** Columns that C writes since 26.03. */
+/** Columns that OVN's ovn-ic writes since 26.03. */
 const NEWER_COLUMNS = new Set(["nb_ic_uuid", "type"]);
 const TYPED_TABLES = new Set(["Datapath_Binding", "Port_Binding"]);
 const IDENTIFYING_COLUMNS = [
@@ -74,7 +68,7 @@ const IDENTIFYING_COLUMNS = [
   "route_table",
 ];
 
-/** The transit switch that a logical switch stands for, whatever it is called. */
+/** Returns the transit switch that a logical switch represents, regardless of its own name. */
 function getTransitSwitchName(row: JsonRow): JsonValue | undefined {
   const config = Array.isArray(row.other_config) ? row.other_config[1] : undefined;
   const pairs = Array.isArray(config) ? config : [];
@@ -83,7 +77,8 @@ function getTransitSwitchName(row: JsonRow): JsonValue | undefined {
 }
 
 /**
- * One text per row: database, table, columns. Without `newer`, what only newer controllers write is left out.
+ * Returns one line per row: database, table, columns. Columns of newer releases are omitted unless `newer` is
+ * set.
  */
 export function normalizeContents(contents: DatabaseContents, newer = true): string[] {
   const labels = buildUuidLabels(contents);
@@ -115,8 +110,8 @@ export function normalizeContents(contents: DatabaseContents, newer = true): str
   function normalizeValue(value: JsonValue, name: string): JsonValue {
     if (!Array.isArray(value)) return typeof value === "string" ? (labels.get(value) ?? value) : value;
     const [kind, content] = value;
-    // A row that is not compared; or none: ovsdb-server 3.7 sometimes leaves a weak reference to a row that
-    // was deleted.
+    // The row is not compared, or is missing: ovsdb-server 3.7 sometimes leaves a weak reference to a deleted
+    // row.
     if (kind === "uuid") return labels.get(String(content)) ?? "";
     if (!Array.isArray(content)) return value;
     if (kind === "set") {
@@ -143,12 +138,12 @@ function createIgnoredColumnFilter(database: DatabaseId, table: string): (column
   return (column) => column === "_uuid" || column === "_version" || listed.has(column) !== listed.has("*");
 }
 
-/** The tables of a database that are compared. */
+/** Returns the compared tables of a database. */
 export function getComparedTables(database: DatabaseId): { readonly [table: string]: readonly string[] } {
   return IGNORED_COLUMNS_BY_TABLE[toDatabaseName(database)];
 }
 
-/** The rows that only one of two has, each with what that one is called. */
+/** Returns the rows that only one side has, each labelled with that side. */
 export function diffRows(
   one: readonly string[],
   other: readonly string[],
@@ -185,7 +180,7 @@ function buildUuidLabels(contents: DatabaseContents): Map<string, string> {
   return labels;
 }
 
-/** The address that northd gave a zone's monitors, by chance. */
+/** Returns the random MAC address that northd assigned to a zone's service monitors. */
 function findServiceMonitorMac(row: JsonRow): string | undefined {
   return /"svc_monitor_mac","([^"]+)"/.exec(JSON.stringify(row.options ?? ""))?.[1];
 }
@@ -195,10 +190,10 @@ function findZoneName(contents: DatabaseContents, uuid: string): string[] {
   return zones.flatMap((zone) => (getRowUuid(zone) === uuid ? [String(zone.name)] : []));
 }
 
-/** A router and a switch may have one name. */
+/** A router and a switch may have the same name. */
 const toRouterKey = (name: JsonValue): string => `router ${name}`;
 
-/** What the global database says: keys of switches, routers and ports, by name. */
+/** Returns the IC-SB tunnel keys of switches, routers and ports, by name. */
 function collectTunnelKeys(contents: DatabaseContents): Map<string, string> {
   const keys = new Map<string, string>();
   const icSb = contents.get("ic.sb");

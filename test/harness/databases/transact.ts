@@ -1,12 +1,16 @@
-/** Operations of RFC 7047, and what becomes of them. */
+/** Raw RFC 7047 operations and their results. */
 import type { JsonValue, OvsdbClient, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
 import { assertTransactSucceeded } from "#client/src/testing/programs";
 
-/** A row, or what became of an operation, as it is sent. */
+/** A row or an operation result, in wire format. */
 export type JsonRow = { readonly [column: string]: JsonValue };
 
-/** Sends operations, once there is a connection. @throws Error when one of them fails. */
+/**
+ * Waits for a connection and sends the operations.
+ *
+ * @throws Error if an operation fails.
+ */
 export async function transact(
   client: OvsdbClient<OvsSchema>,
   operations: readonly JsonValue[],
@@ -15,7 +19,7 @@ export async function transact(
   return assertTransactSucceeded(client.database, reply).filter(isJsonObject);
 }
 
-/** The rows of a `select`. */
+/** Returns the rows of a `select` result. */
 export function getSelectedRows(result: JsonRow | undefined): JsonRow[] {
   const rows = result?.rows;
   return Array.isArray(rows) ? rows.filter(isJsonObject) : [];
@@ -29,7 +33,7 @@ export function insert(table: string, name: string, row: JsonRow): JsonValue {
   return { op: "insert", table, "uuid-name": name, row: { ...row } };
 }
 
-/** Values as they are sent; `namedUuid` refers to what the same transaction inserts by that name. */
+/** Wire format constructors. `namedUuid` refers to a row inserted by the same transaction. */
 export const ovsdbMap = (pairs: Readonly<Record<string, string>>): JsonValue => [
   "map",
   Object.entries(pairs),

@@ -1,24 +1,24 @@
 /**
- * What servers have written to their files (ovsdb(5)): one record for each transaction that changed
- * something. Each is a line that begins with `OVSDB`, and one of JSON; the first is the schema.
+ * Reads standalone database files (ovsdb(5)). Each record is an `OVSDB` header line and a JSON line. The
+ * first record is the schema; the others are transactions that changed data.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Sandbox } from "#sandbox/index";
 import { getDatabaseFile } from "./database-clients.ts";
 
-/** What became of rows, null where one was deleted. */
+/** Changed rows by table and UUID. A deleted row is null. */
 export type LoggedTransaction = { readonly [table: string]: { readonly [uuid: string]: object | null } };
 
 export interface TransactionLogRecord {
-  /** When, in milliseconds since 1970. */
+  /** Commit time in milliseconds since the Unix epoch. */
   readonly date: number;
-  /** Of our programs and C's: the program's name and the words of its line. */
+  /** The transaction comment. The ctl programs record their name and arguments. */
   readonly comment: string;
   readonly tables: LoggedTransaction;
 }
 
-/** The transactions of a standalone server, by its file. */
+/** Returns the transactions in a standalone database file. */
 export function readTransactionLog(file: string): TransactionLogRecord[] {
   const lines = readFileSync(file, "utf8").split("\n");
   const [, ...records] = lines.filter((line) => line.startsWith("{")).map((line) => JSON.parse(line));
@@ -29,7 +29,9 @@ export function readTransactionLog(file: string): TransactionLogRecord[] {
   }));
 }
 
-/** What a standalone server of a sandbox writes from now on. */
+/**
+ * Returns a function that lists the transactions committed to a standalone sandbox database after this call.
+ */
 export function followTransactionLog(remote: string): () => LoggedTransaction[] {
   const file = getDatabaseFile(remote);
   const before = readTransactionLog(file).length;
@@ -39,7 +41,7 @@ export function followTransactionLog(remote: string): () => LoggedTransaction[] 
       .map(({ tables }) => tables);
 }
 
-/** How many transactions each database of a sandbox has. */
+/** Counts the transactions in each sandbox database. */
 export function countTransactions({ dir }: Sandbox): Record<string, number> {
   const names = readdirSync(dir, { recursive: true, encoding: "utf8" }).filter((name) =>
     name.endsWith(".db"),

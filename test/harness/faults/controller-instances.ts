@@ -1,7 +1,4 @@
-/**
- * Instances of the controller. A fault test needs no more of one than this, so that every form in which the
- * controller comes can take its place: as an object in this process, as `ovn-ic sync --watch`, as the daemon.
- */
+/** A common interface for fault tests to the in-process controller, `sync --watch` and the daemon. */
 
 import { Controller } from "#core/controller/controller";
 import type { ControllerConnectOptions } from "#core/controller/options";
@@ -11,18 +8,18 @@ import { programCommand } from "../programs/built-programs.ts";
 import { ChildDaemon } from "../programs/process.ts";
 
 export interface ControllerInstance {
-  /** As soon as it is the active one of its zone. */
+  /** Resolves when the instance becomes active. */
   readonly active: Promise<void>;
-  /** Ends it regularly. */
+  /** Stops the instance gracefully. */
   stop(): Promise<void>;
 }
 
-/** The environment that leads a program to databases. */
+/** Returns the environment variables that select the databases. */
 export function toDatabaseEnv({ nb, sb, icNb, icSb }: ZoneRemotes): NodeJS.ProcessEnv {
   return { ...process.env, OVN_NB_DB: nb, OVN_SB_DB: sb, OVN_IC_NB_DB: icNb, OVN_IC_SB_DB: icSb };
 }
 
-/** An instance in this process. */
+/** An in-process controller. */
 export class InProcessInstance implements ControllerInstance {
   readonly controller: Controller;
   readonly active: Promise<void>;
@@ -38,12 +35,12 @@ export class InProcessInstance implements ControllerInstance {
   }
 }
 
-/** An instance as `ovn-ic sync --watch`. */
+/** A `sync --watch` process. */
 export class SyncWatchInstance extends ChildDaemon implements ControllerInstance {
   readonly active: Promise<void>;
   readonly #listeners = new Set<(state: string) => void>();
 
-  /** @param log of standard error */
+  /** @param log the file for standard error */
   constructor(remotes: ZoneRemotes, log = "/dev/null") {
     const command = [...programCommand("ovn-ic"), "sync", "--watch", "--json"];
     super(command, log, { env: toDatabaseEnv(remotes), pipeStdout: true });
@@ -54,7 +51,7 @@ export class SyncWatchInstance extends ChildDaemon implements ControllerInstance
     this.active = this.waitForState("active");
   }
 
-  /** Resolves the next time that it says that it is in a state. */
+  /** Resolves when the process next reports the given state. */
   waitForState(wanted: "active" | "standby"): Promise<void> {
     return new Promise((resolve) => {
       const listener = (state: string) => {

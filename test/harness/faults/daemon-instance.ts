@@ -1,4 +1,4 @@
-/** Instances in the daemon form: ours, or the C program, which are told apart by nothing but the command. */
+/** Runs this project's daemon or OVN's ovn-ic. Only the command differs. */
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { TlsOptions } from "ovsdb-client-ts";
@@ -11,7 +11,7 @@ import { getControllerCommand } from "./controller-under-test.ts";
 export type DaemonState = "active" | "standby" | "paused";
 
 export interface DaemonInstanceOptions {
-  /** The program; default: ours, or what is tried instead. */
+  /** The daemon's command. Defaults to the controller under test. */
   readonly command?: readonly string[];
   readonly tls?: TlsOptions;
 }
@@ -22,7 +22,7 @@ export class DaemonInstance extends ChildDaemon implements ControllerInstance {
   readonly logFile: string;
   readonly #socket: string;
 
-  /** @param directory of the sandbox, for its control socket and log */
+  /** @param directory the sandbox directory, for the control socket and the log */
   constructor(remotes: ZoneRemotes, directory: string, options: DaemonInstanceOptions = {}) {
     const { command = getControllerCommand(directory), tls } = options;
     const base = join(directory, `ovn-ic-${++instanceCount}`);
@@ -39,7 +39,11 @@ export class DaemonInstance extends ChildDaemon implements ControllerInstance {
     return this.waitForState("active");
   }
 
-  /** Resolves when it says that it is in a state. @throws Error when it has ended */
+  /**
+   * Waits until the daemon reports the given state.
+   *
+   * @throws Error if the daemon has exited.
+   */
   async waitForState(wanted: DaemonState): Promise<void> {
     while ((await this.#sendCommand("status")) !== `Status: ${wanted}\n`) await delay(10);
   }
@@ -52,7 +56,7 @@ export class DaemonInstance extends ChildDaemon implements ControllerInstance {
     await this.#sendCommand("resume");
   }
 
-  /** What it answers; "" while it is not there yet. */
+  /** Returns the reply, or "" if the daemon is not listening yet. */
   async #sendCommand(command: string): Promise<string> {
     try {
       const reply = await callUnixctl(this.#socket, command, []);

@@ -1,12 +1,10 @@
 /**
- * What the operators of some zones want at a time: transit switches, and per zone gateways and one router
- * with static routes that has joined some of the switches. The core (gateway gwN, switch ts1 that everybody
- * has joined, route 172.16.N.0/24) is there from the beginning and for ever: what follows from it must never
- * be withdrawn, whatever happens.
+ * The desired configuration: transit switches, and per zone gateways and one router with static routes.
+ * Gateway gwN, switch ts1 and route 172.16.N.0/24 are permanent, so no fault may cause their withdrawal.
  */
 
 export interface DesiredZoneState {
-  /** The number of the zone: addresses have it in them. */
+  /** The zone number, used in addresses. */
   readonly n: number;
   readonly gateways: Set<string>;
   readonly attachedSwitches: Set<number>;
@@ -42,7 +40,7 @@ export class DesiredState {
     this.#listeners.add(listener);
   }
 
-  /** Changes one thing by chance. */
+  /** Makes one random change. */
   mutate(random: () => number): void {
     const zones = [...this.zones.values()];
     const zone = zones[Math.floor(random() * zones.length)];

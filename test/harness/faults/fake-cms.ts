@@ -1,7 +1,6 @@
 /**
- * The operators' side: keeps NB, SB and INB as a model says, whatever becomes of the databases, as a cloud
- * management system does. It compares what is with what should be after every change of either, hence a
- * database that has lost something gets it again.
+ * A cloud management system (CMS) that keeps NB, SB and IC-NB in the desired state. It reconciles after every
+ * change on either side, so it restores rows that a database has lost.
  */
 import type { OvsSchema, Replica, TableRequests, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -17,7 +16,7 @@ type NB = typeof nb;
 type SB = typeof sb;
 type ReconcileFunction<S extends OvsSchema> = (transaction: Transaction<S>, replica: Replica<S>) => void;
 
-/** Keeps one database as something wants it. */
+/** Reconciles one database. */
 class DatabaseWriter<S extends OvsSchema> {
   readonly #client: OvsdbClient<S>;
   readonly #replica: Replica<S>;
@@ -34,7 +33,7 @@ class DatabaseWriter<S extends OvsSchema> {
     this.#client.start();
   }
 
-  /** Writes what is missing, until nothing is. */
+  /** Writes until the database matches the desired state. */
   async reconcile(): Promise<void> {
     this.#dirty = true;
     if (this.#busy) return;
@@ -50,8 +49,8 @@ class DatabaseWriter<S extends OvsSchema> {
   }
 
   /**
-   * A switch that goes while a port is added to it, a disk that is full: the change that ends this leads here
-   * again, or else some time does.
+   * Handles transient errors, such as a concurrent deletion or a full disk. The next change or a timer
+   * triggers a retry.
    */
   #handleCommitError(message: string): void {
     if (!/constraint|referential|I\/O error/.test(message)) throw new Error(message);
@@ -66,7 +65,7 @@ class DatabaseWriter<S extends OvsSchema> {
 export class FakeCms {
   readonly #writers: readonly { reconcile(): Promise<void>; close(): Promise<void> }[];
 
-  /** @param remotes of `ic.nb`, and for each zone `ZONE.nb` and `ZONE.sb` */
+  /** @param remotes returns the remotes of `ic.nb`, `ZONE.nb` and `ZONE.sb` */
   constructor(model: DesiredState, remotes: (database: FaultDatabaseId) => string) {
     this.#writers = [
       new DatabaseWriter(icNb, remotes("ic.nb"), { Transit_Switch: {} }, (transaction, replica) => {
@@ -142,7 +141,7 @@ function listConfiguredRoutes(replica: Replica<NB>, router: LogicalRouter | unde
   return routes.filter((route) => !route.external_ids.has("ic-learned-route"));
 }
 
-/** Ports on those switches that the controller has made. */
+/** Reconciles the ports of the switches that the controller has created. */
 function reconcileSwitchPorts(
   zone: DesiredZoneState,
   transaction: Transaction<NB>,

@@ -1,7 +1,4 @@
-/**
- * Zones that faults strike: real databases and northd, reached directly by those who judge, and what they
- * hold.
- */
+/** The databases and northd processes of a fault test, with direct connections for assertions. */
 import type { JsonValue } from "ovsdb-client-ts";
 import { Controller } from "#core/controller/controller";
 import { CONTROLLER_RULES } from "#core/reconcilers/registry";
@@ -19,13 +16,12 @@ import { startNorthd } from "./northd.ts";
 export const ZONES = ["az1", "az2"] as const;
 export const DATABASES = ["ic.nb", "ic.sb", "az1.nb", "az1.sb", "az2.nb", "az2.sb"] as const;
 
-/** Of the global databases, or of a zone's. */
+/** An IC database or a zone's database. */
 export type FaultDatabaseId = (typeof DATABASES)[number];
 export type FaultZoneName = (typeof ZONES)[number];
 
-/** Milliseconds in which everything has to be in order again. */
+/** Time allowed for recovery from a fault. */
 const CONVERGENCE_TIMEOUT_MS = 40_000;
-/** Milliseconds between two looks at what several servers hold. */
 const POLL_INTERVAL_MS = 10;
 
 export class FaultDeployment {
@@ -39,7 +35,7 @@ export class FaultDeployment {
     this.#databases = new DatabaseClients(new Map([...getSandboxRemotes(sandbox), ...externalDatabases]));
   }
 
-  /** `externalDatabases` are databases that take the place of the sandbox's own. */
+  /** Starts the deployment. `externalDatabases` replace the sandbox's databases. */
   static async start(
     externalDatabases: ReadonlyMap<FaultDatabaseId, string> = new Map(),
   ): Promise<FaultDeployment> {
@@ -75,58 +71,54 @@ export class FaultDeployment {
     return this.#databases.remote(database);
   }
 
-  /** What a zone's controller connects to where nothing stands between. */
+  /** Returns a zone's remotes, without proxies. */
   remotes(zone: FaultZoneName) {
     return getZoneRemotes(zone, (database) => this.remote(database));
   }
 
-  /** The server of a database of the sandbox. */
+  /** Returns the server process of a sandbox database. */
   server(database: FaultDatabaseId): SandboxProcess {
     const name = database.startsWith("ic.") ? database.replace(".", "-") : database.replace(".", "/");
     const process = this.sandbox.processes.get(name);
-    if (process === undefined) throw new Error(`no server of ${database}`);
+    if (process === undefined) throw new Error(`no server for ${database}`);
     return process;
   }
 
-  /**
-   * Starts northd of a zone anew: a C program waits for up to 8 s before it connects again, and how long is
-   * not what is measured here.
-   */
+  /** Restarts a zone's northd, so that its reconnect backoff of up to 8 s is not measured. */
   async restartNorthd(database: FaultDatabaseId): Promise<void> {
     await this.#northds.get(database.slice(0, -3))?.restart();
   }
 
-  /** The file of a database of the sandbox. */
+  /** Returns the file of a sandbox database. */
   file(database: FaultDatabaseId): string {
     return this.#databases.file(database);
   }
 
-  /** Sends operations of RFC 7047, once there is a connection; again when it is lost. */
+  /** Sends RFC 7047 operations, and retries if the connection is lost. */
   transact(database: FaultDatabaseId, operations: readonly JsonValue[]): Promise<JsonRow[]> {
     return this.#databases.transact(database, operations);
   }
 
-  /** All rows of a table. */
+  /** Returns all rows of a table. */
   select(database: FaultDatabaseId, table: string): Promise<JsonRow[]> {
     return this.#databases.select(database, table);
   }
 
-  /** What is compared of all databases: see `normalizeContents`. */
+  /** Returns the rows of all databases, normalized by `normalizeContents`. */
   async rows(): Promise<string[]> {
     return normalizeContents(await this.#databases.dumpContents());
   }
 
-  /** Waits until every northd has done what NB asks for. */
+  /** Waits until every northd has processed NB. */
   waitForNorthd(): Promise<void> {
     return this.#databases.waitForNorthd(ZONES);
   }
 
   /**
-   * Waits until the databases hold what is expected, and a full pass of each zone's controller, from scratch,
-   * would write nothing.
+   * Waits until the databases have the expected rows and a full reconciliation would write nothing.
    *
-   * @returns the milliseconds that it took.
-   * @throws Error that says what is not as it should be.
+   * @returns the elapsed time in milliseconds.
+   * @throws Error with the remaining differences on timeout.
    */
   async waitForConvergence(
     expected: () => Promise<readonly string[]>,
@@ -149,7 +141,7 @@ export class FaultDeployment {
         this.#lastMissing = missing;
         await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
       }
-      throw new Error(`not in order after ${timeoutMs} ms:\n${this.#lastMissing.slice(0, 20).join("\n")}`);
+      throw new Error(`not converged after ${timeoutMs} ms:\n${this.#lastMissing.slice(0, 20).join("\n")}`);
     } finally {
       await Promise.all(observers.map((one) => one.close()));
     }
@@ -175,7 +167,7 @@ export class FaultDeployment {
   }
 }
 
-/** What a sandbox does to databases of its own. */
+/** Initializes an external database like a sandbox database. */
 async function initializeDatabase(
   sandbox: Sandbox,
   database: FaultDatabaseId,

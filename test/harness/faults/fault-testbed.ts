@@ -25,30 +25,28 @@ import { reportRecoveryTimes } from "./rounds.ts";
 import type { ZoneProxies } from "./zone-proxies.ts";
 import { startZoneProxies } from "./zone-proxies.ts";
 
-/**
- * Milliseconds after which the C program won't get anywhere: up to 8000 lie between its attempts to connect.
- */
+/** Convergence timeout for OVN's ovn-ic, whose reconnect backoff is up to 8 s. */
 const UPSTREAM_CONVERGENCE_TIMEOUT_MS = 25_000;
 
-/** OVSDB_TEST_RELAYS=1: all faults strike zones that read from relays. */
+/** With OVSDB_TEST_RELAYS=1, controllers read from relays in all fault tests. */
 const USE_RELAYS = process.env.OVSDB_TEST_RELAYS === "1";
 
 export interface FaultTestbedOptions {
-  /** Databases that take the place of the sandbox's own. */
+  /** Databases that replace the sandbox's. */
   readonly externalDatabases?: ReadonlyMap<FaultDatabaseId, string>;
-  /** What controllers connect to instead of a database, and not over a gate. */
+  /** Remotes that controllers connect to without a proxy. */
   readonly directRemotes?: ReadonlyMap<FaultDatabaseId, string>;
-  /** Whether they connect over TCP. */
+  /** Whether controllers connect over TCP. */
   readonly tcp?: boolean;
-  /** What they identify themselves with where they connect over TLS. */
+  /** The controllers' TLS credentials. */
   readonly tls?: TlsOptions;
-  /** What reaches a database for the controllers. Default: as everybody else does. */
+  /** Returns the controllers' remote for a database. Defaults to the deployment's remote. */
   readonly resolveRemote?: (database: FaultDatabaseId) => string;
-  /** Whether instances are daemons. Default: they are in this process, where they can be. */
+  /** Whether instances are daemons. By default they run in this process if possible. */
   readonly daemons?: boolean;
-  /** Whether controllers in this process read the global databases from relays, which no gate is before. */
+  /** Whether in-process controllers read the IC databases from relays, without a proxy. */
   readonly relays?: boolean;
-  /** How an instance is started otherwise. */
+  /** Overrides how an instance is started. */
   readonly start?: (remotes: ZoneRemotes, zone: FaultZoneName) => ControllerInstance;
 }
 
@@ -62,7 +60,7 @@ export class FaultTestbed {
   readonly #cms: FakeCms;
   readonly #invariants: InvariantChecker;
   readonly #options: FaultTestbedOptions;
-  /** Of the global databases: none, or one each. */
+  /** One relay per IC database, or none. */
   readonly relays: readonly Server[];
 
   private constructor(
@@ -84,7 +82,7 @@ export class FaultTestbed {
     for (const zone of ZONES) this.start(zone);
   }
 
-  /** Starts it all; everything is in order then. */
+  /** Starts the testbed and waits for convergence. */
   static async open(options: FaultTestbedOptions = {}): Promise<FaultTestbed> {
     const [deployment, reference] = await Promise.all([
       FaultDeployment.start(options.externalDatabases),
@@ -116,7 +114,7 @@ export class FaultTestbed {
     await this.deployment.stop();
   }
 
-  /** Starts an instance in a zone, which takes the place of the one that was. */
+  /** Starts an instance that replaces the zone's previous instance. */
   start(zone: FaultZoneName): ControllerInstance {
     const { start, daemons, tls } = this.#options;
     const remotes = this.#remotes(zone);
@@ -147,13 +145,14 @@ export class FaultTestbed {
     return pickRandom(this.random, values);
   }
 
-  /** A random moment: that it comes at any time is the point. */
+  /** Sleeps for a random time, so that faults occur at arbitrary points. */
   async sleepRandom(maxMs: number): Promise<void> {
     await new Promise((resolve) => setTimeout(resolve, this.random() * maxMs));
   }
 
   /**
-   * Lets a fault strike while changes flow, several times. After each, everything has to be as the twin is.
+   * Injects a fault `count` times while the configuration changes. After each round, the deployment must
+   * match the reference deployment.
    *
    * @param inject resolves when the fault is over.
    */
@@ -179,10 +178,7 @@ export class FaultTestbed {
     reportRecoveryTimes(name, durations, failures);
   }
 
-  /**
-   * Returns what goes wrong while the C program's zones converge; after that everything is in order for the
-   * next round.
-   */
+  /** Recovers the zones run by OVN's ovn-ic for the next round, and returns the failures observed. */
   async #recoverUpstream(durations: number[]): Promise<string[]> {
     const failures: string[] = [];
     const tryConverge = async (what: string) => {
@@ -211,7 +207,7 @@ export class FaultTestbed {
     return failures;
   }
 
-  /** Does to both worlds what isn't a fault but their operators' will. */
+  /** Applies an administrative change to both deployments. */
   async applyToBoth(work: (deployment: FaultDeployment) => Promise<void>): Promise<void> {
     await work(this.deployment);
     await this.#reference.restartAfter(work);
@@ -221,7 +217,7 @@ export class FaultTestbed {
     return this.deployment.waitForConvergence(() => this.#reference.rows(), timeoutMs);
   }
 
-  /** Changes by the operators, one after the other. */
+  /** Starts a continuous series of configuration changes. */
   #startChurn(): { stop(): void } {
     const timer = setInterval(() => this.model.mutate(this.random), 8);
     return { stop: () => clearInterval(timer) };

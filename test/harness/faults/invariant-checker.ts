@@ -1,8 +1,8 @@
 /**
- * Watches while faults strike. What must never happen, whatever else does:
- * - two rows of IC-SB share what must be unique;
- * - a route that follows from the core of the model is withdrawn, in IC-SB or from a router;
- * - a controller touches a row that is not its own.
+ * Checks these invariants during faults:
+ * - IC-SB rows do not share values that must be unique.
+ * - A permanent route is never withdrawn from IC-SB or from a router.
+ * - A controller modifies only the rows that it owns.
  */
 import type { AnyRow, OvsSchema, TableRequests } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -14,10 +14,10 @@ import type { FaultDatabaseId, FaultZoneName } from "./fault-deployment.ts";
 import { ZONES } from "./fault-deployment.ts";
 import type { ZoneProxies } from "./zone-proxies.ts";
 
-/** What a route of the core looks like in a row: over the switch that everybody has joined. */
+/** Matches the row of a permanent route through ts1. */
 const PERMANENT_ROUTE_PATTERN =
   /"(10\.0\.[12]\.1\/24|172\.16\.[12]\.0\/24)".*"nexthop":"169\.254\.100\.[12]"/;
-/** What rows of these tables must not share. */
+/** Column sets that must be unique, by table. */
 const UNIQUE_COLUMNS: Readonly<Record<string, readonly (readonly string[])[]>> = {
   Availability_Zone: [["name"]],
   Gateway: [["name"]],
@@ -35,14 +35,14 @@ interface ObservedWrite {
   readonly zone: FaultZoneName;
   readonly database: DatabaseName;
   readonly operation: Operation;
-  /** Whether the transaction asserts the global lock. */
+  /** Whether the transaction asserts the IC-SB lock. */
   readonly leader: boolean;
 }
 
 interface Operation {
   readonly op: string;
   readonly table: string;
-  /** The row that it is about. */
+  /** The affected row. */
   readonly uuid: string;
   readonly text: string;
 }
@@ -50,10 +50,10 @@ interface Operation {
 export class InvariantChecker {
   readonly #violations = new Set<string>();
   readonly #clients: OvsdbClient<OvsSchema>[] = [];
-  /** All rows that there ever were, as they were last. */
+  /** The last state of every row, including deleted rows. */
   readonly #rows = new Map<string, ObservedRow>();
   #written: ObservedWrite[] = [];
-  /** The routes that the operators' routers ever had: others may go as they like. */
+  /** Routes that have belonged to the CMS's routers. Other routes may be deleted. */
   readonly #routes = new Set<string>();
   /** The number of transactions that controllers sent. */
   transactions = 0;
@@ -73,7 +73,7 @@ export class InvariantChecker {
     }
   }
 
-  /** Looks at what passes through the gates of a controller. */
+  /** Inspects the traffic through a controller's proxies. */
   watch(proxies: ZoneProxies): void {
     proxies.onMessage((database, { from, text }) => {
       if (from !== "client" || !text.includes('"transact"')) return;
@@ -85,7 +85,7 @@ export class InvariantChecker {
     });
   }
 
-  /** What was seen since the last call that must never happen. */
+  /** Returns the violations since the last call. */
   takeViolations(): string[] {
     for (const written of this.#written) this.#checkWrite(written);
     this.#written = [];
@@ -140,7 +140,7 @@ export class InvariantChecker {
     const { op, table, uuid } = operation;
     if (!["update", "mutate", "delete"].includes(op)) return;
     const row = this.#rows.get(uuid)?.row;
-    if (row === undefined) return; // IC-NB, or a row that nobody saw
+    if (row === undefined) return; // IC-NB, or a row that was never observed
     const allowed =
       database === "icSb"
         ? leader || table === "IC_SB_Global" || this.#isOfZone(zone, table, row)
@@ -155,7 +155,7 @@ export class InvariantChecker {
   }
 }
 
-/** Whether a row of NB or SB is one that a controller may touch so. */
+/** Returns whether a controller may make this change to an NB or SB row. */
 function isAllowedZoneWrite(
   { op, table, text: words }: Operation,
   row: AnyRow,

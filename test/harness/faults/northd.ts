@@ -1,4 +1,3 @@
-/** The northd of a zone, whatever databases that has. */
 import { join } from "node:path";
 import { ServerProcess } from "#client/src/testing/server-process";
 
@@ -7,7 +6,11 @@ export interface Northd {
   stop(): Promise<void>;
 }
 
-/** @param sandbox the directory of the sandbox */
+/**
+ * Starts a zone's northd on the given databases.
+ *
+ * @param sandbox the sandbox directory
+ */
 export async function startNorthd(zone: string, sandbox: string, nb: string, sb: string): Promise<Northd> {
   const path = join(sandbox, zone, "northd.ctl");
   const args = [`--ovnnb-db=${nb}`, `--ovnsb-db=${sb}`, `--unixctl=${path}`, "-vsyslog:off"];

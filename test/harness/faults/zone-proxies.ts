@@ -1,7 +1,4 @@
-/**
- * The ways of one controller to its databases: a proxy before each, where connections are cut or stalled, and
- * where it is seen what it writes.
- */
+/** A proxy for each database of one controller, to drop or stall connections and to observe writes. */
 import type { ForwardedMessage, Proxy as Gate } from "#client/test/fixtures/proxy";
 import { startProxy } from "#client/test/fixtures/proxy";
 import type { DatabaseName } from "#core/model/databases";

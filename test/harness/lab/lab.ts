@@ -1,7 +1,6 @@
 /**
- * A lab: availability zones with real databases and northd, that are emptied and used again, so that many
- * short histories can be played in little time; and controllers, ours (in this process) or the C ones, that
- * are started anew for each.
+ * Zones with real databases and northd that are reset between scenarios, which is faster than starting new
+ * ones. Each scenario starts new controllers: this controller (in process) or OVN's ovn-ic.
  */
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
@@ -37,10 +36,7 @@ import { UpstreamDaemon } from "./upstream-daemon.ts";
 
 export type ControllerImplementation = "ovn-ic-tools" | "upstream";
 
-/**
- * Rounds in which C may change something before it is taken for one that never comes to rest. Where it does,
- * one is usual; where it doesn't, there are more rows after each.
- */
+/** Rounds with changes after which OVN's ovn-ic is assumed to loop forever. It normally settles in one. */
 const MAX_UPSTREAM_SETTLE_ROUNDS = 6;
 const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nbctl",
@@ -48,7 +44,7 @@ const CTL_PROGRAMS: Readonly<Record<DatabaseName, string>> = {
   icNb: "ovn-ic-nbctl",
   icSb: "ovn-ic-sbctl",
 };
-/** What in SB doesn't come from northd. */
+/** SB tables that northd does not populate. */
 const SB_TABLES = new Set([
   "Chassis",
   "Chassis_Private",
@@ -59,9 +55,9 @@ const SB_TABLES = new Set([
 ]);
 
 /**
- * What goes on between two looks at the databases, so that nothing can be on its way any more when these are
- * alike: so often each server has answered, and then C's main loop come round so many times. A server carries
- * out first what C sent before, and tells C of changes before it has answered twice more.
+ * Barriers between two samples, enough that equal samples mean that nothing is in flight. A barrier is a
+ * reply from each server, followed by several main loop iterations of OVN's ovn-ic. A server first executes
+ * pending requests, and sends the resulting updates within two more replies.
  */
 const SETTLE_BARRIERS = 4;
 const MAIN_LOOP_ITERATIONS = 3;
@@ -69,19 +65,18 @@ const MAIN_LOOP_ITERATIONS = 3;
 export class Lab {
   readonly sandbox: Sandbox;
   readonly #zones: readonly string[];
-  /** The zones that take part. */
+  /** The zones used by the current scenario. */
   #active: readonly string[];
-  /** Whether what only newer controllers write is compared. */
+  /** Whether columns written only by newer releases are compared. */
   readonly newer: boolean;
   readonly #databases: DatabaseClients;
   readonly #controllers: Controller[] = [];
   #written: string[] = [];
   readonly #upstreamDaemons: UpstreamDaemon[] = [];
-  /** The sandboxes that zones are in: the first has the global databases too. */
+  /** The zones' sandboxes. The first also hosts the IC databases. */
   readonly #sandboxes: readonly Sandbox[];
-  /** What runs the programs of each sandbox. */
   readonly #shells: ReadonlyMap<Sandbox, PersistentShell>;
-  /** The ctl programs of the zones. */
+  /** The zones' ctl daemons. */
   readonly #ctls = new Map<DatabaseId, Promise<UpstreamDaemon>>();
 
   private constructor(sandboxes: readonly [Sandbox, ...Sandbox[]], newer: boolean) {
@@ -91,13 +86,15 @@ export class Lab {
     this.#zones = sandboxes.flatMap(({ azs }) => [...azs.keys()]);
     this.newer = newer;
     this.#active = this.#zones;
-    // The first one's global databases take the place of the others'.
+    // All zones use the IC databases of the first sandbox.
     this.#databases = new DatabaseClients(
       new Map(sandboxes.toReversed().flatMap((one) => [...getSandboxRemotes(one)])),
     );
   }
 
-  /** `others` are sandboxes with zones of another OVN; their own global databases are not used. */
+  /**
+   * Starts a lab. `others` are sandboxes with zones of another OVN release; their IC databases are unused.
+   */
   static async start(options: SandboxOptions, newer = true, others: SandboxOptions[] = []): Promise<Lab> {
     return new Lab(await Promise.all([startSandbox(options), ...others.map(startSandbox)]), newer);
   }
@@ -133,14 +130,14 @@ export class Lab {
     return sandboxZone;
   }
 
-  /** What runs the programs of the OVN that a zone has, or that the global databases have. */
+  /** Returns the shell for a zone's OVN release, or for that of the IC databases if `zone` is null. */
   #shell(zone: string | null): PersistentShell {
     const shell = this.#shells.get(zone === null ? this.sandbox : this.#findSandbox(zone));
     if (shell === undefined) throw new Error(`no shell for ${zone}`);
     return shell;
   }
 
-  /** Starts a C controller, of the OVN that the zone has; resolves when the zone is registered. */
+  /** Starts the ovn-ic of the zone's OVN release, and waits until the zone is registered. */
   async #startUpstream(zone: string): Promise<UpstreamDaemon> {
     const { dir, nb, sb } = this.#findZone(zone);
     const { icNb, icSb } = this.sandbox;
@@ -186,9 +183,8 @@ export class Lab {
   }
 
   /**
-   * Runs commands: a database (`az1`, `az1.sb`, `ic`, `ic.sb`), and what its program is told. Those for one
-   * database that follow each other are one transaction. `{az1.sb TABLE CONDITION}` stands for the uuid of a
-   * row.
+   * Runs ctl commands, each prefixed with a database (`az1`, `az1.sb`, `ic`, `ic.sb`). Consecutive commands
+   * for one database form one transaction. `{az1.sb TABLE CONDITION}` expands to the UUID of a row.
    */
   async run(commands: readonly string[]): Promise<void> {
     const batches: { database: DatabaseId; words: string[] }[] = [];
@@ -205,7 +201,7 @@ export class Lab {
   async #runCtl(database: DatabaseId, words: readonly string[]): Promise<string> {
     const program = CTL_PROGRAMS[toDatabaseName(database)];
     const zone = getDatabaseZone(database);
-    // Those of the global databases have no daemon mode.
+    // ovn-ic-nbctl and ovn-ic-sbctl have no daemon mode.
     if (zone === null) return this.#shell(zone).run([program, ...words]);
     let ctl = this.#ctls.get(database);
     if (ctl === undefined) {
@@ -230,11 +226,11 @@ export class Lab {
     return this.#expandUuidPlaceholders(command.replace(text, uuid.trim()));
   }
 
-  /** Waits until every northd has done what NB asks for. */
+  /** Waits until every northd has processed NB. */
   async waitForNorthd(): Promise<void> {
     let over = false;
-    // 26.03.1 may fail an assertion when a switch is deleted and made again; it is started again then, as its
-    // option --monitor does.
+    // northd 26.03.1 may fail an assertion when a switch is deleted and recreated. Restart it, as --monitor
+    // would.
     const watch = async (zone: string): Promise<void> => {
       const process = this.#findSandbox(zone).processes.get(`${zone}/northd`);
       await process?.ended;
@@ -249,20 +245,19 @@ export class Lab {
   }
 
   /**
-   * Waits until nothing happens any more. Ours say when they have nothing left to write, and a full pass must
-   * find nothing then; of C it is taken from the databases, that did not change while northd did all that it
-   * was asked for, and C's main loop came round many times. In some states C writes for ever; then what it
-   * holds after many changes is taken as it is. No clock is asked: a slow machine has slow rounds, and as
-   * many.
+   * Waits until the lab is idle. This controller reports when it has settled, and a full reconciliation must
+   * then plan nothing. OVN's ovn-ic is idle if the databases stay unchanged while northd catches up and the
+   * main loop runs repeatedly. If it keeps writing, its state after a fixed number of rounds is used.
+   * Counting rounds makes the result independent of machine speed.
    */
   async settle(): Promise<void> {
     const hasUpstream = this.#upstreamDaemons.length > 0;
     const overall = AbortSignal.timeout(WAIT_TIMEOUT_MS);
-    // Most of what there is to do is done at once, and waits for no northd.
+    // Most of the work does not depend on northd.
     await this.#drainControllers(1, overall);
     let before = await this.#sampleActivity();
     for (let changes = 0; changes <= MAX_UPSTREAM_SETTLE_ROUNDS || !hasUpstream; changes++) {
-      // Where C writes for ever it is rounds that are counted, each of which may be slow.
+      // OVN's ovn-ic may loop for many slow rounds, so each round has its own timeout.
       const signal = hasUpstream ? AbortSignal.timeout(WAIT_TIMEOUT_MS) : overall;
       signal.throwIfAborted();
       await this.waitForNorthd();
@@ -273,7 +268,7 @@ export class Lab {
     }
   }
 
-  /** Gives the controllers time for what is on its way: C's so many fences, ours until they have settled. */
+  /** Waits for work in flight: `barriers` barriers for OVN's ovn-ic, or until this controller has settled. */
   async #drainControllers(barriers: number, signal: AbortSignal): Promise<void> {
     for (let i = 0; this.#upstreamDaemons.length > 0 && i < barriers; i++) {
       await this.#databases.ping(this.#listActiveDatabases());
@@ -287,7 +282,7 @@ export class Lab {
     );
   }
 
-  /** What tells whether something has happened: what ours have committed, and what C may have written. */
+  /** Samples this controller's commits and the rows that OVN's ovn-ic may have written. */
   async #sampleActivity(): Promise<ActivitySample> {
     const commits = this.#controllers.map(
       ({ scheduler: { counters } }) => `${counters.committed}/${counters.refused}`,
@@ -298,12 +293,12 @@ export class Lab {
     };
   }
 
-  /** What our controllers wrote, or tried to, since they were started. */
+  /** The writes attempted by the in-process controllers since they started. */
   get written(): string[] {
     return this.#written;
   }
 
-  /** What a full pass of our controllers would still do. */
+  /** Returns the writes that a full reconciliation would plan. */
   listPendingWrites(): string[] {
     return this.#controllers.flatMap((one) => listPendingWrites(one));
   }
@@ -329,7 +324,6 @@ export class Lab {
     return (await Promise.all(plans)).flat();
   }
 
-  /** The databases that take part. */
   #listActiveDatabases(): DatabaseId[] {
     const zones = new Set<string | null>([...this.#active, null]);
     return this.#databases.names.filter((name) => zones.has(getDatabaseZone(name)));
@@ -339,7 +333,7 @@ export class Lab {
     return this.#databases.dumpContents(this.#listActiveDatabases());
   }
 
-  /** The zones that take part, as the commands see them that only look. */
+  /** Reads the active zones as the read-only subcommands do. */
   async readFleetState(): Promise<FleetState> {
     const read = (name: DatabaseName, database: DatabaseId) =>
       dumpDatabase(name, this.#databases.remote(database), { selection: ROUTE_TABLES[name] });
@@ -359,8 +353,8 @@ export class Lab {
   }
 
   /**
-   * Empties the databases; zones have their names and learn and advertise routes. Of those zones that don't
-   * take part nothing is emptied, read or waited for.
+   * Empties the databases, names the zones, and enables route advertisement and learning. Zones not in
+   * `zones` are ignored until the next reset.
    */
   async reset(zones: readonly string[] = this.#zones): Promise<void> {
     await this.stopControllers();
@@ -404,7 +398,9 @@ interface ActivitySample {
   readonly contents: DatabaseContents | null;
 }
 
-/** Rows that were deleted and made again, as C does in some states, are the same. */
+/**
+ * Compares two samples. Rows that were deleted and recreated, as OVN's ovn-ic sometimes does, count as equal.
+ */
 function isSameSample(one: ActivitySample, other: ActivitySample): boolean {
   if (one.commits !== other.commits) return false;
   if (isDeepStrictEqual(one.contents, other.contents)) return true;
@@ -414,12 +410,15 @@ function isSameSample(one: ActivitySample, other: ActivitySample): boolean {
   return isDeepStrictEqual(before, now);
 }
 
-/** What a command names: a zone alone is its NB. */
+/** Parses a command's database prefix. A zone name alone means its NB. */
 function parseDatabaseTarget(target: string): DatabaseId {
   return target.endsWith(".sb") ? `${target.slice(0, -3)}.sb` : `${target.replace(/\.nb$/, "")}.nb`;
 }
 
-/** Another installation's programs that have namesakes in this package are not on the sandbox's PATH. */
+/**
+ * Creates a shell for a sandbox. Its PATH omits another installation's programs that share a name with this
+ * package's.
+ */
 function createShell(sandbox: Sandbox): PersistentShell {
   const path = `${join(sandbox.dir, "c-bin")}:${sandbox.env.PATH ?? process.env.PATH ?? ""}`;
   return new PersistentShell({ ...process.env, ...sandbox.env, PATH: path });

@@ -1,13 +1,12 @@
 /**
- * A shell that stays, to run many small programs: to fork it costs little, while to fork this process, with
- * all that it holds, takes longer than what the programs do. It ends when its input does, hence with this
- * process at the latest.
+ * A long-lived shell for running many short programs, because forking the test process takes longer than they
+ * do. The shell exits when its input closes, at the latest with this process.
  */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { spawn } from "node:child_process";
 import { quoteForShell } from "#sandbox/index";
 
-/** All that a program wrote, and its exit status. */
+/** Matches a program's output and exit status. */
 const EXIT_MARKER_PATTERN = /^([\s\S]*)<ended (\d+)>\n$/;
 
 export class PersistentShell {
@@ -15,7 +14,7 @@ export class PersistentShell {
   #output = "";
   #last: Promise<unknown> = Promise.resolve();
   #received: () => void = () => {};
-  /** Where daemons of this shell say who they are. */
+  /** Pidfiles of the daemons started by this shell. */
   readonly #pidfiles = new Set<string>();
 
   constructor(env: NodeJS.ProcessEnv) {
@@ -29,8 +28,9 @@ export class PersistentShell {
   }
 
   /**
-   * Runs a program after those that were asked for before; gives what it writes. @throws Error when its
-   * status isn't 0.
+   * Runs a program after all queued programs, and returns its output.
+   *
+   * @throws Error if the exit status is not 0.
    */
   run(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<string> {
     const result = this.#last.then(() => this.#run(argv, env));
@@ -51,7 +51,7 @@ export class PersistentShell {
     }
   }
 
-  /** Runs a program of OVN that goes on in the background, until this shell ends. */
+  /** Starts an OVN daemon that runs until this shell exits. */
   async startDaemon(
     argv: readonly string[],
     pidfile: string,
@@ -67,7 +67,7 @@ export class PersistentShell {
 
   #waitForOutput(): Promise<void> {
     return new Promise((resolve, reject) => {
-      const gone = () => reject(new Error(`the shell has ended: ${this.#output}`));
+      const gone = () => reject(new Error(`the shell exited: ${this.#output}`));
       if (this.#child.exitCode !== null || this.#child.signalCode !== null) return gone();
       this.#child.once("close", gone);
       this.#received = () => {

@@ -1,4 +1,4 @@
-/** Labs with the programs and schemas of a release. */
+/** Labs for specific OVN releases. */
 
 import type { OvnRelease } from "../programs/ovn-sid.ts";
 import { ensureSidOvn } from "../programs/ovn-sid.ts";
@@ -7,13 +7,13 @@ import { Lab } from "./lab.ts";
 export async function startLab(release: OvnRelease, zones: readonly string[] = ["az1", "az2"]): Promise<Lab> {
   if (release === "23.03.1") return Lab.start({ azs: zones }, false);
   const { root, version } = await ensureSidOvn();
-  // Sid moves on: rules of a newer release may differ, and whoever reads a failure should know which it was.
+  // Debian sid changes over time, and a newer release may behave differently.
   if (!version.startsWith("ovn-ic 26.03."))
-    throw new Error(`${root} has ${version}; the comparison is with 26.03`);
+    throw new Error(`${root} has ${version}, expected 26.03`);
   return Lab.start({ azs: zones, ovnRoot: root });
 }
 
-/** A lab in which az1 has NB and SB of 23.03.1, all else, the global databases too, is of 26.03. */
+/** Starts a lab in which az1 runs OVN 23.03.1. The other zones and the IC databases run 26.03. */
 export async function startMixedLab(): Promise<Lab> {
   const { root } = await ensureSidOvn();
   return Lab.start({ azs: ["az2", "az3"], ovnRoot: root }, false, [{ azs: ["az1"] }]);

@@ -1,6 +1,6 @@
-/** Topologies of a lab, and parts of them, as commands: see `Lab.run`. */
+/** Lab topologies, as commands for `Lab.run`. */
 
-/** A gateway of a zone. */
+/** Adds a gateway chassis to a zone. */
 export function gatewayCommands(zone: string, name: string, ip: string, type = "geneve"): string[] {
   return [
     `${zone}.sb chassis-add ${name} ${type} ${ip}`,
@@ -8,7 +8,7 @@ export function gatewayCommands(zone: string, name: string, ip: string, type = "
   ];
 }
 
-/** A router with a network of its own: 10.0.N.0/24 and fd01:N::/64. */
+/** Adds a router with the networks 10.0.N.0/24 and fd01:N::/64. */
 export function routerCommands(zone: string, n: number): string[] {
   return [
     `${zone} lr-add lr${n}`,
@@ -29,7 +29,7 @@ export function attachCommands(zone: string, n: number, k = 1): string[] {
   ];
 }
 
-/** Gateways and routers in both zones, and transit switch ts1, that nobody has joined. */
+/** Gateways and routers in both zones, and transit switch ts1 without ports. */
 export const UNATTACHED_TOPOLOGY: readonly (readonly string[])[] = [
   [
     "ic ts-add ts1",
@@ -40,33 +40,33 @@ export const UNATTACHED_TOPOLOGY: readonly (readonly string[])[] = [
   ],
 ];
 
-/** The same, joined. */
+/** Both routers attached to ts1. */
 export const ATTACHED_TOPOLOGY: readonly (readonly string[])[] = [
   ...UNATTACHED_TOPOLOGY,
   [...attachCommands("az1", 1), ...attachCommands("az2", 2)],
 ];
 
-/** The same, and after that in az1 an own static route. */
+/** `ATTACHED_TOPOLOGY` with a static route in az1. */
 export const STATIC_ROUTE_TOPOLOGY: readonly (readonly string[])[] = [
   ...ATTACHED_TOPOLOGY,
   ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9", "az1 lr-route-add lr1 fd02::/32 fd01:1::9"],
 ];
 
-/** Both zones' routers on a second transit switch too. */
+/** Both routers also attached to a second transit switch. */
 export const TWO_SWITCH_TOPOLOGY: readonly (readonly string[])[] = [
   ...ATTACHED_TOPOLOGY,
   ["ic ts-add ts2"],
   [...attachCommands("az1", 1, 2), ...attachCommands("az2", 2, 2)],
 ];
 
-/** Sets an option of a zone, and one of the port of its router lrN on ts1. */
+/** Commands that set an option on a zone, or on the ts1 port of its router lrN. */
 export const setZoneOption = (zone: string, text: string) => `${zone} set NB_Global . options:${text}`;
 export const setPortOption = (zone: string, n: number, text: string) =>
   `${zone} set Logical_Router_Port lr${n}-ts1 options:${text}`;
 
 /**
- * Static routes of a router, each by its columns: what ovn-nbctl would refuse, or write otherwise. Once for a
- * zone in each group.
+ * Adds static routes by column, including values that ovn-nbctl would reject or normalize. Use at most once
+ * per zone in a step.
  */
 export function rawRouteCommands(zone: string, router: string, ...routes: readonly string[]): string[] {
   return routes.flatMap((columns, i) => [
@@ -76,9 +76,8 @@ export function rawRouteCommands(zone: string, router: string, ...routes: readon
 }
 
 /**
- * Routes that the chassis of router lrN learned, as ovn-controller writes them: from northd's point of view
- * they are its own, and it deletes those of a router without dynamic routing when it comes round to it
- * (26.03.1).
+ * Adds routes learned by the chassis of router lrN, as ovn-controller writes them. northd 26.03.1 eventually
+ * deletes them if the router does not have dynamic routing enabled.
  */
 export function dynamicRouteCommands(zone: string, n: number, ...routes: readonly string[]): string[] {
   const router = `datapath={${zone}.sb Datapath_Binding nb_uuid={${zone} Logical_Router name=lr${n}}}`;
@@ -89,7 +88,7 @@ export function dynamicRouteCommands(zone: string, n: number, ...routes: readonl
   ];
 }
 
-/** A zone that nothing runs in, and rows that it has in the global database. */
+/** IC-SB rows of a zone without a controller. */
 export const CREATE_REMOTE_ZONE = ["ic.sb create Availability_Zone name=az9"];
 export const createRemoteRow = (table: string, columns: string) =>
   `ic.sb create ${table} availability_zone={ic.sb Availability_Zone name=az9} ${columns}`;

@@ -1,6 +1,6 @@
 /**
- * A program of OVN in the background, which does what it is told by its control socket: a controller, or one
- * of the ctl programs in daemon mode, which then need no process for each command.
+ * An OVN daemon driven through its control socket: ovn-ic, or a ctl program in daemon mode, which avoids a
+ * process per command.
  */
 import { connect } from "node:net";
 import { RequestError } from "ovsdb-client-ts";
@@ -20,9 +20,9 @@ export class UpstreamDaemon {
   }
 
   /**
-   * Starts a program, and resolves when it does what it is told. It ends with the shell at the latest.
+   * Starts a daemon and waits until it accepts commands. It exits with the shell at the latest.
    *
-   * @param base path of its files, without the endings `.pid`, `.ctl` and `.log`.
+   * @param base the path of its files, without `.pid`, `.ctl` or `.log`.
    */
   static async start(
     shell: PersistentShell,
@@ -36,15 +36,19 @@ export class UpstreamDaemon {
     return new UpstreamDaemon(control);
   }
 
-  /** Gives it a command. @throws RequestError with what it says. */
+  /**
+   * Sends a command.
+   *
+   * @throws RequestError with the daemon's error message.
+   */
   async run(command: string, args: readonly string[] = []): Promise<string> {
     return String(await this.#control.request(command, [...args], { timeout: WAIT_TIMEOUT_MS }));
   }
 
   /**
-   * Its main loop comes round so many times: once for each reply. What it is asked for is to compute
-   * everything anew, so that nothing depends on what its incremental engine noticed; releases without one
-   * refuse that, which is a reply too.
+   * Runs `count` main loop iterations, one per reply. Each request forces a full recompute, so that results
+   * do not depend on the incremental engine. Releases without that engine reply with an error, which also
+   * counts.
    */
   async runMainLoop(count: number): Promise<void> {
     for (let i = 0; i < count; i++) {
@@ -54,7 +58,7 @@ export class UpstreamDaemon {
     }
   }
 
-  /** Ends it; resolves when the process is gone, and with it its connections. */
+  /** Stops the daemon and waits until it has exited, which closes its connections. */
   async stop(): Promise<void> {
     await this.run("exit");
     await this.#ended;

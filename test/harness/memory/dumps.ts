@@ -1,4 +1,4 @@
-/** What would be read of databases of plain rows, if servers had them. */
+/** Converts in-memory fixtures to database dumps. */
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
 import { parseJson } from "ovsdb-client-ts";
 import { encodeDatum } from "#client/src/wire/datum";
@@ -7,13 +7,13 @@ import { FleetState as Insight } from "#core/state/fleet-state";
 import type { FixtureDatabase } from "./fixture-database.ts";
 import type { MemoryZone } from "./memory-zone.ts";
 
-/** All zones as somebody sees them who has these databases only: one zone's own, and the global ones. */
+/** Returns the fleet state as read from one zone's databases and the IC databases. */
 export function toFleetState({ databases: { nb, sb, icNb, icSb } }: Pick<MemoryZone, "databases">): Insight {
   const zone = { name: null, nb: toDatabaseDump(nb), sb: toDatabaseDump(sb) };
   return new Insight({ icNb: toDatabaseDump(icNb), icSb: toDatabaseDump(icSb), zones: [zone] });
 }
 
-/** What a server with these rows would have answered. */
+/** Returns the dump of a server with these rows. */
 export function toDatabaseDump<S extends OvsSchema>(database: FixtureDatabase<S>): DatabaseDump {
   const tables = [...database.serverSchema.tables.values()].map((table) => {
     const columns = [...table.columns.values()];
@@ -27,7 +27,7 @@ export function toDatabaseDump<S extends OvsSchema>(database: FixtureDatabase<S>
     database: database.name,
     remote: "",
     timestamp: "",
-    // Without what JSON doesn't have.
+    // Drops values that JSON cannot represent.
     schema: parseJson(JSON.stringify(database.serverSchemaJson)) as JsonObject,
     server: null,
     tables: Object.fromEntries(tables),

@@ -1,6 +1,6 @@
 /**
- * A database in memory whose rows are called by names. It keeps what a server keeps: else planners would be
- * tested with what can't be. And a little more: no row that nobody holds, and none that two rows hold.
+ * An in-memory database whose rows are addressed by label. It enforces the server's constraints, so that
+ * reconcilers are not tested on impossible states. It also rejects orphaned rows and rows with two parents.
  */
 import { createHash } from "node:crypto";
 import type {
@@ -28,12 +28,12 @@ import { RowLayout } from "#client/src/replica/row-layout";
 import { encodeDatum, normalizeDatum } from "#client/src/wire/datum";
 import type { DatabaseName, RowSource } from "#core/model/index";
 
-/** A change that a server would refuse. */
+/** A change that a server would reject. */
 export class FixtureError extends Error {}
 
 export type AnyColumns = { readonly [column: string]: unknown };
 
-/** A row that comes, one that changes, or one that goes; the latter two by their uuid. */
+/** An insert, or an update or delete by UUID. */
 export type AnyEdit =
   | { readonly insert: string; readonly row: AnyColumns }
   | { readonly update: string; readonly uuid: string; readonly row: AnyColumns }
@@ -41,7 +41,7 @@ export type AnyEdit =
 
 const labelsByUuid = new Map<string, string>();
 
-/** The uuid of a row that tests call by a name: always the same one. A uuid is itself. */
+/** Returns the deterministic UUID for a label. A UUID is returned unchanged. */
 export function labelToUuid(database: DatabaseName, table: string, label: string): Uuid {
   if (isUuid(label)) return label;
   const hex = createHash("sha1").update(`${database} ${table} ${label}`).digest("hex");
@@ -50,14 +50,13 @@ export function labelToUuid(database: DatabaseName, table: string, label: string
   return uuid;
 }
 
-/** What tests call a row. */
+/** Returns the label of a row. */
 export function uuidToLabel(uuid: string): string {
   return labelsByUuid.get(uuid) ?? uuid;
 }
 
 const schemas = new Map<OvsSchema, DatabaseSchema>();
 
-/** A schema, parsed once for all databases that have it. */
 function parseSchemaCached(schema: OvsSchema): DatabaseSchema {
   const known = schemas.get(schema) ?? parseSchema(schema);
   schemas.set(schema, known);
@@ -66,7 +65,7 @@ function parseSchemaCached(schema: OvsSchema): DatabaseSchema {
 
 export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
   readonly name: DatabaseName;
-  /** The server's schema, as it would send it. */
+  /** The server's schema in wire format. */
   readonly serverSchemaJson: OvsSchema;
   readonly #rows: MemoryDatabase<S>;
   readonly #description: S;
@@ -75,7 +74,7 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
   readonly #references: ReferenceColumns;
   #inserted = 0;
 
-  /** @param server what the server has: the description, unless it is an older one's */
+  /** @param server the server's schema, if it is older than `description` */
   constructor(name: DatabaseName, description: S, server: OvsSchema = description) {
     this.name = name;
     this.serverSchemaJson = server;
@@ -99,21 +98,20 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
     return this.#rows.table(name);
   }
 
-  /** A table whose columns are not known at compile time. */
+  /** Returns a table with untyped rows. */
   store(name: string): ReplicaTable<AnyRow> {
     if (!this.#layouts.has(name)) throw new FixtureError(`${this.name} has no table ${name}`);
     return getUntypedTable(this.#rows, name);
   }
 
-  /** All tables. */
   get stores(): Iterable<ReplicaTable<AnyRow>> {
     return [...this.#layouts.keys()].map((name) => this.store(name));
   }
 
   /**
-   * Makes some changes at once, and what follows from them.
+   * Applies edits and their side effects atomically.
    *
-   * @throws Refused, and then nothing has changed.
+   * @throws FixtureError if a constraint is violated. The database is then unchanged.
    */
   edit(edits: readonly AnyEdit[]): ChangeSet<OvsSchema> {
     const pending = new Map<Uuid, RowEdit>();
@@ -151,7 +149,7 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
     return labelToUuid(this.name, table, label);
   }
 
-  /** Rows that have a name are called by it, and the only row of a table by that table's. */
+  /** Returns the row's name, or the table name for a single-row table. */
   #defaultLabel(table: string, columns: AnyColumns): unknown {
     if (this.#described.tables.get(table)?.maxRows === 1) return table;
     return columns.name ?? columns.logical_port ?? `${table} ${++this.#inserted}`;
@@ -166,7 +164,7 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
     return Object.fromEntries(entries);
   }
 
-  /** References are written by the names of rows. */
+  /** Resolves row labels in references. */
   #resolve(value: unknown, { key }: ColumnSchema): unknown {
     const { refTable } = key;
     if (refTable === null) return value;
@@ -174,7 +172,11 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
     return Array.isArray(value) || value instanceof Set ? [...value].map(uuid) : uuid(value);
   }
 
-  /** Tries it on a copy. @throws Refused */
+  /**
+   * Validates the edits on a copy.
+   *
+   * @throws FixtureError if a constraint is violated.
+   */
   #check(edits: readonly RowEdit[]): void {
     const trial = new MemoryDatabase(this.#description, this.serverSchema, this.#rows);
     try {
@@ -187,7 +189,7 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
     }
   }
 
-  /** What servers don't mind, and can't be all the same. */
+  /** Finds states that servers accept but that do not occur in practice. */
   #findOwnershipViolation(
     trial: MemoryDatabase<S>,
     edits: readonly RowEdit[],
@@ -197,13 +199,13 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
       ({ table, uuid, row }) => row !== null && !getUntypedTable(trial, table).get(uuid),
     );
     if (lost !== undefined) return `${lost.table} ${uuidToLabel(lost.uuid)} is held by no row`;
-    // Nobody would know on which switch or router such a row is: not northd, and no planner. That can be
-    // relied on where only this zone, or its administrator, writes.
+    // Neither northd nor a reconciler could determine the switch or router of a shared row. This can be ruled
+    // out only in databases that other zones do not write.
     if (this.name !== "nb" && this.name !== "icNb") return null;
     for (const { table, new: row } of changes) {
       for (const referring of this.#references.byTable.get(table) ?? []) {
         if (this.#described.tables.get(referring.to)?.isRoot !== false) continue;
-        // It counts for each router that has it.
+        // A shared static route applies to each of its routers.
         if (referring.to === "Logical_Router_Static_Route") continue;
         const countReferrers = (uuid: Atom) =>
           (this.#references.byTarget.get(referring.to) ?? []).reduce(

@@ -1,6 +1,4 @@
-/**
- * Rows as fixtures: what planners know, written down as plain rows, typed by the descriptions of the schemas.
- */
+/** Reconciler inputs, written as plain rows and typed by the schemas. */
 import type { ChangeSet, ColumnName, Insert, OvsSchema, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas, TableKey, TableOf } from "#core/model/index";
 import { isSameIdentity, SCHEMAS, ZoneView } from "#core/model/index";
@@ -9,14 +7,14 @@ import type { AnyColumns, AnyEdit } from "./fixture-database.ts";
 import { FixtureDatabase, labelToUuid } from "./fixture-database.ts";
 
 /**
- * A row. `_uuid` is what others call it in their references, `name` or `logical_port` unless it is said:
- * `ports: ["lrp1"]`. A real uuid stays what it is, where the order of uuids matters.
+ * A fixture row. `_uuid` is its label in references, as in `ports: ["lrp1"]`, and defaults to `name` or
+ * `logical_port`. A real UUID is kept, for tests that depend on UUID order.
  */
 export type FixtureRow<D extends DatabaseName, T extends TableOf<D>> = Insert<Schemas[D], T> & {
   readonly _uuid?: string;
 };
 
-/** Rows by database and table. What is left out of a row has its default. */
+/** Rows by database and table. Omitted columns have their defaults. */
 export type FixtureRows = {
   readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: readonly FixtureRow<D, T>[] };
 };
@@ -31,13 +29,13 @@ export interface MemoryZoneOptions {
   readonly leader?: boolean;
   readonly confirmed?: number | null;
   readonly incomplete?: readonly TableKey[];
-  /** Tables and columns that the servers lack, being of an older release. */
+  /** Tables and columns to omit, to simulate an older release. */
   readonly without?: readonly (AnyTableKey | AnyColumnKey)[];
-  /** What is allowed in columns with an enum, where a server has less than the description. */
+  /** Allowed values of enum columns, to simulate an older release. */
   readonly enums?: { readonly [C in AnyColumnKey]?: readonly string[] };
 }
 
-/** One row's change. */
+/** A change to one row. */
 export type FixtureEdit<D extends DatabaseName> = {
   [T in TableOf<D>]:
     | { readonly insert: T; readonly row: FixtureRow<D, T> }
@@ -45,19 +43,19 @@ export type FixtureEdit<D extends DatabaseName> = {
     | { readonly delete: T; readonly uuid: string };
 }[TableOf<D>];
 
-/** The uuid of a row by what tests call it: for the places that refer to rows in text. */
+/** Returns the UUID for a row label, for references stored as strings. */
 export function fixtureUuid<D extends DatabaseName, T extends TableOf<D>>(
   database: D,
   table: T,
   label: string,
 ): Uuid<T> {
-  // The tag says into which table it points, and that is the table that it was made for.
+  // The cast is safe because the UUID was derived from `table`.
   return labelToUuid(database, table, label) as Uuid<T>;
 }
 
 export type FixtureDatabases = { readonly [D in DatabaseName]: FixtureDatabase<Schemas[D]> };
 
-/** Four databases, and what planners see of them. */
+/** Four in-memory databases and the reconcilers' view of them. */
 export class MemoryZone {
   readonly databases: FixtureDatabases;
   readonly view: ZoneView;
@@ -90,20 +88,20 @@ export class MemoryZone {
 
   #database(name: string): FixtureDatabase<OvsSchema> {
     const found = Object.values(this.databases).find((database) => database.name === name);
-    if (found === undefined) throw new Error(`there is no database ${name}`);
-    // What is done with it is checked when it is done.
+    if (found === undefined) throw new Error(`unknown database ${name}`);
+    // Edits are validated at run time.
     return found as unknown as FixtureDatabase<OvsSchema>;
   }
 
-  /** Changes rows of one database, as one transaction of a server does. */
+  /** Changes rows of one database in one transaction. */
   change<D extends DatabaseName>(database: D, ...edits: readonly FixtureEdit<D>[]): AppliedChanges {
     return this.edit(database, edits);
   }
 
-  /** The same, of rows whose types are not known. */
+  /** Like `change`, for untyped rows. */
   edit(database: DatabaseName, edits: readonly AnyEdit[]): AppliedChanges {
     const changes = this.#database(database).edit(edits);
-    // As the engine does when it hears of changes.
+    // The engine does the same for each update.
     this.view.reassignedRows.handleChanges(database, changes, this.view.zone);
     const before = this.view.identity;
     const identityChanged =
@@ -113,11 +111,11 @@ export class MemoryZone {
   }
 }
 
-/** What a replica announces. */
+/** The changes that a replica would emit. */
 export interface AppliedChanges {
   readonly database: DatabaseName;
   readonly changes: ChangeSet<OvsSchema>;
-  /** Whether this zone is another one now, whereupon everything is planned anew. */
+  /** Whether the zone's identity changed, which triggers a full reconciliation. */
   readonly identityChanged: boolean;
 }
 
@@ -134,12 +132,12 @@ function affectsZoneIdentity(view: ZoneView, database: DatabaseName, changes: Ch
   return changes.some(({ table }) => tables.includes(`${database}.${table}`));
 }
 
-/** What planners see of some rows. */
+/** Returns the reconcilers' view of the given rows. */
 export function createZoneView(given: FixtureRows, options: MemoryZoneOptions = {}): ZoneView {
   return new MemoryZone(given, options).view;
 }
 
-/** The schema of a server, which may be older than the description. */
+/** Builds a server schema, optionally reduced to that of an older release. */
 function buildServerSchema(
   database: DatabaseName,
   { without = [], enums = {} }: MemoryZoneOptions,
@@ -158,7 +156,7 @@ function buildServerSchema(
       const narrowed = { ...column.type, key: { ...column.type.key, enum: ["set", allowed] as const } };
       return [[name, { ...column, type: narrowed }] as const];
     });
-    // An index on a column that isn't there is none.
+    // Drop indexes on omitted columns.
     const indexes = (rest.indexes ?? []).filter((index) =>
       index.every((column) => left.some(([name]) => name === column)),
     );

@@ -1,8 +1,10 @@
-/** Debian's Chromium without its windows, which takes two thirds of the time, to look at pages with. */
+/** Debian's headless Chromium shell, which takes two thirds of the time of the full browser. */
 import type { Browser, Page } from "playwright-core";
 import { chromium } from "playwright-core";
 
-/** As root it runs without its own sandbox: it opens nothing but files of ours. */
+/**
+ * Starts the browser. As root it runs without its sandbox, which is safe because it opens only test pages.
+ */
 export function startBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath: "/usr/bin/chromium-headless-shell", args: ["--no-sandbox"] });
 }

@@ -1,34 +1,34 @@
 /**
- * Our programs as tests start them: as scripts that Node runs, or with OVSDB_TEST_NATIVE=1 as the executable
- * of `npm run build:native`.
+ * Commands for the built programs: Node.js scripts, or with OVSDB_TEST_NATIVE=1 the executable from `npm run
+ * build:native`.
  */
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 
 export type BuiltProgram = "ovn-ic" | "ovn-ic-nbctl" | "ovn-ic-sbctl";
 
-/** The repository: this file lies in it, or the bundle of a benchmark in dist/run. */
+/** The repository root. This code runs from the source tree, or from a benchmark bundle in dist/run. */
 export const ROOT = join(
   import.meta.dirname,
   import.meta.dirname.endsWith("dist/run") ? "../.." : "../../..",
 );
-/** Whether they are the executable. */
+/** Whether tests use the native executable. */
 export const IS_NATIVE = process.env.OVSDB_TEST_NATIVE === "1";
 
-/** The directory in which they lie by their names, for a PATH. */
+/** The directory of the programs, for PATH. */
 export const BIN_DIRECTORY = join(ROOT, IS_NATIVE ? "dist/native" : "bin");
 
 /**
- * The words that start a program.
+ * Returns the argv prefix that starts a program.
  *
- * @example await runProgram([...ours("ovn-ic"), "status"]);
+ * @example await runProgram([...programCommand("ovn-ic"), "status"]);
  */
 export function programCommand(program: BuiltProgram): readonly [file: string, ...words: string[]] {
   const path = join(BIN_DIRECTORY, program);
   return IS_NATIVE ? [path] : [process.execPath, path];
 }
 
-/** The same for a line of a shell, whatever is in the paths. */
+/** Returns `programCommand`, quoted for a shell. */
 export function programShellCommand(program: BuiltProgram): string {
   return programCommand(program)
     .map((word) => `'${word}'`)

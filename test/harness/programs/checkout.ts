@@ -1,11 +1,12 @@
-// The repository as others get it, to be packed and released without touching this one.
 import { cpSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const EXCLUDED_NAMES = new Set(["node_modules", "dist", ".git", ".cache", "api"]);
 
-/** Copies what is in the repository to a directory; Node packages are those of this one. */
+/**
+ * Copies the repository for packaging and release tests. The copy links to the installed Node.js packages.
+ */
 export function copyCheckout(directory: string): void {
   cpSync(ROOT, directory, {
     recursive: true,

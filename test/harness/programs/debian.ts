@@ -1,6 +1,6 @@
 /**
- * OVN of releases of Debian, each below a directory of its own: `.cache/ovn-SUITE` in the repository, or
- * `.cache/debian-SUITE` for a whole machine. `scripts/install-ovn.sh` fills that when it isn't there.
+ * OVN installations from Debian releases: `.cache/ovn-SUITE`, or `.cache/debian-SUITE` for a bootable system.
+ * `scripts/install-ovn.sh` creates them on demand.
  */
 import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
@@ -8,20 +8,22 @@ import { join } from "node:path";
 
 const REPOSITORY = join(import.meta.dirname, "../../..");
 
-/** Milliseconds that an installation may take. A hook that waits for one needs this as its time limit. */
+/** Installation timeout. Hooks that wait for an installation must use it as their timeout. */
 export const INSTALL_TIMEOUT_MS = 600_000;
 
 export interface DebianInstallation {
-  /** For the sandbox's option `ovnRoot`. */
+  /** The value for the sandbox option `ovnRoot`. */
   readonly root: string;
-  /** `ovn-ic 26.03.1`. */
+  /** For example, `ovn-ic 26.03.1`. */
   readonly version: string;
 }
 
 /**
- * @param kind `ovn`: what a sandbox needs; `debian`: a machine that can be booted, which only root can make
- * @param root where it is, if not in the usual place
- * @throws Error when it is neither there nor can be installed.
+ * Returns an installation, creating it if necessary.
+ *
+ * @param kind `ovn` for a sandbox, or `debian` for a bootable system (requires root)
+ * @param root overrides the default directory
+ * @throws Error if the installation fails.
  * @example const { root } = await ensureDebianOvn("ovn", "sid");
  */
 export function ensureDebianOvn(
@@ -30,7 +32,7 @@ export function ensureDebianOvn(
   root = join(REPOSITORY, ".cache", `${kind}-${suite}`),
 ): Promise<DebianInstallation> {
   mkdirSync(join(REPOSITORY, ".cache"), { recursive: true });
-  // Test files run side by side: the first one installs, the others wait.
+  // Test files run in parallel: the first installs while the others wait.
   const command = [
     join(REPOSITORY, `.cache/${kind}-${suite}.lock`),
     join(REPOSITORY, "scripts/install-ovn.sh"),
@@ -41,7 +43,7 @@ export function ensureDebianOvn(
   return new Promise((resolve, reject) => {
     execFile("flock", command, { encoding: "utf8", timeout: INSTALL_TIMEOUT_MS }, (error, stdout, stderr) => {
       if (error === null) resolve({ root, version: stdout.trim() });
-      else reject(new Error(`OVN of Debian ${suite} in ${root}: ${stderr.trim() || error.message}`));
+      else reject(new Error(`cannot install OVN from Debian ${suite} in ${root}: ${stderr.trim() || error.message}`));
     });
   });
 }

@@ -1,5 +1,4 @@
-// Shells that somebody sits at: what they complete depends on how each takes a line apart, and that no script
-// shows.
+// Runs interactive shells, because completion depends on how each shell splits the line.
 
 import { spawn } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -8,10 +7,10 @@ import { text } from "node:stream/consumers";
 import { BIN_DIRECTORY, ROOT } from "./built-programs.ts";
 import { createTempDirectory } from "./ic-daemon.ts";
 
-/** The keys that have a shell write all that it offers into the line, and then the line into a file. */
+/** Keys that insert all completions into the line, and that write the line to a file. */
 const [INSERT_COMPLETIONS_KEY, DUMP_LINE_KEY] = ["\u0014", "\u0007"];
 
-/** How each is told these keys, and where completion lies. */
+/** Startup files that bind these keys and load the completion scripts. */
 const SHELL_RC_FILES = {
   bash: (directory: string) => `set +o history
     source '${ROOT}/completion/ovn-ic-tools.bash'
@@ -35,11 +34,14 @@ export type CompletionShell = keyof typeof SHELL_RC_FILES | "fish";
 
 export interface CompletionOptions {
   readonly env?: Readonly<Record<string, string | undefined>>;
-  /** Seconds for names from databases; null: as people have it. Machines on which tests run are slow. */
+  /**
+   * Timeout for reading names from databases, raised for slow test machines. Null uses the production
+   * default.
+   */
   readonly timeoutSeconds?: number | null;
 }
 
-/** Types each line, and returns what the shell offers at its end, sorted. */
+/** Types each line and returns the sorted completions. */
 export async function getCompletions(
   shell: CompletionShell,
   lines: readonly string[],
@@ -55,14 +57,14 @@ export async function getCompletions(
     shell === "fish" ? await completeWithFish(lines, env) : await completeInteractively(shell, lines, env);
   return lines.map((line, i) => {
     const partialWord = /\S*$/.exec(line)?.[0] ?? "";
-    // Bash leaves the line up to here, and puts the words that it offers behind.
+    // Bash keeps this prefix and appends the completions.
     const stem = partialWord.slice(0, partialWord.search(/[^=:@]*$/));
     const words = outputs[i]?.split(" ").filter((word) => word !== "") ?? [];
     return words.map((word) => (word.startsWith(stem) ? word.slice(stem.length) : word)).sort();
   });
 }
 
-/** The words that come in the place of the one that was begun, for each line; none if nothing changes. */
+/** Returns the words that replace the partial word of each line, or none if the line is unchanged. */
 async function completeInteractively(
   shell: keyof typeof SHELL_RC_FILES,
   lines: readonly string[],

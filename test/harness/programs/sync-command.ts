@@ -1,4 +1,4 @@
-/** The built program `ovn-ic sync`, run in zone az1 of a sandbox. */
+/** Runs the built `sync` subcommand in zone az1 of a sandbox. */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { onTestFinished } from "vitest";

@@ -1,4 +1,3 @@
-/** Schemas of the newest release, as files for a sandbox. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,9 +9,8 @@ import { nb } from "#core/schema/nb";
 import { sb } from "#core/schema/sb";
 
 /**
- * A directory of schemas of the newest release: the interconnection databases as described here, and the
- * zones' as installed, with those tables and columns added that are described here and that the installed
- * release lacks. Its northd works with them.
+ * Writes the newest schemas to a directory for a sandbox. The IC schemas are this project's. The NB and SB
+ * schemas are the installed ones plus any missing tables and columns, so the installed northd still works.
  */
 export function writeNewestSchemas(): string {
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-schemas-"));

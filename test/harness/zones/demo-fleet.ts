@@ -1,6 +1,6 @@
 /**
- * An interconnection as one may find it: six zones on five transit switches, with some things that are wrong.
- * Tests of the topology look at it, and so do the pictures in docs/.
+ * A realistic fleet: six zones on five transit switches, with a few misconfigurations. Used by the topology
+ * tests and the images in docs/.
  */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
@@ -11,7 +11,7 @@ import { joinCtlCommands } from "../command-line.ts";
 
 const execute = promisify(execFile);
 
-/** Transit switches, each with the zones on it; zones are numbered in the order of CITIES. */
+/** The zones attached to each transit switch. */
 const ZONES_BY_SWITCH = {
   backbone: ["ams1", "fra1", "lon1", "mad1", "par1", "sto1"],
   storage: ["ams1", "fra1", "sto1"],
@@ -23,7 +23,7 @@ const ZONES_BY_SWITCH = {
 export const DEMO_ZONES = ZONES_BY_SWITCH.backbone;
 type DemoZone = (typeof DEMO_ZONES)[number];
 
-/** @param root of the repository, built */
+/** @param root the root of the built repository */
 export async function startDemoFleet(root: string): Promise<Sandbox> {
   const sandbox = await startSandbox({ azs: DEMO_ZONES, routes: true });
   try {
@@ -34,7 +34,7 @@ export async function startDemoFleet(root: string): Promise<Sandbox> {
     await Promise.all(DEMO_ZONES.map((zone) => addRouter(sandbox, zone)));
     await syncAllZones(sandbox, root);
     await Promise.all(DEMO_ZONES.map((zone) => attachToSwitches(sandbox, zone)));
-    // Madrid learns nothing of Stockholm, and on one transit switch it has lost its gateway.
+    // Madrid filters Stockholm's routes, and has no gateway on one transit switch.
     const deny = "options:ic-route-denylist=10.6.0.0/16";
     await sandbox.run("ovn-nbctl", ["--wait=sb", "set", "NB_Global", ".", deny], "mad1");
     for (let round = 0; round < 3; round++) await syncAllZones(sandbox, root);
@@ -45,7 +45,7 @@ export async function startDemoFleet(root: string): Promise<Sandbox> {
   }
 }
 
-/** Each zone's controller does once what it can. */
+/** Runs one sync in each zone. */
 export async function syncAllZones(sandbox: Sandbox, root: string): Promise<void> {
   for (const zone of DEMO_ZONES) {
     const env = { ...process.env, ...sandbox.env, ...getZoneEnv(sandbox, zone) };
@@ -60,7 +60,7 @@ function getZoneEnv(sandbox: Sandbox, zone: DemoZone): NodeJS.ProcessEnv {
 
 const getZoneNumber = (zone: DemoZone) => DEMO_ZONES.indexOf(zone) + 1;
 
-/** A gateway, and a router with two networks of the zone and a route to a third one. */
+/** Adds a gateway, and a router with two connected networks and a static route. */
 async function addRouter(sandbox: Sandbox, zone: DemoZone): Promise<void> {
   const n = getZoneNumber(zone);
   await sandbox.run(

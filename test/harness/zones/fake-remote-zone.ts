@@ -1,7 +1,4 @@
-/**
- * Another zone, as rows of the global database: what it asks for is written by hand, so that it can be
- * anything.
- */
+/** A remote zone that exists only as IC-SB rows, so that tests can write arbitrary values. */
 import { expect } from "vitest";
 import type { Diagnostic } from "#core/model/diagnostic";
 import { planFullPass } from "#core/reconcile/full-pass";
@@ -13,7 +10,7 @@ import { selectRows } from "./zones.ts";
 
 const REMOTE_ZONE_NAME = "az9";
 
-/** Makes rows of a zone named az9 and tells how to make and take away more of them. */
+/** Creates zone az9, and returns functions that add and delete its rows. */
 export async function createFakeRemoteZone(sandbox: Sandbox) {
   const sbctl = (...args: string[]) => sandbox.run("ovn-ic-sbctl", args);
   await sbctl("create", "Availability_Zone", `name=${REMOTE_ZONE_NAME}`);
@@ -25,7 +22,7 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
   return {
     zone,
     sbctl,
-    /** @param encaps pairs of an encapsulation's type and its address: no two gateways may have the same */
+    /** @param encaps encapsulation types and addresses, which must be unique across gateways */
     gateway: (name: string, ...encaps: (readonly [type: string, ip: string])[]) =>
       sbctl(
         ...joinCtlCommands(
@@ -67,7 +64,7 @@ export async function createFakeRemoteZone(sandbox: Sandbox) {
   };
 }
 
-/** Reasons that a zone's planners have now for leaving things out, without those that every zone has. */
+/** Returns the reconcilers' current rejection reasons, except those that every zone has. */
 export function listRejectionReasons(zone: TestController): string[] {
   const diagnostics: Diagnostic[] = [];
   planFullPass(zone.view, RECONCILERS, { explain: (diagnostic) => diagnostics.push(diagnostic) });
@@ -77,7 +74,7 @@ export function listRejectionReasons(zone: TestController): string[] {
     .sort();
 }
 
-/** What a zone's planners warn of now. */
+/** Returns the reconcilers' current warnings. */
 export function listWarnings(zone: TestController): string[] {
   const diagnostics = new Set<string>();
   planFullPass(zone.view, RECONCILERS, { warn: (diagnostic) => diagnostics.add(diagnostic.text) });

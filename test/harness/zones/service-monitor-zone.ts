@@ -1,7 +1,4 @@
-/**
- * A zone with ports that other zones ask to be monitored, which are rows of the global database here, as any
- * of them might have written them.
- */
+/** A zone whose ports are monitored for other zones. Their requests are written directly to IC-SB. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Row } from "ovsdb-client-ts";
@@ -14,10 +11,7 @@ import { createTestController, settle, startTestSandbox, writeDatabase } from ".
 
 type ServiceMonitorRow = Row<typeof icSb, "Service_Monitor">;
 
-/**
- * The newest schemas, but that the global southbound database takes any port and protocol: as a server might
- * that is none of ours.
- */
+/** Writes the newest schemas, modified so that IC-SB accepts any port and protocol. */
 export function writePermissiveSchemas(): string {
   const directory = writeNewestSchemas();
   const file = join(directory, "ovn-ic-sb.ovsschema");
@@ -31,8 +25,8 @@ export function writePermissiveSchemas(): string {
 }
 
 /**
- * Zone az2 with ports vm2 (10.0.2.5), vm3 (10.0.2.6), and vm4, whose address is not known. There is no
- * northd: the installed one deletes what it did not make.
+ * Starts zone az2 with ports vm2 (10.0.2.5), vm3 (10.0.2.6) and vm4 (unknown address). northd does not run,
+ * because the installed release deletes monitors that it did not create.
  */
 export async function startServiceMonitorZone(schemas = writeNewestSchemas()) {
   const sandbox = await startTestSandbox({ azs: ["az2"], northd: false, schemas });
@@ -65,7 +59,7 @@ export async function startServiceMonitorZone(schemas = writeNewestSchemas()) {
       });
   });
   await settle(sandbox, az2);
-  /** What a zone asks for: by default the health of vm2. */
+  /** Writes a zone's monitor requests, by default for vm2. */
   const requestMonitors = (zone: string, ...monitors: Partial<Omit<ServiceMonitorRow, "_uuid">>[]) =>
     writeIcSb((transaction) => {
       for (const monitor of monitors)
@@ -81,7 +75,7 @@ export async function startServiceMonitorZone(schemas = writeNewestSchemas()) {
           ...monitor,
         });
     });
-  /** Logical port and port of what is monitored, in order. */
+  /** Returns the logical port and port number of each monitor, sorted. */
   const listMonitored = () =>
     [...az2.view.sb.Service_Monitor].map((row) => `${row.logical_port}:${row.port}`).sort();
   const settled = () => settle(sandbox, az2);

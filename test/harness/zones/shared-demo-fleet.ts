@@ -1,4 +1,4 @@
-/** The world of cities.ts, started once for all tests of a file. */
+/** The fleet from demo-fleet.ts, shared by all tests in a file. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,13 +10,13 @@ import { startDemoFleet } from "./demo-fleet.ts";
 
 export interface DemoFleet {
   readonly sandbox: Sandbox;
-  /** Of all its databases. */
+  /** A snapshot of all databases. */
   readonly snapshot: string;
-  /** Gone when the tests are over. */
+  /** A directory that is removed after the tests. */
   readonly directory: string;
 }
 
-/** @returns what is there once the first test begins */
+/** Registers hooks that start and stop the fleet. The result is usable once the first test begins. */
 export function useDemoFleet(): DemoFleet {
   let sandbox: Sandbox | undefined;
   const directory = mkdtempSync(join(tmpdir(), "ic-demo-fleet-"));
@@ -34,7 +34,7 @@ export function useDemoFleet(): DemoFleet {
   }, WAIT_TIMEOUT_MS);
   return {
     get sandbox() {
-      if (sandbox === undefined) throw new Error("the cities are not there yet");
+      if (sandbox === undefined) throw new Error("the demo fleet has not started");
       return sandbox;
     },
     snapshot,

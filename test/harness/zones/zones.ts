@@ -1,6 +1,5 @@
 /**
- * Availability zones for tests: a sandbox with real databases and northd, and the topology of a first
- * tutorial in each zone.
+ * Test zones with real databases and northd. Each zone has this topology:
  *
  *     ls1 (10.0.N.0/24) -- lr1 -- ts1 (169.254.100.N/24)
  */
@@ -23,14 +22,14 @@ import type { DatabaseId } from "../databases/names.ts";
 import { getSandboxRemotes, getZoneRemotes } from "../databases/names.ts";
 import { WAIT_TIMEOUT_MS } from "../wait.ts";
 
-/** A sandbox that ends with the test. */
+/** Starts a sandbox that stops when the test ends. */
 export async function startTestSandbox(options: SandboxOptions = {}): Promise<Sandbox> {
   const sandbox = await startSandbox({ azs: ["az1", "az2"], routes: true, ...options });
   onTestFinished(() => sandbox.stop(), WAIT_TIMEOUT_MS);
   return sandbox;
 }
 
-/** Writes to a database as somebody else would: over a connection of its own, knowing all its rows. */
+/** Writes to a database as an external client, with a separate connection and replica. */
 export async function writeDatabase<S extends OvsSchema>(
   schema: S,
   remotes: string,
@@ -48,7 +47,7 @@ export async function writeDatabase<S extends OvsSchema>(
   }
 }
 
-/** Gives a zone a gateway, and a router between a network of its own and transit switches. */
+/** Adds a gateway, and a router between a local network and transit switches. */
 export async function addRouter(sandbox: Sandbox, zone: string, n: number): Promise<void> {
   await sandbox.run(
     "ovn-sbctl",
@@ -73,7 +72,7 @@ export async function addRouter(sandbox: Sandbox, zone: string, n: number): Prom
   );
 }
 
-/** Connects a zone's router to a transit switch, which must be there. */
+/** Attaches a zone's router to an existing transit switch. */
 export async function attachToSwitch(sandbox: Sandbox, zone: string, n: number, name = "ts1"): Promise<void> {
   const routerPort = `lr1-${name}`;
   const switchPort = `${name}-${zone}`;
@@ -95,7 +94,7 @@ export interface TestController extends Controller {
   readonly written: PlannedTransaction[];
 }
 
-/** Our controller in a zone, running in this process until the test ends. */
+/** Creates an in-process controller that stops when the test ends. */
 export function createTestController(
   sandbox: Sandbox,
   zone: string,
@@ -118,7 +117,7 @@ export function createTestController(
   return Object.assign(made, { written });
 }
 
-/** Runs a pass to its end, as `ovn-ic sync --once` does. Returns what was written. */
+/** Reconciles once, like `sync --once`, and returns the writes. */
 export async function syncOnce(sandbox: Sandbox, zone: string): Promise<PlannedTransaction[]> {
   const once = createTestController(sandbox, zone);
   once.start();
@@ -128,8 +127,8 @@ export async function syncOnce(sandbox: Sandbox, zone: string): Promise<PlannedT
 }
 
 /**
- * Waits until all is quiet: northd has answered, every controller knows all that was committed, and has
- * nothing left to write. A full pass must find nothing then.
+ * Waits until northd and all controllers have caught up and are idle. Asserts that a full reconciliation
+ * plans nothing.
  */
 export async function settle(sandbox: Sandbox, ...controllers: TestController[]): Promise<void> {
   const signal = AbortSignal.timeout(WAIT_TIMEOUT_MS);
@@ -147,7 +146,7 @@ export async function settle(sandbox: Sandbox, ...controllers: TestController[])
 
 const clientsBySandbox = new WeakMap<Sandbox, DatabaseClients>();
 
-/** The databases of a sandbox, to be read directly until the test ends. */
+/** Returns direct connections to a sandbox's databases. They close when the test ends. */
 function getDatabaseClients(sandbox: Sandbox): DatabaseClients {
   const databases = clientsBySandbox.get(sandbox) ?? new DatabaseClients(getSandboxRemotes(sandbox));
   if (!clientsBySandbox.has(sandbox)) {
@@ -157,7 +156,7 @@ function getDatabaseClients(sandbox: Sandbox): DatabaseClients {
   return databases;
 }
 
-/** Some columns, with commas between them, of all rows of a table, in an order that is always the same. */
+/** Returns the given comma-separated columns of all rows, in a stable order. */
 export async function selectRows(
   sandbox: Sandbox,
   database: DatabaseId,
@@ -167,7 +166,7 @@ export async function selectRows(
   return toSortedCells(await getDatabaseClients(sandbox).select(database, table), columns.split(","));
 }
 
-/** The learned routes of a zone's routers: prefix, next hop. */
+/** Returns the prefix and next hop of a zone's learned routes. */
 export async function listLearnedRoutes(sandbox: Sandbox, zone: string): Promise<string[]> {
   const routes = await selectRows(
     sandbox,
@@ -180,7 +179,7 @@ export async function listLearnedRoutes(sandbox: Sandbox, zone: string): Promise
     .map(([prefix, nexthop]) => `${prefix} ${nexthop}`);
 }
 
-/** What a zone has advertised, or all zones: prefix, next hop, origin. */
+/** Returns the prefix, next hop and origin of the routes advertised by one zone or all zones. */
 export async function listAdvertisedRoutes(sandbox: Sandbox, zone?: string): Promise<string[]> {
   const zones = await selectRows(sandbox, "ic.sb", "Availability_Zone", "_uuid,name");
   const names = new Map(zones.map(([uuid, name]) => [uuid, name]));
@@ -190,7 +189,7 @@ export async function listAdvertisedRoutes(sandbox: Sandbox, zone?: string): Pro
     .map(([prefix, nexthop, origin]) => `${prefix} ${nexthop} ${origin}`);
 }
 
-/** Two zones with routers on transit switch ts1, run by controllers in this process, and settled. */
+/** Starts two zones attached to ts1 with in-process controllers, and waits until they settle. */
 export async function startTwoZones(
   options: Partial<ControllerConfig> = {},
   sandboxOptions: SandboxOptions = {},
@@ -212,7 +211,7 @@ export async function startTwoZones(
   return { sandbox, az1, az2, settled, nbctl, sbctl };
 }
 
-/** Two zones that have learned from each other, and run no controller. */
+/** Starts two zones that have exchanged routes, with no controller running. */
 export async function startTwoSyncedZones(options: SandboxOptions = {}): Promise<Sandbox> {
   const sandbox = await startTestSandbox(options);
   await Promise.all([addRouter(sandbox, "az1", 1), addRouter(sandbox, "az2", 2)]);
