@@ -1,8 +1,8 @@
 /**
- * A chassis: a namespace with ovs-vswitchd (userspace datapath) and ovn-controller, as on a host of its own,
- * and its Open_vSwitch database.
+ * A chassis: a network namespace with its own Open_vSwitch database, ovs-vswitchd (userspace datapath) and
+ * ovn-controller.
  *
- *     eth0 -- br-phys (tunnel address) -- br-int -- virtual machines
+ *     eth0 -- br-phys (tunnel address) -- br-int -- VMs
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
@@ -15,12 +15,12 @@ export interface ChassisOptions {
   readonly name: string;
   readonly directory: string;
   readonly zone: SandboxZone;
-  /** The namespace in which all hosts meet, and its bridge. */
+  /** The namespace whose bridge connects all hosts. */
   readonly underlay: Namespace;
   readonly bridge: string;
-  /** Address of tunnels. */
+  /** The tunnel endpoint address. */
   readonly address: string;
-  /** Whether it takes packets to other availability zones. */
+  /** Whether the chassis is an interconnection gateway. */
   readonly gateway: boolean;
 }
 
@@ -39,7 +39,7 @@ export class Chassis {
     this.#options = options;
   }
 
-  /** Starts a chassis. `made` gets it before anything can fail, so that it can be removed. */
+  /** Starts a chassis. `made` receives it before anything can fail, so that the caller can clean up. */
   static async start(options: ChassisOptions, made: (chassis: Chassis) => void): Promise<Chassis> {
     const chassis = new Chassis(options, await Namespace.make());
     made(chassis);
@@ -51,7 +51,7 @@ export class Chassis {
     return chassis;
   }
 
-  /** Takes leave of its zone, as for maintenance: its packets go elsewhere, if there is anywhere. */
+  /** Leaves the zone gracefully, as for maintenance. Traffic moves to another gateway if there is one. */
   async leave(): Promise<void> {
     await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "exit"], {
       ...process.env,
@@ -59,7 +59,7 @@ export class Chassis {
     });
   }
 
-  /** A virtual machine: a namespace behind a port of br-int. */
+  /** Adds a VM: a namespace attached to br-int. */
   async addVm(port: string, mac: string, address: string, gateway: string): Promise<Namespace> {
     const machine = await Namespace.make();
     const tap = `vm${this.#vmCount++}`;
@@ -82,7 +82,7 @@ export class Chassis {
     return machine;
   }
 
-  /** Computes all flows anew. 23.03 keeps the old tunnel key of a port whose key changes. */
+  /** Recomputes all flows. OVN 23.03 otherwise keeps using a port's old tunnel key. */
   async recompute(): Promise<void> {
     const env = { ...process.env, OVN_RUNDIR: this.#directory };
     await runOrThrow(["ovn-appctl", "-t", "ovn-controller", "inc-engine/recompute"], env);
@@ -102,7 +102,7 @@ export class Chassis {
     for (const daemon of this.#daemons) daemon.signal(signal);
   }
 
-  /** A power cut: nothing here runs any more. */
+  /** Kills all daemons, as in a power failure. */
   async kill(): Promise<void> {
     await Promise.all(this.#daemons.map((daemon) => daemon.kill()));
     await this.namespace.remove();
@@ -160,7 +160,7 @@ export class Chassis {
         "set Bridge br-int datapath_type=netdev fail_mode=secure",
       ),
     );
-    // On br-phys, not on eth0, where tunnels would find no route.
+    // With the address on eth0, the tunnels would have no route.
     await this.namespace.ip(`addr add ${address}/24 dev br-phys`, "link set br-phys up");
   }
 }

@@ -1,15 +1,14 @@
 /**
- * Network namespaces for tests. They have no names: each lives as long as the process that holds it, and the
- * kernel ends that process with ours, however ours ends. With a namespace go its interfaces, and the far ends
- * of its veth pairs. So nothing stays behind, nothing is ever made in the host's own namespace, and two runs
- * can't meet.
+ * Anonymous network namespaces. Each lives as long as its holder process, which the kernel kills when the
+ * test process exits. Its interfaces and their veth peers are removed with it. Nothing is created in the
+ * host's namespace, so concurrent runs cannot collide.
  */
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { runOrThrow } from "../harness/programs/process.ts";
 
-/** Programs that a test of packets can't do without, and the Debian package of each. */
+/** Programs required by the packet tests, and their Debian packages. */
 const REQUIRED_PROGRAMS = new Map([
   ["ip", "iproute2"],
   ["ping", "iputils-ping"],
@@ -21,19 +20,20 @@ const REQUIRED_PROGRAMS = new Map([
 ]);
 
 /**
- * @throws Error that says what is missing: without these nothing can be said about packets, so the test has
- *   to fail.
+ * Checks the prerequisites of the packet tests, which fail instead of being skipped.
+ *
+ * @throws Error that names the missing prerequisite.
  */
 export async function requireNetworking(): Promise<void> {
   if (process.getuid?.() !== 0)
-    throw new Error("tests with packets need root: run `npm run test:e2e` as root");
+    throw new Error("packet tests require root: run `npm run test:e2e` as root");
   for (const [program, name] of REQUIRED_PROGRAMS) {
     const found = await runOrThrow(["sh", "-c", `command -v ${program}`]).catch(() => "");
     if (found === "") throw new Error(`${program} is missing: apt-get install ${name}`);
   }
   await runOrThrow(["unshare", "--net", "ip", "link", "set", "lo", "up"]).catch((error: Error) => {
     throw new Error(
-      `network namespaces can't be made here, and without them there are no packets: ${error.message}`,
+      `cannot create a network namespace: ${error.message}`,
     );
   });
 }
@@ -46,11 +46,11 @@ export class Namespace {
   }
 
   static async make(): Promise<Namespace> {
-    // The holder says a word as soon as it is in its namespace.
+    // The holder prints a line once it is in its namespace.
     const command = ["--pdeathsig", "KILL", "unshare", "--net", "sh", "-c", "echo made; exec sleep infinity"];
     const holder = spawn("setpriv", command, { stdio: ["ignore", "pipe", "inherit"] });
     const ended = once(holder, "exit").then(() => {
-      throw new Error("a network namespace could not be made");
+      throw new Error("cannot create a network namespace");
     });
     await Promise.race([once(holder.stdout, "data"), ended]);
     ended.catch(() => {});
@@ -61,7 +61,7 @@ export class Namespace {
     return String(this.#holder.pid);
   }
 
-  /** A command line that runs in this namespace. */
+  /** Wraps a command so that it runs in this namespace. */
   inside(command: readonly string[]): string[] {
     return ["nsenter", `--net=/proc/${this.pid}/ns/net`, ...command];
   }
@@ -70,12 +70,12 @@ export class Namespace {
     return runOrThrow(this.inside(command));
   }
 
-  /** Runs several commands of `ip`, one per line. */
+  /** Runs `ip` commands, one per line. */
   async ip(...lines: string[]): Promise<void> {
     for (const line of lines) await this.run("ip", ...line.split(" "));
   }
 
-  /** A pair of interfaces, one end here, the other in another namespace. */
+  /** Creates a veth pair between this namespace and `other`. */
   async connect(name: string, other: Namespace, otherName: string): Promise<void> {
     await this.ip(
       `link add ${name} type veth peer name ${otherName} netns ${other.pid}`,

@@ -1,5 +1,5 @@
 /**
- * Real packets from one availability zone to another, by Geneve between gateways.
+ * Real packets between two availability zones, through Geneve tunnels between gateways.
  *
  *     vm1 -- hv1 == gw1a, gw1b ==(ts1)== gw2 == hv2 -- vm2
  */
@@ -19,7 +19,6 @@ import {
   waitForFlows,
 } from "./zones.ts";
 
-/** What is removed when the test ends, the last first. */
 const cleanUp: CleanUp = (remove) => onTestFinished(async () => void (await remove()), DATAPLANE_TIMEOUT_MS);
 
 const waitForConvergence = (what: string, condition: () => Promise<boolean>) =>
@@ -42,10 +41,10 @@ async function hasLearnedRoute(sandbox: Sandbox, zone: string): Promise<boolean>
 }
 
 it(
-  "a ping finds its way as soon as the controller runs, and again when a gateway is lost",
+  "ping succeeds once the controllers run, and again after a gateway fails",
   async ({ annotate }) => {
-    // What was seen is part of the report. Packets may get lost, or come late, while flows are installed, or
-    // on a busy machine.
+    // Retry, because packets can be lost or delayed while flows are installed or on a busy machine. The final
+    // output is added to the report.
     const unanswered = " 0 received, 100% packet loss";
     const answered = " 5 received, 0% packet loss";
     const pings = async (machine: Namespace, address: string, expected: string) => {
@@ -76,7 +75,7 @@ it(
     const vm2 = await hv2.addVm("vm2", "aa:aa:aa:aa:02:10", "10.0.2.10", "10.0.2.1");
     cleanUp(() => vm2.remove());
 
-    // Each machine reaches its own router, so what is missing is what the controller does.
+    // Each VM reaches its own router, so only the interconnection is missing.
     await waitForConvergence("vm1 reaches its router", () => isReachable(vm1, "10.0.1.1"));
     await waitForConvergence("vm2 reaches its router", () => isReachable(vm2, "10.0.2.1"));
     await waitForFlows(sandbox, chassis.values());
@@ -105,7 +104,7 @@ it(
 
     await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
     await waitForConvergence(
-      "no answer without a transit switch",
+      "ping fails without a transit switch",
       async () => !(await isReachable(vm1, "10.0.2.10")),
     );
   },

@@ -1,6 +1,5 @@
 /**
- * `ovn-ic trace` beside real packets: what it says gets there does, what it says doesn't gets lost, and
- * ovn-trace(8) says the same.
+ * Checks that the `trace` subcommand agrees with real packets and with ovn-trace(8).
  *
  *     vm1 -- hv1 == gw1 ==(ts1)== gw2 == hv2 -- vm2
  */
@@ -60,13 +59,13 @@ function getVm(name: VmName): Namespace {
   return found;
 }
 
-/** How far packets get: whether they arrive, and whether the answers do. */
+/** Whether the request and the reply arrive. */
 interface DeliveryResult {
   readonly arrives: boolean;
   readonly answered: boolean;
 }
 
-/** What the kernel of a machine has counted: echo requests that have come. */
+/** Returns the number of echo requests that a VM's kernel has received. */
 async function countEchoRequests(name: VmName): Promise<number> {
   const text = await getVm(name).run("cat", "/proc/self/net/snmp");
   const [names = [], values = []] = text
@@ -77,7 +76,7 @@ async function countEchoRequests(name: VmName): Promise<number> {
 }
 
 async function sendPing(from: VmName, to: VmName, address: string): Promise<DeliveryResult> {
-  // What a machine has learned before says nothing about now.
+  // Discard neighbour entries from earlier cases.
   await getVm(from).ip("neigh flush dev eth0");
   const before = await countEchoRequests(to);
   const answered = !/ 0 received/.test(await ping(getVm(from), address, 4));
@@ -85,7 +84,7 @@ async function sendPing(from: VmName, to: VmName, address: string): Promise<Deli
 }
 
 interface TracePrediction extends DeliveryResult {
-  /** What stops them on their way there, and what the answers on theirs. */
+  /** The drop causes of the request and the reply. */
   readonly causes: readonly (string | undefined)[];
 }
 
@@ -116,34 +115,34 @@ async function runTrace(from: VmName, target: string, ...options: string[]): Pro
 }
 
 interface TraceCase {
-  /** Commands of ovn-nbctl, by zone, that break it, and those that mend it. */
+  /** ovn-nbctl commands, by zone, that introduce the fault. `fixCommands` revert it. */
   readonly breakCommands: readonly (readonly [zone: string, command: string])[];
   readonly fixCommands: readonly (readonly [zone: string, command: string])[];
-  /** What is in the way from vm1 to vm2, and back. */
+  /** The expected drop causes from vm1 to vm2, and back. */
   readonly causes: readonly [string | undefined, string | undefined];
-  /** What vm1 sends to; default: vm2's address. */
+  /** The destination for vm1. Defaults to the address of vm2. */
   readonly address?: string;
-  /** The zone whose controller sees nothing of it. */
+  /** The zone whose controller is suspended during the case. */
   readonly asleep?: string;
 }
 
 const TRACE_CASES: Readonly<Record<string, TraceCase>> = {
-  "a filter keeps a route away": {
+  "a deny list filters the forward route": {
     breakCommands: [["az1", "set NB_Global . options:ic-route-denylist=10.0.2.0/24"]],
     fixCommands: [["az1", "remove NB_Global . options ic-route-denylist"]],
     causes: ["no-route", undefined],
   },
-  "there is no route back": {
+  "a deny list filters the return route": {
     breakCommands: [["az1", "set NB_Global . options:ic-route-denylist=10.0.1.0/24"]],
     fixCommands: [["az1", "remove NB_Global . options ic-route-denylist"]],
     causes: [undefined, "no-route"],
   },
-  "a router's policy drops it": {
+  "a router policy drops the request": {
     breakCommands: [["az2", "lr-policy-add lr2 100 'ip4.src == 10.0.1.0/24' drop"]],
     fixCommands: [["az2", "lr-policy-del lr2"]],
     causes: ["policy", undefined],
   },
-  "an ACL drops it, and lets answers pass": {
+  "an ACL drops requests but allows replies": {
     breakCommands: [
       ["az2", "acl-add ls2 to-lport 1000 'outport == \"vm2\" && ip4' drop"],
       ["az2", "acl-add ls2 from-lport 1000 'inport == \"vm2\" && ip4' allow-related"],
@@ -151,27 +150,27 @@ const TRACE_CASES: Readonly<Record<string, TraceCase>> = {
     fixCommands: [["az2", "acl-del ls2"]],
     causes: ["acl", undefined],
   },
-  "a machine may not have its address": {
+  "port security rejects the VM's address": {
     breakCommands: [["az2", "lsp-set-port-security vm2 'aa:aa:aa:aa:02:10 10.0.2.11'"]],
     fixCommands: [["az2", "lsp-set-port-security vm2"]],
     causes: ["port-security", "port-security"],
   },
-  "a router's port has no gateway chassis": {
+  "a router port has no gateway chassis": {
     breakCommands: [["az2", "lrp-del-gateway-chassis lr2-ts1 gw2"]],
     fixCommands: [["az2", "lrp-set-gateway-chassis lr2-ts1 gw2"]],
     causes: ["no-gateway-chassis", "no-gateway-chassis"],
   },
-  "NAT hides the network, and answers are sent to where it is known": {
+  "SNAT to a reachable address delivers the reply": {
     breakCommands: [["az1", "lr-nat-add lr1 snat 169.254.100.1 10.0.1.0/24"]],
     fixCommands: [["az1", "lr-nat-del lr1"]],
     causes: [undefined, undefined],
   },
-  "NAT gives it an address that nobody has a route to": {
+  "SNAT to an unreachable address drops the reply": {
     breakCommands: [["az1", "lr-nat-add lr1 snat 172.16.0.1 10.0.1.0/24"]],
     fixCommands: [["az1", "lr-nat-del lr1"]],
     causes: [undefined, "no-route"],
   },
-  "a load balancer sends it on": {
+  "a load balancer forwards the request": {
     breakCommands: [
       ["az1", "lb-add lb1 192.0.2.1 10.0.2.10"],
       ["az1", "ls-lb-add ls1 lb1"],
@@ -180,12 +179,12 @@ const TRACE_CASES: Readonly<Record<string, TraceCase>> = {
     causes: [undefined, undefined],
     address: "192.0.2.1",
   },
-  "a next hop is on none of the router's networks": {
+  "a next hop is outside the router's networks": {
     breakCommands: [["az1", "lr-route-add lr1 10.0.2.10/32 169.254.200.2 lr1-ts1"]],
     fixCommands: [["az1", "lr-route-del lr1 10.0.2.10/32"]],
     causes: ["no-neighbour", undefined],
   },
-  "a router's port has another MAC than the other zone was told": {
+  "the remote zone has a stale MAC address for a router port": {
     asleep: "az1",
     breakCommands: [["az2", 'set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:22"']],
     fixCommands: [["az2", 'set Logical_Router_Port lr2-ts1 mac="aa:aa:aa:aa:aa:02"']],
@@ -198,7 +197,7 @@ async function applyCommands(commands: TraceCase["breakCommands"]): Promise<void
     await zones.sandbox.run("ovn-nbctl", splitCommandLine(command), zone);
 }
 
-/** Sends packets both ways until they fare as they should. */
+/** Sends packets in both directions until the results match `fateOf`. */
 async function sendPackets(
   fateOf: (from: VmName, target: string) => Promise<DeliveryResult>,
   address?: string,
@@ -216,7 +215,7 @@ async function sendPackets(
   );
 }
 
-/** Waits until rows say this; then packets have to agree. */
+/** Waits until the trace reports `causes`, then checks that real packets agree. */
 async function compareTraceWithPackets(causes: TraceCase["causes"], address?: string): Promise<void> {
   await expectEventually(async () => (await runTrace("vm1", address ?? ADDRESSES.vm2)).causes, causes);
   await sendPackets((from, target) => runTrace(from, target, "--ovn-trace"), address);
@@ -224,7 +223,7 @@ async function compareTraceWithPackets(causes: TraceCase["causes"], address?: st
 
 beforeEach(() => sendPackets(async () => ({ arrives: true, answered: true })), DATAPLANE_TIMEOUT_MS);
 
-test("all is well", () => compareTraceWithPackets([undefined, undefined]));
+test("packets arrive in a healthy deployment", () => compareTraceWithPackets([undefined, undefined]));
 
 test.each(Object.entries(TRACE_CASES))(
   "%s",
@@ -241,7 +240,7 @@ test.each(Object.entries(TRACE_CASES))(
   },
 );
 
-test("the only gateway of a zone takes leave", async () => {
+test("packets are dropped after a zone's only gateway leaves", async () => {
   await zones.chassis.get("gw2")?.leave();
   zones.chassis.delete("gw2");
   await compareTraceWithPackets(["gateway-not-bound", "gateway-not-bound"]);

@@ -1,4 +1,4 @@
-/** Two availability zones whose virtual machines send real packets to each other. */
+/** Two availability zones whose VMs exchange real packets. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,15 +10,15 @@ import { waitUntil } from "../harness/wait.ts";
 import { Chassis } from "./chassis.ts";
 import { Namespace } from "./namespaces.ts";
 
-/** Milliseconds: packets take a while longer than rows. */
+/** The data plane converges more slowly than the databases. */
 export const DATAPLANE_TIMEOUT_MS = 90_000;
 
 const ZONES = ["az1", "az2"];
 
-/** Where a chassis is, and whether it takes packets to other zones. */
+/** A chassis, its zone, and whether it is a gateway. */
 export type ChassisPlacement = readonly [name: string, zone: string, gateway: boolean];
 
-/** Has something done when the test ends: what was asked for last, first. */
+/** Registers a cleanup function. They run in reverse order when the test ends. */
 export type CleanUp = (remove: () => Promise<unknown> | unknown) => void;
 
 export interface DataplaneZones {
@@ -62,7 +62,7 @@ export async function startDataplaneZones(
   return { sandbox, chassis: new Map(chassis.map((one) => [one.name, one])) };
 }
 
-/** A zone's own network, its router, and the router's port on ts1, as its CMS makes them. */
+/** Creates a zone's network, router and port on ts1, as a CMS would. */
 export async function addTopology(sandbox: Sandbox, n: number, gateways: readonly string[]): Promise<void> {
   const zone = `az${n}`;
   const router = `lr${n}`;
@@ -98,8 +98,8 @@ export async function addTopology(sandbox: Sandbox, n: number, gateways: readonl
 }
 
 /**
- * Starts the controllers of both zones, and waits until ts1 and its ports have the tunnel keys of IC-SB in
- * both. Till then they have those that northd has chosen, and {@link waitForFlows} would come too early.
+ * Starts both controllers, and waits until both zones use the IC-SB tunnel keys for ts1 and its ports. Until
+ * then they use northd's keys, and {@link waitForFlows} would return too early.
  */
 export async function startControllers(sandbox: Sandbox): Promise<void> {
   await Promise.all(ZONES.map((zone) => sandbox.startController(zone, "builtin")));
@@ -112,7 +112,7 @@ export async function waitForTunnelKeys(sandbox: Sandbox): Promise<void> {
   for (const zone of ZONES) await waitForTunnelKey(sandbox, "Port_Binding", "logical_port", `ts1-${zone}`);
 }
 
-/** Waits until a row has a tunnel key in IC-SB, where `column` has its name, and the same in each SB. */
+/** Waits until the row whose `column` is `name` has the same tunnel key in IC-SB and in each SB. */
 async function waitForTunnelKey(
   sandbox: Sandbox,
   table: string,
@@ -129,18 +129,18 @@ async function waitForTunnelKey(
   await Promise.all(ZONES.map((zone) => sandbox.run("ovn-sbctl", wait, zone)));
 }
 
-/** What `ping` says. */
+/** Returns the output of `ping`. */
 export async function ping(vm: Namespace, address: string, count: number): Promise<string> {
   const command = ["ping", "-n", "-c", String(count), "-i", "0.2", "-W", "1", address];
   return vm.run("sh", "-c", `${command.join(" ")} || true`);
 }
 
-/** Whether a ping is answered. The first are lost: each hop asks for an address. */
+/** Returns whether a ping gets a reply. The first packets are lost while each hop resolves its neighbour. */
 export async function isReachable(vm: Namespace, address: string): Promise<boolean> {
   return / 0% packet loss/.test(await ping(vm, address, 1));
 }
 
-/** Waits until every hypervisor has installed what NB says. */
+/** Waits until every hypervisor has installed the flows for the current NB. */
 export async function waitForFlows(sandbox: Sandbox, chassis: Iterable<Chassis>): Promise<void> {
   const sync = ["--wait=hv", "--timeout=60", "sync"];
   await Promise.all(ZONES.map((zone) => sandbox.run("ovn-nbctl", sync, zone)));

@@ -1,4 +1,4 @@
-/** Faults of a database that is a cluster, is reached over TLS, or has a small disk. */
+/** Faults of clustered databases, TLS connections and full disks. */
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -20,7 +20,9 @@ import { HOUR_MS } from "../harness/wait.ts";
 
 const DATABASES = ["ic.sb", "ic.nb", "az1.nb", "az1.sb"] as const;
 
-/** All databases in the long run; else one by chance, another one for each kind of store. */
+/**
+ * Returns all databases in the full run. Otherwise returns one at random, a different one for each `kind`.
+ */
 function selectDatabases(kind: number): FaultDatabaseId[] {
   const chosen = (SEED + kind) % DATABASES.length;
   return DATABASES.filter((_, i) => IS_FULL_RUN || i === chosen);
@@ -44,13 +46,13 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
     return testbed.pick(cluster.members.filter((one) => one !== leader));
   };
 
-  /** Who leads may be about to lose that, and refuses then. */
+  /** Removes a member. A leader that is about to lose leadership rejects the request. */
   const kick = async (id: string) => {
     const attempt = async () => (await cluster.leader()).appctl("cluster/kick", cluster.database, id);
     await expect.poll(() => attempt().then(() => "", String), { timeout: 20_000 }).toBe("");
   };
 
-  it("loses its leader", { timeout: HOUR_MS }, async () => {
+  it("converges after the leader is lost", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`RAFT leader killed: ${database}`, scaleRounds(2, 30), async () => {
       const leader = await cluster.leader();
       await leader.kill("SIGKILL");
@@ -60,7 +62,7 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
     });
   });
 
-  it("has a follower that lags", { timeout: HOUR_MS }, async () => {
+  it("converges after a follower lags", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`RAFT follower stopped: ${database}`, scaleRounds(1, 20), async () => {
       const one = await follower();
       await one.kill("SIGSTOP");
@@ -69,7 +71,7 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
     });
   });
 
-  it("has no quorum for a while", { timeout: HOUR_MS }, async () => {
+  it("converges after a temporary loss of quorum", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`RAFT without quorum: ${database}`, scaleRounds(1, 20), async () => {
       const leader = await cluster.leader();
       const one = await follower();
@@ -80,7 +82,7 @@ describe.each(selectDatabases(0))("%s as a cluster", (database) => {
     });
   });
 
-  it("has a member replaced", { timeout: HOUR_MS }, async () => {
+  it("converges after a member is replaced", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`RAFT member replaced: ${database}`, scaleRounds(1, 20), async () => {
       const member = testbed.pick(cluster.members);
       const number = cluster.members.indexOf(member);
@@ -120,20 +122,20 @@ describe.each(selectDatabases(1))("%s over TLS", (database) => {
     rmSync(directory, { recursive: true });
   });
 
-  it("has a certificate that has expired", { timeout: HOUR_MS }, async () => {
+  it("converges after an expired certificate is replaced", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`TLS certificate expired: ${database}`, scaleRounds(1, 20), async () => {
       copyFileSync(tls.serverCert, `${tls.serverCert}.good`);
       await tls.expire();
       await server.restart();
       await testbed.sleepRandom(1500);
       copyFileSync(`${tls.serverCert}.good`, tls.serverCert);
-      // What a server has read of its files it reads again when they change, but not in the same second.
+      // The server reloads changed files, but misses a change within the same second.
       await server.restart();
       await testbed.deployment.restartNorthd(database);
     });
   });
 
-  it("gets new keys, certificates and authorities", { timeout: HOUR_MS }, async () => {
+  it("converges after keys, certificates and CAs are rotated", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`TLS certificates rotated: ${database}`, scaleRounds(2, 20), async () => {
       const fresh = makeTempDirectory();
       const next = await makeCertificates(fresh);
@@ -142,7 +144,7 @@ describe.each(selectDatabases(1))("%s over TLS", (database) => {
         await testbed.sleepRandom(20);
       }
       rmSync(fresh, { recursive: true });
-      // Connections of before would live on; all have to use what is new.
+      // Close the existing connections, so that all clients must use the new credentials.
       await server.restart();
       await testbed.deployment.restartNorthd(database);
     });
@@ -168,7 +170,7 @@ describe.each(selectDatabases(2))("%s on a small disk", (database) => {
     rmSync(disk, { recursive: true });
   });
 
-  it("finds it full for a while", { timeout: HOUR_MS }, async () => {
+  it("converges after the disk is temporarily full", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`disk full: ${database}`, scaleRounds(2, 20), async () => {
       fillDisk(join(disk, "filler"));
       await testbed.sleepRandom(IS_FULL_RUN ? 10_000 : 1500);
@@ -180,11 +182,10 @@ describe.each(selectDatabases(2))("%s on a small disk", (database) => {
   });
 });
 
-/** Writes until nothing more fits. */
 function fillDisk(file: string): void {
   try {
     for (;;) writeFileSync(file, Buffer.alloc(4096), { flag: "a" });
   } catch {
-    // Full.
+    // The disk is full.
   }
 }

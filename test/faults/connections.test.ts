@@ -1,4 +1,4 @@
-/** Faults of the connections between controllers and servers: cut at any message, or alive and mute. */
+/** Dropped and stalled connections between controllers and servers. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { DATABASE_NAMES } from "#core/model/databases";
 import { ZONES } from "../harness/faults/fault-deployment.ts";
@@ -6,14 +6,14 @@ import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 
-describe("connections of controllers", () => {
+describe("controller connections", () => {
   let testbed: FaultTestbed;
   beforeAll(async () => {
     testbed = await FaultTestbed.open();
   });
   afterAll(() => testbed?.close());
 
-  it("are cut after any message, and within any", { timeout: HOUR_MS }, async () => {
+  it("recover from a drop after or within any message", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault("connection cut", scaleRounds(6, 500), async (round) => {
       const proxy = testbed.getProxies(testbed.pick(ZONES)).proxies[testbed.pick(DATABASE_NAMES)];
       let left = 1 + Math.floor(testbed.random() * 12);
@@ -21,12 +21,12 @@ describe("connections of controllers", () => {
         round % 2 === 0
           ? proxy.cutAfter(left, testbed.pick(["client", "server"] as const))
           : proxy.cutBefore(() => --left <= 0);
-      // A connection over which nothing goes any more is cut all the same.
+      // Drop the connection even if it is idle.
       await Promise.race([cut, testbed.sleepRandom(600).then(() => proxy.cut())]);
     });
   });
 
-  it("are all cut at once", { timeout: HOUR_MS }, async () => {
+  it("recover when all are dropped at once", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault("all connections cut", scaleRounds(2, 50), async () => {
       for (const proxies of testbed.zoneProxies.values()) {
         await testbed.sleepRandom(20);
@@ -36,7 +36,7 @@ describe("connections of controllers", () => {
   });
 });
 
-describe("connections of controllers over TCP", () => {
+describe("controller connections over TCP", () => {
   let testbed: FaultTestbed;
   beforeAll(async () => {
     testbed = await FaultTestbed.open({ tcp: true });
@@ -50,12 +50,12 @@ describe("connections of controllers over TCP", () => {
   });
   afterAll(() => testbed?.close());
 
-  it("are half open for a while", { timeout: HOUR_MS }, async () => {
+  it("recover after being half-open", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault("half-open TCP", scaleRounds(2, 40), async (round) => {
       const proxy = testbed.getProxies(testbed.pick(ZONES)).proxies[DATABASE_NAMES[round % 4] ?? "nb"];
       const before = proxy.connections;
       proxy.stall();
-      // Sometimes it lasts until somebody notices, sometimes it is over before.
+      // Some stalls outlast the inactivity probe, and others end before it.
       await testbed.sleepRandom(round % 3 === 0 ? 500 : IS_FULL_RUN ? 6000 : 3000);
       proxy.resume();
       expect(proxy.connections).toBeGreaterThanOrEqual(before);

@@ -1,4 +1,3 @@
-/** The controller is killed at any point of what it does, as by a power cut, and started again. */
 import { afterAll, beforeAll, it } from "vitest";
 import { DATABASE_NAMES } from "#core/model/databases";
 import { DaemonInstance } from "../harness/faults/daemon-instance.ts";
@@ -13,12 +12,12 @@ beforeAll(async () => {
 });
 afterAll(() => testbed?.close());
 
-it("a controller is killed after any message, and started again", { timeout: HOUR_MS }, async () => {
+it("converges after the controller is killed at any message and restarted", { timeout: HOUR_MS }, async () => {
   await testbed.injectFault("controller killed", scaleRounds(8, 500), async () => {
     const zone = testbed.pick(ZONES);
     const { proxies } = testbed.getProxies(zone);
     const victim = testbed.instances.get(zone);
-    if (!(victim instanceof DaemonInstance)) throw new Error("not a process");
+    if (!(victim instanceof DaemonInstance)) throw new Error("expected a daemon instance");
     let left = Math.floor(testbed.random() * 40);
     const kill = () => void victim.kill();
     for (const name of DATABASE_NAMES)
@@ -29,7 +28,7 @@ it("a controller is killed after any message, and started again", { timeout: HOU
     await Promise.race([victim.exited, testbed.sleepRandom(500)]);
     await victim.kill();
     const next = testbed.start(zone);
-    // Sometimes the next one is killed before it has begun.
+    // Sometimes the next instance is killed before it becomes active.
     if (testbed.random() < 0.3) await Promise.race([next.active, testbed.sleepRandom(300)]);
     else await next.active;
   });

@@ -1,6 +1,6 @@
 /**
- * Two instances of one zone. When the active one is killed, stopped or cut off, the other one takes its
- * place, and one that comes back writes nothing before it is active again.
+ * Failover between two instances in one zone. The standby takes over when the active instance is killed,
+ * suspended or disconnected. A returning instance writes nothing until it is active again.
  */
 import { afterAll, beforeAll, beforeEach, expect, it } from "vitest";
 import { DATABASE_NAMES } from "#core/model/databases";
@@ -17,17 +17,17 @@ import { createRandom, SEED } from "../harness/random.ts";
 import { HOUR_MS } from "../harness/wait.ts";
 import { addProbedRemote, DEFAULT_PROBE_MS, setProbeInterval } from "./inactivity-probes.ts";
 
-/** The databases with the locks: their servers have to notice who is gone. */
+/** The databases that hold locks. Their servers must detect dead clients. */
 const LOCK_DATABASES = ["az1.sb", "ic.sb"] as const;
-/** How often these servers ask; so long as they do when nothing is said to them only in the long run. */
+/** Inactivity probe intervals of these servers. Only the full run also tests the slower default. */
 const PROBE_INTERVALS_MS = IS_FULL_RUN ? [1000, DEFAULT_PROBE_MS] : [1000];
 
-/** An instance, and what is seen of what it sends. */
+/** A controller instance whose transactions are counted. */
 class FailoverInstance {
   readonly zoneProxies: ZoneProxies;
   readonly #command: readonly string[] | undefined;
   process: DaemonInstance;
-  /** Transactions that it sent. */
+  /** The number of transactions sent. */
   sent = 0;
 
   constructor(zoneProxies: ZoneProxies, command?: readonly string[]) {
@@ -39,7 +39,7 @@ class FailoverInstance {
     });
   }
 
-  /** Starts another process; resolves when it stands by. */
+  /** Starts a new process and waits until it is on standby. */
   async restart(): Promise<void> {
     this.process = new DaemonInstance(this.zoneProxies.remotes, deployment.sandbox.dir, {
       command: this.#command,
@@ -82,10 +82,9 @@ beforeEach(async () => {
 });
 
 /**
- * Adds a route and a transit switch, and waits until IC-SB has what follows from them: whoever is active has
- * caught up then.
+ * Adds a route and a transit switch, and waits until the active instance has written them to IC-SB.
  *
- * @param leading false: only the route, for which nobody needs the global lock.
+ * @param leading if false, adds only the route, which does not require the IC-SB lock.
  */
 async function measureTimeToServe(leading = true): Promise<number> {
   const began = performance.now();
@@ -110,21 +109,20 @@ async function measureTimeToServe(leading = true): Promise<number> {
   return took;
 }
 
-/** What wrote something when it wasn't active: nobody, but the C program's are counted. */
+/** Writes by an inactive instance. They are only recorded for OVN's ovn-ic, and otherwise fail the test. */
 let standbyWrites: string[] = [];
 
-/** The one that was active has sent nothing more. */
+/** Asserts that the previously active instance has sent no further transactions. */
 function expectNoWritesSince(before: number): void {
   if (!IS_UPSTREAM) expect(active.sent).toBe(before);
   else if (active.sent > before) standbyWrites.push(`wrote while not active: ${active.sent - before} times`);
 }
 
-/** The other one is the active one now. */
 function swapRoles(): void {
   [active, standby] = [standby, active];
 }
 
-it("of two instances the active one is killed", { timeout: HOUR_MS }, async () => {
+it("the standby takes over when the active instance is killed", { timeout: HOUR_MS }, async () => {
   const durations: number[] = [];
   for (let round = 0; round < scaleRounds(2, 50); round++) {
     await active.process.kill();
@@ -135,7 +133,7 @@ it("of two instances the active one is killed", { timeout: HOUR_MS }, async () =
   reportRecoveryTimes("active instance killed, standby has caught up", durations, standbyWrites);
 });
 
-it("of two instances the active one ends regularly", { timeout: HOUR_MS }, async () => {
+it("the standby takes over when the active instance exits", { timeout: HOUR_MS }, async () => {
   const durations: number[] = [];
   for (let round = 0; round < scaleRounds(1, 20); round++) {
     const ended = active.process.stop();
@@ -147,14 +145,14 @@ it("of two instances the active one ends regularly", { timeout: HOUR_MS }, async
   reportRecoveryTimes("active instance ended, standby has caught up", durations, standbyWrites);
 });
 
-it("of two instances the active one is paused, and writes nothing until it is resumed and active", {
+it("a paused instance writes nothing until it is resumed and active", {
   timeout: HOUR_MS,
 }, async () => {
   const durations: number[] = [];
   for (let round = 0; round < scaleRounds(2, 50); round++) {
     await active.process.pause();
     durations.push(await measureTimeToServe());
-    // What it sent before may have been on its way.
+    // Earlier transactions may have been in flight.
     const before = active.sent;
     await active.process.resume();
     await active.process.waitForState("standby");
@@ -166,7 +164,7 @@ it("of two instances the active one is paused, and writes nothing until it is re
 });
 
 it.each(PROBE_INTERVALS_MS)(
-  "of two instances the active one is stopped for a while, and writes nothing when it goes on (%i ms)",
+  "a suspended instance loses its role and writes nothing when it continues (probe %i ms)",
   {
     timeout: HOUR_MS,
   },
@@ -192,7 +190,7 @@ it.each(PROBE_INTERVALS_MS)(
 );
 
 it.each(PROBE_INTERVALS_MS)(
-  "of two instances the active one is cut off from its lock, or from everything, and writes nothing from then on (%i ms)",
+  "an instance that is disconnected from its lock or from all databases stops writing (probe %i ms)",
   {
     timeout: HOUR_MS,
   },
@@ -203,11 +201,11 @@ it.each(PROBE_INTERVALS_MS)(
       const { proxies } = active.zoneProxies;
       const taken = standby.process.waitForState("active");
       const began = performance.now();
-      // Whoever is only cut off from SB has the global lock until it notices that itself.
+      // An instance that loses only SB keeps the IC-SB lock until it detects the failure.
       const everything = round % 2 === 1;
       for (const name of everything ? DATABASE_NAMES : (["sb"] as const)) proxies[name].stall();
       await taken;
-      // What it sent before lies in stalled connections, and may yet arrive.
+      // Earlier transactions may still arrive through the stalled connections.
       let before = active.sent;
       await measureTimeToServe(everything);
       durations.push(performance.now() - began);
@@ -227,8 +225,8 @@ it.each(PROBE_INTERVALS_MS)(
   },
 );
 
-it("of two instances the standby that has the global lock gives it back", { timeout: HOUR_MS }, async () => {
-  // Both ask for both locks when they start; after many changes of roles the active one has both of them.
+it("a standby releases the IC-SB lock", { timeout: HOUR_MS }, async () => {
+  // Both instances request both locks at startup. The active instance must end up with both.
   for (let round = 0; round < scaleRounds(3, 20); round++) {
     await standby.process.stop();
     await standby.restart();
@@ -239,7 +237,7 @@ it("of two instances the standby that has the global lock gives it back", { time
 });
 
 it.skipIf(IS_UPSTREAM)(
-  "the C program takes over from ours, and ours from it",
+  "fails over between this controller and OVN's ovn-ic in both directions",
   { timeout: HOUR_MS },
   async () => {
     await standby.process.stop();

@@ -1,18 +1,12 @@
-/**
- * Servers that listen on TCP and ask silent clients whether they are still there; over unix sockets servers
- * don't ask.
- */
+/** TCP remotes with inactivity probes. ovsdb-server does not probe unix sockets. */
 import { runProgram } from "#client/src/testing/programs";
 import { GLOBAL_TABLES, getSchemaName, toDatabaseName } from "../harness/databases/names.ts";
 import type { FaultDatabaseId, FaultDeployment } from "../harness/faults/fault-deployment.ts";
 
-/**
- * Milliseconds after which a server asks when nothing is said to it about that: it waits for an answer as
- * long.
- */
+/** The server's default probe interval, which is also its timeout for the reply. */
 export const DEFAULT_PROBE_MS = 5000;
 
-/** Lets the server of a database listen so, and ask every second. Returns where. */
+/** Adds a TCP remote with a probe interval of one second, and returns it. */
 export async function addProbedRemote(
   deployment: FaultDeployment,
   database: FaultDatabaseId,
@@ -35,7 +29,7 @@ export async function addProbedRemote(
   }
 }
 
-/** Changes how often the servers that listen so ask. */
+/** Changes the probe interval of these remotes. */
 export async function setProbeInterval(
   deployment: FaultDeployment,
   databases: readonly FaultDatabaseId[],

@@ -1,7 +1,6 @@
 /**
- * Absurd values in real databases, written by somebody who may write there. All that is in order has to be
- * kept in order beside them, nothing may be written that isn't asked for, and whoever reads what is said
- * about them must not have his terminal obey it.
+ * Malformed values written by an authorized client. The controller must keep reconciling valid rows, make no
+ * unrelated writes, and escape terminal control sequences in its diagnostics.
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -17,7 +16,7 @@ import { programShellCommand } from "../harness/programs/built-programs.ts";
 
 const TERMINAL_ESCAPES = "\u001b]0;owned\u0007\u001b[2J\u009b31m\n\r\u202e";
 const LONG_STRING = "x".repeat(IS_FULL_RUN ? 10_000_000 : 1_000_000);
-/** Milliseconds: northd and the servers have to get over it too. */
+/** Includes the time that northd and the servers need for these rows. */
 const CONVERGENCE_TIMEOUT_MS = IS_FULL_RUN ? 120_000 : 30_000;
 const LARGE_COUNT = IS_FULL_RUN ? 100_000 : 10_000;
 const INVALID_PREFIXES = [
@@ -42,7 +41,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-/** What another zone has written to IC-SB. */
+/** Writes malformed IC-SB rows as another zone. */
 async function fillIcDatabases(deployment: FaultDeployment): Promise<void> {
   const zone = { availability_zone: namedUuid("z"), transit_switch: "ts1" };
   await deployment.transact("ic.sb", [
@@ -89,7 +88,7 @@ async function fillIcDatabases(deployment: FaultDeployment): Promise<void> {
   ]);
 }
 
-/** What somebody in the zone has written to NB. */
+/** Writes malformed NB rows as the local CMS. */
 async function fillZone(deployment: FaultDeployment): Promise<void> {
   const entries = Array.from({ length: LONG_STRING.length / 14 }, (_, i) => `1.2.${i}.4/33`);
   const options = ovsdbMap({ "ic-route-denylist": entries.join() });
@@ -129,7 +128,7 @@ async function fillZone(deployment: FaultDeployment): Promise<void> {
   ]);
 }
 
-/** Takes it all away again; what followed from it has to go by itself. */
+/** Deletes the malformed rows. The controller must delete the rows derived from them. */
 async function removeMalformedRows(deployment: FaultDeployment): Promise<void> {
   const [zones] = await deployment.transact("ic.sb", [
     { op: "select", table: "Availability_Zone", where: [] },
@@ -164,7 +163,7 @@ async function removeMalformedRows(deployment: FaultDeployment): Promise<void> {
   ]);
 }
 
-/** A new route is advertised by az1, and learned by az2. */
+/** Asserts that az1 advertises a new route and az2 learns it. */
 async function expectStillReconciles(): Promise<void> {
   const prefix = "172.27.1.0/24";
   testbed.model.zone("az1").routes.add(prefix);
@@ -183,7 +182,7 @@ async function expectStillReconciles(): Promise<void> {
   await testbed.deployment.transact("az2.nb", [{ ...wait, table: "Logical_Router_Static_Route" }]);
 }
 
-it("absurd rows are left alone and named, and everything else goes on", {
+it("skips and reports malformed rows, and keeps reconciling the others", {
   timeout: 10 * CONVERGENCE_TIMEOUT_MS,
 }, async () => {
   await testbed.injectFault("absurd rows", 1, async () => {
@@ -191,7 +190,7 @@ it("absurd rows are left alone and named, and everything else goes on", {
     await fillZone(testbed.deployment);
     await expectStillReconciles();
     for (const args of [["--dry-run"], ["--dry-run", "--json"]]) {
-      // Less what a terminal makes of the ends of lines, and the line that shows progress.
+      // Strip the terminal's carriage returns and the progress line.
       const output = (await runOnTerminal(args)).replaceAll("\r\n", "\n").replaceAll("\r\u001b[K", "");
       expect(output).not.toMatch(/[^\n\P{Cc}]|\u202e/u);
       expect(output).toContain("1.2.3.4/33");
@@ -201,10 +200,10 @@ it("absurd rows are left alone and named, and everything else goes on", {
   for (const instance of testbed.instances.values()) expect(instance).toMatchObject({ running: true });
   const printed = readFileSync(join(directory, "az1"), "utf8");
   expect(printed).not.toMatch(/[^\n\P{Cc}]|\u202e/u);
-  // Which of so many are named is a matter of the limit, and of their uuids.
+  // Which rows are reported depends on the limit and on their UUIDs.
   expect(printed).toMatch(/Logical_Router_Static_Route [-0-9a-f]{36} of router bad\\x1b.* is no prefix/);
   expect(printed).toMatch(/ISB Route .* via 169\.254\.100\.9 on ts1 is not learned: invalid-prefix/);
-  // Of a list of nonsense the first few are named.
+  // Only the first few invalid list entries are reported.
   const named = printed.matchAll(/ic-route-denylist: "(\S+)" is not a prefix/g);
   expect(new Set([...named].map(([, entry]) => entry))).toEqual(
     new Set(["1.2.0.4/33", "1.2.1.4/33", "1.2.2.4/33"]),
@@ -214,7 +213,7 @@ it("absurd rows are left alone and named, and everything else goes on", {
   expect(lines.length).toBeLessThan(200);
 });
 
-/** Not over the gates, which take longer to look at such rows than a dry run likes to wait. */
+/** Bypasses the proxies, which parse these rows too slowly for the timeout of a dry run. */
 function runOnTerminal(args: readonly string[]): Promise<string> {
   const { deployment } = testbed;
   const remotes = {

@@ -1,7 +1,6 @@
 /**
- * Peers that are no database server, or one that lies: they send garbage, nothing, wrong answers, or far too
- * much. The controller waits for a real server, without a write anywhere and without being busy; when there
- * is one it goes on.
+ * Peers that send garbage, nothing, invalid replies or too much data. The controller must wait without
+ * writing or spinning, and continue once a real server responds.
  */
 import { rmSync } from "node:fs";
 import type { Server, Socket } from "node:net";
@@ -15,10 +14,9 @@ import { DesiredState } from "../harness/faults/desired-state.ts";
 import { FakeCms } from "../harness/faults/fake-cms.ts";
 import { FaultDeployment, ZONES } from "../harness/faults/fault-deployment.ts";
 
-/** What a peer does with a new connection. */
 type SocketHandler = (socket: Socket) => void;
 
-/** Answers each request with what a function makes of it. */
+/** Replies to each request with the result of `answer`. */
 function replyWith(answer: (id: unknown, method: string) => string): SocketHandler {
   return (socket) => {
     const borders = new MessageSplitter();
@@ -41,30 +39,30 @@ const BAD_SERVERS: Readonly<Record<string, SocketHandler>> = {
   "sends invalid UTF-8": (socket) =>
     void socket.write(Buffer.from([0x7b, 0x22, 0xff, 0xfe, 0x22, 0x3a, 0x31, 0x7d])),
   "sends half a message": (socket) => void socket.write('{"id": 1, "result": ['),
-  "sends brackets without end": (socket) => void socket.write("[".repeat(1_000_000)),
-  "never answers": () => {},
-  "hangs up at once": (socket) => void socket.destroy(),
-  "answers null": replyWith((id) => formatReply(id, null)),
-  "answers numbers": replyWith((id) => formatReply(id, 42)),
-  "answers with lists of lists": replyWith((id) => formatReply(id, [[[]]])),
-  "answers with errors": replyWith((id) => JSON.stringify({ id, result: null, error: "no\u001b[31m\nway" })),
-  "answers questions that nobody asked": replyWith(() => formatReply(4711, {})),
-  "answers twice": replyWith((id) => formatReply(id, {}).repeat(2)),
-  "has an absurd schema": replyWith((id, method) =>
+  "sends endless opening brackets": (socket) => void socket.write("[".repeat(1_000_000)),
+  "never replies": () => {},
+  "closes the connection immediately": (socket) => void socket.destroy(),
+  "replies with null": replyWith((id) => formatReply(id, null)),
+  "replies with numbers": replyWith((id) => formatReply(id, 42)),
+  "replies with nested arrays": replyWith((id) => formatReply(id, [[[]]])),
+  "replies with errors": replyWith((id) => JSON.stringify({ id, result: null, error: "no\u001b[31m\nway" })),
+  "replies with an unknown request ID": replyWith(() => formatReply(4711, {})),
+  "replies twice": replyWith((id) => formatReply(id, {}).repeat(2)),
+  "has an invalid schema": replyWith((id, method) =>
     formatReply(
       id,
       method === "get_schema" ? { name: "x", version: "1", tables: { Database: { columns: 7 } } } : {},
     ),
   ),
-  "sends notifications without end": (socket) =>
+  "floods notifications": (socket) =>
     flood(socket, '{"id":null,"method":"update3","params":["nobody",0,{}]}'),
-  "asks without end and never listens": (socket) => {
+  "floods requests and never reads": (socket) => {
     socket.pause();
     flood(socket, `{"id":1,"method":"echo","params":["${"x".repeat(1000)}"]}`);
   },
 };
 
-/** As much as the other side takes. */
+/** Sends `message` repeatedly, as fast as the peer reads. */
 function flood(socket: Socket, message: string): void {
   const many = message.repeat(100);
   const pour = () => {
@@ -74,7 +72,7 @@ function flood(socket: Socket, message: string): void {
   pour();
 }
 
-/** A peer on a unix socket, whose behaviour can be changed; connections accepted are counted. */
+/** A unix socket server with a replaceable handler. It counts accepted connections. */
 class FakeServer {
   readonly remote: string;
   connections = 0;
@@ -96,13 +94,13 @@ class FakeServer {
     this.#server.listen(path);
   }
 
-  /** Behaves so from now on. */
+  /** Replaces the handler. */
   become(handler: SocketHandler): void {
     this.#behave = handler;
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  /** Waits for so many connections more. */
+  /** Waits for `count` more connections. */
   async accepts(count: number): Promise<void> {
     const target = this.connections + count;
     await expect
@@ -117,7 +115,7 @@ class FakeServer {
   }
 }
 
-/** Passes everything on to a real server; what that says may become something else. */
+/** Forwards to a real server, and passes its output through `change`. */
 function forwardTo(remote: string, change: (text: string) => string = (text) => text): SocketHandler {
   return (socket) => {
     const server = connect({ path: remote.replace("unix:", "") });
@@ -136,12 +134,12 @@ function forwardTo(remote: string, change: (text: string) => string = (text) => 
   };
 }
 
-/** What a liar makes of the answers to transactions, which are told by what is in them. */
+/** Corruptions of transaction replies, which are recognized by their content. */
 const CORRUPTED_REPLIES: Readonly<Record<string, (text: string) => string>> = {
-  "that nothing came of it": (text) => text.replace(/"result":\[.*\]/, '"result":[]'),
-  "something that is no list": (text) => text.replace(/"result":\[.*\]/, '"result":{"rows":7}'),
+  "an empty result": (text) => text.replace(/"result":\[.*\]/, '"result":[]'),
+  "a result that is not an array": (text) => text.replace(/"result":\[.*\]/, '"result":{"rows":7}'),
   "null for every operation": (text) => text.replace(/"result":\[.*\]/, '"result":[null]'),
-  "that the server is out of its mind": (text) =>
+  "an unknown error with control characters": (text) =>
     text.replace(/"result":\[.*\]/, '"result":[{"error":"\\u001b[31mlunacy\\n"}]'),
 };
 
@@ -157,7 +155,7 @@ afterAll(async () => {
   await deployment?.stop();
 });
 
-/** A controller of az1 whose IC-SB is a peer. */
+/** Runs a test with a controller for az1 whose IC-SB is a fake server. */
 async function withFakeServer(
   handler: SocketHandler,
   use: (peer: FakeServer, controller: Controller) => Promise<void>,
@@ -178,25 +176,25 @@ async function withFakeServer(
   }
 }
 
-describe.concurrent("the controller at a peer that", () => {
+describe.concurrent("the controller waits without writing if the peer", () => {
   it.each(Object.entries(BAD_SERVERS))("%s", async (_, handler) => {
     await withFakeServer(handler, async (peer, controller) => {
       const began = performance.now();
       await peer.accepts(1);
-      // Whatever it says has been said, and heard.
+      // Give the controller time to process the peer's output.
       await new Promise((resolve) => setTimeout(resolve, 1000));
       expect(controller.state).toBe("connecting");
       expect(controller.scheduler.counters).toMatchObject({ planned: 0, committed: 0, refused: 0 });
-      // At least a quarter of a second lies between attempts.
+      // Connection attempts are at least 250 ms apart.
       expect(peer.connections).toBeLessThanOrEqual(2 + (performance.now() - began) / 250);
-      // It is a real server after all.
+      // The controller must connect once the peer is a real server.
       peer.become(forwardTo(deployment.remote("ic.sb")));
       await controller.waitUntil(() => controller.state !== "connecting", AbortSignal.timeout(20_000));
     });
   });
 });
 
-describe("a server that answers to transactions", () => {
+describe("the controller recovers from a transaction reply with", () => {
   it.each(Object.entries(CORRUPTED_REPLIES))("%s", { timeout: 60_000 }, async (_, lie) => {
     let lies = 0;
     const lying = forwardTo(deployment.remote("ic.sb"), (text) => {
@@ -211,7 +209,7 @@ describe("a server that answers to transactions", () => {
       peer.become(lying);
       await peer.accepts(1);
       const began = performance.now();
-      // Something that the controller has to do again, whatever it is told about it.
+      // Force a write that the controller must complete despite the corrupted reply.
       await deployment.transact("ic.sb", [{ op: "delete", table: "Gateway", where: [] }]);
       await new Promise((resolve) => setTimeout(resolve, 500));
       expect(lies).toBeLessThan(10 + (performance.now() - began) / 25);

@@ -1,4 +1,4 @@
-/** Zones that read the global databases from relays, and what can happen to these. */
+/** Faults in zones that read the IC databases from relays. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { InProcessInstance } from "../harness/faults/controller-instances.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
@@ -12,11 +12,11 @@ beforeAll(async () => {
 afterAll(() => testbed?.close());
 
 describe("with relays", () => {
-  it("nothing happens", { timeout: HOUR_MS }, async () => {
+  it("converges without a fault", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault("relays, no fault", scaleRounds(3, 25), async () => testbed.sleepRandom(500));
     for (const instance of testbed.instances.values()) {
       if (!(instance instanceof InProcessInstance))
-        throw new Error("relays are for controllers in this process");
+        throw new Error("relays require an in-process controller");
       const { icNb, icSb } = instance.controller.connections;
       expect([icNb.client.replicationSource?.remote, icSb.client.replicationSource?.remote]).toEqual(
         testbed.relays.map(({ remote }) => remote),
@@ -24,7 +24,7 @@ describe("with relays", () => {
     }
   });
 
-  it("a relay is killed and started again", { timeout: HOUR_MS }, async () => {
+  it("converges after a relay is killed and restarted", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault("relay killed", scaleRounds(3, 25), async (round) => {
       const relay = testbed.relays[round % testbed.relays.length];
       await relay?.kill("SIGKILL");
@@ -33,7 +33,7 @@ describe("with relays", () => {
     });
   });
 
-  it("a relay is stopped for a while", { timeout: HOUR_MS }, async () => {
+  it("converges after a relay is suspended", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault("relay stopped", scaleRounds(2, 25), async (round) => {
       const relay = testbed.relays[round % testbed.relays.length];
       await relay?.kill("SIGSTOP");
@@ -42,7 +42,7 @@ describe("with relays", () => {
     });
   });
 
-  it("their source is killed and started again", { timeout: HOUR_MS }, async () => {
+  it("converges after the relays' source is killed and restarted", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault("source killed", scaleRounds(2, 25), async (round) => {
       const server = testbed.deployment.server(round % 2 === 0 ? "ic.sb" : "ic.nb");
       server.kill("SIGKILL");
@@ -52,7 +52,7 @@ describe("with relays", () => {
     });
   });
 
-  it("an instance takes over from one that is killed", { timeout: HOUR_MS }, async () => {
+  it("the standby takes over when the active instance is killed", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault("instance ended", scaleRounds(3, 25), async () => {
       await testbed.instances.get("az1")?.stop();
       testbed.start("az1");

@@ -1,4 +1,4 @@
-/** Databases are converted to the schemas of other releases while controllers run. */
+/** Online schema conversion while controllers run. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -31,16 +31,16 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-it("the global databases are converted to other releases and back", { timeout: HOUR_MS }, async () => {
+it("converges after the IC databases are converted to other releases and back", { timeout: HOUR_MS }, async () => {
   await testbed.injectFault("database converted", scaleRounds(6, 60), async (round) => {
     const database = round % 2 === 0 ? "ic.sb" : "ic.nb";
-    // The newest one comes often: to it features are added, and from it they are taken away.
+    // Use the newest schema often, so that features are both added and removed.
     const release = round % 4 < 2 ? "26.09-dev.json" : testbed.pick(RELEASES);
     await convertDatabase(database, join(directory, `${database}-${release}`));
   });
 });
 
-it("a zone's databases are converted to a newer release and back", { timeout: HOUR_MS }, async () => {
+it("converges after a zone's databases are converted to a newer release and back", { timeout: HOUR_MS }, async () => {
   const newest = writeNewestSchemas();
   await testbed.injectFault("zone's database converted", scaleRounds(4, 40), async (round) => {
     const database = round % 2 === 0 ? "az1.nb" : "az1.sb";

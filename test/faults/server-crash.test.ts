@@ -1,4 +1,4 @@
-/** Faults of the database servers: killed, stopped, rolled back. */
+/** Database servers that are killed, suspended or rolled back. */
 import { copyFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, describe, it } from "vitest";
@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => testbed?.close());
 
 describe.each<FaultDatabaseId>(["ic.nb", "ic.sb", "az1.nb", "az1.sb"])("the server of %s", (database) => {
-  it("is killed and started again", { timeout: HOUR_MS }, async () => {
+  it("converges after a kill and restart", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`${database} killed`, scaleRounds(2, 25), async () => {
       const server = testbed.deployment.server(database);
       server.kill("SIGKILL");
@@ -25,18 +25,18 @@ describe.each<FaultDatabaseId>(["ic.nb", "ic.sb", "az1.nb", "az1.sb"])("the serv
     });
   });
 
-  it("is stopped for a while", { timeout: HOUR_MS }, async () => {
+  it("converges after a suspension", { timeout: HOUR_MS }, async () => {
     await testbed.injectFault(`${database} stopped`, scaleRounds(1, 10), async (round) => {
       const server = testbed.deployment.server(database);
       server.kill("SIGSTOP");
-      // Once for a minute in the long run.
+      // The full run includes one suspension of a minute.
       if (IS_FULL_RUN && round === 0) await delay(60_000);
       else await testbed.sleepRandom(IS_FULL_RUN ? 5000 : 500);
       server.kill("SIGCONT");
     });
   });
 
-  it("gets the file of an older time back", { timeout: HOUR_MS }, async () => {
+  it("converges after a rollback to an older file", { timeout: HOUR_MS }, async () => {
     const file = testbed.deployment.file(database);
     await testbed.injectFault(`${database} rolled back`, scaleRounds(2, 25), async () => {
       copyFileSync(file, `${file}.backup`);

@@ -1,19 +1,19 @@
 /**
- * A machine with Debian and OVN, as its packages set it up: systemd runs, and with it the databases, northd
- * and C's controller. It has a network of its own, and forgets all when it ends.
+ * A Debian container in which systemd runs OVN's packaged databases, northd and ovn-ic. It has its own
+ * network, and its changes are discarded when it stops.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ChildDaemon, runOrThrow } from "../harness/programs/process.ts";
 import { waitUntil } from "../harness/wait.ts";
 
-/** systemd doesn't know when databases answer. */
+/** A readiness check, because systemd does not track when the databases accept connections. */
 const READY =
   "systemctl is-active multi-user.target && ovn-nbctl show && ovn-sbctl show && ovn-ic-nbctl show && ovn-ic-sbctl show";
 
 export class DebianMachine {
   readonly #container: ChildDaemon;
-  /** The process that is number 1 within. */
+  /** The host PID of the container's init process. */
   readonly #init: number;
 
   private constructor(container: ChildDaemon, init: number) {
@@ -22,8 +22,10 @@ export class DebianMachine {
   }
 
   /**
-   * @param root of an installation; nothing is written there
-   * @param log where the machine's console goes
+   * Boots a container.
+   *
+   * @param root the installation, which is not modified
+   * @param log the file for console output
    */
   static async boot(root: string, log: string): Promise<DebianMachine> {
     const container = new ChildDaemon(
@@ -33,20 +35,20 @@ export class DebianMachine {
         "--volatile=overlay",
         "--boot",
         "--private-network",
-        // There may be no systemd outside.
+        // The host may not run systemd.
         "--register=no",
         "--keep-unit",
         `--machine=ovn-ic-tools-${process.pid}`,
         "--console=pipe",
       ],
       log,
-      // What Debian sid needs, and bookworm can do with.
+      // Required by Debian sid, and supported by bookworm.
       { env: { ...process.env, SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: "1" } },
     );
     let machine = new DebianMachine(container, 0);
     const isUp = async () => {
-      if (!container.running) throw new Error(`the machine doesn't start: ${readFileSync(log, "utf8")}`);
-      // The first of its children only makes the machine.
+      if (!container.running) throw new Error(`the container failed to start: ${readFileSync(log, "utf8")}`);
+      // The first child only sets up the container.
       const children = readFileSync(`/proc/${container.pid}/task/${container.pid}/children`, "utf8");
       machine = new DebianMachine(container, Number.parseInt(children, 10));
       return machine.run("sh", "-c", READY).then(
@@ -54,13 +56,13 @@ export class DebianMachine {
         () => false,
       );
     };
-    await waitUntil(isUp, "the machine is up");
-    // Packages that are installed while the machine is made must not start services; from now on they may.
+    await waitUntil(isUp, "the container is running");
+    // policy-rc.d kept packages from starting services while the image was built.
     await machine.run("rm", "-f", "/usr/sbin/policy-rc.d");
     return machine;
   }
 
-  /** Runs a command as root; gives what it prints. */
+  /** Runs a command as root and returns its output. */
   run(...command: readonly string[]): Promise<string> {
     return runOrThrow([
       "nsenter",
@@ -74,14 +76,14 @@ export class DebianMachine {
     ]);
   }
 
-  /** A file of the machine as it is called outside. Sockets work, too. */
+  /** Returns the host path of a file or socket in the container. */
   path(file: string): string {
     return join(`/proc/${this.#init}/root`, file);
   }
 
-  /** As a power cut. */
+  /** Kills the container without a shutdown. */
   stop(): Promise<void> {
-    // What made the machine doesn't take it along when it is killed: its first process does.
+    // Killing systemd-nspawn does not stop the container, but killing its init process does.
     if (this.#init > 0) process.kill(this.#init, "SIGKILL");
     return this.#container.kill();
   }

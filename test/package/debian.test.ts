@@ -1,4 +1,4 @@
-// The Debian package, on machines that run a zone as Debian's own packages set it up.
+// Tests the Debian package in containers that run a zone from Debian's OVN packages.
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -20,12 +20,12 @@ const INSTALLED_OVN_IC = "/usr/lib/ovn-ic-tools/bin/ovn-ic";
 const execute = promisify(execFile);
 
 let directory = "";
-/** The package, and the same as a later version. */
+/** The package, and a copy with a higher version. */
 const versions = { first: "", second: "" };
 
-/** Builds a package by its script; gives the checksums of all packages. */
+/** Builds a package with `script`, and returns the checksums of all packages. */
 async function buildPackage(script: string): Promise<string> {
-  // To compress it well would take longer than all else here.
+  // Compression would take longer than the rest of the test.
   const env = { ...process.env, DPKG_DEB_COMPRESSOR_LEVEL: "0" };
   await execute(process.execPath, [join(REPOSITORY, "scripts/package", script)], { env });
   return readFileSync(join(PACKAGES, "SHA256SUMS"), "utf8");
@@ -47,26 +47,26 @@ beforeAll(async () => {
 }, INSTALL_TIMEOUT_MS);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-test("lintian has nothing to say", async () => {
+test("passes lintian", async () => {
   const { stdout } = await execute("lintian", ["--allow-root", versions.first]);
   expect(stdout).toBe("");
 });
 
-test("has all manual pages, each in its section", async () => {
+test("installs each manual page in its section", async () => {
   const { stdout } = await execute("dpkg-deb", ["--contents", versions.first]);
   const pages = readdirSync(join(REPOSITORY, "man"));
   expect(pages).toContain("ovn-ic-config.5");
   for (const page of pages) expect(stdout).toContain(`/share/man/man${page.slice(-1)}/${page}.gz\n`);
 });
 
-test("the same sources make the same bytes", async () => {
+test("builds reproducibly", async () => {
   const before = await buildPackage("bin.mjs");
   expect(before.match(/\S+$/gm)).toHaveLength(3);
   await buildPackage("deb.mjs");
   expect(await buildPackage("bin.mjs")).toBe(before);
 });
 
-/** A router of the zone on a transit switch, and a second zone that has told a network of its own. */
+/** Attaches a router to a transit switch, and adds a remote zone that advertises a network. */
 async function addTopology(machine: DebianMachine): Promise<void> {
   const nbctl = (...lines: string[]) =>
     machine.run("ovn-nbctl", "--timeout=30", ...joinCtlCommands(...lines));
@@ -85,7 +85,7 @@ async function addTopology(machine: DebianMachine): Promise<void> {
   await machine.run("ovn-ic-sbctl", "create", "Availability_Zone", "name=az2");
 }
 
-/** The other zone tells one more network: whoever controls this one learns it. */
+/** Advertises another network from the remote zone, and waits until the local controller learns it. */
 async function waitForLearnedRoute(machine: DebianMachine, prefix: string): Promise<void> {
   const az2 = await machine.run(
     ...splitCommandLine("ovn-ic-sbctl --bare --columns=_uuid find Availability_Zone name=az2"),
@@ -102,7 +102,7 @@ async function waitForLearnedRoute(machine: DebianMachine, prefix: string): Prom
   );
 }
 
-/** Routes that go from now on, learned or advertised: whoever takes over must leave them as they are. */
+/** Records deletions of learned and advertised routes from now on. A takeover must not cause any. */
 async function listDeletedRoutes(machine: DebianMachine): Promise<readonly string[]> {
   const lost: string[] = [];
   const remote = (name: string) => `unix:${machine.path(`/run/ovn/${name}.sock`)}`;
@@ -139,13 +139,13 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     await machine.run("dpkg", "--install", join("/root", basename(file)));
   };
   beforeEach(async () => {
-    // systemd gives up on a unit that is started five times in ten seconds.
+    // systemd refuses to start a unit more than five times in ten seconds.
     await machine.run("systemctl", "reset-failed", "ovn-ic");
     await install(versions.first);
   });
 
   const version = async () => (await machine.run("ovn-ic", "--version")).split("\n")[0];
-  /** The file of the controller that runs. */
+  /** Returns the executable of the running controller. */
   const running = () => machine.run("sh", "-c", "readlink /proc/$(cat /run/ovn/ovn-ic.pid)/exe");
 
   afterEach(async () => {
@@ -160,7 +160,7 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     await expectEventually(running, "/usr/bin/ovn-ic\n");
   });
 
-  test("hands the zone over and back, and no route goes meanwhile", async () => {
+  test("switches controllers in both directions without deleting a route", async () => {
     expect(await version()).toBe(cVersion);
     const lost = await listDeletedRoutes(machine);
 
@@ -178,15 +178,15 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     await waitForLearnedRoute(machine, "10.0.4.0/24");
     expect(lost).toEqual([]);
 
-    // One that does go is seen.
+    // Check that a real deletion is detected.
     const last = await machine.run(
       ...splitCommandLine("ovn-ic-sbctl --bare --columns=_uuid find Route ip_prefix=10.0.4.0/24"),
     );
     await machine.run("ovn-ic-sbctl", "destroy", "Route", last.trim());
-    await waitUntil(() => lost.length === 2, "both rows of the route are gone");
+    await waitUntil(() => lost.length === 2, "both rows of the route are deleted");
   });
 
-  test("an upgrade restarts the controller, and removal gives the zone back", async () => {
+  test("restarts the controller on upgrade, and restores OVN's ovn-ic on removal", async () => {
     await machine.run("ovn-ic-tools", "use");
     await machine.run("ovn-ic-tools", "restart");
     const lost = await listDeletedRoutes(machine);
@@ -199,7 +199,7 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     expect(lost).toEqual([]);
   });
 
-  test("has a unit of its own, which takes turns with that of OVN", async () => {
+  test("provides a systemd unit that does not run together with OVN's", async () => {
     const active = () => machine.run("sh", "-c", "systemctl is-active ovn-ic ovn-ic-tools || true");
     expect(await active()).toBe("active\ninactive\n");
     const lost = await listDeletedRoutes(machine);
@@ -212,7 +212,7 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     expect(lost).toEqual([]);
   });
 
-  test("leaves alone what an administrator has put in the place of a program", async () => {
+  test("keeps a program that the administrator has replaced", async () => {
     const file = "/usr/bin/ovn-ic-nbctl";
     const wrapper = `#!/bin/sh\nexec ${file}.distrib --no-leader-only "$@"\n`;
     await machine.run("dpkg-divert", "--local", "--rename", "--add", file);

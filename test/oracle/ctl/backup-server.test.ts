@@ -1,4 +1,4 @@
-// A server that is a backup (ovsdb(7), "Active-Backup"): it refuses to write, and programs say so as C's do.
+// A backup server (ovsdb(7), "Active-Backup") rejects writes. The error must match OVN's.
 
 import { expect, onTestFinished, test } from "vitest";
 import { makeTempDirectory, startStandalone } from "#client/test/fixtures/index";
@@ -19,11 +19,11 @@ const LINES = [
 ];
 
 test.each(["23.03.1", "26.03.1"] as const)(
-  "what is refused is said in the words of C %s, and once",
+  "reports a rejected write once, with the message of OVN %s",
   async (release) => {
     const files = await findRelease(release, makeTempDirectory());
     const directory = makeTempDirectory();
-    // Its active server is never there: until it is, a backup only refuses.
+    // The active server never starts, so the backup only rejects writes.
     const server = await startStandalone({
       schema: files.schema(databases.nb.schema),
       extraArgs: [`--sync-from=unix:${directory}/nobody`],
@@ -34,7 +34,7 @@ test.each(["23.03.1", "26.03.1"] as const)(
       const [c, ours] = await Promise.all(
         [createUpstreamRunner(files), builtProgramRunner].map(async (run) => {
           const { stdout, stderr, status } = await run("nb", splitCommandLine(line), environment);
-          // What is below WARN tells how each program works inside.
+          // Messages below WARN are implementation details.
           const lines = stderr.split("\n").filter((text) => !/\|(INFO|DBG)\|/.test(text));
           return { stdout, status, lines: lines.map((text) => text.replace(/^\S+Z\|\d+\|/, "")) };
         }),

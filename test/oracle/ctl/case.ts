@@ -1,37 +1,34 @@
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import type { IcDatabaseKind } from "./fixture.ts";
 
-/** What a program is to do other than its oracle. */
+/** An expected difference from OVN's program. */
 export interface ExpectedDeviation {
   readonly stdout?: string;
   readonly stderr?: string;
   readonly status?: number;
-  /** From what the oracle leaves in the database. */
+  /** Derives the expected database contents from OVN's. */
   readonly contents?: (expected: readonly string[]) => readonly string[];
 }
 
-/** A command line to be run by both programs. */
+/** A command line that both programs run. */
 export interface CtlCase {
   readonly program: IcDatabaseKind;
-  /** The words, as a shell would split them. */
+  /** The arguments, split as by a shell. */
   readonly line: string;
-  /** The words themselves, where `line` can't say them. */
+  /** Explicit arguments, if `line` cannot express them. */
   readonly args?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
-  /** It prints several rows. */
+  /** Whether the command prints rows in an unspecified order. */
   readonly unordered?: boolean;
-  /**
-   * What 26.03.1 does otherwise than 23.03.1: there we follow the newer, on any server. Explained in
-   * differences.md.
-   */
+  /** How 26.03.1 differs from 23.03.1. This project follows 26.03.1 with any server. See differences.md. */
   readonly newer?: ExpectedDeviation;
-  /** What we do otherwise than both. Explained in differences.md. */
+  /** How this project differs from both releases. See differences.md. */
   readonly ours?: ExpectedDeviation;
-  /** Only the oracle of this release has it. */
+  /** The first release that supports the command. */
   readonly since?: OvnRelease;
 }
 
-/** Cases from lines of text, one each; `~` at the beginning of a line: it prints several rows. */
+/** Parses one case per line. A leading `~` sets `unordered`. */
 export function parseCases(program: IcDatabaseKind, lines: string): CtlCase[] {
   return lines
     .split("\n")

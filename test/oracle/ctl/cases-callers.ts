@@ -1,10 +1,9 @@
-// What programs and manuals are known to call: kube-ovn's controller and start scripts, and OVN's tutorial on
-// interconnection.
+// Commands used by kube-ovn's controller and start scripts, and by OVN's interconnection tutorial.
 import type { CtlCase } from "./case.ts";
 import { parseCases } from "./case.ts";
 import { FIXTURE_UUIDS } from "./fixture.ts";
 
-/** Where no log file can be opened. */
+/** An environment in which the log file cannot be opened. */
 const unwritable = { OVS_LOGDIR: "/nonexistent" };
 
 export const callerCases: readonly CtlCase[] = [

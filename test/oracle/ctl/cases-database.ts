@@ -483,7 +483,7 @@ const findCases = [
   ),
 ];
 
-/** Where 26.03.1 does or words it otherwise, and we with it. */
+/** Cases in which 26.03.1, and therefore this project, differs from 23.03.1. */
 const newerReleaseCases: readonly CtlCase[] = [
   {
     program: "nb",

@@ -1,4 +1,4 @@
-// Output formats: each of --format with each of --data, and what goes with them.
+// Every combination of --format and --data, and related options.
 import type { CtlCase } from "./case.ts";
 import { parseCases } from "./case.ts";
 

@@ -1,4 +1,4 @@
-// Options, `--`, numbers of arguments, connections.
+// Options, `--`, argument counts and connections.
 
 import { splitCommandLine } from "#test/harness/command-line";
 import type { CtlCase } from "./case.ts";

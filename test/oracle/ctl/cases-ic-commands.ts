@@ -1,4 +1,4 @@
-// Commands that know what the tables mean.
+// Commands specific to the IC databases.
 import type { CtlCase } from "./case.ts";
 import { parseCases } from "./case.ts";
 import { FIXTURE_UUIDS } from "./fixture.ts";

@@ -1,4 +1,4 @@
-// Commands and options that 26.03.1 has and 23.03.1 has not.
+// Commands and options added between 23.03.1 and 26.03.1.
 import type { CtlCase } from "./case.ts";
 import { parseCases } from "./case.ts";
 import { FIXTURE_UUIDS } from "./fixture.ts";
@@ -151,5 +151,5 @@ const all: readonly CtlCase[] = [
   ),
 ];
 
-/** The tables and columns of these are missing from the older schema. */
+/** Cases that use tables and columns missing from the older schema. */
 export const newerCases: readonly CtlCase[] = all.map((one) => ({ since: "26.03.1", ...one }));

@@ -1,4 +1,4 @@
-// Several pairs of contenders, so that cases run at the same time and each from untouched contents.
+// A pool of server pairs, so that cases run concurrently and each starts from the fixture.
 
 import { makeTempDirectory } from "#client/test/fixtures/index";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
@@ -8,7 +8,6 @@ import { CtlImplementation, createUpstreamRunner } from "./implementation.ts";
 import { findRelease } from "./release.ts";
 import type { CtlResult } from "./result.ts";
 
-/** What both sides did. */
 export interface ResultPair {
   readonly expected: CtlResult;
   readonly actual: CtlResult;
@@ -40,7 +39,7 @@ export class ComparisonPool {
     return new ComparisonPool(pool);
   }
 
-  /** Runs a line on both sides. */
+  /** Runs a command line with both implementations. */
   async answers(
     which: IcDatabaseKind,
     args: readonly string[],

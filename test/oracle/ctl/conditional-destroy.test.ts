@@ -1,6 +1,5 @@
-// Rows that are destroyed only in the state that the line has printed, beside a writer that keeps changing
-// them: `get … -- wait-until … -- destroy …`, as platforms guard a deletion. OVSDB_TEST_ROWS says how many
-// rows (by default 20).
+// Guarded deletion (`get … -- wait-until … -- destroy …`) with a concurrent writer. A row must be destroyed
+// only in the state that the command printed. OVSDB_TEST_ROWS sets the number of rows (default 20).
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,7 +16,7 @@ import { RpcConnection } from "./rpc.ts";
 
 const ROWS = Number(process.env.OVSDB_TEST_ROWS ?? 20);
 
-/** A table of each database whose rows have external_ids, and the column that names them. */
+/** For each database, a table with external_ids and its name column. */
 const tables = {
   nb: { table: "Transit_Switch", name: "name", more: {} },
   sb: { table: "Datapath_Binding", name: "transit_switch", more: { tunnel_key: 1 } },
@@ -54,14 +53,14 @@ const daemon: RunnerFactory = async (which, environment) => {
 };
 
 test.each([
-  { who: "C 23.03.1", which: "nb", release: "23.03.1", contender: upstream("23.03.1") },
-  { who: "C 26.03.1", which: "nb", release: "26.03.1", contender: upstream("26.03.1") },
-  { who: "our ovn-ic-nbctl", which: "nb", release: "23.03.1", contender: direct },
-  { who: "our ovn-ic-sbctl", which: "sb", release: "23.03.1", contender: direct },
-  { who: "ours, --batch", which: "nb", release: "23.03.1", contender: batch },
-  { who: "ours, through a daemon", which: "nb", release: "23.03.1", contender: daemon },
+  { who: "OVN 23.03.1", which: "nb", release: "23.03.1", contender: upstream("23.03.1") },
+  { who: "OVN 26.03.1", which: "nb", release: "26.03.1", contender: upstream("26.03.1") },
+  { who: "ovn-ic-nbctl", which: "nb", release: "23.03.1", contender: direct },
+  { who: "ovn-ic-sbctl", which: "sb", release: "23.03.1", contender: direct },
+  { who: "ovn-ic-nbctl --batch", which: "nb", release: "23.03.1", contender: batch },
+  { who: "ovn-ic-nbctl in daemon mode", which: "nb", release: "23.03.1", contender: daemon },
 ] as const)(
-  "$who: no row is destroyed in another state than printed",
+  "$who: destroys a row only in the state that it printed",
   async ({ which, release, contender: implementation }) => {
     const { database, schema, variable } = databases[which];
     const directory = makeTempDirectory();
@@ -78,7 +77,7 @@ test.each([
     for (let row = 0; row < ROWS; row++) {
       const insert = { op: "insert", table, row: { [name]: "U", external_ids: owner("B"), ...more } };
       await rpc.transact(database, [insert]);
-      // The writer would go on for ever after a line that has failed.
+      // If the command failed, the writer would never stop.
       const printed = run(words.split(" ")).then(({ stdout, stderr, status }) => {
         expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
         return stdout;
@@ -96,7 +95,7 @@ function owner(value: string) {
   return ["map", [["o", value]]];
 }
 
-/** Changes `o` to and fro until the row is gone. @returns what it was last */
+/** Toggles `o` until the row is deleted, and returns its last value. */
 async function flipOwner(rpc: RpcConnection, database: string, table: string, name: string): Promise<string> {
   for (let last = "B"; ; ) {
     const next = last === "A" ? "B" : "A";

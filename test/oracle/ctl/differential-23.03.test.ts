@@ -1,4 +1,3 @@
-// Both programs against the C programs of OVN 23.03.1.
 import { vi } from "vitest";
 import { defineDifferentialTests } from "./differential.ts";
 import { createSamplingRunner } from "./in-process.ts";

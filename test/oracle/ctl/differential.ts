@@ -1,5 +1,5 @@
-// Every case is run by the C program and by ours, each from the same database contents; output, errors, exit
-// status and the database afterwards must be equal.
+// Runs each case with OVN's program and with this project's, from the same database contents. The output,
+// errors, exit status and resulting database must be equal.
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { splitCommandLine } from "#test/harness/command-line";
@@ -26,7 +26,7 @@ const CASE_GROUPS = {
 
 const identity = (contents: readonly string[]) => contents;
 
-/** Compares all cases with the C programs of a release. */
+/** Defines a test for each case against one OVN release. */
 export function defineDifferentialTests(release: OvnRelease, runner: CtlRunner): void {
   let pool: ComparisonPool | undefined;
 
@@ -42,7 +42,7 @@ export function defineDifferentialTests(release: OvnRelease, runner: CtlRunner):
   describe.concurrent.each(relevant)("$name", ({ cases }) => {
     for (const { program, line, args, environment, newer, ours, unordered } of cases) {
       test.concurrent(`${program} ${line}`, async () => {
-        if (pool === undefined) throw new Error("the servers didn't start");
+        if (pool === undefined) throw new Error("the servers did not start");
         const { expected, actual } = await pool.answers(program, args ?? splitCommandLine(line), environment);
         const form = unordered === true ? normalizeRowOrder : (text: string) => text;
         const wanted = { ...expected, stdout: form(expected.stdout) };

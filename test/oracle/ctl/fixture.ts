@@ -1,5 +1,4 @@
-// The database contents that every case of the differential test starts from, with uuids that are always the
-// same.
+// The initial database contents of every differential test case, with fixed UUIDs.
 
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 
@@ -37,7 +36,7 @@ const connection = insert("Connection", uuid(2), { target: "ptcp:6645:[::]", ina
 const ssl = insert("SSL", uuid(3), { private_key: "/k.pem", certificate: "/c.pem", ca_cert: "/ca.pem" });
 const globalColumns = { connections: refs(uuid(2)), ssl: refs(uuid(3)), external_ids: map({ a: "b" }) };
 
-/** Rows of either release's schema. */
+/** Rows that are valid in both releases. */
 const northbound: readonly Operation[] = [
   insert("IC_NB_Global", uuid(1), globalColumns),
   connection,
@@ -116,7 +115,7 @@ const southbound: readonly Operation[] = [
 
 export type IcDatabaseKind = "nb" | "sb";
 
-/** Everything about the two databases that the cases need. */
+/** Names, schemas and rows of the two databases. */
 export const databases = {
   nb: {
     database: "OVN_IC_Northbound",
@@ -183,13 +182,13 @@ const newerTables: Readonly<Record<IcDatabaseKind, readonly string[]>> = {
   sb: ["Service_Monitor"],
 };
 
-/** All tables that may hold rows. */
+/** Returns the tables that may contain rows. */
 export function getFixtureTables(which: IcDatabaseKind, release: OvnRelease): readonly string[] {
   const { tables } = databases[which];
   return release === "23.03.1" ? tables : [...tables, ...newerTables[which]];
 }
 
-/** The operations that fill a database. */
+/** Returns the operations that populate a database. */
 export function getFixtureOperations(which: IcDatabaseKind, release: OvnRelease): readonly Operation[] {
   const { contents } = databases[which];
   return release === "23.03.1" ? contents : [...contents, ...newerRows[which]];

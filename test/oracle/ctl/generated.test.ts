@@ -1,8 +1,5 @@
-// Invented command lines, run by the C programs and by ours from the same contents: 1,500 in a run, of which
-// a sample runs through our programs as they are published and the rest in this process.
-//
-// The lines follow from OVSDB_TEST_SEED, which a failure names; OVSDB_TEST_LINES says how many there are to
-// be.
+// Compares generated command lines with OVN's programs. A sample runs through the built programs, and the
+// rest in this process. OVSDB_TEST_SEED selects the lines, and OVSDB_TEST_LINES their number (default 1,500).
 
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
@@ -46,10 +43,10 @@ beforeAll(async () => {
 afterAll(() => Promise.all(pools.map((some) => some.stop())));
 
 test.each(shares.map((share, index) => ({ ...share, index })))(
-  `lines of seed ${SEED}, $runner, against $release`,
+  `generated commands (seed ${SEED}, $runner) match $release`,
   async ({ release, share, index }) => {
     const lane = pools[index];
-    if (lane === undefined) throw new Error("the servers didn't start");
+    if (lane === undefined) throw new Error("the servers did not start");
     const lines = await generateLines(release, Math.round(share * count), SEED + index);
     const found = await Promise.all(lines.map((line) => compareLine(lane, line, release)));
     const differences = found.filter((one) => one !== null);
@@ -66,7 +63,7 @@ async function generateLines(release: OvnRelease, number: number, from: number):
   return fc.sample(lines, { seed: from, numRuns: number });
 }
 
-/** What differs, as text; null if nothing does. */
+/** Returns a description of the differences, or null if there are none. */
 async function compareLine(
   lane: ComparisonPool,
   { which, args }: GeneratedLine,
@@ -84,29 +81,29 @@ async function compareLine(
   return `${which} ${JSON.stringify(args)}\n  C    ${show(expected, actual)}\n  ours ${show(actual, expected)}`;
 }
 
-/** The rows that the other database has not. */
+/** Returns the rows that are not in `others`. */
 function subtractRows(rows: readonly string[], others: readonly string[]): string[] {
   return rows.filter((row) => !others.includes(row));
 }
 
-/** Combinations whose differences are in differences.md. */
+/** Returns whether the command has a difference listed in differences.md. */
 function isKnownDifference(release: OvnRelease, args: readonly string[], status: number): boolean {
   const has = (...words: readonly string[]) => words.every((word) => args.includes(word));
-  // C has crashed, or an assertion of its has failed.
+  // OVN's program crashed or failed an assertion.
   if (status === 139 || status === 134) return true;
-  // Keys that `add` finds in a map, and its message.
+  // `add` differs for existing map keys and in its error message.
   if (release === "23.03.1" && has("add")) return true;
-  // Writing to rows that the same line destroys, where these stay as something refers to them.
+  // Updates to a destroyed row that survives because it is still referenced.
   if (has("destroy", "set") || has("destroy", "add") || has("destroy", "remove") || has("destroy", "clear"))
     return true;
-  // Rows that the line inserts, where the line shows what refers to them: C calls them something else then.
+  // OVN prints a temporary UUID for references to a row that the same command line inserts.
   const refersToNew = args.some((word) => /^[^-].*=@s$/.test(word));
   if (refersToNew && ["show", "list", "find", "get"].some((word) => has(word))) return true;
-  // Whether a uuid is greater than that of a row that will never be is chance in C, and with it whether the
-  // next condition is read.
+  // OVN compares with a random UUID for an undefined row, which determines whether it parses the next
+  // condition.
   if (has("find") && args.some((word) => /[<>]\}?=?\}?"?@/.test(word))) return true;
-  // A port that the line adds to a transit router, where it shows the router: C does so without the port.
+  // OVN omits a port that the same command line adds to the transit router.
   if (has("trp-add") && ["list", "find", "get"].some((word) => has(word))) return true;
-  // Which of two rows of SSL C takes.
+  // OVN picks either of two SSL rows.
   return has("get-ssl") && (has("ssl=@s") || has("create"));
 }

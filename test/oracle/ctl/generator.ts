@@ -1,22 +1,21 @@
-// Invents command lines from a schema: all generic database commands on all tables and columns, with values
-// that are right, nearly right or nonsense, in all ways of writing them; abbreviations, options, formats,
-// chains and @names.
+// Generates command lines from a schema: every generic database command on every table and column, with
+// valid, almost valid and invalid values in every notation. Also covers abbreviations, options, formats,
+// command chains and @names.
 
 import fc from "fast-check";
 import type { BaseType, ColumnSchema, DatabaseSchema, TableSchema } from "ovsdb-client-ts";
 import type { IcDatabaseKind } from "./fixture.ts";
 import { FIXTURE_UUIDS } from "./fixture.ts";
 
-/** Draws a value. */
 type Draw = <T>(arbitrary: fc.Arbitrary<T>) => T;
 
-/** A command line to be run by both sides. */
+/** A command line that both implementations run. */
 export interface GeneratedLine {
   readonly which: IcDatabaseKind;
   readonly args: readonly string[];
 }
 
-/** Words that are hard to get right. */
+/** Strings that are difficult to parse or quote. */
 const EDGE_CASE_STRINGS = [
   "",
   '""',
@@ -124,12 +123,12 @@ const NETWORKS = [
   "::ffff:1.2.3.4/96",
   "010.0.0.1/24",
 ];
-/** What a new row may be told to be called. */
+/** An explicit UUID for a new row. */
 const EXPLICIT_UUID = "00000099-0000-4000-8000-00000000009a";
 
 const SHORT_ARRAY = { minLength: 1, maxLength: 3 };
 
-/** Command lines for a program whose server has this schema. */
+/** Returns an arbitrary for command lines that use this schema. */
 export function lineArbitrary(which: IcDatabaseKind, schema: DatabaseSchema): fc.Arbitrary<GeneratedLine> {
   return fc.gen().map((generate) => {
     const draw: Draw = (arbitrary) => generate(() => arbitrary);
@@ -187,7 +186,7 @@ class LineGenerator {
       [this.#pick(["--format=x", "--data", "--foo", "-x", "--p", "--bare=1"])],
     ];
     const count = this.#pick([0, 0, 0, 1, 1, 2, 3]);
-    // The last, which is a mistake, seldom.
+    // The last choice is invalid, so pick it rarely.
     return Array.from({ length: count }, () => this.#pick(this.#random(8) ? pool : pool.slice(0, -1))).flat();
   }
 
@@ -205,7 +204,7 @@ class LineGenerator {
     const rest = [this.#create, this.#create, this.#destroy, this.#noun];
     const words = this.#pick([...generic, ...rest]).call(this);
     if (!this.#random(25)) return words;
-    // A word too many or too few.
+    // One argument too many or too few.
     return this.#random(2) ? [...words, this.#draw(text)] : words.slice(0, -1);
   }
 
@@ -230,7 +229,7 @@ class LineGenerator {
       this.#which === "nb"
         ? this.#switches()
         : [["show"], ["show", this.#pick(["az1", "az2", "x", FIXTURE_UUIDS.az1])]];
-    // 23.03.1 has no such commands, and ours do not ask which release is served.
+    // 23.03.1 lacks these commands, whereas this project accepts them with any server.
     if (this.#isNewer && this.#which === "nb") own.push(...this.#routers());
     return this.#pick([...common, ...settings, ...own, ...own]);
   }
@@ -277,13 +276,13 @@ class LineGenerator {
     ];
   }
 
-  /** Words for `--filter`: texts to be found in what is shown, of all tables or of one. */
+  /** Returns a `--filter` value for all tables or for one. */
   #filter(): string {
     const texts = () =>
       this.#draw(fc.array(fc.oneof(fc.constantFrom("ts", "tr", "p1", "1", "00"), text), SHORT_ARRAY)).join(
         "|",
       );
-    // One table may be wrong: of several C names any.
+    // At most one table is invalid, because OVN reports an arbitrary one of several.
     const words = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map((_, i) => {
       const { name } = this.#table();
       return this.#random(2) ? texts() : `${i === 0 ? this.#spell(name) : name}(${texts()})`;
@@ -295,7 +294,7 @@ class LineGenerator {
     return this.#random(2) ? [] : [option];
   }
 
-  /** Whether the schema is one of 26.03.1. */
+  /** Whether the schema is from 26.03.1. */
   get #isNewer(): boolean {
     return this.#schema.tables.has(this.#which === "nb" ? "Transit_Router" : "Service_Monitor");
   }
@@ -304,7 +303,7 @@ class LineGenerator {
     return this.#pick([...this.#schema.tables.values()]);
   }
 
-  /** A way to write a name: whole, in another case, abbreviated; or something else. */
+  /** Returns a name in full, in another case or abbreviated, or an unrelated word. */
   #spell(name: string): string {
     const other = this.#draw(fc.nat(11));
     if (other < 6) return name;
@@ -396,7 +395,7 @@ class LineGenerator {
   #set(): string[] {
     const table = this.#table();
     const columns = this.#draw(fc.array(fc.constant(null), SHORT_ARRAY)).map(() => this.#column(table));
-    // Each once: to write a key and the whole of one map is a difference, see differences.md.
+    // Set each column once. Setting both a key and the whole map differs from OVN; see differences.md.
     const settings = [...new Set(columns)].map((column) => this.#setting(column, "="));
     return [...this.#ifExists(), "set", this.#spell(table.name), this.#record(table), ...settings];
   }
@@ -461,7 +460,7 @@ class LineGenerator {
     return collections.length > 0 ? this.#pick(collections) : this.#column(table);
   }
 
-  /** A row that another command of the line refers to, before or after. */
+  /** Returns a command that creates a row and one that refers to it, in either order. */
   #symbolPair(): string[][] {
     const nb = this.#which === "nb";
     const global = nb ? "IC_NB_Global" : "IC_SB_Global";
@@ -514,7 +513,7 @@ class LineGenerator {
     return this.#bracket(pairs, "{", "}");
   }
 
-  /** One atom, and one time in `oneIn` any number of them. */
+  /** Returns one atom or, once in `oneIn` calls, any number of atoms. */
   #atoms(base: BaseType, oneIn: number): string {
     if (!this.#random(oneIn)) return this.#atom(base);
     const atoms = this.#draw(fc.array(fc.constant(null), { maxLength: 3 })).map(() => this.#atom(base));

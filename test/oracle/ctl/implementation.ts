@@ -1,5 +1,4 @@
-// The two sides of a differential test: the C programs and ours, each with servers of its own, and what they
-// answer in a form that can be compared.
+// One side of a differential test: OVN's programs or this project's, with their own servers.
 
 import { spawn } from "node:child_process";
 import { rmSync } from "node:fs";
@@ -16,34 +15,34 @@ import type { CtlResult } from "./result.ts";
 import { normalizeResult } from "./result.ts";
 import { RpcConnection } from "./rpc.ts";
 
-/** What a program printed, and how it ended. */
+/** A program's output and exit status. */
 export type CtlOutput = Omit<CtlResult, "contents">;
 
-/** Runs a command line to its end. */
+/** Runs a command line to completion. */
 export type CtlRunner = (
   which: IcDatabaseKind,
   args: readonly string[],
   environment: Readonly<Record<string, string>>,
 ) => Promise<CtlOutput>;
 
-/** Runs the C programs of a release. */
+/** Returns a runner for the programs of an OVN release. */
 export function createUpstreamRunner(files: ReleaseFiles): CtlRunner {
   return (which, args, environment) =>
     run([files.program(databases[which].program), ...args], environment, databases[which].program);
 }
 
-/** Runs our programs as they are published. */
+/** Runs this project's built programs. */
 export const builtProgramRunner: CtlRunner = (which, args, environment) =>
   run([...programCommand(databases[which].program), ...args], environment);
 
-/** Two databases, and a program that is run on them, always from the same contents. */
+/** A program and two databases that are reset to the fixture for each command. */
 export class CtlImplementation {
   readonly #release: OvnRelease;
   readonly #runner: CtlRunner;
   readonly #directory = makeTempDirectory();
   readonly #server: ServerProcess;
   #rpc: RpcConnection | undefined;
-  /** What a database is filled with, as the server tells it. */
+  /** The initial dump of each database. */
   readonly #initial = new Map<IcDatabaseKind, string>();
 
   constructor(release: OvnRelease, files: ReleaseFiles, runner: CtlRunner) {
@@ -103,7 +102,7 @@ export class CtlImplementation {
     return await this.#rpc.transact(databases[which].database, operations);
   }
 
-  /** All rows of a database, a line each. */
+  /** Returns one line per row. */
   async #dump(which: IcDatabaseKind): Promise<string[]> {
     const tables = getFixtureTables(which, this.#release);
     const results = await this.#transact(
@@ -120,7 +119,7 @@ export class CtlImplementation {
       which,
       tables.map((table) => ({ op: "delete", table, where: [] })),
     );
-    // On its own: the uuid of a row can't be used again in the transaction that deletes the row.
+    // Use a separate transaction: a UUID cannot be reused in the transaction that deletes its row.
     await this.#fill(which);
   }
 
@@ -129,9 +128,7 @@ export class CtlImplementation {
   }
 }
 
-/**
- * @param argv0 what the program takes for its name: the C programs print it where getopt_long(3) complains.
- */
+/** @param argv0 the program name, which OVN's programs print in getopt_long(3) errors. */
 function run(
   command: readonly string[],
   environment: Readonly<Record<string, string>>,
@@ -146,7 +143,7 @@ function run(
         texts[name] += text;
       });
     }
-    // Some commands wait for what never comes; a test that expects that says -t.
+    // Some commands wait forever. Cases that expect this pass -t.
     const impatient = setTimeout(() => child.kill("SIGKILL"), 20_000);
     child.once("error", reject);
     child.once("close", (code, signal) => {
@@ -157,9 +154,8 @@ function run(
 }
 
 /**
- * A row without a weak reference to a row that is gone. ovsdb-server leaves it there if the transaction that
- * makes the other row go writes this one before that, and clears it if after; the order of operations is
- * nobody's promise.
+ * Removes weak references to deleted rows. Whether ovsdb-server clears them depends on the order of
+ * operations in the transaction, which is unspecified.
  */
 function removeDanglingReferences(row: string, rows: readonly string[]): string {
   return row.replace(/(\["encap",)\["uuid",("[^"]+")\]/, (reference, column, uuid) =>

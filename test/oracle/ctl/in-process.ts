@@ -1,5 +1,5 @@
-// Our programs within the process of the test, which is many times faster than a process each. A test file
-// that uses it replaces the module that writes to stdout and stderr:
+// Runs the ctl programs in the test process, which is much faster than spawning them. Test files must replace
+// the stdio module:
 //
 //   vi.mock("#daemon/stdio", () => import("./captured-output.ts"));
 
@@ -11,7 +11,7 @@ import { outputCapture } from "./captured-output.ts";
 import type { CtlRunner } from "./implementation.ts";
 import { builtProgramRunner } from "./implementation.ts";
 
-/** Runs our programs in this process. A line must not wait for what never comes: there is nothing to kill. */
+/** Runs a command in this process. It must not block forever, because it cannot be killed. */
 export const inProcessRunner: CtlRunner = async (which, args, environment) => {
   const texts = { 1: "", 2: "" };
   const status = await outputCapture.run(texts, async () => {
@@ -25,12 +25,12 @@ export const inProcessRunner: CtlRunner = async (which, args, environment) => {
   return { stdout: texts[1], stderr: texts[2], status };
 };
 
-/** Waits for what may never come, or looks at the process. */
+/** Matches arguments that may block forever or that inspect the process. */
 const NEEDS_PROCESS = /^(-t|--timeout|wait-until|--wait|sync)/;
 
 /**
- * Runs lines in this process where nothing has to end it, but one in so many as our programs are published:
- * always the same ones.
+ * Runs commands in this process where possible. A deterministic sample, one in `oneIn`, uses the built
+ * programs.
  */
 export function createSamplingRunner(oneIn: number): CtlRunner {
   return (which, args, environment) => {

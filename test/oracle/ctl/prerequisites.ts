@@ -1,6 +1,5 @@
-// What a line's transaction depends on: its `wait` operations (RFC 7047 §5.2.6), seen by a proxy between
-// program and server. Whatever the C program makes a prerequisite, we do too; besides these only what is
-// listed here.
+// Compares the prerequisites of transactions: their `wait` operations (RFC 7047 §5.2.6), recorded by a proxy.
+// This project must send all of OVN's prerequisites, plus only the ones listed here.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -16,15 +15,15 @@ import { builtProgramRunner, createUpstreamRunner } from "./implementation.ts";
 import { findRelease } from "./release.ts";
 import { RpcConnection } from "./rpc.ts";
 
-/** Makes a line write something, since only then there is a transaction. */
+/** A write to append, because read-only commands send no transaction. */
 const WRITE = {
   nb: "set IC_NB_Global . options:z=1",
   sb: "set IC_SB_Global . options:z=1",
 };
 
 /**
- * What each line reads is to be the same when it is committed. `set` and `add` of keys are not here: C
- * overwrites the whole column and must have it unchanged, ours touches only the key.
+ * Commands whose reads must be unchanged at commit. `set` and `add` of map keys are omitted: OVN overwrites
+ * and verifies the whole column, whereas this project mutates only the key.
  */
 const LINES: Readonly<Record<IcDatabaseKind, string>> = {
   nb: `
@@ -116,7 +115,7 @@ const NEWER_LINES = `
     --may-exist trp-add tr1 p1 00:00:00:00:00:01 10.0.0.1/24 fd00::1/64 chassis=c
     trp-del p1`;
 
-/** That a row is there, or is called as when it was found; and what is listed in differences.md. */
+/** Allowed additional prerequisites: a row's existence or lookup name, and those in differences.md. */
 const EXTRA_PREREQUISITES =
   /^\S+ \S+ (_uuid|name|tr_uuid|transit_switch|logical_port|target)$|^Transit_Router_Port \S+ (mac|networks)$/;
 const EXTRA_PREREQUISITES_BY_LINE: Readonly<Record<string, RegExp>> = {
@@ -125,10 +124,10 @@ const EXTRA_PREREQUISITES_BY_LINE: Readonly<Record<string, RegExp>> = {
 
 type Send = (lines: readonly string[]) => Promise<unknown>;
 
-/** Compares what lines depend on with the C programs of a release. */
+/** Defines the comparison with one OVN release. */
 export function comparePrerequisites(release: OvnRelease): void {
   test.each(["nb", "sb"] as const)(
-    `%s: what a line has read is a prerequisite of its transaction, as with ${release}`,
+    `%s: verifies at commit the values that a command read, like OVN ${release}`,
     async (which) => {
       const newer = release === "26.03.1" && which === "nb" ? NEWER_LINES : "";
       const lines = `${LINES[which]}${newer}`.split("\n").flatMap((line) => line.trim() || []);
@@ -180,7 +179,7 @@ function createSequentialSender(run: CtlRunner, which: IcDatabaseKind, environme
   };
 }
 
-/** The ways on which our programs get a line to the server. */
+/** Returns a sender for each mode in which this project's programs can run a command. */
 async function createSenders(
   which: IcDatabaseKind,
   environment: Environment,
@@ -206,7 +205,7 @@ async function createSenders(
   ]);
 }
 
-/** A database with contents, and the prerequisites of each of some lines that are sent to it. */
+/** Starts a populated database behind a proxy that records each command's prerequisites. */
 async function startRecordingProxy(which: IcDatabaseKind, release: OvnRelease) {
   const { database, schema, variable } = databases[which];
   const directory = makeTempDirectory();
@@ -240,7 +239,7 @@ interface WaitOperation {
   readonly columns: readonly string[];
 }
 
-/** Each column of each row that a transaction depends on, as `TABLE UUID COLUMN`, in order and once each. */
+/** Returns a transaction's prerequisites as sorted, unique `TABLE UUID COLUMN` lines. */
 function parseWaits(text: string): string[] {
   const { params }: { params: unknown[] } = JSON.parse(text);
   return [
@@ -252,7 +251,7 @@ function isWait(operation: unknown): operation is WaitOperation {
   return typeof operation === "object" && operation !== null && "op" in operation && operation.op === "wait";
 }
 
-/** That a row is there is a wait for no column of it. */
+/** A wait without columns checks only that the row exists. */
 function describeWait({ table, where, columns }: WaitOperation): string[] {
   const row = `${table} ${where[0]?.[2][1]}`;
   return columns.length === 0 ? [`${row} _uuid`] : columns.map((column) => `${row} ${column}`);

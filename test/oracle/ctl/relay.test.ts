@@ -1,4 +1,4 @@
-// At a relay (ovsdb(7), "Relay Service Model"): --leader-only, which is the default, refuses it.
+// --leader-only, the default, rejects a relay (ovsdb(7), "Relay Service Model").
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -34,7 +34,7 @@ async function start(which: IcDatabaseKind, release: OvnRelease) {
   return { files, server, relay, environment, directory };
 }
 
-/** A server without the database. */
+/** Starts a server that lacks the database. */
 async function startUnrelatedServer(which: IcDatabaseKind, files: ReleaseFiles) {
   const server = await startStandalone({
     schema: files.schema(databases[which === "nb" ? "sb" : "nb"].schema),
@@ -49,7 +49,7 @@ test.each([
   ["sb", "23.03.1"],
   ["sb", "26.03.1"],
 ] as const)(
-  "%s: a relay is refused in the words of C %s, unless --no-leader-only is given",
+  "%s: rejects a relay with the message of OVN %s unless --no-leader-only is given",
   async (which, release) => {
     const [c, ours] = await Promise.all(
       [true, false].map(async (isOracle) => {
@@ -68,14 +68,14 @@ test.each([
             { stdout: stdout.replace(uuid, "UUID"), stderr: stderr.replace(relay.remote, "RELAY"), status },
           ]);
         }
-        // Beside the server itself a relay does no harm.
+        // A relay is skipped if the list also contains the server.
         const both = environment(`${relay.remote},${server.remote}`);
         const { stdout, stderr, status } = await run(which, ["--timeout=20", "show"], both);
         const others = environment(`${relay.remote},${(await startUnrelatedServer(which, files)).remote}`);
         const unfit = await run(which, ["--timeout=20", "show"], others);
         expect(unfit).toMatchObject({ stdout: "", status: 1 });
         expect(unfit.stderr).toMatch(/database connection failed \(\)\n$/);
-        return [...answers, ["beside the server", { stdout, stderr, status }]];
+        return [...answers, ["relay and server", { stdout, stderr, status }]];
       }),
     );
     expect(ours).toEqual(c);
@@ -83,7 +83,7 @@ test.each([
   INSTALL_TIMEOUT_MS,
 );
 
-test("a batch and a daemon refuse it likewise", async () => {
+test("batch mode and daemon mode also reject a relay", async () => {
   const { relay, environment, directory } = await start("nb", "23.03.1");
   const there = environment(relay.remote);
   const refused = `${relay.remote}: database connection failed ()\n`;

@@ -1,5 +1,4 @@
-// The two releases of OVN whose C programs are the oracles: the system's own packages, and Debian sid's in a
-// directory.
+// The two reference releases of OVN: the system's packages, and Debian sid's in a directory.
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
@@ -8,16 +7,16 @@ import { findInstallation, linkPrograms, requirePrograms } from "#sandbox/instal
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import { ensureSidOvn } from "#test/harness/programs/ovn-sid";
 
-/** Programs and schemas of a release, ready to be used. */
+/** The programs and schemas of a release. */
 export interface ReleaseFiles {
   program(name: OvnProgram): string;
   schema(name: OvnSchemaFile): string;
 }
 
 /**
- * Finds the programs of a release; those of Debian sid are installed first if they are missing.
+ * Locates the programs of a release, installing those from Debian sid if necessary.
  *
- * @param directory where wrappers of the programs may be put.
+ * @param directory a directory for wrapper scripts.
  */
 export async function findRelease(release: OvnRelease, directory: string): Promise<ReleaseFiles> {
   const installation =
@@ -36,7 +35,7 @@ function requirePath(path: string | undefined, name: string): string {
   return path;
 }
 
-/** Other releases word things otherwise, so the first two parts must be right. */
+/** Checks the major and minor version, because messages differ between releases. */
 async function checkVersion(
   { location: place }: OvnInstallation,
   program: string,
@@ -46,5 +45,5 @@ async function checkVersion(
   const [, version = "none"] = /^\S+ (\S+)/.exec(stdout) ?? [];
   const series = release.slice(0, release.lastIndexOf("."));
   if (version.startsWith(`${series}.`)) return;
-  throw new Error(`the OVN ${place} is ${version}, not ${release}: the table of this test is for that one`);
+  throw new Error(`the OVN ${place} is ${version}, but these cases require ${release}`);
 }

@@ -1,16 +1,15 @@
-// What a program did, in a form in which two of them can be compared.
 
-/** What a program did. */
+/** The observable result of a ctl command. */
 export interface CtlResult {
   readonly stdout: string;
   readonly stderr: string;
-  /** The exit status, or 128 + number of the signal that ended it, as a shell has it. */
+  /** The exit status, or 128 plus the signal number. */
   readonly status: number;
-  /** The contents of the database afterwards, a line per row. */
+  /** The resulting database contents, one line per row. */
   readonly contents: readonly string[];
 }
 
-/** An answer without what differs from run to run: times, and uuids that are not the fixture's. */
+/** Normalizes timestamps and random UUIDs. */
 export function normalizeResult({ stdout, stderr, status, contents }: CtlResult): CtlResult {
   const names = new UuidNormalizer();
   return {
@@ -21,12 +20,12 @@ export function normalizeResult({ stdout, stderr, status, contents }: CtlResult)
   };
 }
 
-/** Log lines without their time. */
+/** Removes the timestamps from log lines. */
 function normalizeLog(text: string): string {
   return text.replace(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ\|/gm, "<time>|");
 }
 
-/** The server names two conflicting rows in either order. */
+/** The server reports two conflicting rows in either order. */
 function sortConflicts(text: string): string {
   return text.replace(
     /First row, (with UUID .+?)\. {2}Second row, (with UUID .+?)\.(?=",")/g,
@@ -41,11 +40,11 @@ function textAfterUuid(text: string): string {
   return text.slice(text.indexOf(","));
 }
 
-/** Every uuid that isn't one of the fixture's, or of the generator's: chance makes no such middle. */
+/** Matches random UUIDs. Those of the fixture and the generator are recognized by their middle groups. */
 const UUID_PATTERN =
   /\b(?![0-9a-f]{8}-0000-4000-8000-|abcdef00-1111-4222-8333-)[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/g;
 
-/** Gives uuids names in the order of their first appearance. */
+/** Names UUIDs in order of first appearance. */
 class UuidNormalizer {
   readonly #names = new Map<string, string>();
 

@@ -1,7 +1,6 @@
-// The order of rows is the oracle's own (by hash); ours is by uuid. Cases that print several rows are
-// compared without it.
+// OVN prints rows in hash order and this project in UUID order, so comparisons ignore the order.
 
-/** A form of an output in which rows have one order. */
+/** Sorts the rows in a command's output. */
 export function normalizeRowOrder(text: string): unknown {
   if (text.startsWith('{"data":')) return text.split("\n").map(normalizeJsonRowOrder);
   if (text.startsWith("<table"))
@@ -19,19 +18,19 @@ function normalizeJsonRowOrder(line: string): unknown {
   return { data: data.map((row) => JSON.stringify(row)).sort(), headings };
 }
 
-/** A form of what a line prints or leaves in which the order of rows doesn't count, whatever it prints. */
+/** Returns an order-independent form of any output or database dump. */
 export function anyOrder(value: string | number | readonly string[]): unknown {
   if (typeof value !== "string") return value;
   return (
     value
       .replace(/(begin with \S+: at least) \S+ and \S+/g, "$1 two")
-      // Of several such names C tells any.
+      // OVN reports an arbitrary one of several undefined names.
       .replace(/row id "@[^"]*" (is referenced but never created) .*/g, "a row id $1")
-      // Of a character that it doesn't expect C shows the first byte.
+      // OVN prints only the first byte of an unexpected character.
       .replace(/(syntax error at )"\P{ASCII}+"/gu, "$1 a character")
       .split("\n")
       .flatMap((line): unknown[] =>
-        // With --oneline the lines of a command stand in one.
+        // --oneline joins the output lines of each command.
         line.startsWith('{"data":') ? [normalizeJsonRowOrder(line)] : line.replace(/,$/, "").split("\\n"),
       )
       .map((line) => JSON.stringify(line))

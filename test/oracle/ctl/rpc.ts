@@ -1,5 +1,4 @@
-// A JSON-RPC connection to ovsdb-server, for setting up and looking at databases without starting a program
-// each time.
+// A minimal JSON-RPC client for populating and reading databases without spawning a program.
 
 import type { Socket } from "node:net";
 import { connect } from "node:net";
@@ -11,7 +10,7 @@ interface Reply {
   readonly error: unknown;
 }
 
-/** One request at a time on one connection. */
+/** A connection that sends one request at a time. */
 export class RpcConnection {
   readonly #socket: Socket;
   readonly #waiting = new Map<number, (reply: Reply) => void>();

@@ -1,5 +1,5 @@
-// The same words to C's daemon and to ours, of both releases, by the release's own `ovn-appctl`: the replies
-// are equal, and so are files and modes. No databases: what daemons say of themselves depends on none.
+// Sends the same commands to this daemon and to OVN's ovn-ic with each release's `ovn-appctl`. Replies, files
+// and file modes must be equal. These commands need no databases.
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -37,7 +37,7 @@ const schema = (release: string, name: OvnSchemaFile) =>
   findInstallation(release === "23.03" ? undefined : sidRoot).schemas.get(name) ?? "";
 const program = (release: string, name: OvnProgram) => releases.get(release)?.get(name) ?? "";
 
-/** Starts both; `said` is what starting them printed. */
+/** Starts both daemons. */
 async function startBoth(release: string): Promise<readonly [c: DetachedDaemon, ours: DetachedDaemon]> {
   const options = { args: ["-vconsole:off"], appctl: program(release, "ovn-appctl") };
   const c = await DetachedDaemon.start([program(release, "ovn-ic")], options);
@@ -47,7 +47,7 @@ async function startBoth(release: string): Promise<readonly [c: DetachedDaemon, 
   return [c, ours];
 }
 
-/** In order: what one command changes shows in the next ones. */
+/** The order matters: later commands show the effects of earlier ones. */
 const PARITY_COMMANDS: readonly string[] = [
   "status",
   "is-paused",
@@ -122,7 +122,7 @@ describe.each([
   ["23.03", PARITY_COMMANDS],
   ["26.03", [...PARITY_COMMANDS, ...PARITY_COMMANDS_26]],
 ] as const)("as C %s", (release, commands) => {
-  test("replies and errors", async () => {
+  test("returns the same replies and errors", async () => {
     const [c, ours] = await startBoth(release);
     const ask = async (daemon: DetachedDaemon) => {
       const answers: [string, ProgramResult][] = [];
@@ -133,7 +133,7 @@ describe.each([
     expect(received).toEqual(expected);
   });
 
-  test("list-commands has all that C has, with the same arguments", async () => {
+  test("list-commands includes all of OVN's commands with the same arguments", async () => {
     const [c, ours] = await startBoth(release);
     const lines = async (daemon: DetachedDaemon) => (await daemon.appctl("list-commands")).stdout.split("\n");
     const [expected, received] = [await lines(c), await lines(ours)];
@@ -141,14 +141,14 @@ describe.each([
     if (release === "26.03") expect(received).toEqual(expected);
   });
 
-  test("levels by module and destination", async () => {
+  test("sets the same log levels by module and destination", async () => {
     const [c, ours] = await startBoth(release);
     const specs = ["syslog:emer", "file:ovn_ic:dbg", "reconnect:err"];
     const levels = async (daemon: DetachedDaemon) => {
       expect(await daemon.appctl("vlog/set", ...specs)).toMatchObject({ status: 0 });
       return (await daemon.appctl("vlog/list")).stdout.split("\n");
     };
-    // C has modules for everything that is linked in.
+    // OVN has a log module for every linked library.
     const [expected, received] = [await levels(c), await levels(ours)];
     expect(expected).toEqual(
       expect.arrayContaining(received.filter((line) => !/^(stopwatch|inc_proc_eng|txn) /.test(line))),
@@ -156,7 +156,7 @@ describe.each([
     expect(received.find((line) => line.startsWith("ovn_ic "))).toMatch(/ OFF +EMER +DBG$/);
   });
 
-  test("files, their modes, and what is left at the end", async () => {
+  test("creates the same files and modes, and leaves the same files on exit", async () => {
     const daemons = await startBoth(release);
     const listing = (daemon: DetachedDaemon) =>
       readdirSync(daemon.directory)
@@ -172,7 +172,7 @@ describe.each([
     }
   });
 
-  test("what keeps it from starting", async () => {
+  test("reports the same startup errors", async () => {
     const env = buildDaemonEnv(createTempDirectory());
     const lines: readonly (readonly string[])[] = [
       ["--pidfile=/nix/x.pid"],
@@ -195,7 +195,7 @@ describe.each([
     }
   });
 
-  test("without its default log file it runs, and says so once", async () => {
+  test("runs and reports once if the default log file cannot be opened", async () => {
     const [c, ours] = [[program(release, "ovn-ic")], OVN_IC_COMMAND].map(async (command) => {
       const directory = createTempDirectory();
       const env = { ...buildDaemonEnv(directory), OVS_LOGDIR: "/nonexistent" };
@@ -213,11 +213,11 @@ describe.each([
     expect(await ours).toEqual(await c);
   });
 
-  test("options and help", async () => {
+  test("lists OVN's options and prints help", async () => {
     const say = async (command: readonly string[], option: string) =>
       (await runProgram([...command, option], buildDaemonEnv("/run/x"))).stdout;
     const c = [program(release, "ovn-ic")];
-    // C prints more than names: bytes that are no letters where an option has no short form.
+    // OVN prints non-letter bytes for options without a short form.
     const names = (text: string) => text.match(/^(--[a-z-]+(=\[?ARG\]?)?|-[a-zA-Z]\b)/gm) ?? [];
     const [expected, received] = [
       names(await say(c, "--options")),
@@ -228,7 +228,7 @@ describe.each([
     for (const option of names((await say(c, "--help")).replace(/^ +/gm, ""))) expect(help).toContain(option);
   });
 
-  test("right after --detach it tells who has the lock, and once that certificates aren't verified", async () => {
+  test("reports the lock status right after --detach, and warns once that certificates are not verified", async () => {
     const schemas = (["nb", "sb", "ic-nb", "ic-sb"] as const).map((name) =>
       schema(release, `ovn-${name}.ovsschema`),
     );
@@ -253,7 +253,7 @@ describe.each([
         const daemon = await DetachedDaemon.start(command, options);
         expect(daemon.startResult).toEqual({ stdout: "", stderr: "", status: 0 });
         const active = { stdout: "Status: active\n", stderr: "", status: 0 };
-        // C answers at once, and on a busy machine that is before its server has granted the lock.
+        // OVN's ovn-ic replies immediately, which on a busy machine can be before the lock is granted.
         if (command !== OVN_IC_COMMAND) await expectEventually(() => daemon.appctl("status"), active);
         expect(await daemon.appctl("status")).toEqual(active);
         const warnings = daemon.log.filter((line) => /\|WARN\|/.test(line));
@@ -264,7 +264,7 @@ describe.each([
     }
   });
 
-  test("neither starts while the other's pidfile is locked", async () => {
+  test("neither daemon starts while the other's pidfile is locked", async () => {
     const [c, ours] = await startBoth(release);
     const refused = async (command: readonly string[], { env }: DetachedDaemon) =>
       runProgram([...command, "--pidfile", "--detach", "-vconsole:off"], env);

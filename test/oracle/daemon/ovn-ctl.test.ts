@@ -1,4 +1,4 @@
-// OVN's own scripts and unit files with our program in the place of C's, which is all a matter of PATH.
+// Runs OVN's scripts and unit files with this daemon ahead of OVN's ovn-ic on PATH.
 
 import { readFileSync, readlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ afterAll(() => sandbox?.stop());
 interface OvnCtl {
   readonly env: NodeJS.ProcessEnv;
   readonly directory: string;
-  /** Runs `ovn-ctl` as words of a unit file do. */
+  /** Runs `ovn-ctl` as a unit file does. */
   run(...words: string[]): Promise<string>;
 }
 
@@ -59,7 +59,7 @@ function readUnitCommand(root: string, key: string): string[] {
 describe.each(["23.03", "26.03"])("ovn-ctl and the unit file of %s", (release) => {
   const root = () => (release === "23.03" ? "/" : sid);
 
-  test("start, status, a second start, stop", async () => {
+  test("starts the daemon, reports its status, handles a second start and stops it", async () => {
     const { directory, env, run } = createOvnCtl(root());
     const before = await sandbox.run("ovn-ic-sbctl", [
       "--bare",
@@ -70,7 +70,7 @@ describe.each(["23.03", "26.03"])("ovn-ctl and the unit file of %s", (release) =
     const start = readUnitCommand(root(), "ExecStart");
     expect(start[0]).toBe("start_ic");
     expect(await run(...start)).toMatch(/Starting ovn-ic/);
-    // What systemd reads for Type=forking.
+    // systemd reads this file for Type=forking.
     const pid = Number(readFileSync(join(directory, "ovn-ic.pid"), "utf8"));
     const runs = [readlinkSync(`/proc/${pid}/exe`), readFileSync(`/proc/${pid}/cmdline`, "utf8")];
     expect(runs.join(" ")).toContain(join(BIN_DIRECTORY, "ovn-ic"));
@@ -85,7 +85,7 @@ describe.each(["23.03", "26.03"])("ovn-ctl and the unit file of %s", (release) =
     expect(isAlive(pid)).toBe(false);
   });
 
-  test("with a monitor, as ovn-ctl does by itself", async () => {
+  test("runs the daemon with --monitor, the default of ovn-ctl", async () => {
     const { directory, run } = createOvnCtl(root());
     await run("start_ic");
     const pid = Number(readFileSync(join(directory, "ovn-ic.pid"), "utf8"));

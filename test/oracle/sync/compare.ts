@@ -1,4 +1,4 @@
-/** Plays a scenario with our controllers and with the C ones, each in a lab of its own, and compares. */
+/** Runs a scenario with this controller and with OVN's ovn-ic in separate labs, and compares the rows. */
 import { expect } from "vitest";
 import { diffRows, normalizeContents } from "#test/harness/databases/normalize";
 import type { Lab } from "#test/harness/lab/lab";
@@ -9,7 +9,7 @@ export interface LabPair {
   readonly upstream: Lab;
 }
 
-/** Empties both labs and starts controllers, in some zones only if so told. */
+/** Resets both labs and starts controllers in `zones`, by default in all zones. */
 export async function resetLabs({ ours, upstream }: LabPair, zones?: readonly string[]): Promise<void> {
   await Promise.all([ours.reset(zones), upstream.reset(zones)]);
   await Promise.all([
@@ -21,13 +21,13 @@ export async function resetLabs({ ours, upstream }: LabPair, zones?: readonly st
 export interface ComparedRows {
   readonly ours: readonly string[];
   readonly upstream: readonly string[];
-  /** The same without what can be forgiven. */
+  /** OVN's rows with the known differences masked. */
   readonly forgiven: readonly string[];
 }
 
 /**
- * Does the same in both labs, waits until both have settled, and says what they hold then. Ours must have
- * nothing left to do.
+ * Runs the commands in both labs, waits until they settle, and returns their rows. Asserts that this
+ * controller has no pending writes.
  */
 export async function applyToBothLabs(
   { ours, upstream }: LabPair,
@@ -46,12 +46,12 @@ export async function applyToBothLabs(
   };
 }
 
-/** The rows that only one side has. */
+/** Returns the rows that only one side has. */
 export function diffWithUpstream(ours: readonly string[], upstream: readonly string[]): string[] {
   return diffRows(ours, upstream, ["ovn-ic-tools", "upstream"]);
 }
 
-/** A fresh controller of ours, that knows nothing of what came before, writes nothing. */
+/** Asserts that a newly started controller writes nothing. */
 export async function expectNothingToWrite(lab: Lab): Promise<void> {
   await lab.stopControllers();
   await lab.startControllers(() => "ovn-ic-tools");

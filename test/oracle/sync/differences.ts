@@ -197,7 +197,7 @@ function filterRows(
   if (all !== undefined) tables?.set(table, all.filter(wanted));
 }
 
-/** Rows of a transit switch that was made anew bear the new one's uuid. */
+/** Updates the rows of a recreated transit switch to its new UUID. */
 function maskStaleIdentity(contents: DatabaseContents): void {
   const uuids = new Map(
     getRows(contents, "ic.nb", "Transit_Switch").map((row) => [row.name, getRowUuid(row)]),
@@ -213,8 +213,8 @@ function maskStaleIdentity(contents: DatabaseContents): void {
 }
 
 /**
- * Learned routes of routers that no local port with an address in the global database leads to, or whose port
- * is gone.
+ * Removes the learned routes of routers that have no local port with an address in IC-SB, or whose port was
+ * deleted.
  */
 function maskLeftoverRoutes(contents: DatabaseContents): void {
   const bindings = getRows(contents, "ic.sb", "Port_Binding");
@@ -255,7 +255,6 @@ function removeRoutes(contents: DatabaseContents, database: DatabaseId, gone: Re
   filterRows(contents, database, "Logical_Router_Static_Route", (row) => !gone.has(getRowUuid(row)));
 }
 
-/** A map column. */
 function decodeMap(value: JsonRow[string] | undefined): Map<string, string> {
   const list = Array.isArray(value) && Array.isArray(value[1]) ? value[1] : [];
   return new Map(
@@ -263,7 +262,7 @@ function decodeMap(value: JsonRow[string] | undefined): Map<string, string> {
   );
 }
 
-/** A set of uuids. */
+/** Decodes a set of UUIDs. */
 function decodeReferences(value: JsonRow[string] | undefined): string[] {
   if (!Array.isArray(value)) return [];
   const [kind, content] = value;

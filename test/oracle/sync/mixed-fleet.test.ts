@@ -1,6 +1,6 @@
 /**
- * Three zones on one global database, run by C 23.03.1, C 26.03.1 and ours, end as they do when all three are
- * run by ours. The global schema is that of 26.03, which all can use; az1's own databases are of 23.03.
+ * Three zones run by OVN 23.03.1, OVN 26.03.1 and this controller must converge to the same rows as three
+ * zones run by this controller. The IC databases use the 26.03 schemas, and az1 uses those of 23.03.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { DatabaseContents } from "#test/harness/databases/normalize";
@@ -39,7 +39,7 @@ const STEPS: readonly (readonly string[])[] = [
   ["ic.sb --all destroy Datapath_Binding"],
   ["az1.sb chassis-del gw1", "az3.sb set Chassis gw3 hostname=host3"],
   ["ic ts-del ts3"],
-  // All want keys for the same switches and ports at once.
+  // All zones request keys for the same switches and ports at once.
   [
     ...[4, 5, 6, 7, 8, 9].map((k) => `ic ts-add ts${k}`),
     "ic.sb --all destroy Port_Binding",
@@ -47,7 +47,7 @@ const STEPS: readonly (readonly string[])[] = [
   ],
 ];
 
-/** No two datapaths have one key, and no two ports on one switch. */
+/** Asserts that tunnel keys are unique among datapaths, and among the ports of each switch. */
 function expectUniqueKeys(contents: DatabaseContents): void {
   const tables = contents.get("ic.sb");
   const keys = [
@@ -66,7 +66,7 @@ describe("a mixed fleet", () => {
 
   afterAll(() => lab?.stop());
 
-  /** What the databases hold after each step. */
+  /** Returns the database contents after each step. */
   async function runSteps(fleet: (zone: string) => ControllerImplementation): Promise<string[][]> {
     await lab.reset();
     await lab.startControllers(fleet);

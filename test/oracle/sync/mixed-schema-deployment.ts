@@ -1,6 +1,6 @@
 /**
- * A zone and the global databases, with schemas of any releases, and everything in them that a feature needs.
- * What northd would write into SB is written here, since no northd knows all these schemas.
+ * A zone and the IC databases with schemas from any releases, populated for every feature. SB is written
+ * directly, because no northd supports all these schemas.
  */
 import type { JsonValue, OvsdbClient, OvsSchema } from "ovsdb-client-ts";
 import type { Server } from "#client/test/fixtures/index";
@@ -17,7 +17,7 @@ import {
   transact,
 } from "#test/harness/databases/transact";
 
-/** One database server with the four databases, and what is in them. */
+/** One server with all four databases. */
 export class MixedSchemaDeployment {
   readonly server: Server;
   readonly clients: Readonly<Record<DatabaseName, OvsdbClient<OvsSchema>>>;
@@ -32,7 +32,7 @@ export class MixedSchemaDeployment {
     return found !== undefined && (column === undefined || found.columns.has(column));
   }
 
-  /** Whether a value is in the enum of a column. */
+  /** Returns whether a column's enum allows a value. */
   allows(database: DatabaseName, table: string, column: string, value: string): boolean {
     return (
       this.clients[database].serverSchema.tables.get(table)?.columns.get(column)?.key.enum?.includes(value) ??
@@ -44,7 +44,7 @@ export class MixedSchemaDeployment {
     return transact(this.clients[database], operations);
   }
 
-  /** An operation that inserts a row, as far as the schema knows it: none without the table. */
+  /** Returns an insert operation without unsupported columns, or nothing if the table is missing. */
   insert(database: DatabaseName, table: string, name: string, row: JsonRow): JsonValue[] {
     if (!this.has(database, table)) return [];
     const known = Object.entries(row).filter(([column]) => this.has(database, table, column));
@@ -57,7 +57,7 @@ export class MixedSchemaDeployment {
     return getSelectedRows(result).map((row) => JSON.stringify(row));
   }
 
-  /** Whether some row of a table contains all of these texts. */
+  /** Returns whether a row of the table contains all of `texts`. */
   async found(database: DatabaseName, table: string, ...texts: string[]): Promise<boolean> {
     return (await this.rows(database, table)).some((row) => texts.every((text) => row.includes(text)));
   }
@@ -70,7 +70,7 @@ export class MixedSchemaDeployment {
   }
 }
 
-/** What is in the global databases: another zone with everything that there can be. */
+/** Populates the IC databases with a remote zone that uses every feature. */
 export async function fillIcDatabases(deployment: MixedSchemaDeployment): Promise<void> {
   await deployment.transact("icNb", [
     ...deployment.insert("icNb", "IC_NB_Global", "g", { nb_ic_cfg: 7 }),
@@ -139,7 +139,7 @@ export async function fillIcDatabases(deployment: MixedSchemaDeployment): Promis
   ]);
 }
 
-/** What the CMS has in this zone before the controller starts. */
+/** Populates the local zone before the controller starts. */
 export async function fillZone(deployment: MixedSchemaDeployment): Promise<void> {
   const on = ["adv", "learn", "adv-lb", "learn-lb"].map((name) => [`ic-route-${name}`, "true"]);
   const options = ovsdbMap({ ...Object.fromEntries(on), "ic-as-adv": "true", "ic-as-learn": "true" });

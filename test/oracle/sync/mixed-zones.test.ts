@@ -24,8 +24,8 @@ async function waitForTransitSwitch(sandbox: Sandbox): Promise<void> {
 describe.each([
   ["az1", "az2"],
   ["az2", "az1"],
-])("%s run by the C controller, %s by ours", (theirs, ours) => {
-  it("both learn both routes", { timeout: 3 * WAIT_TIMEOUT_MS }, async () => {
+])("OVN's ovn-ic in %s and this controller in %s", (theirs, ours) => {
+  it("each zone learns the other's routes", { timeout: 3 * WAIT_TIMEOUT_MS }, async () => {
     const sandbox = await startTestSandbox({ controllers: new Map([[theirs, "c"]]) });
     createTestController(sandbox, ours).start();
     await Promise.all([addRouter(sandbox, "az1", 1), addRouter(sandbox, "az2", 2)]);

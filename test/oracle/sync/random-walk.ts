@@ -1,6 +1,6 @@
 /**
- * Random walks: from a seed, topologies of some zones and changes to them, as commands for a lab. What exists
- * is kept track of, so that every command can be carried out; all else is chance.
+ * Generates a seeded random topology and changes to it, as lab commands. The generator tracks which objects
+ * exist, so that every command is valid.
  */
 
 import {
@@ -13,17 +13,17 @@ import { createRandom, pickRandom } from "#test/harness/random";
 
 export interface RandomWalk {
   readonly seed: number;
-  /** Commands that are done together; everything settles after each of these. */
+  /** Groups of commands. The lab settles after each group. */
   readonly rounds: readonly (readonly string[])[];
 }
 
-/** What a router has. */
+/** The generator's model of a router. */
 interface Router {
   readonly zone: string;
   readonly n: number;
-  /** Numbers of the transit switches that it has joined. */
+  /** The numbers of the attached transit switches. */
   readonly switches: Set<number>;
-  /** Those of them whose port has a gateway, so that northd makes a port to be bound. */
+  /** The switches whose router port has a gateway chassis, so that northd creates a bindable port. */
   readonly bindable: Set<number>;
   readonly networks: Set<number>;
   readonly routes: Set<string>;
@@ -49,7 +49,7 @@ const ROUTE_TABLES = ["", "blue", "red"];
 const TAGS = ["", "t1", "t2"];
 const SWITCH_COUNT = 3;
 
-/** A walk through zones, the same for the same seed. */
+/** Returns the walk for a seed. */
 export function generateRandomWalk(seed: number, zones: readonly string[], rounds: number): RandomWalk {
   const walker = new RandomWalkGenerator(createRandom(seed), zones);
   return { seed, rounds: [walker.generateSetup(), ...Array.from({ length: rounds }, () => walker.round())] };
@@ -59,25 +59,25 @@ class RandomWalkGenerator {
   readonly #random: () => number;
   readonly #zones: readonly string[];
   readonly #switches = new Set<number>();
-  /** Those that were there before this round, hence in every NB. */
+  /** Transit switches that existed before this round, and so are in every NB. */
   #joinable = new Set<number>();
   readonly #routers: Router[] = [];
   readonly #loadBalancers: LoadBalancer[] = [];
   readonly #gateways = new Map<string, string>();
-  /** Chassis that ports of transit routers have asked for. */
+  /** Chassis requested by transit router ports. */
   readonly #needed = new Set<string>();
   readonly #transitRouters = new Map<string, Set<string>>();
-  /** Routers that are, or were at some time. */
+  /** Routers that have ever been disabled. */
   readonly #disabled = new Set<Router>();
   /** Routers with dynamic routing. */
   readonly #dynamic = new Set<Router>();
-  /** Zones whose machine is not bound yet. */
+  /** Zones whose VM is not bound yet. */
   readonly #stopped = new Set<string>();
-  /** Zones with a machine that load balancers of others may have as a backend. */
+  /** Zones with a VM that other zones' load balancers can use as a backend. */
   readonly #backends = new Set<string>();
-  /** Zones that have, or had, such load balancers. */
+  /** Zones that have ever had such a load balancer. */
   readonly #watching = new Set<string>();
-  /** Groups of load balancers, one for a zone. */
+  /** Load balancer groups, at most one per zone. */
   readonly #groups = new Set<string>();
   #commands: string[] = [];
   #made = 0;
@@ -107,7 +107,7 @@ class RandomWalkGenerator {
     }
     const count = 1 + Math.floor(this.#random() * 6);
     this.#startVms();
-    // Everybody joins something in the beginning, or nothing would ever happen.
+    // Attach every router initially, or the walk would exercise nothing.
     for (const one of this.#routers) if (one.switches.size === 0 && this.#random() < 0.6) this.#join(one);
     for (let i = 0; i < count; i++) this.#pick(this.#actions)();
     if (this.#random() < 0.15) this.#deleteExternally();
@@ -171,7 +171,7 @@ class RandomWalkGenerator {
       this.#addSwitch();
       return;
     }
-    // The switches of the zones go with it; a name that is used again in the same round would race with that.
+    // The zones' switches are deleted too, and reusing the name in the same round would race with that.
     if (!this.#joinable.has(victim) || this.#commands.length > 0) return;
     this.#switches.delete(victim);
     this.#joinable.clear();
@@ -199,7 +199,7 @@ class RandomWalkGenerator {
     if (this.#routers.length < 3) return;
     const one = this.#pick(this.#routers);
     this.#routers.splice(this.#routers.indexOf(one), 1);
-    // Ports of the switches are left behind by some CMS, and removed by others.
+    // Some CMSs delete the switch ports, and others leave them behind.
     if (this.#random() < 0.5) for (const k of one.switches) this.#do(`${one.zone} lsp-del ts${k}-lr${one.n}`);
     this.#do(`${one.zone} lr-del lr${one.n}`);
   }
@@ -230,12 +230,12 @@ class RandomWalkGenerator {
     const prefix = this.#pick(PREFIXES);
     const table = this.#pick(ROUTE_TABLES);
     const key = `${table} ${prefix}`;
-    // In one transaction ovn-nbctl doesn't see what it has just added or deleted.
+    // ovn-nbctl does not see routes added or deleted in the same transaction.
     const route = ` lr${one.n} ${prefix} `;
     if (this.#commands.some((line) => line.includes("lr-route-") && line.includes(route))) return;
     const option = table === "" ? "" : ` --route-table=${table}`;
     const nexthop = prefix.includes(":") ? `fd01:${one.n}::9` : `10.0.${one.n}.9`;
-    // With --ecmp a learned route of the same prefix is no obstacle.
+    // --ecmp avoids a conflict with a learned route for the same prefix.
     if (one.routes.delete(key)) {
       this.#do(`${one.zone} --if-exists${option} lr-route-del lr${one.n} ${prefix} ${nexthop}`);
     } else {
@@ -315,12 +315,12 @@ class RandomWalkGenerator {
         [`[fd30::${this.#made}]:80`, `[fd01:${n}::5]:80`],
       ] as const);
       this.#do(`${zone} lb-add ${name} ${vip} ${backend}`);
-      // Others wait for a group.
+      // The remaining load balancers can be added to a group later.
       if (this.#random() < 0.8) this.#do(`${zone} lr-lb-add lr${n} ${name}`);
     });
   }
 
-  /** A zone's group gets a load balancer, or a router gets the group or loses it. */
+  /** Adds a load balancer to a zone's group, or attaches or detaches the group on a router. */
   #toggleGroup(): void {
     this.#withRouter(({ zone, n }) => {
       const isNew = (text: string) => this.#commands.some((line) => line.includes(text));
@@ -359,8 +359,8 @@ class RandomWalkGenerator {
   }
 
   /**
-   * A load balancer that has the machine of the next zone watched, or its own. Of two zones that have the
-   * same one watched, C lets only the first know.
+   * Adds a load balancer that monitors a VM in the next zone or in its own. If two zones monitor the same VM,
+   * OVN's ovn-ic reports the status only to the first.
    */
   #monitor(): void {
     if (this.#backends.size === 0) return;
@@ -385,7 +385,7 @@ class RandomWalkGenerator {
   #enable(one: Router): void {
     const { zone, n, switches, bindable } = one;
     const value = this.#random() < 0.5;
-    // northd takes the ports away, which can't be bound then.
+    // northd deletes these ports, so they cannot be bound.
     if (this.#commands.some((line) => line.includes(`cr-lr${n}-`))) return;
     bindable.clear();
     const k = this.#random() < 0.5 ? [...switches][0] : undefined;
@@ -396,7 +396,7 @@ class RandomWalkGenerator {
     }
   }
 
-  /** The port to a transit switch gets other addresses. */
+  /** Changes the addresses of a transit port. */
   #setNetworks({ zone, n, switches }: Router): void {
     if (switches.size === 0) return;
     const k = this.#pick([...switches]);
@@ -411,12 +411,12 @@ class RandomWalkGenerator {
     this.#do(`${zone} set Logical_Router_Port lr${n}-ts${k} networks=${networks}`);
   }
 
-  /** Routes that the chassis learned: of routers that were there before this round. */
+  /** Adds or removes dynamic routes of a router that existed before this round. */
   #toggleDynamic(one: Router): void {
     const { zone, n } = one;
     if (this.#disabled.has(one)) return;
     if (this.#commands.some((line) => line.includes("dynamic") || line.includes("Learned_Route"))) return;
-    // northd deletes such routes until it knows of the option.
+    // northd deletes these routes until it has processed the option.
     if (!this.#dynamic.has(one)) {
       this.#dynamic.add(one);
       this.#do(`${zone} set Logical_Router lr${n} options:dynamic-routing=true`);
@@ -427,10 +427,10 @@ class RandomWalkGenerator {
     }
   }
 
-  /** Somebody changes or deletes what stands in a zone for another one's port. */
+  /** Modifies or deletes the remote port that represents another zone's port. */
   #changeRemotePort(one: Router): void {
     const others = this.#zones.filter((zone) => zone !== one.zone);
-    // One that is made in this round may be there, or not yet.
+    // A port created in this round may not exist yet.
     if (one.switches.size === 0 || this.#commands.some((line) => line.includes(`-lr${one.n}`))) return;
     const port = `ts${this.#pick([...one.switches])}-lr${one.n}`;
     const set = `--if-exists set Logical_Switch_Port ${port}`;
@@ -475,7 +475,7 @@ class RandomWalkGenerator {
     else this.#do(`${zone}.sb set Chassis ${name} other_config:is-interconn=${this.#random() < 0.7}`);
   }
 
-  /** A gateway takes a port, or lets it go. It does so one round after northd made what it binds. */
+  /** Binds a port to a gateway or unbinds it, at least one round after northd created the port. */
   #moveGateway(): void {
     const settled = this.#routers.filter((one) =>
       this.#commands.every((line) => !line.includes(`lr${one.n}-ts`)),
@@ -494,8 +494,8 @@ class RandomWalkGenerator {
   }
 
   /**
-   * When a port's key is contended at the same time, C tries to register the new name for ever, so this is
-   * done alone; and its service monitors keep the old one.
+   * Renames a zone in a round of its own. With a concurrent tunnel key conflict, OVN's ovn-ic would retry the
+   * registration forever. Its service monitors also keep the old name.
    */
   #rename(): void {
     const free = this.#zones.filter((zone) => !this.#watching.has(zone));
@@ -505,7 +505,7 @@ class RandomWalkGenerator {
   #toggleTransitRouter(): void {
     const [name] = this.#transitRouters.keys();
     const ports = name === undefined ? undefined : this.#transitRouters.get(name);
-    // One that goes in this round would decide by chance whether the port is ever made.
+    // With a chassis deleted in this round, the creation of the port would depend on a race.
     const chassis = [...this.#gateways.values()].filter(
       (one) => !this.#commands.some((line) => line.includes(one)),
     );
@@ -531,9 +531,9 @@ class RandomWalkGenerator {
     }
   }
 
-  /** Somebody deletes what controllers made. */
+  /** Deletes rows that the controllers created. */
   #deleteExternally(): void {
-    // What somebody writes into rows that go because of it would stay or not, by chance.
+    // Writes to rows that this deletion removes would race with it.
     if (this.#commands.some((line) => line.includes("--if-exists set"))) return;
     const table = this.#pick(["Route", "Port_Binding", "Gateway", "Datapath_Binding"]);
     this.#do(`ic.sb --all destroy ${table}`);
@@ -541,8 +541,8 @@ class RandomWalkGenerator {
 }
 
 /**
- * Commands for one database stand together: the fewer programs are run. What is done to SB comes first, since
- * ports that it speaks of may go with what is done to NB.
+ * Groups commands by database to run fewer programs. SB commands come first, because NB commands may delete
+ * the ports that they refer to.
  */
 function sortByDatabase(commands: readonly string[]): string[] {
   const target = (command: string) => command.slice(0, command.indexOf(" "));

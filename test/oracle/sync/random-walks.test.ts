@@ -1,12 +1,11 @@
 /**
- * Random walks through the configurations of two to four zones. After each round ours has nothing left to do,
- * not even by a full pass, and holds the same rows as C `ovn-ic` 26.03 in databases with the same history; at
- * the end a fresh controller finds nothing to write. What `ovn-ic route` says of all routes is so then, and a
- * command that it proposes takes a route as far as it says.
+ * Random configuration changes in two to four zones. After each round, this controller must have no pending
+ * writes and the same rows as OVN's ovn-ic 26.03. At the end, a new controller must write nothing, the
+ * `route` subcommand must agree with the databases, and its suggested fix must have the predicted effect.
  *
- * `OVSDB_TEST_SEED` chooses the walks, `OVSDB_TEST_WALKS` how many there are, `OVSDB_TEST_ROUNDS` how long
- * they are. A walk takes a second, most of it in the programs of OVN: many short ones find more than few long
- * ones. Of what 300 run of src/core, by V8's coverage, 60 run 97 %: more are for who looks for something new.
+ * `OVSDB_TEST_SEED` selects the walks, `OVSDB_TEST_WALKS` their number and `OVSDB_TEST_ROUNDS` their length.
+ * A walk takes about a second, and many short walks find more bugs than a few long ones. In src/core, 60
+ * walks reach 97% of the V8 coverage of 300.
  */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { shellQuote } from "#core/util/printable";
@@ -27,7 +26,7 @@ import { applyToBothLabs, diffWithUpstream, expectNothingToWrite, resetLabs } fr
 import { generateRandomWalk } from "./random-walk.ts";
 
 const ZONES = ["az1", "az2", "az3", "az4"];
-/** How many zones take part in walks one after the other: what happens between two costs least. */
+/** The zone counts of successive walks. Two zones are the cheapest. */
 const ZONE_COUNTS = [2, 2, 3, 2, 2, 4, 2, 3];
 const ROUNDS = Number(process.env.OVSDB_TEST_ROUNDS ?? 2);
 const firstSeed = SEED * 100_000;
@@ -36,7 +35,7 @@ const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 60) },
 async function expectAccurateExplanations(lab: Lab, seed: number): Promise<void> {
   const evaluations = collectRouteEvaluations(await lab.readFleetState());
   expect(findInconsistentEvaluations(evaluations)).toEqual([]);
-  // A walk may have renamed a zone, and then its commands can't be typed by that name.
+  // A fix for a renamed zone cannot be run, because the lab uses the original name.
   const choices = findFixableEvaluations(evaluations).filter(({ evaluation }) =>
     ZONES.includes(evaluation.zone),
   );

@@ -1,17 +1,17 @@
-/** Scenarios: what is done to the databases of zones az1 and az2, as data. */
+/** A scenario is a list of changes to the databases of zones az1 and az2. */
 
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
 import type { DifferenceName } from "./differences.ts";
 
 export interface Scenario {
-  /** The section of the rules that it belongs to. */
+  /** The title of the scenario's test group. */
   readonly rule: string;
   readonly name: string;
-  /** Commands, in groups; after each group everything settles, and is compared. See `Lab.run`. */
+  /** Groups of commands for `Lab.run`. The labs settle and are compared after each group. */
   readonly steps: readonly (readonly string[])[];
-  /** The releases that have the rule; default: all. */
+  /** The releases that support the scenario. Defaults to all. */
   readonly releases?: readonly OvnRelease[];
-  /** A difference that is meant, from the table in `differences.ts`, by release. */
+  /** The expected entry of `differences.ts`, by release. */
   readonly differs?: Readonly<Partial<Record<OvnRelease, DifferenceName>>>;
 }
 

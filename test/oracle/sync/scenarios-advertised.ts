@@ -1,4 +1,3 @@
-/** Scenarios of advertised routes. */
 import {
   ATTACHED_TOPOLOGY,
   attachCommands,
@@ -24,8 +23,8 @@ const secondPeer = (name: string) => [
 ];
 
 const advertise: Omit<Scenario, "rule">[] = [
-  { name: "static and connected, IPv4 and IPv6", steps: STATIC_ROUTE_TOPOLOGY },
-  { name: "static ones go", steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 lr-route-del lr1 172.16.0.0/16"]] },
+  { name: "advertises static and connected routes for IPv4 and IPv6", steps: STATIC_ROUTE_TOPOLOGY },
+  { name: "withdraws a deleted static route", steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 lr-route-del lr1 172.16.0.0/16"]] },
   {
     name: "a router port is a transit port only if a switch port names it",
     steps: [
@@ -57,7 +56,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "not without ic-route-adv",
+    name: "advertises nothing without ic-route-adv",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setZoneOption("az1", "ic-route-adv=false")],
@@ -65,7 +64,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "default routes only when asked for",
+    name: "advertises default routes only with ic-route-adv-default",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       ["az1 lr-route-add lr1 0.0.0.0/0 10.0.1.9", "az1 lr-route-add lr1 ::/0 fd01:1::9"],
@@ -75,11 +74,11 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "no source routes",
+    name: "skips src-ip routes",
     steps: [...ATTACHED_TOPOLOGY, ["az1 --policy=src-ip lr-route-add lr1 172.17.0.0/16 10.0.1.9"]],
   },
   {
-    name: "no link-local prefixes or next hops",
+    name: "skips link-local prefixes and next hops",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -92,12 +91,12 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "deny list of the zone, by its old name, of IPv6",
+    name: "applies IPv6 entries of ic-route-blacklist",
     steps: [...STATIC_ROUTE_TOPOLOGY, [setZoneOption("az1", 'ic-route-blacklist="172.16.0.0/12,fd02::/16"')]],
     differs: { "23.03.1": "ipv6-blacklist" },
   },
   {
-    name: "deny list of the zone, by its old name",
+    name: "applies ic-route-blacklist",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       ["az1 set NB_Global . 'options:ic-route-blacklist=\"172.16.0.0/12, 9.9.9.9\"'"],
@@ -106,7 +105,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "deny list of the zone",
+    name: "applies ic-route-denylist",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -117,7 +116,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "deny list of the port",
+    name: "applies a port's ic-route-deny-adv",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -126,12 +125,12 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "deny list of the router",
+    name: "applies a router's ic-route-deny-adv",
     releases: NEWER_RELEASES,
     steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 set Logical_Router lr1 options:ic-route-deny-adv=10.0.0.0/8"]],
   },
   {
-    name: "allow list of the port",
+    name: "applies a port's ic-route-filter-adv",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -142,7 +141,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "allow list of the router",
+    name: "applies a router's ic-route-filter-adv",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -152,7 +151,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "host bits are kept, and the length is always there",
+    name: "keeps host bits and always includes the prefix length",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -163,7 +162,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "what can't be read is left out",
+    name: "skips routes with an invalid prefix or next hop",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -174,12 +173,12 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "routes that discard",
+    name: "handles discard routes",
     releases: NEWER_RELEASES,
     steps: [...ATTACHED_TOPOLOGY, ["az1 lr-route-add lr1 172.18.0.0/16 discard"]],
   },
   {
-    name: "ECMP routes are one",
+    name: "advertises ECMP routes once",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -190,11 +189,11 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "a static route to a connected network",
+    name: "handles a static route to a connected network",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lr-route-add lr1 10.0.1.1/24 10.0.1.9"]],
   },
   {
-    name: "tables: only the port's own",
+    name: "advertises only the port's route table",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["az1 --route-table=blue lr-route-add lr1 172.18.0.0/16 10.0.1.9"],
@@ -205,7 +204,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "tables: the same prefix in two",
+    name: "handles the same prefix in two route tables",
     steps: [
       ...TWO_SWITCH_TOPOLOGY,
       [
@@ -217,7 +216,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "tags",
+    name: "sets and filters route tags",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -228,7 +227,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "addresses of load balancers",
+    name: "advertises load balancer VIPs",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -245,7 +244,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "addresses of load balancers in groups",
+    name: "advertises the VIPs of load balancer groups",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -262,7 +261,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "dynamic routes",
+    name: "advertises dynamic routes",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -272,7 +271,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "of ports that are not on transit switches only",
+    name: "advertises only the networks of non-transit ports",
     steps: [
       ...TWO_SWITCH_TOPOLOGY,
       ["az1 lrp-add lr1 lr1-more aa:aa:aa:aa:21:01 10.9.1.1/24 10.9.2.1/24"],
@@ -280,7 +279,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "next hops are the port's address",
+    name: "uses the transit port's address as the next hop",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [`az1 set ${PORT} lr1-ts1 networks="169.254.100.71/24"`],
@@ -289,15 +288,15 @@ const advertise: Omit<Scenario, "rule">[] = [
     differs: { "23.03.1": "no-ipv6", "26.03.1": "no-ipv6" },
   },
   {
-    name: "over several switches",
+    name: "advertises on several transit switches",
     steps: [...TWO_SWITCH_TOPOLOGY, ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"], ["ic ts-del ts2"]],
   },
   {
-    name: "the global rows come back when they are deleted",
+    name: "recreates deleted IC-SB routes",
     steps: [...STATIC_ROUTE_TOPOLOGY, ["ic.sb --all destroy Route"]],
   },
   {
-    name: "rows that are not wanted go",
+    name: "deletes stale IC-SB routes",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -308,7 +307,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "two routers with the same prefix",
+    name: "handles two routers with the same prefix",
     differs: { "23.03.1": "same-zone" },
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -318,7 +317,7 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "two routers with the same row",
+    name: "handles a static route row shared by two routers",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,

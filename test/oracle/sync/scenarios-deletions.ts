@@ -1,4 +1,4 @@
-/** Scenarios in which somebody deletes what is not theirs to delete. */
+/** Scenarios in which another client deletes rows that the controller uses or owns. */
 import { gatewayCommands, STATIC_ROUTE_TOPOLOGY } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
 
@@ -9,12 +9,12 @@ export const DELETION_SCENARIOS: readonly Scenario[] = (
     ["the router", ["az1 lr-del lr1"]],
     ["the transit switch", ["ic ts-del ts1"]],
     ["the local switch", ["az1 ls-del ts1"]],
-    ["all ports of the global database", ["ic.sb --all destroy Port_Binding"]],
-    ["all routes of the global database", ["ic.sb --all destroy Route"]],
-    ["all datapaths of the global database", ["ic.sb --all destroy Datapath_Binding"]],
-    ["all gateways of the global database", ["ic.sb --all destroy Gateway"]],
+    ["all IC-SB port bindings", ["ic.sb --all destroy Port_Binding"]],
+    ["all IC-SB routes", ["ic.sb --all destroy Route"]],
+    ["all IC-SB datapaths", ["ic.sb --all destroy Datapath_Binding"]],
+    ["all IC-SB gateways", ["ic.sb --all destroy Gateway"]],
     [
-      "everything in the global database",
+      "all IC-SB rows",
       [
         "ic.sb --all destroy Route",
         "ic.sb --all destroy Port_Binding",
@@ -26,7 +26,7 @@ export const DELETION_SCENARIOS: readonly Scenario[] = (
   ] as const
 ).map(([name, commands]) => ({
   rule: "deletions",
-  name: `of ${name}`,
+  name: `converges after deleting ${name}`,
   steps: [...STATIC_ROUTE_TOPOLOGY, gatewayCommands("az1", "gw5", "10.255.0.5"), commands],
   ...(name.startsWith("the") && name !== "the router's own network"
     ? { differs: { "23.03.1": "orphaned-advertised-routes" as const } }

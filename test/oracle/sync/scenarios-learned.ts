@@ -1,4 +1,3 @@
-/** Scenarios of learned routes. */
 import {
   ATTACHED_TOPOLOGY,
   attachCommands,
@@ -15,7 +14,7 @@ const PORT = "Logical_Router_Port";
 
 const learn: Omit<Scenario, "rule">[] = [
   {
-    name: "not without ic-route-learn",
+    name: "learns nothing without ic-route-learn",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setZoneOption("az2", "ic-route-learn=false")],
@@ -23,11 +22,11 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "learned routes come back when they are deleted",
+    name: "recreates a deleted learned route",
     steps: [...STATIC_ROUTE_TOPOLOGY, ["az2 lr-route-del lr2 172.16.0.0/16"]],
   },
   {
-    name: "not by a router that has it itself",
+    name: "skips a prefix for which the router has a static route",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       ["az2 --may-exist lr-route-add lr2 172.20.0.0/16 10.0.2.9"],
@@ -36,7 +35,7 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "not by a router that is disabled",
+    name: "learns nothing on a disabled router",
     differs: { "23.03.1": "disabled-router" },
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -45,7 +44,7 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "deny list of the zone, by its old name",
+    name: "applies ic-route-blacklist",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setZoneOption("az2", "ic-route-blacklist=172.16.0.0/12")],
@@ -53,7 +52,7 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "deny list of the zone",
+    name: "applies ic-route-denylist",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -62,7 +61,7 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "deny list of the port and the router",
+    name: "applies ic-route-deny-learn on the port and the router",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -72,7 +71,7 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "allow list of the port and the router",
+    name: "applies ic-route-filter-learn on the port and the router",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -82,7 +81,7 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "only next hops on the port's networks",
+    name: "skips next hops outside the port's networks",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -91,7 +90,7 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "own addresses of load balancers win",
+    name: "prefers local load balancer VIPs",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -101,22 +100,22 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "over several switches: ECMP",
+    name: "learns ECMP routes through several transit switches",
     steps: [...TWO_SWITCH_TOPOLOGY, ["az1 lr-route-add lr1 172.16.0.0/16 10.0.1.9"], ["az2 lsp-del ts2-lr2"]],
     differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
-    name: "forgotten with the last port",
+    name: "deletes learned routes with the last transit port",
     steps: [...STATIC_ROUTE_TOPOLOGY, ["az2 lsp-del ts1-lr2"]],
     differs: { "23.03.1": "leftover-learned-routes", "26.03.1": "leftover-learned-routes" },
   },
   {
-    name: "by two routers of a zone, from each other too",
+    name: "exchanges routes between two routers of one zone",
     releases: NEWER_RELEASES,
     steps: [...STATIC_ROUTE_TOPOLOGY, [...routerCommands("az1", 3), ...attachCommands("az1", 3)]],
   },
   {
-    name: "malformed learned routes go",
+    name: "deletes malformed learned routes",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [
@@ -125,7 +124,7 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "a learned route that was changed is put right",
+    name: "restores a modified learned route",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [
@@ -134,7 +133,7 @@ const learn: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "learned routes are not advertised",
+    name: "does not advertise learned routes",
     differs: { "23.03.1": "same-zone" },
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,

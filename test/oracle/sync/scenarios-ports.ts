@@ -1,4 +1,3 @@
-/** Scenarios of ports on transit switches. */
 import {
   ATTACHED_TOPOLOGY,
   attachCommands,
@@ -10,10 +9,10 @@ import type { Scenario } from "./scenario.ts";
 import { NEWER_RELEASES } from "./scenario.ts";
 
 export const PORT_SCENARIOS: readonly Scenario[] = [
-  { rule: "§5 ports", name: "local ones are known on the other side", steps: ATTACHED_TOPOLOGY },
+  { rule: "§5 ports", name: "creates remote ports in the other zone", steps: ATTACHED_TOPOLOGY },
   {
     rule: "§5 ports",
-    name: "two of one router on one switch",
+    name: "handles two ports of one router on one switch",
     differs: { "23.03.1": "two-ports", "26.03.1": "two-ports" },
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -28,7 +27,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§5 ports",
-    name: "several on a switch",
+    name: "handles several routers on one switch",
     differs: { "23.03.1": "same-zone" },
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -38,31 +37,31 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§5 ports",
-    name: "go with the switch port",
+    name: "deletes the binding with the switch port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lsp-del ts1-lr1"]],
     differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
     rule: "§5 ports",
-    name: "lose the router port",
+    name: "handles deletion of the router port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lrp-del lr1-ts1"]],
     differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
     rule: "§5 ports",
-    name: "lose the router",
+    name: "handles deletion of the router",
     steps: [...ATTACHED_TOPOLOGY, ["az1 lr-del lr1"]],
     differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
     rule: "§5 ports",
-    name: "without the name of a router port",
+    name: "handles removal of options:router-port",
     differs: { "23.03.1": "orphaned-advertised-routes", "26.03.1": "no-router-port" },
     steps: [...ATTACHED_TOPOLOGY, ["az1 clear Logical_Switch_Port ts1-lr1 options"]],
   },
   {
     rule: "§5 ports",
-    name: "that never had the name of a router port",
+    name: "handles a port that never had options:router-port",
     differs: { "26.03.1": "no-router-port" },
     steps: [
       ...UNATTACHED_TOPOLOGY,
@@ -71,7 +70,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§5 ports",
-    name: "change their type",
+    name: "handles a change of port type",
     differs: { "23.03.1": "orphaned-advertised-routes", "26.03.1": "port-type-changed" },
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -82,7 +81,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§5 ports",
-    name: "other types are ignored",
+    name: "ignores other port types",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["az1 lsp-add ts1 vm", "az1 lsp-set-addresses vm 'aa:aa:aa:aa:77:01 169.254.100.77'"],
@@ -90,7 +89,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§5 ports",
-    name: "of type switch",
+    name: "publishes ports of type switch",
     releases: NEWER_RELEASES,
     steps: [
       ...UNATTACHED_TOPOLOGY,
@@ -101,7 +100,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§5 ports",
-    name: "follow address and router",
+    name: "propagates MAC and network changes",
     differs: { "23.03.1": "foreign-nexthop" },
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -111,7 +110,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§5 ports",
-    name: "follow the gateway",
+    name: "propagates gateway changes",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["az1 lrp-set-gateway-chassis lr1-ts1 gw1 10", ...gatewayCommands("az1", "gw3", "10.255.0.3")],
@@ -123,7 +122,7 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§5 ports",
-    name: "follow the gateway unless the CMS chose the chassis",
+    name: "keeps a requested-chassis set by the CMS",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -135,12 +134,12 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§5 ports",
-    name: "remote ones come back when they are deleted",
+    name: "recreates a deleted remote port",
     steps: [...ATTACHED_TOPOLOGY, ["az2 lsp-del ts1-lr1"]],
   },
   {
     rule: "§5 ports",
-    name: "remote ones keep what the CMS adds, but not what is wrong",
+    name: "corrects a remote port and keeps the CMS's keys",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -151,23 +150,23 @@ export const PORT_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§5 ports",
-    name: "the global row comes back when it is deleted",
+    name: "recreates a deleted IC-SB binding",
     steps: [...ATTACHED_TOPOLOGY, ["ic.sb destroy Port_Binding {ic.sb Port_Binding logical_port=ts1-lr1}"]],
   },
   {
     rule: "§5 ports",
-    name: "the key of a local port is put right",
+    name: "restores the tunnel key of a local port",
     steps: [...ATTACHED_TOPOLOGY, ["az1 set Logical_Switch_Port ts1-lr1 options:requested-tnl-key=99"]],
   },
   {
     rule: "§5 ports",
-    name: "go with the transit switch",
+    name: "deletes ports with the transit switch",
     steps: [...ATTACHED_TOPOLOGY, ["ic ts-del ts1"]],
     differs: { "23.03.1": "orphaned-advertised-routes" },
   },
   {
     rule: "§5 ports",
-    name: "move to another router",
+    name: "handles a port that moves to another router",
     differs: { "23.03.1": "orphaned-advertised-routes" },
     steps: [
       ...ATTACHED_TOPOLOGY,

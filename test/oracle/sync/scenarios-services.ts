@@ -1,4 +1,3 @@
-/** Scenarios of service monitors. */
 import type { Scenario } from "./scenario.ts";
 import { NEWER_RELEASES } from "./scenario.ts";
 
@@ -17,9 +16,9 @@ const LOAD_BALANCER_TOPOLOGY: readonly (readonly string[])[] = [
 ];
 
 const monitors: readonly Omit<Scenario, "rule">[] = [
-  { name: "are run by the zone of the backend", steps: LOAD_BALANCER_TOPOLOGY },
+  { name: "creates the monitor in the backend's zone", steps: LOAD_BALANCER_TOPOLOGY },
   {
-    name: "tell their result, and follow options",
+    name: "propagates the status and option changes",
     steps: [
       ...LOAD_BALANCER_TOPOLOGY,
       ["az2.sb set Service_Monitor {az2.sb Service_Monitor ic_learned=true} status=online"],
@@ -27,7 +26,7 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "copy an empty status over offline",
+    name: "replaces an offline status with an empty one",
     steps: [
       ...LOAD_BALANCER_TOPOLOGY,
       ["az2.sb set Service_Monitor {az2.sb Service_Monitor ic_learned=true} status=offline"],
@@ -35,21 +34,21 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "run with a source address of the backend's zone and an address that the port lacks",
+    name: "accepts a source address of the backend's zone and an IP that the port lacks",
     steps: [
       ...LOAD_BALANCER_TOPOLOGY,
       ["az2 lr-add lr2", "az2 lrp-add lr2 lr2-ls aa:aa:aa:aa:02:01 10.0.1.1/24"],
       ["az2 lsp-set-addresses vm2 'aa:aa:aa:aa:02:05 10.0.2.6'"],
     ],
   },
-  { name: "go with the load balancer", steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 lb-del lb1"]] },
-  { name: "go with the backend", steps: [...LOAD_BALANCER_TOPOLOGY, ["az2 lsp-del vm2"]] },
+  { name: "deletes the monitor with the load balancer", steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 lb-del lb1"]] },
+  { name: "deletes the monitor with the backend", steps: [...LOAD_BALANCER_TOPOLOGY, ["az2 lsp-del vm2"]] },
   {
-    name: "come back when they are deleted",
+    name: "recreates deleted IC-SB monitors",
     steps: [...LOAD_BALANCER_TOPOLOGY, ["ic.sb --all destroy Service_Monitor"]],
   },
   {
-    name: "follow the name of the zone that asks for them",
+    name: "follows a rename of the requesting zone",
     steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 set NB_Global . name=az7"]],
     differs: { "26.03.1": "stale-monitor-zone-name" },
   },

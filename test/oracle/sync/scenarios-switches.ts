@@ -3,7 +3,7 @@ import { ATTACHED_TOPOLOGY, gatewayCommands } from "#test/harness/lab/topology";
 import type { Scenario } from "./scenario.ts";
 import { NEWER_RELEASES } from "./scenario.ts";
 
-/** Transit router tr1 with a port that az1 has the chassis of. */
+/** Transit router tr1 with a port on a chassis in az1. */
 const TRANSIT_ROUTER_TOPOLOGY: readonly (readonly string[])[] = [
   [
     ...gatewayCommands("az1", "gw1", "10.255.0.1"),
@@ -16,17 +16,17 @@ const TRANSIT_ROUTER_TOPOLOGY: readonly (readonly string[])[] = [
 export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§3 transit switches",
-    name: "come and go",
+    name: "creates and deletes transit switches",
     steps: [["ic ts-add ts1", "ic ts-add ts2"], ["ic ts-del ts1"]],
   },
   {
     rule: "§3 transit switches",
-    name: "the switch comes back when it is deleted",
+    name: "recreates a deleted logical switch",
     steps: [["ic ts-add ts1"], ["az1 ls-del ts1"]],
   },
   {
     rule: "§3 transit switches",
-    name: "the datapath comes back when it is deleted",
+    name: "recreates a deleted datapath",
     steps: [
       ["ic ts-add ts1"],
       ["ic.sb destroy Datapath_Binding {ic.sb Datapath_Binding transit_switch=ts1}"],
@@ -34,7 +34,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§3 transit switches",
-    name: "it is the key that makes a switch theirs, not the name",
+    name: "identifies a switch by interconn-ts instead of by name",
     steps: [
       ["ic ts-add ts1", "az1 ls-add ts2", "az1 ls-add own"],
       ["az1 set Logical_Switch ts1 name=renamed"],
@@ -44,24 +44,24 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§3 transit switches",
-    name: "the key is put right",
+    name: "restores the tunnel key",
     steps: [["ic ts-add ts1"], ["az1 set Logical_Switch ts1 other_config:requested-tnl-key=77"]],
   },
   {
     rule: "§3 transit switches",
-    name: "without the key a switch is somebody else's",
+    name: "does not manage a switch without interconn-ts",
     steps: [["ic ts-add ts1"], ["az1 remove Logical_Switch ts1 other_config interconn-ts"]],
   },
   {
     rule: "§3 transit switches",
-    name: "are made anew at once",
+    name: "handles deletion and recreation in one transaction",
     releases: NEWER_RELEASES,
     steps: [["ic ts-add ts1"], ["ic ts-del ts1", "ic ts-add ts1"]],
     differs: { "26.03.1": "stale-identity" },
   },
   {
     rule: "§3 transit switches",
-    name: "VXLAN mode on and off",
+    name: "enables and disables VXLAN mode",
     releases: NEWER_RELEASES,
     steps: [
       ["ic ts-add ts1"],
@@ -73,7 +73,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§3 transit switches",
-    name: "VXLAN mode ends with the last such encapsulation",
+    name: "disables VXLAN mode with the last VXLAN encap",
     releases: NEWER_RELEASES,
     steps: [
       [
@@ -86,7 +86,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§3 transit switches",
-    name: "are renamed, by whoever runs INB",
+    name: "handles a rename in IC-NB",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["ic set Transit_Switch ts1 name=ts9"],
@@ -96,7 +96,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§3 transit switches",
-    name: "names that contain each other",
+    name: "distinguishes names that are prefixes of each other",
     steps: [
       [...["ts1", "ts11", "ts", "t"].map((name) => `ic ts-add ${name}`)],
       ["ic ts-del ts"],
@@ -105,7 +105,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§3 transit switches",
-    name: "keys of others stay, in INB and here",
+    name: "keeps other clients' keys in IC-NB and NB",
     steps: [
       ["ic ts-add ts1"],
       [
@@ -116,7 +116,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§3 transit switches",
-    name: "datapaths that nobody needs go",
+    name: "deletes unused datapaths",
     steps: [
       ["ic ts-add ts1"],
       [
@@ -127,7 +127,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§3 transit switches",
-    name: "the key of a datapath changes",
+    name: "follows a change of a datapath's tunnel key",
     steps: [
       ["ic ts-add ts1"],
       ["ic.sb set Datapath_Binding {ic.sb Datapath_Binding transit_switch=ts1} tunnel_key=16777111"],
@@ -135,7 +135,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§3 transit switches",
-    name: "what an older controller left out is filled in",
+    name: "fills in columns omitted by an older controller",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -147,7 +147,7 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§3 transit switches",
-    name: "VXLAN mode is written where it is not what it should be",
+    name: "corrects ic-vxlan_mode only if it is wrong",
     releases: NEWER_RELEASES,
     steps: [
       ["ic ts-add ts1"],
@@ -169,19 +169,19 @@ export const TRANSIT_SWITCH_SCENARIOS: readonly Scenario[] = [
 export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§4 transit routers",
-    name: "come and go",
+    name: "creates and deletes transit routers",
     releases: NEWER_RELEASES,
     steps: [["ic tr-add tr1", "ic tr-add tr2"], ["ic tr-del tr1"]],
   },
   {
     rule: "§4 transit routers",
-    name: "the router comes back when it is deleted",
+    name: "recreates a deleted logical router",
     releases: NEWER_RELEASES,
     steps: [["ic tr-add tr1"], ["az1 lr-del tr1"]],
   },
   {
     rule: "§7 transit router ports",
-    name: "belong to the zone that has their chassis",
+    name: "assigns a port to the zone of its chassis",
     releases: NEWER_RELEASES,
     steps: [
       [
@@ -196,7 +196,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§7 transit router ports",
-    name: "without a chassis, or with an unknown one, wait",
+    name: "handles a port with a missing or unknown chassis",
     releases: NEWER_RELEASES,
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
@@ -206,7 +206,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§7 transit router ports",
-    name: "lose their chassis, and get it back",
+    name: "handles deletion and recreation of the chassis",
     releases: NEWER_RELEASES,
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
@@ -217,7 +217,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§7 transit router ports",
-    name: "go with the router",
+    name: "deletes ports with the router",
     releases: NEWER_RELEASES,
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
@@ -227,7 +227,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§4 transit routers",
-    name: "are put right, and keep what others add",
+    name: "corrects a modified router and keeps other clients' keys",
     releases: NEWER_RELEASES,
     steps: [
       ["ic tr-add tr1"],
@@ -245,19 +245,19 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§4 transit routers",
-    name: "have the name of a router and of a transit switch",
+    name: "handles a name shared with a logical router and a transit switch",
     releases: NEWER_RELEASES,
     steps: [["az1 lr-add tr1"], ["ic tr-add tr1"], ["ic ts-add tr1"], ["ic tr-del tr1"]],
   },
   {
     rule: "§4 transit routers",
-    name: "are made anew at once",
+    name: "handles deletion and recreation in one transaction",
     releases: NEWER_RELEASES,
     steps: [["ic tr-add tr1"], ["ic tr-del tr1", "ic tr-add tr1"]],
   },
   {
     rule: "§7 transit router ports",
-    name: "follow INB, and keep what others add",
+    name: "follows IC-NB and keeps other clients' keys",
     releases: NEWER_RELEASES,
     steps: [
       ...TRANSIT_ROUTER_TOPOLOGY,
@@ -271,7 +271,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§7 transit router ports",
-    name: "the address follows",
+    name: "updates the IC-SB address when the MAC changes",
     releases: NEWER_RELEASES,
     steps: [
       ...TRANSIT_ROUTER_TOPOLOGY,
@@ -282,14 +282,14 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§7 transit router ports",
-    name: "move to another zone",
+    name: "handles a port that moves to another zone",
     releases: NEWER_RELEASES,
     steps: [...TRANSIT_ROUTER_TOPOLOGY, ["ic set Transit_Router_Port trp1 chassis=gw2"]],
     differs: { "26.03.1": "router-port-moves" },
   },
   {
     rule: "§7 transit router ports",
-    name: "come back when they are deleted",
+    name: "recreates deleted ports",
     releases: NEWER_RELEASES,
     steps: [
       ...TRANSIT_ROUTER_TOPOLOGY,
@@ -299,7 +299,7 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§7 transit router ports",
-    name: "have the name of another router's port",
+    name: "handles a name used by another router's port",
     releases: NEWER_RELEASES,
     steps: [
       [

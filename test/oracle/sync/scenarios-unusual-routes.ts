@@ -1,4 +1,4 @@
-/** Scenarios of routes with odd values: what somebody may write there, and what C makes of it. */
+/** Routes with unusual or invalid values, which this controller must treat like OVN's ovn-ic. */
 import {
   ATTACHED_TOPOLOGY,
   attachCommands,
@@ -30,7 +30,7 @@ const routesViaGateway = (...prefixes: readonly string[]) =>
 
 const advertised: Omit<Scenario, "rule">[] = [
   {
-    name: "prefixes in every form",
+    name: "unusual and invalid prefixes",
     steps: [
       ...ATTACHED_TOPOLOGY,
       rawRouteCommands(
@@ -53,7 +53,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "prefixes with white space and signs",
+    name: "prefixes with whitespace and signs",
     steps: [
       ...ATTACHED_TOPOLOGY,
       rawRouteCommands(
@@ -79,7 +79,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "IPv4 in IPv6",
+    name: "an IPv4-mapped prefix",
     steps: [
       ...ATTACHED_TOPOLOGY,
       rawRouteCommands("az1", "lr1", `ip_prefix="::ffff:10.4.0.0/104" ${LOCAL_NEXTHOP_V6}`),
@@ -87,7 +87,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     differs: { "23.03.1": "ipv4-mapped-prefix", "26.03.1": "ipv4-mapped-prefix" },
   },
   {
-    name: "default routes in every form",
+    name: "default routes in several notations",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -107,7 +107,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "next hops in every form",
+    name: "unusual and invalid next hops",
     steps: [
       ...ATTACHED_TOPOLOGY,
       rawRouteCommands(
@@ -126,7 +126,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "two texts of one prefix",
+    name: "two notations of one prefix",
     steps: [
       ...ATTACHED_TOPOLOGY,
       rawRouteCommands(
@@ -140,7 +140,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "routes with more columns",
+    name: "routes with optional columns",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -152,7 +152,7 @@ const advertised: Omit<Scenario, "rule">[] = [
           `ip_prefix="10.51.0.0/16" ${LOCAL_NEXTHOP} output_port=lr1-ls policy=dst-ip`,
           `ip_prefix="10.55.0.0/16" nexthop=169.254.100.2 output_port=lr1-ts1`,
           `ip_prefix="10.0.2.1/24" nexthop=169.254.100.2`,
-          // Not learned, since what it names is no row.
+          // These are not learned routes, because ic-learned-route is not a UUID.
           `ip_prefix="10.56.0.0/16" ${LOCAL_NEXTHOP} external_ids:ic-learned-route=nonsense`,
           `ip_prefix="10.57.0.0/16" ${LOCAL_NEXTHOP} external_ids:ic-learned-route=""`,
         ),
@@ -161,12 +161,12 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "of a router that is disabled",
+    name: "routes of a disabled router",
     releases: NEWER_RELEASES,
     steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 set Logical_Router lr1 enabled=false"]],
   },
   {
-    name: "networks in every form",
+    name: "unusual and invalid port networks",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -178,7 +178,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "one network of two ports",
+    name: "the same network on two ports",
     releases: NEWER_RELEASES, // 23.03.1 fails an assertion
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -190,7 +190,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "keys of load balancers in every form",
+    name: "unusual and invalid VIPs",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -218,7 +218,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "one load balancer of two routers and a group",
+    name: "a load balancer shared by two routers and a group",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -235,7 +235,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "a load balancer's address that is a port's too",
+    name: "a VIP equal to a port's address",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -250,18 +250,18 @@ const advertised: Omit<Scenario, "rule">[] = [
     differs: { "26.03.1": "duplicate-vip-route" },
   },
   {
-    name: "a static route and a dynamic one",
+    name: "a static and a dynamic route for one prefix",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
-      // One after the other: C that sees both at once inserts both, which the unique index forbids.
+      // Use separate steps. Otherwise OVN's ovn-ic inserts both routes, which violates the unique index.
       ["az1 lr-route-add lr1 10.77.0.0/16 10.0.1.9"],
       routesViaGateway("10.77.0.0/16"),
       ["az1 lr-route-del lr1 10.77.0.0/16"],
     ],
   },
   {
-    name: "dynamic routes, several and odd ones",
+    name: "duplicate and invalid dynamic routes",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -280,7 +280,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "entries of lists in every form",
+    name: "unusual and invalid deny list entries",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setZoneDenylist("172.16.5.5/12")],
@@ -291,7 +291,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "entries of IPv6 in lists",
+    name: "IPv6 entries in filter lists",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -305,7 +305,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "values that are nearly true",
+    name: "non-canonical boolean values",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [setZoneOption("az1", "ic-route-adv=1")],
@@ -314,7 +314,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "tables with odd names",
+    name: "unusual route table names",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [
@@ -329,7 +329,7 @@ const advertised: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "rows of this zone that somebody else made or changed",
+    name: "local IC-SB routes created or modified by another client",
     steps: [
       ...ATTACHED_TOPOLOGY,
       [
@@ -348,7 +348,7 @@ const advertised: Omit<Scenario, "rule">[] = [
 const LEARNED = "{az2 Logical_Router_Static_Route ip_prefix=172.16.0.0/16}";
 const learned: Omit<Scenario, "rule">[] = [
   {
-    name: "rows of another zone in every form",
+    name: "unusual and invalid routes from another zone",
     steps: [
       ...ATTACHED_TOPOLOGY,
       CREATE_REMOTE_ZONE,
@@ -411,7 +411,7 @@ const learned: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "router ids and tags in every form",
+    name: "unusual and invalid router IDs and tags",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -429,7 +429,7 @@ const learned: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "own addresses of load balancers of every form",
+    name: "local VIPs of several kinds",
     releases: NEWER_RELEASES,
     steps: [
       ...ATTACHED_TOPOLOGY,
@@ -454,7 +454,7 @@ const learned: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "own routes in other words",
+    name: "local routes in another notation",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       rawRouteCommands(
@@ -469,7 +469,7 @@ const learned: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "columns that somebody changes",
+    name: "a learned route modified by another client",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [
@@ -481,7 +481,7 @@ const learned: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "rows whose origin somebody changes",
+    name: "a learned route whose origin is modified by another client",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       [`az2 set Logical_Router_Static_Route ${LEARNED} external_ids:x=y`],
@@ -489,7 +489,7 @@ const learned: Omit<Scenario, "rule">[] = [
     ],
   },
   {
-    name: "a learned route that is there twice",
+    name: "a duplicate learned route",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       rawRouteCommands(
@@ -501,7 +501,7 @@ const learned: Omit<Scenario, "rule">[] = [
     differs: { "23.03.1": "learned-twice", "26.03.1": "learned-twice" },
   },
   {
-    name: "rows that say otherwise where they come from",
+    name: "a wrong or missing ic-learned-route key",
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
       rawRouteCommands(

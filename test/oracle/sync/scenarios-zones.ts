@@ -1,4 +1,3 @@
-/** Scenarios of zones and gateways. */
 import {
   ATTACHED_TOPOLOGY,
   CREATE_REMOTE_ZONE,
@@ -11,10 +10,10 @@ import type { Scenario } from "./scenario.ts";
 import { NEWER_RELEASES } from "./scenario.ts";
 
 export const ZONE_SCENARIOS: readonly Scenario[] = [
-  { rule: "§1 zones", name: "are registered", steps: [[]] },
+  { rule: "§1 zones", name: "registers each zone", steps: [[]] },
   {
     rule: "§1 zones",
-    name: "are renamed with all they have",
+    name: "renames a zone that has rows",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["az1 set NB_Global . name=zone1"],
@@ -24,18 +23,18 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§1 zones",
-    name: "lose their name, and get it back",
+    name: "handles a name that is cleared and restored",
     steps: [...ATTACHED_TOPOLOGY, ['az1 set NB_Global . name=""'], ["az1 set NB_Global . name=az1"]],
     differs: { "23.03.1": "zone-name-cleared", "26.03.1": "zone-name-cleared" },
   },
   {
     rule: "§1 zones",
-    name: "are registered again when somebody deletes their row",
+    name: "registers again after the zone's row is deleted",
     steps: [[], ["ic.sb destroy Availability_Zone az1"]],
   },
   {
     rule: "§1 zones",
-    name: "get their name back when somebody renames their row",
+    name: "restores the name after another client renames the row",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["ic.sb set Availability_Zone az1 name=az9"],
@@ -45,7 +44,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§1 zones",
-    name: "get their gateway back when somebody gives it to another zone",
+    name: "reclaims a gateway that was assigned to another zone",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["ic.sb set Gateway gw1 availability_zone={ic.sb Availability_Zone name=az2}"],
@@ -53,7 +52,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§1 zones",
-    name: "get their port back when somebody gives it to another zone",
+    name: "reclaims a port that was assigned to another zone",
     steps: [
       ...ATTACHED_TOPOLOGY,
       ["ic.sb set Port_Binding ts1-lr1 availability_zone={ic.sb Availability_Zone name=az2}"],
@@ -61,13 +60,13 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§1 zones",
-    name: "are renamed as soon as they are there",
+    name: "renames a newly registered zone",
     releases: NEWER_RELEASES,
     steps: [["az1 set NB_Global . name=zone1"]],
   },
   {
     rule: "§1 zones",
-    name: "have odd names, and names that contain each other",
+    name: "handles unusual names and names that are prefixes of each other",
     releases: NEWER_RELEASES,
     steps: [
       ...STATIC_ROUTE_TOPOLOGY,
@@ -78,7 +77,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§1 zones",
-    name: "in which no controller runs keep what they have",
+    name: "keeps the rows of a zone without a controller",
     steps: [
       ...ATTACHED_TOPOLOGY,
       CREATE_REMOTE_ZONE,
@@ -100,7 +99,7 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§1 zones",
-    name: "publish ports with an invalid address or a name that starts with cr-",
+    name: "handles remote ports with an invalid address or a name that starts with cr-",
     steps: [
       ...ATTACHED_TOPOLOGY,
       CREATE_REMOTE_ZONE,
@@ -113,12 +112,12 @@ export const ZONE_SCENARIOS: readonly Scenario[] = [
 export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   {
     rule: "§2 gateways",
-    name: "are known on both sides",
+    name: "creates a remote chassis in the other zone",
     steps: [gatewayCommands("az1", "gw1", "10.255.0.1")],
   },
   {
     rule: "§2 gateways",
-    name: "with a loopback, multicast or duplicate encap IP become remote chassis",
+    name: "creates remote chassis for loopback, multicast and duplicate encap IPs",
     steps: [
       [...gatewayCommands("az1", "gw1", "127.0.0.1"), ...gatewayCommands("az2", "gw2", "127.0.0.2")],
       gatewayCommands("az2", "gw3", "224.0.0.9"),
@@ -127,7 +126,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "of several zones",
+    name: "handles gateways in several zones",
     steps: [
       [
         ...gatewayCommands("az1", "gw1", "10.255.0.1"),
@@ -138,12 +137,12 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "an ordinary chassis is none",
+    name: "ignores a chassis without is-interconn",
     steps: [["az1.sb chassis-add hv1 geneve 10.255.1.1"], ["az1.sb set Chassis hv1 hostname=hv1"]],
   },
   {
     rule: "§2 gateways",
-    name: "a chassis becomes one and ceases to be one",
+    name: "follows changes of is-interconn",
     steps: [
       ["az1.sb chassis-add gw1 geneve 10.255.0.1"],
       ["az1.sb set Chassis gw1 other_config:is-interconn=true"],
@@ -154,7 +153,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "hostname and encapsulation follow",
+    name: "propagates hostname and encap changes",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
       ["az1.sb set Chassis gw1 hostname=host1"],
@@ -164,7 +163,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "of several encapsulations",
+    name: "handles several encaps",
     steps: [
       [
         "az1.sb chassis-add gw1 geneve,vxlan 10.255.0.1",
@@ -175,7 +174,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "move to another address",
+    name: "handles a gateway recreated with another IP",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
       ["az1.sb chassis-del gw1"],
@@ -184,7 +183,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "go",
+    name: "deletes the gateway with its chassis",
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), ...gatewayCommands("az2", "gw2", "10.255.0.2")],
       ["az1.sb chassis-del gw1"],
@@ -192,24 +191,24 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "the remote chassis comes back when it is deleted",
+    name: "recreates a deleted remote chassis",
     steps: [gatewayCommands("az1", "gw1", "10.255.0.1"), ["az2.sb chassis-del gw1"]],
   },
   {
     rule: "§2 gateways",
-    name: "the global row comes back when it is deleted",
+    name: "recreates a deleted IC-SB gateway",
     steps: [gatewayCommands("az1", "gw1", "10.255.0.1"), ["ic.sb destroy Gateway gw1"]],
   },
   {
     rule: "§2 gateways",
-    name: "a remote chassis without a gateway goes",
+    name: "deletes a remote chassis without a gateway",
     steps: [
       ["az1.sb chassis-add stray geneve 10.255.9.9", "az1.sb set Chassis stray other_config:is-remote=true"],
     ],
   },
   {
     rule: "§2 gateways",
-    name: "keys of others stay in a remote chassis",
+    name: "keeps other clients' keys in a remote chassis",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
       ["az2.sb set Chassis gw1 other_config:mine=1"],
@@ -218,7 +217,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "are gateways of this zone though somebody calls them remote",
+    name: "handles a local gateway marked is-remote",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
       ["az1.sb set Chassis gw1 other_config:is-remote=true"],
@@ -226,7 +225,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "values that are nearly true",
+    name: "handles non-canonical boolean values",
     steps: [
       [
         "az1.sb chassis-add gw1 geneve 10.255.0.1",
@@ -239,7 +238,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "one name in both zones",
+    name: "handles the same chassis name in both zones",
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), ...gatewayCommands("az2", "gw2", "10.255.0.2")],
       ["az2.sb chassis-add gwx geneve 10.255.0.7"],
@@ -249,7 +248,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "get and lose encapsulations",
+    name: "propagates added and modified encaps",
     steps: [
       ["az1.sb chassis-add gw1 geneve fd99::1", "az1.sb set Chassis gw1 other_config:is-interconn=true"],
       [
@@ -262,7 +261,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "what somebody changes in a remote chassis is put right",
+    name: "restores a modified remote chassis",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
       [
@@ -274,7 +273,7 @@ export const GATEWAY_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "§2 gateways",
-    name: "what somebody changes in the global rows is put right",
+    name: "restores modified IC-SB gateway rows",
     steps: [
       gatewayCommands("az1", "gw1", "10.255.0.1"),
       [

@@ -1,4 +1,4 @@
-/** Runs every scenario with the C controller of one release, and with ours on the same databases. */
+/** Runs every scenario with the ovn-ic of one OVN release and with this controller. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { startLab } from "#test/harness/lab/releases";
 import type { OvnRelease } from "#test/harness/programs/ovn-sid";
@@ -40,7 +40,6 @@ const SCENARIOS: readonly Scenario[] = [
   ...SERVICE_MONITOR_SCENARIOS,
 ];
 
-/** Declares the tests. */
 export function defineScenarioTests(release: OvnRelease): void {
   let labs: LabPair;
 
@@ -61,7 +60,7 @@ export function defineScenarioTests(release: OvnRelease): void {
       for (const commands of steps) {
         const { ours, upstream: theirs, forgiven } = await applyToBothLabs(labs, commands);
         if (expected === undefined) expect(diffWithUpstream(ours, forgiven), commands.join("\n")).toEqual([]);
-        // OVN's state has rows to delete wherever an entry with a `forgive` function applies.
+        // OVN's state has rows to delete wherever an entry with a `mask` function applies.
         if (
           release === "26.03.1" &&
           expected === undefined &&

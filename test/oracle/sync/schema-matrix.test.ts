@@ -1,7 +1,6 @@
 /**
- * The four databases, each with the schema of any of seven releases: no error, and each feature works exactly
- * if its tables and columns are there. Of all combinations of four, so many are run that each combination of
- * two releases occurs for each two databases.
+ * Runs the controller with the schemas of seven releases, in pairwise combinations across the four databases.
+ * There must be no errors, and each feature must work if and only if its tables and columns exist.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -23,7 +22,10 @@ const schemas: Record<DatabaseName, OvsSchema>[] = releases.map((name) =>
   JSON.parse(readFileSync(join(DIRECTORY, name), "utf8")),
 );
 const count = releases.length;
-/** Rows of two orthogonal Latin squares: with a prime number of releases every pair of two columns occurs. */
+/**
+ * Two orthogonal Latin squares. With a prime number of releases, any two databases get every pair of
+ * releases.
+ */
 const matrix = Array.from({ length: count * count }, (_, n) => {
   const [i, j] = [Math.floor(n / count), n % count];
   return { nb: i, sb: j, icNb: (i + j) % count, icSb: (i + 2 * j) % count };
@@ -59,11 +61,11 @@ const supportsTransitRouters = (deployment: MixedSchemaDeployment) =>
 const supportsDynamicOrigin = (deployment: MixedSchemaDeployment) =>
   deployment.allows("icSb", "Route", "origin", "connected-dynamic");
 
-/** What a feature needs, and how one sees that it works. */
+/** For each feature, its schema requirement and a check that it works. */
 const FEATURES: Readonly<Record<string, Expectation>> = {
   zones: { on: always, seen: (deployment) => deployment.found("icSb", "Availability_Zone", '"az1"') },
-  "gateways of ours": { on: always, seen: (deployment) => deployment.found("icSb", "Gateway", '"gw1"') },
-  "gateways of others": {
+  "local gateways": { on: always, seen: (deployment) => deployment.found("icSb", "Gateway", '"gw1"') },
+  "remote gateways": {
     on: always,
     seen: (deployment) => deployment.found("sb", "Chassis", '"gw2"', "is-remote"),
   },
@@ -71,15 +73,15 @@ const FEATURES: Readonly<Record<string, Expectation>> = {
     on: always,
     seen: (deployment) => deployment.found("nb", "Logical_Switch", "requested-tnl-key", "16711682"),
   },
-  "ports of ours": {
+  "local ports": {
     on: always,
     seen: (deployment) => deployment.found("icSb", "Port_Binding", "ts1-lr1", "169.254.100.1/24"),
   },
-  "ports of others": {
+  "remote ports": {
     on: always,
     seen: (deployment) => deployment.found("nb", "Logical_Switch_Port", "ts1-lr2", '"77"'),
   },
-  "chassis of ports": {
+  "port chassis": {
     on: always,
     seen: async (deployment) =>
       deployment.found("sb", "Port_Binding", "ts1-lr2", await deployment.uuid("sb", "Chassis", "gw2")),
@@ -94,15 +96,15 @@ const FEATURES: Readonly<Record<string, Expectation>> = {
     seen: (deployment) =>
       deployment.found("nb", "Logical_Router_Static_Route", "10.0.2.0/24", "ic-learned-route"),
   },
-  "types of datapaths": {
+  "datapath types": {
     on: (deployment) => deployment.has("icSb", "Datapath_Binding", "type"),
     seen: (deployment) => deployment.found("icSb", "Datapath_Binding", '"ts1"', '"transit-switch"'),
   },
-  "types of ports": {
+  "port types": {
     on: (deployment) => deployment.has("icSb", "Port_Binding", "type"),
     seen: (deployment) => deployment.found("icSb", "Port_Binding", '"ts1-lr1"', '"transit-switch-port"'),
   },
-  "routes of load balancers": {
+  "load balancer routes": {
     on: (deployment) => deployment.allows("icSb", "Route", "origin", "loadbalancer"),
     seen: (deployment) => deployment.found("icSb", "Route", "172.30.0.1/32", '"loadbalancer"'),
   },
@@ -126,19 +128,19 @@ const FEATURES: Readonly<Record<string, Expectation>> = {
     on: (deployment) => deployment.has("icNb", "Transit_Switch_Port"),
     seen: (deployment) => deployment.found("nb", "Logical_Switch_Port", '"tsp1"', "interconn-tsp"),
   },
-  "service monitors for others": {
+  "advertised service monitors": {
     on: supportsServiceMonitors,
     seen: (deployment) => deployment.found("icSb", "Service_Monitor", '"vm2"', '"az2"'),
   },
-  "service monitors of others": {
+  "learned service monitors": {
     on: supportsServiceMonitors,
     seen: (deployment) => deployment.found("sb", "Service_Monitor", '"10.0.2.1"', '"ic_learned":true'),
   },
-  "address sets of ours": {
+  "advertised address sets": {
     on: supportsAddressSets,
     seen: (deployment) => deployment.found("icSb", "Address_Set", '"as1"'),
   },
-  "address sets of others": {
+  "learned address sets": {
     on: supportsAddressSets,
     seen: (deployment) => deployment.found("nb", "Address_Set", '"as2"'),
   },
@@ -196,7 +198,7 @@ describe("schemas of different releases", { timeout: WAIT_TIMEOUT_MS }, () => {
   });
 });
 
-/** Waits until it knows all that it wrote, and has nothing left to write. */
+/** Waits until the controller has received its own writes and has none pending. */
 async function waitUntilSettled(controller: Controller): Promise<void> {
   for (let before = -1; before !== controller.scheduler.counters.committed; ) {
     before = controller.scheduler.counters.committed;

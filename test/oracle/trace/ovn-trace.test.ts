@@ -1,9 +1,8 @@
 /**
- * `ovn-ic trace` beside ovn-trace(8), which follows the flows that northd makes: random rules, routes, NAT
- * and load balancers in two zones, and both say the same of each packet in each of them. Half of the walks
- * are with OVN 23.03.1, half with 26.03.1.
+ * Compares the `trace` subcommand with ovn-trace(8) for random rules, routes, NAT and load balancers in two
+ * zones. Half of the walks use OVN 23.03.1 and half 26.03.1.
  *
- * `OVSDB_TEST_SEED` chooses the walks, `OVSDB_TEST_TRACE_WALKS` how many there are.
+ * `OVSDB_TEST_SEED` selects the walks, and `OVSDB_TEST_TRACE_WALKS` their number.
  */
 import { expect, test } from "vitest";
 import type { OvnTraceComparison } from "#commands/trace/ovn-trace";
@@ -48,7 +47,7 @@ const MATCHES = [
 const ACL_DIRECTIONS = ["from-lport", "to-lport"];
 const ACTIONS = ["allow", "allow-related", "allow-related", "allow-stateless", "drop", "reject"];
 
-/** Commands of ovn-nbctl that change what becomes of packets. */
+/** Returns ovn-nbctl commands that change how packets are forwarded. */
 function generateChange(random: () => number, n: number, release: OvnRelease): string {
   const of = (...values: readonly string[]) => pickRandom(random, values);
   const other = 3 - n;
@@ -108,7 +107,7 @@ const RESET_COMMANDS = [
 const RELEASES: readonly OvnRelease[] = ["23.03.1", "26.03.1"];
 
 test.each(RELEASES)(
-  "both say the same, whatever the rules are: %s",
+  "trace agrees with ovn-trace for random rules: %s",
   { timeout: TEST_TIMEOUT_MS },
   async (release) => {
     const options = release === "23.03.1" ? {} : { ovnRoot: (await ensureSidOvn()).root };
@@ -153,7 +152,7 @@ test.each(RELEASES)(
       for (let changes = 1 + Math.floor(random() * 6); changes > 0; changes--) {
         const n = pickRandom(random, [1, 2]);
         const command = generateChange(random, n, release);
-        // Some exclude what is there already, and are refused.
+        // ovn-nbctl rejects changes that conflict with existing rows.
         const done = await nbctl(`az${n}`, ...splitCommandLine(command)).catch(() => null);
         if (done !== null) history.push(`az${n}: ${command}`);
       }

@@ -1,4 +1,4 @@
-// Links between the pages of this repository lead somewhere, to headings as well.
+// Checks that links between the repository's pages, including anchors, resolve.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { expect, test } from "vitest";
@@ -24,7 +24,7 @@ const PAGES = [
   ),
 ].filter((path) => path.endsWith(".md"));
 
-/** Where a heading can be reached: as forges name it. */
+/** Returns the heading anchors of a page, as GitHub generates them. */
 function listAnchors(page: string): Set<string> {
   const headings = readFileSync(page, "utf8").matchAll(/^#+ (.+)$/gm);
   return new Set(

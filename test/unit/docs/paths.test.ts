@@ -1,4 +1,4 @@
-// What the pages for contributors name is there.
+// Checks that the paths mentioned in the contributor documentation exist.
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -8,7 +8,7 @@ const ROOT = join(import.meta.dirname, "../../..");
 
 const PAGES = ["CONTRIBUTING.md", "docs/architecture.md", "docs/build.md", "test/harness/README.md"];
 
-/** Made by commands, and not in the repository. */
+/** Generated paths that are not committed. */
 const GENERATED_PATHS = new Set(["docs/api", "packages/ovsdb-client-ts/dist"]);
 
 const ROOT_PATH_PATTERN =
@@ -16,7 +16,7 @@ const ROOT_PATH_PATTERN =
 const FILE_PATTERN = /(?<![\w/.*-])[\w./*-]+\.(?:ts|mjs|cjs|mdoc|md|jsonc?|sh)(?![\w-])/g;
 const LINK_PATTERN = /\]\(([^):]+)\)/g;
 
-/** All paths below a directory. */
+/** Lists a directory recursively. */
 function listPaths(directory: string): string[] {
   return readdirSync(join(ROOT, directory), { recursive: true, encoding: "utf8" }).map(
     (path) => `${directory}/${path}`,
@@ -25,17 +25,14 @@ function listPaths(directory: string): string[] {
 
 const sources = ["src", "scripts", "test", "packages/ovsdb-client-ts/src"].flatMap(listPaths);
 
-/** The same path with a star for a part of a name. */
+/** Returns a matcher in which `*` stands for part of a name. */
 function createGlobMatcher(pattern: string): (path: string) => boolean {
   const text = pattern.replace(/[.]/g, "\\.").replaceAll("*", "[^/]*");
   const expression = new RegExp(`(^|/)${text}$`);
   return (path) => expression.test(path);
 }
 
-/**
- * Whether a page names something that there is: from the root, from where the page lies, or a file by the end
- * of its path.
- */
+/** Returns whether `path` exists relative to the root or the page, or is a suffix of a file's path. */
 function pathExists(page: string, path: string): boolean {
   if (GENERATED_PATHS.has(path)) return true;
   if ([".", dirname(page)].some((base) => existsSync(join(ROOT, base, path)))) return true;
@@ -45,7 +42,7 @@ function pathExists(page: string, path: string): boolean {
   );
 }
 
-/** What a page names and there isn't. Names in capitals stand for others. */
+/** Returns the mentioned paths that do not exist. Uppercase names are placeholders. */
 function findMissingPaths(page: string, text: string): string[] {
   const spans = [...text.matchAll(/`([^`\n]+)`|^ {4}(.+)$/gm)].map(([, span, line]) => span ?? line ?? "");
   const links = [...text.matchAll(LINK_PATTERN)].map(([, path = ""]) => path);
@@ -59,12 +56,12 @@ function findMissingPaths(page: string, text: string): string[] {
 }
 
 describe.each(PAGES)("%s", (page) => {
-  test("names what is there", () => {
+  test("mentions only existing paths", () => {
     expect(findMissingPaths(page, readFileSync(join(ROOT, page), "utf8"))).toEqual([]);
   });
 });
 
-test("what isn't there is found", () => {
+test("detects missing paths", () => {
   const text =
     "`src/core/nowhere.ts`, `nobody.ts`, `bin/no`, `reconcile/watches.ts`, `src/core/schema/*.ts`, [no](gone.md)";
   expect(findMissingPaths("docs/architecture.md", text)).toEqual([
@@ -75,7 +72,7 @@ test("what isn't there is found", () => {
   ]);
 });
 
-test("the walks and rooms of the architecture name enough to be worth it", () => {
+test("architecture.md has detailed walkthroughs and mentions every client module", () => {
   const text = readFileSync(join(ROOT, "docs/architecture.md"), "utf8");
   for (const walk of text.split(/^## /m).slice(-3))
     expect(walk.match(/^\d+\. /gm)?.length).toBeGreaterThan(9);

@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
-it("what SECURITY.md says that nobody can is followed by tests that there are", () => {
+it("each guarantee in SECURITY.md cites existing tests", () => {
   const [, ...rows] = readFileSync(join(ROOT, "SECURITY.md"), "utf8").match(/^\|.*\|$/gm) ?? [];
   expect(rows.length).toBeGreaterThan(20);
   for (const row of rows.filter((one) => !/^[|-]+$/.test(one))) {

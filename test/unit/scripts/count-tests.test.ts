@@ -1,4 +1,4 @@
-// The last lines of `npm test` are all that some get to see of a run.
+// The last lines of `npm test` must be enough to diagnose a failure.
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { ROOT } from "#test/harness/programs/built-programs";
 const run = (script: string, ...words: string[]) =>
   spawnSync(process.execPath, [join(ROOT, script), ...words], { encoding: "utf8" });
 
-test("they say how a page differs, and what failed outside of tests", () => {
+test("prints snapshot diffs and errors outside tests", () => {
   const directory = makeTempDirectory();
   const report = join(directory, "report.json");
   const tests = `
@@ -30,7 +30,7 @@ test("they say how a page differs, and what failed outside of tests", () => {
   expect(stdout).toMatch(/\n1 passed, 2 failed, 1 skipped\n$/);
 });
 
-test("a run that leaves no report is a failure, and so is each check", () => {
+test("counts a missing report and each failed check as failures", () => {
   const { stdout, status } = run("scripts/count-tests.mjs", join(makeTempDirectory(), "none"), "0", "lint");
   expect(status).toBe(1);
   expect(stdout).toMatch(/lint failed\nvitest failed.*\n0 passed, 2 failed\n$/);
