@@ -42,7 +42,7 @@ const other = startDaemon(otherLog, {
 });
 const observer = await OvsdbClient.connect({ remotes: sandbox.icSb, database: "OVN_IC_Southbound" });
 
-/** What is seen in one phase. */
+/** The measurements of one phase. */
 interface Phase {
   readonly probes: number[];
   unanswered: number;
@@ -67,7 +67,7 @@ try {
   for (let round = 0; round < ROUNDS; round++) {
     for (const kind of PHASE_KINDS) {
       const clients = kind === "quiet" ? null : startAbusiveClients(kind === "abusive" ? port : otherPort);
-      // The first seconds of both are alike: nobody is measured while a process starts.
+      // Exclude process startup from the measurement in every phase.
       await delay(2000);
       const phase = await measure(port);
       phases[kind].push(phase);
@@ -126,7 +126,7 @@ function formatPhase({ probes, unanswered, routes, cpu }: Phase): string {
   return [...parts, `CPU ${cpu.toFixed(0)} %`].join("; ");
 }
 
-/** One probe, as a kubelet's. */
+/** Sends one health probe, as a kubelet does. */
 async function probe(port: number): Promise<number> {
   const began = performance.now();
   const response = await fetch(`http://127.0.0.1:${port}/healthz`, {
@@ -142,7 +142,7 @@ function startAbusiveClients(port: number): ChildProcess {
   return spawn(process.execPath, [...script, String(port), CLIENTS], { stdio: ["pipe", "pipe", "inherit"] });
 }
 
-/** Ends them; gives how many connections they made. */
+/** Stops the clients and returns their connection count. */
 async function stopClients(clients: ChildProcess): Promise<string> {
   let output = "";
   clients.stdout?.on("data", (chunk: Buffer) => {
@@ -186,14 +186,11 @@ async function connectRouter(): Promise<void> {
     ),
   );
   await waitForAdvertisement("10.0.1.1/24");
-  // Which would have more to do than the controller, and is not what is measured.
+  // northd would use more CPU than the controller, and is not being measured.
   sandbox.processes.get("az1/northd")?.kill("SIGSTOP");
 }
 
-/**
- * One route after the other, each taken away again; notes how long it took until the other zones could see
- * it.
- */
+/** Adds and removes routes one at a time, and records the time until each is advertised. */
 async function addRoutes(end: number, times: number[]): Promise<void> {
   const client = await OvsdbClient.connect({ remotes: zone?.nb ?? "", schema: nb });
   const replica = await client.replica({ Logical_Router: {}, Logical_Router_Static_Route: {} }).synced();
@@ -216,7 +213,7 @@ async function addRoutes(end: number, times: number[]): Promise<void> {
   await client.close();
 }
 
-/** Waits until a route is in the global database. */
+/** Waits until a route is in IC-SB. */
 async function waitForAdvertisement(prefix: string): Promise<void> {
   const rows = [{ ip_prefix: prefix }];
   const where = [["ip_prefix", "==", prefix]];
@@ -250,7 +247,7 @@ function readCpuTicks(): number {
   return Number(fields[11]) + Number(fields[12]);
 }
 
-/** Memory of the controller in MiB. */
+/** Returns the controller's resident memory in MiB. */
 function readRss(): number {
   return Number(/^VmRSS:\s+(\d+)/m.exec(read(`/proc/${daemon.pid}/status`))?.[1]) / 1024;
 }

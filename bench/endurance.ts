@@ -26,7 +26,7 @@ const CHANGES = readOption("changes", 1_000_000);
 const HOURS = readOption("hours", 24);
 /** Changes in one transaction. */
 const BATCH_SIZE = 1000;
-/** How often a server asks a silent client for a sign of life, and how often all connections are lost. */
+/** The simulated rates of inactivity probes and reconnections. */
 const PROBES_PER_HOUR = 720;
 const CUTS_PER_HOUR = 6;
 const TICKS_PER_SECOND = 100;
@@ -96,7 +96,7 @@ async function measureIdleCost(): Promise<void> {
   await server.start();
 }
 
-/** Measures both instances for a while. */
+/** Measures both instances while they are idle. */
 async function sampleIdle(ofActive: string, ofStandby: string): Promise<void> {
   await delay(2000);
   const before = [active, standby].map(({ child }) => readCpuTicks(child.pid));
@@ -108,9 +108,9 @@ async function sampleIdle(ofActive: string, ofStandby: string): Promise<void> {
   }
 }
 
-/** Routes come and go, each of which the controller advertises and withdraws. */
+/** Adds and deletes routes, which the controller advertises and withdraws. */
 async function measureChangeCost(): Promise<void> {
-  // Which would have more to do than we have, and is not what is measured.
+  // northd would use more CPU than the controller, and is not being measured.
   sandbox.processes.get("az1/northd")?.kill("SIGSTOP");
   const client = await OvsdbClient.connect({ remotes: remotes.nb, schema: nb });
   const replica = await client.replica({ Logical_Router: {}, Logical_Router_Static_Route: {} }).synced();
@@ -139,10 +139,7 @@ async function measureChangeCost(): Promise<void> {
   sandbox.processes.get("az1/northd")?.kill("SIGCONT");
 }
 
-/**
- * What happens to a controller that is left alone, in minutes instead of hours. After each loss of its
- * connections a route must still reach the others.
- */
+/** Simulates hours of uptime in minutes. After each reconnection, a route must still be advertised. */
 async function measureUptimeCost(): Promise<void> {
   const all = getSandboxRemotes(sandbox);
   const zoneProxies = await startZoneProxies("az1", (database) => all.get(database) ?? "", true);
@@ -199,7 +196,7 @@ function readCpuTicks(pid = 0): number {
   return Number(fields[11]) + Number(fields[12]);
 }
 
-/** Memory of a process in KiB. */
+/** Returns the resident memory of a process in KiB. */
 function readRss(pid = 0): number {
   return Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "latin1"))?.[1]);
 }

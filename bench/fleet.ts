@@ -60,7 +60,7 @@ if (values.full) {
 }
 console.log(values.json ? JSON.stringify({ machine, results }) : `\n${machine}`);
 
-/** The executable, if that was built, reading from so many relays. */
+/** Returns the native executable, if built, as a variant that reads from `relays` relays. */
 function withRelayVariants(relays: number): ControllerVariant[] {
   return relays > 0 ? ownControllers.slice(-1).map((one) => withRelays(one, relays)) : [];
 }

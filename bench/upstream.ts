@@ -3,15 +3,14 @@ import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
 export interface Program {
-  /** How it is started. */
+  /** The argv prefix that starts the program. */
   readonly words: readonly string[];
-  /** Where the schemas of its release are. */
+  /** The schema directory of its release. */
   readonly schemas: string;
 }
 
 /**
- * The program at a path; one that lies in the tree of another Debian release is run through that tree's
- * loader.
+ * Returns the program at `path`. A program from another Debian release runs through that release's loader.
  */
 export function programAt(path: string): Program {
   const tree = dirname(dirname(dirname(resolve(path))));

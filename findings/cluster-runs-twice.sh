@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# The followers of a cluster are slow for longer than the election timer, while the leader waits for them to take a transaction. After the
-# election the server may run it again, though it is committed. So one `insert`, sent once, makes two rows; where an index forbids that, the
-# client is told "constraint violation" of the row that it has just made. It is a race: this tries up to 30 times.
+# If a cluster's followers stall for longer than the election timer while the leader waits for them to accept
+# a transaction, the server may execute the committed transaction again after the election. One `insert` then
+# creates two rows, or fails with "constraint violation" against its own row. This is a race, so the script
+# tries up to 30 times.
 #
 # Seen: ovsdb-server 3.1.0 (Debian 12).
 source "$(dirname "$0")/packages.bash"
@@ -21,7 +22,7 @@ for member in a b c; do
   await ovsdb-client --timeout=10 wait unix:$member.sock Test connected
 done
 
-# Sets `leader`, and `followers` to their pids.
+# Sets `leader`, and sets `followers` to the followers' PIDs.
 find_leader() {
   local index members=(a b c)
   leader= followers=()

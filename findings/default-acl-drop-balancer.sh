@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# `NB_Global.options:default_acl_drop=true` is about switches that have ACLs, ovn-nb(5) says. But a switch that has none, and a load balancer, drops
-# all that a machine on it begins to send: it takes a load balancer for an address that nobody asks for to cut a switch off.
+# According to ovn-nb(5), `NB_Global.options:default_acl_drop=true` applies to switches with ACLs. But a
+# switch with a load balancer and no ACLs drops all new connections from its VMs, even if the VIP is unused.
 #
-# Seen: OVN 23.03.1 (Debian 12). 26.03.1 lets it pass.
+# Seen: OVN 23.03.1 (Debian 12). 26.03.1 forwards the packets.
 source "$(dirname "$0")/packages.bash"
 fetch "openvswitch-common=$OVS" "ovn-common=$OVN" "ovn-central=$OVN"
 

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# With `NB_Global.options:default_acl_drop=true` a switch asks for two ACLs in direction `from-lport`: one before load balancing, and one more with
-# `options:apply-after-lb=true`, though nobody has ever made an ACL of that kind, and no load balancer is there. A packet that the first one allows
-# is dropped in the stage of the second one.
+# With `NB_Global.options:default_acl_drop=true`, a packet needs two `from-lport` ACLs: one before load
+# balancing, and one with `options:apply-after-lb=true`. A packet allowed by the first is dropped in the
+# second stage, even if the switch has no load balancer and no ACL for that stage.
 #
-# Seen: OVN 23.03.1 (Debian 12). 26.03.1 does the same.
+# Seen: OVN 23.03.1 (Debian 12); 26.03.1 does the same.
 source "$(dirname "$0")/packages.bash"
 fetch "openvswitch-common=$OVS" "ovn-common=$OVN" "ovn-central=$OVN"
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# A server of the northbound interconnection database that comes back with an empty one (a lost disk, a container without its volume) has ovn-ic
-# delete the transit switches of its zone, in every zone at once, and with them the ports that operators have made there. When the transit switches are
-# made again, these ports stay lost.
+# If IC-NB restarts with an empty database (a lost disk, or a container without its volume), ovn-ic deletes
+# the transit switches in every zone, including the ports that operators created on them. Recreating the
+# transit switches does not restore the ports.
 #
 # Seen: OVN 23.03.1 (Debian 12); 26.03.1 does the same.
 source "$(dirname "$0")/packages.bash"

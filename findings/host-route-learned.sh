@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# A router that has a static route of its own learns none to the same network from other zones: its own one wins. But not for a single address:
-# `ovn-nbctl lr-route-add` keeps `192.0.2.5/32` as `192.0.2.5`, ovn-ic writes it with its length, and compares the texts. So where each of two zones
-# has a route to its own copy of a service, half of what is meant for the near one goes to the other zone.
+# A router normally does not learn a prefix for which it has a static route. This fails for host routes:
+# `ovn-nbctl lr-route-add` stores `192.0.2.5/32` as `192.0.2.5`, and ovn-ic compares that string with one that
+# includes the length. If two zones each have a route to a local instance of a service, half of the traffic
+# goes to the other zone.
 #
 # Seen: OVN 23.03.1 (Debian 12); 26.03.1 does the same.
 source "$(dirname "$0")/packages.bash"
@@ -13,7 +14,7 @@ serve icsb "$schemas/ovn-ic-sb.ovsschema"
 export OVN_IC_NB_DB=unix:$work/icnb.sock OVN_IC_SB_DB=unix:$work/icsb.sock
 ovn-ic-nbctl ts-add ts1
 
-# The databases of zone N, and its programs.
+# Starts the databases and daemons of zone N.
 zone() {
   local program options
   serve "nb$1" "$schemas/ovn-nb.ovsschema"

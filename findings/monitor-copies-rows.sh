@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# For a new monitor ovsdb-server copies every row of the table, also if the monitor's condition lets one row through: its memory grows with
-# the table, not with the answer. The same row asked for by `monitor_cond_change`, of a monitor without initial rows, costs no copy.
+# For a new monitor, ovsdb-server copies every row of the table even if the condition matches only one, so its
+# memory grows with the table instead of the reply. Requesting the same row with `monitor_cond_change`, on a
+# monitor without initial rows, copies nothing.
 #
 # Seen: ovsdb-server 3.1.0 (Debian 12), with 50,000 routes.
 source "$(dirname "$0")/packages.bash"
@@ -42,7 +43,7 @@ def tell(how, *request):
 
 
 ask("transact", DB, {"op": "insert", "table": "Availability_Zone", "uuid": ZONE, "row": {"name": "az1"}})
-# In small transactions, which leave no free memory behind that a copy could use.
+# Use small transactions, which leave no free memory that the copy could reuse.
 for first in range(0, 50_000, 100):
     ask("transact", DB, *map(route, range(first, first + 100)))
 

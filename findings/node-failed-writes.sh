@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# Node.js makes the text of a stack for each write to a stream that fails, also if nobody looks at the error: its streams read `error.stack`
-# themselves. Without more that is cheap. But with --enable-source-maps, or an Error.prepareStackTrace that maps places, the first peer that goes
-# away has the process read and keep its source map, which may take more memory than the program, and each further one has its stack mapped.
+# Node.js formats a stack trace for every failed stream write, even if the error is ignored, because streams
+# read `error.stack`. This is normally cheap. With --enable-source-maps or an Error.prepareStackTrace that
+# maps positions, the first disconnect loads and retains the source map, which can be larger than the program,
+# and every later one maps its stack.
 #
-# Seen: Node.js 20.20.2 and 22.23.3, as the npm package `node` has them.
+# Seen: Node.js 20.20.2 and 22.23.3, from the npm package `node`.
 source "$(dirname "$0")/packages.bash"
 
 cat >"$work/peer.cjs" <<'JS'

@@ -1,4 +1,4 @@
-# Sourced by the findings: pinned packages of Debian 12, unpacked below a temporary directory that goes when the script ends. Nothing is installed.
+# Sourced by the findings. Unpacks pinned Debian 12 packages into a temporary directory that is removed on exit. Nothing is installed.
 #
 #   OVS, OVN        the versions
 #   fetch NAME...   unpacks packages `NAME=VERSION`, and what their programs need; sets PATH and LD_LIBRARY_PATH
@@ -22,7 +22,7 @@ trap cleanup EXIT
 fetch() {
   local package library
   mkdir -p "$work/deb" "$work/root"
-  # These come with the programs' packages as dependencies.
+  # Dependencies of the programs' packages.
   for library in libunbound8 libxdp1 libbpf1 libnuma1; do set -- "$@" "$library"; done
   (cd "$work/deb" && apt-get -o APT::Sandbox::User=root download "$@" >/dev/null)
   for package in "$work"/deb/*.deb; do dpkg -x "$package" "$work/root"; done
@@ -31,7 +31,7 @@ fetch() {
   export OVS_RUNDIR=$work OVN_RUNDIR=$work OVS_LOGDIR=$work OVN_LOGDIR=$work
 }
 
-# Waits until a command succeeds; a minute at most.
+# Waits up to a minute for a command to succeed.
 await() {
   local tries
   for ((tries = 0; tries < 600; tries++)); do

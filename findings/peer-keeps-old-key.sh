@@ -1,14 +1,15 @@
 #!/usr/bin/env bash
-# When the tunnel key of a switch's port of type "router" changes, ovn-controller keeps the old key in the flow that takes packets from the router to
-# that switch, until something has it compute all flows anew. That is what happens to a port on a transit switch: northd gives it a key, and then
-# ovn-ic asks for the one that all zones know. The old key is then often another zone's port. All databases are right, and packets get lost.
+# When the tunnel key of a switch port of type "router" changes, ovn-controller keeps the old key in the flow
+# from the router to the switch until the next full recompute. This affects transit switches: northd assigns a
+# key, and ovn-ic then requests the key from IC-SB. The old key often belongs to another zone's port, so
+# packets are lost although all databases are correct.
 #
 # Seen: OVN 23.03.1, Open vSwitch 3.1.0 (Debian 12).
 source "$(dirname "$0")/packages.bash"
 fetch "openvswitch-common=$OVS" "openvswitch-switch=$OVS" "ovn-common=$OVN" "ovn-central=$OVN" "ovn-host=$OVN"
 start_zone
 
-# A chassis that sends no packets, and so needs no rights.
+# This chassis sends no packets, so it needs no privileges.
 serve db "$work/root/usr/share/openvswitch/vswitch.ovsschema"
 ovs-vsctl --no-wait init -- set Open_vSwitch . external_ids:system-id=hv1 "external_ids:ovn-remote=$OVN_SB_DB" \
   external_ids:ovn-encap-type=geneve external_ids:ovn-encap-ip=192.0.2.1
@@ -24,7 +25,7 @@ ovn-nbctl lr-add lr1 -- lrp-add lr1 lr1-ts1 aa:aa:aa:aa:aa:01 169.254.100.1/24 -
 ovn-nbctl --timeout=60 wait-until Logical_Switch_Port vm1 up=true
 installed() { ovn-nbctl --timeout=60 --wait=hv sync; }
 
-# The port's key in SB, and the one that packets from the router's port enter the switch with (register 14).
+# Prints the port's key in SB, and the key with which packets from the router enter the switch (register 14).
 keys() {
   local cookie flow
   installed

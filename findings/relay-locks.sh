@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# A relay (`ovsdb-server relay:DB:REMOTE`) grants locks by itself: it neither asks its source nor tells it. So a lock that a client holds at the
-# source is granted at the relay, too, and a transaction that asserts it there is passed on, and refused by the source: "not owner". A
-# transaction that only asserts is answered by the relay, and succeeds.
+# A relay (`ovsdb-server relay:DB:REMOTE`) grants locks without consulting its source, even a lock that a
+# client holds at the source. A write that asserts the lock is forwarded, and the source rejects it with "not
+# owner". A transaction that only asserts the lock succeeds at the relay.
 #
-# Seen: ovsdb-server 3.1.0 (Debian 12); 4.0.0 does the same. The C controllers of OVN refuse relays where they need the leader.
+# Seen: ovsdb-server 3.1.0 (Debian 12); 4.0.0 does the same. OVN's controllers reject relays when they need
+# the leader.
 source "$(dirname "$0")/packages.bash"
 fetch "openvswitch-common=$OVS" "ovn-common=$OVN" "ovn-ic-db=$OVN"
 
@@ -14,7 +15,7 @@ pids+=($!)
 await test -S "$work/relay.sock"
 ovsdb-client wait "unix:$work/relay.sock" OVN_IC_Southbound connected
 
-# Somebody holds the lock at the source for as long as this runs.
+# This client holds the lock at the source until the script exits.
 ovsdb-client lock "unix:$work/icsb.sock" ovn_ic_sb >"$work/holder" 2>&1 &
 pids+=($!)
 await grep -q '"locked":true' "$work/holder"

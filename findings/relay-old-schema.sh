@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# After `ovsdb-client -vconsole:off convert` a server that stands alone has the new schema, and says so to who asks for it (`get_schema`); but its database
-# `_Server`, column Database.schema, goes on showing the old one until the server is started again. Relays take the schema from there: one that runs,
-# and one that is started after the conversion, serve the old schema. Members of a cluster show the new one at once, and so do their relays.
+# After `ovsdb-client convert`, a standalone server returns the new schema for `get_schema`, but
+# Database.schema in `_Server` keeps the old one until a restart. Relays read that column, so they serve the
+# old schema even if they start after the conversion. Cluster members and their relays show the new schema
+# immediately.
 #
 # Seen: ovsdb-server 3.1.0 (Debian 12); 4.0.0 does the same.
 source "$(dirname "$0")/packages.bash"

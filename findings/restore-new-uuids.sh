@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# `ovsdb-client restore` of a backup that is what the server has already: all rows are deleted and made again under other uuids. Whatever
-# remembers a row by its uuid (an ISB Datapath_Binding's nb_ic_uuid, a learned route's external_ids:ic-learned-route) points nowhere afterwards.
+# `ovsdb-client restore` recreates all rows with new UUIDs, even if the backup equals the current contents.
+# UUIDs stored elsewhere, such as nb_ic_uuid in an IC-SB Datapath_Binding or external_ids:ic-learned-route in
+# a learned route, become dangling.
 #
 # Seen: ovsdb-server 3.1.0 (Debian 12); 4.0.0 does the same.
 source "$(dirname "$0")/packages.bash"

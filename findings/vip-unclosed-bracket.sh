@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Which keys of Load_Balancer.vips ovn-northd takes for virtual addresses: a bracket need not be closed, white space and a plus sign before the
-# port are fine, and a port may be empty; but a zero before an octet makes an address none.
+# In the keys of Load_Balancer.vips, ovn-northd accepts an unclosed bracket, whitespace or a plus sign before
+# the port, and an empty port. It rejects an octet with a leading zero.
 #
-# Seen: OVN 23.03.1 (Debian 12); 26.03.1 agrees.
+# Seen: OVN 23.03.1 (Debian 12); 26.03.1 does the same.
 source "$(dirname "$0")/packages.bash"
 fetch "openvswitch-common=$OVS" "ovn-common=$OVN" "ovn-central=$OVN"
 

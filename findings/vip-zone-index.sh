@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# ovn-northd reads keys of Load_Balancer.vips with a parser for sockets, so that an IPv6 address with a zone index (`%lo`, RFC 4007) is a virtual
-# address if the machine of northd happens to have an interface of that name. The index goes into the match of logical flows, which is no
-# expression any more: no flow of that virtual address is ever installed, and nothing but a warning of each ovn-controller tells.
+# ovn-northd parses the keys of Load_Balancer.vips as socket addresses. It accepts an IPv6 VIP with a zone
+# index (`%lo`, RFC 4007) if its host has that interface. The index makes the logical flow's match invalid, so
+# no flow for the VIP is installed. The only symptom is a warning from each ovn-controller.
 #
-# Seen: OVN 23.03.1 (Debian 12). 26.03.1 makes the same of the key.
+# Seen: OVN 23.03.1 (Debian 12). 26.03.1 parses the key the same way.
 source "$(dirname "$0")/packages.bash"
 fetch "openvswitch-common=$OVS" "ovn-common=$OVN" "ovn-central=$OVN"
 

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# A transaction deletes a row, and changes another one that refers to it weakly: the reference stays, and leads nowhere. RFC 7047 §3.2
-# has such references vanish, and they do if the other row isn't changed as well. Here a port goes, and its port group gets a note, in one line of
-# ovn-nbctl; the group has one port too many then, until the server is started again from a compacted file.
+# If a transaction deletes a row and also modifies a row that refers to it weakly, the reference is left
+# dangling. RFC 7047 §3.2 requires its removal, which works if the referring row is unmodified. Here one
+# ovn-nbctl command deletes a port and modifies its port group. The group keeps the port until the server
+# restarts from a compacted file.
 #
 # Seen: ovsdb-server 3.1.0 (Debian 12); 4.0.0 does the same.
 source "$(dirname "$0")/packages.bash"

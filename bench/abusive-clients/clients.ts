@@ -7,13 +7,12 @@ import { connect } from "node:net";
 
 const [port = 0, count = 0] = process.argv.slice(2).map(Number);
 
-/** Milliseconds until a client that was turned out comes back. */
 const RECONNECT_DELAY_MS = 100;
 
 const GET = "GET /metrics HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n";
 const PIPELINED = GET.repeat(1500);
 
-/** What each kind does with a connection. Whoever doesn't listen for data doesn't read. */
+/** The behaviour of each kind of client. A client without a data listener does not read. */
 const CLIENT_BEHAVIOURS: Readonly<Record<string, (socket: Socket) => void>> = {
   "pipelines requests without reading": (socket) => {
     const ask = () => {

@@ -1,4 +1,3 @@
-// The databases that the benchmark of ovn-ic-nbctl and ovn-ic-sbctl runs on.
 
 import type { OvsSchema, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -6,7 +5,7 @@ import { startStandalone } from "ovsdb-client-ts/testing";
 
 export const SIZES = { routes: 100_000, switches: 100_000 } as const;
 
-/** What `show` prints of an interconnection, of ten zones each. */
+/** The size of the deployment that `show` prints. There are always ten zones. */
 export interface ShowSize {
   readonly gatewaysPerZone: number;
   readonly portsPerZone: number;
@@ -22,9 +21,9 @@ const ZONE_COUNT = 10;
 const ROWS_PER_TRANSACTION = 5000;
 
 /**
- * A server with a few transit switches.
+ * Starts a server with a few transit switches.
  *
- * @param schemas the directory of the schemas, which are those of the C programs beside
+ * @param schemas the schema directory of the OVN release being compared
  */
 export async function startSmall(schemas: string) {
   const server = await startStandalone({ schema: `${schemas}/ovn-ic-nb.ovsschema` });
@@ -34,7 +33,7 @@ export async function startSmall(schemas: string) {
   return server;
 }
 
-/** A server with many transit switches. */
+/** Starts a server with many transit switches. */
 export async function startManySwitches(schemas: string) {
   const server = await startStandalone({ schema: `${schemas}/ovn-ic-nb.ovsschema` });
   await populateDatabase(server.remote, "OVN_IC_Northbound", function* () {
@@ -43,7 +42,7 @@ export async function startManySwitches(schemas: string) {
   return server;
 }
 
-/** A server as of a large interconnection: routes beside what is shown. */
+/** Starts a server for a large deployment, including routes, which `show` does not print. */
 export async function startLarge(schemas: string, size: ShowSize) {
   const server = await startStandalone({ schema: `${schemas}/ovn-ic-sb.ovsschema` });
   const zones = Array.from({ length: ZONE_COUNT }, (_, zone) => `az${zone}`);

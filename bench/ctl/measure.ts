@@ -3,7 +3,7 @@
 import { spawn, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-/** A program with its arguments, and what it reads from stdin. */
+/** A command and its standard input. */
 export interface CommandUnderTest {
   readonly name: string;
   readonly command: readonly string[];
@@ -11,19 +11,23 @@ export interface CommandUnderTest {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** What several measurements of one thing say. */
+/** Summary statistics of a sample. */
 export interface SampleSummary {
   readonly median: number;
-  /** Half of the measurements lie between these. */
+  /** The bounds of the interquartile range. */
   readonly from: number;
   readonly to: number;
 }
 
 const environment = { ...process.env };
-// Costs every start of Node 38 ms, and nothing else.
+// This variable adds 38 ms to every Node.js startup.
 delete environment.NODE_EXTRA_CA_CERTS;
 
-/** Milliseconds from start to end. @throws Error if the program fails. */
+/**
+ * Returns the elapsed time in milliseconds.
+ *
+ * @throws Error if the program fails.
+ */
 function timeCommand({ name, command, input, environment: more }: CommandUnderTest): number {
   const [program = "", ...args] = command;
   const begin = performance.now();
@@ -37,7 +41,10 @@ function timeCommand({ name, command, input, environment: more }: CommandUnderTe
   return milliseconds;
 }
 
-/** Milliseconds, by name: the contenders take turns, so that all of them have the same noise. */
+/**
+ * Returns the times in milliseconds by command name. Runs are interleaved, so that noise affects all commands
+ * equally.
+ */
 export function measureCommands(
   variants: readonly CommandUnderTest[],
   runs: number,
@@ -53,14 +60,16 @@ export function measureCommands(
   return new Map([...samples].map(([name, values]) => [name, summarize(values)]));
 }
 
-/** @param values at least one */
+/** @param values must not be empty */
 export function summarize(values: readonly number[]): SampleSummary {
   const sorted = values.toSorted((a, b) => a - b);
   const at = (part: number) => sorted[Math.floor(sorted.length * part)] ?? Number.NaN;
   return { median: at(0.5), from: at(0.25), to: at(0.75) };
 }
 
-/** Peak resident memory in MiB: the high-water mark that the kernel keeps, read until the program ends. */
+/**
+ * Returns the peak resident memory in MiB, by polling the kernel's high-water mark until the program exits.
+ */
 export function measurePeakMemory({ name, command, environment: more }: CommandUnderTest): Promise<number> {
   const [program = "", ...args] = command;
   const child = spawn(program, args, {
@@ -73,7 +82,7 @@ export function measurePeakMemory({ name, command, environment: more }: CommandU
       const [, text] = /VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, "latin1")) ?? [];
       kilobytes = Math.max(kilobytes, Number(text ?? 0));
     } catch {
-      // It has ended since.
+      // The process has exited.
     }
   };
   const timer = setInterval(look, 2);

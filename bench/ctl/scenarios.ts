@@ -13,7 +13,7 @@ import { measureCommands, measurePeakMemory, summarize } from "./measure.ts";
 
 const RUNS = 21;
 const SLOW_SCENARIO_RUNS = 3;
-/** Of a program by a shell, one after the other. */
+/** The number of sequential invocations from a shell. */
 const CALLS = 200;
 
 export interface CtlBenchResult {
@@ -57,7 +57,7 @@ export function findUpstreamProgram(program: Program): UpstreamProgram {
   return programAt(found);
 }
 
-/** Both programs with the same words. */
+/** Returns a scenario that runs both programs with the same arguments. */
 function createScenario(what: string, program: Program, words: readonly string[]): CtlScenario {
   return {
     what,
@@ -90,7 +90,7 @@ function runScenario(
   }));
 }
 
-/** Start and single commands. */
+/** Measures startup and single commands. */
 export async function benchSingleCommands(remote: string): Promise<CtlBenchResult[]> {
   const db = `--db=${remote}`;
   const list = createScenario("ts-list", "ovn-ic-nbctl", [db, "ts-list"]);
@@ -113,7 +113,7 @@ export async function benchSingleCommands(remote: string): Promise<CtlBenchResul
 
 const buildAddCommands = (count: number) => Array.from({ length: count }, (_, n) => ["ts-add", `many${n}`]);
 
-/** Many commands at once. */
+/** Measures large batches of commands. */
 export function benchManyCommands(remote: string): CtlBenchResult[] {
   const db = `--db=${remote}`;
   const [own, upstream] = [nodeCommand("ovn-ic-nbctl"), findUpstreamProgram("ovn-ic-nbctl").words];
@@ -135,7 +135,7 @@ export function benchManyCommands(remote: string): CtlBenchResult[] {
   const loop = (count: number, command: string) => ({
     command: ["bash", "-c", `set -e; for n in {1..${count}}; do ${command} ts-add many$n >/dev/null; done`],
   });
-  // The run directory of an installed OVN need not be there.
+  // OVN's run directory may not exist.
   const control = `--unixctl=${join(tmpdir(), `ovn-ic-bench.${process.pid}.ctl`)}`;
   const daemon = execFileSync(program, [...script, db, "--detach", control], { encoding: "utf8" }).trim();
   const before = () => {
@@ -182,7 +182,7 @@ export function benchManyCommands(remote: string): CtlBenchResult[] {
   }
 }
 
-/** A row by its name among many. */
+/** Measures a lookup by name in a large table. */
 export function benchManySwitches(remote: string): CtlBenchResult[] {
   const words = [`--db=${remote}`, "find", "Transit_Switch", `name=ts${SIZES.switches / 2}`];
   return runScenario(
@@ -191,7 +191,7 @@ export function benchManySwitches(remote: string): CtlBenchResult[] {
   );
 }
 
-/** A large interconnection, as it is shown. */
+/** Measures `show` for a large deployment. */
 export async function benchShow(
   remote: string,
   { gatewaysPerZone, portsPerZone }: ShowSize,
@@ -201,7 +201,7 @@ export async function benchShow(
   return [...runScenario([scenario], SLOW_SCENARIO_RUNS), await benchPeakMemory(scenario)];
 }
 
-/** Many routes. */
+/** Measures queries of a large Route table. */
 export async function benchLargeDatabase(remote: string): Promise<CtlBenchResult[]> {
   const db = `--db=${remote}`;
   const routes = `${SIZES.routes} routes`;

@@ -1,7 +1,6 @@
 /**
- * One program as the controller of every zone of a fleet. What happens in one zone is over when the last zone
- * has it; what it costs is the CPU time of all controllers, and of the server of the global southbound
- * database.
+ * Runs one controller variant in every zone. A change is complete when the last zone has it. Its cost is the
+ * CPU time of all controllers and of the IC-SB server.
  */
 import { setPriority } from "node:os";
 import type { ControllerVariant } from "../sync/controller-process.ts";
@@ -18,9 +17,9 @@ const ROUTE_TABLE = "Logical_Router_Static_Route";
 export interface FleetSize {
   readonly zones: number;
   readonly routes: number;
-  /** Milliseconds that a step may take. */
+  /** The timeout of a step in milliseconds. */
   readonly limit: number;
-  /** Whether the controllers and servers of zones have the lowest priority. */
+  /** Whether the zones' controllers and servers run at the lowest priority. */
   readonly nice: boolean;
 }
 
@@ -110,7 +109,10 @@ class FleetSession {
     await Promise.all([...this.#running.values()].map((one) => one.stop()));
   }
 
-  /** While nobody runs each zone gets a route: when all have them all, everybody is back. */
+  /**
+   * Adds a route to each zone while the controllers are stopped. The restart is complete when every zone has
+   * all of them.
+   */
   async #restart(zones: readonly FleetZone[]): Promise<void> {
     await this.stop();
     this.#running.clear();
@@ -127,7 +129,10 @@ class FleetSession {
     this.#sample("peak memory per controller", Math.max(...sizes), "MiB");
   }
 
-  /** All connect anew, and read all again. With probes, as over a network: who hears nothing gives up. */
+  /**
+   * Restarts the server, so that all controllers reconnect and reload. Inactivity probes are enabled, as on a
+   * real network.
+   */
   async #restartServer(first: FleetZone, others: readonly FleetZone[]): Promise<void> {
     const prefix = "172.29.0.0/24";
     await this.#fleet.setProbeInterval(5000);
@@ -148,18 +153,18 @@ class FleetSession {
   }
 
   /**
-   * Waits until each of some zones has the routes of all of them, its own included.
+   * Waits until each of `zones` has the routes of all zones, including its own.
    *
-   * @param more routes in IC-SBs those of the beginning
+   * @param more the number of routes added since the start
    */
   async #everywhere(zones: readonly FleetZone[], count: number, more = 0): Promise<() => Promise<number>> {
-    // Each advertises the network of its router, too.
+    // Each zone also advertises its router's network.
     const expected = count * (this.#size.routes + 1) - 1 + more;
     const watches = await Promise.all(zones.map(({ nb }) => new RowCounter(nb, ROUTE_TABLE, true).ready()));
     return () => waitForAllZones(watches, expected, this.#size.limit);
   }
 
-  /** Waits until each of some zones has so many rows of a kind. */
+  /** Waits until each zone has the expected number of rows. */
   async #seen(
     zones: readonly FleetZone[],
     table: "Chassis" | typeof ROUTE_TABLE,
@@ -173,7 +178,7 @@ class FleetSession {
     return () => waitForAllZones(watches, count, this.#size.limit);
   }
 
-  /** @param effect gets ready to see it, and then waits for it. */
+  /** @param effect prepares to observe the effect, and then waits for it. */
   async #measure(
     metric: string,
     effect: () => Promise<() => Promise<number>>,

@@ -1,6 +1,6 @@
 /**
- * A fleet: zones with databases of their own on one transit switch, and the two global databases. There is no
- * northd: what it would have made of each zone is written with the rest.
+ * Zones with their own databases on one transit switch, and the IC databases. northd does not run; its output
+ * is part of the initial data.
  */
 import type { OvsSchema, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
@@ -12,10 +12,9 @@ import { SCHEMA_FILES } from "#test/harness/databases/names";
 import type { Servers } from "../sync/databases.ts";
 import { commit } from "../sync/databases.ts";
 
-/** The transit switch on which all zones have a router. */
 const TRANSIT_SWITCH = "ts1";
 
-/** A database with a client that writes what others would, and watches. */
+/** A database with a client that makes changes and observes their effects. */
 export interface ServedDatabase {
   readonly server: Server;
   readonly client: OvsdbClient<OvsSchema>;
@@ -23,11 +22,11 @@ export interface ServedDatabase {
 
 export interface FleetZone {
   readonly n: number;
-  /** What its controller connects to. */
+  /** The servers that the zone's controller connects to. */
   readonly servers: Servers;
   readonly nb: OvsdbClient<OvsSchema>;
   readonly sb: OvsdbClient<OvsSchema>;
-  /** The uuids of its rows. */
+  /** UUIDs of the zone's rows. */
   readonly router: string;
   readonly gateway: string;
 }
@@ -54,14 +53,14 @@ export class BenchFleet {
   }
 
   /**
-   * @param schemas the directory of the schemas, which are those of the program to be measured
-   * @param relayCount relays of the global southbound database, which zones have in turns
+   * @param schemas the schema directory of the program being measured
+   * @param relayCount the number of IC-SB relays, assigned to zones round-robin
    */
   static async start(count: number, routes: number, schemas: string, relayCount = 0): Promise<BenchFleet> {
     const all: ServedDatabase[] = [];
     const serve = async (name: DatabaseName): Promise<ServedDatabase> => {
       const server = await startStandalone({ schema: `${schemas}/${SCHEMA_FILES[name]}.ovsschema` });
-      // Back before the controllers are, when the server starts again.
+      // Reconnect before the controllers do after a server restart.
       const backoff = { min: 20, max: 20 };
       const client = await OvsdbClient.connect({
         remotes: server.remote,
@@ -92,7 +91,7 @@ export class BenchFleet {
     return new BenchFleet(icNb, icSb, zones, all, relays);
   }
 
-  /** Of all controllers, to the global databases. C 23.03.1 doesn't know the option. */
+  /** Sets every controller's probe interval for the IC databases. OVN 23.03.1 ignores the option. */
   async setProbeInterval(milliseconds: number): Promise<void> {
     const options = new Map([["ic_probe_interval", `${milliseconds}`]]);
     for (const { _uuid } of await this.#icNb.client.select("IC_NB_Global"))
@@ -114,7 +113,7 @@ async function write(
   await commit(txn);
 }
 
-/** Gives a zone's router a route of its own. */
+/** Adds a static route to a zone's router. */
 export async function addRoute({ n, nb, router }: FleetZone, prefix: string): Promise<void> {
   const txn = nb.transaction();
   const route = txn.insert("Logical_Router_Static_Route", staticRoute(n, prefix));
@@ -126,7 +125,6 @@ function staticRoute(n: number, prefix: string) {
   return { ip_prefix: prefix, nexthop: `192.168.${n}.2` };
 }
 
-/** The name of a zone's gateway. */
 export function getGatewayName({ n }: Pick<FleetZone, "n">): string {
   return `gateway${n}`;
 }
@@ -152,7 +150,7 @@ function insertGateway(txn: Transaction<OvsSchema>, n: number, uuid: string): vo
 
 class ZoneRows {
   readonly #n: number;
-  /** Chosen here, since both databases have them. */
+  /** Generated here because both databases refer to them. */
   readonly router = crypto.randomUUID();
   readonly gateway = crypto.randomUUID();
   readonly #switch = crypto.randomUUID();

@@ -14,7 +14,7 @@ import { RuntimeProbe } from "./runtime-probe.ts";
 // The bundle that runs this lies in dist/run.
 const root = join(import.meta.dirname, "../..");
 const IDLE_WINDOW_MS = 150;
-/** CPU time in that while which is still quiet: an idle Node.js has a timer now and then. */
+/** The CPU time per interval that still counts as idle. An idle Node.js process runs occasional timers. */
 const MAX_IDLE_CPU_MS = 2;
 const IDLE_TIMEOUT_MS = 120_000;
 
@@ -22,9 +22,9 @@ const IDLE_TIMEOUT_MS = 120_000;
 export interface ControllerVariant {
   readonly name: string;
   readonly schemas: string;
-  /** Milliseconds of CPU time in a while in which it does nothing. */
+  /** The CPU time in milliseconds per interval that counts as idle. */
   readonly quietCpu: number;
-  /** How many relays it needs; default: none. */
+  /** The number of relays required. Defaults to 0. */
   readonly relays?: number;
   /** Returns the first line of `--version`. */
   version(): string;
@@ -45,7 +45,7 @@ export function nodeVariant(checkout = root, name = NODE_VARIANT_NAME, profiles?
   return {
     name,
     schemas: "/usr/share/ovn",
-    // A profiler is never quiet.
+    // The profiler uses CPU even when the controller is idle.
     quietCpu: profiles === undefined ? MAX_IDLE_CPU_MS : 40 * MAX_IDLE_CPU_MS,
     version: () => runOnce(process.execPath, script, "--version"),
     command: (servers, directory) => ({
@@ -125,7 +125,7 @@ export class ControllerProcess {
   readonly #quietCpu: number;
   readonly #child: ChildProcess;
   readonly #exited: Promise<void>;
-  /** Rejects if it ends by itself. */
+  /** Rejects if the process exits unexpectedly. */
   readonly ended: Promise<never>;
   #gone = false;
 
@@ -149,7 +149,7 @@ export class ControllerProcess {
       this.#child.once("error", gone);
     });
     this.ended = this.#exited.then(() => Promise.reject(new StepTimeoutError(this.#logTail)));
-    // It may end when nobody waits for anything.
+    // Avoid an unhandled rejection if nothing is waiting.
     this.ended.catch(() => {});
   }
 
@@ -162,7 +162,7 @@ export class ControllerProcess {
     return this.#child.pid ?? 0;
   }
 
-  /** @throws Error if it has ended by itself. */
+  /** @throws Error if the process has exited unexpectedly. */
   check(): void {
     if (this.#gone) throw new StepTimeoutError(this.#logTail);
   }
@@ -172,19 +172,19 @@ export class ControllerProcess {
     return `the controller exited: ${existsSync(log) ? readFileSync(log, "utf8") : ""}`;
   }
 
-  /** Milliseconds of CPU time so far, of all threads. */
+  /** The CPU time of all threads in milliseconds. */
   get cpu(): number {
     return readCpuTimeMs(this.pid);
   }
 
-  /** MiB of memory: resident now, and at most so far. */
+  /** The current and peak resident memory in MiB. */
   get memory(): { now: number; peak: number } {
     const status = readFileSync(`/proc/${this.pid}/status`, "latin1");
     const of = (name: string) => Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1]) / 1024;
     return { now: of("VmRSS"), peak: of("VmHWM") };
   }
 
-  /** Waits until it has done nothing for a while. */
+  /** Waits until the process is idle for one interval. */
   async waitUntilIdle(): Promise<void> {
     const deadline = performance.now() + IDLE_TIMEOUT_MS;
     for (let before = this.cpu; performance.now() < deadline; ) {
@@ -199,7 +199,7 @@ export class ControllerProcess {
 
   async stop(): Promise<void> {
     this.#child.kill("SIGTERM");
-    // C takes signals between two passes only, and one may take many minutes.
+    // OVN's ovn-ic handles signals only between iterations, which can take many minutes.
     const killTimer = setTimeout(() => this.#child.kill("SIGKILL"), EXIT_TIMEOUT_MS);
     await this.#exited;
     clearTimeout(killTimer);

@@ -1,4 +1,3 @@
-/** The CPU time of other processes. */
 import koffi from "koffi";
 
 const libc = koffi.load(null);
@@ -6,10 +5,10 @@ const getCpuClockId = libc.func("int clock_getcpuclockid(int pid, _Out_ int *clo
 const readClock = libc.func("int clock_gettime(int clock, _Out_ long *time)");
 
 /**
- * Milliseconds so far, of all threads. Those that have ended count too, which a sum over /proc/PID/task
- * leaves out: Bun's compilers and collectors end when they are idle.
+ * Returns a process's CPU time in milliseconds. Unlike a sum over /proc/PID/task, it includes exited threads,
+ * such as Bun's idle compiler and garbage collector threads.
  *
- * @throws Error if there is no such process.
+ * @throws Error if the process does not exist.
  */
 export function readCpuTimeMs(pid: number): number {
   const [clock, time] = [new Int32Array(1), new BigInt64Array(2)];

@@ -1,4 +1,4 @@
-/** Four real ovsdb-servers with the rows of a world: filled once, and copied for each run. */
+/** Four ovsdb-server databases that are populated once and copied for each run. */
 import { copyFileSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Transaction } from "ovsdb-client-ts";
@@ -14,12 +14,12 @@ import { generateRows } from "./dataset.ts";
 const ROWS_PER_TRANSACTION = 5000;
 
 export type Servers = Readonly<Record<DatabaseName, Server>> & {
-  /** A relay of the global southbound database, for who reads from one. */
+  /** An IC-SB relay, for variants that use one. */
   readonly icSbRelay?: Server;
 };
 export type Clients = Readonly<Record<DatabaseName, OvsdbClient>>;
 
-/** Database files that are filled. */
+/** Populated database files. */
 export class DatabaseTemplate {
   readonly #directory: string;
   readonly #schemas: string;
@@ -29,7 +29,7 @@ export class DatabaseTemplate {
     this.#schemas = schemas;
   }
 
-  /** @param schemas the directory of the schemas, which are those of the program to be measured */
+  /** @param schemas the schema directory of the program being measured */
   static async make(dataset: Dataset, schemas: string): Promise<DatabaseTemplate> {
     const directory = mkdtempSync("/tmp/ov-bench-");
     const template = new DatabaseTemplate(directory, schemas);
@@ -45,7 +45,7 @@ export class DatabaseTemplate {
     return template;
   }
 
-  /** Servers of their own on copies. */
+  /** Starts servers on copies of the files. */
   start(): Promise<Servers> {
     return this.#start((name) => join(this.#directory, `${name}.db`));
   }
@@ -74,7 +74,7 @@ export async function stopAll(servers: Servers): Promise<void> {
   await Promise.all(DATABASE_NAMES.map((name) => servers[name].stop()));
 }
 
-/** Clients that write what others would, and watch. */
+/** Connects the clients that make changes and observe their effects. */
 export async function connectAll(servers: Servers): Promise<Clients> {
   const entries = DATABASE_NAMES.map(async (name): Promise<[DatabaseName, OvsdbClient]> => {
     const options = { remotes: servers[name].remote, database: SCHEMAS[name].name };
@@ -87,7 +87,7 @@ export async function closeAll(clients: Clients): Promise<void> {
   await Promise.all(DATABASE_NAMES.map((name) => clients[name].close()));
 }
 
-/** Commits, and insists. */
+/** Commits a transaction, and throws if it fails. */
 export async function commit(transaction: Transaction): Promise<void> {
   const result = await transaction.commit();
   if (result.status === "error") throw result.error;
@@ -101,8 +101,8 @@ async function populateDatabase(
 ) {
   let transaction = client.transaction();
   let count = 0;
-  // References must not lead out of a transaction: rows are in the order in which they are made, so a cut may
-  // only come where the row that refers has come too.
+  // Referenced rows precede the rows that refer to them, so a transaction may end only after the referring
+  // row.
   for (const { database: where, table, uuid, row } of rows) {
     if (where !== database) continue;
     transaction.insert(table, row as never, { uuid });

@@ -1,34 +1,30 @@
 /**
- * What the four databases of a zone hold before its controller starts: transit switches with a router of this
- * zone on each that it is attached to, other zones that advertise routes there, and, since there is no
- * northd, what northd would have made of it.
- *
- * All uuids are chosen here, so that every run begins with the same rows.
+ * The initial contents of a zone's four databases: transit switches, local routers, remote zones with routes,
+ * and the rows that northd would write. UUIDs are deterministic, so every run starts with the same rows.
  */
 import type { DatabaseName } from "#core/util/default-remotes";
 
 export interface Dataset {
   readonly switches: number;
-  /** On how many of them, the first ones, this zone has a router. */
+  /** The number of switches, counted from the first, that have a local router. */
   readonly attached: number;
-  /** Of other zones, spread evenly over the switches. */
+  /** The number of remote routes, spread evenly over the switches. */
   readonly routes: number;
-  /** Whether all switches have the same prefixes, as the networks of tenants do. */
+  /** Whether all switches use the same prefixes, as tenant networks do. */
   readonly samePrefixes: boolean;
-  /** Whether these are of IPv6. */
+  /** Whether the prefixes are IPv6. */
   readonly ipv6: boolean;
-  /** Static routes of each of this zone's routers, which it advertises. */
+  /** The number of advertised static routes per local router. */
   readonly ownRoutes: number;
   readonly otherZones: number;
-  /** Ports of each other zone on each switch. */
+  /** The number of ports per remote zone and switch. */
   readonly portsPerZone: number;
-  /** Switch ports, and as many port bindings, that have nothing to do with interconnection. */
+  /** The number of switch ports and port bindings unrelated to interconnection. */
   readonly unrelated: number;
-  /** Whether SB has the bindings of other zones' ports already. */
+  /** Whether SB already has bindings for the remote ports. */
   readonly remoteBindings: boolean;
 }
 
-/** A row to be inserted. */
 export interface RowInsert {
   readonly database: DatabaseName;
   readonly table: string;
@@ -37,7 +33,7 @@ export interface RowInsert {
 }
 
 export const PORTS_PER_SWITCH = 1000;
-/** A deny list with this prefix keeps every tenth route out. */
+/** A deny list with this prefix filters every tenth route. */
 export const FILTERED_PREFIX = "172.16.0.0/12";
 
 const ROW_KINDS = [
@@ -70,12 +66,11 @@ const ROW_KINDS = [
   "ownRoute",
 ] as const;
 
-/** The uuid of the n-th object of a kind. */
+/** Returns the UUID of the n-th object of a kind. */
 export function makeUuid(kind: (typeof ROW_KINDS)[number], n: number): string {
   const hex = (value: number) => (value >>> 0).toString(16).padStart(8, "0");
   const code = ROW_KINDS.indexOf(kind);
-  // The servers and the C programs hash a uuid by its first 32 bits: these must be spread, as those of random
-  // ones are.
+  // OVS hashes a UUID by its first 32 bits, so these must be evenly distributed.
   const spread = Math.imul(n * ROW_KINDS.length + code + 1, 0x9e3779b1);
   return `${hex(spread)}-0000-4000-8000-${hex(code).slice(-4)}${hex(n)}`;
 }
@@ -84,7 +79,7 @@ export function switchName(n: number): string {
   return `ts${n}`;
 }
 
-/** A route of another zone. Every tenth one lies in a range of its own. */
+/** Returns a remote route. Every tenth route is within `FILTERED_PREFIX`. */
 export function routeRow(dataset: Dataset, n: number): Record<string, unknown> {
   const zone = Math.floor(n / dataset.switches) % dataset.otherZones;
   const part = (m: number) => `${(m >> 8) & 255}.${m & 255}/32`;
@@ -101,9 +96,9 @@ export function routeRow(dataset: Dataset, n: number): Record<string, unknown> {
   };
 }
 
-/** That of this zone's routers, on all transit switches. */
+/** The address of the local routers on every transit switch. */
 export const OWN_ADDRESS = "169.254.0.1";
-/** That of their own static routes. */
+/** The next hop of the local static routes. */
 export const OWN_NEXTHOP = "192.168.0.0";
 
 function transitNetworks({ ipv6 }: Dataset): string[] {
@@ -123,7 +118,7 @@ function range(count: number): number[] {
   return Array.from({ length: count }, (_, n) => n);
 }
 
-/** All rows, those of one database after another's. */
+/** Yields all rows, grouped by database. */
 export function* generateRows(dataset: Dataset): Generator<RowInsert> {
   yield* icRows(dataset);
   yield* nbRows(dataset);
@@ -160,7 +155,7 @@ function* icRows(dataset: Dataset): Generator<RowInsert> {
     yield { database: icSb, table: "Route", uuid: makeUuid("route", n), row: routeRow(dataset, n) };
 }
 
-/** Other zones' ports in the global database. */
+/** Yields the remote zones' IC-SB ports. */
 function* remotePorts(dataset: Dataset): Generator<{ n: number; row: Record<string, unknown> }> {
   const perSwitch = dataset.otherZones * dataset.portsPerZone;
   for (const ts of range(dataset.switches)) {
@@ -193,7 +188,7 @@ function* nbRows(dataset: Dataset): Generator<RowInsert> {
   }
 }
 
-/** A router with a port on a transit switch, and one on a network of its own. */
+/** Yields a router with a transit port and a local port. */
 function* routerRows(dataset: Dataset, n: number): Generator<RowInsert> {
   const database = "nb";
   const port = { name: `ts${n}-lr`, type: "router", addresses: ["router"] };
@@ -293,12 +288,12 @@ function* unrelatedRows(dataset: Dataset): Generator<RowInsert> {
   }
 }
 
-/** How many routes a zone learns of those that others advertise. */
+/** Returns the number of remote routes that the zone learns. */
 export function countLearnableRoutes({ routes, switches, attached }: Dataset): number {
   return Math.floor(routes / switches) * attached + Math.min(routes % switches, attached);
 }
 
-/** How many routes it advertises: a network of each router, and its static routes. */
+/** Returns the number of routes that the zone advertises: each router's network and static routes. */
 export function countAdvertisableRoutes({ attached, ownRoutes }: Dataset): number {
   return attached * (1 + ownRoutes);
 }

@@ -1,13 +1,10 @@
-/**
- * What the databases hold, as a text that is the same for controllers that did the same: row by row, without
- * what may differ.
- */
+/** A digest of the databases, to check that two controllers wrote equivalent rows. */
 import { createHash } from "node:crypto";
 import type { OvsSchema, Row } from "ovsdb-client-ts";
 import type { DatabaseName } from "#core/util/default-remotes";
 import type { Clients } from "./databases.ts";
 
-/** The columns that count. Tunnel keys may differ, and so may uuids of rows that the controllers make. */
+/** The compared columns. Tunnel keys and the UUIDs of controller-created rows may differ. */
 const COLUMNS: readonly (readonly [DatabaseName, string, readonly string[]])[] = [
   ["nb", "Logical_Router_Static_Route", ["ip_prefix", "nexthop", "route_table", "options", "external_ids"]],
   ["nb", "Logical_Switch_Port", ["name", "type", "addresses"]],
@@ -19,7 +16,7 @@ const COLUMNS: readonly (readonly [DatabaseName, string, readonly string[]])[] =
   ["icSb", "Availability_Zone", ["name"]],
 ];
 
-/** A line for each table: its name, how many rows it has, and a hash of them. */
+/** Returns one line per table: its name, row count and hash. */
 export async function digestDatabases(clients: Clients): Promise<string> {
   const lines: string[] = [];
   for (const [database, table, columns] of COLUMNS) {

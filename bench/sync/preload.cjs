@@ -1,6 +1,5 @@
-// Loaded into our controller before itself: measures how long the turns of its event loop take, and how long
-// it takes from bytes of ISB that arrive to bytes for NB that leave. SIGUSR2 writes what was measured since
-// the last time.
+// Preloaded into the controller. Measures event loop delay, and the time from an IC-SB read to the next NB
+// write. SIGUSR2 writes the measurements since the previous signal.
 const { monitorEventLoopDelay } = require("node:perf_hooks");
 const { Socket } = require("node:net");
 const { renameSync, writeFileSync } = require("node:fs");

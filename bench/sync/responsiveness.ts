@@ -1,21 +1,20 @@
-/** How long a process keeps others waiting while it works. */
 import { setTimeout as delay } from "node:timers/promises";
 
 const PROBE_INTERVAL_MS = 50;
 
-/** Asks it something small again and again. */
+/** Measures how long a busy process takes to reply, by sending small requests repeatedly. */
 export class ResponsivenessProbe {
-  /** Milliseconds that it took to answer, at most. */
+  /** The longest reply time in milliseconds. */
   #maxLatency = 0;
   #ended = false;
   readonly #done: Promise<void>;
 
-  /** @param ask may fail: it need not listen yet */
+  /** @param ask sends one request. It may fail if the process is not listening yet. */
   constructor(ask: () => Promise<unknown>) {
     this.#done = this.#repeat(ask);
   }
 
-  /** Asks no more. @returns the milliseconds that the longest answer took */
+  /** Stops probing and returns the longest reply time in milliseconds. */
   async end(): Promise<number> {
     this.#ended = true;
     await this.#done;
@@ -30,7 +29,7 @@ export class ResponsivenessProbe {
         await ask();
         this.#maxLatency = Math.max(this.#maxLatency, performance.now() - began);
       } catch {
-        // It does not listen yet, or has ended: whoever waits for its effects finds out.
+        // The process is not listening yet, or has exited, which the running step detects.
       }
     }
   }

@@ -1,9 +1,8 @@
-/** Counts rows of a table as they come and go, by a monitor of the benchmark's own. */
+/** Counts the rows of a table through a separate monitor. */
 import type { OvsdbClient, Replica, Where } from "ovsdb-client-ts";
 import type { Clients } from "./databases.ts";
 import { OWN_ADDRESS, OWN_NEXTHOP } from "./dataset.ts";
 
-/** A step took longer than it may. */
 export class StepTimeoutError extends Error {}
 
 export class RowCounter {
@@ -12,7 +11,7 @@ export class RowCounter {
 
   constructor(client: OvsdbClient, table: string, where: Where) {
     this.#table = table;
-    // Without columns: what the benchmark does must cost the machine little.
+    // Monitor no columns, to minimize the benchmark's own load.
     this.#replica = client.replica({ [table]: { columns: [], where } });
   }
 
@@ -29,7 +28,7 @@ export class RowCounter {
     this.#replica.close();
   }
 
-  /** Waits for a number of rows. @returns when it was reached, by `performance.now`. */
+  /** Waits for `count` rows, and returns the `performance.now()` time at which it was reached. */
   async waitForCount(count: number, limit: number): Promise<number> {
     try {
       await this.#replica.when(() => this.count === count, { timeout: limit });
@@ -42,15 +41,12 @@ export class RowCounter {
   }
 }
 
-/** What the effects of a controller are seen by. */
+/** Counters for the rows that a controller writes. */
 export interface RowCounters {
-  /** Routes that it learned. */
   readonly learned: RowCounter;
-  /** Ports of other zones on its transit switches. */
   readonly remotePorts: RowCounter;
-  /** Routes that it advertises. */
   readonly advertised: RowCounter;
-  /** Bindings that lead to a chassis: those of other zones' ports, and one of each router of this zone. */
+  /** Port bindings with a chassis: the remote ports, and one per local router. */
   readonly bound: RowCounter;
   readonly remoteChassis: RowCounter;
 }

@@ -1,12 +1,12 @@
-/** What only our controller can tell of itself: see preload.cjs. */
+/** Reads the in-process measurements of preload.cjs. Not available for OVN's ovn-ic. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 
 export interface RuntimeProbeReport {
-  /** Milliseconds of the longest turn of its event loop since the last report. */
+  /** The longest event loop iteration since the last report, in milliseconds. */
   readonly longestTurn: number;
-  /** Milliseconds from bytes that came from ISB to a transaction that went to NB. */
+  /** Times in milliseconds from an IC-SB read to an NB transaction. */
   readonly reactions: readonly number[];
 }
 
@@ -27,7 +27,7 @@ export class RuntimeProbe {
     return `--require ${join(root, "bench/sync/preload.cjs")}`;
   }
 
-  /** Everything since the last report. */
+  /** Returns the measurements since the last report. */
   async report(): Promise<RuntimeProbeReport> {
     process.kill(this.#pid, "SIGUSR2");
     while (!existsSync(this.#file)) await delay(5);

@@ -22,17 +22,16 @@ export interface Sample {
   readonly value: number;
 }
 
-/** What a step is given. */
+/** The context of a benchmark step. */
 export interface BenchSession {
   readonly dataset: Dataset;
   readonly clients: Clients;
   readonly watches: RowCounters;
-  /** The controller that runs now. */
   running: ControllerProcess;
-  /** Milliseconds that a step may take. */
+  /** The timeout of a step in milliseconds. */
   readonly limit: number;
   sample(metric: string, value: number, unit?: Sample["unit"]): void;
-  /** Starts the controller anew: the one before was stopped. */
+  /** Starts a new controller. The previous one must be stopped. */
   start(): void;
 }
 
@@ -40,13 +39,13 @@ export type BenchStep = (session: BenchSession) => Promise<void>;
 
 export interface SessionResult {
   readonly samples: readonly Sample[];
-  /** What the databases hold in the end, the same for controllers that do the same. */
+  /** The digest of the final database contents. */
   readonly digest: string;
-  /** Why it ended early; null if it did not. */
+  /** The reason that the session ended early, or null. */
   readonly failure: string | null;
 }
 
-/** Runs a controller through some steps; the first one is its cold start. */
+/** Runs a cold start, followed by the given steps. */
 export async function runSession(
   variant: ControllerVariant,
   template: DatabaseTemplate,

@@ -1,4 +1,4 @@
-/** What happens to a controller that is in order. */
+/** The changes that are applied to a converged controller. */
 import type { Transaction } from "ovsdb-client-ts";
 import { commit } from "./databases.ts";
 import type { Dataset } from "./dataset.ts";
@@ -11,11 +11,11 @@ import {
 } from "./dataset.ts";
 import type { BenchSession, BenchStep } from "./session.ts";
 
-/** How many times a change is made: where one takes a C program seconds, fewer. */
+/** Large datasets get fewer repetitions, because OVN's ovn-ic takes seconds per change. */
 const getRepeatCount = ({ routes }: Dataset) => (routes > 20_000 ? 5 : 10);
 const BURST_SIZE = 1000;
 
-/** Makes a change, and waits for its effect: the time between the request to commit it and the effect. */
+/** Makes a change, and returns the time from the commit request to its effect. */
 async function timeChange(
   session: BenchSession,
   change: () => Promise<unknown>,
@@ -31,7 +31,7 @@ async function timeChange(
   return value;
 }
 
-/** The same, with what it costs in CPU time. */
+/** Measures the latency and CPU time of one change. */
 async function measureOnce(
   session: BenchSession,
   metric: string,
@@ -43,7 +43,7 @@ async function measureOnce(
   session.sample(`${metric}, CPU`, session.running.cpu - before);
 }
 
-/** The same several times, with what it costs in CPU time. */
+/** Measures the latency and CPU time of repeated changes. */
 async function measureRepeatedly(
   session: BenchSession,
   metric: string,
@@ -55,7 +55,7 @@ async function measureRepeatedly(
   session.sample(`${metric}, CPU`, (session.running.cpu - before) / count);
 }
 
-/** The n-th route that comes to those of a world, on a switch where it is learned. */
+/** Returns the n-th additional route, on a switch where it will be learned. */
 function addedRoute(dataset: Dataset, n: number): { uuid: string; row: Record<string, unknown> } {
   const number =
     dataset.routes + Math.floor(n / dataset.attached) * dataset.switches + (n % dataset.attached);
@@ -118,7 +118,7 @@ const oneNetwork: BenchStep = async (session) => {
   );
 };
 
-/** A deny list that keeps every tenth route out comes, and goes. */
+/** Adds and removes a deny list that filters every tenth route. */
 const filter: BenchStep = async (session) => {
   const { dataset, clients, watches, limit } = session;
   const learned = countLearnableRoutes(dataset);
@@ -129,7 +129,7 @@ const filter: BenchStep = async (session) => {
     const transaction = clients.nb.transaction();
     const global = makeUuid("global", 0);
     transaction.setKey("NB_Global", global, "options", "ic-route-denylist", list);
-    // Its name before 24.09.
+    // The option's name before OVN 24.09.
     transaction.setKey("NB_Global", global, "options", "ic-route-blacklist", list);
     return commit(transaction);
   };
@@ -168,7 +168,7 @@ const bursts: BenchStep = async (session) => {
   );
 };
 
-/** The gateway of other zones' ports goes, and comes back. */
+/** Removes and restores the gateway of the remote ports. */
 const gateway: BenchStep = async (session) => {
   const { dataset, clients, watches, limit } = session;
   const { icSb } = clients;
@@ -200,8 +200,9 @@ const gateway: BenchStep = async (session) => {
 };
 
 /**
- * Everything is in place already; routes that have come meanwhile tell when the new process has found that
- * out. They are on switches all over, up to the last: ours learns those of some before it has read others.
+ * Restarts the controller on converged databases. Routes added while it was stopped show when it has caught
+ * up. They are spread over all switches, because this controller learns some switches' routes before it reads
+ * the others.
  */
 const warmStart: BenchStep = async (session) => {
   const { dataset, clients, watches, limit } = session;
@@ -227,7 +228,7 @@ const warmStart: BenchStep = async (session) => {
   );
 };
 
-/** By the names that the command line knows. */
+/** The steps by command-line name. */
 export const STEPS = {
   route: oneRoute,
   network: oneNetwork,
