@@ -18,7 +18,7 @@ import { nb } from "#core/schema/nb";
 import { startSandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 
-// The bundle that runs this lies in dist/run.
+// This code runs from a bundle in dist/run.
 const root = join(import.meta.dirname, "../..");
 const readOption = (name: string, otherwise: string) =>
   process.argv.find((word) => word.startsWith(`--${name}=`))?.split("=")[1] ?? otherwise;

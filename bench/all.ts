@@ -13,7 +13,7 @@ import type { FullRun } from "./results/report.ts";
 import { formatReport, renderLatencyPlot } from "./results/report.ts";
 import { findUpstreamDirectories } from "./upstream.ts";
 
-// The bundle that runs this lies in dist/run.
+// This code runs from a bundle in dist/run.
 const root = join(import.meta.dirname, "../..");
 
 /**

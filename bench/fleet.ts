@@ -46,7 +46,7 @@ if (values.full) {
   await measure(4, all);
   await measure(16, all);
   await measure(50, [...ownControllers, ...withRelayVariants(5)]);
-  // The bundle that runs this lies in dist/run.
+  // This code runs from a bundle in dist/run.
   const directory = join(import.meta.dirname, "../../bench");
   writeFileSync(join(directory, "FLEET.md"), formatFleetReport(results, machine));
   writeFileSync(join(directory, "fleet.svg"), renderFleetPlot(results));

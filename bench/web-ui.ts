@@ -15,7 +15,7 @@ import type { Browser, Page } from "playwright-core";
 import { openTopology, startBrowser } from "#test/harness/programs/browser";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
-// The bundle that runs this lies in dist/run.
+// This code runs from a bundle in dist/run.
 const root = join(import.meta.dirname, "../..");
 const readOption = (name: string) =>
   process.argv.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);

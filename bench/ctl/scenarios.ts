@@ -38,7 +38,7 @@ interface CtlScenario {
 type Program = "ovn-ic-nbctl" | "ovn-ic-sbctl";
 
 const node = process.execPath;
-// The bundle that runs this lies in dist/run.
+// This code runs from a bundle in dist/run.
 const root = join(import.meta.dirname, "../..");
 const nodeCommand = (program: Program) => [node, join(root, `bin/${program}`)];
 const nativeDirectory = join(root, "dist/native");

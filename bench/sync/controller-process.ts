@@ -11,7 +11,7 @@ import { NATIVE_VARIANT_NAME, NODE_VARIANT_NAME } from "./report.ts";
 import { StepTimeoutError } from "./row-counter.ts";
 import { RuntimeProbe } from "./runtime-probe.ts";
 
-// The bundle that runs this lies in dist/run.
+// This code runs from a bundle in dist/run.
 const root = join(import.meta.dirname, "../..");
 const IDLE_WINDOW_MS = 150;
 /** The CPU time per interval that still counts as idle. An idle Node.js process runs occasional timers. */

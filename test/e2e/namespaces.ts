@@ -25,16 +25,13 @@ const REQUIRED_PROGRAMS = new Map([
  * @throws Error that names the missing prerequisite.
  */
 export async function requireNetworking(): Promise<void> {
-  if (process.getuid?.() !== 0)
-    throw new Error("packet tests require root: run `npm run test:e2e` as root");
+  if (process.getuid?.() !== 0) throw new Error("packet tests require root: run `npm run test:e2e` as root");
   for (const [program, name] of REQUIRED_PROGRAMS) {
     const found = await runOrThrow(["sh", "-c", `command -v ${program}`]).catch(() => "");
     if (found === "") throw new Error(`${program} is missing: apt-get install ${name}`);
   }
   await runOrThrow(["unshare", "--net", "ip", "link", "set", "lo", "up"]).catch((error: Error) => {
-    throw new Error(
-      `cannot create a network namespace: ${error.message}`,
-    );
+    throw new Error(`cannot create a network namespace: ${error.message}`);
   });
 }
 

@@ -31,7 +31,9 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-it("converges after the IC databases are converted to other releases and back", { timeout: HOUR_MS }, async () => {
+it("converges after the IC databases are converted to other releases and back", {
+  timeout: HOUR_MS,
+}, async () => {
   await testbed.injectFault("database converted", scaleRounds(6, 60), async (round) => {
     const database = round % 2 === 0 ? "ic.sb" : "ic.nb";
     // Use the newest schema often, so that features are both added and removed.
@@ -40,7 +42,9 @@ it("converges after the IC databases are converted to other releases and back", 
   });
 });
 
-it("converges after a zone's databases are converted to a newer release and back", { timeout: HOUR_MS }, async () => {
+it("converges after a zone's databases are converted to a newer release and back", {
+  timeout: HOUR_MS,
+}, async () => {
   const newest = writeNewestSchemas();
   await testbed.injectFault("zone's database converted", scaleRounds(4, 40), async (round) => {
     const database = round % 2 === 0 ? "az1.nb" : "az1.sb";

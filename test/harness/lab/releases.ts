@@ -8,8 +8,7 @@ export async function startLab(release: OvnRelease, zones: readonly string[] = [
   if (release === "23.03.1") return Lab.start({ azs: zones }, false);
   const { root, version } = await ensureSidOvn();
   // Debian sid changes over time, and a newer release may behave differently.
-  if (!version.startsWith("ovn-ic 26.03."))
-    throw new Error(`${root} has ${version}, expected 26.03`);
+  if (!version.startsWith("ovn-ic 26.03.")) throw new Error(`${root} has ${version}, expected 26.03`);
   return Lab.start({ azs: zones, ovnRoot: root });
 }
 

@@ -43,7 +43,10 @@ export function ensureDebianOvn(
   return new Promise((resolve, reject) => {
     execFile("flock", command, { encoding: "utf8", timeout: INSTALL_TIMEOUT_MS }, (error, stdout, stderr) => {
       if (error === null) resolve({ root, version: stdout.trim() });
-      else reject(new Error(`cannot install OVN from Debian ${suite} in ${root}: ${stderr.trim() || error.message}`));
+      else
+        reject(
+          new Error(`cannot install OVN from Debian ${suite} in ${root}: ${stderr.trim() || error.message}`),
+        );
     });
   });
 }

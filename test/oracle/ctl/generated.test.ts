@@ -63,7 +63,7 @@ async function generateLines(release: OvnRelease, number: number, from: number):
   return fc.sample(lines, { seed: from, numRuns: number });
 }
 
-/** Returns a description of the differences, or null if there are none. */
+/** Returns a description of the differences, or null if the results match. */
 async function compareLine(
   lane: ComparisonPool,
   { which, args }: GeneratedLine,

@@ -1,4 +1,3 @@
-
 /** The observable result of a ctl command. */
 export interface CtlResult {
   readonly stdout: string;

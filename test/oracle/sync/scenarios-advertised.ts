@@ -24,7 +24,10 @@ const secondPeer = (name: string) => [
 
 const advertise: Omit<Scenario, "rule">[] = [
   { name: "advertises static and connected routes for IPv4 and IPv6", steps: STATIC_ROUTE_TOPOLOGY },
-  { name: "withdraws a deleted static route", steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 lr-route-del lr1 172.16.0.0/16"]] },
+  {
+    name: "withdraws a deleted static route",
+    steps: [...STATIC_ROUTE_TOPOLOGY, ["az1 lr-route-del lr1 172.16.0.0/16"]],
+  },
   {
     name: "a router port is a transit port only if a switch port names it",
     steps: [

@@ -41,7 +41,10 @@ const monitors: readonly Omit<Scenario, "rule">[] = [
       ["az2 lsp-set-addresses vm2 'aa:aa:aa:aa:02:05 10.0.2.6'"],
     ],
   },
-  { name: "deletes the monitor with the load balancer", steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 lb-del lb1"]] },
+  {
+    name: "deletes the monitor with the load balancer",
+    steps: [...LOAD_BALANCER_TOPOLOGY, ["az1 lb-del lb1"]],
+  },
   { name: "deletes the monitor with the backend", steps: [...LOAD_BALANCER_TOPOLOGY, ["az2 lsp-del vm2"]] },
   {
     name: "recreates deleted IC-SB monitors",
