@@ -256,6 +256,6 @@ it.skipIf(IS_UPSTREAM)(
       await active.process.waitForState("standby");
       swapRoles();
     }
-    reportRecoveryTimes("active C program paused, ours has caught up", durations);
+    reportRecoveryTimes("OVN's ovn-ic paused, this controller has caught up", durations);
   },
 );

@@ -92,6 +92,6 @@ describe.each(["23.03", "26.03"])("ovn-ctl and the unit file of %s", (release) =
     const parent = Number(/^PPid:\t(\d+)$/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
     expect(readFileSync(`/proc/${parent}/cmdline`, "utf8")).toContain("--monitor");
     await run("stop_ic");
-    await waitUntil(() => !isAlive(pid) && !isAlive(parent), "both have ended");
+    await waitUntil(() => !isAlive(pid) && !isAlive(parent), "both processes have exited");
   });
 });
