@@ -3,15 +3,14 @@ import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
 export interface Program {
-  /** How it is started. */
+  /** The argv prefix that starts the program. */
   readonly words: readonly string[];
-  /** Where the schemas of its release are. */
+  /** The schema directory of its release. */
   readonly schemas: string;
 }
 
 /**
- * The program at a path; one that lies in the tree of another Debian release is run through that tree's
- * loader.
+ * Returns the program at `path`. A program from another Debian release runs through that release's loader.
  */
 export function programAt(path: string): Program {
   const tree = dirname(dirname(dirname(resolve(path))));
@@ -26,7 +25,7 @@ export function programAt(path: string): Program {
 
 /** Returns the directories of the system's OVN programs and, if installed, those of Debian sid. */
 export function findUpstreamDirectories(): string[] {
-  // The bundle that runs this lies in dist/run.
+  // This code runs from a bundle in dist/run.
   const sid = join(process.env.OVN_SID_ROOT ?? join(import.meta.dirname, "../../.cache/ovn-sid"), "usr/bin");
   if (existsSync(join(sid, "ovn-ic"))) return ["/usr/bin", sid];
   process.stderr.write(`bench: ${sid} not found; comparing with the system's OVN only\n`);
