@@ -1,6 +1,6 @@
 /**
- * A router's place on a transit switch, in its zone's northbound database: a router port, a switch port, and
- * the gateways that packets take. What nobody asks about stays as somebody has set it.
+ * Attaches a router to a transit switch in the zone's NB, with a router port, a switch port and gateway
+ * chassis. Settings that the caller does not specify are left unchanged.
  */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { setHas } from "ovsdb-client-ts";
@@ -17,31 +17,31 @@ type NbTransaction = Transaction<Schemas["nb"]>;
 export interface AttachmentSpec {
   readonly router: string;
   readonly transitSwitch: string;
-  /** Names of new ports; those that are there keep theirs. */
+  /** Names for new ports. Existing ports are not renamed. */
   readonly routerPort: string;
   readonly switchPort: string;
-  /** Whether it is the router port of that name that is meant, and no other one that it has there. */
+  /** Whether to match only the router port named `routerPort`, instead of any port on the transit switch. */
   readonly isNamed?: boolean;
-  /** Addresses, each with the length of its network; null: as they are. */
+  /** Addresses in CIDR notation; null to keep the current ones. */
   readonly networks: readonly string[] | null;
-  /** null: as it is, or one that follows from the address. */
+  /** null to keep the current MAC, or to derive it from the address for a new port. */
   readonly mac: string | null;
-  /** null: as they are, or `suggested`. */
+  /** null to keep the current gateways, or to use `suggested` if there are none. */
   readonly gateways: readonly GatewayPriority[] | null;
-  /** The zone's interconnection gateways, the best one first. */
+  /** The zone's interconnection gateways, in order of preference. */
   readonly suggested: readonly GatewayPriority[];
-  /** Options of the router port, which filter what goes over this switch; null: to be removed. */
+  /** Router port options, such as route filters. A null value removes the option. */
   readonly options: ReadonlyMap<string, string | null>;
-  /** Whether the zone is to advertise and learn routes, unless it says itself that it doesn't. */
+  /** Whether to enable route advertising and learning, unless the zone already sets these options. */
   readonly routes: boolean;
 }
 
-/** What a router and a transit switch have of each other. */
+/** A router, a transit switch and the ports that connect them. */
 export interface RouterAttachment {
   readonly router: LogicalRouter;
-  /** The zone's end of the transit switch. */
+  /** The logical switch that represents the transit switch in this zone. */
   readonly localSwitch: LogicalSwitch;
-  /** Mostly one, or none yet. */
+  /** Usually one pair, or none before the router is attached. */
   readonly ports: readonly AttachmentPorts[];
 }
 
@@ -50,15 +50,15 @@ export interface AttachmentPorts {
   readonly switch: LogicalSwitchPort;
 }
 
-/** What no index of a transaction finds. A file may have thousands of attachments. */
+/** Lookups that transactions have no index for. A manifest can have thousands of attachments. */
 interface TransitLinkIndex {
-  /** The zone's ends of transit switches, by the names of these. */
+  /** Logical switches by transit switch name. */
   readonly localSwitches: Map<string, Uuid<"Logical_Switch">>;
-  /** Switch ports, by the name of the router port that they lead to. */
+  /** Switch ports by the name of their peer router port. */
   readonly peers: Map<string, Pick<LogicalSwitchPort, "_uuid">[]>;
 }
 
-/** Looked for once in a transaction; what makes such rows here adds them. */
+/** Built once per transaction. Functions that insert such rows must update it. */
 const getLinkIndex = memoizeByRow((txn: NbTransaction): TransitLinkIndex => {
   const ends: TransitLinkIndex["localSwitches"] = new Map();
   for (const { _uuid, other_config } of txn.rows("Logical_Switch")) {
@@ -75,7 +75,7 @@ function findLocalSwitch(txn: NbTransaction, transitSwitch: string): LogicalSwit
   return txn.get("Logical_Switch", getLinkIndex(txn).localSwitches.get(transitSwitch) ?? "");
 }
 
-/** Those ports of a switch that lead to a router, and perhaps others: either may have thousands. */
+/** Returns a superset of the switch's ports that connect to the router, scanning the shorter port list. */
 function findCandidatePorts(
   txn: NbTransaction,
   end: LogicalSwitch,
@@ -89,16 +89,20 @@ function findCandidatePorts(
     .sort();
 }
 
-/** @throws Refusal if there is no such router, or no such switch yet */
+/**
+ * Finds the ports between a router and a transit switch.
+ *
+ * @throws PreconditionError if the router or the switch does not exist, or the router name is ambiguous.
+ */
 export function findAttachment(txn: NbTransaction, name: string, transitSwitch: string): RouterAttachment {
   const [router, other] = [...txn.find("Logical_Router", "name", name)];
   if (router === undefined)
-    throw new PreconditionError(`there is no router ${name}: ovn-nbctl lr-add ${name} makes one`);
-  if (other !== undefined) throw new PreconditionError(`there are several routers called ${name}`);
+    throw new PreconditionError(`router ${name} not found; create it with: ovn-nbctl lr-add ${name}`);
+  if (other !== undefined) throw new PreconditionError(`more than one router is named ${name}`);
   const end = findLocalSwitch(txn, transitSwitch);
   if (end === undefined)
     throw new PreconditionError(
-      `the zone has no end of transit switch ${transitSwitch}: its controller makes it, once ovn-ic-nbctl ts-add ${transitSwitch} has made the switch`,
+      `transit switch ${transitSwitch} not found in the zone's NB; the controller creates it after: ovn-ic-nbctl ts-add ${transitSwitch}`,
     );
   const ports = findCandidatePorts(txn, end, router).flatMap((uuid): AttachmentPorts[] => {
     const port = txn.get("Logical_Switch_Port", uuid);
@@ -110,7 +114,7 @@ export function findAttachment(txn: NbTransaction, name: string, transitSwitch: 
   return { router, localSwitch: end, ports };
 }
 
-/** What a controller makes of a transit switch in its zone: here it is only done if none does. */
+/** Creates the zone's logical switch for a transit switch, if the controller has not done so. */
 export function ensureLocalSwitch(txn: NbTransaction, name: string): void {
   if (findLocalSwitch(txn, name) !== undefined) return;
   const made = txn.insert("Logical_Switch", { name, other_config: { "interconn-ts": name } });
@@ -123,10 +127,10 @@ export interface AttachResult {
   readonly isNew: boolean;
 }
 
-/** @throws Refusal */
+/** Creates or updates an attachment. @throws PreconditionError if it conflicts with the zone's rows. */
 export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): AttachResult {
   const attachment = findAttachment(txn, spec.router, spec.transitSwitch);
-  // Whoever attaches it, too, must not do it twice.
+  // Prevent a duplicate attachment by a concurrent client.
   txn.verify("Logical_Router", attachment.router._uuid, ["ports"]);
   txn.verify("Logical_Switch", attachment.localSwitch._uuid, ["ports"]);
   const known = attachment.ports.find(
@@ -154,17 +158,17 @@ function addRouterPort(
 ): Uuid<"Logical_Router_Port"> {
   const { routerPort: name, networks, mac } = spec;
   const [known] = txn.find("Logical_Router_Port", "name", name);
-  // One of the two ports may have been deleted by hand.
+  // Reuse a router port whose switch port was deleted manually.
   const isFree = !getLinkIndex(txn).peers.has(name);
   if (known !== undefined && isFree && router.ports.includes(known._uuid)) return known._uuid;
   const [first] = networks ?? [];
   if (networks === null || first === undefined)
     throw new PreconditionError(
-      `${spec.router} has no port on ${spec.transitSwitch} yet: it needs an address`,
+      `an address is required: ${spec.router} has no port on ${spec.transitSwitch} yet`,
     );
   if (known !== undefined)
     throw new PreconditionError(
-      `there is a router port ${name} that is not on ${spec.transitSwitch}: give this one another name`,
+      `router port ${name} already exists but is not on ${spec.transitSwitch}; choose another name`,
     );
   const port = txn.insert("Logical_Router_Port", { name, networks, mac: mac ?? deriveMac(first) });
   txn.mutate("Logical_Router", router._uuid, "ports", "insert", [port]);
@@ -179,7 +183,7 @@ function addSwitchPort(
   const [known] = txn.find("Logical_Switch_Port", "name", name);
   if (known?.options.get("router-port") === routerPort && end.ports.includes(known._uuid)) return known._uuid;
   if (known !== undefined)
-    throw new PreconditionError(`there is a switch port ${name} already: give this one another name`);
+    throw new PreconditionError(`switch port ${name} already exists; choose another name`);
   const options = { "router-port": routerPort };
   const port = txn.insert("Logical_Switch_Port", { name, type: "router", addresses: ["router"], options });
   const { peers } = getLinkIndex(txn);
@@ -189,8 +193,8 @@ function addSwitchPort(
 }
 
 /**
- * Gives a router port its gateways: those that are wished for, or, if it has none, those suggested. A group
- * that it shares with other ports counts as some, and would be used before its own.
+ * Sets a router port's gateway chassis to `gateways`, or to `suggested` if the port has neither gateway
+ * chassis nor an HA chassis group. Clears the group, which would take precedence.
  */
 export function setPortGateways(
   txn: NbTransaction,
@@ -216,10 +220,10 @@ export function setPortGateways(
 }
 
 /**
- * Takes a router's ports on a transit switch away, with all that hangs on them, and nothing else.
+ * Removes a router's ports on a transit switch, and the rows that they own.
  *
- * @param port the router port, if it is only one of them
- * @throws Refusal
+ * @param port removes only this router port
+ * @throws PreconditionError if the router or the switch does not exist.
  */
 export function removeAttachment(
   txn: NbTransaction,

@@ -1,4 +1,4 @@
-/** The life of a zone: what it takes to let it go, to rename it, and to give it back what is its own. */
+/** Transactions that drain, delete, rename and adopt a zone. */
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
 import { DRAINED_OPTION, isOwnedByZone, ZONE_OWNED_TABLES } from "../model/index.ts";
@@ -10,7 +10,9 @@ type IcSbTransaction = Transaction<Schemas["icSb"]>;
 
 const ADVERTISE_OPTION = "ic-route-adv";
 
-/** Withdraws all routes of a zone; its controller does it. @param undo whether they are to come again */
+/**
+ * Disables advertising, so that the controller withdraws all routes. `undo` restores the previous setting.
+ */
 export function setZoneDrained(txn: NbTransaction, undo = false): void {
   for (const { _uuid, options } of txn.rows("NB_Global")) {
     const [now, before] = [options.get(ADVERTISE_OPTION), options.get(DRAINED_OPTION)];
@@ -25,7 +27,7 @@ export function setZoneDrained(txn: NbTransaction, undo = false): void {
   }
 }
 
-/** Deletes a zone with all that is its own there. Nothing to be done if there is none. */
+/** Deletes a zone and the rows that it owns from IC-SB. Does nothing if the zone is not registered. */
 export function deleteZoneRows(txn: IcSbTransaction, name: string): void {
   const [zone] = txn.find("Availability_Zone", "name", name);
   if (zone === undefined) return;
@@ -34,29 +36,29 @@ export function deleteZoneRows(txn: IcSbTransaction, name: string): void {
   txn.delete("Availability_Zone", zone._uuid);
 }
 
-/** @throws Refusal if another zone has the name */
+/** Sets NB_Global.name. @throws PreconditionError if another zone has the name. */
 export function setZoneName(txn: NbTransaction, name: string, registered: Iterable<AvailabilityZone>): void {
   for (const { _uuid, name: now } of txn.rows("NB_Global")) {
     if (now === name) continue;
     if ([...registered].some((zone) => zone.name === name))
-      throw new PreconditionError(`${name} is another zone's name: see ovn-ic az list`);
+      throw new PreconditionError(`zone name ${name} is already in use; see ovn-icctl az list`);
     txn.update("NB_Global", _uuid, { name });
   }
 }
 
 /**
- * Gives a zone the row that holds what it had under its former name, or before its database was lost.
+ * Renames the Availability_Zone row `former` to `name`, so that a renamed or restored zone keeps its rows.
  *
- * @throws Refusal if there is no such row
+ * @throws PreconditionError if neither zone is registered.
  */
 export function adoptZoneRow(txn: IcSbTransaction, former: string, name: string): void {
   const [row] = txn.find("Availability_Zone", "name", former);
   const [now] = txn.find("Availability_Zone", "name", name);
   if (row === undefined) {
     if (now !== undefined) return;
-    throw new PreconditionError(`there is neither a zone ${former} nor a zone ${name}`);
+    throw new PreconditionError(`neither zone ${former} nor zone ${name} is registered`);
   }
-  // What the new row has its controller makes again, under the other one.
+  // The controller recreates these rows under the adopted zone.
   deleteZoneRows(txn, name);
   txn.verify("Availability_Zone", row._uuid, ["name"]);
   txn.update("Availability_Zone", row._uuid, { name });

@@ -1,4 +1,4 @@
-/** Why a route is not there any more: asked of the planners, as `explainRoute` does. */
+/** Determines why a route was removed, by evaluating the same rules as `explainRoute`. */
 
 import type { RuleResult } from "../explain/index.ts";
 import { evaluateAdvertising, evaluateLearning, listFailedRules } from "../explain/index.ts";
@@ -8,11 +8,11 @@ import { withMemoization } from "../state/fleet-state.ts";
 import type { ResourceChange, ResourceDiff } from "./compare.ts";
 
 export interface ChangeCause extends Pick<RuleResult, "decidedBy"> {
-  /** A `Reason`, or in words what kept a database from being read. */
+  /** A `ReasonCode`, or the error that made a database unavailable. */
   readonly reason?: string;
 }
 
-/** @returns null if there is none that could be told, or none is needed. */
+/** Finds why a route was removed. Returns null for other changes and if the cause is unknown. */
 export function findChangeCause(
   fleet: FleetState,
   { kind, zone: name, change }: Pick<ResourceDiff, "kind" | "zone" | "change">,
@@ -56,7 +56,7 @@ function explainLearnedRouteRemoval(
   return findFirstRejection(offered.flatMap((route) => evaluateLearning(fleet, zone, route, true, to)));
 }
 
-/** That a controller has not got to it yet is no reason for what it did. */
+/** Ignores the `controller` rule, because a pending write cannot explain a removal. */
 function findFirstRejection(
   results: readonly { readonly checks: readonly RuleResult[] }[],
 ): ChangeCause | null {

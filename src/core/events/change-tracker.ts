@@ -1,10 +1,9 @@
 /**
- * What happens, told from the rows that were touched: what a change costs doesn't grow with all that there
- * is.
+ * Computes resource differences incrementally, at a cost proportional to the number of changed rows.
  *
- * That a row moves from one holder to another, as no program does it, goes untold.
+ * Moving a row to a different parent is not detected; no OVN program does that.
  *
- * Invariant: after `takeDifferences` it knows of each row the things that were told of it last.
+ * Invariant: after `takeDifferences`, `#resourcesByRow` holds the last reported resources of each row.
  */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangedRowIds, DatabaseId } from "../state/fleet-monitor.ts";
@@ -17,17 +16,17 @@ import { findResourceTables, RESOURCE_KINDS } from "./resources.ts";
 const NO_RESOURCES: readonly Resource[] = [];
 
 export class ChangeTracker {
-  /** By table, as `tableKey` calls it. */
+  /** Keyed by `tableKey`. */
   readonly #resourcesByRow = new Map<string, Map<Uuid, readonly Resource[]>>();
   readonly #dirtyRows = new Map<string, Set<Uuid>>();
   #nameFingerprint = "";
 
-  /** @param fleet what there is: nothing is told of that */
+  /** @param fleet the baseline, which is not reported */
   constructor(fleet: FleetState) {
     this.resetBaseline(fleet);
   }
 
-  /** Takes all that there is for known. */
+  /** Makes `fleet` the baseline and discards pending changes. */
   resetBaseline(fleet: FleetState): void {
     this.#dirtyRows.clear();
     this.#nameFingerprint = computeNameFingerprint(fleet);
@@ -41,7 +40,7 @@ export class ChangeTracker {
       }
   }
 
-  /** Rows have come, gone or changed. */
+  /** Marks rows as inserted, updated or deleted. */
   markChanged({ database, zone }: DatabaseId, touched: ChangedRowIds): void {
     for (const [table, uuids] of touched) {
       const key = tableKey({ database, table }, zone);
@@ -51,9 +50,9 @@ export class ChangeTracker {
     }
   }
 
-  /** What has become of it since it was asked last. What came and went meanwhile is nothing. */
+  /** Returns the net differences since the previous call. */
   takeDifferences(fleet: FleetState): ResourceDiff[] {
-    // Things are known by the names of their zones and routers, too.
+    // Resource names include zone and router names, so a rename affects unchanged rows.
     const names = computeNameFingerprint(fleet);
     const isRenamed = names !== this.#nameFingerprint;
     this.#nameFingerprint = names;
@@ -62,7 +61,7 @@ export class ChangeTracker {
     return differences;
   }
 
-  /** @param all whether all things may be others */
+  /** @param all whether to compare all rows instead of only the changed ones */
   #diffKind(kind: ResourceKind, fleet: FleetState, all: boolean): ResourceDiff[] {
     const [before, now]: [Resource[], Resource[]] = [[], []];
     for (const { rows, zone, index } of findResourceTables(kind, fleet)) {

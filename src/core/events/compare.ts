@@ -1,19 +1,16 @@
-/**
- * What is other in one world than in another, told by what follows from it: a zone withdraws routes, a
- * gateway moves.
- */
+/** Compares two fleet states in terms of resources, such as routes and gateways, instead of rows. */
 import { groupByKeys } from "../model/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { Resource, ResourceKind, ResourceKindName } from "./resources.ts";
 import { findResourceTables, RESOURCE_KINDS } from "./resources.ts";
 
 export interface ResourceChange extends Pick<Resource, "name" | "transitSwitch" | "prefix" | "router"> {
-  /** What it was, and what it is, as far as it was and is there. */
+  /** The old and new values. `old` is absent for an added resource, and `new` for a removed one. */
   readonly old?: string;
   readonly new?: string;
 }
 
-/** Things of one kind and zone with which the same has happened. */
+/** Resources of one kind and zone that were all added, removed or changed. */
 export interface ResourceDiff {
   readonly kind: ResourceKindName;
   readonly zone: string | null;
@@ -23,11 +20,11 @@ export interface ResourceDiff {
 
 export interface FleetComparison {
   readonly differences: readonly ResourceDiff[];
-  /** What could be read in one of them only: nothing is said of it. */
+  /** Databases that are available in only one of the states and were not compared. */
   readonly unknown: readonly string[];
 }
 
-/** @example compare(new World(before), new World(now)).differences.length === 0 */
+/** @example compareFleets(new FleetState(before), new FleetState(now)).differences.length === 0 */
 export function compareFleets(before: FleetState, now: FleetState): FleetComparison {
   const known = (fleet: FleetState, { database }: ResourceKind) =>
     database === "nb" || database === "sb" || fleet.isAvailable(database);
@@ -63,10 +60,7 @@ function* listResources(
       for (const row of rows) yield* kind.toResources(row, fleet, zone);
 }
 
-/**
- * Compares lists of things of one kind, zone by zone; each in the order of names. Several may have one name,
- * as routers may.
- */
+/** Compares resources of one kind, sorted by zone and name. Names need not be unique. */
 export function diffResources(
   kind: ResourceKindName,
   before: readonly Resource[],
@@ -95,7 +89,7 @@ const compareStrings = (a: string, b: string) => (a === b ? 0 : a < b ? -1 : 1);
 const byName = (a: Resource, b: Resource) => compareStrings(a.name, b.name);
 const byNameAndValue = (a: Resource, b: Resource) => byName(a, b) || compareStrings(a.value, b.value);
 
-/** Pairs things that are equal by some order, and says which are left; all in that order. */
+/** Pairs the resources that compare equal under `by` and returns the unpaired ones, all sorted. */
 function pairResources(before: readonly Resource[], now: readonly Resource[], by: typeof byName) {
   const [gone, come, pairs]: [Resource[], Resource[], [Resource, Resource][]] = [[], [], []];
   const formers = before.toSorted(by);

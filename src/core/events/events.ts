@@ -1,4 +1,4 @@
-/** What has happened, at what time and why: made of differences, one after the other. */
+/** Adds timestamps and causes to differences. */
 import type { FleetState } from "../state/fleet-state.ts";
 import type { ChangeCause } from "./causes.ts";
 import { findChangeCause } from "./causes.ts";
@@ -8,14 +8,14 @@ export interface ExplainedChange extends ResourceChange {
   readonly cause?: ChangeCause;
 }
 
-/** Something that has happened to things of one kind and zone. */
+/** A change to resources of one kind and zone. */
 export interface ChangeEvent extends ResourceDiff {
   /** ISO 8601, UTC. */
   readonly at: string;
   readonly resources: readonly ExplainedChange[];
 }
 
-/** Of so many at once the causes are told; others are told of as a storm, and nobody reads each of them. */
+/** Limit on the causes computed per event. Larger events are only summarized. */
 const MAX_EXPLAINED_CHANGES = 20;
 
 export function buildChangeEvents(

@@ -1,9 +1,6 @@
-/**
- * What comes and goes again and again: each change adds one to what a thing is charged with, and half of that
- * is forgotten after each half-life, as routers do it with routes (RFC 2439).
- */
+/** Flap dampening as in RFC 2439: each change adds 1 to a resource's penalty, which decays exponentially. */
 
-/** So much, and it flaps; so little, and it has come to rest; and so little, and it is forgotten. */
+/** Penalties at which a resource starts flapping, becomes stable again, and is dropped from the history. */
 const SUPPRESS_THRESHOLD = 4;
 const REUSE_THRESHOLD = 1;
 const EXPIRY_THRESHOLD = 0.1;
@@ -17,28 +14,28 @@ interface FlapHistory<T> {
   isFlapping: boolean;
 }
 
-/** @typeParam T what is remembered of the last change of a thing */
+/** @typeParam T the data kept for the last change of a resource */
 export class FlapDampener<T> {
   readonly #halfLifeMs: number;
   readonly #histories = new Map<string, FlapHistory<T>>();
 
-  /** @param halfLife milliseconds; 0: nothing ever flaps */
+  /** @param halfLife in milliseconds; 0 disables dampening */
   constructor(halfLife: number) {
     this.#halfLifeMs = halfLife;
   }
 
-  /** A thing has changed. @param at milliseconds, of any clock that doesn't go back */
+  /** Records a change and returns the new state. @param at monotonic time, in milliseconds */
   recordChange(resource: string, last: T, at: number): FlapState {
     if (this.#halfLifeMs === 0) return "steady";
     const known = this.#histories.get(resource) ?? { last, penalty: 0, at, isFlapping: false };
-    // Several things may have one name, and change together.
+    // Simultaneous changes count once, because several resources can share a name.
     const penalty = known.at === at ? Math.max(known.penalty, 1) : this.#penaltyAt(known, at) + 1;
     const isFlapping = known.isFlapping || penalty > SUPPRESS_THRESHOLD;
     this.#histories.set(resource, { last, penalty, at, isFlapping });
     return !isFlapping ? "steady" : known.isFlapping ? "flapping" : "started-flapping";
   }
 
-  /** The last changes of those that have flapped, and have come to rest since this was asked last. */
+  /** Returns the last change of each resource that has stopped flapping since the previous call. */
   takeStabilized(at: number): T[] {
     const rested: T[] = [];
     for (const [resource, known] of this.#histories) {
@@ -52,7 +49,7 @@ export class FlapDampener<T> {
     return rested;
   }
 
-  /** When `takeStabilized` will have more to say; null if never. */
+  /** Returns the time when the next resource stops flapping; null if none is flapping. */
   nextReuseTime(): number | null {
     const ends = [...this.#histories.values()].flatMap(({ penalty, at, isFlapping }) =>
       isFlapping ? [at + this.#halfLifeMs * Math.log2(penalty / REUSE_THRESHOLD)] : [],

@@ -1,4 +1,4 @@
-/** A recording, played: a world that becomes what it was from one change to the next. */
+/** Replays a recording, entry by entry, into a fleet state. */
 import type { OvsSchema } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
@@ -23,7 +23,9 @@ export class RecordingPlayer {
     this.#zones = zones;
   }
 
-  /** Makes a change. @returns whether a whole database has come or gone: then all that it has is new */
+  /**
+   * Applies an entry. Returns true if it replaced a whole database, which invalidates the tracker's baseline.
+   */
   applyEntry({ where, dump, rows = {} }: RecordingEntry, tracker: ChangeTracker | null): boolean {
     const key = databaseKey(where);
     if (dump !== undefined) {
@@ -59,7 +61,7 @@ export class RecordingPlayer {
       };
     const rows = <D extends DatabaseName>(database: D, zone: number | null): RowSource<Schemas[D]> => {
       const state = this.#states.get(databaseKey({ database, zone }));
-      // It was made of that database's description.
+      // The rows were loaded with this database's schema.
       return state !== undefined && isDatabaseDump(state.dump)
         ? (state.rows as unknown as RowSource<Schemas[D]>)
         : createEmptyRowSource(database);

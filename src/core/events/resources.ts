@@ -1,6 +1,6 @@
 /**
- * What people see in rows: a zone has a gateway, a router has learned a route. Things are known by names,
- * never by uuids: a restored database has all others.
+ * Maps rows to user-level resources such as gateways and learned routes. Resources are identified by name,
+ * because a restored database has different UUIDs.
  */
 import type { AnyRow, OvsSchema, ReplicaTable, Uuid } from "ovsdb-client-ts";
 import { ROUTE_TABLES } from "../explain/index.ts";
@@ -10,13 +10,13 @@ import type { AnyRowSource, FleetState, ZoneState } from "../state/fleet-state.t
 import { getTable } from "../state/fleet-state.ts";
 import type { TableSelection } from "../state/table-selection.ts";
 
-/** Something that can come, go or change. */
+/** An object whose addition, removal or change is reported. */
 export interface Resource {
-  /** The zone that it is of; null: it is of all. */
+  /** The owning zone; null for a global resource. */
   readonly zone: string | null;
-  /** What it is known by, within its zone and among its kind. */
+  /** Identifies the resource within its zone and kind. */
   readonly name: string;
-  /** What of it can change. */
+  /** The mutable part. */
   readonly value: string;
   readonly transitSwitch?: string;
   readonly prefix?: string;
@@ -50,12 +50,12 @@ export const CHANGE_TABLES: TableSelection = {
 
 export interface ResourceKind {
   readonly name: ResourceKindName;
-  /** Where they are: what is in a zone's own databases is known of some zones only. */
+  /** The source database. Resources in NB and SB are known only for zones whose databases were read. */
   readonly database: DatabaseName;
   readonly table: string;
-  /** The things that a row of that table makes. @param zone whose database it is in; null: the global one */
+  /** Extracts the resources of a row. `zone` is null for a row of an IC database. */
   readonly toResources: (row: AnyRow, fleet: FleetState, zone: ZoneState | null) => readonly Resource[];
-  /** A table whose rows say something of these things, too, and which rows of theirs refer to one of it. */
+  /** A child table that also affects these resources, and a lookup of the rows that refer to a child row. */
   readonly children?: {
     readonly table: string;
     readonly findParents: (part: Uuid, fleet: FleetState) => Iterable<Uuid>;
@@ -73,7 +73,7 @@ function defineKind<D extends DatabaseName, T extends TableOf<D>>(
     database,
     table,
     toResources: (row, fleet, zone) => {
-      // Rows are typed by the table that they are in.
+      // The caller passes only rows of `table`.
       const found = extract(row as unknown as RowOf<D, T>, fleet, zone?.name ?? null);
       return found.map((resource) => ({ zone: zone?.name ?? null, ...resource }));
     },
@@ -159,7 +159,7 @@ const ZONE_OWNED_KINDS = ZONE_OWNED_TABLES.map(
   (table) => CUSTOM_OWNED_KINDS.find((kind) => kind.table === table) ?? defineDefaultKind(table),
 );
 
-/** Causes come before what they lead to. */
+/** Ordered so that causes are reported before their effects. */
 export const RESOURCE_KINDS: readonly ResourceKind[] = [
   defineKind("option", "nb", "NB_Global", ({ options }) => toOptionResources(options)),
   defineKind("router option", "nb", "Logical_Router", ({ name: router, options }) =>
@@ -190,12 +190,12 @@ export const RESOURCE_KIND_NAMES: readonly ResourceKindName[] = [
   "database",
 ];
 
-/** A table in which there are things of a kind. */
+/** A table that contains resources of one kind. */
 export interface ResourceTable {
   readonly rows: ReplicaTable;
-  /** Whose database it is in; null: a global one. */
+  /** null for an IC database. */
   readonly zone: ZoneState | null;
-  /** Which of the zones that were read that is. */
+  /** Index into `FleetDumps.zones`; null for an IC database. */
   readonly index: number | null;
 }
 

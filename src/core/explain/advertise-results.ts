@@ -1,4 +1,4 @@
-/** How far a prefix gets on its way out of a zone: to the global database, on each transit switch. */
+/** Evaluates whether a zone advertises a prefix to IC-SB on each transit switch. */
 import type { RowRef, ZoneView } from "../model/index.ts";
 import {
   icRouteRef,
@@ -20,31 +20,31 @@ import { listTransitLinks } from "./transit-links.ts";
 /** The evaluation of the advertising rules for one route of one router. */
 export interface AdvertiseResult {
   readonly zone: string;
-  /** null if it isn't known: the zone's own databases were not read, or it is gone. */
+  /** null if the zone's databases are unavailable or the router no longer exists. */
   readonly router: string | null;
-  /** As the row says it, host bits and all. */
+  /** The prefix as stored, including any host bits. */
   readonly prefix: string;
-  /** `static`, `connected`, `loadbalancer` or `connected-dynamic`; null if no rule was asked. */
+  /** `static`, `connected`, `loadbalancer` or `connected-dynamic`; null if no rule was evaluated. */
   readonly origin: string | null;
-  /** The row that it comes from. */
+  /** The row that the route originates from. */
   readonly source: RowRef;
   readonly transitSwitch: string | null;
-  /** Empty if the zone's own databases were not read. */
+  /** Empty if the zone's databases are unavailable. */
   readonly checks: readonly RuleResult[];
-  /** Its row in the global southbound database; null if there is none. */
+  /** The Route row in IC-SB; null if the route is not advertised. */
   readonly advertised: RowRef | null;
 }
 
-/** With what other zones are, or would be, offered; null if there can be nothing. */
+/** A result with its actual or hypothetical IC-SB row; `route` is null if no row can be built. */
 export interface AdvertisedCandidate {
   readonly advertisement: AdvertiseResult;
   readonly route: Route | null;
 }
 
 /**
- * All that a zone has of a network, and all that the global database has of it there.
+ * Evaluates the zone's routes to a network, including IC-SB rows that no longer have a source.
  *
- * @param network null: of every network
+ * @param network null for all networks
  */
 export function evaluateAdvertising(
   fleet: FleetState,
@@ -53,7 +53,7 @@ export function evaluateAdvertising(
 ): AdvertisedCandidate[] {
   const { routeByNetwork, routeByZone } = fleet.ic.icSbIndexes;
   const { view, row } = zone;
-  // A zone whose name was changed, or is another one's too, has its routes under another row.
+  // The routes of a renamed zone, or of one with a duplicate name, belong to a different row.
   const owners = [...new Set([view?.zone, row?._uuid])].flatMap((owner) => owner ?? []);
   const rows =
     network === null
@@ -70,7 +70,7 @@ export function evaluateAdvertising(
   return [...found, ...listSourcelessRoutes(zone, view, rows, found)];
 }
 
-/** Those rows in the global database that nothing in the zone stands behind, or that are not its own. */
+/** Lists the IC-SB routes that have no source in the zone or belong to another Availability_Zone row. */
 function listSourcelessRoutes(
   zone: ZoneState,
   view: ZoneView,
@@ -90,7 +90,7 @@ function listSourcelessRoutes(
   });
 }
 
-/** A row of the global database of which it is not known, or can't be told, what it comes from. */
+/** Creates the result for an IC-SB route whose source is unknown. */
 function createSourcelessResult(
   { name }: ZoneState,
   route: Route,
@@ -111,7 +111,7 @@ function createSourcelessResult(
   return { advertisement, route };
 }
 
-/** What a router has of some prefixes (canonical texts), on each transit switch that it should be on. */
+/** Evaluates canonical prefixes of a router on each of its transit switches. */
 function evaluateRouterAdvertising(
   zone: ZoneState,
   view: ZoneView,
@@ -180,7 +180,7 @@ function createRejectedResult(
   return { advertisement, route: null };
 }
 
-/** The networks of transit switches are everybody's there: nobody advertises them. */
+/** Rejects the network of a transit port. It is directly connected in every zone and is never advertised. */
 function evaluateTransitNetwork(
   zone: ZoneState,
   view: ZoneView,
@@ -197,7 +197,7 @@ function evaluateTransitNetwork(
   return [{ advertisement: { ...advertisement, source: routerPortRef(port) }, route: null }];
 }
 
-/** Whether a zone takes part at all. */
+/** Checks that the zone is registered in IC-SB. */
 export function evaluateRegistration(view: ZoneView): RuleEvaluation {
   const rejection: Rejection | null =
     view.zone === null ? { reason: "zone-not-registered", decidedBy: nbGlobalRef(view) } : null;

@@ -1,6 +1,6 @@
 /**
- * Which of a router's routes to one network takes the packets. northd turns each into a flow, whose priority
- * depends on the length of the prefix, and then on the kind of route; how, on northd's release.
+ * Models how ovn-northd selects among a router's routes to one network. The priority of a route's flow
+ * depends on the prefix length and then, in a release-specific way, on the kind of route.
  */
 import type { RowRef, ZoneView } from "../model/index.ts";
 import {
@@ -18,15 +18,15 @@ import { findOutputPort } from "./output-port.ts";
 
 /** One of a router's routes to a prefix. */
 export interface CompetingRoute {
-  /** `learned`: from another zone. `dynamic`: by a routing protocol. */
+  /** `learned`: from another zone. `dynamic`: from a routing protocol. */
   readonly kind: "connected" | "static" | "learned" | "dynamic";
   readonly row: RowRef;
   readonly nexthop: string | null;
-  /** The router's port by which it leads; null: by none, and northd leaves it out unless it discards. */
+  /** The output port. If null, ovn-northd ignores the route unless it is a discard route. */
   readonly port: string | null;
-  /** The route table that it is for; null: all of them. */
+  /** null if the route applies to all route tables. */
   readonly routeTable: string | null;
-  /** Whether no other one goes before it. Of several that win one is taken, or all in turn. */
+  /** Whether no other route takes precedence. With several best routes, OVN uses one of them or ECMP. */
   readonly best: boolean;
 }
 
@@ -40,7 +40,7 @@ interface RankedRoute extends Omit<CompetingRoute, "best"> {
   readonly rank: number;
 }
 
-/** @param table the route table in which packets look; default: whichever it is */
+/** @param table the route table to look in; defaults to all tables */
 export function selectBestRoute(
   view: ZoneView,
   router: LogicalRouter,
@@ -65,10 +65,10 @@ export function selectBestRoute(
   return { northd, candidates };
 }
 
-/** What a static route says instead of a next hop, if it is there to drop packets. */
+/** The next hop of a static route that drops packets. */
 export const DISCARD_NEXTHOP = "discard";
 
-/** Whether northd makes a flow of it. */
+/** Whether ovn-northd installs a flow for the route. */
 function isInstalled({ port, nexthop }: Pick<CompetingRoute, "port" | "nexthop">): boolean {
   return port !== null || nexthop === DISCARD_NEXTHOP;
 }
@@ -87,9 +87,9 @@ function rankConnectedRoutes(view: ZoneView, router: LogicalRouter, network: str
     }));
 }
 
-/** From 25.03 on; earlier ones know the first two alone. */
+/** Releases before 25.03 have no dynamic routes. */
 const [RANK_CONNECTED, RANK_STATIC, RANK_DYNAMIC] = [6, 4, 2];
-/** From 26.09 on, of routes that ask to go before connected networks. */
+/** For routes with options:override-connected, since 26.09. */
 const [RANK_OVERRIDING_STATIC, RANK_OVERRIDING_CONNECTED] = [10, 8];
 
 function rankStaticRoutes(
@@ -125,7 +125,7 @@ function findStaticRoutes(
   return STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter((route) => route.policy !== "src-ip");
 }
 
-/** Whether a static route is in all route tables, as what northd takes for connected. */
+/** Whether ovn-northd treats a static route as connected, which puts it in all route tables. */
 export function isInAllRouteTables(
   view: ZoneView,
   router: LogicalRouter,
@@ -136,14 +136,14 @@ export function isInAllRouteTables(
   return getEffectiveRank(routes, route, release) === RANK_CONNECTED;
 }
 
-/** @param routes all of the router's to the same network */
+/** @param routes all of the router's static routes to the same network */
 function getEffectiveRank(
   routes: readonly LogicalRouterStaticRoute[],
   route: LogicalRouterStaticRoute,
   release: string,
 ): number {
   const sameTable = routes.filter(({ route_table }) => route_table === route.route_table);
-  // Before 25.03 several routes to one network are balanced, whatever they stem from.
+  // Before 25.03, routes to the same network form an ECMP group regardless of their origin.
   const isBalanced = release < "25.03" && sameTable.length > 1;
   return isBalanced ? RANK_STATIC : getOriginRank(route, release);
 }

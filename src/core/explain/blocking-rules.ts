@@ -1,9 +1,11 @@
-/** Whether a route can come at all, as things are set. */
+/** Determines whether waiting for a route can succeed with the current configuration. */
 import type { RouteExplanation } from "./explain.ts";
 import type { FailedRule } from "./rule-results.ts";
 import { listFailedRules } from "./rule-results.ts";
 
-/** The option that keeps a route back, if on every way it is one: then it is of no use to wait for it. */
+/**
+ * Returns the first failed rule if an option rejects the route on every path, so that waiting cannot help.
+ */
 export function findBlockingOption({ verdict, paths }: RouteExplanation): FailedRule | null {
   if (verdict !== "rejected") return null;
   const checkLists = paths.flatMap(({ advertised, checks, learnResults }) =>
@@ -13,10 +15,10 @@ export function findBlockingOption({ verdict, paths }: RouteExplanation): Failed
   return first.every((stop) => stop?.decidedBy?.option !== undefined) ? (first[0] ?? null) : null;
 }
 
-/** The rules by which it is the zone, or its controller, that something is wrong with. */
+/** Rules that fail because of the state of the zone or its controller, not because of a filter. */
 export const PARTICIPATION_RULES: readonly string[] = ["registered", "transit-port", "controller"];
 
-/** Whether it is only for controllers to do their part: then it is of use to wait. */
+/** Whether the route is only waiting for a controller to act. */
 export function isPropagationPending({ paths }: Pick<RouteExplanation, "paths">): boolean {
   return paths.some(({ advertised, checks, learnResults }) => {
     const checkLists = advertised === null ? [checks] : learnResults.map((learnResult) => learnResult.checks);

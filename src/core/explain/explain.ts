@@ -1,7 +1,4 @@
-/**
- * Why a route is, or is not, where somebody expects it: from the row that it comes from, through every rule
- * that could keep it back, to each router that could learn it.
- */
+/** Follows a route from its source row through every rule to each router that could learn it. */
 import { groupByKeys, joinKey, networkKey } from "../model/index.ts";
 import { parseAddress } from "../net/prefix.ts";
 import type { FleetState, UnavailableDatabase } from "../state/fleet-state.ts";
@@ -25,8 +22,10 @@ import type { RouteOverride } from "./route-overrides.ts";
 import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
 
 /**
- * `learned`: by all routers that could, as far as they are known. `advertised`: there is no other router that
- * could learn it. `not-found`: no zone has it. `unknown`: what it takes to tell could not be read.
+ * - `learned`: every eligible router in the available zones learned the route.
+ * - `advertised`: no other router is eligible to learn it.
+ * - `not-found`: no zone has the route.
+ * - `unknown`: a required database is unavailable.
  */
 export type RouteVerdict = "learned" | "advertised" | "rejected" | "not-found" | "unknown";
 
@@ -36,11 +35,11 @@ export interface RouteQuery {
   readonly text: string;
   readonly from: RouterSelector | null;
   readonly to: RouterSelector | null;
-  /** Only as it goes over this transit switch; absent: over any. */
+  /** Restricts the query to one transit switch. */
   readonly over?: string;
 }
 
-/** One way from a row of one zone over one transit switch. */
+/** The propagation of a route from one source row over one transit switch. */
 export interface RoutePath extends AdvertiseResult {
   readonly learnResults: readonly LearnResult[];
 }
@@ -48,15 +47,15 @@ export interface RoutePath extends AdvertiseResult {
 /** The result of `explainRoute`. */
 export interface RouteExplanation {
   readonly query: string;
-  /** The network that is explained; null if there is none that covers the address. */
+  /** The explained network; null if no network contains the queried address. */
   readonly prefix: string | null;
   readonly verdict: RouteVerdict;
   readonly paths: readonly RoutePath[];
-  /** How each router fares, by its best way. */
+  /** The best result of each router across all paths. */
   readonly routers: readonly RouterOutcome[];
-  /** If nobody has it: what there is instead. */
+  /** Overlapping prefixes, if no zone has the queried one. */
   readonly nearby: readonly NearbyPrefix[];
-  /** What was not read, and could have to do with it. */
+  /** Unavailable databases, which may make the explanation incomplete. */
   readonly unavailable: readonly UnavailableDatabase[];
 }
 
@@ -65,16 +64,16 @@ export interface RouterOutcome {
   readonly zone: string;
   readonly router: string | null;
   readonly state: LearnState;
-  /** Which of its routes to the network takes the packets; null if the zone's databases were not read. */
+  /** The router's route selection for the network; null if the zone's databases are unavailable. */
   readonly bestRoute: BestRouteSelection | null;
-  /** What takes packets for the network another way, where it is learned. */
+  /** Routes and policies that divert traffic from the learned route. */
   readonly overrides: readonly RouteOverride[];
-  /** Whether the route leaves it by a routing protocol; null if the router speaks none. */
+  /** null if the router does not use dynamic routing. */
   readonly redistribution: Redistribution | null;
 }
 
 /**
- * Explains how a prefix is advertised and learned, and which rules reject it, like `ovn-ic route explain`.
+ * Explains how a prefix is advertised and learned, and which rules reject it, like `ovn-icctl route explain`.
  *
  * @param written the prefixes of all routes, if `fleet` contains only the rows for this query
  * @example explainRoute(fleet, { text: "10.0.1.0/24", from: null, to: null }).verdict; // "learned"
@@ -93,7 +92,7 @@ export function explainRoute(
         ? []
         : [...fleet.zones.values()].flatMap((zone) => evaluateAdvertising(fleet, zone, network));
     const paths = buildRoutePaths(fleet, offers, query);
-    // The longest prefix that covers an address has no part that does.
+    // An address resolves to its longest matching prefix, so no subnet can override it.
     const parts =
       network === null || parseAddress(text) !== null
         ? new Set<string>()
@@ -115,12 +114,12 @@ export function explainRoute(
   });
 }
 
-/** How far a network gets, without what routers do with it. */
+/** An explanation without the per-router outcomes. */
 export type RouteSummary = Pick<RouteExplanation, "query" | "verdict" | "paths">;
 
 /**
- * The outlines of all networks that a router has for a transit switch. To explain each would take a look at
- * all the others.
+ * Summarizes all networks of a router on one transit switch. Calling `explainRoute` for each would take
+ * quadratic time.
  */
 export function summarizeRoutes(fleet: FleetState, from: RouterSelector, over: string): RouteSummary[] {
   const zone = fleet.zones.get(from.zone);
@@ -159,7 +158,7 @@ function buildRoutePaths(
 
 const LEARN_STATE_ORDER: readonly LearnState[] = ["learned", "unknown", "rejected", "not-reached"];
 
-/** One for each router. */
+/** Returns the best result for each router. */
 function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
   const best = new Map<string, LearnResult>();
   for (const learnResult of paths.flatMap(({ learnResults }) => learnResults)) {

@@ -1,4 +1,4 @@
-/** How far a route of the global database gets on its way into the other zones: to each router there. */
+/** Evaluates whether the routers of other zones learn an IC-SB route. */
 import type { RowRef, ZoneView } from "../model/index.ts";
 import {
   getLearnedRouteSource,
@@ -17,25 +17,23 @@ import type { RuleResult } from "./rule-results.ts";
 import { buildRuleResults, evaluateControllerRule, listFailedRules } from "./rule-results.ts";
 import { listTransitLinks } from "./transit-links.ts";
 
-/**
- * `not-reached`: the route doesn't get out of its zone. `unknown`: the zone's databases were not read.
- */
+/** `not-reached`: the route is not advertised. `unknown`: the zone's databases are unavailable. */
 export type LearnState = "learned" | "rejected" | "not-reached" | "unknown";
 
 /** The evaluation of the learning rules for one route at one router. */
 export interface LearnResult {
   readonly zone: string;
-  /** null if it isn't known. */
+  /** null if the zone's databases are unavailable. */
   readonly router: string | null;
-  /** The router's port by which it comes. */
+  /** The router port through which the route is learned. */
   readonly port: string | null;
   readonly state: LearnState;
   readonly checks: readonly RuleResult[];
-  /** What was learned: its row in the zone's northbound database. */
+  /** The learned static route in the zone's NB. */
   readonly learned: RowRef | null;
 }
 
-/** Which zone, and which router of it, somebody asks about. */
+/** Selects a zone, or one router in it. */
 export interface RouterSelector {
   readonly zone: string;
   readonly router: string | null;
@@ -53,8 +51,10 @@ export function matchesSelector(
 }
 
 /**
- * @param written whether the route is there, or only would be
- * @param to where it is asked about; null: wherever it could get to
+ * Evaluates a route at each router of a zone.
+ *
+ * @param written false if the route is hypothetical, i.e. not in IC-SB
+ * @param to the routers to evaluate; null for all routers on the route's transit switch
  */
 export function evaluateLearning(
   fleet: FleetState,
@@ -72,7 +72,7 @@ export function evaluateLearning(
     if (isOwn || (!isThere && to === null)) return [];
     return [{ zone: name, router: null, port: null, state: "unknown", checks: [], learned: null }];
   }
-  // Nobody wonders that a router doesn't learn from itself, unless it is asked for by name.
+  // Omit the advertising router unless it was selected by name.
   const isSelected = (router: LogicalRouter) =>
     matchesSelector(to, name, router.name) &&
     ((to?.router ?? null) !== null || route.external_ids.get("lr-id") !== router._uuid);
@@ -109,7 +109,7 @@ function evaluateLearningAtRouter(
   });
 }
 
-/** A router that somebody asks about, and that has no port there. */
+/** Creates the result for a selected router that is not attached to the route's transit switch. */
 function createUnattachedResult(
   view: ZoneView,
   zone: string,

@@ -1,4 +1,3 @@
-/** All routes of all zones, on their way out and on their way in: those that are kept back, too. */
 import type { DecidingRow } from "../model/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import { withMemoization } from "../state/fleet-state.ts";
@@ -7,15 +6,15 @@ import type { LearnResult } from "./learn-results.ts";
 import { listRoutePropagations } from "./propagation.ts";
 import { listFailedRules } from "./rule-results.ts";
 
-/** `pending`: nothing keeps it back, and the zone's controller has not done it yet. */
+/** All values of `RouteState`. */
 export const ROUTE_STATES = ["advertised", "learned", "filtered", "pending"] as const;
 /** The state of a `ListedRoute`. A `pending` route passes all rules but is not yet written. */
 export type RouteState = (typeof ROUTE_STATES)[number];
 
-/** A route as one router sees it: it advertises or learns it, or one of its zone's rules is against that. */
+/** A route that one router advertises, learns or filters. */
 export interface ListedRoute {
   readonly zone: string;
-  /** null if the zone's own databases were not read. */
+  /** null if the zone's databases are unavailable. */
   readonly router: string | null;
   readonly state: RouteState;
   readonly prefix: string;
@@ -23,14 +22,13 @@ export interface ListedRoute {
   readonly transitSwitch: string;
   /** The zone that advertises it. */
   readonly from: string;
-  /** Why it is not where it could be, or why it is about to go. */
+  /** Why the route is filtered, pending or about to be removed. */
   readonly reason?: string;
   readonly decidedBy?: DecidingRow;
 }
 
 /**
- * Lists the advertised, learned, filtered and pending routes of all zones, like `ovn-ic route list`.
- *
+ * Lists the advertised, learned, filtered and pending routes of all zones, like `ovn-icctl route list`.
  * @example const filtered = listRoutes(fleet).filter(({ state }) => state === "filtered");
  */
 export function listRoutes(fleet: FleetState): ListedRoute[] {
@@ -43,7 +41,7 @@ export function listRoutes(fleet: FleetState): ListedRoute[] {
   });
 }
 
-/** How far a route is on its way out of its zone, or into a router. */
+/** Derives the state of a route from its rule results. */
 export function getRouteState(step: AdvertiseResult | LearnResult): RouteState {
   if ("learned" in step) {
     if (step.learned !== null) return "learned";

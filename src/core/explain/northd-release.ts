@@ -1,16 +1,16 @@
-/** Which release of northd a zone has: it decides which of several routes takes the packets. */
+/** Detects the ovn-northd release, which affects route selection. */
 import type { ZoneView } from "../model/index.ts";
 import { compareNatural } from "../util/natural-order.ts";
 
 /** The OVN release of a zone's ovn-northd. */
 export interface NorthdRelease {
-  /** As `26.03`. */
+  /** For example, `26.03`. */
   readonly release: string;
-  /** false: northd has not said it, and the schema of its database is all that there is to go by. */
+  /** false if ovn-northd did not report its version and the release was inferred from the NB schema. */
   readonly certain: boolean;
 }
 
-/** Versions of the northbound schema from which on northd treats routes in another way. */
+/** The first NB schema version of each release that changed route selection. */
 const RELEASE_BY_SCHEMA: readonly (readonly [schema: string, release: string])[] = [
   ["7.19", "26.09"],
   ["7.11", "25.03"],

@@ -1,10 +1,12 @@
-/** By which of a router's ports a static route leads. */
 import type { ZoneView } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
 import { parseNexthop, parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "../schema/nb.ts";
 
-/** undefined: by none. northd leaves such a route out, as it does one whose BFD session is down. */
+/**
+ * Finds a static route's output port. Returns undefined if there is none or its BFD session is down;
+ * ovn-northd ignores such routes.
+ */
 export function findOutputPort(
   view: ZoneView,
   router: LogicalRouter,
@@ -18,12 +20,12 @@ export function findOutputPort(
   return ports.find((port) => isOnPortNetwork(port, address));
 }
 
-/** Whether an address is in one of the networks of a router's port. */
+/** Whether an address is in one of a router port's networks. */
 export function isOnPortNetwork(port: LogicalRouterPort, address: Address): boolean {
   return findPortAddressFor(port, address) !== undefined;
 }
 
-/** The address of a router's port in the network of another address. */
+/** Finds the router port's address in the same subnet as `address`. */
 export function findPortAddressFor({ networks }: LogicalRouterPort, address: Address): Address | undefined {
   const prefixes = networks.flatMap((text) => parsePrefix(text) ?? []);
   const found = prefixes.find((prefix) => prefixContains(prefix, address));

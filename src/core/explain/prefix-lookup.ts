@@ -1,4 +1,4 @@
-/** Which prefix a question is about, and which there are near it. */
+/** Resolves a query to a prefix and finds overlapping prefixes. */
 import { networkKey } from "../model/index.ts";
 import type { Address, Prefix } from "../net/prefix.ts";
 import { clearHostBits, formatPrefix, parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
@@ -8,23 +8,23 @@ import type { FleetState } from "../state/fleet-state.ts";
 /** A known prefix that contains the queried prefix or is contained in it. */
 export interface NearbyPrefix {
   readonly prefix: string;
-  /** As seen from what was asked for. */
+  /** Relative to the queried prefix. */
   readonly relation: "less-specific" | "more-specific";
 }
 
 /**
- * The network that a text stands for: of an address, the longest one that covers it; null if there is none.
- * What is no prefix stands for itself, as in the databases.
+ * Resolves a query to a network. An address resolves to its longest matching prefix, or null if there is
+ * none. An invalid prefix is returned unchanged, because the databases can contain one.
  */
 export function resolveQueryNetwork(networks: LazyNetworks, text: string): string | null {
   const address = parseAddress(text);
   return address === null ? networkKey(text) : (findCoveringPrefixes(networks(), address)[0] ?? null);
 }
 
-/** So many are named, of each relation. */
+/** Limit per relation. */
 const MAX_NEARBY_PREFIXES = 3;
 
-/** Prefixes that are there, and are not quite what was asked for: the nearest first. */
+/** Finds less specific and more specific prefixes, closest first. */
 export function findNearbyPrefixes(networks: LazyNetworks, network: string): NearbyPrefix[] {
   const asked = parsePrefix(network);
   if (asked === null) return [];
@@ -43,7 +43,7 @@ export function findNearbyPrefixes(networks: LazyNetworks, network: string): Nea
   ];
 }
 
-/** The longest first. */
+/** Returns the prefixes that contain `inner`, longest first. */
 function findCoveringPrefixes(networks: readonly Prefix[], inner: Address | Prefix): string[] {
   return networks
     .filter((prefix) => prefixContains(prefix, inner))
@@ -51,12 +51,12 @@ function findCoveringPrefixes(networks: readonly Prefix[], inner: Address | Pref
     .map(formatPrefix);
 }
 
-/** All networks that some router could advertise, or that some zone does: found when they are asked for. */
+/** Computes on demand all networks that are or could be advertised. */
 export type LazyNetworks = () => readonly Prefix[];
 
 const networkCache = new WeakMap<FleetState, readonly Prefix[]>();
 
-/** @param written how those of routes are written, if the world has not all routes */
+/** @param written the prefixes of all routes, if `fleet` contains only some of them */
 export function createLazyNetworks(fleet: FleetState, written?: ReadonlySet<string>): LazyNetworks {
   return () => {
     const before = networkCache.get(fleet);
@@ -67,7 +67,7 @@ export function createLazyNetworks(fleet: FleetState, written?: ReadonlySet<stri
   };
 }
 
-/** Not as they were read: a world can have other rows. */
+/** Yields the prefixes of all routes. Uses the rows of `fleet`, which can differ from its dumps. */
 export function* listRoutePrefixes(fleet: FleetState): Generator<string, void, void> {
   const { ic, zones } = fleet;
   for (const route of ic.icSb.Route) yield route.ip_prefix;

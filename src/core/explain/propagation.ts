@@ -1,6 +1,3 @@
-/**
- * All that zones have to offer each other, each with what becomes of it at every router that could learn it.
- */
 import type { Route } from "../schema/ic-sb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 import type { AdvertiseResult } from "./advertise-results.ts";
@@ -8,24 +5,26 @@ import { evaluateAdvertising } from "./advertise-results.ts";
 import type { LearnResult } from "./learn-results.ts";
 import { evaluateLearning } from "./learn-results.ts";
 
-/** A route of a router, on one transit switch that this has a port on, or should have. */
+/** A router's route on one transit switch, and the result at each router that could learn it. */
 export interface RoutePropagation {
   readonly advertisement: AdvertiseResult;
   readonly transitSwitch: string;
-  /** Its row, or the one that it would have; null if it can have none. */
+  /** The actual or hypothetical IC-SB row; null if no row can be built. */
   readonly route: Route | null;
-  /** In zones whose own databases were read. */
+  /** Covers only zones whose databases are available. */
   readonly learnResults: readonly LearnResult[];
 }
 
-/** To be used up within `settled`: there are many, and they have much in common. */
+/**
+ * Yields the propagation of every route. Consume it inside `withMemoization`, because routes share most work.
+ */
 export function* listRoutePropagations(fleet: FleetState): Generator<RoutePropagation> {
   const zones = [...fleet.zones.values()];
   const read = zones.filter(({ view }) => view !== null);
   for (const owner of zones) {
     for (const { advertisement, route } of evaluateAdvertising(fleet, owner, null)) {
       const { transitSwitch, advertised } = advertisement;
-      // A router without a port on any has nothing to do with other zones.
+      // Skip routers that are not attached to any transit switch.
       if (transitSwitch === null) continue;
       const isOffered = advertised !== null && route !== null;
       const learnResults = isOffered

@@ -1,4 +1,4 @@
-/** Whether what a router has learned from another zone leaves it again by a routing protocol, as BGP. */
+/** Determines whether a router redistributes a learned route into a routing protocol such as BGP. */
 import type { ZoneView } from "../model/index.ts";
 import { isLearnedRoute, isTrue, STATIC_ROUTES_BY_NETWORK } from "../model/index.ts";
 import type { LogicalRouter } from "../schema/nb.ts";
@@ -6,13 +6,13 @@ import { detectNorthdRelease } from "./northd-release.ts";
 
 /** How a router redistributes a learned route into a dynamic routing protocol. */
 export interface Redistribution {
-  /** The word of `dynamic-routing-redistribute` that such a route leaves by. */
+  /** The `dynamic-routing-redistribute` value that applies to the route. */
   readonly token: "connected" | "static" | "hub-spoke";
-  /** The router's ports that announce it; none if that word is not among theirs. */
+  /** The router ports that have this value and therefore announce the route. */
   readonly ports: readonly string[];
 }
 
-/** null if the router speaks no such protocol, or has learned nothing. */
+/** Returns null if dynamic routing is disabled or the router has not learned the network. */
 export function findRedistribution(
   view: ZoneView,
   router: LogicalRouter,
@@ -33,7 +33,7 @@ export function findRedistribution(
   return { token, ports: ports.map(({ name }) => name).sort() };
 }
 
-/** An origin that northd doesn't know counts as static. */
+/** ovn-northd treats an unknown origin as static. */
 function getRedistributeToken(origin: string | undefined, release: string): Redistribution["token"] {
   if (origin === "connected") return "connected";
   return origin === "connected-dynamic" && release >= "26.09" ? "hub-spoke" : "static";

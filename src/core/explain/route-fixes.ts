@@ -1,4 +1,4 @@
-/** What would let a route pass a rule, where one value in one row does. */
+/** Suggests fixes for route rejections that a single column change can resolve. */
 
 import { quoteCtlValue, undrainFix, uniqueNameOrUuid } from "../diagnostics/fixes.ts";
 import type { DecidingRow, ZoneView } from "../model/index.ts";
@@ -8,16 +8,16 @@ import { clearHostBits, formatPrefix, parsePrefix } from "../net/prefix.ts";
 import { parsePrefixList, prefixListMatches } from "../net/prefix-list.ts";
 import type { Rejection } from "../reconcilers/index.ts";
 
-/** A value of a row of the zone's northbound database. */
+/** A change to one value in the zone's NB. */
 export interface RouteFix {
   readonly table: string;
   readonly uuid: string;
   readonly column: string;
   /** The key, if the column is a map. */
   readonly key: string | null;
-  /** null: the key is to go. */
+  /** null to remove the key. */
   readonly value: string | null;
-  /** The same, as words of a command line. */
+  /** The argv of a command that makes the change. */
   readonly command: readonly string[];
 }
 
@@ -30,11 +30,11 @@ type OptionDecision = DecidingRow & { readonly option: string };
 /** The route that a rule rejected. */
 export interface RejectedRoute {
   readonly prefix: string;
-  /** How many routes its zone has in the global database. */
+  /** The number of routes that the advertising zone has in IC-SB. */
   readonly routes?: number;
 }
 
-/** By reason: what is to be done about the option that decides. */
+/** The option change that resolves each rejection reason. */
 const FIXES_BY_REASON: Readonly<
   Record<string, (decision: OptionDecision, prefix: Prefix, routes: number) => ColumnChange>
 > = {
@@ -52,7 +52,7 @@ const FIXES_BY_REASON: Readonly<
   "allow-list": ({ option: name, value }, prefix) =>
     optionChange(name, [...splitEntries(value), formatPrefix(clearHostBits(prefix))].join()),
   "prefix-too-short": ({ option: name }, prefix) => optionChange(name, String(prefix.length)),
-  // With one more, for a route that isn't there yet.
+  // Allow one more, in case the route is not advertised yet.
   "too-many-routes": ({ option: name }, _, routes) => optionChange(name, String(routes + 1)),
 };
 
@@ -60,7 +60,7 @@ function enableOption({ option: name }: OptionDecision): ColumnChange {
   return optionChange(name, "true");
 }
 
-/** Taken away, an option of a port lets that of its router or zone count: only a value of its own decides. */
+/** Sets the option to false, because removing it would fall back to the router's or zone's value. */
 function disableOption({ option: name }: OptionDecision): ColumnChange {
   return optionChange(name, name === "ic-route-filter-tag" ? null : "false");
 }
@@ -101,7 +101,7 @@ function buildFixCommand(
   return ["ovn-nbctl", "set", table, row, `${name}=${quoteCtlValue(value ?? "")}`];
 }
 
-/** What ovn-nbctl finds a row by, and people too, if that is possible. */
+/** Formats the record argument for ovn-nbctl: the name if it is unique, otherwise the UUID. */
 function formatRecordArg({ nb }: ZoneView, { table, uuid: _uuid, name }: DecidingRow): string {
   if (table === "NB_Global") return ".";
   return uniqueNameOrUuid(

@@ -1,7 +1,4 @@
-/**
- * What takes packets for a network another way than the router's route to it does: routes to parts of the
- * network, since the longest prefix wins, and policies.
- */
+/** Finds the more specific routes and the policies that take precedence over a route. */
 import type { RowRef, ZoneView } from "../model/index.ts";
 import { networkKey } from "../model/index.ts";
 import { parsePrefix, prefixContains } from "../net/prefix.ts";
@@ -14,14 +11,16 @@ import { describePolicyAction, findOverridingPolicy, parseRouterPolicies } from 
 export interface RouteOverride {
   readonly kind: CompetingRoute["kind"] | "policy";
   readonly row: RowRef;
-  /** Which packets, and where they go, for people. */
+  /** Describes the affected traffic and where it goes. */
   readonly text: string;
 }
 
-/** A network with more parts is one that others are cut from, as 10.0.0.0/8, and that is no news. */
+/**
+ * A network with more subnets is an aggregate such as 10.0.0.0/8, where more specific routes are expected.
+ */
 const MAX_SUBNETS = 20;
 
-/** The networks that are a part of another one; none if there are many. */
+/** Finds the subnets of `network` among `texts`. Returns none if there are more than `MAX_SUBNETS`. */
 export function findSubnets(texts: Iterable<string>, network: string): ReadonlySet<string> {
   const whole = parsePrefix(network);
   const parts = new Set<string>();
@@ -35,7 +34,7 @@ export function findSubnets(texts: Iterable<string>, network: string): ReadonlyS
   return parts;
 }
 
-/** @param parts those of which there may be routes; what the router is connected to is found here */
+/** @param parts subnets that may have routes; connected subnets are added automatically */
 export function findRouteOverrides(
   view: ZoneView,
   router: LogicalRouter,
@@ -76,7 +75,7 @@ function findPolicyOverrides(
   if (!rule) return [];
   const { _uuid: uuid, priority, match } = rule.policy;
   const row: RowRef = { database: "nb", table: "Logical_Router_Policy", uuid, name: `${priority} ${match}` };
-  const which = rule.isNarrow ? "what matches it" : "all";
+  const which = rule.isNarrow ? "matching traffic" : "all traffic";
   return [
     {
       kind: "policy",

@@ -1,27 +1,24 @@
-/**
- * Routers' policies (ovn-nb(5), Logical_Router_Policy), which are asked after all routes, and decide in their
- * place.
- */
+/** Router policies (ovn-nb(5), Logical_Router_Policy), which run after routing and can override it. */
 import type { ZoneView } from "../model/index.ts";
 import type { Prefix } from "../net/prefix.ts";
 import { parsePrefix, prefixContains } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPolicy } from "../schema/nb.ts";
 
-/** Which packets a policy is about. */
+/** The packets that a policy matches. */
 interface PolicyScope {
-  /** null: whatever their destination. */
+  /** Destination prefixes; null for any destination. */
   readonly to: readonly Prefix[] | null;
   readonly family: 4 | 6 | null;
-  /** Whether they must have something besides. */
+  /** Whether the match has further conditions. */
   readonly isNarrow: boolean;
 }
 
-/** A policy that can be understood. */
+/** A policy whose match could be parsed. */
 export interface ParsedPolicy extends PolicyScope {
   readonly policy: LogicalRouterPolicy;
 }
 
-/** Those that can be understood, the first to be asked first; what is behind another one's jump is not. */
+/** Parses a router's policies, highest priority first. Skips unsupported matches and policies in chains. */
 export function parseRouterPolicies(view: ZoneView, router: LogicalRouter): ParsedPolicy[] {
   return router.policies
     .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
@@ -33,7 +30,7 @@ export function parseRouterPolicies(view: ZoneView, router: LogicalRouter): Pars
     });
 }
 
-/** The policy that sends packets for a network another way than a route to it does, if there is one. */
+/** Finds the policy that drops traffic for `prefix` or reroutes it away from `nexthop`. */
 export function findOverridingPolicy(
   rules: readonly ParsedPolicy[],
   prefix: Prefix,
@@ -43,10 +40,10 @@ export function findOverridingPolicy(
   return rule !== undefined && divertsTraffic(rule.policy, nexthop) ? rule : undefined;
 }
 
-/** Where it sends packets, for people. */
+/** Describes a drop or reroute action. */
 export function describePolicyAction({ action, nexthop, nexthops }: LogicalRouterPolicy): string {
   const targets = [...nexthops, ...(nexthop === null ? [] : [nexthop])].join(", ");
-  return action === "drop" ? "drops" : `sends to ${targets}`;
+  return action === "drop" ? "drops" : `reroutes to ${targets}`;
 }
 
 function covers({ to, family }: PolicyScope, prefix: Prefix): boolean {
@@ -54,7 +51,6 @@ function covers({ to, family }: PolicyScope, prefix: Prefix): boolean {
   return to === null || to.some((one) => prefixContains(one, prefix));
 }
 
-/** Whether packets go another way than the route's. */
 function divertsTraffic({ action, nexthop, nexthops }: LogicalRouterPolicy, routeNexthop: string): boolean {
   return (
     action === "drop" ||
@@ -62,10 +58,7 @@ function divertsTraffic({ action, nexthop, nexthops }: LogicalRouterPolicy, rout
   );
 }
 
-/**
- * Reads a match (ovn-sb(5), Logical_Flow) of the kind that is written for policies: conditions that must all
- * hold. null for any other, of which nothing is said.
- */
+/** Parses a match (ovn-sb(5), Logical_Flow) that is a simple conjunction. Returns null for any other. */
 function parsePolicyScope(view: ZoneView, match: string): PolicyScope | null {
   let scope: PolicyScope = { to: null, family: null, isNarrow: false };
   for (const text of match.split("&&")) {
@@ -86,7 +79,7 @@ function parsePolicyScope(view: ZoneView, match: string): PolicyScope | null {
   return scope;
 }
 
-/** A prefix, several in braces, or an address set. */
+/** Parses a prefix, a set of prefixes in braces, or an address set. */
 function parseNetworks(view: ZoneView, value: string): Prefix[] | null {
   const set = value.startsWith("$") ? view.nbIndexes.addressSetByName.get(value.slice(1)) : undefined;
   const texts = set?.addresses ?? value.replace(/^\{(.*)\}$/s, "$1").split(",");

@@ -1,4 +1,3 @@
-/** What stands between a route and a router, rule by rule, in the order in which it counts. */
 import type { DecidingRow, ReasonCode, ZoneView } from "../model/index.ts";
 import { nbGlobalRef } from "../model/index.ts";
 import { formatPrefix, parsePrefix, prefixContains } from "../net/prefix.ts";
@@ -12,15 +11,13 @@ export interface RuleResult {
   /** Rule name, unique within one evaluation. */
   readonly rule: string;
   readonly state: "passed" | "rejected" | "not-reached";
-  /**
-   * Why it stops here, for programs; of a rule that is not reached, why it would if nothing before it did.
-   */
+  /** Why the rule rejects the route or, if it is not reached, why it would. */
   readonly reason?: ReasonCode;
-  /** The row that decides, and its option if that does. */
+  /** The row, and possibly the option, that caused the rejection. */
   readonly decidedBy?: DecidingRow;
-  /** Entries of a list that allows only a part of the prefix: they are longer than somebody meant. */
+  /** Allow list entries that cover only part of the prefix, which usually indicates a wrong prefix length. */
   readonly moreSpecific?: readonly string[];
-  /** What would let it pass, if one value does. */
+  /** A single change that would satisfy the rule. */
   readonly fix?: RouteFix;
 }
 
@@ -38,7 +35,7 @@ function internRuleResult(rule: string, state: keyof typeof internedResults): Ru
   return result;
 }
 
-/** @param reached whether the first rule is reached at all */
+/** @param reached false to mark all rules as not reached */
 export function buildRuleResults(
   view: ZoneView,
   evaluations: readonly RuleEvaluation[],

@@ -1,6 +1,6 @@
 /**
- * What is read to tell of routes. Of one network that is little: a first look finds out how networks are
- * written, a second one reads the rows of this one.
+ * The tables that route commands read. A query for one network takes two passes: the first finds how prefixes
+ * are spelled in the databases, and the second reads only the matching rows.
  */
 import { networkKey } from "../model/index.ts";
 import { parseAddress, parsePrefix, prefixContains } from "../net/prefix.ts";
@@ -11,7 +11,7 @@ import { iterateDumps } from "../state/fleet-state.ts";
 import type { RowSelection, TableSelection } from "../state/table-selection.ts";
 import { findSubnets } from "./route-overrides.ts";
 
-/** All that planners of routes look at, and who a zone is. */
+/** The tables needed to identify a zone and evaluate its routes. */
 export const ROUTE_TABLES: TableSelection = {
   icNb: { Transit_Switch: ["name"] },
   icSb: { Availability_Zone: true, Gateway: true, Encap: true, Port_Binding: true, Route: true },
@@ -36,12 +36,12 @@ export const ROUTE_TABLES: TableSelection = {
   },
 };
 
-/** The tables that grow with the routes of all zones. */
+/** The tables whose size is proportional to the number of routes in all zones. */
 const LARGE_TABLES = { icSb: "Route", nb: "Logical_Router_Static_Route" } as const;
 
 const DISTINCT_PREFIXES: RowSelection = { columns: ["ip_prefix"], distinct: true };
 
-/** The first look: for `collectStoredPrefixes`. */
+/** The first pass, for `collectStoredPrefixes`. */
 export const PREFIX_TABLES: TableSelection = {
   icNb: {},
   icSb: { [LARGE_TABLES.icSb]: DISTINCT_PREFIXES },
@@ -49,7 +49,7 @@ export const PREFIX_TABLES: TableSelection = {
   sb: {},
 };
 
-/** The networks of all routes, as they are written: by their address, or by that of a host in it. */
+/** Collects the prefixes of all routes as stored, including any host bits. */
 export function collectStoredPrefixes(dumps: FleetDumps): ReadonlySet<string> {
   const texts = new Set<string>();
   for (const [, dump] of iterateDumps(dumps))
@@ -58,13 +58,13 @@ export function collectStoredPrefixes(dumps: FleetDumps): ReadonlySet<string> {
   return texts;
 }
 
-/** Asking a server for so many texts, one by one, is no longer better than reading all. */
+/** Above this number of selects, reading the whole table is faster. */
 const MAX_PREFIX_SELECTS = 50;
 
 /**
- * What explains one network, or one address.
+ * Selects the rows needed to explain one network or address.
  *
- * @param written the networks that there are, as after `PREFIX_TABLES`
+ * @param written the result of `collectStoredPrefixes`
  */
 export function selectTablesForNetwork(written: ReadonlySet<string>, asked: string): TableSelection {
   const address = parseAddress(asked);
@@ -85,7 +85,7 @@ export function selectTablesForNetwork(written: ReadonlySet<string>, asked: stri
   };
 }
 
-/** Whether some zone learns only so many routes: then all have to be read, since each counts. */
+/** Whether any zone limits its learned routes. Evaluating the limit requires all routes. */
 export function hasRouteLimit({ zones }: FleetState): boolean {
   return [...zones.values()].some(({ view }) => view !== null && ROUTE_QUOTA.isSet(view));
 }

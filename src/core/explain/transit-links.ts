@@ -1,7 +1,4 @@
-/**
- * What has to be there before any rule is asked: a router's port on a transit switch, known in the global
- * database.
- */
+/** Checks the precondition of all route rules: the router has a transit switch port registered in IC-SB. */
 import type { ZoneView } from "../model/index.ts";
 import {
   icPortRef,
@@ -15,13 +12,13 @@ import type { Rejection } from "../reconcilers/index.ts";
 import type { LogicalRouter, LogicalSwitch, LogicalSwitchPort } from "../schema/nb.ts";
 
 export interface TransitLink {
-  /** null: the router has no port on any. */
+  /** null if the router is not attached to any transit switch. */
   readonly transitSwitch: string | null;
-  /** Why it doesn't count; null if it does. */
+  /** Why the link is unusable; null if it is usable. */
   readonly drop: Rejection | null;
 }
 
-/** The transit switches that a router has a port on, or should have; there is always one approach. */
+/** Lists a router's working and broken links to transit switches. Returns at least one entry. */
 export function listTransitLinks(view: ZoneView, router: LogicalRouter): TransitLink[] {
   const found = new Map<string, Rejection | null>();
   for (const uuid of router.ports) {
@@ -54,7 +51,7 @@ function checkTransitLink(
   if (listTransitPorts(view, router, transitSwitch).length > 0) return null;
   const binding = view.icSbIndexes.portByName.get(port.name);
   if (binding !== undefined) return { reason: "port-without-router", decidedBy: icPortRef(binding) };
-  // northd makes its row first, and the zone's controller reads that.
+  // The controller registers a port only after ovn-northd has created its SB Port_Binding.
   const isBound = view.sbIndexes.portByName.has(port.name);
   return {
     reason: isBound ? "port-not-registered" : "port-not-in-southbound",

@@ -1,4 +1,3 @@
-/** What one database holds at one time: read at once, by one transaction. */
 import type { JsonObject, JsonValue, OvsSchema, TlsOptions } from "ovsdb-client-ts";
 import {
   isJsonObject,
@@ -18,24 +17,26 @@ import { applyRowSelection, toRowSelection } from "./table-selection.ts";
 /** The contents of one database, read in a single transaction. */
 export interface DatabaseDump {
   readonly database: DatabaseName;
-  /** Where it was read. */
+  /** The remote that served the dump. */
   readonly remote: string;
-  /** When: ISO 8601, UTC. */
+  /** Time of the dump: ISO 8601, UTC. */
   readonly timestamp: string;
   /** The server's schema (RFC 7047 §3.2). */
   readonly schema: JsonObject;
-  /** null if nobody asked, or the server has nothing to say. */
+  /** The server's status; null if it was not probed or does not report one. */
   readonly server: ServerState | null;
-  /** What is to be said of all its servers, if somebody has asked. */
+  /** The status of all servers of the database, if they were probed. */
   readonly probe?: ProbeReport;
-  /** Rows as `select` gives them, by table; those that this program knows and the server has. */
+  /**
+   * Rows in `select` format, by table. Contains only tables that both this package and the server support.
+   */
   readonly tables: Readonly<Record<string, readonly JsonValue[]>>;
 }
 
 /** Why a database could not be read. */
 export interface UnreachableDatabase {
   readonly database: DatabaseName;
-  /** Where it should be; null if nobody said. */
+  /** null if no remote is configured. */
   readonly remote: string | null;
   readonly reason: string;
   readonly probe?: ProbeReport;
@@ -53,9 +54,9 @@ export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDu
   return "tables" in dumpResult;
 }
 
-/** For people: which database, where, and why not. */
+/** Formats the database name, the remote and the error for display. */
 export function describeUnreachable({ database, remote, reason }: UnreachableDatabase): string {
-  const name = { nb: "NB", sb: "SB", icNb: "IC NB", icSb: "IC SB" }[database];
+  const name = { nb: "NB", sb: "SB", icNb: "IC-NB", icSb: "IC-SB" }[database];
   return remote === null || reason.startsWith(remote)
     ? `${name}: ${reason}`
     : `${name}: ${remote}: ${reason}`;
@@ -74,11 +75,11 @@ export interface DumpOptions {
 
 const REQUEST_TIMEOUT_MS = 30_000;
 /**
- * Milliseconds to connect, and for what each server says of itself: one that hangs must not hold up what the
- * others know. TLS on a busy server takes more than the second that a client gives it that has others to try.
+ * Timeout for connecting to and probing one server, so that a hung server does not delay the dump. It exceeds
+ * the client's default of one second, which is too short for a TLS handshake with a busy server.
  */
 const PROBE_TIMEOUT_MS = 5000;
-/** Bytes: a table of 400,000 routes. */
+/** Enough for a table of 400,000 routes. */
 const MAX_MESSAGE_BYTES = 128 * 1024 * 1024;
 
 /**
@@ -99,7 +100,7 @@ export async function dumpDatabase(
   const hasSeveral = remotes.includes(",");
   const pendingProbe =
     isFullDump || hasSeveral ? probeServers(SCHEMAS[database].name, remotes, probeOptions) : undefined;
-  // Of several servers the first to be tried may be one that says nothing for half a minute.
+  // Skip unresponsive servers, which would otherwise block the dump until the request timeout.
   const reachable = hasSeveral
     ? (await pendingProbe)?.servers.flatMap(({ remote, reason }) => (reason === null ? remote : []))
     : undefined;
@@ -123,7 +124,7 @@ async function fetchTables(
   const session = new Session({
     remotes,
     database: description.name,
-    // Everybody may be asked who has the rows: a follower, and a relay too.
+    // Followers and relays can serve reads.
     leaderOnly: false,
     retry: false,
     connectTimeout: Math.min(timeout, PROBE_TIMEOUT_MS),
@@ -135,7 +136,7 @@ async function fetchTables(
     await session.whenUp({ timeout });
     const timestamp = new Date().toISOString();
     const schema = await session.request("get_schema", [description.name], { timeout });
-    if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is no schema");
+    if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
     const served = parseConstantSchema(schema).tables;
     const names = Object.keys(description.tables).filter(
       (name) =>
@@ -163,7 +164,7 @@ interface SelectOperation extends JsonObject {
   readonly table: string;
 }
 
-/** A server takes one value for each condition: as many selects as there are values. */
+/** Builds one `select` per value, because the conditions of a `select` cannot express OR. */
 function buildSelects(
   table: string,
   schema: OvsSchema,
@@ -182,16 +183,16 @@ function extractRows(reply: JsonValue, index: number, table: string): readonly J
   const result = Array.isArray(reply) ? reply[index] : undefined;
   if (isJsonObject(result) && Array.isArray(result.rows)) return result.rows;
   const details = isJsonObject(result) ? `: ${String(result.error)} ${String(result.details ?? "")}` : "";
-  throw new ProtocolError(`table ${table} could not be read${details}`);
+  throw new ProtocolError(`cannot read table ${table}${details}`);
 }
 
-/** Distinct values are no rows, but are read as if they were: each gets a uuid that no row has. */
+/** Adds a placeholder UUID to a result of a `distinct` selection, so that it can be loaded as a row. */
 function withSyntheticUuid(row: JsonValue, index: number): JsonValue {
   if (!isJsonObject(row) || Object.hasOwn(row, "_uuid")) return row;
   return { _uuid: ["uuid", `00000000-0000-0000-0000-${String(index).padStart(12, "0")}`], ...row };
 }
 
-/** Of a capture only what is needed: what the server would have answered, had it been asked for less. */
+/** Reduces a dump to what the server would have returned for `selection`. */
 export function filterDump(dump: DumpResult, selection: DatabaseSelection): DumpResult {
   if (!isDatabaseDump(dump)) return dump;
   const kept = Object.entries(dump.tables).flatMap(([table, rows]) => {
@@ -203,7 +204,7 @@ export function filterDump(dump: DumpResult, selection: DatabaseSelection): Dump
   return { ...dump, tables: Object.fromEntries(kept) };
 }
 
-/** What a column of texts has, in the rows as they were read. */
+/** Lists the values of a string column. */
 export function listColumnStrings({ tables }: DatabaseDump, table: string, column: string): string[] {
   return (tables[table] ?? []).flatMap((row) => {
     const text = isJsonObject(row) ? row[column] : undefined;
@@ -212,8 +213,9 @@ export function listColumnStrings({ tables }: DatabaseDump, table: string, colum
 }
 
 /**
- * The rows of a capture, as planners read them. @throws ProtocolError, SchemaError for what is no capture of
- * that database.
+ * Loads a dump into an in-memory database.
+ *
+ * @throws ProtocolError or SchemaError if the dump does not match the schema.
  */
 export function loadDump<S extends OvsSchema>(
   description: S,

@@ -22,12 +22,12 @@ export function encodeDumpResult(dumpResult: DumpResult): JsonObject {
   return { ...rest, server: server === null ? null : { ...server }, tables: { ...tables } };
 }
 
-/** @throws SnapshotError */
+/** Decodes the result of `encodeDumpResult`. @throws SnapshotError if it is invalid. */
 export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
   const name = getJsonMember(json, "database");
   const database = DATABASE_NAMES.find((one) => one === name);
   if (database === undefined)
-    throw new SnapshotError(`it is no snapshot: there is no database ${String(name)}`);
+    throw new SnapshotError(`invalid snapshot: unknown database ${String(name)}`);
   const [remote, reason, timestamp] = [
     getJsonMember(json, "remote"),
     getJsonMember(json, "reason"),
@@ -44,10 +44,10 @@ export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
     !isJsonObject(schema) ||
     !isJsonObject(tables)
   )
-    throw new SnapshotError(`it is no snapshot: ${database} is incomplete`);
+    throw new SnapshotError(`invalid snapshot: the dump of ${database} is incomplete`);
   const rows = Object.entries(tables).map(([table, list]): [string, readonly JsonValue[]] => {
     if (!Array.isArray(list))
-      throw new SnapshotError(`it is no snapshot: ${database} ${table} is no list of rows`);
+      throw new SnapshotError(`invalid snapshot: expected a list of rows for ${database} table ${table}`);
     return [table, list];
   });
   const server = decodeServerState(getJsonMember(json, "server"));
@@ -55,7 +55,7 @@ export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
   return { ...read, ...known } satisfies DatabaseDump;
 }
 
-/** undefined if there is none, or none that can be read. */
+/** Returns undefined if the report is missing or invalid. */
 function decodeProbeReport(json: JsonValue | undefined): ProbeReport | undefined {
   const timestamp = getString(json, "timestamp");
   if (timestamp === null || Number.isNaN(Date.parse(timestamp))) return undefined;
@@ -105,7 +105,7 @@ function decodeCertificates(json: JsonValue): CertificateInfo[] {
   });
 }
 
-/** A member of an object; undefined if there is none, or no object. */
+/** Returns an own property, or undefined if it is missing or `json` is not an object. */
 export function getJsonMember(json: JsonValue | undefined, name: string): JsonValue | undefined {
   return isJsonObject(json) && Object.hasOwn(json, name) ? json[name] : undefined;
 }

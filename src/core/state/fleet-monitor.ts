@@ -1,6 +1,6 @@
 /**
- * All databases, followed: a world that stays current, and which rows were touched. A database that goes away
- * keeps its last rows, and comes back with what has changed meanwhile.
+ * Monitors all databases, provides the current `FleetState` and reports changed rows. A disconnected database
+ * keeps its rows and reports the differences after it reconnects.
  */
 import type {
   JsonObject,
@@ -34,11 +34,11 @@ export type ChangedRowIds = ReadonlyMap<string, ReadonlySet<Uuid>>;
 
 type Client<D extends DatabaseName> = OvsdbClient<Schemas[D]>;
 
-/** Who follows them connects, and closes. */
+/** The clients to monitor with. The caller connects and closes them. */
 export interface FleetClients {
   readonly icNb: Client<"icNb">;
   readonly icSb: Client<"icSb">;
-  /** null: nobody said where it is. */
+  /** A client is null if its database is not configured. */
   readonly zones: readonly {
     readonly name: string | null;
     readonly nb: Client<"nb"> | null;
@@ -47,20 +47,20 @@ export interface FleetClients {
 }
 
 export interface FleetMonitorListener {
-  /** A row has come, gone or changed. */
+  /** Called when a row is inserted, updated or deleted. */
   rowChanged(database: MonitoredDatabase, table: string, uuid: Uuid): void;
-  /** A database could be read for the first time: all that it has is new. */
+  /** Called instead of `rowChanged` when the initial contents of a database arrive. */
   loaded(database: MonitoredDatabase): void;
-  /** A database went away, or came back. */
+  /** Called when a database disconnects or reconnects. */
   stateChanged(database: MonitoredDatabase): void;
 }
 
 export class FleetMonitor {
   readonly databases: readonly MonitoredDatabase[];
-  /** As whoever follows them calls them; null: as they call themselves. */
+  /** Configured zone names; null to use NB_Global.name. */
   readonly zones: readonly (string | null)[];
 
-  /** @param selection what is followed; default: all that this program knows */
+  /** @param selection the tables to monitor; defaults to all supported tables */
   constructor(
     { icNb, icSb, zones }: FleetClients,
     listener: FleetMonitorListener,
@@ -85,11 +85,11 @@ export class FleetMonitor {
     ];
   }
 
-  /** What there is now. It is to be looked at before the next batch of changes. */
+  /** Returns the current state, which is valid until the next batch of changes. */
   fleet(): FleetState {
     const find = (database: DatabaseName, zone: number | null = null): MonitoredDatabase => {
       const found = this.databases.find((one) => one.database === database && one.zone === zone);
-      if (found === undefined) throw new Error(`no ${database} is followed`);
+      if (found === undefined) throw new Error(`database ${database} is not monitored`);
       return found;
     };
     const dumps: FleetDumps = {
@@ -139,24 +139,23 @@ export class MonitoredDatabase implements DatabaseId {
     });
   }
 
-  /** Whether somebody said where it is. */
   get isConfigured(): boolean {
     return this.#client !== null;
   }
 
-  /** Why it can't be read now; null if it can. */
+  /** Why the database is unavailable; null if it is in sync. */
   get unavailableReason(): string | null {
-    if (this.#replica === null) return "nobody said where it is";
+    if (this.#replica === null) return "no remote configured";
     if (this.#replica.complete) return null;
-    return this.#client?.session.lastError?.message ?? "no answer yet";
+    return this.#client?.session.lastError?.message ?? "no response yet";
   }
 
-  /** The rows are not in it: they are in `rows`. */
+  /** The dump's metadata. Use `rows` for the contents. */
   get dumpResult(): DumpResult {
     const { database, unavailableReason: trouble } = this;
     const remote = this.#client?.session.remote ?? null;
     const probeField = this.#probe === null ? {} : { probe: this.#probe };
-    if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no answer yet", ...probeField };
+    if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no response yet", ...probeField };
     return {
       database,
       remote: remote ?? "",
@@ -168,7 +167,7 @@ export class MonitoredDatabase implements DatabaseId {
     };
   }
 
-  /** Asks all its servers about themselves: some findings are about these. */
+  /** Probes all servers of the database, for the checks that inspect server status. */
   async refreshProbe(remotes: string, options: ProbeOptions): Promise<void> {
     this.#probe = await probeServers(SCHEMAS[this.database].name, remotes, options);
   }
@@ -177,7 +176,7 @@ export class MonitoredDatabase implements DatabaseId {
     const [client, replica] = [this.#client, this.#replica];
     if (client === null || replica === null || !this.#wasLoaded) return createEmptyRowSource(database);
     return {
-      // The replica was made of the tables of that database's description.
+      // The replica was created from this database's schema.
       table: (name) => (replica as unknown as RowSource<Schemas[D]>).table(name),
       get serverSchema() {
         return client.serverSchema;
@@ -185,15 +184,15 @@ export class MonitoredDatabase implements DatabaseId {
     };
   }
 
-  /** Asks for the schema, without which rows can't be kept or diagnosed. @throws OvsdbError */
+  /** Fetches the server's schema, which recordings and checks need. @throws OvsdbError */
   async readSchema(): Promise<void> {
     if (this.#client === null || !this.#wasLoaded) return;
     const schema = await this.#client.session.request("get_schema", [this.#client.database]);
-    if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is no schema");
+    if (!isJsonObject(schema)) throw new ProtocolError("get_schema: the reply is not a schema");
     this.#schema = schema;
   }
 
-  /** Its rows, as if somebody had read them at once. The schema must have been read. */
+  /** Dumps the replica. Call `readSchema` first. */
   dump(): DumpResult {
     const [{ dumpResult: reading }, replica, schema] = [this, this.#replica, this.#schema];
     if (!isDatabaseDump(reading) || replica === null || schema === null) return reading;
@@ -204,7 +203,7 @@ export class MonitoredDatabase implements DatabaseId {
     return { ...reading, schema, tables: Object.fromEntries(tables) };
   }
 
-  /** A row as `select` gives it; null if it is gone. */
+  /** Encodes a row in `select` format; returns null if it does not exist. */
   encode(table: string, uuid: Uuid): JsonObject | null {
     const rows = this.#replica?.table(table);
     const row = rows?.get(uuid);
@@ -216,7 +215,9 @@ function listDataTables(schema: OvsSchema): string[] {
   return Object.keys(schema.tables).filter((name) => !SERVER_CONFIG_TABLES.has(name));
 }
 
-/** What nobody needs is there, too, and empty: planners ask for every table. */
+/**
+ * Builds monitor requests. Unselected tables get an empty request, because reconcilers access every table.
+ */
 export function buildTableRequests<S extends OvsSchema>(
   schema: S,
   selection: DatabaseSelection | undefined,
@@ -228,7 +229,7 @@ export function buildTableRequests<S extends OvsSchema>(
     const columns = wanted === true || !("columns" in wanted) ? wanted : wanted.columns;
     return [name, columns === true ? {} : { columns }];
   });
-  // By the names of the description, and with its columns.
+  // The table and column names come from `schema`.
   return Object.fromEntries(requests) as TableRequests<S>;
 }
 

@@ -1,10 +1,3 @@
-/**
- * All that could be read: the global databases, and those of the zones that somebody said where to find. Live
- * or from a file, it is the same.
- *
- * What could not be read is known to be unknown: a zone without its own databases has no view, and whoever
- * asks says so.
- */
 import type { DatabaseSchema, OvsSchema, ReplicaTable } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "../model/index.ts";
@@ -44,20 +37,20 @@ export interface ZoneState {
 /** A zone whose NB, SB and IC databases were all read. */
 export type LoadedZone = ZoneState & { readonly view: ZoneView };
 
-/** The rows of what was read, database by database; those of zones in the order of the readings. */
+/** The rows of each database. `zones` has the same order as `FleetDumps.zones`. */
 export interface FleetRows extends Pick<ZoneSources, "icNb" | "icSb"> {
   readonly zones: readonly Pick<ZoneSources, "nb" | "sb">[];
 }
 
-/** The rows of any of these databases. */
+/** The rows of any one database. */
 export type AnyRowSource = FleetRows["icNb" | "icSb"] | FleetRows["zones"][number]["nb" | "sb"];
 
-/** A table by a name that the description of its database has. */
+/** Returns a table by name. The name must be in the database's schema. */
 export function getTable(rows: AnyRowSource, name: string): ReplicaTable {
   return (rows as RowSource<OvsSchema>).table(name);
 }
 
-/** A database that could not be read, to those who only look at rows: it has none. */
+/** The schema of an unreachable database, which appears empty. */
 const EMPTY_SCHEMA: DatabaseSchema = { name: "", version: "", tables: new Map() };
 
 /**
@@ -112,7 +105,7 @@ export class FleetState {
       const dumps = this.dumps.zones[i];
       if (dumps === undefined) continue;
       const own = nb.table("NB_Global")[Symbol.iterator]().next().value?.name;
-      // Two deployments may call themselves the same: the second one goes by what it is called here.
+      // If two zones have the same NB_Global.name, the second one uses its configured name.
       const name = pickUniqueName([own, dumps.name], found);
       const all = [dumps.nb, dumps.sb, this.dumps.icNb, this.dumps.icSb].every(isDatabaseDump);
       const view = all && !excludedZones.has(name) ? new ZoneView({ nb, sb, icNb, icSb }) : null;
@@ -132,10 +125,10 @@ export class FleetState {
   }
 }
 
-/** What a zone is called that has no name, and that nobody has given one. */
+/** Display name of a zone that has neither an NB_Global.name nor a configured name. */
 export const UNNAMED_ZONE = "(no name)";
 
-/** The first name that there is, and nobody has yet. */
+/** Returns the first non-empty name that is not taken, or else adds a numeric suffix. */
 function pickUniqueName(
   names: readonly (string | null | undefined)[],
   taken: ReadonlyMap<string, unknown>,
@@ -159,14 +152,14 @@ function loadRowSource<D extends DatabaseName>(database: D, dumpResult: DumpResu
     : createEmptyRowSource(database);
 }
 
-/** Of a database that could not be read. */
+/** Creates the rows of an unreachable database. */
 export function createEmptyRowSource<D extends DatabaseName>(database: D): RowSource<Schemas[D]> {
   return new MemoryDatabase<Schemas[D]>(SCHEMAS[database], EMPTY_SCHEMA);
 }
 
 const NO_TABLES: TableSelection = { icNb: {}, icSb: {}, nb: {}, sb: {} };
 
-/** What would have been read, had less been asked for. */
+/** Applies `filterDump` to each database. */
 export function filterFleetDumps({ icNb, icSb, zones }: FleetDumps, selection: TableSelection): FleetDumps {
   return {
     icNb: filterDump(icNb, selection.icNb),
@@ -179,7 +172,7 @@ export function filterFleetDumps({ icNb, icSb, zones }: FleetDumps, selection: T
   };
 }
 
-/** The captures of a world, with the zone that each is of; null for global ones. */
+/** Yields each successful dump with its zone name, which is null for the IC databases. */
 export function* iterateDumps({
   icNb,
   icSb,
@@ -213,7 +206,7 @@ export function listUnavailableDatabases({ dumps, zones }: FleetState): Unavaila
     ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
     ...[...zones.values()].flatMap(({ name, dumps: own }) =>
       own === null
-        ? [{ zone: name, reason: "nobody said where its databases are" }]
+        ? [{ zone: name, reason: "no NB or SB remote configured" }]
         : reasonsOf(name, [own.nb, own.sb]),
     ),
   ];

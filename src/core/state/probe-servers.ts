@@ -1,7 +1,6 @@
 /**
- * What is to be said of a database's servers, and not of its rows. A client is content with the first server
- * that will do: whether the others are there, and whether certificates end tomorrow, nobody hears until it
- * matters.
+ * Probes every server of a database. A client uses only the first suitable server, so failed cluster members
+ * and expiring certificates would otherwise go unnoticed until a failover.
  */
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -15,41 +14,38 @@ import {
   UnsuitableServerError,
 } from "ovsdb-client-ts";
 
-/** What a server says of a database that it serves (`_Server`, ovsdb-server(5)), as far as it says it. */
+/** A server's status for one database, from `_Server` (ovsdb-server(5)). */
 export type ServerState = {
   readonly model: string;
   readonly leader: boolean;
   readonly connected: boolean;
-  /**
-   * Ids of the cluster and of the server, and the number of the last entry of its log; null outside of
-   * clusters.
-   */
+  /** The cluster ID, the server ID and the index of the last log entry; null if not clustered. */
   readonly cid: string | null;
   readonly sid: string | null;
   readonly index: number | null;
-  /** Version of the schema by which C programs go; null if it says none. */
+  /** The schema version in `_Server`, which the C IDL uses; null if not reported. */
   readonly schemaVersion: string | null;
 };
 
-/** Until when something proves who somebody is: ISO 8601, UTC. */
+/** A certificate's subject and validity period (ISO 8601, UTC). */
 export type CertificateInfo = {
   readonly subject: string;
   readonly from: string;
   readonly until: string;
 };
 
-/** One of a database's servers, asked by itself. */
+/** The result of probing one server. */
 export type ProbedServer = {
   readonly remote: string;
-  /** null if it could not be asked, or has nothing to say. */
+  /** null if the server is unreachable or reports no status. */
   readonly state: ServerState | null;
-  /** Why it could not be asked; null if it could. */
+  /** Why the server is unreachable; null if it responded. */
   readonly reason: string | null;
-  /** Those that it presents, its own first; empty without TLS. */
+  /** The server's certificate chain, leaf first; empty without TLS. */
   readonly certificates: readonly CertificateInfo[];
 };
 
-/** A file of ours, by which we prove who we are, or whom we believe. */
+/** A local client certificate or CA certificate file. */
 export type CertificateFile = {
   readonly option: "certificate" | "ca-cert";
   readonly file: string;
@@ -61,16 +57,14 @@ export type ProbeReport = {
   /** ISO 8601, UTC. */
   readonly timestamp: string;
   readonly servers: readonly ProbedServer[];
-  /**
-   * The last entry that any server had when all were asked first. Those behind it had some time to get there.
-   */
+  /** The highest log index at the start of the probe. Lagging servers were given time to reach it. */
   readonly index: number | null;
   readonly files: readonly CertificateFile[];
-  /** Whether servers were believed whatever they presented (`--ca-cert=none`). */
+  /** Whether server certificates were not verified (`--ca-cert=none`). */
   readonly unverified: boolean;
 };
 
-/** The part of `_Server` (ovsdb-server(5)) that matters here. */
+/** The subset of `_Server` (ovsdb-server(5)) that is probed. */
 const SERVER_SCHEMA = {
   name: "_Server",
   version: "1.2.0",
@@ -90,23 +84,23 @@ const SERVER_SCHEMA = {
   },
 } as const satisfies OvsSchema;
 
-/** Milliseconds that a server behind the others has to get where they were. */
+/** How long to wait for a lagging server to reach the highest log index. */
 const CATCH_UP_TIMEOUT_MS = 1000;
 
 export interface ProbeOptions {
   readonly tls?: TlsOptions;
-  /** Milliseconds for each server. */
+  /** Timeout per server, in milliseconds. */
   readonly timeout: number;
 }
 
-/** Asks each server of a database; never rejects for what servers do. */
+/** Probes each server of a database. Server errors are included in the report, not thrown. */
 export async function probeServers(
   database: string,
   remotes: string,
   options: ProbeOptions,
 ): Promise<ProbeReport> {
   const { tls = {} } = options;
-  // A server that connects to us is none that could be asked.
+  // Passive remotes cannot be probed.
   const names = [...new Set(parseRemotes(remotes).map(formatRemote))].filter((name) => !name.startsWith("p"));
   const timestamp = new Date().toISOString();
   const probes = await Promise.all(names.map((remote) => openProbe(database, remote, options)));
@@ -130,11 +124,11 @@ export async function probeServers(
   };
 }
 
-/** A server while it is being asked. */
+/** A probe in progress. */
 interface OpenProbe extends Omit<ProbedServer, "state"> {
-  /** What it says now. */
+  /** Returns the server's current status. */
   readonly state: () => ServerState | null;
-  /** Resolves once its log has that entry, or it has taken too long. */
+  /** Resolves when the server's log reaches `index`, or after `CATCH_UP_TIMEOUT_MS`. */
   readonly waitForIndex: (index: number) => Promise<void>;
   readonly close: () => Promise<void>;
 }
@@ -143,7 +137,7 @@ async function openProbe(database: string, remote: string, options: ProbeOptions
   const { tls = {}, timeout } = options;
   const certificates = fetchPeerCertificates(remote, { tls, signal: AbortSignal.timeout(timeout) }).then(
     (chain) => chain.map(describeCertificate),
-    // Why it could not be reached is said below.
+    // The OVSDB connection below reports the error.
     () => [],
   );
   try {
@@ -172,7 +166,7 @@ async function openProbe(database: string, remote: string, options: ProbeOptions
     };
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
-    // Servers before Open vSwitch 2.9 answer, and have no such database.
+    // Servers older than Open vSwitch 2.9 are reachable but have no `_Server` database.
     const reason = error instanceof UnsuitableServerError ? null : error.message;
     const nothing = async () => {};
     return {
@@ -207,7 +201,7 @@ function toServerState(row: ServerDatabaseRow | undefined): ServerState | null {
   return { model, leader, connected, cid, sid, index: index === null ? null : Number(index), schemaVersion };
 }
 
-/** The files of ours that end some day. What can't be read is told where it is needed. */
+/** Reads the local certificates. Unreadable files are reported when connecting, not here. */
 function readCertificateFiles({ certificate, caCert, bootstrapCaCert }: TlsOptions): CertificateFile[] {
   const ca = caCert ?? bootstrapCaCert;
   const files = [
@@ -229,6 +223,6 @@ function readCertificates(file: string): CertificateInfo[] {
 
 function describeCertificate({ subject, validFrom, validTo }: X509Certificate): CertificateInfo {
   const iso = (time: string) => new Date(time).toISOString();
-  // One name in each line.
+  // Node.js separates the attributes of the subject with newlines.
   return { subject: subject.split("\n").join(", "), from: iso(validFrom), until: iso(validTo) };
 }

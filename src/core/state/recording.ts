@@ -1,10 +1,8 @@
 /**
- * A file with all that could be read from one time to another: what there was at its beginning, and then each
- * change. Every command can look at any time in it, as at a snapshot.
+ * The recording file format: the initial contents of all databases, followed by every change.
  *
- * It is gzip, and in it lines of JSON: a head, a line for each database, and one for each database in which
- * something has changed, with the rows as they are then. Whoever writes it may be killed at any time: what
- * was not written whole isn't there.
+ * A recording is gzipped JSON Lines: a header, one dump per database, then one line with the new rows each
+ * time a database changes. The writer may be killed at any time, so readers ignore an incomplete last line.
  */
 import { promisify } from "node:util";
 import { constants, gunzip, gunzipSync } from "node:zlib";
@@ -21,25 +19,27 @@ import { MAX_SNAPSHOT_BYTES } from "./snapshot.ts";
 const FORMAT = "ovn-ic recording";
 const VERSION = 1;
 
-/** Rows as `select` gives them, by table and uuid; null: it is gone. */
+/** Rows in `select` format, by table and UUID; null for a deleted row. */
 export type ChangedRows = Readonly<Record<string, Readonly<Record<string, JsonObject | null>>>>;
 
-/** What has become of a database at some time. */
+/** A dump of one database, or a change to it. */
 export interface RecordingEntry {
   /** ISO 8601, UTC. */
   readonly at: string;
   readonly where: DatabaseId;
-  /** All of it, or why it can't be read: at the beginning, and when it could be read for the first time. */
+  /**
+   * The full contents or the read error. Written at the start and when the database first becomes readable.
+   */
   readonly dump?: DumpResult;
   readonly rows?: ChangedRows;
 }
 
 export interface Recording {
-  /** When it begins: ISO 8601, UTC. */
+  /** Start time: ISO 8601, UTC. */
   readonly timestamp: string;
-  /** As whoever recorded them called the zones; null: as they call themselves. */
+  /** Configured zone names; null to use NB_Global.name. */
   readonly zones: readonly (string | null)[];
-  /** When it was written to last. */
+  /** Time of the last line. */
   readonly end: string;
   readonly entries: Iterable<RecordingEntry>;
 }
@@ -52,7 +52,7 @@ export function encodeDumpEntry(at: string, { database, zone }: DatabaseId, dump
   return `${stringifyJson({ at, database, zone, dump: encodeDumpResult(dumpResult) })}\n`;
 }
 
-/** The rows of a database that were touched, as they are now. */
+/** Encodes the current contents of the changed rows. */
 export function encodeRowsEntry(at: string, monitored: MonitoredDatabase, touched: ChangedRowIds): string {
   const rows = [...touched].map(([table, uuids]): [string, JsonObject] => [
     table,
@@ -62,15 +62,15 @@ export function encodeRowsEntry(at: string, monitored: MonitoredDatabase, touche
   return `${stringifyJson({ at, database, zone, rows: Object.fromEntries(rows) })}\n`;
 }
 
-/** Nothing has changed until then. */
+/** Encodes a line that extends the recording to `at` without a change. */
 export function encodeHeartbeatEntry(at: string): string {
   return `${stringifyJson({ at })}\n`;
 }
 
-/** As much of a file as has its head. */
+/** Enough compressed bytes to contain the header. */
 const HEADER_PROBE_BYTES = 4096;
 
-/** Whether a file is one, as far as its beginning tells: not all of it has to be unpacked for that. */
+/** Detects a recording by decompressing only the start of the file. */
 export function isRecording(bytes: Buffer): boolean {
   try {
     const beginning = gunzipSync(bytes.subarray(0, HEADER_PROBE_BYTES), {
@@ -82,16 +82,16 @@ export function isRecording(bytes: Buffer): boolean {
   }
 }
 
-/** @throws SnapshotError if it can't be read */
+/** Parses a recording. @throws SnapshotError if the file is invalid. */
 export async function readRecording(bytes: Buffer): Promise<Recording> {
   const text = await decompress(bytes);
   const [head] = parseLines(text);
-  if (!isJsonObject(head) || head.format !== FORMAT) throw new SnapshotError("it is no recording");
+  if (!isJsonObject(head) || head.format !== FORMAT) throw new SnapshotError("not a recording");
   const { version, timestamp, zones } = head;
   if (typeof version !== "number" || typeof timestamp !== "string" || !Array.isArray(zones))
-    throw new SnapshotError("it is no recording: its head is incomplete");
+    throw new SnapshotError("invalid recording: incomplete header");
   if (version > VERSION)
-    throw new SnapshotError(`it has version ${version}, and this program knows ${VERSION}: use a newer one`);
+    throw new SnapshotError(`unsupported format version ${version} (expected ${VERSION} or lower); upgrade ovn-ic-tools`);
   const names = zones.map((name) => (typeof name === "string" ? name : null));
   const entries = {
     *[Symbol.iterator]() {
@@ -106,7 +106,7 @@ export async function readRecording(bytes: Buffer): Promise<Recording> {
   return { timestamp, zones: names, end: findLastTimestamp(text) ?? timestamp, entries };
 }
 
-/** A recording that is being written, or whose writer was killed, has no end. */
+/** Accepts a gzip stream without a trailer, because the writer may be running or may have been killed. */
 async function decompress(bytes: Buffer): Promise<Buffer> {
   try {
     return await promisify(gunzip)(bytes, {
@@ -114,17 +114,17 @@ async function decompress(bytes: Buffer): Promise<Buffer> {
       maxOutputLength: MAX_SNAPSHOT_BYTES,
     });
   } catch (error) {
-    throw new SnapshotError(`it can't be read (${error instanceof Error ? error.message : error})`);
+    throw new SnapshotError(`cannot decompress the recording: ${error instanceof Error ? error.message : error}`);
   }
 }
 
-/** All that were written whole. */
+/** Yields each complete line. */
 function* parseLines(text: Buffer): Generator<JsonValue, void, void> {
   for (let begin = 0, end = text.indexOf(10); end !== -1; begin = end + 1, end = text.indexOf(10, begin)) {
     try {
       yield parseJson(text.toString("utf8", begin, end));
     } catch {
-      throw new SnapshotError("it is damaged: a line is no JSON");
+      throw new SnapshotError("invalid recording: a line is not valid JSON");
     }
   }
 }
@@ -136,7 +136,7 @@ function findLastTimestamp(text: Buffer): string | null {
   return at ?? null;
 }
 
-/** null: it only says that time has passed. */
+/** Returns null for a heartbeat. */
 function decodeEntry(line: JsonValue, zones: number): RecordingEntry | null {
   const { at, database: name, zone, dump, rows } = isJsonObject(line) ? line : {};
   if (typeof at === "string" && name === undefined) return null;
@@ -144,7 +144,7 @@ function decodeEntry(line: JsonValue, zones: number): RecordingEntry | null {
   const isOwn = database === "nb" || database === "sb";
   const isKnown = isOwn ? typeof zone === "number" && zone < zones : zone === null;
   if (typeof at !== "string" || database === undefined || !isKnown)
-    throw new SnapshotError("it is damaged: a change of no database");
+    throw new SnapshotError("invalid recording: an entry refers to an unknown database");
   const where = { database, zone: typeof zone === "number" ? zone : null };
   if (dump !== undefined) return { at, where, dump: decodeDumpResult(dump) };
   return { at, where, rows: isJsonObject(rows) ? decodeChangedRows(rows) : {} };
@@ -152,16 +152,16 @@ function decodeEntry(line: JsonValue, zones: number): RecordingEntry | null {
 
 function decodeChangedRows(tables: JsonObject): ChangedRows {
   const rows = Object.entries(tables).map(([table, found]) => {
-    if (!isJsonObject(found)) throw new SnapshotError(`it is damaged: ${table} has no rows`);
+    if (!isJsonObject(found)) throw new SnapshotError(`invalid recording: expected rows for table ${table}`);
     const all = Object.entries(found).map(([uuid, row]) => [uuid, isJsonObject(row) ? row : null] as const);
     return [table, Object.fromEntries(all)] as const;
   });
   return Object.fromEntries(rows);
 }
 
-/** What could have been read at some time. @throws SnapshotError if that is before its beginning */
+/** Reconstructs all dumps as of `time`. @throws SnapshotError if `time` precedes the recording. */
 export function reconstructDumpsAt({ timestamp, zones, entries }: Recording, time: Date): FleetDumps {
-  if (time < new Date(timestamp)) throw new SnapshotError(`it begins at ${timestamp}`);
+  if (time < new Date(timestamp)) throw new SnapshotError(`the recording starts at ${timestamp}`);
   const states = new Map<string, { dump: DumpResult; tables: Map<string, Map<string, JsonValue>> }>();
   for (const { at, where, dump, rows } of entries) {
     if (new Date(at) > time) break;
@@ -177,7 +177,7 @@ export function reconstructDumpsAt({ timestamp, zones, entries }: Recording, tim
   }
   const at = (database: DatabaseId["database"], zone: number | null): DumpResult => {
     const state = states.get(databaseKey({ database, zone }));
-    if (state === undefined) return { database, remote: null, reason: "it was not read then" };
+    if (state === undefined) return { database, remote: null, reason: "not recorded at that time" };
     const { dump, tables } = state;
     if (!isDatabaseDump(dump)) return dump;
     const now = [...tables].map(([name, rows]) => [name, [...rows.values()]] as const);

@@ -1,9 +1,8 @@
 /**
- * A file with all that could be read, at one time: for a colleague, for a support case, for later.
+ * The snapshot file format: the contents of all databases at one point in time.
  *
- * It is gzip, and in it lines of JSON: a head, a line for each database and each report, and the SHA-256 of
- * all lines before the last. So it can be looked at with `zcat`, and a file that was cut off or changed is
- * found out.
+ * A snapshot is gzipped JSON Lines, readable with `zcat`: a header, one line per database and per report, and
+ * a last line with the SHA-256 of the preceding lines, which detects truncation and modification.
  */
 import { createHash } from "node:crypto";
 import { once } from "node:events";
@@ -19,13 +18,13 @@ import type { FleetDumps, ZoneDumps } from "./fleet-state.ts";
 
 const FORMAT = "ovn-ic snapshot";
 const VERSION = 1;
-/** What a file may become: it must not take all memory. */
+/** Limit on the decompressed size, to bound memory use. */
 export const MAX_SNAPSHOT_BYTES = 1024 * 1024 * 1024;
 
-/** What programs have said besides, by a name: the diagnosis, versions, a controller's answers. */
+/** Additional text by name, such as the doctor report, versions and controller status. */
 export type SnapshotReports = ReadonlyMap<string, string>;
 
-/** @returns the bytes of the file. */
+/** Encodes a snapshot and returns the contents of the file. */
 export async function writeSnapshot(
   dumps: FleetDumps,
   timestamp: string,
@@ -46,7 +45,7 @@ export async function writeSnapshot(
   return bytes;
 }
 
-/** All lines but the last, in pieces. */
+/** Yields all lines except the checksum, in chunks. */
 function* encodeLines(
   { icNb, icSb, zones }: FleetDumps,
   timestamp: string,
@@ -59,7 +58,7 @@ function* encodeLines(
   for (const [report, text] of reports) yield `${stringifyJson({ report, text })}\n`;
 }
 
-/** Rows that are one piece: the text of a large database takes more memory than all else. */
+/** Rows are serialized in chunks, because the JSON text of a large database would dominate memory use. */
 const ROWS_PER_CHUNK = 1000;
 
 function* encodeDumpLine(zone: string | null, dumpResult: DumpResult): Generator<string> {
@@ -67,7 +66,7 @@ function* encodeDumpLine(zone: string | null, dumpResult: DumpResult): Generator
     yield `${stringifyJson({ zone, dump: encodeDumpResult(dumpResult) })}\n`;
     return;
   }
-  // The rows come last, where the text of one without any ends.
+  // `tables` is the last property, so the rows go just before the closing braces.
   const end = "}}}";
   yield stringifyJson({ zone, dump: encodeDumpResult({ ...dumpResult, tables: {} }) }).slice(0, -end.length);
   for (const [i, [table, rows]] of Object.entries(dumpResult.tables).entries()) {
@@ -88,10 +87,10 @@ export interface Snapshot {
 }
 
 /**
- * Parses a file written by `ovn-ic snapshot save`. See ovn-ic-snapshot(5).
+ * Parses a file written by `ovn-icctl snapshot save`. See ovn-ic-snapshot(5).
  *
  * @throws SnapshotError if the file is invalid.
- * @example const { dumps, taken } = await readSnapshot(await readFile(file));
+ * @example const { dumps, timestamp } = await readSnapshot(await readFile(file));
  */
 export async function readSnapshot(bytes: Buffer): Promise<Snapshot> {
   const [head, ...lines] = await decodeLines(bytes);
@@ -104,7 +103,7 @@ export async function readSnapshot(bytes: Buffer): Promise<Snapshot> {
   }));
   const findIcDump = (database: DatabaseName) => {
     const found = dumps.find(({ zone, dump }) => zone === null && dump.database === database);
-    if (found === undefined) throw new SnapshotError(`it has no ${database}`);
+    if (found === undefined) throw new SnapshotError(`invalid snapshot: missing database ${database}`);
     return found.dump;
   };
   return {
@@ -119,9 +118,9 @@ const CHECKSUM_LINE = /^\{"sha256":"([0-9a-f]{64})"\}\n$/;
 const CHECKSUM_LINE_BYTES = 78;
 
 /**
- * All lines but the last, decoded as they are unpacked: the text of a database is never there in one piece.
+ * Decodes all lines except the checksum while decompressing, so that no line is buffered in full.
  *
- * @throws SnapshotError
+ * @throws SnapshotError if the file is invalid.
  */
 async function decodeLines(bytes: Buffer): Promise<JsonValue[]> {
   const lines: JsonValue[] = [];
@@ -131,19 +130,19 @@ async function decodeLines(bytes: Buffer): Promise<JsonValue[]> {
   for await (const chunk of decompress(bytes)) {
     size += chunk.length;
     if (size > MAX_SNAPSHOT_BYTES)
-      throw new SnapshotError(`it is no snapshot: it holds more than ${MAX_SNAPSHOT_BYTES} bytes`);
+      throw new SnapshotError(`invalid snapshot: larger than ${MAX_SNAPSHOT_BYTES} bytes when decompressed`);
     const held = Buffer.concat([end, chunk]);
     const summed = Math.max(0, held.length - CHECKSUM_LINE_BYTES);
     hash.update(held.subarray(0, summed));
     end = held.subarray(summed);
-    // Whether a file was changed is known at its end, and tells more than where it is no JSON.
+    // Keep reading after a syntax error, because a checksum mismatch is the more useful message.
     if (isJson) isJson = tryPush(framer, chunk);
   }
   const sum = CHECKSUM_LINE.exec(end.toString("latin1"))?.[1];
   if (sum !== undefined && hash.digest("hex") !== sum)
-    throw new SnapshotError("it was changed, or is damaged: the checksum is another one");
-  if (!isJson) throw new SnapshotError("it is no snapshot: a line is no JSON");
-  if (sum === undefined) throw new SnapshotError("it is cut off: its last line is no checksum");
+    throw new SnapshotError("checksum mismatch: the snapshot was modified or is corrupt");
+  if (!isJson) throw new SnapshotError("invalid snapshot: a line is not valid JSON");
+  if (sum === undefined) throw new SnapshotError("truncated snapshot: missing checksum");
   return lines.slice(0, -1);
 }
 
@@ -164,7 +163,7 @@ async function* decompress(bytes: Buffer): AsyncGenerator<Buffer, void, void> {
     for await (const chunk of zip) yield chunk;
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new SnapshotError(`it is no snapshot, or cut off (${reason})`);
+    throw new SnapshotError(`not a snapshot, or truncated: ${reason}`);
   }
 }
 
@@ -176,9 +175,9 @@ function validateHeader(head: JsonValue | undefined): string {
     typeof version !== "number" ||
     typeof timestamp !== "string"
   )
-    throw new SnapshotError("it is no snapshot");
+    throw new SnapshotError("not a snapshot");
   if (version > VERSION)
-    throw new SnapshotError(`it has version ${version}, and this program knows ${VERSION}: use a newer one`);
+    throw new SnapshotError(`unsupported format version ${version} (expected ${VERSION} or lower); upgrade ovn-ic-tools`);
   return timestamp;
 }
 
@@ -190,7 +189,7 @@ function decodeReport(line: JsonValue): [name: string, text: string][] {
 function decodeZoneName(line: JsonValue): string | null {
   const zone = getJsonMember(line, "zone");
   if (zone === null || typeof zone === "string") return zone;
-  throw new SnapshotError("it is no snapshot: a database of no zone");
+  throw new SnapshotError("invalid snapshot: a dump has no valid zone name");
 }
 
 function groupDumpsByZone(
@@ -204,12 +203,12 @@ function groupDumpsByZone(
     else {
       const [nb, sb] = [pending.dump, dump];
       if (pending.zone !== zone || nb.database !== "nb" || sb.database !== "sb")
-        throw new SnapshotError(`it is no snapshot: zone ${zone} has not both databases`);
+        throw new SnapshotError(`invalid snapshot: missing NB or SB of zone ${zone}`);
       zones.push({ name: zone || null, nb, sb });
       pending = null;
     }
   }
   if (pending !== null)
-    throw new SnapshotError(`it is no snapshot: zone ${pending.zone} has not both databases`);
+    throw new SnapshotError(`invalid snapshot: missing NB or SB of zone ${pending.zone}`);
   return zones;
 }

@@ -3,19 +3,19 @@ import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts";
 import type { DatabaseName } from "../model/index.ts";
 
-/** A part of a table that is long. */
+/** A subset of a large table. */
 export interface RowSelection {
   readonly columns: readonly string[] | true;
-  /** Only rows that have one of these values in a column. */
+  /** Selects only rows in which `column` has one of `values`. */
   readonly where?: { readonly column: string; readonly values: readonly (string | boolean)[] };
-  /** Only which values the columns have, each once: not in which rows, and not in how many. */
+  /** Selects the distinct values of the columns instead of rows. */
   readonly distinct?: true;
 }
 
-/** What is read, by table: all, some columns, or less. Tables that are not named are not read. */
+/** The selection for each table: everything, a list of columns, or a subset. Other tables are not read. */
 export type DatabaseSelection = Readonly<Record<string, true | readonly string[] | RowSelection>>;
 
-/** What is read of each database. */
+/** The selection for each database. */
 export type TableSelection = Readonly<Record<DatabaseName, DatabaseSelection>>;
 
 /** Expands the short forms of a table entry. */

@@ -1,18 +1,16 @@
-/**
- * Asks all zones for a sign of life: the sequence number of the global northbound database goes up by one, as
- * after `ovn-ic-nbctl --wait=sb`, and each zone's controller acknowledges it once it has done all up to
- * there.
- */
 import { TimeoutError } from "ovsdb-client-ts";
 import type { IcClients } from "./wait-conditions.ts";
 
-/** Milliseconds until each registered zone has answered; null: not in time. */
+/** Response time of each registered zone, in milliseconds; null on timeout. */
 export type PingResults = ReadonlyMap<string, number | null>;
 
 /**
- * @param timeout milliseconds that zones have to answer.
- * @throws SchemaError if the databases have no sequence numbers; ConnectionError; TimeoutError if the global
- *   databases don't answer.
+ * Increments IC_NB_Global.nb_ic_cfg, like `ovn-ic-nbctl --wait=sb`, and waits for each zone's controller to
+ * acknowledge it.
+ *
+ * @param timeout how long to wait for each zone, in milliseconds
+ * @throws SchemaError if the schemas have no nb_ic_cfg.
+ * @throws ConnectionError or TimeoutError if the IC databases do not respond.
  */
 export async function pingControllers({ icNb, icSb }: IcClients, timeout: number): Promise<PingResults> {
   const [north, south] = await Promise.all([
@@ -28,7 +26,7 @@ export async function pingControllers({ icNb, icSb }: IcClients, timeout: number
   const result = await transaction.commit({ timeout });
   if (result.status === "error") throw result.error;
   const requested = result.status === "committed" ? result.newValue : undefined;
-  if (requested === undefined) throw new TimeoutError("the sequence number could not be raised");
+  if (requested === undefined) throw new TimeoutError("cannot increment nb_ic_cfg");
   const hasAcknowledged = (zone: string) =>
     [...south.table("Availability_Zone")].some(
       ({ name, nb_ic_cfg }) => name === zone && nb_ic_cfg >= requested,

@@ -1,4 +1,4 @@
-/** Ports on transit switches that seem to be in order, and through which packets don't get all the same. */
+/** Detects transit switch ports that are registered but cannot forward traffic. */
 
 import { uniqueNameOrUuid } from "../diagnostics/fixes.ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
@@ -8,20 +8,19 @@ import type { PortBinding } from "../schema/ic-sb.ts";
 import type { FleetState } from "../state/fleet-state.ts";
 
 export interface PortIssue {
-  /** What is, for people. */
   readonly text: string;
   readonly subject: RowRef;
-  /** What to do about it, as words of a command line. */
+  /** The argv of a suggested fix. */
   readonly fix?: readonly string[];
 }
 
-/** The first of a zone's ports that somebody has switched off, or its router. */
+/** Finds the first transit port whose switch port, router port or router is disabled. */
 export function findDisabledPortIssue({ nb }: ZoneView, ports: readonly PortBinding[]): PortIssue | null {
   const isOff = ({ enabled }: { readonly enabled: boolean | null }) => enabled === false;
   const switchPorts = [...nb.Logical_Switch_Port].filter(isOff);
   const routerPorts = [...nb.Logical_Router_Port].filter(isOff);
   const off = (text: string, subject: RowRef, fix: readonly string[]): PortIssue => ({
-    text: `${text} is switched off`,
+    text: `${text} is disabled`,
     subject,
     fix: ["ovn-nbctl", ...fix],
   });
@@ -44,7 +43,7 @@ export function findDisabledPortIssue({ nb }: ZoneView, ports: readonly PortBind
   return null;
 }
 
-/** Two ports with one address: packets arrive at one of them. */
+/** Finds a port that shares an address with another port on the same transit switch. */
 export function findDuplicateAddressIssue(
   { ic }: FleetState,
   ports: readonly PortBinding[],
@@ -57,7 +56,7 @@ export function findDuplicateAddressIssue(
         .find((one) => one._uuid !== port._uuid && one.transit_switch === port.transit_switch);
       if (other === undefined) continue;
       const zone = icSb.Availability_Zone.get(other.availability_zone)?.name ?? "?";
-      const text = `port ${port.logical_port} on ${port.transit_switch} has ${address}, as port ${other.logical_port} of zone ${zone} has`;
+      const text = `port ${port.logical_port} on ${port.transit_switch} has the same address ${address} as port ${other.logical_port} of zone ${zone}`;
       return { text, subject: icPortRef(port) };
     }
   return null;

@@ -42,27 +42,27 @@ export const STATUS_STAGES = [
 /** A stage that `computeStatus` evaluates for each zone. */
 export type StatusStage = (typeof STATUS_STAGES)[number];
 
-/** `off`: somebody wants it so. `unknown`: what it takes to tell could not be read. */
+/** `off`: disabled by configuration. `unknown`: a required database is unavailable. */
 export type StageState = "ok" | "failed" | "off" | "unknown";
 
 /** The result of one stage for one zone. */
 export interface StageResult {
   readonly stage: StatusStage;
   readonly state: StageState;
-  /** What is, or what is missing, for people. */
+  /** Describes the result. */
   readonly text: string;
-  /** The row that is to blame, or the option. */
+  /** The row or option that caused the result. */
   readonly subject?: RowRef;
-  /** What to do about it, as words of a command line. */
+  /** The argv of a suggested fix. */
   readonly fix?: readonly string[];
 }
 
 /** The overall state of one zone, and the result of each stage. */
 export interface ZoneStatus {
   readonly zone: string;
-  /** That of the step which decides: `findDecisiveStage`. */
+  /** The state of the stage that `findDecisiveStage` returns. */
   readonly state: StageState;
-  /** Without `checkController` where schemas have no sequence numbers, which alone tell of that. */
+  /** Omits the `controller` stage if the schemas have no nb_ic_cfg. */
   readonly steps: readonly StageResult[];
 }
 
@@ -70,9 +70,9 @@ export interface ZoneStatus {
 export interface IcStatus {
   readonly transitSwitches: number;
   readonly transitRouters: number;
-  /** null: nobody counted them. */
+  /** null if routes were not counted. */
   readonly routes: number | null;
-  /** The sequence number that zones are asked to acknowledge; null if the schemas have none. */
+  /** The sequence number that zones must acknowledge; null if the schemas have none. */
   readonly nbIcCfg: number | null;
 }
 
@@ -80,14 +80,11 @@ export interface IcStatus {
 export interface FleetStatus {
   readonly zones: readonly ZoneStatus[];
   readonly ic: IcStatus;
-  /** Global databases that could not be read. */
+  /** The IC databases that could not be read. */
   readonly unreachable: readonly UnreachableDatabase[];
 }
 
-/**
- * Whether other zones know no port of some zone whose databases were read, or it has noted another
- * interconnection than this one.
- */
+/** Whether `withPortDetailTables` is needed: a loaded zone has no port in IC-SB, or IC-NB was replaced. */
 export function requiresPortDetails(fleet: FleetState): boolean {
   const isElsewhere = (view: ZoneView) => isDatabaseDump(fleet.dumps.icNb) && isIcNbReplaced(view);
   return [...fleet.zones.values()].some(
@@ -98,13 +95,13 @@ export function requiresPortDetails(fleet: FleetState): boolean {
 
 /** Options of `computeStatus`. */
 export interface StatusOptions {
-  /** How fast zones have just answered, if they were asked. */
+  /** The result of `pingControllers`, if it was called. */
   readonly pings?: PingResults;
-  /** Whether routes are counted; default: yes. Without that `STATUS_TABLES` is enough. */
+  /** Whether to count routes. Default true. If false, `STATUS_TABLES` is sufficient. */
   readonly counted?: boolean;
 }
 
-/** The step by which a zone is judged: the first that failed, or else the first that is not in order. */
+/** Returns the stage that determines a zone's state: the first `failed`, else `unknown`, else `off`. */
 export function findDecisiveStage(steps: readonly StageResult[]): StageResult | undefined {
   for (const state of ["failed", "unknown", "off"] as const) {
     const found = steps.find((step) => step.state === state);
@@ -114,15 +111,14 @@ export function findDecisiveStage(steps: readonly StageResult[]): StageResult | 
 }
 
 /**
- * Evaluates the stages of each zone, from registration to learned routes, like `ovn-ic status`. A stage that
- * needs an unreachable database is `unknown`.
- *
+ * Evaluates the stages of each zone, from registration to learned routes, like `ovn-icctl status`. A stage
+ * that needs an unreachable database is `unknown`.
  * @example for (const { zone, state } of computeStatus(fleet).zones) console.log(zone, state);
  */
 export function computeStatus(fleet: FleetState, { pings, counted = true }: StatusOptions = {}): FleetStatus {
   const { icNb, icSb } = fleet.ic;
-  // Who holds a zone's lock would tell whether its controller runs, and to ask for that is to take it if
-  // nobody does. So without sequence numbers there is no such rung.
+  // Without nb_ic_cfg the controller stage is skipped. The zone lock would also show whether a controller
+  // runs, but testing a free lock acquires it.
   const hasNumbers = !isDatabaseDump(fleet.dumps.icNb) || fleet.ic.supports(SEQUENCE_NUMBERS_FEATURE);
   const stages = STATUS_STAGES.filter((stage) => hasNumbers || stage !== "controller");
   const zones = [...fleet.zones.values()].map((zone): ZoneStatus => {
@@ -170,16 +166,16 @@ const failed = (text: string, more: Partial<StageOutcome> = {}): StageOutcome =>
 });
 const unknown = (text: string): StageOutcome => ({ state: "unknown", text });
 
-/** A zone that has a row in the global southbound database. */
+/** A zone that has an Availability_Zone row in IC-SB. */
 type RegisteredZone = ZoneState & { readonly row: NonNullable<ZoneState["row"]> };
 
-/** A step that only a registered zone can take. */
+/** Wraps a check so that it returns `unknown` for an unregistered zone. */
 function requireRegistered(step: StageCheck<RegisteredZone>): StageCheck<ZoneState> {
   return (fleet, zone, counted) => {
     const { icSb } = fleet.dumps;
     if (!isDatabaseDump(icSb)) return unknown(describeUnreachable(icSb));
     const { row } = zone;
-    return row === undefined ? unknown("it is not registered") : step(fleet, { ...zone, row }, counted);
+    return row === undefined ? unknown("zone is not registered") : step(fleet, { ...zone, row }, counted);
   };
 }
 
@@ -189,32 +185,32 @@ function checkRegistered(fleet: FleetState, zone: ZoneState): StageOutcome {
   const former = zone.view === null ? null : findFormerZone(zone.view);
   if (former !== null)
     return failed(
-      `its name is ${zone.view?.identity.name} now, and what is its own is still registered as ${former.row.name}'s`,
+      `renamed to ${zone.view?.identity.name}, but its rows are still registered under ${former.row.name}`,
     );
   if (zone.row !== undefined) return ok("registered");
-  // In a database that is new there is not even the row.
+  // A new database has no NB_Global row.
   if (zone.view !== null && !zone.view.nb.NB_Global.first()?.name)
-    return failed("NB_Global has no name", {
+    return failed("NB_Global.name is not set", {
       fix: ["ovn-nbctl", "set", "NB_Global", ".", "name=NAME"],
     });
   if (zone.view !== null && hasRemoteChassis(zone.view) && fleet.ic.icSb.Availability_Zone.size === 0)
-    return failed("it knows other zones, and these interconnection databases none: they are others, or new", {
+    return failed("SB has remote chassis, but IC-SB has no zones: wrong or recreated IC databases", {
       fix: ["ovn-ic", "doctor"],
     });
-  return failed("no Availability_Zone of that name: no controller has run there", {
+  return failed("not registered in IC-SB: no controller has run in this zone", {
     fix: ["ovn-ic", "doctor", "--join", zone.name],
   });
 }
 
 function checkDatabases(fleet: FleetState, { dumps, view }: ZoneState): StageOutcome {
-  if (dumps === null) return unknown("nobody said where its databases are");
+  if (dumps === null) return unknown("no NB or SB remote configured");
   const away = [dumps.nb, dumps.sb].flatMap((dumpResult) => (isDatabaseDump(dumpResult) ? [] : [dumpResult]));
   if (away.length > 0) return failed(away.map(describeUnreachable).join("; "));
   if (isDatabaseDump(fleet.dumps.icNb) && view !== null && findOrphans(view) !== null)
-    return failed("nothing is written: the northbound interconnection database is another one than before", {
+    return failed("writes suspended: IC-NB was replaced", {
       fix: ["ovn-ic", "doctor"],
     });
-  return ok("NB and SB read");
+  return ok("NB and SB reachable");
 }
 
 function checkController(fleet: FleetState, { row }: RegisteredZone): StageOutcome {
@@ -224,16 +220,17 @@ function checkController(fleet: FleetState, { row }: RegisteredZone): StageOutco
   const answered = Number(ic.icSb.IC_SB_Global.first()?.nb_ic_cfg ?? 0);
   const seen = Number(row.nb_ic_cfg);
   const lag = configLag({ requested: asked, ackedByAll: answered, ackedByZone: seen });
-  if (lag === 0) return ok(seen < asked || asked === 0 ? "nothing was asked yet" : `acknowledged ${asked}`);
-  return failed(`${lag} behind: asked for ${asked}, it has acknowledged ${seen}`);
+  if (lag === 0)
+  return ok(seen < asked || asked === 0 ? "no nb_ic_cfg request pending" : `acknowledged nb_ic_cfg ${asked}`);
+  return failed(`not responding (nb_ic_cfg ${seen}, expected ${asked})`);
 }
 
-/** What a zone's controller has just said; null if it wasn't asked. */
+/** Returns null if the zone was not pinged. */
 function checkPingResult({ name }: ZoneState, pings: PingResults | undefined): StageOutcome | null {
   const milliseconds = pings?.get(name);
   if (milliseconds === undefined) return null;
-  if (milliseconds === null) return failed("its controller did not answer in time: is it running?");
-  return ok(`answered within ${Math.ceil(milliseconds)} ms`);
+  if (milliseconds === null) return failed("ping timed out: check that the controller is running");
+  return ok(`responded in ${Math.ceil(milliseconds)} ms`);
 }
 
 function checkGateways(fleet: FleetState, { row, view }: RegisteredZone): StageOutcome {
@@ -241,9 +238,9 @@ function checkGateways(fleet: FleetState, { row, view }: RegisteredZone): StageO
   const rows = icSbIndexes.gatewayByZone.find(row._uuid);
   const [own] = view === null ? [] : listGatewayChassis({ view });
   if (rows.length === 0 && own !== undefined)
-    return failed(`chassis ${own.name} is a gateway, and no controller has told other zones of it`);
+    return failed(`gateway chassis ${own.name} is not registered in IC-SB`);
   if (rows.length === 0)
-    return failed("no gateway: no chassis of it is an interconnection gateway", {
+    return failed("no chassis is configured as an interconnection gateway", {
       fix: ["ovs-vsctl", "set", "open_vswitch", ".", "external_ids:ovn-is-interconn=true"],
     });
   const addressesOf = ({ encaps }: Gateway) => encaps.flatMap((uuid) => icSb.Encap.get(uuid)?.ip ?? []);
@@ -257,7 +254,7 @@ function checkGateways(fleet: FleetState, { row, view }: RegisteredZone): StageO
   if (bare !== undefined) {
     const [address] = addressesOf(bare);
     const why =
-      address === undefined ? "has no tunnel" : `has tunnel address ${address}, which can be no host's`;
+      address === undefined ? "has no encapsulation" : `has an unusable tunnel address ${address}`;
     return failed(`gateway ${bare.name} ${why}`, {
       subject: { database: "icSb", table: "Gateway", uuid: bare._uuid, name: bare.name },
     });
@@ -274,10 +271,10 @@ function checkPorts(fleet: FleetState, zone: RegisteredZone): StageOutcome {
   const { icNb, icSbIndexes } = fleet.ic;
   const all = icSbIndexes.portByZone.find(zone.row._uuid);
   if (all.length === 0) return checkZoneWithoutPort(fleet, zone);
-  // Where a router is switched off its ports are bound to nothing.
+  // Check this first, because the ports of a disabled router are also unbound.
   const off = zone.view === null ? null : findDisabledPortIssue(zone.view, all);
   if (off !== null) return { state: "off", ...off };
-  // Those of transit routers have none: other zones know the chassis from the northbound database.
+  // Transit router ports have no gateway, because their chassis is configured in IC-NB.
   const routers = new Set([...icNb.Transit_Router].map(({ name }) => name));
   const unbound = all.filter(
     ({ gateway, transit_switch: transit }) => gateway === "" && !routers.has(transit),
@@ -286,23 +283,23 @@ function checkPorts(fleet: FleetState, zone: RegisteredZone): StageOutcome {
   const shared = findDuplicateAddressIssue(fleet, all);
   if (first === undefined && shared !== null) return { state: "failed", ...shared };
   if (first === undefined) return ok(`${formatCountedNoun(all.length, "port")} bound`);
-  const rest = unbound.length === 1 ? "" : `, and ${unbound.length - 1} more`;
-  return failed(`port ${first.logical_port} on ${first.transit_switch} is bound to no gateway${rest}`, {
+  const rest = unbound.length === 1 ? "" : ` (and ${unbound.length - 1} more)`;
+  return failed(`port ${first.logical_port} on ${first.transit_switch} is not bound to a gateway${rest}`, {
     subject: icPortRef(first),
   });
 }
 
-/** To have no port is a fault only of a zone that has asked for one: others may join later, or never. */
+/** A zone without ports fails only if it has configured one. Otherwise it has just not been attached. */
 function checkZoneWithoutPort({ ic }: FleetState, { row, view }: RegisteredZone): StageOutcome {
   const text = "no port on a transit switch or router";
-  if (view === null) return unknown(`${text}, and whether it asks for one can't be told`);
+  if (view === null) return unknown(`${text} (cannot read the zone's configuration)`);
   const fix = ic.icNb.Transit_Switch.size === 0 ? {} : { fix: ["ovn-ic", "doctor", "--join", row.name] };
   const port = findRequestedPort(view);
-  if (port === null) return { state: "off", text: `${text}, and none is asked for`, ...fix };
-  return failed(`${port} is not known to other zones`, fix);
+  if (port === null) return { state: "off", text: `${text} (none configured)`, ...fix };
+  return failed(`${port} is not registered in IC-SB`, fix);
 }
 
-/** A port that is to be made known to other zones, for people; null: there is none. */
+/** Describes a port that should be registered in IC-SB, or returns null. */
 function findRequestedPort(view: ZoneView): string | null {
   const { icNb, nb } = view;
   for (const { other_config, ports } of nb.Logical_Switch) {
@@ -317,14 +314,14 @@ function findRequestedPort(view: ZoneView): string | null {
     if (port !== undefined) return `port ${port.name} on ${transitSwitch}`;
   }
   const loose = findDanglingRouterPort(view);
-  if (loose !== null) return `port ${loose} of a router, which leads to no switch,`;
+  if (loose !== null) return `unconnected router port ${loose}`;
   const global = [...icNb.Transit_Switch_Port, ...icNb.Transit_Router_Port];
-  return global.some(({ chassis }) => isLocalChassis(view, chassis)) ? "a port on one of its chassis" : null;
+  return global.some(({ chassis }) => isLocalChassis(view, chassis)) ? "a transit port on a local chassis" : null;
 }
 
 /**
- * A router's port that leads nowhere: its transit switch was deleted, and made again without it, or the port
- * there has no type yet.
+ * Finds a router port without a peer. This happens if its transit switch was recreated, or if the switch port
+ * has no type yet.
  */
 function findDanglingRouterPort({ nb }: ZoneView): string | null {
   const led = new Set<string | undefined>();
@@ -339,7 +336,7 @@ function hasPort({ ic }: FleetState, { row }: Pick<RegisteredZone, "row">): bool
   return ic.icSbIndexes.portByZone.has(row._uuid);
 }
 
-/** Whether another zone has a port, so that routes of it are to be expected. */
+/** Whether another zone has a port and can therefore be expected to advertise routes. */
 function hasPeerWithPort(fleet: FleetState, zone: RegisteredZone): boolean {
   return [...fleet.zones.values()].some(
     ({ row }) => row !== undefined && row._uuid !== zone.row._uuid && hasPort(fleet, { row }),
@@ -351,15 +348,15 @@ function checkAdvertisedRoutes(fleet: FleetState, zone: RegisteredZone, counted:
   if (advertised > 0)
     return ok(counted ? `${formatCountedNoun(advertised, "route")} advertised` : "advertises routes");
   const off = checkRouteOptionOff(zone, "ic-route-adv");
-  if (off !== null || hasPort(fleet, zone)) return off ?? failed("it advertises no route");
-  return { state: checkZoneWithoutPort(fleet, zone).state, text: "without a port it advertises no route" };
+  if (off !== null || hasPort(fleet, zone)) return off ?? failed("no routes advertised");
+  return { state: checkZoneWithoutPort(fleet, zone).state, text: "no routes advertised: the zone has no transit port" };
 }
 
 function checkLearnedRoutes(fleet: FleetState, zone: RegisteredZone, counted: boolean): StageOutcome {
   const { view } = zone;
-  if (view === null) return unknown("its databases could not be read");
+  if (view === null) return unknown("cannot read the zone's databases");
   let learned = 0;
-  // Where routes are not counted, their origin is all that is known of them: only learned ones have any.
+  // `STATUS_TABLES` reads only the options column. Only learned routes have options:origin.
   for (const route of view.nb.Logical_Router_Static_Route)
     if (isLearnedRoute(route) || route.options.has("origin")) learned++;
   if (learned > 0)
@@ -373,13 +370,13 @@ function checkLearnedRoutes(fleet: FleetState, zone: RegisteredZone, counted: bo
     return hasPort(fleet, zone) && hasPeerWithPort(fleet, zone) ? failed(text) : ok(text);
   }
   if (!hasPort(fleet, zone))
-    return { state: checkZoneWithoutPort(fleet, zone).state, text: "without a port it learns no route" };
+    return { state: checkZoneWithoutPort(fleet, zone).state, text: "no routes learned: the zone has no transit port" };
   return failed(
-    `it has learned none of the ${counted ? formatCountedNoun(others, "route") : "routes"} of other zones`,
+    `learned none of the ${counted ? formatCountedNoun(others, "route") : "routes"} that other zones advertise`,
   );
 }
 
-/** Whether somebody has not asked for routes: then there are none. */
+/** Returns an `off` outcome if the option is not enabled, otherwise null. */
 function checkRouteOptionOff(
   { name, view }: ZoneState,
   option: "ic-route-adv" | "ic-route-learn",
@@ -389,13 +386,13 @@ function checkRouteOptionOff(
   if (option === "ic-route-adv" && isDrained(view.options))
     return {
       state: "off",
-      text: "drained: its routes are withdrawn",
+      text: "drained: routes withdrawn",
       subject: nbGlobalRef(view),
       fix: ["ovn-ic", "az", "drain", name, "--undo"],
     };
   return {
     state: "off",
-    text: `${option} is ${value === undefined ? "" : `${JSON.stringify(value)}, `}not true`,
+    text: `${option} is ${value === undefined ? "not set" : `${JSON.stringify(value)}, not true`}`,
     subject: nbGlobalRef(view),
     fix: ["ovn-nbctl", "set", "NB_Global", ".", `options:${option}=true`],
   };

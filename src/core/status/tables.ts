@@ -1,13 +1,13 @@
 /** The tables and columns that `computeStatus` reads. */
 import type { RowSelection, TableSelection } from "../state/table-selection.ts";
 
-/** Of ports only those that are switched off: as a rule there are none. */
+/** Selects only disabled ports, of which there are usually none. */
 const selectDisabledRows = (...columns: readonly string[]): RowSelection => ({
   columns: ["name", "enabled", ...columns],
   where: { column: "enabled", values: [false] },
 });
 
-/** What a status is made of if routes are counted, of which there may be 100,000. */
+/** The tables for a status with route counts. This can read 100,000 routes. */
 export const COUNTED_STATUS_TABLES: TableSelection = {
   icNb: { IC_NB_Global: true, Transit_Switch: ["name"], Transit_Router: ["name"] },
   icSb: {
@@ -36,8 +36,8 @@ export const COUNTED_STATUS_TABLES: TableSelection = {
 };
 
 /**
- * What tells whether there are routes. All zones share the server of the global database, which has something
- * else to do than to list 100,000 rows each time that somebody looks whether all is well.
+ * The tables for a status without route counts. Health checks run often and must not make the shared IC-SB
+ * server list every route.
  */
 export const STATUS_TABLES: TableSelection = {
   ...COUNTED_STATUS_TABLES,
@@ -49,9 +49,8 @@ export const STATUS_TABLES: TableSelection = {
 };
 
 /**
- * What tells, besides, whether a zone without a port has asked for one, and whether the northbound
- * interconnection database lacks what a zone has from another. A zone may have many switches, so that this is
- * read only if there is such a zone (`requiresPortDetails`).
+ * Adds the tables that show whether a zone without IC ports has configured any, and whether IC-NB was
+ * replaced. They can be large, so read them only if `requiresPortDetails` returns true.
  */
 export function withPortDetailTables(selection: TableSelection): TableSelection {
   const port = ["name", "chassis"];
@@ -71,5 +70,5 @@ export function withPortDetailTables(selection: TableSelection): TableSelection 
   };
 }
 
-/** Of ports that a zone's own people have put on a transit switch. */
+/** Types of the ports that an administrator adds to a transit switch, as opposed to remote ports. */
 export const LOCAL_PORT_TYPES = ["router", "switch"];

@@ -1,23 +1,20 @@
-/**
- * What somebody can wait for: each goal follows just the rows that decide about it, and says at any time
- * whether it is reached, and what is missing.
- */
+/** Conditions for `ovn-icctl wait`. Each one monitors only the rows that it depends on. */
 import type { OvsdbClient } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
 import { networkKey } from "../model/index.ts";
 import { configLag } from "./config-lag.ts";
 
 export interface WaitResult {
-  /** `unknown`: a database that decides can't be read now. */
+  /** `unknown`: a required database is unavailable. */
   readonly state: "reached" | "missing" | "unknown";
-  /** What is, or what is missing, for people. */
+  /** Describes the current state. */
   readonly text: string;
 }
 
 export interface WaitCondition {
-  /** As whoever waits has asked for it. */
+  /** Display name of the condition. */
   readonly name: string;
-  /** Calls a function whenever the judgement may be another one. Returns what ends that. */
+  /** Calls `listener` whenever the result may have changed. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void;
   evaluate(): WaitResult;
 }
@@ -25,14 +22,14 @@ export interface WaitCondition {
 const reachedResult = (text: string): WaitResult => ({ state: "reached", text });
 const missingResult = (text: string): WaitResult => ({ state: "missing", text });
 
-/** A replica of one of these databases, whichever it is. */
+/** A replica of any database. */
 interface ObservableReplica {
   readonly complete: boolean;
   subscribe(listener: () => void): () => void;
   onStateChange(listener: () => void): () => void;
 }
 
-/** A goal about rows; without all of them nothing can be told. */
+/** Creates a condition that is `unknown` unless all replicas are in sync. */
 function createWaitCondition(
   name: string,
   replicas: readonly (readonly [Pick<OvsdbClient, "database" | "session">, ObservableReplica])[],
@@ -53,7 +50,7 @@ function createWaitCondition(
       const away = replicas.find(([, { complete }]) => !complete);
       if (away === undefined) return evaluateRows();
       const [{ database, session }] = away;
-      return { state: "unknown", text: `${database}: ${session.lastError?.message ?? "no answer yet"}` };
+      return { state: "unknown", text: `${database}: ${session.lastError?.message ?? "no response yet"}` };
     },
   };
 }
@@ -65,10 +62,7 @@ export interface IcClients {
   readonly icSb: Client<"icSb">;
 }
 
-/**
- * A zone's controller has done what was asked of it, as far as sequence numbers tell: then it has seen all
- * changes of the northbound database up to now.
- */
+/** Waits until a zone is registered and its controller has acknowledged the current nb_ic_cfg. */
 export function zoneAcknowledgedCondition({ icNb, icSb }: IcClients, zone: string): WaitCondition {
   const north = icNb.replica({ IC_NB_Global: {} });
   const south = icSb.replica({ Availability_Zone: { where: [["name", "==", zone]] }, IC_SB_Global: {} });
@@ -81,49 +75,49 @@ export function zoneAcknowledgedCondition({ icNb, icSb }: IcClients, zone: strin
     () => {
       const [row] = south.table("Availability_Zone");
       if (row === undefined) return missingResult(`zone ${zone} is not registered`);
-      // Old schemas have no such numbers: registered is all that can be told.
+      // Old schemas have no nb_ic_cfg, so only the registration is checked.
       const asked = Number([...north.table("IC_NB_Global")][0]?.nb_ic_cfg ?? 0);
       const answered = Number([...south.table("IC_SB_Global")][0]?.nb_ic_cfg ?? 0);
       const seen = Number(row.nb_ic_cfg);
       if (configLag({ requested: asked, ackedByAll: answered, ackedByZone: seen }) > 0)
-        return missingResult(`zone ${zone} was asked for ${asked}, and has acknowledged ${seen}`);
+        return missingResult(`zone ${zone} is not responding (nb_ic_cfg ${seen}, expected ${asked})`);
       return reachedResult(
         asked === 0 || seen < asked
-          ? `zone ${zone} is registered, and was not asked for anything`
-          : `zone ${zone} has acknowledged ${asked}`,
+          ? `zone ${zone} is registered (no nb_ic_cfg request pending)`
+          : `zone ${zone} acknowledged nb_ic_cfg ${asked}`,
       );
     },
   );
 }
 
-/** A zone is no more: its controller has taken back all of it, or somebody else has. */
+/** Waits until a zone's Availability_Zone row is deleted. */
 export function zoneRemovedCondition({ icSb }: IcClients, zone: string): WaitCondition {
   const south = icSb.replica({ Availability_Zone: { where: [["name", "==", zone]] } });
   return createWaitCondition(`${zone} gone`, [[icSb, south]], () =>
     south.table("Availability_Zone").size === 0
-      ? reachedResult(`zone ${zone} is gone`)
-      : missingResult(`zone ${zone} is still there`),
+      ? reachedResult(`zone ${zone} is not registered`)
+      : missingResult(`zone ${zone} is still registered`),
   );
 }
 
-/** A port on a transit switch or router is bound to a gateway. */
+/** Waits until a port on a transit switch or transit router is bound to a gateway. */
 export function portBoundCondition({ icSb }: IcClients, port: string): WaitCondition {
   const south = icSb.replica({
     Port_Binding: { columns: ["logical_port", "gateway", "type"], where: [["logical_port", "==", port]] },
   });
   return createWaitCondition(`port ${port}`, [[icSb, south]], () => {
     const [row] = south.table("Port_Binding");
-    if (row === undefined) return missingResult(`port ${port} is not known`);
-    // No gateway is written there: a zone makes such a port known if it has the port's chassis.
+    if (row === undefined) return missingResult(`port ${port} not found in IC-SB`);
+    // Transit router ports have no gateway. The zone that has the port's chassis creates the row.
     if (row.type === "transit-router-port")
-      return reachedResult(`port ${port} of a transit router has been made by its zone`);
+      return reachedResult(`transit router port ${port} is registered by its zone`);
     return row.gateway === ""
-      ? missingResult(`port ${port} is bound to no gateway`)
-      : reachedResult(`port ${port} is at ${row.gateway}`);
+      ? missingResult(`port ${port} is not bound to a gateway`)
+      : reachedResult(`port ${port} is bound to gateway ${row.gateway}`);
   });
 }
 
-/** A router of a zone has a route to a network, learned or its own; without a router, any of them has. */
+/** Waits until a router has a static or learned route to `prefix`. If `router` is null, any router counts. */
 export function routePresentCondition(
   nb: Client<"nb">,
   prefix: string,
@@ -140,11 +134,11 @@ export function routePresentCondition(
   return createWaitCondition(`route ${prefix} in ${where}`, [[nb, north]], () => {
     const [own] = north.table("NB_Global");
     if (own?.name !== zone)
-      return missingResult(`the database of zone ${zone} says that it is "${own?.name ?? ""}"`);
+      return missingResult(`the NB configured for zone ${zone} has NB_Global.name "${own?.name ?? ""}"`);
     const routers = [...north.table("Logical_Router")].filter(
       ({ name }) => router === null || name === router,
     );
-    if (router !== null && routers.length === 0) return missingResult(`there is no ${where}`);
+    if (router !== null && routers.length === 0) return missingResult(`${where} not found`);
     const routes = north.table("Logical_Router_Static_Route");
     const found = routers.find(({ static_routes }) =>
       static_routes.some((uuid) => {
@@ -154,6 +148,6 @@ export function routePresentCondition(
     );
     return found === undefined
       ? missingResult(`no route to ${prefix} in ${where}`)
-      : reachedResult(`router ${found.name} of zone ${zone} has ${prefix}`);
+      : reachedResult(`router ${found.name} of zone ${zone} has a route to ${prefix}`);
   });
 }

@@ -1,4 +1,3 @@
-/** The topology of a world, live or from a file. */
 
 import type { DoctorReport } from "../doctor/index.ts";
 import type { FleetState } from "../state/fleet-state.ts";
@@ -12,7 +11,7 @@ import { ProblemIndex } from "./problem-index.ts";
 import { buildTransitRoutes } from "./routes.ts";
 import { buildTransits } from "./transits.ts";
 
-/** @param diagnosis what `examine` says of the same world */
+/** Builds the topology of a fleet. `problems` must come from `runChecks` on the same fleet state. */
 export function buildTopology(fleet: FleetState, { problems }: Pick<DoctorReport, "problems">): Topology {
   const problemIndex = new ProblemIndex(problems);
   const zones = computeStatus(fleet).zones.map((status) => buildZone(fleet, status, problemIndex));
@@ -55,7 +54,7 @@ function byName(a: { readonly name: string }, b: { readonly name: string }): num
   return compareNatural(a.name, b.name);
 }
 
-/** Rows come in the order of their uuids, which says nothing, and is another one in each database. */
+/** Gives routes a stable order. Rows arrive in UUID order, which differs between databases. */
 function byPrefix(a: TransitRoute, b: TransitRoute): number {
   return (
     compareNatural(a.prefix, b.prefix) ||
@@ -64,7 +63,7 @@ function byPrefix(a: TransitRoute, b: TransitRoute): number {
   );
 }
 
-/** By name, and then so that what is joined lies together. */
+/** Sorts by name, then moves connected zones and transit datapaths next to each other. */
 function arrangeTopology(
   zones: readonly TopologyZone[],
   transits: readonly TransitDatapath[],
@@ -89,7 +88,6 @@ function arrangeTopology(
   };
 }
 
-/** Ports in the order of their zones. */
 function sortPortsByZone(
   { ports }: TransitDatapath,
   order: readonly number[],

@@ -1,15 +1,14 @@
-/** A part of a topology: the whole of a large one says little. */
 import type { Topology } from "./model.ts";
 
 export interface TopologyFilter {
-  /** Only transits that one of these zones is on; default: any. */
+  /** Keeps only the transit datapaths that one of these zones is attached to. */
   readonly zones?: readonly string[];
-  /** Only transit switches and routers of these names; default: any. */
+  /** Keeps only the transit switches and routers with these names. */
   readonly transits?: readonly string[];
 }
 
 export function filterTopology(topology: Topology, { zones, transits }: TopologyFilter): Topology {
-  // All of it: zones, too, that have no port anywhere.
+  // Without a filter, also keep zones that have no ports.
   if (zones === undefined && transits === undefined) return topology;
   const kept = topology.transits.filter(
     ({ name, ports }) =>

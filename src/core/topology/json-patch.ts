@@ -1,8 +1,7 @@
 /**
- * What has changed between two JSON values, as a JSON Patch (RFC 6902), and the newer value made of it: who
- * has a topology gets the next one by its differences.
+ * Creates and applies JSON Patches (RFC 6902), which carry incremental topology updates.
  *
- * Things in lists are known by what they say of themselves, so that one more is one addition, wherever it is.
+ * Array elements are matched by `IDENTITY_KEYS`, so an insertion at any position is a single operation.
  */
 
 export type PatchOperation =
@@ -45,12 +44,12 @@ function diffArrays(
   const [old, current] = [indexByIdentity(before), indexByIdentity(now)];
   const left = [...old.keys()].filter((identity) => current.has(identity));
   const stayed = [...current.keys()].filter((identity) => old.has(identity));
-  // It is rare that anything changes places.
+  // Reordering is rare, so replace the whole array.
   if (left.some((identity, i) => identity !== stayed[i])) {
     found.push({ op: "replace", path, value: now });
     return;
   }
-  // From the end, so that places before it stay what they are.
+  // Remove from the end, so that earlier indexes stay valid.
   const gone = [...old.keys()].flatMap((identity, i) => (current.has(identity) ? [] : [i]));
   for (const i of gone.reverse()) found.push({ op: "remove", path: `${path}/${i}` });
   for (const [i, [identity, value]] of [...current].entries())
@@ -58,7 +57,7 @@ function diffArrays(
     else found.push({ op: "add", path: `${path}/${i}`, value });
 }
 
-/** What things are called, and where they are; all else of them can change. */
+/** The properties that identify an array element. */
 const IDENTITY_KEYS = ["id", "name", "stage", "prefix", "zone", "router", "transitSwitch"] as const;
 
 function indexByIdentity(list: readonly unknown[]): Map<string, unknown> {
@@ -77,13 +76,13 @@ function isRecord(value: unknown): value is JsonRecord {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Of whatever name: to set `__proto__` would do something else. */
+/** Properties are defined instead of assigned, because assigning `__proto__` would change the prototype. */
 const PROPERTY_DESCRIPTOR = { configurable: true, enumerable: true, writable: true };
 
 /**
- * Makes the newer value, from a value of `JSON.parse` that nobody needs any more.
+ * Applies a patch, modifying `value` in place, and returns the result.
  *
- * @throws RangeError for a patch of another value
+ * @throws RangeError if the patch does not match the value.
  */
 export function applyPatch(value: unknown, operations: readonly PatchOperation[]): unknown {
   const root = { value };
@@ -92,7 +91,7 @@ export function applyPatch(value: unknown, operations: readonly PatchOperation[]
     const last = names.pop() ?? "";
     const holder = names.reduce<unknown>((within, name) => getChild(within, name), root);
     if (Array.isArray(holder)) applyToArray(holder, Number(last), operation);
-    else if (!isRecord(holder)) throw new RangeError(`there is no ${operation.path}`);
+    else if (!isRecord(holder)) throw new RangeError(`patch path not found: ${operation.path}`);
     else if (operation.op === "remove") Reflect.deleteProperty(holder, unescapePointer(last));
     else
       Object.defineProperty(holder, unescapePointer(last), {

@@ -1,21 +1,20 @@
 /**
- * The order in which a matrix says most: rows that are marked in the same columns lie together, and so do
- * such columns. Each goes to the mean place of what it is marked with, by turns, until nothing moves (the
- * barycentre method, by which layered graphs are drawn with few crossings).
+ * Orders a matrix so that similar rows and columns are adjacent. Uses the barycenter heuristic from layered
+ * graph drawing: sort each axis in turn by the mean position of its marks, until the order is stable.
  */
 
-/** Rounds are few in practice; this ends those that would go on for ever. */
+/** Stops inputs that oscillate. Most converge in a few rounds. */
 const MAX_ROUNDS = 12;
 
 export interface MatrixOrder {
-  /** Row numbers in their new order; without any mark they come last. */
+  /** Row indexes in their new order. Rows without marks come last. */
   readonly rows: readonly number[];
   readonly columns: readonly number[];
 }
 
 /**
- * @param marks pairs of a row and a column, each once
- * @example arrange(2, 2, [[0, 1], [1, 0]]); // { rows: [0, 1], columns: [1, 0] }
+ * @param marks unique pairs of row and column
+ * @example orderMatrix(2, 2, [[0, 1], [1, 0]]); // { rows: [0, 1], columns: [1, 0] }
  */
 export function orderMatrix(
   rowCount: number,
@@ -44,7 +43,7 @@ function buildAdjacency(count: number, pairs: readonly (readonly [number, number
   return found;
 }
 
-/** Those at the same place stay in their order. */
+/** Sorts by the mean position of the neighbors. Ties keep their order. */
 function sortByBarycenter(
   order: readonly number[],
   neighboursOf: readonly (readonly number[])[],

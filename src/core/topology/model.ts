@@ -1,18 +1,15 @@
-/**
- * What zones have built between them, as plain data: one JSON text, that can be printed, sent, compared, and
- * drawn wherever it gets to. Whoever draws it needs nothing else, and no database.
- */
+/** The interconnection topology as self-contained JSON data, which can be rendered without a database. */
 
 import type { DoctorProblem } from "../doctor/index.ts";
 import type { ResourceDiff } from "../events/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
 import type { StageResult, StageState } from "../status/status.ts";
 
-/** What has become of a thing since an earlier look, if there was one. */
+/** How an element differs from an earlier topology. */
 export type TopologyChangeKind = "added" | "removed" | "changed";
 
 export interface TopologyElement {
-  /** Findings about it, as places in `problems`. */
+  /** Indexes into `Topology.problems`. */
   readonly problems: readonly number[];
   readonly change?: TopologyChangeKind;
 }
@@ -26,27 +23,27 @@ export interface TopologyGateway {
 
 export interface TopologyZone extends TopologyElement {
   readonly name: string;
-  /** Whether its own databases were read: what it learns, and why not, is known only then. */
+  /** Whether the zone's databases were read. Learned routes are known only if they were. */
   readonly loaded: boolean;
   readonly state: StageState;
-  /** How far it has come; see `computeStatus`. */
+  /** The zone's stages; see `computeStatus`. */
   readonly steps: readonly StageResult[];
   readonly gateways: readonly TopologyGateway[];
 }
 
 export interface TopologyPort extends TopologyElement {
-  /** Its name in the global database, which no other port there has. */
+  /** The port's unique name in IC-SB. */
   readonly name: string;
   readonly zone: string;
-  /** The router behind it: its name, or its uuid if its zone's databases were not read. */
+  /** The attached router's name, or its UUID if the zone's databases are unavailable. */
   readonly router: string | null;
-  /** That router's own port. */
+  /** The peer port on that router. */
   readonly routerPort: string | null;
   readonly mac: string | null;
   /** @example ["169.254.100.1/24"] */
   readonly addresses: readonly string[];
   readonly key: number;
-  /** The chassis to which packets for it are sent; null: it is bound to none, and gets none. */
+  /** The gateway chassis; null if the port is unbound and receives no traffic. */
   readonly gateway: string | null;
 }
 
@@ -58,69 +55,69 @@ export interface TransitDatapath extends TopologyElement {
   readonly ports: readonly TopologyPort[];
 }
 
-/** What routers that could learn a route have made of it: those of which the same can be said. */
+/** A group of routers that have the same result for a route. */
 export interface LearnOutcome {
   readonly state: RouteState;
   readonly ruleChain: number;
-  /** The names of their ports. */
+  /** The names of the routers' transit switch ports. */
   readonly ports: readonly string[];
 }
 
-/** A route of a router on one transit switch, whether it has got there or not. */
+/** A router's route on one transit switch, whether or not it is advertised. */
 export interface TransitRoute {
   readonly prefix: string;
   readonly origin: string | null;
   readonly zone: string;
   readonly router: string | null;
   readonly transitSwitch: string;
-  /** The port by which packets get to it; null if the router has none there. */
+  /** The next hop port; null if the router has no port on the transit switch. */
   readonly port: string | null;
   readonly state: RouteState;
-  /** Its place in `ruleChains`; null if its zone's databases were not read. */
+  /** Index into `Topology.ruleChains`; null if the zone's databases are unavailable. */
   readonly ruleChain: number | null;
-  /** Of zones whose own databases were read. */
+  /** Covers only zones whose databases are available. */
   readonly outcomes: readonly LearnOutcome[];
   readonly change?: TopologyChangeKind;
 }
 
-/** The rules that a route has to pass, in order, and how it fared. Many fare alike. */
+/** An ordered list of rule results, shared by all routes that have the same results. */
 export interface RuleChain {
   readonly checks: readonly RuleResult[];
   /** The rule that would reject the route after the first rejection is fixed. */
   readonly next?: string;
 }
 
-/** What is other than at an earlier time. */
+/** The differences from an earlier topology. */
 export interface TopologyChanges {
-  /** When that was. */
+  /** The timestamp of the earlier topology. */
   readonly since: string | null;
   readonly differences: readonly ResourceDiff[];
   readonly unknown: readonly string[];
 }
 
 export interface Topology {
-  /** When it was read, ISO 8601: the last of the databases; null if none could be. */
+  /** Time of the latest dump, ISO 8601; null if no database was read. */
   readonly timestamp: string | null;
-  /** Zones and transits are in an order that puts beside each other what has much in common. */
+  /** Zones and transit datapaths are ordered so that connected ones are adjacent. */
   readonly zones: readonly TopologyZone[];
   readonly transits: readonly TransitDatapath[];
   readonly routes: readonly TransitRoute[];
   readonly ruleChains: readonly RuleChain[];
   readonly problems: readonly DoctorProblem[];
-  /** What could not be read, and so is no part of this. */
+  /** The databases that are missing from the topology. */
   readonly unavailable: readonly { readonly zone: string | null; readonly reason: string }[];
   readonly changes?: TopologyChanges;
 }
 
 export type { DoctorProblem, ResourceDiff, RouteState, RuleResult, StageResult, StageState };
 
-/** Something that has happened, as people are told of it. */
+/** An entry of the event log. */
 export interface ActivityEntry {
   /** ISO 8601, UTC. */
   readonly at: string;
-  /** What this zone's controller has written, or what was seen to change, whoever did it. */
+  /** `committed`: written by this controller. `changed`: observed in a database, from any client. */
   readonly kind: "committed" | "changed";
   readonly text: string;
-  /** "" if it is not known. */
+  /** The cause; empty if unknown. */
   readonly why: string;
 }

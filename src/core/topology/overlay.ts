@@ -1,4 +1,3 @@
-/** Two topologies laid over each other: what has come, and what has gone and is shown all the same. */
 import type { FleetComparison } from "../events/index.ts";
 import type {
   RuleChain,
@@ -9,7 +8,11 @@ import type {
   TransitRoute,
 } from "./model.ts";
 
-/** @param comparison what `compare` says of the same two worlds */
+/**
+ * Merges two topologies and marks the added, changed and removed elements.
+ *
+ * @param comparison the result of `compareFleets` for the same two states
+ */
 export function overlayTopologies(before: Topology, now: Topology, comparison: FleetComparison): Topology {
   const shift = now.ruleChains.length;
   return {
@@ -32,7 +35,7 @@ interface HasChange {
   readonly change?: TopologyChangeKind;
 }
 
-/** Those of now, then those that are gone. */
+/** Returns the current elements followed by the removed ones. */
 function mergeElements<T extends HasChange>(
   before: readonly T[],
   now: readonly T[],
@@ -48,7 +51,7 @@ function mergeElements<T extends HasChange>(
     const isSame = JSON.stringify(getSignature(former)) === JSON.stringify(getSignature(element));
     return isSame ? element : { ...element, change: "changed" };
   });
-  // Problems are those of now.
+  // Removed elements lose their problems, because the indexes refer to the earlier topology.
   return [...current, ...[...old.values()].map((element): T => markRemoved(element))];
 }
 

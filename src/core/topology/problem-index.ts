@@ -1,4 +1,4 @@
-/** Doctor's findings, by the rows that they are about. */
+/** Indexes doctor findings by row and by zone. */
 import type { DoctorProblem } from "../doctor/index.ts";
 
 export class ProblemIndex {
@@ -14,12 +14,12 @@ export class ProblemIndex {
     }
   }
 
-  /** Places in `problems` of those about any of some rows, of which some may not be there. */
+  /** Returns the indexes of the problems that refer to any of the rows. Undefined UUIDs are ignored. */
   forRows(...uuids: readonly (string | undefined)[]): number[] {
     return sortUnique(uuids.flatMap((uuid) => this.#byRow.get(uuid ?? "") ?? []));
   }
 
-  /** The same of those that were found in a zone, or are about its rows in the global database. */
+  /** Like `forRows`, but also includes the problems found in `zone`. */
   forZone(zone: string, ...uuids: readonly (string | undefined)[]): number[] {
     return sortUnique([...(this.#byZone.get(zone) ?? []), ...this.forRows(...uuids)]);
   }
@@ -31,7 +31,7 @@ function append(lists: Map<string, number[]>, key: string, index: number): void 
   else known.push(index);
 }
 
-/** The worst are first among problems. */
+/** Problems are sorted by severity, so this puts the most severe first. */
 function sortUnique(indexes: readonly number[]): number[] {
   return indexes.length < 2 ? [...indexes] : [...new Set(indexes)].sort((a, b) => a - b);
 }

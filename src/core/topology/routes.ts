@@ -1,4 +1,4 @@
-/** Routes on transit switches, with the ports that they come and go by. */
+/** Builds the routes of the topology, with the ports that advertise and learn them. */
 
 import type { LearnResult, RuleResult } from "../explain/index.ts";
 import {
@@ -43,7 +43,7 @@ export function buildTransitRoutes(fleet: FleetState, transits: readonly Transit
   return { routes, ruleChains: ruleChains.all };
 }
 
-/** What can be said of several routers is said once. */
+/** Groups the ports that have the same state and rule chain. */
 function groupLearnOutcomes(
   learnResults: readonly LearnResult[],
   ruleChains: RuleChainTable,
@@ -80,7 +80,7 @@ class RuleChainTable {
   }
 }
 
-/** Finds ports by what routes know of them. */
+/** Finds transit switch ports by address, router or router port. */
 class PortFinder {
   readonly #byAddress = new Map<string, string>();
   readonly #byRouter = new Map<string, string>();
@@ -101,7 +101,7 @@ class PortFinder {
     this.#byRouterPort.set(joinKey(transitSwitch, zone, routerPort ?? ""), name);
   }
 
-  /** The port that has the nexthop, or else any of the router's. */
+  /** Finds the port that has the next hop address, or else any port of the router. */
   findNexthopPort(
     transitSwitch: string,
     zone: string,

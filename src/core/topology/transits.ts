@@ -1,4 +1,3 @@
-/** Transit switches and transit routers, with the ports that zones have on them. */
 import type { ZoneView } from "../model/index.ts";
 import { resolveTransitPort } from "../model/index.ts";
 import type { PortBinding } from "../schema/ic-sb.ts";
@@ -6,7 +5,7 @@ import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import type { TopologyPort, TransitDatapath } from "./model.ts";
 import type { ProblemIndex } from "./problem-index.ts";
 
-/** Also those of which only leftovers are there, and those of a global database that could not be read. */
+/** Builds the transit switches and routers with their ports, including those that exist only in IC-SB. */
 export function buildTransits(fleet: FleetState, problemIndex: ProblemIndex): TransitDatapath[] {
   const { icNb, icSb, icNbIndexes, icSbIndexes } = fleet.ic;
   const owners = indexZonesByUuid(fleet);
@@ -53,7 +52,7 @@ function getTransitKind({ type }: PortBinding): TransitDatapath["kind"] {
   return type === "transit-router-port" ? "router" : "switch";
 }
 
-/** What stands for a transit switch or router in a zone's own database. */
+/** Finds the logical switches or routers that represent a transit datapath in a zone's NB. */
 function findLocalDatapathUuids(
   { nbIndexes }: ZoneView,
   kind: TransitDatapath["kind"],
@@ -63,7 +62,7 @@ function findLocalDatapathUuids(
   return [...rows.find(name)].map(({ _uuid }) => _uuid);
 }
 
-/** Zones by the rows that hold what is theirs: that of their name, and that of a former one. */
+/** Indexes zones by Availability_Zone UUID, including the row of a former name. */
 function indexZonesByUuid({ zones }: FleetState): Map<string, ZoneState> {
   const owners = new Map<string, ZoneState>();
   for (const zone of zones.values())

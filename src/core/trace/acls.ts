@@ -1,4 +1,4 @@
-/** What the access control lists of a switch say of a packet. */
+/** Evaluates the ACLs of a logical switch. */
 
 import { detectNorthdRelease } from "../explain/northd-release.ts";
 import type { ZoneView } from "../model/index.ts";
@@ -10,7 +10,7 @@ import { evaluateMatchRules } from "./match-rules.ts";
 import type { TracePacket } from "./packet.ts";
 import { buildMatchContext, reversePacket } from "./packet.ts";
 
-/** Where a switch asks them. `after-lb`: as a packet comes in, too, but after load balancers. */
+/** An ACL pipeline stage. `after-lb` is the ingress stage that follows load balancing. */
 export type AclStage = "from-lport" | "after-lb" | "to-lport";
 
 function getAclStage({ direction, options }: ACL): AclStage {
@@ -23,8 +23,10 @@ interface AclRule extends MatchRule {
 }
 
 /**
- * @param port by which the packet comes in, or goes out (`to-lport`)
- * @param from by which it came in, if it goes out
+ * Evaluates the ACLs of one stage.
+ *
+ * @param port the ingress port, or the egress port for `to-lport`
+ * @param from the ingress port for `to-lport`
  */
 export function evaluateAcls(
   view: ZoneView,
@@ -48,14 +50,14 @@ export function evaluateAcls(
     const result = evaluateMatchRules(rules, context);
     const { matched, blocker } = result;
     if (matched?.action !== "pass" || blocker !== null) return result;
-    // The next tier decides.
+    // `pass` continues with the next tier.
     rules = rules.filter(({ tier }) => tier > matched.tier);
   }
 }
 
 /**
- * Whether a packet is an answer that a switch lets pass, since it followed the question. It does so at ports
- * of hosts; what it knows of a packet that came in by one it still knows when that leaves by a router's port.
+ * Whether connection tracking allows the packet as a reply. Connections are tracked at VM ports, and the
+ * state from the ingress port still applies when the packet leaves through a router port.
  */
 function isEstablishedReply(
   view: ZoneView,
@@ -83,8 +85,8 @@ function isEstablishedReply(
 }
 
 /**
- * Whether an ACL has a switch not follow the connection of a packet that comes in or goes out by a port of
- * a host: then load balancers don't see it either (ovn-nb(5), `allow-stateless`).
+ * Whether an `allow-stateless` ACL makes the packet bypass connection tracking, and therefore load balancers,
+ * at a VM port (ovn-nb(5)).
  */
 export function isStateless(
   view: ZoneView,
@@ -104,7 +106,7 @@ export function isStateless(
   );
 }
 
-/** Its own, and those of port groups that have a port of it. */
+/** Lists the ACLs of a switch and of the port groups that contain any of its ports. */
 const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitch): readonly ACL[] => {
   const ports = new Set<string>(ls.ports);
   const groups = [...nb.Port_Group].filter(
@@ -120,13 +122,13 @@ function toAclRule({ _uuid: uuid, name, match, action, tier, priority }: ACL): A
   return { match, action, tier: Number(tier), place, row };
 }
 
-/** More than an ACL's `priority` can be. */
+/** Exceeds the maximum ACL priority. */
 const PRIORITIES_PER_TIER = 0x8000;
 
 /**
- * What becomes of packets that no ACL is about: a zone can have them dropped, and then they need one that
- * allows them on each side. A switch without ACLs lets everything pass; but not with northd before 23.06 and
- * a load balancer (findings/default-acl-drop-balancer.sh).
+ * Builds the implicit drop rule of options:default_acl_drop, which applies in every stage. A switch without
+ * ACLs is exempt, unless it has a load balancer and ovn-northd is older than 23.06
+ * (findings/default-acl-drop-balancer.sh).
  */
 function buildDefaultDropRules(
   view: ZoneView,

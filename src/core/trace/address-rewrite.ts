@@ -1,4 +1,4 @@
-/** Addresses that are put in the place of others on the way, and back on the way back. */
+/** Address translation by NAT and load balancers, and its reversal for replies. */
 import type { RowRef } from "../model/index.ts";
 import { formatAddress, isSameAddress } from "../net/prefix.ts";
 import type { LoadBalancer } from "../schema/nb.ts";
@@ -6,7 +6,7 @@ import { findMatchingVip } from "./load-balancers.ts";
 import type { AddressRewrite, TraceState } from "./trace-state.ts";
 import { addObstacle, addSteps } from "./trace-state.ts";
 
-/** Puts another address into the packet, and remembers that for the answer. */
+/** Rewrites an address and records the change for the reply. */
 export function rewriteAddress(trail: TraceState, change: Omit<AddressRewrite, "from">): TraceState {
   const { packet, zone } = trail;
   const { row, side, to } = change;
@@ -24,7 +24,7 @@ export function rewriteAddress(trail: TraceState, change: Omit<AddressRewrite, "
   };
 }
 
-/** Gives an answer the addresses that the question had before it came here. */
+/** Reverses in a reply the rewrites that the router or switch `place` applied to the request. */
 export function reverseRewrites(trail: TraceState, place: string): TraceState {
   let now = trail;
   for (const { row, side, from, to } of trail.requestRewrites
@@ -37,7 +37,7 @@ export function reverseRewrites(trail: TraceState, place: string): TraceState {
   return now;
 }
 
-/** One trail for each backend that could get the packet, or the trail itself if no balancer is meant. */
+/** Returns one state per backend, or the unchanged state if no VIP matches. */
 export function applyLoadBalancers(
   trail: TraceState,
   place: string,
@@ -54,7 +54,7 @@ export function applyLoadBalancers(
   };
   if (backends.length === 0)
     return [
-      addObstacle(trail, { cause: "no-backend", text: `load balancer ${row.name} has no backend`, row }),
+      addObstacle(trail, { cause: "no-backend", text: `load balancer ${row.name} has no backends`, row }),
     ];
   return backends.map(({ address, port }) => {
     const sent = rewriteAddress(trail, { place, row, side: "destination", to: address });

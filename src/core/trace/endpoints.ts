@@ -1,4 +1,4 @@
-/** What somebody means who names a port, a router or an address. */
+/** Resolves port names, router names and addresses to trace endpoints. */
 import type { RowRef, ZoneView } from "../model/index.ts";
 import { isTransitPort, routerPortRef, routerRef, switchPortRef } from "../model/index.ts";
 import { hostKeys } from "../net/port-addresses.ts";
@@ -8,17 +8,17 @@ import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "../sch
 import type { FleetState, ZoneState } from "../state/fleet-state.ts";
 import { findPeerRouterPort, findPortsByAddressKey, listPortAddresses } from "./port-lookup.ts";
 
-/** One end of the way. */
+/** The source or destination of a trace. */
 export interface TraceEndpoint {
-  /** null: no port that is known has this address. */
+  /** null if no known port has the address. */
   readonly at: { readonly zone: string; readonly row: RowRef } | null;
-  /** Those that it could be reached by, the best one first. */
+  /** The endpoint's addresses, in order of preference. */
   readonly addresses: readonly Address[];
 }
 
 /**
- * All that a text can mean: `ZONE/NAME`, `ZONE/ADDRESS`, or either without its zone. An address that nobody
- * has is itself.
+ * Finds all endpoints that match `[ZONE/]NAME` or `[ZONE/]ADDRESS`. An address that no port has yields an
+ * endpoint without a location.
  */
 export function findTraceEndpoints(fleet: FleetState, text: string): TraceEndpoint[] {
   const zones = [...fleet.zones.values()];
@@ -54,7 +54,7 @@ function findEndpointsInZone({ name: zone, view }: ZoneState, text: string): Tra
     ...(routerPort === undefined
       ? []
       : [endpoint(routerPortRef(routerPort), listRouterPortAddresses(routerPort))]),
-    // A switch's port that leads to a router stands for the router's.
+    // A switch port of type router resolves to its peer.
     ...(behind === undefined || behind === routerPort
       ? []
       : [endpoint(routerPortRef(behind), listRouterPortAddresses(behind))]),
@@ -68,7 +68,9 @@ function findVmPorts(view: ZoneView, key: string): readonly LogicalSwitchPort[] 
   return findPortsByAddressKey(view, key).filter(({ type }) => type !== "remote" && type !== "router");
 }
 
-/** What other zones know of a router are its own networks, rather than those between routers. */
+/**
+ * Lists a router's addresses with those of transit ports last, because transit networks are not advertised.
+ */
 function listRouterAddresses(view: ZoneView, router: LogicalRouter): Address[] {
   const ports = router.ports.flatMap((uuid) => view.nb.Logical_Router_Port.get(uuid) ?? []);
   const isBetween = (port: LogicalRouterPort) => Number(isTransitPort(view, router, port));
@@ -79,7 +81,7 @@ function listRouterPortAddresses({ networks }: LogicalRouterPort): Address[] {
   return toAddresses(hostKeys(networks));
 }
 
-/** Those that are no MAC. */
+/** Parses IP addresses and skips MACs. */
 function toAddresses(keys: readonly string[]): Address[] {
   return keys.flatMap((key) => parseAddress(key) ?? []);
 }

@@ -1,4 +1,4 @@
-/** Load balancers, which send packets for one address to others. */
+/** Matches packets against load balancer VIPs. */
 
 import type { Address } from "../net/prefix.ts";
 import { isSameAddress } from "../net/prefix.ts";
@@ -8,13 +8,13 @@ import type { TracePacket } from "./packet.ts";
 
 interface Backend {
   readonly address: Address;
-  /** null: the same as before. */
+  /** null if the port is not translated. */
   readonly port: number | null;
 }
 
 export interface VipMatch {
   readonly loadBalancer: LoadBalancer;
-  /** One of them gets the packet. */
+  /** The load balancer sends the packet to one of these. */
   readonly backends: readonly Backend[];
 }
 

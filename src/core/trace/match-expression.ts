@@ -1,6 +1,6 @@
 /**
- * Whether a match, in the language of logical flows (ovn-sb(5), Logical_Flow.match), holds for a packet of
- * which not all is known. So there are three answers: yes, no, and null for "it can't be told".
+ * Evaluates OVN match expressions (ovn-sb(5), Logical_Flow.match) for a partially known packet, with
+ * three-valued logic: true, false, or null for unknown.
  */
 import type { Address } from "../net/prefix.ts";
 import { parsePrefix, prefixContains } from "../net/prefix.ts";
@@ -8,18 +8,18 @@ import { parsePrefix, prefixContains } from "../net/prefix.ts";
 export type FieldValue = boolean | number | string | Address;
 
 export interface MatchContext {
-  /** By the names of fields. Of a field that isn't here nothing is known. */
+  /** Field values by name. Missing fields are unknown. */
   readonly fields: ReadonlyMap<string, FieldValue>;
-  /** The elements of `$SET` and `@GROUP`. */
+  /** Returns the elements of `$SET` or `@GROUP`. */
   readonly resolveSet: (name: string) => readonly string[] | undefined;
 }
 
 type Tristate = boolean | null;
 
-/** @example matches("ip4.dst == 10.0.0.0/8 && tcp", facts) */
+/** @example evaluateMatch("ip4.dst == 10.0.0.0/8 && tcp", context) */
 export function evaluateMatch(text: string, context: MatchContext): Tristate {
   const tokens = text.match(TOKEN_PATTERN) ?? [];
-  // What is left out are blanks, or else it is another language.
+  // Anything but whitespace between tokens is unsupported syntax.
   if (text.replace(TOKEN_PATTERN, "").trim() !== "") return null;
   const evaluator = new MatchEvaluator(tokens, context);
   const truth = evaluator.parseOr();
@@ -31,8 +31,8 @@ const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|[!<>(){},]|[$@]?[\w.:/[
 const RELATION_PATTERN = /^(?:[=!<>]=|[<>])$/;
 
 /**
- * What OVN can only ask to be equal to something, or to hold (ovn-sb(5), "Level of Measurement"): a match
- * that asks anything else of them, such as `!icmp4`, is no flow on any chassis, and the rule does nothing.
+ * Fields that OVN can only test for equality (ovn-sb(5), "Level of Measurement"). Any other test, such as
+ * `!icmp4`, makes the match invalid, so no chassis installs the rule.
  */
 const NOMINAL_FIELDS = new Set([
   ...["eth.type", "ip.proto", "ip.ttl", "ip.dscp", "ip.ecn", "arp.op", "inport", "outport"],
@@ -47,7 +47,7 @@ function not(truth: Tristate): Tristate {
   return truth === null ? null : !truth;
 }
 
-/** Three-valued: one that holds is enough. */
+/** Three-valued OR. */
 function anyTrue(truths: readonly Tristate[]): Tristate {
   return truths.includes(true) ? true : truths.includes(null) ? null : false;
 }
@@ -56,7 +56,7 @@ class MatchEvaluator {
   readonly #tokens: readonly string[];
   readonly #context: MatchContext;
   #position = 0;
-  /** Whether what is read stands behind an odd number of `!`. */
+  /** Whether the current term is inside an odd number of `!` operators. */
   #isNegated = false;
   #isInvalid = false;
 
@@ -69,7 +69,7 @@ class MatchEvaluator {
     return this.#position === this.#tokens.length;
   }
 
-  /** Whether OVN refuses it. */
+  /** Whether OVN would reject the expression. */
   get isInvalid(): boolean {
     return this.#isInvalid;
   }
@@ -95,7 +95,7 @@ class MatchEvaluator {
     }
     if (this.#accept("(")) {
       const truth = this.parseOr();
-      // Without its end it is another language: nothing that is read from here on gets to the end.
+      // On a missing parenthesis, make `isAtEnd` stay false so that the result is unknown.
       if (!this.#accept(")")) this.#position = Number.POSITIVE_INFINITY;
       return truth;
     }
@@ -108,7 +108,7 @@ class MatchEvaluator {
     this.#position++;
     const right = this.#parseOperand();
     if (!this.#isValidRelation(left, relation, right)) this.#isInvalid = true;
-    // `0 < ip.ttl < 9` and `{1, 2} == ip.ttl` are rare.
+    // Rare forms such as `0 < ip.ttl < 9` and `{1, 2} == ip.ttl` evaluate to unknown.
     if (!RELATION_PATTERN.test(this.#tokens[this.#position] ?? "") && others.length === 0)
       return this.#compare(left, relation, right);
     while (RELATION_PATTERN.test(this.#tokens[this.#position] ?? "")) {
@@ -124,7 +124,7 @@ class MatchEvaluator {
     return !NOMINAL_FIELDS.has(left) || (isPositive && /^[!=]=$/.test(relation));
   }
 
-  /** A word, or the words of a set in braces. */
+  /** Parses one token, or a set of tokens in braces. */
   #parseOperand(): string[] {
     if (!this.#accept("{")) return [this.#tokens[this.#position++] ?? ""];
     const tokens: string[] = [];
@@ -141,14 +141,14 @@ class MatchEvaluator {
     return true;
   }
 
-  /** A field by itself, as `ip4`, or a constant. */
+  /** Evaluates a bare field such as `ip4`, or a constant. */
   #evaluatePredicate(token: string): Tristate {
     if (token === "1" || token === "0") return token === "1";
     const value = this.#context.fields.get(token);
     return typeof value === "boolean" ? value : this.#lacksField(token) ? false : null;
   }
 
-  /** Whether the packet has no such field, since it is of another protocol. */
+  /** Whether the field belongs to a protocol that the packet does not use. */
   #lacksField(field: string): boolean {
     return this.#context.fields.get(field.split(".")[0] ?? "") === false;
   }
@@ -165,7 +165,7 @@ class MatchEvaluator {
         ]
       );
     });
-    // It is not equal to a set if it is equal to none of its elements.
+    // `!=` holds for a set only if it holds for every element.
     return relation === "!=" ? not(anyTrue(truths.map(not))) : anyTrue(truths);
   }
 

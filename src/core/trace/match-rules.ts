@@ -1,6 +1,6 @@
 /**
- * Rules of which the first that matches decides: of switches, and of routers. Among those of one place any
- * may be the one that does (ovn-nb(5), `priority` of ACL and Logical_Router_Policy).
+ * First-match evaluation of ACLs and router policies. If several rules of the same priority match, it is
+ * undefined which one applies (ovn-nb(5), `priority` of ACL and Logical_Router_Policy).
  */
 import type { DecidingRow } from "../model/index.ts";
 import type { MatchContext } from "./match-expression.ts";
@@ -9,16 +9,16 @@ import { evaluateMatch } from "./match-expression.ts";
 export interface MatchRule {
   readonly match: string;
   readonly action: string;
-  /** Those with a lower one count first. */
+  /** Evaluation order, lowest first. */
   readonly place: number;
-  /** Where it is written. */
+  /** The row that defines the rule. */
   readonly row: DecidingRow;
 }
 
 export interface MatchRuleOutcome<R extends MatchRule> {
-  /** The first that matches, or one of several; null: none does. */
+  /** The first matching rule; null if none matches. */
   readonly matched: R | null;
-  /** The one that keeps the packet from going on, or may do so. */
+  /** The rule that blocks, or may block, the packet. */
   readonly blocker: { readonly rule: R; readonly certain: boolean } | null;
 }
 
@@ -30,7 +30,7 @@ export function evaluateMatchRules<R extends MatchRule>(
   rules: readonly R[],
   context: MatchContext,
 ): MatchRuleOutcome<R> {
-  /** What may decide, or may not. */
+  // Rules that may or may not apply.
   const uncertain: R[] = [];
   let matched: R | null = null;
   for (const rule of rules.toSorted((a, b) => a.place - b.place)) {

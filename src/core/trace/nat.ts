@@ -1,4 +1,4 @@
-/** Which addresses a router puts in the place of others. */
+/** Matches packets against a router's NAT rules. */
 
 import { isOnPortNetwork } from "../explain/output-port.ts";
 import type { ZoneView } from "../model/index.ts";
@@ -14,7 +14,7 @@ export interface NatMatch {
   readonly address: Address;
 }
 
-/** Of a packet that leaves by a port: another source. */
+/** Finds the SNAT rule for a packet that leaves through `port`. */
 export function findSnat(
   view: ZoneView,
   router: LogicalRouter,
@@ -26,12 +26,12 @@ export function findSnat(
     const isMeant = from !== null && address !== null && prefixContains(from, packet.source);
     return isMeant ? [{ rule, address, length: from.length }] : [];
   });
-  // The rule that says more goes first.
+  // The longest prefix wins.
   const [best] = found.sort((a, b) => b.length - a.length);
   return best === undefined ? null : { rule: best.rule, address: best.address };
 }
 
-/** Of a packet that comes by a port: another destination. */
+/** Finds the DNAT rule for a packet that enters through `port`. */
 export function findDnat(
   view: ZoneView,
   router: LogicalRouter,
@@ -46,7 +46,7 @@ export function findDnat(
   return null;
 }
 
-/** The addresses for which a router answers besides those of its ports. */
+/** Lists the external addresses of a router's NAT rules. */
 export function listNatAddresses({ nb }: ZoneView, router: LogicalRouter): string[] {
   return router.nat.flatMap((uuid) => nb.NAT.get(uuid)?.external_ip ?? []);
 }
@@ -70,9 +70,9 @@ function listNatRulesAtPort(
 }
 
 /**
- * A gateway router does it at all ports. Others do it where a chassis has the port for all of them; of
- * several such ports, at the one that the rule names, or else that has the network of the address
- * (ovn-nb(5), NAT.gateway_port).
+ * Whether a NAT rule applies at a port. On a gateway router it applies at all ports, otherwise at the
+ * distributed gateway port. With several of those, it applies at the one that the rule names or whose subnet
+ * contains the external address (ovn-nb(5), NAT.gateway_port).
  */
 function appliesAtPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort, rule: NAT): boolean {
   if (!isCentralized(view, router, port)) return false;
@@ -85,12 +85,12 @@ function appliesAtPort(view: ZoneView, router: LogicalRouter, port: LogicalRoute
   return gateways.length === 1 || (address !== null && isOnPortNetwork(port, address));
 }
 
-/** Whether all packets of a router's port pass one chassis: only there connections can be followed. */
+/** Whether all traffic of a router port passes through one chassis, which connection tracking requires. */
 export function isCentralized(view: ZoneView, { options }: LogicalRouter, port: LogicalRouterPort): boolean {
   return options.has("chassis") || hasChassisRedirect(view, port);
 }
 
-/** Whether a router's port is at one chassis for all others. */
+/** Whether a router port is a distributed gateway port. */
 function hasChassisRedirect({ sbIndexes }: ZoneView, { name }: LogicalRouterPort): boolean {
   return sbIndexes.portByName.has(`cr-${name}`);
 }

@@ -1,4 +1,4 @@
-/** The packet that is followed, and what the rules of switches and routers can say of it. */
+/** The traced packet and its match fields. */
 import type { ZoneView } from "../model/index.ts";
 import type { Address } from "../net/prefix.ts";
 import type { FieldValue, MatchContext } from "./match-expression.ts";
@@ -11,27 +11,25 @@ export interface TraceService {
 export interface TracePacket {
   readonly source: Address;
   readonly destination: Address;
-  /** What it is for; null: an echo, as ping(8) sends it. */
+  /** null for an ICMP echo. */
   readonly service: TraceService | null;
-  /** Whether it asks, by ARP, who has the destination, rather than going there. */
+  /** Whether this is an ARP packet for the destination address instead of an IP packet. */
   readonly isArp?: boolean;
-  /** Whether it answers one that went the other way. */
   readonly isReply: boolean;
 }
 
-/** Where it comes in and goes out, by names of ports; what is left out isn't known. */
+/** Ingress and egress port names. An omitted port is unknown. */
 export interface LogicalPorts {
   readonly inport?: string;
   readonly outport?: string;
 }
 
-/** Types of ICMP messages: a question, and its answer. */
+/** ICMP types of echo request and echo reply, by address family. */
 export const ICMP_ECHO_TYPES = { 4: [8, 0], 6: [128, 129] } as const;
 
-/** Protocol numbers of IP. */
 const IP_PROTOCOL_NUMBERS = { tcp: 6, udp: 17 } as const;
 
-/** The packet that goes the other way: an answer, or what was answered. */
+/** Turns a request into its reply, or the reverse. */
 export function reversePacket(packet: TracePacket): TracePacket {
   const { source, destination, isReply } = packet;
   return { ...packet, source: destination, destination: source, isReply: !isReply };
@@ -74,7 +72,7 @@ function buildIpFields(packet: TracePacket): readonly (readonly [string, FieldVa
     ["tcp", protocol === "tcp"],
     ["udp", protocol === "udp"],
     ["sctp", false],
-    // It goes to one host.
+    // Traced packets are unicast.
     ["ip4.mcast", false],
     ["eth.mcast", false],
     ["eth.bcast", false],
@@ -82,13 +80,13 @@ function buildIpFields(packet: TracePacket): readonly (readonly [string, FieldVa
   ];
 }
 
-/** What a set stands for: `$NAME` for addresses, `@NAME` for ports; undefined if there is none. */
+/** Resolves an address set (`$NAME`) or port group (`@NAME`). Returns undefined if it does not exist. */
 function resolveNamedSet(
   { nb, nbIndexes, sbIndexes }: ZoneView,
   name: string,
 ): readonly string[] | undefined {
   const own = name.slice(1);
-  // northd makes sets of port groups too, and those are in the southbound database only.
+  // Use SB, which also has the address sets that ovn-northd derives from port groups.
   if (name.startsWith("$")) return sbIndexes.addressSetByName.get(own)?.addresses;
   return nbIndexes.portGroupByName
     .get(own)

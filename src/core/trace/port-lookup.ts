@@ -1,4 +1,4 @@
-/** What is behind the ports of switches. */
+/** Looks up switch ports, their peers and their addresses. */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "../model/index.ts";
 import { listLoadBalancers } from "../model/index.ts";
@@ -21,22 +21,22 @@ export function findPeerRouterPort(
   return type === "router" ? nbIndexes.routerPortByName.get(options.get("router-port") ?? "") : undefined;
 }
 
-/** The zone that a row of the global database belongs to. */
+/** Finds a zone by the UUID of its Availability_Zone row. */
 export function findZoneByUuid({ zones }: FleetState, uuid: Uuid | undefined): ZoneState | undefined {
   return uuid === undefined ? undefined : [...zones.values()].find(({ row }) => row?._uuid === uuid);
 }
 
-/** The zone whose port another zone sees as a remote one. */
+/** Finds the zone that owns a remote port. */
 export function findPortOwner(fleet: FleetState, name: string): ZoneState | undefined {
   return findZoneByUuid(fleet, fleet.ic.icSbIndexes.portByName.get(name)?.availability_zone);
 }
 
-/** The addresses of a port that is no router's, as its row and northd say them. */
+/** Lists the static and dynamic addresses of a non-router port. */
 export function listPortAddresses({ addresses, dynamic_addresses: dynamic }: LogicalSwitchPort): string[] {
   return hostKeys(dynamic === null ? addresses : [...addresses, dynamic]);
 }
 
-/** The port of a switch that has an address; undefined if none is known to have it. */
+/** Finds the port on a switch that has an address. */
 export function findPortByAddress(
   fleet: FleetState,
   view: ZoneView,
@@ -58,7 +58,7 @@ export function findPortByAddress(
   );
 }
 
-/** The ports of all switches whose rows have an address. */
+/** Finds the ports with an address on all switches. */
 export function findPortsByAddressKey({ nb }: ZoneView, key: string): readonly LogicalSwitchPort[] {
   return nb.Logical_Switch_Port.indexBy("address", listPortAddresses).find(key);
 }
@@ -67,7 +67,7 @@ export function listSwitchPorts({ nb }: ZoneView, { ports }: LogicalSwitch): Log
   return ports.flatMap((uuid) => nb.Logical_Switch_Port.get(uuid) ?? []);
 }
 
-/** The addresses besides its own for which a router behind a port says that it has them. */
+/** Lists the NAT addresses and VIPs of the router behind a port. */
 function listNatAndVipAddresses(fleet: FleetState, view: ZoneView, port: LogicalSwitchPort): string[] {
   if (port.type === "remote") {
     const owner = findPortOwner(fleet, port.name)?.view ?? null;
@@ -85,7 +85,7 @@ function listNatAndVipAddresses(fleet: FleetState, view: ZoneView, port: Logical
   ]);
 }
 
-/** A port of a switch behind which there may be addresses that nobody knows of. */
+/** Finds a port on the switch that may have addresses that are not in the databases. */
 export function findPortWithUnknownAddresses(
   fleet: FleetState,
   view: ZoneView,

@@ -1,4 +1,4 @@
-/** Where a router sends a packet: by northd's order of routes. */
+/** Route lookup with ovn-northd's precedence. */
 
 import type { CompetingRoute } from "../explain/best-route.ts";
 import { selectBestRoute } from "../explain/best-route.ts";
@@ -10,16 +10,16 @@ import { clearHostBits, formatPrefix, parseNexthop } from "../net/prefix.ts";
 import type { LogicalRouter, LogicalRouterPort } from "../schema/nb.ts";
 import type { TracePacket } from "./packet.ts";
 
-/** One of the ways that a packet can take from a router. */
+/** One way in which a router can forward a packet. */
 export interface ForwardingChoice {
-  /** null: it is dropped on purpose. */
+  /** null for a discard route. */
   readonly port: LogicalRouterPort | null;
   readonly nexthop: Address;
-  /** The route; null if a policy sends it there. */
+  /** null if a policy chose the next hop. */
   readonly route: (Pick<CompetingRoute, "kind" | "row"> & { readonly network: string }) | null;
 }
 
-/** @returns several if it is left to chance, or to what else is in the packet; none without a route. */
+/** Looks up the best routes for a packet. Returns several for ECMP, and none if no route matches. */
 export function lookupRoutes(
   view: ZoneView,
   router: LogicalRouter,
@@ -36,7 +36,7 @@ export function lookupRoutes(
         nexthop: (nexthop === null ? null : parseNexthop(nexthop)) ?? destination,
         route: { kind, row, network },
       }));
-    // Of the same length, a route by source comes last.
+    // At the same prefix length, src-ip routes have lower priority than dst-ip routes.
     const bySource = lookupSourceRoutes(
       view,
       router,

@@ -1,4 +1,4 @@
-/** What a router does with a packet. */
+/** Simulates the logical router pipeline. */
 
 import { nbctlFix, uniqueNameOrUuid } from "../diagnostics/fixes.ts";
 import type { RouteExplanation } from "../explain/index.ts";
@@ -28,7 +28,7 @@ import {
 } from "./trace-state.ts";
 import { crossTransitRouter } from "./zone-crossing.ts";
 
-/** What a packet can pass before its time to live is over, which is 64 as a rule. */
+/** The number of routers that a packet with the usual TTL of 64 can pass. */
 const MAX_ROUTER_HOPS = 63;
 
 export function traverseRouter(
@@ -38,7 +38,7 @@ export function traverseRouter(
   const { view } = trail.zone;
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   if (router === undefined)
-    return endTrace(addObstacle(trail, { cause: "no-router", text: `port ${port.name} is no router's` }));
+    return endTrace(addObstacle(trail, { cause: "no-router", text: `port ${port.name} does not belong to a router` }));
   const home = view.sbIndexes.chassisByName.get(router.options.get("chassis") ?? "");
   const entered = checkRouterPortEnabled(checkRouterEnabled(trail, router), port);
   const here = reverseRewrites(
@@ -53,7 +53,7 @@ export function traverseRouter(
   );
 }
 
-/** @param port by which it has come; null: it is the router's own packet */
+/** @param port the ingress port; null if the router is the source */
 export function routePacket(
   fleet: FleetState,
   trail: TraceState,
@@ -73,15 +73,15 @@ export function routePacket(
     return endTrace(
       addObstacle(trail, {
         cause: "loop",
-        text: `it comes to router ${router.name} again, and goes in circles`,
+        text: `routing loop at router ${router.name}`,
         row,
       }),
     );
   if (trail.visited.length === MAX_ROUTER_HOPS)
     return endTrace(
-      addObstacle(trail, { cause: "hop-limit", text: `it passes more than ${MAX_ROUTER_HOPS} routers`, row }),
+      addObstacle(trail, { cause: "hop-limit", text: `TTL exceeded after ${MAX_ROUTER_HOPS} routers`, row }),
     );
-  const now = { ...trail, passed: [...trail.visited, visitKey] };
+  const now = { ...trail, visited: [...trail.visited, visitKey] };
   const table = port?.options.get("route_table") ?? "";
   const choices = lookupRoutes(view, router, packet, table);
   if (choices.length === 0) {
@@ -92,7 +92,7 @@ export function routePacket(
       return endTrace(
         addObstacle(now, {
           cause: "no-route",
-          text: `router ${router.name} has no route to ${destination} in route table ${table}, by which port ${port?.name} goes`,
+          text: `router ${router.name} has no route to ${destination} in route table ${table}, which port ${port?.name} uses`,
           row,
           fix: { zone: null, argv: ["ovn-ic", "doctor"] },
         }),
@@ -105,7 +105,7 @@ export function routePacket(
   return chosen.flatMap((choice) => forwardToNexthop(fleet, afterPolicies, router, port, choice));
 }
 
-/** A static route that would be taken if its next hop answered by BFD: northd leaves it out until then. */
+/** Finds a matching static route that ovn-northd ignores because its BFD session is down. */
 function findBfdDownRoute(
   { nb }: ZoneView,
   { static_routes: uuids }: LogicalRouter,
@@ -126,16 +126,16 @@ function createBfdDownObstacle(
 ): Parameters<typeof addObstacle>[1] {
   return {
     cause: "no-route",
-    text: `router ${router.name} does not use its route to ${name}, as ${nexthop} does not answer by BFD`,
+    text: `router ${router.name} ignores its route to ${name}: the BFD session with ${nexthop} is down`,
     row: { database: "nb", table: "Logical_Router_Static_Route", uuid, name },
     fix: {
       ...nbctlFix(zone, ["clear", "Logical_Router_Static_Route", uuid, "bfd"]),
-      condition: "it speaks no BFD",
+      condition: "the next hop does not run BFD",
     },
   };
 }
 
-/** Explanations that were asked for: many ways may end for one reason. */
+/** Many paths can end at the same missing route. */
 const explanationCache = memoizeByRow((_: FleetState) => new Map<string, RouteExplanation>());
 
 function explainMissingRoute(
@@ -161,7 +161,7 @@ function forwardToNexthop(
   const { view, name: zone } = trail.zone;
   const row = routerRef(router);
   if (port === null) {
-    const text = `router ${router.name} has a route that drops it: ${taken?.network}`;
+    const text = `dropped by discard route ${taken?.network} on router ${router.name}`;
     return endTrace(addObstacle(trail, { cause: "discard-route", text, row: taken?.row ?? row }));
   }
   const mtu = Number(port.options.get("gateway_mtu")) || null;
@@ -197,11 +197,11 @@ function leaveRouterPort(
   }
   const crossed = crossTransitRouter(fleet, trail, router, port);
   if (crossed !== null) return leaveRouterPort(fleet, crossed.trail, router, crossed.port, nexthop);
-  const text = `port ${port.name} of router ${router.name} leads to no switch`;
+  const text = `port ${port.name} of router ${router.name} is not connected to a switch`;
   return endTrace(addObstacle(trail, { cause: "no-switch-port", text, row: routerPortRef(port) }));
 }
 
-/** Some ports are at one chassis, and all packets go there to leave by them. */
+/** Moves the packet to the gateway chassis if it leaves through a distributed gateway port. */
 function redirectToGateway(trail: TraceState, port: LogicalRouterPort): TraceState {
   const { view } = trail.zone;
   const binding = view.sbIndexes.portByName.get(`cr-${port.name}`);
@@ -235,7 +235,7 @@ function checkRouterEnabled(trail: TraceState, router: LogicalRouter): TraceStat
   const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   return addObstacle(trail, {
     cause: "router-disabled",
-    text: `router ${router.name} is switched off`,
+    text: `router ${router.name} is disabled`,
     row: routerRef(router),
     fix: nbctlFix(name, ["set", "Logical_Router", record, "enabled=true"]),
   });
@@ -245,7 +245,7 @@ function checkRouterPortEnabled(trail: TraceState, port: LogicalRouterPort): Tra
   if (port.enabled !== false) return trail;
   return addObstacle(trail, {
     cause: "router-port-disabled",
-    text: `port ${port.name} of a router is switched off`,
+    text: `router port ${port.name} is disabled`,
     row: routerPortRef(port),
     fix: nbctlFix(trail.zone.name, ["lrp-set-enabled", port.name, "enabled"]),
   });

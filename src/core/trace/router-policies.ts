@@ -1,4 +1,4 @@
-/** What the policies of a router do with a packet, after its routes have said where it goes. */
+/** Applies router policies to a packet after the route lookup. */
 
 import { isOnPortNetwork } from "../explain/output-port.ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
@@ -24,14 +24,14 @@ export function applyPolicies(
   });
   const policies = router.policies
     .flatMap((uuid) => view.nb.Logical_Router_Policy.get(uuid) ?? [])
-    // Those of a chain count where another one leads there.
+    // Policies in a chain apply only after a jump.
     .filter(({ chain }) => (chain ?? "") === "")
     .map((policy) => ({ ...policy, place: -Number(policy.priority), row: policyRef(policy) }));
   const { matched, blocker } = evaluateMatchRules(policies, context);
   if (blocker !== null || matched?.action === "jump") {
     const { rule, certain } = blocker ?? { rule: matched, certain: false };
     if (rule !== null) {
-      const text = `${certain ? "" : "perhaps "}a policy of router ${router.name} ${describePolicyVerb(rule)} it: ${rule.match}`;
+      const text = `${certain ? "" : "may be "}${describePolicyVerb(rule)} by a policy on router ${router.name}: ${rule.match}`;
       return { trail: addObstacle(trail, { cause: "policy", text, row: rule.row, certain }), legs };
     }
   }
@@ -42,7 +42,7 @@ export function applyPolicies(
 }
 
 function describePolicyVerb({ action }: Pick<LogicalRouterPolicy, "action">): string {
-  return action === "drop" ? "drops" : action === "jump" ? "has others decide about" : "reroutes";
+  return action === "drop" ? "dropped" : action === "jump" ? "sent to another chain" : "rerouted";
 }
 
 function resolveRerouteNexthops(

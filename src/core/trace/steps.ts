@@ -1,4 +1,4 @@
-/** What a packet passes, and what is in its way. */
+/** The steps and obstacles of a packet trace. */
 
 import type { Fix } from "../diagnostics/fixes.ts";
 import type { RouteExplanation } from "../explain/index.ts";
@@ -12,44 +12,44 @@ export interface TunnelEnd {
 }
 
 type StepDetails = {
-  /** It comes from a port of a switch. */
+  /** The packet enters from a switch port. */
   readonly port: { readonly switch: string; readonly chassis: string | null };
-  /** A router sends it on. */
+  /** A router forwards the packet. */
   readonly router: {
-    /** The router's port by which it came; null: it is the router's own. */
+    /** The ingress port; null if the router is the source. */
     readonly from: string | null;
     readonly route: ForwardingChoice["route"];
     readonly nexthop: string;
     readonly port: string;
-    /** The greatest packet that the port lets through, if somebody has set that. */
+    /** The egress port's options:gateway_mtu, if set. */
     readonly mtu: number | null;
   };
-  /** It crosses a transit switch, or a transit router, to another zone. */
+  /** The packet crosses a transit switch or transit router to another zone. */
   readonly transit: { readonly from: string; readonly port: string; readonly to: string };
-  /** It is sent from one chassis to another. */
+  /** The packet is tunneled between two chassis. */
   readonly tunnel: {
     readonly type: string;
     readonly from: TunnelEnd;
     readonly to: TunnelEnd;
-    /** The keys by which the other chassis knows what it is for. */
+    /** The tunnel keys of the logical datapath and egress port. */
     readonly datapathKey: number | null;
     readonly portKey: number | null;
-    /** By so many bytes what goes through the tunnel is longer than the packet. */
+    /** Encapsulation overhead, in bytes. */
     readonly overhead: number;
   };
-  /** Another address takes the place of one. */
+  /** NAT rewrites an address. */
   readonly nat: { readonly side: "source" | "destination"; readonly from: string; readonly to: string };
   readonly "load-balancer": { readonly from: string; readonly to: string };
-  /** A rule lets it pass, or sends it elsewhere. */
+  /** An ACL matches the packet. */
   readonly acl: { readonly action: string };
   readonly policy: { readonly action: string };
-  /** It has arrived at a port or a router. */
+  /** The packet is delivered to a port or router. */
   readonly delivery: { readonly chassis: string | null };
 };
 
 export type TraceStepKind = keyof StepDetails;
 
-/** A step, with the row that it is about. */
+/** One step of a path, with the row that it refers to. */
 export type TraceStep = {
   readonly [K in TraceStepKind]: {
     readonly kind: K;
@@ -58,10 +58,7 @@ export type TraceStep = {
   } & StepDetails[K];
 }[TraceStepKind];
 
-/**
- * What can be in the way. Those about gateways are the words by which the zone's controller says the same of
- * the port.
- */
+/** All values of `ObstacleCause`. The gateway causes match the controller's diagnostic reasons. */
 export const OBSTACLE_CAUSES = [
   "port-disabled",
   "port-not-bound",
@@ -101,17 +98,17 @@ export type ObstacleCause = (typeof OBSTACLE_CAUSES)[number];
 
 export interface TraceObstacle {
   readonly cause: ObstacleCause;
-  /** false: the rows don't tell whether it is one for this packet. */
+  /** false if the databases do not determine whether this packet is affected. */
   readonly certain: boolean;
-  /** null: anywhere. */
+  /** null if the obstacle is not specific to a zone. */
   readonly zone: string | null;
-  /** How many steps it has made before. */
+  /** The number of steps that precede the obstacle. */
   readonly after: number;
-  /** For people: what is in the way, as a sentence without its beginning and end. */
+  /** A description that starts in lower case and has no final period. */
   readonly text: string;
-  /** The row that decides. */
+  /** The row that causes the obstacle. */
   readonly row?: DecidingRow;
   readonly fix?: Fix;
-  /** Of a route that is missing: where it stops. */
+  /** For a missing route, why it was not learned. */
   readonly explanation?: RouteExplanation;
 }

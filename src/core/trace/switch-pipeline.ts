@@ -1,4 +1,4 @@
-/** What a switch does with a packet. */
+/** Simulates the logical switch pipeline. */
 
 import type { Fix } from "../diagnostics/fixes.ts";
 import { changeNexthopFix, nbctlFix, restartNorthdFix } from "../diagnostics/fixes.ts";
@@ -23,7 +23,7 @@ import { addObstacle, addSteps, endTrace, moveToChassis } from "./trace-state.ts
 import { findBoundChassis } from "./tunnels.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
 
-/** A packet comes to a switch by a port, and is meant for whoever has an address there. */
+/** Processes a packet that enters a switch through `port` and is addressed to `nexthop`. */
 export function traverseSwitch(
   fleet: FleetState,
   { trail, ls, port, nexthop }: Extract<NextStage, { to: "switch" }>,
@@ -37,7 +37,7 @@ export function traverseSwitch(
   );
 }
 
-/** Gives it to whoever has an address on the switch. */
+/** Forwards the packet to the port that has the next hop address. */
 function forwardOnSwitch(
   fleet: FleetState,
   entered: TraceState,
@@ -49,12 +49,12 @@ function forwardOnSwitch(
   const out = findPortByAddress(fleet, view, ls, nexthop);
   if (out === undefined) return endTrace(reportUnknownNeighbor(fleet, entered, ls, nexthop));
   if (out.type !== "remote") return leaveSwitchPort(entered, ls, out, nexthop, port);
-  // An address that only the other zone knows of has to be asked for there: ovn-trace(8) doesn't.
+  // An address that only the other zone has needs ARP resolution, which ovn-trace(8) does not simulate.
   const isKnown = listPortAddresses(out).includes(formatAddress(nexthop));
   const known = isKnown ? entered : { ...entered, openSegment: null };
   const { trail: crossed, port: there } = crossTransitSwitch(fleet, known, ls, port, out);
   const other = there === null ? undefined : findPortSwitch(crossed.zone.view, there);
-  // What is said of ports that a packet leaves by is done where they are.
+  // The egress pipeline runs in the zone that owns the port.
   return there === null || other === undefined
     ? endTrace(crossed)
     : leaveSwitchPort(crossed, other, there, nexthop);
@@ -74,13 +74,13 @@ function leaveSwitchPort(
   const row = switchPortRef(port);
   if (port.type === "router")
     return endTrace(
-      addObstacle(left, { cause: "no-router", text: `port ${port.name} leads to no router`, row }),
+      addObstacle(left, { cause: "no-router", text: `port ${port.name} is not connected to a router`, row }),
     );
   if (port.type !== "" || !isSameAddress(nexthop, left.packet.destination))
     return endTrace(
       addObstacle(left, {
         cause: "leaves-ovn",
-        text: `whoever is behind port ${port.name} on ${ls.name} has to send it on`,
+        text: `leaves OVN through port ${port.name} on ${ls.name}, so delivery depends on the device behind it`,
         row,
         certain: false,
       }),
@@ -93,17 +93,17 @@ function leaveSwitchPort(
   return endTrace({ ...arrived, deliveredTo: row });
 }
 
-/** A host's port that no chassis has: it isn't running. */
+/** Adds an obstacle for a VM port that is not bound to a chassis. */
 export function reportUnboundPort(trail: TraceState, port: LogicalSwitchPort): TraceState {
   const { view, name: zone } = trail.zone;
   if (!view.sbIndexes.portByName.has(port.name))
     return addObstacle(trail, {
       cause: "no-southbound-port-binding",
-      text: `ovn-northd has not made port ${port.name}: does it run?`,
+      text: `port ${port.name} has no Port_Binding in SB: check that ovn-northd is running`,
       row: switchPortRef(port),
       fix: restartNorthdFix(zone),
     });
-  const text = `port ${port.name} is bound to no chassis: nobody is behind it`;
+  const text = `port ${port.name} is not bound to a chassis`;
   return addObstacle(trail, { cause: "port-not-bound", text, row: switchPortRef(port) });
 }
 
@@ -111,13 +111,13 @@ function checkSwitchPortEnabled(trail: TraceState, port: LogicalSwitchPort): Tra
   if (port.enabled !== false) return trail;
   return addObstacle(trail, {
     cause: "port-disabled",
-    text: `port ${port.name} is switched off`,
+    text: `port ${port.name} is disabled`,
     row: switchPortRef(port),
     fix: nbctlFix(trail.zone.name, ["lsp-set-enabled", port.name, "enabled"]),
   });
 }
 
-/** What ACLs say, and which addresses the port may have. */
+/** Applies port security and ACLs. */
 export function applyPortFilters(
   trail: TraceState,
   ls: LogicalSwitch,
@@ -131,13 +131,13 @@ export function applyPortFilters(
   const { matched, blocker } = evaluateAcls(zone.view, ls, side, port, packet, from);
   if (blocker !== null) {
     const { rule, certain } = blocker;
-    const perhaps = certain ? "" : "perhaps ";
-    const what = packet.isArp === true ? `ARP of port ${port.name}` : "it";
+    const subject = packet.isArp === true ? `ARP of port ${port.name} ` : "";
+    const verb = certain ? "dropped" : "may be dropped";
     const text =
-      rule.row.table === "ACL"
-        ? `${perhaps}an ACL of ${ls.name} drops ${what}: ${rule.match}`
-        : `no ACL of ${ls.name}${side === "after-lb" ? " with apply-after-lb" : ""} allows ${what}, ` +
-          `and zone ${zone.name} has what none allows dropped`;
+    rule.row.table === "ACL"
+    ? `${subject}${verb} by an ACL on ${ls.name}: ${rule.match}`
+    : `${subject}${verb} by default_acl_drop in zone ${zone.name}: ` +
+    `no ${side === "after-lb" ? "apply-after-lb " : ""}ACL on ${ls.name} allows it`;
     const cause = packet.isArp === true ? "arp-dropped" : "acl";
     return addObstacle(secured, { cause, text, row: rule.row, certain });
   }
@@ -148,11 +148,11 @@ export function applyPortFilters(
 function reportPortSecurityDrop(trail: TraceState, port: LogicalSwitchPort, address: Address): TraceState {
   const option = { option: "port_security", value: port.port_security.join(", ") };
   const row = { ...switchPortRef(port), ...option };
-  const text = `port ${port.name} may not have address ${formatAddress(address)}, only ${option.value}`;
+  const text = `port security on ${port.name} does not allow ${formatAddress(address)} (allowed: ${option.value})`;
   return addObstacle(trail, { cause: "port-security", text, row });
 }
 
-/** Nobody is known to have an address on a switch: there may be somebody nevertheless. */
+/** Adds an obstacle for a next hop that no port on the switch is known to have. */
 function reportUnknownNeighbor(
   fleet: FleetState,
   trail: TraceState,
@@ -160,24 +160,24 @@ function reportUnknownNeighbor(
   nexthop: Address,
 ): TraceState {
   const open = findPortWithUnknownAddresses(fleet, trail.zone.view, ls);
-  const fact = `nobody on switch ${ls.name} is known to have address ${formatAddress(nexthop)}`;
+  const fact = `no port on switch ${ls.name} has address ${formatAddress(nexthop)}`;
   const row = switchRef(ls);
   if (open === undefined) {
     const fix = suggestNexthopFix(trail, nexthop);
     return addObstacle(trail, { cause: "no-neighbour", text: fact, row, ...(fix && { fix }) });
   }
-  const text = `${fact}, but somebody behind port ${open.name} may have it`;
+  const text = `${fact}, but it may be reachable through port ${open.name}`;
   return addObstacle(trail, { cause: "neighbour-unknown", text, row, certain: false });
 }
 
-/** Where it was somebody's static route that led there: to give that the address of a neighbour. */
+/** Suggests changing the next hop, if it came from a static route. */
 function suggestNexthopFix({ steps, zone }: TraceState, nexthop: Address): Fix | undefined {
   const sent = steps.findLast((step) => step.kind === "router");
   if (sent?.route?.kind !== "static" || sent.nexthop !== formatAddress(nexthop)) return undefined;
   return changeNexthopFix(zone.name, sent.route.row.uuid);
 }
 
-/** By ovn-nb(5), Logical_Switch_Port.port_security. */
+/** See ovn-nb(5), Logical_Switch_Port.port_security. */
 function isAllowedByPortSecurity({ addresses, port_security }: LogicalSwitchPort, address: Address): boolean {
   const [own, allowed] = [addresses, port_security].map((texts) =>
     texts.flatMap((text) => parsePortAddresses(text) ?? []),
@@ -191,7 +191,7 @@ function isAllowedByPortSecurity({ addresses, port_security }: LogicalSwitchPort
   });
 }
 
-/** A network stands for all that is in it, and an address with a length for itself. */
+/** An entry without host bits allows the whole subnet. An entry with host bits allows only that address. */
 function entryCoversAddress(prefix: Prefix, address: Address): boolean {
   const isNetwork = formatPrefix(clearHostBits(prefix)) === formatPrefix(prefix);
   return isNetwork ? prefixContains(prefix, address) : isSameAddress(prefix, address);

@@ -1,4 +1,4 @@
-/** How far a packet has come on one of its ways. Nothing in it changes: ways part, and go on from there. */
+/** The state of a packet along one path. It is immutable, so that paths can branch from it. */
 
 import { chassisSettingFix, setGatewayFix } from "../diagnostics/fixes.ts";
 import type { RowRef, ZoneView } from "../model/index.ts";
@@ -14,9 +14,9 @@ import { findBoundChassis, findTunnel, getTunnelKeys } from "./tunnels.ts";
 import type { OpenZoneSegment, ZoneSegment } from "./zone-segments.ts";
 import { buildMicroflow, closeSegment } from "./zone-segments.ts";
 
-/** An address that took the place of another one: an answer gets the old one back there. */
+/** An address translation, which is reversed for the reply at the same router or switch. */
 export interface AddressRewrite {
-  /** The uuid of the router or switch that does it. */
+  /** The UUID of the router or switch that translates the address. */
   readonly place: string;
   readonly row: RowRef;
   readonly side: "source" | "destination";
@@ -27,19 +27,19 @@ export interface AddressRewrite {
 export interface TraceState {
   readonly zone: LoadedZone;
   readonly packet: TracePacket;
-  /** Where it is; null if that isn't known. */
+  /** The current chassis; null if unknown. */
   readonly chassis: Chassis | null;
   readonly steps: readonly TraceStep[];
   readonly obstacles: readonly TraceObstacle[];
   readonly rewritten: readonly AddressRewrite[];
-  /** What was done to the question, if this is the answer. */
+  /** For a reply, the rewrites that were applied to the request. */
   readonly requestRewrites: readonly AddressRewrite[];
-  /** What it has done in each zone. */
+  /** The completed per-zone segments of the path. */
   readonly segments: readonly ZoneSegment[];
   readonly openSegment: OpenZoneSegment | null;
-  /** Where it has been, to find out that it goes round in a circle. */
+  /** The routers visited so far, for loop detection. */
   readonly visited: readonly string[];
-  /** The port or router where it has arrived. */
+  /** The port or router that received the packet. */
   readonly deliveredTo: RowRef | null;
 }
 
@@ -49,7 +49,7 @@ export type NextStage =
       readonly to: "switch";
       readonly trail: TraceState;
       readonly ls: LogicalSwitch;
-      /** By which it comes in. */
+      /** The ingress port. */
       readonly port: LogicalSwitchPort;
       readonly nexthop: Address;
     }
@@ -64,7 +64,7 @@ export function addSteps(trail: TraceState, ...steps: readonly TraceStep[]): Tra
   return { ...trail, steps: [...trail.steps, ...steps] };
 }
 
-/** What is in the way, in the zone where the packet is. It is followed further all the same, if it can be. */
+/** Records an obstacle, by default in the current zone. Tracing continues past it if possible. */
 export function addObstacle(
   trail: TraceState,
   {
@@ -84,9 +84,9 @@ export function addObstacle(
 }
 
 /**
- * The packet comes into a zone by a port of a switch.
+ * Starts a zone segment at a switch port.
  *
- * @param from the MAC that it comes from, if that is known
+ * @param from the source MAC, if known
  */
 export function enterZone(
   trail: TraceState,
@@ -101,7 +101,7 @@ export function enterZone(
   return { ...trail, openSegment: { ...begun, rewritten: rewritten.length } };
 }
 
-/** @param port by which it leaves, or arrives; null: it gets to none */
+/** Ends the open zone segment. @param port the egress port; null if the packet reaches none */
 export function leaveZone(trail: TraceState, port: string | null): TraceState {
   const { openSegment, segments, rewritten } = trail;
   if (openSegment === null) return trail;
@@ -109,7 +109,7 @@ export function leaveZone(trail: TraceState, port: string | null): TraceState {
   return { ...trail, openSegment: null, segments: [...segments, ended] };
 }
 
-/** The packet goes to another chassis of the zone, or stays where it is. */
+/** Moves the packet to a chassis, adding a tunnel step if it is on a different one. */
 export function moveToChassis(
   trail: TraceState,
   chassis: Chassis,
@@ -123,7 +123,7 @@ export function moveToChassis(
   if (tunnel === null)
     return addObstacle(there, {
       cause: "no-tunnel",
-      text: `chassis ${from.name} and ${chassis.name} have no type of tunnel in common`,
+      text: `chassis ${from.name} and ${chassis.name} have no encapsulation type in common`,
       row,
     });
   return addSteps(there, {
@@ -138,7 +138,7 @@ export function moveToChassis(
   });
 }
 
-/** What is wrong with the gateway of a router's port on a transit switch, if anything is. */
+/** Adds an obstacle if the gateway of a transit router port is misconfigured. */
 export function checkPortGateway(
   trail: TraceState,
   zone: LoadedZone,
@@ -158,11 +158,11 @@ export function checkPortGateway(
         : mistake.reason === "gateway-not-bound"
           ? { fix: { zone: null, argv: ["ovn-ic", "doctor", "--explain", "IC0404"] } }
           : {};
-  const text = `port ${port.name} of a router: ${mistake.text}`;
+  const text = `router port ${port.name}: ${mistake.text}`;
   return addObstacle(trail, { cause: mistake.reason, text, row, ...fix }, name);
 }
 
-/** The chassis that has a router's port for all others. */
+/** Finds the active gateway chassis of a distributed gateway port. */
 export function findGatewayChassis(view: ZoneView, { name }: LogicalRouterPort): Chassis | undefined {
   return findBoundChassis(view, view.sbIndexes.portByName.get(`cr-${name}`));
 }

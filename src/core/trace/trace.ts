@@ -1,7 +1,4 @@
-/**
- * Whether packets get from one place to another, and the answers back: told from the rows of all zones,
- * without sending any.
- */
+/** Simulates a request and its reply from the database contents of all zones. No packets are sent. */
 
 import { ROUTE_TABLES } from "../explain/index.ts";
 import type { DatabaseName, RowRef } from "../model/index.ts";
@@ -19,19 +16,19 @@ import { walkPaths } from "./walk.ts";
 import type { ZoneSegment } from "./zone-segments.ts";
 
 /**
- * `ambiguous`: some of the ways that it can take lead there, and others don't. `unknown`: what it takes
- * to tell could not be read, or isn't in the databases.
+ * `ambiguous`: only some paths reach the destination. `unknown`: the required information is unavailable or
+ * is not in the databases.
  */
 export const TRACE_VERDICTS = ["reachable", "unreachable", "ambiguous", "unknown"] as const;
 export type TraceVerdict = (typeof TRACE_VERDICTS)[number];
 
-/** One of the ways that a packet can take: several routes may be as good as one another. */
+/** One path of a packet. ECMP and load balancers produce several. */
 export interface PacketPath {
   readonly verdict: Exclude<TraceVerdict, "ambiguous">;
   readonly steps: readonly TraceStep[];
-  /** In the order in which it meets them: what is behind the first one counts once that is out of the way. */
+  /** In path order. Later obstacles take effect after the earlier ones are fixed. */
   readonly obstacles: readonly TraceObstacle[];
-  /** What becomes of it in each zone, to be compared with what ovn-trace(8) says. */
+  /** The per-zone results, for cross-checking with ovn-trace(8). */
   readonly segments: readonly ZoneSegment[];
 }
 
@@ -43,17 +40,17 @@ export interface TraceDirection {
 }
 
 export interface TraceResult {
-  /** Of both directions together. */
+  /** The worse verdict of the two directions. */
   readonly verdict: TraceVerdict;
   readonly from: RowRef | null;
   readonly to: RowRef | null;
   readonly forward: TraceDirection;
-  /** Of the answer; it is followed even if nothing arrives that could be answered. */
+  /** The reply, which is traced even if the request is not delivered. */
   readonly return: TraceDirection;
   readonly unavailable: readonly UnavailableDatabase[];
 }
 
-/** @returns null if there is no family of addresses that both have. */
+/** Traces a request and its reply. Returns null if the endpoints have no address family in common. */
 export function tracePacket(
   fleet: FleetState,
   from: TraceEndpoint,
@@ -88,7 +85,7 @@ export function tracePacket(
   };
 }
 
-/** The first addresses of one family. */
+/** Picks the first source and destination addresses of the same family. */
 function pickAddressPair(from: readonly Address[], to: readonly Address[]): [Address, Address] | null {
   for (const source of from) {
     const destination = to.find(({ family }) => family === source.family);
@@ -121,7 +118,7 @@ function traceFrom(
   return walkPaths(fleet, trail, from.at.row);
 }
 
-/** Of the ways that lead somewhere, those whose answers differ. */
+/** Lists the delivered paths, keeping one for each distinct reply. */
 function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
   const found = new Map<string, TraceState>();
   for (const trail of trails) {
@@ -139,14 +136,14 @@ function listDistinctDeliveries(trails: readonly TraceState[]): TraceState[] {
   return [...found.values()];
 }
 
-/** @param from where they begin, if that may be unknown */
+/** @param from the source; null if the paths start where the request was delivered */
 function buildPacketPaths(
   trails: readonly TraceState[],
   from: TraceEndpoint | null,
   to: TraceEndpoint,
 ): PacketPath[] {
   if (from !== null && from.at === null) {
-    const text = "nobody is known to have the address that it comes from";
+    const text = "no known port has the source address";
     return [
       toPacketPath({ steps: [], segments: [] }, [
         { cause: "address-unknown", certain: false, zone: null, after: 0, text },
@@ -156,7 +153,7 @@ function buildPacketPaths(
   return trails.map((trail) => {
     const { steps, obstacles, deliveredTo } = trail;
     if (deliveredTo === null || isDeliveredTo(trail, to)) return toPacketPath(trail, obstacles);
-    const text = `${deliveredTo.name} in zone ${trail.zone.name} gets it: it has the same address`;
+    const text = `delivered to ${deliveredTo.name} in zone ${trail.zone.name}, which has the same address`;
     const other = {
       cause: "duplicate-address",
       certain: true,
@@ -169,7 +166,7 @@ function buildPacketPaths(
   });
 }
 
-/** A router is meant by each of its ports, too. */
+/** Delivery to a router counts as delivery to any of its ports. */
 function isDeliveredTo({ zone, deliveredTo }: TraceState, { at }: TraceEndpoint): boolean {
   if (at === null || deliveredTo === null) return true;
   const ports: readonly string[] = zone.view.nb.Logical_Router.get(deliveredTo.uuid)?.ports ?? [];
@@ -206,7 +203,7 @@ function worstVerdict(...verdicts: readonly TraceVerdict[]): TraceVerdict {
   return VERDICTS_WORST_FIRST.find((verdict) => verdicts.includes(verdict)) ?? "unknown";
 }
 
-/** What is read to follow packets: all that decides about routes, and what else can stop or change them. */
+/** The tables that `tracePacket` needs: the route tables, plus those that filter or rewrite packets. */
 export const TRACE_TABLES: Readonly<Record<DatabaseName, DatabaseSelection>> = {
   ...ROUTE_TABLES,
   nb: {

@@ -1,19 +1,19 @@
-/** Tunnels between chassis: of one zone, and of two. */
+/** Tunnels between chassis, within and across zones. */
 import type { ZoneView } from "../model/index.ts";
 import { isTrue } from "../model/index.ts";
 import { parseAddress } from "../net/prefix.ts";
 import type { Chassis, Encap, PortBinding } from "../schema/sb.ts";
 
-/** Of several types that both ends know, the first is taken. */
+/** The first type that both chassis support is used. */
 const TUNNEL_TYPE_PREFERENCE = ["geneve", "stt", "vxlan"];
 
-/** Bytes of the headers that come around a packet with its own: Ethernet, UDP or TCP, the type's own. */
+/** Size of the inner Ethernet, UDP or TCP, and tunnel headers. */
 const TUNNEL_HEADER_BYTES: Readonly<Record<string, number>> = {
   geneve: 14 + 8 + 16,
   stt: 14 + 20 + 18,
   vxlan: 14 + 8 + 8,
 };
-/** And that of IP, by how the chassis reach each other. */
+/** Size of the outer IP header, by address family. */
 const IP_HEADER_BYTES = { 4: 20, 6: 40 } as const;
 
 export interface ChassisTunnel {
@@ -23,7 +23,7 @@ export interface ChassisTunnel {
   readonly overhead: number;
 }
 
-/** null: there is none, for they have no type in common. */
+/** Returns null if the chassis have no encapsulation type in common. */
 export function findTunnel(view: ZoneView, from: Chassis, to: Chassis): ChassisTunnel | null {
   const [near, far] = [listEncaps(view, from), listEncaps(view, to)];
   for (const type of TUNNEL_TYPE_PREFERENCE) {
@@ -49,7 +49,7 @@ export function findBoundChassis({ sb }: ZoneView, binding: PortBinding | undefi
   return typeof binding?.chassis === "string" ? sb.Chassis.get(binding.chassis) : undefined;
 }
 
-/** The keys by which a port is known on the other side of a tunnel. */
+/** Returns the datapath and port tunnel keys of a binding. */
 export function getTunnelKeys({ sb }: ZoneView, binding: PortBinding | undefined) {
   const datapath = binding && sb.Datapath_Binding.get(binding.datapath);
   return {

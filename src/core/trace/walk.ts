@@ -1,4 +1,4 @@
-/** Follows a packet on all its ways, from switch to router to switch, until each way ends. */
+/** Follows a packet through switches and routers along every possible path. */
 
 import { findPortAddressFor, isOnPortNetwork } from "../explain/output-port.ts";
 import type { RowRef } from "../model/index.ts";
@@ -16,17 +16,17 @@ import { addObstacle, addSteps, endTrace, enterZone, leaveZone } from "./trace-s
 import { findBoundChassis } from "./tunnels.ts";
 import { getPortMac } from "./zone-segments.ts";
 
-/** So many ways are followed: several routers that each have several routes make a lot of them. */
+/** ECMP at several routers multiplies the number of paths. */
 const MAX_PATHS = 500;
 
-/** @param row the port or router that sends it, in the zone of the trail */
+/** @param row the source port or router, in `trail.zone` */
 export function walkPaths(fleet: FleetState, trail: TraceState, row: RowRef): TraceState[] {
   const ended: TraceState[] = [];
   const open = startWalk(fleet, trail, row).reverse();
   for (let one = open.pop(); one !== undefined; one = open.pop()) {
     if (one.to === "end") ended.push(leaveZone(one.trail, getDeliveryPort(one.trail)));
     else if (ended.length === MAX_PATHS) {
-      const text = `there are more than ${MAX_PATHS} ways: the others were not followed`;
+      const text = `more than ${MAX_PATHS} paths: the rest were not traced`;
       return [...ended, addObstacle(one.trail, { cause: "too-many-paths", text, certain: false })];
     } else {
       const stages = one.to === "switch" ? traverseSwitch(fleet, one) : traverseRouter(fleet, one);
@@ -36,7 +36,7 @@ export function walkPaths(fleet: FleetState, trail: TraceState, row: RowRef): Tr
   return ended;
 }
 
-/** null: a router answers itself, and ovn-trace(8) follows that answer. */
+/** Returns null for delivery to a router, because ovn-trace(8) continues with the router's reply. */
 function getDeliveryPort({ deliveredTo }: TraceState): string | null {
   return deliveredTo?.table === "Logical_Switch_Port" ? deliveredTo.name : null;
 }
@@ -66,11 +66,11 @@ function startFromVm(fleet: FleetState, trail: TraceState, port: LogicalSwitchPo
       const entered = enterZone(ready, port.name, getPortMac(view, port), mac);
       return { to: "switch", trail: checkArp(entered, ls, port), ls, port, nexthop };
     });
-  const text = `no router on switch ${ls.name} has a port in the network of ${port.name}`;
+  const text = `no router on switch ${ls.name} has a port in the subnet of ${port.name}`;
   return endTrace(addObstacle(ready, { cause: "no-router", text, row }));
 }
 
-/** A host has to ask for the MAC of whoever it sends to, and to get an answer. Those of IPv6 always pass. */
+/** Checks that ACLs allow the ARP request and reply. IPv6 neighbor discovery is always allowed. */
 function checkArp(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
   const { packet } = trail;
   if (packet.source.family === 6) return trail;
@@ -85,7 +85,9 @@ function checkArp(trail: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort)
   return { ...afterReply, packet };
 }
 
-/** Where a host sends it first: straight to its destination, or to a router of its own network. */
+/**
+ * Finds a host's first hops: the destination if it is on-link, otherwise the routers in the host's subnet.
+ */
 function findFirstHops(
   fleet: FleetState,
   { zone: { view }, packet }: TraceState,

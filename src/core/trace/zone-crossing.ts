@@ -1,4 +1,4 @@
-/** From one zone to another, over a transit switch or inside of a transit router. */
+/** Forwards a packet to another zone over a transit switch or transit router. */
 
 import type { Fix } from "../diagnostics/fixes.ts";
 import type { RowRef } from "../model/index.ts";
@@ -21,13 +21,13 @@ import {
 import { findBoundChassis, getTunnelKeys, isIcGateway } from "./tunnels.ts";
 import { getPortMac } from "./zone-segments.ts";
 
-/** A packet that has come to another zone, and the port of that zone by which it comes; null: it got lost. */
+/** The state after crossing, and the port in the destination zone; null if the packet did not arrive. */
 export interface ZoneCrossing {
   readonly trail: TraceState;
   readonly port: LogicalSwitchPort | null;
 }
 
-/** @param port the other zone's, as this zone sees it */
+/** @param port the remote port in the sending zone's NB */
 export function crossTransitSwitch(
   fleet: FleetState,
   before: TraceState,
@@ -44,7 +44,7 @@ export function crossTransitSwitch(
     return lost(
       addObstacle(trail, {
         cause: "remote-port-missing",
-        text: `port ${name} on ${ls.name} belongs to no zone any more`,
+        text: `remote port ${name} on ${ls.name} no longer belongs to any zone`,
         row: switchPortRef(port),
         fix: showStatusFix(zone),
       }),
@@ -69,7 +69,7 @@ export function crossTransitSwitch(
   if (!isLoaded(owner)) {
     const known = gateway === undefined ? reportUnboundRemotePort(fleet, sent, owner, port) : sent;
     const reason = listUnavailableDatabases(fleet).find((one) => one.zone === owner.name)?.reason ?? "";
-    const text = `the databases of zone ${owner.name} were not read: ${reason}`;
+    const text = `cannot read the databases of zone ${owner.name}: ${reason}`;
     return lost(addObstacle(known, { cause: "zone-unavailable", text, certain: false }, owner.name));
   }
   const there = owner.view.nbIndexes.switchPortByName.get(name);
@@ -77,7 +77,7 @@ export function crossTransitSwitch(
     return lost(
       addObstacle(sent, {
         cause: "remote-port-missing",
-        text: `zone ${owner.name} has no port ${name}, and zone ${zone} still sends there`,
+        text: `zone ${zone} still sends to port ${name}, which no longer exists in zone ${owner.name}`,
         row: switchPortRef(port),
         fix: showStatusFix(zone),
       }),
@@ -93,10 +93,9 @@ export function crossTransitSwitch(
 }
 
 /**
- * A transit router is in several zones, and each of its ports leads to a switch of one of them: the packet
- * goes there.
+ * Moves the packet to the zone that owns a transit router port.
  *
- * @returns null if the port is no other zone's, as far as that is known.
+ * @returns null unless the port is known to belong to another zone.
  */
 export function crossTransitRouter(
   fleet: FleetState,
@@ -113,17 +112,17 @@ export function crossTransitRouter(
   const entered = addSteps(trail, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
   const binding = view.sbIndexes.portByName.get(name);
   const gateway = findBoundChassis(view, binding);
-  const text = `zone ${zone} knows no chassis for port ${name} of zone ${owner.name}`;
+  const text = `zone ${zone} has no chassis for port ${name} of zone ${owner.name}`;
   const sent =
     gateway === undefined
       ? addObstacle(entered, { cause: "port-not-bound", text, row, certain: false })
       : moveToChassis(entered, gateway, binding);
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);
-  // ovn-trace(8) can't begin inside of a router.
+  // ovn-trace(8) cannot start inside a router.
   return { trail: { ...sent, zone: owner, chassis: chassis ?? null, openSegment: null }, port };
 }
 
-/** Rows that are not as another zone has them are up to a zone's controller. */
+/** Suggests checking the zone's status, because its controller is responsible for syncing remote ports. */
 function showStatusFix(zone: string): Fix {
   return { zone: null, argv: ["ovn-ic", "status", zone] };
 }
@@ -132,7 +131,7 @@ function isLoaded(zone: ZoneState): zone is LoadedZone {
   return zone.view !== null;
 }
 
-/** No chassis is known behind the other zone's port: that zone may know why. */
+/** Adds an obstacle for an unbound remote port, with the cause from the owning zone if there is one. */
 function reportUnboundRemotePort(
   fleet: FleetState,
   trail: TraceState,
@@ -148,11 +147,11 @@ function reportUnboundRemotePort(
   if (checked !== trail) return checked;
   const known = fleet.ic.icSbIndexes.portByName.get(port.name);
   const row: RowRef = known === undefined ? switchPortRef(port) : icPortRef(known);
-  const text = `zone ${trail.zone.name} knows no gateway for port ${port.name} of zone ${owner.name}`;
+  const text = `zone ${trail.zone.name} has no gateway for port ${port.name} of zone ${owner.name}`;
   return addObstacle(trail, { cause: "port-not-bound", text, row });
 }
 
-/** Both zones have to mean the same by what is in the tunnel, and the port has to be where it leads. */
+/** Checks that both zones agree on the tunnel keys and the gateway of a port. */
 function checkRemoteBinding(
   trail: TraceState,
   owner: LoadedZone,
@@ -168,26 +167,26 @@ function checkRemoteBinding(
   );
   if (localKeys?.datapathKey !== remoteKeys?.datapathKey || localKeys?.portKey !== remoteKeys?.portKey) {
     const text =
-      `zone ${name} sends to port ${port.name} with tunnel keys ${localKeys?.datapathKey} and ${localKeys?.portKey}, ` +
-      `and zone ${owner.name} knows it by ${remoteKeys?.datapathKey} and ${remoteKeys?.portKey}`;
+      `tunnel key mismatch for port ${port.name}: zone ${name} uses datapath ${localKeys?.datapathKey}, port ${localKeys?.portKey}; ` +
+      `zone ${owner.name} uses datapath ${remoteKeys?.datapathKey}, port ${remoteKeys?.portKey}`;
     agreed = addObstacle(agreed, { cause: "tunnel-key-mismatch", text, row, fix: showStatusFix(name) });
   }
   const routerPort = findPeerRouterPort(owner.view, there);
   if (routerPort === undefined) return agreed;
   const actual = findGatewayChassis(owner.view, routerPort);
   if (actual === undefined || actual.name === gateway) return agreed;
-  const text = `zone ${name} sends to gateway ${gateway}, and port ${port.name} of zone ${owner.name} is at ${actual.name}`;
+  const text = `zone ${name} sends to gateway ${gateway}, but port ${port.name} of zone ${owner.name} is bound to ${actual.name}`;
   return addObstacle(agreed, { cause: "gateway-mismatch", text, row });
 }
 
-/** Of two ports with one MAC, a switch sends to whichever northd's flows name: it may be the sender. */
+/** If two ports share a MAC, the switch may deliver to either, including the sender. */
 function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: LogicalSwitchPort): TraceState {
   const { view } = trail.zone;
   const mac = getPortMac(view, from);
   if (mac === undefined || mac !== getPortMac(view, port)) return trail;
   return addObstacle(trail, {
     cause: "duplicate-mac",
-    text: `ports ${from.name} and ${port.name} both have MAC ${mac}: it may get to either`,
+    text: `ports ${from.name} and ${port.name} have the same MAC ${mac}: either may receive the packet`,
     row: switchPortRef(port),
     certain: false,
     fix: { zone: null, argv: ["ovn-ic", "doctor"] },
@@ -195,10 +194,10 @@ function checkDuplicateMac(trail: TraceState, from: LogicalSwitchPort, port: Log
 }
 
 /**
- * A router takes only what is sent to its port's MAC.
+ * Checks that the packet is addressed to the MAC of the receiving router port.
  *
- * @param from the zone that sends
- * @param port the other zone's, as that one sees it
+ * @param from the sending zone
+ * @param port the remote port in the sending zone's NB
  */
 function checkDestinationMac(
   trail: TraceState,
@@ -210,7 +209,7 @@ function checkDestinationMac(
   const routerPort = findPeerRouterPort(view, there);
   const mac = hostKeys(port.addresses).find(isMacKey);
   if (routerPort === undefined || mac === undefined || mac === hostKey(routerPort.mac)) return trail;
-  const text = `zone ${from} sends to MAC ${mac}, and port ${routerPort.name} of zone ${name} has ${routerPort.mac}`;
+  const text = `zone ${from} sends to MAC ${mac}, but port ${routerPort.name} of zone ${name} has MAC ${routerPort.mac}`;
   const row = switchPortRef(port);
   return addObstacle(trail, { cause: "mac-mismatch", text, row, fix: showStatusFix(from) }, from);
 }

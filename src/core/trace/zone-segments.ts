@@ -1,4 +1,4 @@
-/** The parts of a way that are in one zone each: what ovn-trace(8) can be asked about, to compare. */
+/** The per-zone segments of a path, which can be cross-checked with ovn-trace(8). */
 import type { ZoneView } from "../model/index.ts";
 import { hostKeys, isMacKey } from "../net/port-addresses.ts";
 import { formatAddress } from "../net/prefix.ts";
@@ -10,23 +10,23 @@ import type { ObstacleCause, TraceObstacle } from "./steps.ts";
 
 export interface ZoneSegment {
   readonly zone: string;
-  /** The packet as it comes in, as ovn-trace(8) takes it. */
+  /** The packet on entry to the zone, as an ovn-trace(8) microflow. */
   readonly microflow: string;
   readonly isReply: boolean;
-  /** The switch's port by which it gets out of the zone, or arrives; null: it gets to none. */
+  /** The switch port where the packet leaves the zone or is delivered; null if it reaches none. */
   readonly port: string | null;
-  /** false: the rows don't tell it, or ovn-trace(8) can't. */
+  /** false if the databases do not determine the result, or ovn-trace(8) cannot reproduce it. */
   readonly certain: boolean;
 }
 
-/** One whose end isn't known yet. */
+/** A segment that is still being traced. */
 export interface OpenZoneSegment extends Pick<ZoneSegment, "zone" | "microflow" | "isReply"> {
-  /** Those that it meets here, though it may have met them before. */
+  /** The obstacles in this segment, including any that were also seen earlier. */
   readonly obstacles: readonly TraceObstacle[];
   readonly rewritten: number;
 }
 
-/** Of those who send and get a packet; null if one of them has no MAC that is known. */
+/** Builds an ovn-trace(8) microflow. Returns null if either MAC is unknown. */
 export function buildMicroflow(
   { source, destination, service, isReply }: TracePacket,
   port: string,
@@ -50,12 +50,12 @@ export function buildMicroflow(
   ].join(" && ");
 }
 
-/** The MAC of who is behind a switch's port. */
+/** Returns the MAC of the host or router behind a switch port. */
 export function getPortMac(view: ZoneView, port: LogicalSwitchPort): string | undefined {
   return hostKeys([findPeerRouterPort(view, port)?.mac ?? "", ...port.addresses]).find(isMacKey);
 }
 
-/** What logical flows don't know: it is up to chassis, or to other zones. */
+/** Causes that are not visible in logical flows, because they depend on chassis or on other zones. */
 const NON_LOGICAL_FLOW_CAUSES: readonly ObstacleCause[] = [
   "arp-dropped",
   "port-not-bound",
@@ -65,7 +65,7 @@ const NON_LOGICAL_FLOW_CAUSES: readonly ObstacleCause[] = [
   "gateway-not-bound",
   "gateway-not-interconn",
   "no-tunnel",
-  // Each zone by itself passes it on.
+  // Each zone on its own forwards the packet.
   "loop",
 ];
 
@@ -73,7 +73,7 @@ export function closeSegment(open: OpenZoneSegment, rewritten: number, port: str
   const { zone, microflow, isReply } = open;
   const own = open.obstacles.filter(({ cause }) => !NON_LOGICAL_FLOW_CAUSES.includes(cause));
   const isStopped = own.some(({ certain }) => certain);
-  // It doesn't know which address connection tracking would put back into an answer.
+  // ovn-trace(8) cannot reproduce the reverse translation that connection tracking applies to a reply.
   const isReverseTranslated = isReply && rewritten > open.rewritten;
   const certain = !isReverseTranslated && own.every((one) => one.certain) && (isStopped || port !== null);
   return { zone, microflow, isReply, port: isStopped ? null : port, certain };

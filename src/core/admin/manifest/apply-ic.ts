@@ -1,6 +1,6 @@
 /**
- * What a file says of the global northbound database, as edits: transit switches and routers with their
- * ports. What was made from a file carries a mark, and only that is ever removed.
+ * Plans the IC-NB edits for a manifest: transit switches, transit routers and their ports. Rows created from
+ * a manifest carry `MANAGED_MARKER`, and only those are pruned.
  */
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import type { DatabaseEdit } from "../edit.ts";
@@ -8,7 +8,7 @@ import { PreconditionError } from "../edit.ts";
 import type { Manifest } from "./manifest.ts";
 import { isManaged, MANAGED_MARKER } from "./manifest.ts";
 
-/** Switches and routers are described alike; the table of their ports has another column for the mark. */
+/** Switches and routers are handled alike, but their port tables keep the marker in different columns. */
 const TRANSIT_KINDS = [
   {
     table: "Transit_Switch",
@@ -28,7 +28,7 @@ const TRANSIT_KINDS = [
 
 type TransitKind = (typeof TRANSIT_KINDS)[number];
 
-/** Their tables are two, but what is done to them is the same. */
+/** Untyped, so that the same code can edit the switch and router tables. */
 type AnyTransaction = Transaction<OvsSchema>;
 
 function createIcNbEdit(fill: (txn: AnyTransaction) => void): DatabaseEdit<"icNb"> {
@@ -55,7 +55,7 @@ function applyTransits(txn: AnyTransaction, manifest: Manifest, kind: TransitKin
       const [there] = txn.find(kind.ports, "name", port);
       if (there !== undefined && !own.has(there._uuid))
         throw new PreconditionError(
-          `there is a port ${port} that is not on ${name}: ovn-ic-nbctl ${kind.removal} ${port} removes it`,
+          `port ${port} already exists but is not on ${name}; remove it with: ovn-ic-nbctl ${kind.removal} ${port}`,
         );
       const made = there?._uuid ?? addPort(txn, kind, uuid, port);
       writeColumns(txn, kind.ports, made, spec);
@@ -77,7 +77,7 @@ function addPort(
 
 type Columns = Readonly<Record<string, string | readonly string[] | Readonly<Record<string, string>>>>;
 
-/** Of maps only the keys that are said. */
+/** Writes columns. In map columns, keys that are not listed keep their values. */
 function writeColumns(txn: AnyTransaction, table: string, uuid: Uuid, columns: Columns | null): void {
   for (const [column, value] of Object.entries(columns ?? {}))
     if (typeof value === "string" || isList(value)) txn.update(table, uuid, { [column]: value });
@@ -93,9 +93,9 @@ function toUuidList(value: unknown): unknown[] {
 }
 
 /**
- * Removes what was made from a file, and is in this one no more: after what was attached to it.
+ * Deletes the managed rows that are no longer in the manifest. Apply it after detaching the routers.
  *
- * @param findUser who has ports on a transit switch or router that stay, in words; null: nobody
+ * @param findUser describes what still uses a transit switch or router, or returns null
  */
 export function planIcPrune(
   manifest: Manifest,
@@ -112,8 +112,8 @@ export function planIcPrune(
           const user =
             other === undefined
               ? findUser(name)
-              : `port ${String(other["name"])} on it was not made from one`;
-          if (user !== null) throw new PreconditionError(`${name} is not in the file, but ${user}`);
+              : `its port ${String(other["name"])} was not created from a manifest`;
+          if (user !== null) throw new PreconditionError(`cannot prune ${name}: ${user}`);
           txn.delete(table, row._uuid);
           continue;
         }

@@ -1,6 +1,6 @@
-/** An interconnection as a file: `json-schema/interconnection.json` says the same to editors. */
+/** The manifest format. Keep it in sync with `json-schema/interconnection.json`. */
 
-/** A key of what was made from a file, in its external_ids if it has them. */
+/** The key and value that mark a row as created from a manifest, in external_ids if the table has it. */
 export const MANAGED_MARKER = ["ovn-ic-apply", "true"] as const;
 
 export function isManaged(ids: unknown): boolean {
@@ -34,7 +34,7 @@ export interface TransitRouterManifest {
   }>;
 }
 
-/** Chassis with their priorities: the highest one is used. */
+/** Priority by chassis name. The chassis with the highest priority is active. */
 type ChassisPriorities = Readonly<Record<string, number>>;
 
 export interface AttachmentManifest {
