@@ -1,7 +1,6 @@
 /**
- * The page: a head that stays, and below it what there is to see at the place that the address names.
- *
- * It draws what it is given, and can be given something newer at any time.
+ * The web UI: a fixed header and the view that the URL fragment selects. The topology can be replaced at any
+ * time.
  */
 
 import type { ActivityEntry, Topology } from "#core/topology/model";
@@ -30,17 +29,17 @@ export class WebApp {
   readonly #main = h("main", { id: "main" });
   readonly #footer = h("footer");
   readonly #eventLog = new EventLog();
-  readonly #saveButton = this.#createButton("save", "Save the picture as SVG", () => this.#saveDiagram());
+  readonly #saveButton = this.#createButton("save", "Save diagram as SVG", () => this.#saveDiagram());
   #topologyIndex: TopologyIndex | null = null;
   #view: WebView | null = null;
   #sections: readonly RenderedSection[] = [];
 
   readonly #isLive: boolean;
 
-  /** @param isLive whether there will be newer topologies */
+  /** @param isLive whether the page receives topology updates */
   constructor(root: HTMLElement, isLive: boolean) {
     this.#isLive = isLive;
-    const theme = this.#createButton("theme", "Light or dark", () => {
+    const theme = this.#createButton("theme", "Toggle dark mode", () => {
       toggleTheme();
       this.#render();
     });
@@ -51,7 +50,7 @@ export class WebApp {
       "Interconnection",
     );
     root.append(
-      h("a", { class: "skip", href: "#main" }, "To the content"),
+      h("a", { class: "skip", href: "#main" }, "Skip to content"),
       h("header", {}, home, this.#search.element, h("div", { class: "buttons" }, this.#saveButton, theme)),
       this.#main,
       this.#footer,
@@ -65,13 +64,14 @@ export class WebApp {
       this.#main.querySelector<HTMLElement>("h1")?.focus({ preventScroll: true });
     });
     addEventListener("keydown", (event) => this.#onKey(event));
-    // A canvas is coarse on paper.
+    // Print an SVG, because a canvas has too low a resolution.
     addEventListener("beforeprint", () => this.#diagram?.element.append(this.#renderPrintDiagram()));
     addEventListener("afterprint", () => this.#diagram?.element.querySelector(".print")?.remove());
   }
 
   /**
-   * Pictures are as wide as there is room for. A phone that hides its address bar changes the height only.
+   * Redraws the diagram when the width changes. Ignores the height, which changes whenever a phone hides its
+   * address bar.
    */
   #watchWindowWidth(): void {
     let width = innerWidth;
@@ -87,16 +87,13 @@ export class WebApp {
     });
   }
 
-  /** Draws a topology. */
+  /** Renders a topology from scratch. */
   show(topology: Topology): void {
     this.#setTopology(topology);
     this.#render();
   }
 
-  /**
-   * Draws what a newer topology has changed of what there is to see. All else stays as somebody has opened
-   * and moved it.
-   */
+  /** Re-renders only the sections that changed, so that the others keep their expanded and panned state. */
   update(topology: Topology): void {
     this.#setTopology(topology);
     if (this.#topologyIndex === null) return;
@@ -131,12 +128,12 @@ export class WebApp {
     });
   }
 
-  /** Something has happened: the last of it is told first. */
+  /** Adds entries to the top of the event log. */
   appendEvents(events: readonly ActivityEntry[]): void {
     this.#eventLog.add(events);
   }
 
-  /** Whether what is shown is what there is. */
+  /** Sets whether the event stream is connected. */
   set connected(isConnected: boolean) {
     this.#eventLog.connected = isConnected;
   }
@@ -146,16 +143,16 @@ export class WebApp {
     this.#search.search = new TopologySearch(this.#topologyIndex);
     const { timestamp, changes } = topology;
     this.#footer.replaceChildren(
-      ...(timestamp === null ? [] : [h("span", {}, `Read ${formatUtcDate(timestamp)}`)]),
-      ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "What has changed")]),
+      ...(timestamp === null ? [] : [h("span", {}, `As of ${formatUtcDate(timestamp)}`)]),
+      ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "Changes")]),
       renderLink({ view: "findings", code: null }, "Findings"),
       h(
         "span",
         { class: "keys" },
         h("kbd", {}, "/"),
-        " finds, ",
+        " to search, ",
         h("kbd", {}, "Esc"),
-        " leads up, arrow keys move",
+        " to go up, arrow keys to move",
       ),
     );
   }
@@ -184,7 +181,7 @@ export class WebApp {
     diagram?.mount();
   }
 
-  /** The head, the picture if there is one, and the parts. */
+  /** Builds the title, the diagram if there is one, and the remaining sections. */
   #buildSections({ kind, title, facts, diagram, sections: parts }: WebView): RenderedSection[] {
     const head = h(
       "div",
@@ -199,7 +196,7 @@ export class WebApp {
     };
     return [
       toSection(head),
-      // What is on a canvas is not in the element.
+      // The markup does not include the canvas contents, so also compare the SVG.
       ...(diagram === null ? [] : [toSection(diagram.element, () => diagram.toSvg())]),
       ...parts.flatMap((part) => (part instanceof Element ? [toSection(part)] : [])),
     ];
@@ -234,10 +231,10 @@ export class WebApp {
   }
 }
 
-/** What is drawn anew as one. */
+/** The unit of re-rendering. */
 interface RenderedSection {
   readonly element: Element;
-  /** As it was before anybody touched it: by this a live page knows whether it has changed. */
+  /** The markup before any user interaction, which a live page compares to detect changes. */
   readonly markup: string;
 }
 
@@ -245,15 +242,14 @@ function formatDocumentTitle({ title }: WebView): string {
   return `${title} – OVN Interconnection`;
 }
 
-/** By which an element is found in a newer version of the same piece. */
+/** Returns a key that identifies an element across re-renders. */
 function getFocusKey(element: Element | null): string {
   return [element?.tagName, element?.getAttribute("href"), element?.textContent].join(" ");
 }
 
-/** What leads here, and what kind of thing this is. */
 function renderBreadcrumbs(target: ViewLocation, kind: string): HTMLElement {
   const parent = getParentLocation(target);
   const above = parent.view === "zone" ? [renderLink(parent, parent.zone)] : [];
   const links = target.view === "overview" ? [] : [renderLink(OVERVIEW_LOCATION, "All zones"), ...above];
-  return h("nav", { class: "breadcrumbs", "aria-label": "Where this is" }, ...links, h("span", {}, kind));
+  return h("nav", { class: "breadcrumbs", "aria-label": "Breadcrumb" }, ...links, h("span", {}, kind));
 }

@@ -1,4 +1,4 @@
-/** A page that a running controller serves: it is told what changes, and shows it. */
+/** Applies server-sent events to a live page. */
 
 import type { PatchOperation } from "#core/topology/json-patch";
 import { applyPatch } from "#core/topology/json-patch";
@@ -6,10 +6,10 @@ import type { ActivityEntry, Topology } from "#core/topology/model";
 import type { WebApp } from "./app.ts";
 import { readLiveEventId } from "./model/embedded-data.ts";
 
-/** Milliseconds after which a server that has refused is asked again. */
+/** Delay before reconnecting after the server rejects the event stream. */
 const RECONNECT_DELAY_MS = 10_000;
 
-/** @param topology as the page was written with it */
+/** Subscribes to updates if the page is live. `topology` is the one embedded in the page. */
 export function startLiveUpdates(document: Document, topology: Topology, app: WebApp): void {
   const since = readLiveEventId(document);
   if (since !== null) subscribeToEvents(topology, since, app);
@@ -19,7 +19,7 @@ function subscribeToEvents(topology: Topology, since: string, app: WebApp): void
   let current = topology;
   let last = since;
   const events = new EventSource(`api/v1/events?since=${encodeURIComponent(last)}`);
-  /** What a server of the same version sends is what it says. */
+  // Payloads are not validated, because the same server rendered this page.
   const on = <T>(name: string, handler: (data: T) => void) =>
     events.addEventListener(name, ({ data, lastEventId }: MessageEvent<string>) => {
       last = lastEventId || last;
@@ -30,14 +30,14 @@ function subscribeToEvents(topology: Topology, since: string, app: WebApp): void
     app.update(current);
   });
   on<readonly ActivityEntry[]>("activity", (entries) => app.appendEvents(entries));
-  // The server has begun anew, or this page was away for too long.
+  // The server restarted, or the missed events are no longer in its history.
   on("stale", () => location.reload());
   events.addEventListener("open", () => {
     app.connected = true;
   });
   events.addEventListener("error", () => {
     app.connected = false;
-    // Otherwise the browser tries again by itself.
+    // In any other state, the browser reconnects automatically.
     if (events.readyState === EventSource.CLOSED)
       setTimeout(() => subscribeToEvents(current, last, app), RECONNECT_DELAY_MS);
   });

@@ -1,4 +1,4 @@
-/** Begins when the page is there. */
+/** The entry point of the web UI. */
 
 import { WebApp } from "./app.ts";
 import { startLiveUpdates } from "./live-updates.ts";
@@ -12,7 +12,7 @@ readEmbeddedTopology(document).then(
   },
   (error: unknown) => {
     document.body.append(
-      `The page's data can't be read (${String(error)}): it needs a browser of 2024 or later.`,
+      `Cannot load the topology: ${String(error)}. This page requires a browser released in 2024 or later.`,
     );
   },
 );

@@ -1,4 +1,4 @@
-// What is answered at which path: the same JSON that the commands print, of rows that are there already.
+// The HTTP API. It serves the same JSON as the commands, computed from the monitored rows.
 
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#core/doctor/index";
 import { explainRoute, listRoutes } from "#core/explain/index";
@@ -15,7 +15,7 @@ import type { FleetWatcher } from "../shared/databases/fleet-watcher.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { getMuteFilePath, readMutes } from "../shared/mute-file.ts";
 
-/** Milliseconds for which an answer is good, and how many times as long as it took to make. */
+/** A result is cached for the minimum TTL, or for this multiple of its computation time if that is longer. */
 const MIN_CACHE_TTL_MS = 1000;
 const CACHE_TTL_FACTOR = 4;
 
@@ -24,7 +24,7 @@ const ROUTE_PATH_PREFIX = "/api/v1/route/";
 export class WebApi {
   readonly #watcher: FleetWatcher;
   readonly #handlers: Readonly<Record<string, () => string>>;
-  /** Of the rows as they are: it is made anew after each change. */
+  /** Returns the current state, which is rebuilt after each change. */
   readonly #fleet: () => FleetState;
   readonly topology: () => Topology;
   #topologyVersion = -1;
@@ -60,7 +60,7 @@ export class WebApi {
     };
   }
 
-  /** Milliseconds until the topology may be another one than was given out last; null: it is the same. */
+  /** Milliseconds to wait before requesting the topology again; null if no row has changed. */
   get refreshDelayMs(): number | null {
     return this.#topologyVersion === this.#watcher.version ? null : MIN_CACHE_TTL_MS;
   }
@@ -78,17 +78,17 @@ export class WebApi {
     try {
       text = decodeURIComponent(encoded);
     } catch {
-      return textResponse(400, `${encoded} is neither a prefix nor an address\n`);
+      return textResponse(400, `${encoded} is not a valid prefix or address\n`);
     }
     const fleet = this.#fleet();
     const found = explainRoute(fleet, { text, from: null, to: null });
-    // As with the command: rows may say what is no prefix.
+    // Like `route explain`, accept an invalid prefix if a row contains it.
     if (found.paths.length === 0 && parsePrefix(text) === null)
-      return textResponse(400, `${toPrintable(text)} is neither a prefix nor an address\n`);
+      return textResponse(400, `${toPrintable(text)} is not a valid prefix or address\n`);
     return jsonReply(formatJsonOutput("route explain", found));
   }
 
-  /** Makes something when it is asked for. @param strict whether it is good only while nothing changes */
+  /** Caches the result of `make`. With `strict`, any row change invalidates it, even within the TTL. */
   #cached<T>(make: () => T, strict = false): () => T {
     let entry: { readonly value: T; readonly version: number; readonly end: number } | null = null;
     return () => {

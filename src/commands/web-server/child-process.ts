@@ -1,7 +1,7 @@
-// The page of a running controller, seen from the controller: a process beside it has copies of its own of
-// all databases, and answers. The controller only takes connections, and hands them on.
+// The controller's side of the web UI. The controller only accepts connections and passes them to a child
+// process, which has its own replicas of all databases.
 //
-// That process: none → (somebody asks) → running → (nobody has asked for minutes, or it has ended) → none.
+// The child starts on the first request and exits after a few idle minutes.
 
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
@@ -19,21 +19,21 @@ import { summarizeCommit } from "./commit-activity.ts";
 import type { WebServerMessage } from "./ipc-messages.ts";
 import { isIdleMessage } from "./ipc-messages.ts";
 
-/** The subcommand that this process runs. */
+/** The subcommand that the child process runs. */
 export const WEB_SERVER_SUBCOMMAND = "web-server";
 
 /** Number of activity entries kept for browsers that connect later. */
 const MAX_ACTIVITY_ENTRIES = 100;
 
-/** Connections that may wait to be handed on; each takes as long as the other process needs to look up. */
+/** Limit on connections waiting to be passed to the child, which accepts none while it is busy. */
 const MAX_PENDING_CONNECTIONS = 256;
 
 export interface WebServerOptions
   extends Pick<ControllerConnectOptions, "remotes" | "tls" | "maxMessageSize"> {
-  /** Where the controller listens. */
+  /** The controller's listen address. */
   readonly listenAddress: string;
   readonly tokenFile: string | null;
-  /** What the controller's zone is called; "" as long as that is not known. */
+  /** Returns the name of the controller's zone, or "" if it is not known yet. */
   readonly zone: () => string;
 }
 
@@ -42,30 +42,30 @@ export class WebServerProcess {
   readonly #token: HttpTokenAuth | null;
   #activity: ActivityEntry[] = [];
   #child: ChildProcess | null = null;
-  /** Connections that were handed to it, and those of them that it has not got yet. */
+  /** Connections passed to the current child, and how many of them it has not received yet. */
   #forwardedCount = 0;
   #pendingCount = 0;
 
-  /** @throws DaemonError for a token that is none */
+  /** @throws DaemonError if the token file is invalid. */
   constructor(options: WebServerOptions) {
     this.#options = options;
     this.#token = options.tokenFile === null ? null : new HttpTokenAuth(options.tokenFile);
   }
 
-  /** Whether others than this machine's own may ask, and nothing tells who they are. */
+  /** Whether remote hosts can connect without authentication. */
   get isExposedWithoutToken(): boolean {
     return this.#token === null && !isLoopback(this.#options.listenAddress);
   }
 
-  /** Answers who may not ask; any other connection is handed on, and null returned. */
+  /** Passes a connection to the child and returns null, or returns an error response. */
   forwardRequest({ method, path, query, fields }: HttpRequest, socket: Socket): HttpResponse | null {
     if (this.isExposedWithoutToken)
-      return textResponse(403, "other machines can reach this address: it needs a --http-token-file\n");
+      return textResponse(403, "a non-loopback address requires --http-token-file\n");
     const authError = this.#token?.checkRequest({ fields }) ?? null;
     if (authError !== null) return authError;
     const child = this.#child ?? this.#start();
     if (!child.connected || this.#pendingCount >= MAX_PENDING_CONNECTIONS)
-      return textResponse(503, "too much to do: ask again later\n");
+      return textResponse(503, "server busy; try again later\n");
     const lastEventId = fields.get("last-event-id") ?? null;
     this.#forwardedCount++;
     this.#pendingCount++;
@@ -76,11 +76,11 @@ export class WebServerProcess {
     return null;
   }
 
-  /** The controller has written something. */
+  /** Adds a committed transaction to the event log. */
   recordCommit(transaction: PlannedTransaction): void {
     const entries = summarizeCommit(transaction, this.#options.zone());
     this.#activity = [...this.#activity, ...entries].slice(-MAX_ACTIVITY_ENTRIES);
-    // One that doesn't listen gets no more to remember.
+    // Do not queue more messages for an unresponsive child.
     if (this.#pendingCount < MAX_PENDING_CONNECTIONS) this.#send({ kind: "activity", entries });
   }
 
@@ -108,7 +108,7 @@ export class WebServerProcess {
     child.once("exit", onExit);
     child.once("error", onExit);
     child.on("message", (message) => {
-      // What was handed on meanwhile is still to be answered.
+      // Ignore the idle message if more requests were forwarded after it was sent.
       if (!isIdleMessage(message) || message.requests !== this.#forwardedCount) return;
       onExit();
       child.disconnect();

@@ -1,5 +1,5 @@
-// The process that serves the page of a running controller: it follows all databases, answers on connections
-// that the controller hands on, and ends when that lets go of it.
+// The child process that serves the web UI. It monitors all databases, responds on the connections that the
+// controller passes to it, and exits when the controller disconnects.
 
 import { writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
@@ -27,20 +27,19 @@ import type { ForwardedRequest, IdleMessage, WebServerMessage } from "./ipc-mess
 import { isWebServerMessage } from "./ipc-messages.ts";
 import { SseClients } from "./sse-clients.ts";
 
-/** Milliseconds without a request after which there may be nobody. */
+/** Time without requests after which the process reports that it is idle. */
 const IDLE_TIMEOUT_MS = 300_000;
-/** Milliseconds that databases have to answer before who asks is told that they don't. */
+/** How long the first requests wait for the databases before reporting them as unavailable. */
 const INITIAL_LOAD_TIMEOUT_MS = 10_000;
-/** Milliseconds between two looks at servers, and that one of them may take to answer. */
+/** Interval between server probes, and timeout per server. */
 const PROBE_INTERVAL_MS = 60_000;
 const PROBE_TIMEOUT_MS = 5000;
-/** Milliseconds that somebody may take to read an answer. */
+/** Time limit for sending a response. */
 const RESPONSE_TIMEOUT_MS = 60_000;
-/** Answers that may be on their way at once. */
 const MAX_CONCURRENT_REQUESTS = 256;
-/** Bytes that are thrown away of who goes on sending after a request. */
+/** Limit on the data that a client may send after its request. */
 const MAX_TRAILING_BYTES = 8192;
-/** Of the time, three parts in four are for those who ask. */
+/** The watch loop sleeps this many times as long as it worked, which leaves 75% of the time for requests. */
 const THROTTLE_FACTOR = 3;
 
 export function webServerCommand(): Command {
@@ -49,9 +48,9 @@ export function webServerCommand(): Command {
 
 async function runWebServer(): Promise<number> {
   if (process.send === undefined)
-    throw new CommandError("a controller starts it: ovn-ic sync --watch --http=PORT");
+    throw new CommandError("this command is internal: the controller starts it to serve the web UI");
   lowerProcessPriority();
-  // A terminal sends it to both; the controller says when it is over.
+  // A terminal sends SIGINT to both processes. Let the controller decide when to exit.
   process.on("SIGINT", () => {});
   let server: WebServer | null = null;
   process.on("message", (message: unknown, socket: unknown) => {
@@ -64,7 +63,9 @@ async function runWebServer(): Promise<number> {
   process.exit(EXIT_STATUS.ok);
 }
 
-/** Whatever is asked here, the controller goes first: for processors, and when memory is short. */
+/**
+ * Gives the controller precedence for CPU time, and makes this process the first target of the OOM killer.
+ */
 function lowerProcessPriority(): void {
   for (const step of [
     () => setPriority(constants.priority.PRIORITY_BELOW_NORMAL),
@@ -73,21 +74,21 @@ function lowerProcessPriority(): void {
     try {
       step();
     } catch {
-      // A unit of systemd may forbid it, and another system not have it.
+      // Best effort: a systemd unit may forbid this, and other systems may not support it.
     }
 }
 
 type InitMessage = Extract<WebServerMessage, { kind: "init" }>;
 
-/** The controller's zone, and the others that a config knows: as commands do that are run here. */
+/** Returns the controller's zone and the other zones in the config file. */
 function resolveServerEndpoints({ endpoints: { icNb, icSb, nb, sb }, zone }: InitMessage): FleetEndpoints {
   let known: FleetEndpoints["zones"] = [];
   try {
     known = resolveFleetEndpoints({}, process.env).zones;
   } catch (error) {
-    // Somebody's file is no reason to show nothing.
+    // With an invalid config file, still show the controller's zone.
     if (!(error instanceof CommandError)) throw error;
-    writeEscaped(2, `ovn-ic: the page shows one zone's databases only: ${error.message}\n`);
+    writeEscaped(2, `ovn-ic: the web UI shows only the local zone: ${error.message}\n`);
   }
   const others = known.filter(
     (one) => one.name !== null && one.name !== zone && one.nb?.remotes !== nb.remotes,
@@ -105,7 +106,7 @@ class WebServer {
   #requests = 0;
   #activeRequests = 0;
   #lastRequest = Date.now();
-  /** The page as it was written last, and for which event. */
+  /** The last rendered page, and the event ID that it corresponds to. */
   #cachedHtml: { readonly id: string; readonly body: Promise<string> } | null = null;
 
   constructor(init: InitMessage) {
@@ -121,7 +122,7 @@ class WebServer {
     void this.#probeServersLoop(endpoints);
   }
 
-  /** @param socket null if the connection has ended meanwhile */
+  /** @param socket null if the client has already disconnected */
   async handleRequest(
     { method, path, query, lastEventId }: ForwardedRequest,
     socket: Socket | null,
@@ -129,7 +130,7 @@ class WebServer {
     this.#requests++;
     this.#lastRequest = Date.now();
     if (socket === null) return;
-    // Who has said all may still be answered.
+    // A client may shut down its sending side before it reads the response.
     socket.allowHalfOpen = true;
     socket.on("error", () => socket.destroy());
     let surplus = 0;
@@ -162,20 +163,20 @@ class WebServer {
     }
   }
 
-  /** Something has happened. */
+  /** Adds entries to the event log and sends them to all subscribers. */
   publishActivity(entries: readonly ActivityEntry[]): void {
     if (entries.length > 0) this.#sseClients.broadcast(this.#history.addActivity(entries));
   }
 
   #handleApiRequest(path: string) {
     return path === "/api/v1/events"
-      ? textResponse(503, "too many listen already: ask again later\n")
+      ? textResponse(503, "too many event stream clients; try again later\n")
       : this.#api.handle(path);
   }
 
   #subscribe(socket: Socket, since: string): void {
     if (socket.destroyed) return;
-    // A browser that closes the page ends its half only.
+    // Closing the page only half-closes the connection.
     socket.once("end", () => socket.destroy());
     this.#refreshTopology();
     this.#sseClients.add(socket, this.#history.getEventsSince(since));
@@ -188,7 +189,7 @@ class WebServer {
     return { status: 200, type: "text/html; charset=utf-8", body: await this.#cachedHtml.body };
   }
 
-  /** Looks at what there is now, and tells who listens what has changed of it. */
+  /** Rebuilds the topology and sends any changes to all subscribers. */
   #refreshTopology() {
     const topology = this.#api.topology();
     const event = this.#history.updateTopology(topology);
@@ -196,7 +197,7 @@ class WebServer {
     return topology;
   }
 
-  /** Some findings are about them. One that is not there yet is read when it can be. */
+  /** Fetches the schemas, which some checks need. A database that loads later is fetched then. */
   async #readSchemas(): Promise<void> {
     await Promise.all(
       this.#watcher.follower.databases.map((database) =>
@@ -207,7 +208,6 @@ class WebServer {
     );
   }
 
-  /** Keeps asking servers about themselves. */
   async #probeServersLoop(endpoints: FleetEndpoints): Promise<never> {
     for (; ; await delay(PROBE_INTERVAL_MS)) {
       await Promise.all(

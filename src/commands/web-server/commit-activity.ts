@@ -1,4 +1,4 @@
-// What a controller has written, in words: rows of a table for which there is the same reason are one.
+// Summarizes a committed transaction, with one entry per operation kind, table and reason.
 
 import { SCHEMAS } from "#core/model/index";
 import type { PlannedTransaction } from "#core/reconcile/index";
@@ -15,7 +15,7 @@ interface OperationGroup {
   count: number;
 }
 
-/** The controller waits for it: of many rows only some are looked at closely. */
+/** Builds the event log entries. This runs in the controller, so it names only the first few rows. */
 export function summarizeCommit({ database, parts }: PlannedTransaction, zone: string): ActivityEntry[] {
   const groups = new Map<string, OperationGroup>();
   for (const { operations } of parts)

@@ -1,8 +1,7 @@
-// The topology as it is now, and what leads to it from earlier ones; and what has happened. Who was away for
-// a while gets what they have missed.
+// Keeps the current topology, recent patches and recent activity, so that a reconnecting client can catch up.
 //
-// An event's id says how much of both somebody has: BEGINNING-REVISION-ACTIVITY. Another process has another
-// beginning, and nobody's earlier topology.
+// An event ID has the form EPOCH-REVISION-ACTIVITY. Each process has its own epoch, and cannot patch a
+// topology from another one.
 
 import type { Topology } from "#core/topology/index";
 import type { PatchOperation } from "#core/topology/json-patch";
@@ -10,13 +9,13 @@ import { createPatch } from "#core/topology/json-patch";
 import type { ActivityEntry } from "#core/topology/model";
 import type { SseEvent } from "./sse-clients.ts";
 
-/** Steps that are kept. */
+/** Limit on patches, and on activity entries. */
 const MAX_HISTORY_ENTRIES = 100;
 
 export class EventHistory {
   readonly #epoch = Date.now().toString(36);
   #topology: Topology | null = null;
-  /** The last ones; the newest leads to revision `#revision`. */
+  /** The most recent patches. The last one produces `#revision`. */
   #patches: (readonly PatchOperation[])[] = [];
   #revision = 0;
   #activity: ActivityEntry[] = [];
@@ -31,7 +30,7 @@ export class EventHistory {
     return `${this.#epoch}-${this.#revision}-0`;
   }
 
-  /** @returns what to tell those who have the last one; null if nothing has changed but the time */
+  /** Stores a topology and returns its patch event, or null if only the timestamp changed. */
   updateTopology(now: Topology): SseEvent | null {
     const before = this.#topology;
     const patch = before === null ? [] : createPatch(before, now);
@@ -49,9 +48,9 @@ export class EventHistory {
   }
 
   /**
-   * What somebody has missed who had got as far as an id says.
+   * Returns the events that a client missed.
    *
-   * @param id "" if they have nothing: then they get what happened of late, and all that is to come
+   * @param id the client's last event ID, or "" to get only the recent activity
    */
   getEventsSince(id: string): SseEvent[] {
     const [epoch, revision, seenCount] = id.split("-");

@@ -1,36 +1,36 @@
-// What a controller and the process that serves its page say to each other.
+// Messages between the controller and its web server process.
 
 import type { DatabaseName } from "#core/model/index";
 import type { ActivityEntry } from "#core/topology/model";
 import type { HttpRequest } from "#daemon/http-request";
 import type { DatabaseEndpoint } from "../shared/databases/config-file.ts";
 
-/** What of a request decides its answer. */
+/** The parts of a request that determine the response. */
 export interface ForwardedRequest extends Pick<HttpRequest, "method" | "path" | "query"> {
-  /** The last event that a browser had before its connection broke. */
+  /** The Last-Event-ID header of a reconnecting browser. */
   readonly lastEventId: string | null;
 }
 
 export type WebServerMessage =
   | {
       readonly kind: "init";
-      /** The databases of the controller. */
+      /** The controller's databases. */
       readonly endpoints: Readonly<Record<DatabaseName, DatabaseEndpoint>>;
-      /** What its zone is called; "" if that is not known yet. */
+      /** The controller's zone; "" if it is not known yet. */
       readonly zone: string;
       readonly maxMessageSize: number | null;
     }
-  /** With the connection on which it is to be answered. */
+  /** Sent together with the client's socket. */
   | { readonly kind: "request"; readonly request: ForwardedRequest }
   | { readonly kind: "activity"; readonly entries: readonly ActivityEntry[] };
 
-/** Nobody has asked for a while. `requests`: how many there were until then. */
+/** Reports that the web server is idle, with the number of requests that it has received. */
 export interface IdleMessage {
   readonly kind: "idle";
   readonly requests: number;
 }
 
-/** Both are the same program, so that a message of a kind is as it should be. */
+/** Checks only `kind`, because both processes run the same program. */
 export function isWebServerMessage(message: unknown): message is WebServerMessage {
   return ["init", "request", "activity"].includes(getMessageKind(message));
 }

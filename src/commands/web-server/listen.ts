@@ -1,4 +1,4 @@
-// `ovn-ic sync --watch --http`: the page at a port of its own.
+// Serves the web UI on a dedicated port.
 
 import type { PlannedTransaction } from "#core/reconcile/index";
 import { listenHttp } from "#daemon/http-server";
@@ -16,7 +16,7 @@ export interface WebUiListener {
 
 /**
  * @param listenAddress [ADDRESS:]PORT
- * @throws CommandError if nothing can be served there, or should
+ * @throws CommandError if the address cannot be bound, or is exposed without a token.
  */
 export async function listenWebUi(
   listenAddress: string,
@@ -26,7 +26,7 @@ export async function listenWebUi(
     const webServer = new WebServerProcess({ ...options, listenAddress });
     if (webServer.isExposedWithoutToken)
       throw new CommandError(
-        `--http ${listenAddress}: other machines can reach this address: say --http-token-file, too`,
+        `--http ${listenAddress}: a non-loopback address requires --http-token-file`,
       );
     const others: typeof webServer.forwardRequest = (request, socket) =>
       webServer.forwardRequest(request, socket);

@@ -1,18 +1,17 @@
-// Who listens to events (server-sent events of the HTML standard). Nobody is waited for: what one has not
-// read is kept for them up to a limit, and then they are gone.
+// Clients of the server-sent event stream (HTML Standard). Writes never block: unread data is buffered up to
+// a limit, and then the client is disconnected.
 
 import type { Socket } from "node:net";
 import { formatResponseHead } from "#daemon/http-server";
 
-/** Listeners at once. */
 const MAX_CLIENTS = 256;
-/** Bytes that one may leave unread. */
+/** Limit on unread data per client. */
 const MAX_BUFFERED_BYTES = 4 * 2 ** 20;
-/** Milliseconds between two signs of life; who has not read one when the next one comes has none. */
+/** A client that still has unread data at a heartbeat is disconnected. */
 const HEARTBEAT_INTERVAL_MS = 15_000;
 
 export interface SseEvent {
-  /** By which a browser says what it had last; null: it has not all of it yet. */
+  /** The ID that a browser resumes from; null for all but the last event of a replay. */
   readonly id: string | null;
   readonly name: string;
   readonly data: unknown;
@@ -30,7 +29,7 @@ export class SseClients {
     return this.size >= MAX_CLIENTS;
   }
 
-  /** @param missed what the listener is told first */
+  /** @param missed the events to replay first */
   add(listener: Socket, missed: readonly SseEvent[]): void {
     this.#listeners.add(listener);
     listener.once("close", () => this.#listeners.delete(listener));
@@ -41,7 +40,7 @@ export class SseClients {
 
   broadcast(event: SseEvent): void {
     if (this.size === 0) return;
-    // All share these bytes.
+    // Encode once for all clients.
     const bytes = Buffer.from(formatSseEvent(event));
     for (const listener of this.#listeners)
       if (listener.writableLength + bytes.length > MAX_BUFFERED_BYTES) listener.destroy();
@@ -60,7 +59,7 @@ export class SseClients {
   }
 }
 
-/** JSON has no line breaks, which would end the event. */
+/** Formats an event. Compact JSON contains no newline that could end the `data` field. */
 function formatSseEvent({ id, name, data }: SseEvent): string {
   return `${id === null ? "" : `id: ${id}\n`}event: ${name}\ndata: ${JSON.stringify(data)}\n\n`;
 }

@@ -1,6 +1,6 @@
 /**
- * The addresses of a transit switch: who has which, and which is free. An address is taken by a port that has
- * it, or by a reservation: a key of the switch's external_ids, which every zone sees.
+ * Allocates addresses on a transit switch. An address is in use if a port has it or if it is reserved in the
+ * switch's external_ids, which all zones can read.
  */
 
 import { listReservations } from "../model/index.ts";
@@ -13,7 +13,7 @@ import type { PortBinding } from "../schema/ic-sb.ts";
 
 export interface AddressAllocation {
   readonly address: string;
-  /** Who has it: a port, or whoever has reserved it. */
+  /** The port that has the address, or the owner of the reservation. */
   readonly owner: string;
   readonly reserved: boolean;
 }
@@ -23,7 +23,7 @@ export class AddressPool {
   readonly allocations: readonly AddressAllocation[];
   readonly #hosts: ReadonlySet<string>;
 
-  /** @param ports those on the switch, of all zones */
+  /** @param ports the ports of all zones on the switch */
   constructor({ other_config, external_ids }: TransitSwitch, ports: readonly PortBinding[]) {
     const reserved = listReservations(external_ids).map(
       (one): AddressAllocation => ({ ...one, reserved: true }),
@@ -41,20 +41,20 @@ export class AddressPool {
     this.networks = named.length > 0 ? named.map(clearHostBits) : findMostUsedNetworks(this.allocations);
   }
 
-  /** What somebody has reserved, in the order of the networks. */
+  /** Lists the addresses that `owner` has reserved, in network order. */
   reservedBy(owner: string): string[] {
     return this.allocations
       .filter((entry) => entry.reserved && entry.owner === owner)
       .map(({ address }) => address);
   }
 
-  /** Who has an address, whatever the length of its network; null: nobody. */
+  /** Finds the owner of an address, ignoring its prefix length. Returns null if it is free. */
   findOwner(address: string): string | null {
     const host = hostKey(address);
     return this.allocations.find((one) => hostKey(one.address) === host)?.owner ?? null;
   }
 
-  /** The lowest free address of each network; null where there is none. */
+  /** Returns the lowest free address of each network, or null for an exhausted one. */
   nextFreeAddresses(): (string | null)[] {
     return this.networks.map((network) => {
       const free = findLowestFreeAddress(network, (address) => this.#hosts.has(formatAddress(address)));
@@ -64,8 +64,8 @@ export class AddressPool {
 }
 
 /**
- * An Ethernet address that follows from an IP address, so that it is as free as that one is: locally
- * administered, with the last 32 bits.
+ * Derives a locally administered MAC from the last 32 bits of an IP address, so that distinct addresses in a
+ * subnet get distinct MACs.
  */
 export function deriveMac(address: string): string {
   const word = parsePrefix(address)?.words.at(-1) ?? 0;
@@ -77,7 +77,7 @@ function parseAddresses(text: string): string[] {
   return text.split(" ").filter((word) => parsePrefix(word) !== null);
 }
 
-/** The network that most ports are in, of each family. */
+/** Finds the most used network of each address family. */
 function findMostUsedNetworks(allocations: readonly AddressAllocation[]): Prefix[] {
   const addresses = allocations.flatMap(({ address }) => parsePrefix(address) ?? []);
   const networks = rankNetworksByUsage(addresses.filter((address) => !isMulticast(address)));

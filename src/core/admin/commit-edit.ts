@@ -1,21 +1,21 @@
-/** Making an edit, against others who write at the same time. */
 import type { Replica } from "ovsdb-client-ts";
 import { TimeoutError } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas } from "../model/index.ts";
 import type { DatabaseEdit } from "./edit.ts";
 import { PreconditionError } from "./edit.ts";
 
-/** How often somebody else may have been quicker. */
+/** Limit on attempts that fail because of concurrent writes. */
 const MAX_ATTEMPTS = 100;
-/** Milliseconds that a server may take to tell of their rows. */
+/** How long to wait for the conflicting update before retrying. */
 const UPDATE_WAIT_MS = 500;
 
 /**
- * Makes an edit: again, if what it rests on has changed meanwhile.
+ * Commits an edit, retrying if the rows that it depends on change concurrently.
  *
- * @param timeout milliseconds that the server has for an answer
- * @param isStillNeeded is asked before each try: somebody else may have done it. What it throws ends it.
- * @throws Refusal; OvsdbError if the server goes away for longer
+ * @param timeout request timeout, in milliseconds
+ * @param isStillNeeded called before each attempt; returning false or throwing stops the edit
+ * @throws PreconditionError if the edit cannot be applied.
+ * @throws OvsdbError if the server is unavailable for longer than `timeout`.
  */
 export async function commitEdit<D extends DatabaseName>(
   { prerequisite, fill }: DatabaseEdit<D>,
@@ -42,16 +42,16 @@ export async function commitEdit<D extends DatabaseName>(
       if (result.status === "unknown" && (await result.resolve({ timeout })) === "applied") return;
       if (result.status === "error") {
         const { message } = result.error;
-        if (message === lastError) throw new PreconditionError(`the server refuses it: ${message}`);
+        if (message === lastError) throw new PreconditionError(`the server rejected the transaction: ${message}`);
         lastError = message;
       }
-      // What others have written may not have arrived yet; or it was nothing that is followed.
+      // Wait for the conflicting update. None arrives if it affected only unmonitored rows.
       await replica.when(() => batches > seen, { timeout: UPDATE_WAIT_MS }).catch(ignoreTimeout);
     }
   } finally {
     unsubscribe();
   }
-  throw new PreconditionError("others write the same rows all the time: try again later");
+  throw new PreconditionError("too many conflicts with concurrent writes; try again later");
 }
 
 function ignoreTimeout(error: unknown): void {

@@ -1,48 +1,48 @@
 /**
- * What somebody asks for, as changes to one database: played in memory first, shown, and then made. Both
- * times by the same function, which sees the rows that are there at the time.
+ * An administrative change to one database. It is simulated for display and then committed. Both steps call
+ * the same function on the rows that are current at the time.
  */
 import type { Change, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "../model/index.ts";
 import { SCHEMAS } from "../model/index.ts";
 
-/** What can't be done, and why, for people: nothing was written. */
+/** An edit cannot be applied, and nothing was written. The message is meant for the user. */
 export class PreconditionError extends Error {}
 
-/** The same, because somebody else has written meanwhile: it can be planned again. */
+/** A concurrent write invalidated an edit, which can be planned again. */
 export class ConflictError extends PreconditionError {}
 
 export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
   readonly database: D;
-  /** Whose database it is; null: a global one. */
+  /** null for an IC database. */
   readonly zone: string | null;
   /**
-   * What somebody else is to have done before, as a controller does: it is left to them for a moment, and
-   * then done here, unless there is `prerequisiteError`.
+   * Changes that a controller normally makes first. The caller waits briefly for them and then makes them
+   * itself, unless `prerequisiteError` is set.
    */
   readonly prerequisite?: (transaction: Transaction<Schemas[D]>) => void;
-  /** What is said if nobody else does it, where it can't be done here. */
+  /** The error to report if the prerequisite is not met and cannot be applied by the caller. */
   readonly prerequisiteError?: string;
   /**
-   * Fills a transaction with what is left to be done: nothing, if it was done before. What that rests on and
-   * doesn't write it has to `verify`, or to `waitFor`.
+   * Adds the remaining changes to a transaction, or nothing if the edit is already applied. It must `verify`
+   * or `waitFor` the rows that it depends on but does not write.
    *
-   * @throws Refusal
+   * @throws PreconditionError if the edit cannot be applied.
    */
   readonly fill: (transaction: Transaction<Schemas[D]>) => void;
 }
 
 export interface SimulatedEdit {
   readonly changes: readonly Change[];
-  /** All that there would be. */
+  /** The contents of the database after the edit. */
   readonly rows: MemoryDatabase<OvsSchema>;
 }
 
 /**
- * What an edit would change, by what a server does for a transaction.
+ * Applies an edit to an in-memory copy of the database and returns the changes.
  *
- * @throws Refusal for what can't be done, and what the server would refuse
+ * @throws PreconditionError if the edit cannot be applied or the server would reject it.
  */
 export async function simulateEdit<D extends DatabaseName>(
   { database, prerequisite, fill }: DatabaseEdit<D>,
@@ -56,15 +56,15 @@ export async function simulateEdit<D extends DatabaseName>(
   }
   const made: Change[] = [];
   copy.subscribe((changes) => {
-    // Whoever shows them takes tables as they come.
+    // Callers handle tables generically, by name.
     for (const change of changes as unknown as readonly Change[]) made.push(change);
   });
   const transaction = copy.transaction();
   fill(transaction);
   const result = await transaction.commit();
   if (result.status === "error")
-    throw new PreconditionError(`the server would refuse it: ${result.error.message}`);
+    throw new PreconditionError(`the server would reject the transaction: ${result.error.message}`);
   if (result.status !== "committed" && result.status !== "unchanged")
-    throw new PreconditionError("it rests on rows that are not so");
+    throw new PreconditionError("the rows that the change depends on are not in the expected state");
   return { changes: made, rows: copy as unknown as MemoryDatabase<OvsSchema> };
 }

@@ -1,4 +1,4 @@
-/** Which chassis a router port's packets leave the zone by. */
+/** The gateway chassis of a router port. */
 import type { Uuid } from "ovsdb-client-ts";
 
 export interface GatewayPriority {
@@ -11,7 +11,7 @@ interface GatewayRow<T extends string> {
   readonly chassis_name: string;
 }
 
-/** What it takes to have just the gateways that are wished for: of rows that are there, the same stay. */
+/** Compares existing gateway rows with the desired ones: `left` are to be deleted, `missing` inserted. */
 export function diffGateways<T extends string>(
   now: readonly GatewayRow<T>[],
   desired: readonly GatewayPriority[],

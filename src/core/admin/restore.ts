@@ -1,10 +1,10 @@
 /**
- * Bringing a global database back to what a snapshot has of it. Rows that are there stay the rows that they
- * are, and others come back with their uuids: tunnel keys of transit routers hang on these.
+ * Restores an IC database from a snapshot. Existing rows keep their identity, and missing rows get their
+ * original UUIDs, because the tunnel keys of transit routers are tied to them.
  *
- * The northbound database is what people have asked for, and becomes as it was. The southbound one belongs to
- * the zones: what those have that are registered stays, for their controllers know better. A zone that isn't
- * comes back whole, in one transaction: whoever finds it there knows that nothing of it is missing.
+ * IC-NB holds configuration and is restored exactly. In IC-SB, registered zones are left to their
+ * controllers. Each unregistered zone is restored in a single transaction, so that it never appears
+ * incomplete.
  */
 import type {
   AnyRow,
@@ -24,27 +24,27 @@ export interface RestoreSource {
   readonly database: "icNb" | "icSb";
   /** The rows of the snapshot. */
   readonly rows: MemoryDatabase<OvsSchema>;
-  /** Whether a table is to be restored. */
+  /** Whether to restore a table. */
   readonly isWanted: (table: string) => boolean;
-  /** What the server has. */
+  /** The server's schema. */
   readonly server: DatabaseSchema | null;
-  /** Whether new rows can have the uuids that they had: servers before Open vSwitch 3.1 choose them. */
+  /** Whether inserts can specify their UUID, which requires Open vSwitch 3.1 or later. */
   readonly keepUuids: boolean;
-  /** Who has ports on a transit switch or router; null: nobody, or it doesn't matter. */
+  /** Describes what has ports on a transit switch or router. Returns null to allow deleting it. */
   readonly findUser: (name: string) => string | null;
 }
 
 const ZONE_TABLE = "Availability_Zone";
 const ENCAP_TABLE = "Encap";
 
-/** Whether rows of a table come and go with the zone that has them. */
+/** Whether a table's rows are restored together with their zone. */
 export function isZoneOwnedTable(table: string): boolean {
   return RESTORED_WITH_ZONE.has(table);
 }
 
 const RESTORED_WITH_ZONE: ReadonlySet<string> = new Set([ENCAP_TABLE, ...ZONE_OWNED_TABLES]);
 
-/** What all zones share. */
+/** Plans the restore of the tables that do not belong to a zone. */
 export function planSharedRestore(source: RestoreSource): DatabaseEdit {
   const { database, isWanted } = source;
   const shared = Object.keys(SCHEMAS[database].tables).filter(
@@ -54,7 +54,7 @@ export function planSharedRestore(source: RestoreSource): DatabaseEdit {
   return createRestoreEdit(source, (one) => one.restore(shared));
 }
 
-/** The zones of a snapshot, each with what brings it back if it is gone: one transaction for each. */
+/** Plans one edit per zone in the snapshot, which restores the zone if it is missing. */
 export function planZoneRestores(source: RestoreSource): Map<string, DatabaseEdit> {
   const { database, rows, isWanted } = source;
   const zones = database === "icSb" && isWanted(ZONE_TABLE) ? [...rows.table(ZONE_TABLE)] : [];
@@ -67,7 +67,7 @@ function createRestoreEdit(source: RestoreSource, work: (restoration: Restorer) 
   return {
     database: source.database,
     zone: null,
-    // A snapshot's tables are taken as they come.
+    // The restorer handles tables generically, by name.
     fill: (transaction) => work(new Restorer(transaction as unknown as Transaction<OvsSchema>, source)),
   };
 }
@@ -76,9 +76,8 @@ class Restorer {
   readonly #txn: Transaction<OvsSchema>;
   readonly #source: RestoreSource;
   readonly #schema: DatabaseSchema;
-  /** From uuids in the snapshot to those of the same rows now. */
+  /** Maps UUIDs in the snapshot to the UUIDs of the same rows in the database. */
   readonly #uuidMap = new Map<Uuid, Uuid>();
-  /** Tunnel keys that are taken. */
   readonly #usedTunnelKeys = new Set<string>();
 
   constructor(txn: Transaction<OvsSchema>, source: RestoreSource) {
@@ -95,21 +94,21 @@ class Restorer {
     for (const table of database === "icNb" ? tables : []) {
       const kept = new Set(this.#uuidMap.values());
       for (const row of rows.table(table)) this.#write(table, row);
-      // The row about the database itself stays: its sequence number must not go back.
+      // Keep the singleton row, so that its sequence number never decreases.
       if (this.#schema.tables.get(table)?.maxRows === 1) continue;
       for (const { _uuid, name } of [...this.#txn.rows(table)]) {
         if (kept.has(_uuid)) continue;
         const user = table.endsWith("_Port") ? null : findUser(String(name));
         if (user !== null)
           throw new PreconditionError(
-            `the snapshot lacks ${name}, and ${user} has ports on it: --force removes it`,
+            `${name} is not in the snapshot, but ${user} has ports on it; use --force to delete it`,
           );
         this.#txn.delete(table, _uuid);
       }
     }
   }
 
-  /** A zone with all that it had, unless it is registered, or lives on under another name. */
+  /** Restores a zone and its rows, unless it is registered under this or another name. */
   restoreZone(zone: AnyRow): void {
     const { rows } = this.#source;
     const { _uuid: uuid, name } = zone;
@@ -130,9 +129,8 @@ class Restorer {
       if (table !== ENCAP_TABLE) this.#insertMissing(table, ownIn(table));
   }
 
-  /** Inserts those of some rows that are missing. */
   #insertMissing(table: string, rows: readonly AnyRow[]): void {
-    // An older server has no place for it.
+    // Skip tables that an older schema lacks.
     if (this.#source.server?.tables.has(table) !== true) return;
     const missing = rows.filter((row) => !this.#uuidMap.has(row._uuid) && !this.#isKeyTaken(table, row));
     for (const { _uuid } of missing)
@@ -140,7 +138,7 @@ class Restorer {
     for (const row of missing) this.#write(table, row);
   }
 
-  /** Finds the rows that are there still: by uuid, or by what they are. */
+  /** Matches snapshot rows to existing rows, by UUID or else by `#identityKey`. */
   #matchExisting(table: string): void {
     const live = [...this.#txn.rows(table)];
     for (const { transit_switch: transitSwitch, tunnel_key: key } of live)
@@ -153,10 +151,10 @@ class Restorer {
     }
   }
 
-  /** Two rows with one key are one thing. */
+  /** Returns a key that identifies a row independently of its UUID. */
   #identityKey(table: string, row: AnyRow): string {
     const { indexes = [], maxRows = 0 } = this.#schema.tables.get(table) ?? {};
-    // A transit switch has one key, whichever that is.
+    // Identify a datapath by its transit switch, not by its tunnel key.
     const columns =
       maxRows === 1 ? [] : table === "Datapath_Binding" ? ["transit_switch", "nb_ic_uuid"] : indexes.at(-1);
     return JSON.stringify(
@@ -164,7 +162,7 @@ class Restorer {
     );
   }
 
-  /** A key that somebody else has by now is chosen anew by whoever needs it. */
+  /** Rows whose tunnel key is now in use are skipped. The controllers recreate them with a new key. */
   #isKeyTaken(table: string, { transit_switch: transitSwitch, tunnel_key: key }: AnyRow): boolean {
     return key !== undefined && this.#usedTunnelKeys.has(tunnelKeyId(table, transitSwitch, key));
   }
@@ -177,7 +175,8 @@ class Restorer {
     const columns = [...(this.#schema.tables.get(table)?.columns.values() ?? [])].flatMap(({ name, key }) => {
       if (SERVER_CONFIG_TABLES.has(key.refTable ?? "") || served?.has(name) !== true) return [];
       const value = this.#remapUuids(row[name] ?? null);
-      // Somebody may wait for a higher number: it never goes back, and is another one than before.
+      // Sequence numbers never decrease, because clients wait on them. A restored nb_ic_cfg is incremented so
+      // that it counts as a new request.
       const isSequence = typeof value === "number" && name.endsWith("_ic_cfg");
       if (isSequence && Number(now[name]) >= value) return [];
       const isAsked = isSequence && table === "IC_NB_Global" && name === "nb_ic_cfg";
@@ -186,7 +185,7 @@ class Restorer {
     this.#txn.update(table, uuid, Object.fromEntries(columns));
   }
 
-  /** References to the rows as they are called now. */
+  /** Translates references with `#uuidMap`. */
   #remapUuids(value: Datum): Datum {
     const one = (atom: Datum): Datum =>
       typeof atom === "string" && isUuid(atom) ? (this.#uuidMap.get(atom) ?? atom) : atom;
@@ -194,7 +193,7 @@ class Restorer {
   }
 }
 
-/** Those of datapaths are theirs alone; those of ports only on their switch. */
+/** Datapath keys are globally unique. Port keys are unique per transit switch. */
 function tunnelKeyId(table: string, transitSwitch: Datum | undefined, key: Datum | undefined): string {
   return JSON.stringify([table, table === "Port_Binding" ? transitSwitch : null, String(key)]);
 }

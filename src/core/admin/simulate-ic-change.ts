@@ -1,4 +1,3 @@
-/** What would be if something were changed in the global northbound database: played on copies in memory. */
 import type { DatabaseSchema, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { planFullPass } from "../reconcile/index.ts";
 import { RECONCILERS } from "../reconcilers/index.ts";
@@ -6,15 +5,15 @@ import { copyDatabase, SimulatedZone, simulateInPlace } from "../simulation/inde
 import { isDatabaseDump } from "../state/database-dump.ts";
 import { FleetState } from "../state/fleet-state.ts";
 
-/** From one zone to the next, and back: what one writes another one reads. */
+/** Changes take several rounds to converge, because each zone reacts to the writes of the others. */
 const MAX_ROUNDS = 20;
 
 /**
- * The world after a change, and after what controllers then do. Those that have left something undone so far
- * do nothing: they don't run, or can't.
+ * Applies an IC-NB change to in-memory copies of all databases and simulates the controllers' response. Zones
+ * that already have pending changes are assumed to have no working controller and are not simulated.
  *
- * @param change fills a transaction for the global northbound database, whose schema it gets
- * @throws TransactionError for what the server would refuse, and what `change` throws
+ * @param change fills the IC-NB transaction
+ * @throws TransactionError if the server would reject the transaction. Errors from `change` propagate.
  */
 export async function simulateIcChange(
   fleet: FleetState,
@@ -30,7 +29,7 @@ export async function simulateIcChange(
     return isRead ? [new SimulatedZone({ ...own, icNb, icSb })] : [];
   });
   const running = copies.filter(({ view }) => planFullPass(view, RECONCILERS, { leader: true }).length === 0);
-  // What the transaction is filled with is checked by the schema as it is filled.
+  // The transaction validates its operations against the schema at run time.
   const transaction = icNb.transaction() as unknown as Transaction<OvsSchema>;
   await change(transaction, icNb.serverSchema);
   const result = await transaction.commit();

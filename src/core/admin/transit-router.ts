@@ -1,7 +1,6 @@
 /**
- * A place on a transit router: the router's port in the global northbound database, of which each zone's
- * controller makes one in its own, and what leads there in the zone that is attached: a port of a switch, or
- * one of a router.
+ * Attaches a switch or router to a transit router. This creates a Transit_Router_Port in IC-NB, which each
+ * controller syncs to its zone, and a peer port in the NB of the attached zone.
  */
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas } from "../model/index.ts";
@@ -16,36 +15,38 @@ type NbTransaction = Transaction<Schemas["nb"]>;
 
 export interface TransitRouterPortSpec {
   readonly transitRouter: string;
-  /** The port's name: in all databases the same. */
+  /** The port's name, which is the same in all databases. */
   readonly name: string;
-  /** The transit router's addresses there; null: as they are. */
+  /** The port's addresses; null to keep the current ones. */
   readonly networks: readonly string[] | null;
-  /** Whether others will do, if these are taken meanwhile. */
+  /** Whether `networks` was allocated automatically, so that a conflict can be retried. */
   readonly isAnyNetwork: boolean;
   readonly mac: string | null;
-  /** A gateway of the zone that is attached; null: as it is, or `suggested`. */
+  /** A gateway of the attached zone; null to keep the current one, or to use `suggested` for a new port. */
   readonly chassis: string | null;
   readonly suggested: string | null;
 }
 
-/** @throws Refusal */
+/**
+ * Creates or updates a transit router port. @throws PreconditionError if `spec` is incomplete or conflicts.
+ */
 export function addTransitRouterPort(txn: IcNbTransaction, spec: TransitRouterPortSpec): void {
   const { transitRouter, name, networks, mac, chassis, suggested } = spec;
   const [router] = txn.find("Transit_Router", "name", transitRouter);
-  if (router === undefined) throw new PreconditionError(`there is no transit router ${transitRouter}`);
+  if (router === undefined) throw new PreconditionError(`transit router ${transitRouter} not found`);
   txn.verify("Transit_Router", router._uuid, ["ports"]);
   const [known] = txn.find("Transit_Router_Port", "name", name);
   const others = router.ports.flatMap((uuid) => txn.get("Transit_Router_Port", uuid) ?? []);
   for (const other of others) {
     const taken = networks?.find((text) => other.name !== name && overlaps(text, other.networks));
     if (taken === undefined) continue;
-    const what = `${transitRouter} has the network of ${taken} at ${other.name} already`;
+    const what = `${taken} overlaps the network of port ${other.name} on ${transitRouter}`;
     throw spec.isAnyNetwork ? new ConflictError(what) : new PreconditionError(what);
   }
   if (known !== undefined) {
     if (!router.ports.includes(known._uuid))
       throw new PreconditionError(
-        `there is a port ${name} that is not on ${transitRouter}: give this one another name`,
+        `port ${name} already exists but is not on ${transitRouter}; choose another name`,
       );
     if (networks !== null) txn.update("Transit_Router_Port", known._uuid, { networks });
     if (mac !== null) txn.update("Transit_Router_Port", known._uuid, { mac });
@@ -56,11 +57,11 @@ export function addTransitRouterPort(txn: IcNbTransaction, spec: TransitRouterPo
   const home = chassis ?? suggested;
   if (networks === null || first === undefined)
     throw new PreconditionError(
-      `${transitRouter} needs an address in the switch's network: --address=10.0.1.1/24`,
+      `${transitRouter} needs an address in the switch's subnet, e.g. --address=10.0.1.1/24`,
     );
-  // Nobody makes a port that has no zone.
+  // Without a chassis, no zone would own the port.
   if (home === null)
-    throw new PreconditionError("the zone has no interconnection gateway: --gateway names a chassis");
+    throw new PreconditionError("the zone has no interconnection gateway; specify a chassis with --gateway");
   const port = txn.insert("Transit_Router_Port", {
     name,
     networks,
@@ -86,12 +87,12 @@ export function removeTransitRouterPort(txn: IcNbTransaction, transitRouter: str
     txn.mutate("Transit_Router", router._uuid, "ports", "delete", [port._uuid]);
 }
 
-/** Leads a switch to a transit router's port. @throws Refusal */
+/** Connects a switch to a transit router port. @throws PreconditionError if a name is unknown or in use. */
 export function connectSwitch(txn: NbTransaction, name: string, switchPort: string, port: string): void {
   const [own, other] = [...txn.find("Logical_Switch", "name", name)];
   if (own === undefined || other !== undefined)
     throw new PreconditionError(
-      `there is ${own === undefined ? "no" : "more than one"} switch called ${name}`,
+      own === undefined ? `switch ${name} not found` : `more than one switch is named ${name}`,
     );
   txn.verify("Logical_Switch", own._uuid, ["ports"]);
   const [known] = txn.find("Logical_Switch_Port", "name", switchPort);
@@ -101,7 +102,7 @@ export function connectSwitch(txn: NbTransaction, name: string, switchPort: stri
     const uuid = txn.insert("Logical_Switch_Port", made);
     txn.mutate("Logical_Switch", own._uuid, "ports", "insert", [uuid]);
   } else if (!own.ports.includes(known._uuid) || known.options.get("router-port") !== port)
-    throw new PreconditionError(`there is a switch port ${switchPort} already: give this one another name`);
+    throw new PreconditionError(`switch port ${switchPort} already exists; choose another name`);
 }
 
 export function disconnectSwitch(txn: NbTransaction, name: string, port: string): void {
@@ -115,9 +116,9 @@ export function disconnectSwitch(txn: NbTransaction, name: string, port: string)
 
 export interface RouterPeerSpec {
   readonly router: string;
-  /** The router's own port. */
+  /** The name of the router's port. */
   readonly name: string;
-  /** The transit router's port that it leads to. */
+  /** The name of the transit router's port. */
   readonly peer: string;
   readonly networks: readonly string[] | null;
   readonly mac: string | null;
@@ -125,7 +126,7 @@ export interface RouterPeerSpec {
   readonly suggested: readonly GatewayPriority[];
 }
 
-/** What a controller makes of a transit router's port in its zone. */
+/** Creates the zone's copy of a transit router port, if the controller has not done so. */
 export function ensureLocalTransitRouterPort(txn: NbTransaction, transitRouter: string, name: string): void {
   if ([...txn.find("Logical_Router_Port", "name", name)].length > 0) return;
   const copy = [...txn.rows("Logical_Router")].find(
@@ -138,19 +139,19 @@ export function ensureLocalTransitRouterPort(txn: NbTransaction, transitRouter: 
   txn.mutate("Logical_Router", router, "ports", "insert", [port]);
 }
 
-/** Makes a router's port and that of a transit router peers. @throws Refusal */
+/** Peers a router with a transit router port. @throws PreconditionError if a name is unknown or in use. */
 export function connectRouter(txn: NbTransaction, spec: RouterPeerSpec): void {
   const { router: routerName, name, peer, networks, mac } = spec;
   const [router] = txn.find("Logical_Router", "name", routerName);
   const [copy] = txn.find("Logical_Router_Port", "name", peer);
   if (router === undefined || copy === undefined)
     throw new PreconditionError(
-      `there is no ${router === undefined ? `router ${routerName}` : `port ${peer}`}`,
+      router === undefined ? `router ${routerName} not found` : `port ${peer} not found`,
     );
   txn.verify("Logical_Router", router._uuid, ["ports"]);
   const [known] = txn.find("Logical_Router_Port", "name", name);
   if (known !== undefined && (known.peer !== peer || !router.ports.includes(known._uuid)))
-    throw new PreconditionError(`there is a router port ${name} already: give this one another name`);
+    throw new PreconditionError(`router port ${name} already exists; choose another name`);
   const [first = ""] = networks ?? [];
   const port =
     known?._uuid ??
@@ -164,7 +165,7 @@ export function connectRouter(txn: NbTransaction, spec: RouterPeerSpec): void {
   txn.update("Logical_Router_Port", copy._uuid, { peer: name });
 }
 
-/** Takes a router's port away that leads to a transit router's. */
+/** Removes the router's ports that peer with a transit router port. */
 export function disconnectRouter(txn: NbTransaction, name: string, peer: string): void {
   for (const { _uuid, ports } of txn.find("Logical_Router", "name", name)) {
     const left = ports.filter((uuid) => txn.get("Logical_Router_Port", uuid)?.peer === peer);

@@ -1,21 +1,21 @@
-/** What happens, as it happens: on a page that a running controller serves. */
+/** The event log of a live page. */
 import type { ActivityEntry } from "#core/topology/model";
 import { h } from "../util/dom.ts";
 
-/** So many are shown, and so many more if somebody asks. */
+/** The number of events shown before and after the log is expanded. */
 const INITIAL_VISIBLE_EVENTS = 6;
 const MAX_EVENTS = 200;
 
 export class EventLog {
   readonly #list = h("ol");
   readonly #state = h("span", { class: "state", role: "status" });
-  readonly #moreButton = h("button", { type: "button", class: "more" }, "Show earlier ones");
-  /** Not there unless the page is a live one. */
+  readonly #moreButton = h("button", { type: "button", class: "more" }, "Show older events");
+  /** Hidden on a static page. */
   readonly element = h(
     "section",
     { class: "event-log", hidden: true },
     h("h2", {}, "Live", this.#state),
-    h("div", { role: "log", "aria-label": "What happens" }, this.#list),
+    h("div", { role: "log", "aria-label": "Events" }, this.#list),
     this.#moreButton,
   );
 
@@ -31,7 +31,7 @@ export class EventLog {
     this.element.hidden = false;
     this.element.classList.toggle("disconnected", !isConnected);
     const time = new Date().toLocaleTimeString("en-GB");
-    this.#state.textContent = isConnected ? "" : `no connection since ${time}: this is how it was then`;
+    this.#state.textContent = isConnected ? "" : `disconnected since ${time}; data may be stale`;
   }
 
   add(events: readonly ActivityEntry[]): void {

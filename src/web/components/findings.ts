@@ -1,14 +1,14 @@
-/** What doctor has found, why it matters, and what mends it. */
+/** Renders doctor findings with their suggested fixes and help pages. */
 import type { DoctorProblem } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import { renderMarkdown } from "./markdown.ts";
 
-/** Findings of one kind that are shown at once. */
+/** Findings per check that are visible without expanding the group. */
 const MAX_VISIBLE_FINDINGS = 10;
 
-/** null if there are none. */
+/** Returns null if there are no findings. */
 export function renderFindings(
   problems: readonly DoctorProblem[],
   title: string,
@@ -66,19 +66,19 @@ function renderFindingGroup(problems: readonly DoctorProblem[], open: boolean): 
       : h(
           "details",
           {},
-          h("summary", {}, `${formatQuantity(more.length, "more", "more")} of the kind`),
+          h("summary", {}, formatQuantity(more.length, "more finding")),
           h("ul", {}, ...more),
         ),
     h(
       "details",
       { open },
-      h("summary", {}, "Why it matters, and what to do"),
+      h("summary", {}, "Explanation and fix"),
       renderMarkdown(getCheckDocumentation(code), 4),
     ),
   );
 }
 
-/** The page's title says what stands above it already. */
+/** Returns a check's help page without its title, which the group heading already shows. */
 function getCheckDocumentation(code: string): string {
   const pages: unknown = JSON.parse(__OVN_IC_DOCTOR_PAGES__);
   const page = new Map(Object.entries(pages ?? {})).get(code);

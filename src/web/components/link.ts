@@ -1,4 +1,4 @@
-/** Links to places in the page. */
+/** Links and badges. */
 import type { TopologyChangeKind, TopologyElement } from "#core/topology/model";
 import type { ViewLocation } from "../model/location.ts";
 import { formatLocationHash } from "../model/location.ts";
@@ -14,12 +14,12 @@ export function renderLink(
   return h("a", { href: formatLocationHash(target), ...attributes }, text);
 }
 
-/** What has become of something since the snapshot that is compared with. */
+/** Renders how an element differs from the earlier snapshot. */
 export function renderChangeBadge(change: TopologyChangeKind | undefined): HTMLElement | null {
   return change === undefined ? null : h("span", { class: `change ${change}` }, CHANGE_LABELS[change]);
 }
 
-/** How many findings there are about something, in the colour of the worst. */
+/** Renders the number of errors and warnings, colored by the highest severity. */
 export function renderFindingsBadge(
   index: TopologyIndex,
   resource: Pick<TopologyElement, "problems">,
@@ -27,6 +27,6 @@ export function renderFindingsBadge(
   const found = index.getErrorsAndWarnings(resource);
   const [worst] = found;
   if (worst === undefined) return null;
-  const label = `${formatQuantity(found.length, "finding")}, ${found.length === 1 ? "" : "the first: "}${worst.text}`;
+  const label = `${formatQuantity(found.length, "finding")}${found.length === 1 ? ":" : ", including:"} ${worst.text}`;
   return h("span", { class: `badge ${worst.severity}`, title: label }, icon("warning", label), found.length);
 }

@@ -1,7 +1,9 @@
-/** The help pages of doctor's checks as elements: of Markdown, these use headings, paragraphs, examples and `code`. */
+/**
+ * Renders the Markdown subset of the doctor help pages: headings, paragraphs, code blocks and inline code.
+ */
 import { h } from "../util/dom.ts";
 
-/** @param level that of the page's own title */
+/** @param level the HTML heading level for the page title */
 export function renderMarkdown(markdown: string, level: 3 | 4): HTMLElement {
   const blocks = markdown.trim().split(/\n{2,}/);
   return h(
@@ -11,7 +13,7 @@ export function renderMarkdown(markdown: string, level: 3 | 4): HTMLElement {
   );
 }
 
-/** An example may have empty lines. */
+/** Rejoins code blocks that contain blank lines. */
 function mergeCodeBlocks(blocks: readonly string[]): string[] {
   const all: string[] = [];
   for (const block of blocks) {

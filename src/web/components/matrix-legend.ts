@@ -1,4 +1,3 @@
-/** What the marks of the matrix mean. */
 
 import type { MarkerState } from "../draw/markers.ts";
 import { renderMarkerIcon } from "../draw/markers.ts";
@@ -8,13 +7,13 @@ import { h } from "../util/dom.ts";
 
 const STATE_LEGEND: readonly (readonly [text: string, looks: MarkerState])[] = [
   ["advertises routes", { state: "advertising", hasFindings: false, change: undefined }],
-  ["bound, advertises nothing", { state: "bound", hasFindings: false, change: undefined }],
-  ["bound to no gateway", { state: "unbound", hasFindings: false, change: undefined }],
-  ["doctor has findings", { state: "bound", hasFindings: true, change: undefined }],
+  ["bound, no advertised routes", { state: "bound", hasFindings: false, change: undefined }],
+  ["not bound to a gateway", { state: "unbound", hasFindings: false, change: undefined }],
+  ["has findings", { state: "bound", hasFindings: true, change: undefined }],
 ];
 const CHANGE_LEGEND: typeof STATE_LEGEND = [
-  ["new", { state: "bound", hasFindings: false, change: "added" }],
-  ["gone", { state: "bound", hasFindings: false, change: "removed" }],
+  ["added", { state: "bound", hasFindings: false, change: "added" }],
+  ["removed", { state: "bound", hasFindings: false, change: "removed" }],
 ];
 
 export function renderMatrixLegend({ topology }: TopologyIndex, palette: Palette): HTMLElement {

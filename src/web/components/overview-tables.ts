@@ -1,4 +1,4 @@
-/** All zones, and all transit switches and routers, with what the matrix says of them. */
+/** The accessible table equivalents of the canvas matrix. */
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
@@ -30,8 +30,8 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
 export function renderZoneTable(index: TopologyIndex): HTMLElement {
   const renderState = ({ loaded: read, state, steps }: TopologyZone) => {
     if (state === "failed")
-      return [icon("failed"), ` ${steps.find((step) => step.state === "failed")?.text ?? "not in order"}`];
-    return read ? [icon("ok"), " in order"] : [icon("unknown"), " databases not read"];
+      return [icon("failed"), ` ${steps.find((step) => step.state === "failed")?.text ?? "failed"}`];
+    return read ? [icon("ok"), " healthy"] : [icon("unknown"), " databases unavailable"];
   };
   return renderHtmlTable("Zones", index.topology.zones, [
     {

@@ -1,4 +1,3 @@
-/** Ports on transit switches and routers, with all that the picture says of them. */
 
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
@@ -7,7 +6,7 @@ import { renderChangeBadge, renderFindingsBadge, renderLink } from "./link.ts";
 import type { HtmlTableColumn } from "./table.ts";
 import { renderHtmlTable } from "./table.ts";
 
-/** @param left out what all rows have in common */
+/** Renders a table of transit ports. `common` is the same in all rows and gets no column. */
 export function renderPortTable(
   index: TopologyIndex,
   caption: string,
@@ -17,7 +16,7 @@ export function renderPortTable(
   const scopeColumn: HtmlTableColumn<AttachedPort> =
     common === "transit"
       ? { title: "Zone", cell: ({ port: { zone } }) => renderLink({ view: "zone", zone }, zone) }
-      : { title: "On", cell: ({ transit }) => renderLink(getTransitLocation(transit), transit.name) };
+      : { title: "Attached to", cell: ({ transit }) => renderLink(getTransitLocation(transit), transit.name) };
   const columns: HtmlTableColumn<AttachedPort>[] = [
     scopeColumn,
     {
@@ -31,10 +30,10 @@ export function renderPortTable(
       ],
     },
     { title: "Address", cell: ({ port }) => port.addresses.join(" ") },
-    { title: "Key", kind: "number", cell: ({ port }) => port.key },
+    { title: "Tunnel key", kind: "number", cell: ({ port }) => port.key },
     {
       title: "Gateway",
-      cell: ({ port }) => port.gateway ?? h("span", { class: "none" }, "none: no packets"),
+      cell: ({ port }) => port.gateway ?? h("span", { class: "none" }, "not bound"),
     },
     { title: "Routes", kind: "number", cell: ({ port }) => index.countAdvertisedRoutes(port.name) },
   ];

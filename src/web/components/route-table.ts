@@ -1,4 +1,4 @@
-/** Routes that leave a router or come to it. */
+/** Tables of outgoing and incoming routes. */
 import type { RouteState, TransitRoute } from "#core/topology/model";
 import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
 import { normalizePrefix } from "../model/topology-index.ts";
@@ -17,8 +17,8 @@ const STATE_ICONS: Readonly<Record<RouteState, IconName>> = {
 const STATE_LABELS: Readonly<Record<RouteState, string>> = {
   advertised: "advertised",
   learned: "learned",
-  filtered: "kept back",
-  pending: "not done yet",
+  filtered: "filtered",
+  pending: "pending",
 };
 
 /** @param evaluationIndex index into `Topology.ruleChains` */
@@ -38,7 +38,7 @@ function renderPrefixLink({ prefix }: TransitRoute): HTMLElement {
   return renderLink({ view: "route", prefix: normalizePrefix(prefix) }, prefix);
 }
 
-/** @param common what all routes have in common, and so needs no column */
+/** @param common the property that all routes share, which gets no column */
 export function renderOutgoingRoutes(
   index: TopologyIndex,
   routes: readonly TransitRoute[],
@@ -51,7 +51,7 @@ export function renderOutgoingRoutes(
     router: [TRANSIT_SWITCH_COLUMN],
   };
   return renderHtmlTable(
-    "Routes out",
+    "Outgoing routes",
     routes,
     [
       { title: "Prefix", cell: (route) => [renderPrefixLink(route), renderChangeBadge(route.change)] },
@@ -67,7 +67,7 @@ export function renderOutgoingRoutes(
 }
 
 const TRANSIT_SWITCH_COLUMN: HtmlTableColumn<TransitRoute> = {
-  title: "On",
+  title: "Transit switch",
   cell: ({ transitSwitch: name }) => renderLink({ view: "switch", name }, name),
 };
 
@@ -78,16 +78,16 @@ export function renderIncomingRoutes(
 ): HTMLElement | null {
   if (routes.length === 0) return null;
   const into: HtmlTableColumn<IncomingRoute> = {
-    title: "Into",
+    title: "Router",
     cell: ({ port }) => index.ports.get(port)?.port.router ?? port,
   };
   return renderHtmlTable(
-    "Routes in",
+    "Incoming routes",
     routes,
     [
       { title: "Prefix", cell: ({ route }) => [renderPrefixLink(route), renderChangeBadge(route.change)] },
       { title: "From", cell: ({ route: { zone } }) => renderLink({ view: "zone", zone }, zone) },
-      { title: "Over", cell: ({ route }) => TRANSIT_SWITCH_COLUMN.cell(route) },
+      { title: "Transit switch", cell: ({ route }) => TRANSIT_SWITCH_COLUMN.cell(route) },
       ...(common === "zone" ? [into] : []),
       { title: "State", cell: ({ outcome }) => renderRouteState(index, outcome.state, outcome.ruleChain) },
     ],

@@ -1,4 +1,3 @@
-/** The rules that a route has to pass, and where it stops. */
 
 import type { RuleResult } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
@@ -6,7 +5,7 @@ import type { TopologyIndex } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";
 
 const STATE_ICONS = { passed: "ok", rejected: "failed", "not-reached": "off" } as const;
-const STATE_LABELS = { passed: "passed", rejected: "stopped here", "not-reached": "not reached" } as const;
+const STATE_LABELS = { passed: "passed", rejected: "rejected", "not-reached": "not reached" } as const;
 
 /** @param evaluationIndex index into `Topology.ruleChains` */
 export function renderRuleEvaluation(
@@ -19,8 +18,8 @@ export function renderRuleEvaluation(
   const stops = results.some(({ reason }) => reason !== undefined);
   const after =
     next === undefined
-      ? "After this is mended nothing else stops it."
-      : `After this is mended the next stop would be: ${humanizeCode(next)}.`;
+      ? "No other rule rejects this route."
+      : `After this is fixed, the next failing rule is: ${humanizeCode(next)}.`;
   return h(
     "div",
     { class: "rule-evaluation" },
@@ -40,7 +39,7 @@ function renderRuleResult({
   const { table, name, uuid, option, value } = decidedBy ?? {};
   const row = decidedBy === undefined ? null : `${table} ${name || uuid}`;
   const set =
-    option === undefined ? null : h("code", {}, value === undefined ? `no ${option}` : `${option}=${value}`);
+    option === undefined ? null : h("code", {}, value === undefined ? `${option} not set` : `${option}=${value}`);
   return h(
     "li",
     { class: state },
@@ -51,7 +50,7 @@ function renderRuleResult({
       h("strong", {}, humanizeCode(rule)),
       reason === undefined || reason === rule ? null : h("span", { class: "reason" }, humanizeCode(reason)),
       row === null ? null : h("span", { class: "row" }, row, set === null ? null : " ", set),
-      near === undefined ? null : h("span", { class: "row" }, `it allows only ${near.join(", ")} of it`),
+      near === undefined ? null : h("span", { class: "row" }, `only more specific prefixes are allowed: ${near.join(", ")}`),
       fix === undefined || state !== "rejected"
         ? null
         : h("p", { class: "command" }, h("code", {}, new Text(shellQuote(fix.command)))),
@@ -59,7 +58,7 @@ function renderRuleResult({
   );
 }
 
-/** `deny-list` is `deny list` to people. */
+/** Turns `deny-list` into `deny list`. */
 function humanizeCode(code: string): string {
   return code.replaceAll("-", " ");
 }

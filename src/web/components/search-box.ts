@@ -1,4 +1,4 @@
-/** A box that looks while somebody types: names, addresses, and prefixes of which the way is shown then. */
+/** An incremental search box for names, addresses and prefixes. */
 
 import { formatLocationHash } from "../model/location.ts";
 import type { SearchResult, TopologySearch } from "../model/search.ts";
@@ -17,7 +17,7 @@ export class SearchBox {
     autocomplete: "off",
     spellcheck: "false",
   });
-  readonly #list = h("ul", { id: "hits", role: "listbox", "aria-label": "Found" });
+  readonly #list = h("ul", { id: "hits", role: "listbox", "aria-label": "Search results" });
   #search: TopologySearch | null = null;
   #results: readonly SearchResult[] = [];
   #selectedIndex = 0;
@@ -31,7 +31,7 @@ export class SearchBox {
     });
     this.#input.addEventListener("blur", () => this.#close());
     this.#input.addEventListener("keydown", (event) => this.#onKey(event));
-    // Before the box loses the focus, and the list its rows.
+    // Use pointerdown, because the input's blur event hides the list before a click.
     this.#list.addEventListener("pointerdown", (event) => {
       event.preventDefault();
       const row = event.target instanceof Element ? event.target.closest("li") : null;
@@ -40,7 +40,7 @@ export class SearchBox {
     this.element = h("div", { class: "search", role: "search" }, icon("search"), this.#input, this.#list);
   }
 
-  /** What is looked through from now on. */
+  /** Replaces the searched topology. */
   set search(search: TopologySearch) {
     this.#search = search;
     if (document.activeElement === this.#input) this.#updateResults();
@@ -66,7 +66,7 @@ export class SearchBox {
     const nothing = h(
       "li",
       { role: "option", "aria-disabled": "true", class: "none" },
-      "Nothing of that name, and no prefix that covers it",
+      "No matching name or prefix",
     );
     this.#list.replaceChildren(...(rows.length > 0 ? rows : [nothing]));
     this.#list.hidden = !hasQuery;

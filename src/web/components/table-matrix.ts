@@ -1,7 +1,4 @@
-/**
- * Few zones and their transit switches: a line for each switch, and on it the zones, each with what it has
- * there. It is a table, so it needs no other one beside it.
- */
+/** The matrix for small topologies: an HTML table with a row per transit switch and a column per zone. */
 import type { TopologyZone, TransitDatapath } from "#core/topology/model";
 import type { Diagram } from "../draw/diagram.ts";
 import { renderMarkerIcon } from "../draw/markers.ts";
@@ -28,7 +25,7 @@ export class TableMatrix implements Diagram {
     const content = h(
       "table",
       { class: "matrix" },
-      h("caption", {}, "Zones, and the transit switches and routers that they are on"),
+      h("caption", {}, "Zones and their transit switches and routers"),
       h("thead", {}, h("tr", {}, h("td"), ...zones.map((zone) => renderZoneHeader(index, zone)))),
       h("tbody", {}, ...transits.map((transit) => renderTransitRow(index, transit, palette))),
     );
@@ -58,7 +55,7 @@ function renderZoneHeader(index: TopologyIndex, zone: TopologyZone): HTMLElement
     "div",
     {},
     renderLink({ view: "zone", zone: name }, name),
-    found ?? (state === "failed" ? icon("failed", "not in order") : null),
+    found ?? (state === "failed" ? icon("failed", "failed") : null),
     renderChangeBadge(change),
   );
   return h("th", { scope: "col" }, content);
@@ -74,7 +71,7 @@ function renderTransitRow(index: TopologyIndex, transit: TransitDatapath, palett
   cells[last]?.classList.add("last");
   for (const matrixCell of matrixCells)
     cells[matrixCell.column]?.append(renderCell(index, matrixCell, palette));
-  const about = `${kind === "router" ? "transit router, " : ""}${key === null ? "no key yet" : `key ${key}`}`;
+  const about = `${kind === "router" ? "transit router, " : ""}${key === null ? "no tunnel key" : `key ${key}`}`;
   const head = h(
     "th",
     { scope: "row" },
@@ -91,7 +88,7 @@ function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palet
   const [port] = ports;
   const single = ports.length === 1 ? port : undefined;
   const facts =
-    change === "removed" ? "gone" : state === "unbound" ? "no gateway" : formatQuantity(routes, "route");
+    change === "removed" ? "removed" : state === "unbound" ? "no gateway" : formatQuantity(routes, "route");
   return h(
     "a",
     { class: "port", href: formatLocationHash(getCellLocation(matrixCell)) },

@@ -1,4 +1,4 @@
-/** Tables that begin short: nobody reads 10,000 rows, and a browser takes long to lay them out. */
+/** Tables that render their rows on demand, because laying out thousands of rows is slow. */
 import type { Child } from "../util/dom.ts";
 import { h } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
@@ -31,7 +31,7 @@ export function renderHtmlTable<T>(
         : `Show ${left} more`;
   };
   rest.addEventListener("click", () => add(ROWS_PER_PAGE));
-  // One row more is shorter than a button.
+  // Do not show a button for just a few more rows.
   add(rows.length <= INITIAL_ROWS + 3 ? rows.length : INITIAL_ROWS);
   const titles = columns.map(({ title, kind }) => h("th", { scope: "col", class: kind }, title));
   const content = h("table", {}, h("caption", {}, caption), h("thead", {}, h("tr", {}, ...titles)), body);

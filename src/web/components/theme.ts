@@ -1,8 +1,8 @@
-/** Light or dark: as the system has it, until somebody says something else. */
+/** The light or dark theme. It follows the system setting until the user toggles it. */
 
 const STORAGE_KEY = "ovn-ic-theme";
 
-/** @param onChange called whenever colours have become others */
+/** @param onChange called when the system's color scheme changes */
 export function initTheme(onChange: () => void): void {
   applyTheme(loadStoredTheme());
   matchMedia("(prefers-color-scheme: dark)").addEventListener("change", onChange);
@@ -17,7 +17,7 @@ export function toggleTheme(): void {
   try {
     localStorage.setItem(STORAGE_KEY, next);
   } catch {
-    // Some browsers keep nothing for files: then it holds as long as the page is open.
+    // Some browsers have no storage for file: URLs. The theme then lasts until the page is closed.
   }
 }
 

@@ -1,9 +1,9 @@
-/** How far a zone has come. */
+/** Renders the status stages of a zone. */
 import type { TopologyZone } from "#core/topology/model";
 import { shellQuote } from "#core/util/printable";
 import { h, icon } from "../util/dom.ts";
 
-const STATE_LABELS = { ok: "in order", failed: "failed", off: "off", unknown: "can't be told" } as const;
+const STATE_LABELS = { ok: "healthy", failed: "failed", off: "off", unknown: "unknown" } as const;
 
 export function renderZoneChecks({ steps: all }: Pick<TopologyZone, "steps">): HTMLElement {
   const items = all.map(({ stage: check, state, text, fix }) =>
@@ -15,5 +15,5 @@ export function renderZoneChecks({ steps: all }: Pick<TopologyZone, "steps">): H
       fix === undefined ? null : h("code", {}, new Text(shellQuote(fix))),
     ),
   );
-  return h("ol", { class: "steps", "aria-label": "How far it has come" }, ...items);
+  return h("ol", { class: "steps", "aria-label": "Zone status" }, ...items);
 }

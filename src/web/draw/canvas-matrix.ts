@@ -1,7 +1,4 @@
-/**
- * Any number of zones and transit switches: a line for each switch, and a mark where a zone is on it. Only
- * what is in sight is drawn, whenever it moves.
- */
+/** The matrix for large topologies, drawn on a canvas. Only the visible part is painted. */
 
 import type { ViewLocation } from "../model/location.ts";
 import { formatLocationHash } from "../model/location.ts";
@@ -33,7 +30,7 @@ export class CanvasMatrix implements Diagram {
   readonly #sheet = h("div", { class: "sheet" }, this.#canvas);
   readonly #frame: HTMLElement;
   readonly #statusLine = h("p", { class: "status-line", role: "status" });
-  /** By row, as far as they were in sight. */
+  /** Filled as rows become visible. */
   readonly #cellsByRow = new Map<number, readonly MatrixCell[]>();
   #paintContext: MatrixPaintContext | null = null;
   #cursor: MatrixPosition | null = null;
@@ -41,8 +38,8 @@ export class CanvasMatrix implements Diagram {
 
   constructor(index: TopologyIndex, legend: HTMLElement) {
     this.#topologyIndex = index;
-    const about = "Zones and the transit switches that they are on. The tables below say the same.";
-    const label = `${about} Arrow keys move from one to the next, Enter opens it.`;
+    const about = "Zones and their transit switches. The tables below contain the same data.";
+    const label = `${about} Use the arrow keys to select a cell and Enter to open it.`;
     this.#frame = h(
       "div",
       { class: "canvas-matrix", role: "group", tabindex: 0, "aria-label": label },
@@ -79,7 +76,7 @@ export class CanvasMatrix implements Diagram {
     return renderMatrixSvg(this.#topologyIndex, readPalette());
   }
 
-  /** Once for each picture that the screen shows, however often it is asked for. */
+  /** Repaints at most once per animation frame. */
   #scheduleDraw(): void {
     if (this.#isDrawScheduled) return;
     this.#isDrawScheduled = true;
@@ -146,9 +143,9 @@ export class CanvasMatrix implements Diagram {
     const facts = [
       ports.flatMap(({ addresses }) => addresses[0] ?? []).join(", "),
       change === "removed"
-        ? "gone"
+        ? "removed"
         : state === "unbound"
-          ? "bound to no gateway"
+          ? "not bound to a gateway"
           : formatQuantity(routes, "route"),
       found ? "with findings" : "",
     ];

@@ -1,4 +1,4 @@
-/** A picture in a view: drawn when there is room for it, and ready to be saved and printed. */
+/** The diagram of a view, which can be mounted, saved and printed. */
 import type { Core } from "cytoscape";
 import type { LinkStatus } from "../model/reachability.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
@@ -13,18 +13,18 @@ import { readPalette } from "./palette.ts";
 
 export interface Diagram {
   readonly element: HTMLElement;
-  /** To be called once the element is in the page. */
+  /** Draws the diagram. Call it after adding `element` to the document. */
   mount(): void;
   unmount(): void;
-  /** As it is now, for paper and files. */
+  /** Renders the diagram for printing or saving. */
   toSvg(): SVGSVGElement;
 }
 
-/** Of a phone, say; the style sheet uses the same width. */
+/** Matches phone-sized screens. Keep it in sync with the style sheets. */
 export const NARROW_SCREEN = matchMedia("(max-width: 45rem)");
 
 const MARGIN_PX = 18;
-/** Pixels that an arrow key moves it by. */
+/** Distance panned per arrow key press. */
 const PAN_STEP_PX = 60;
 
 export class GraphDiagram implements Diagram {
@@ -33,7 +33,7 @@ export class GraphDiagram implements Diagram {
   readonly #scene: Scene;
   #canvas: Core | null = null;
 
-  /** @param label what it shows, for who can't see it */
+  /** @param label the description for screen readers */
   constructor(index: TopologyIndex, sides: GraphSides, label: string) {
     this.#scene = layoutScene(index, sides, NARROW_SCREEN.matches ? NARROW_DIMENSIONS : WIDE_DIMENSIONS);
     const button = (name: "plus" | "minus" | "fit", title: string, onClick: () => void) => {
@@ -44,11 +44,11 @@ export class GraphDiagram implements Diagram {
     const tools = h(
       "div",
       { class: "tools" },
-      button("minus", "Smaller", () => this.#zoom(0.8)),
-      button("plus", "Larger", () => this.#zoom(1.25)),
-      button("fit", "All of it", () => this.#canvas?.fit(undefined, MARGIN_PX)),
+      button("minus", "Zoom out", () => this.#zoom(0.8)),
+      button("plus", "Zoom in", () => this.#zoom(1.25)),
+      button("fit", "Zoom to fit", () => this.#canvas?.fit(undefined, MARGIN_PX)),
     );
-    const about = `${label}. The tables on this page say the same. Arrow keys move it, + and - zoom.`;
+    const about = `${label}. The tables on this page contain the same data. Use the arrow keys to pan, + and - to zoom.`;
     const group = h("div", { role: "group", tabindex: 0, "aria-label": about, class: "frame" }, this.#frame);
     group.addEventListener("keydown", (event) => this.#onKey(event));
     group.addEventListener("wheel", (event) => this.#onWheel(event), { passive: false });
@@ -70,7 +70,7 @@ export class GraphDiagram implements Diagram {
     const canvas = drawGraph(this.#frame, scene, readPalette());
     canvas.zoom(zoom);
     canvas.pan({ x: Math.max(MARGIN_PX, (this.#frame.clientWidth - scene.width * zoom) / 2), y: MARGIN_PX });
-    // What is there whole doesn't keep a finger from scrolling the page.
+    // Disable panning if the diagram fits, so that touch gestures scroll the page.
     canvas.userPanningEnabled(
       scene.width * zoom > availableWidth + 1 || height > this.#frame.clientHeight + 1,
     );
@@ -115,17 +115,17 @@ export class GraphDiagram implements Diagram {
   }
 }
 
-/** `default` lines need no word. */
+/** The `default` state has no legend entry. */
 const LEGEND_LABELS: Readonly<Partial<Record<LinkStatus["state"], string>>> = {
-  reachable: "has a route, the way the arrow points",
-  noRoute: "has no route",
-  unknown: "not read",
-  unbound: "bound to no gateway",
-  added: "new",
-  removed: "gone",
+  reachable: "route in the direction of the arrow",
+  noRoute: "no route",
+  unknown: "unknown",
+  unbound: "not bound to a gateway",
+  added: "added",
+  removed: "removed",
 };
 
-/** What the lines mean that there are. */
+/** Renders a legend for the edge states in the scene. */
 function renderLegend({ lines, omitted }: Scene): HTMLElement {
   const palette = readPalette();
   const items = Object.entries(LEGEND_LABELS).flatMap(([state, words]) => {
@@ -142,6 +142,6 @@ function renderLegend({ lines, omitted }: Scene): HTMLElement {
     return [h("li", {}, sample, words)];
   });
   const more =
-    omitted === 0 ? [] : [h("li", {}, `${formatQuantity(omitted, "port")} more: the table has all`)];
+    omitted === 0 ? [] : [h("li", {}, `${formatQuantity(omitted, "port")} not shown; see the table`)];
   return h("ul", { class: "legend" }, ...items, ...more);
 }

@@ -1,4 +1,4 @@
-/** A scene on a canvas, to be moved and followed: cytoscape draws it where it is told to. */
+/** Draws a scene with Cytoscape, using precomputed positions. */
 
 import type { Core, ElementDefinition, NodeSingular, StylesheetJson } from "cytoscape";
 import cytoscape from "cytoscape";
@@ -22,7 +22,7 @@ export function drawGraph(container: HTMLElement, scene: Scene, palette: Palette
     layout: { name: "preset", fit: false },
     minZoom: MIN_ZOOM,
     maxZoom: MAX_ZOOM,
-    // A wheel scrolls the page; with Ctrl it zooms (picture.ts).
+    // The wheel scrolls the page. diagram.ts implements Ctrl+wheel zooming.
     userZoomingEnabled: false,
     boxSelectionEnabled: false,
     autoungrabify: true,
@@ -50,9 +50,7 @@ function toEdgeElement(line: SceneEdge, i: number): ElementDefinition {
   return { group: "edges", data, classes: [state, ...arrows] };
 }
 
-/**
- * Cytoscape wants to know how far along the straight line a control point lies, and how far beside it.
- */
+/** Converts control points to Cytoscape's format: position along the straight line, and distance from it. */
 function computeControlPoints(line: SceneEdge): { readonly weights: string; readonly distances: string } {
   const { port, transit } = line;
   const [dx, dy] = [transit.x - port.x, transit.y - port.y];

@@ -4,7 +4,7 @@ import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
 import { CHANGE_LABELS } from "../util/format.ts";
 
-/** A card is a frame; `zone`, `router`, `port` and `key` are texts in it; a badge tells of findings. */
+/** A `card` is a frame around the `zone`, `router`, `port` and `key` labels. A `badge` counts findings. */
 export const BOX_KINDS = ["card", "zone", "router", "port", "key", "badge", "transit"] as const;
 export type BoxKind = (typeof BOX_KINDS)[number];
 
@@ -12,7 +12,7 @@ export interface SceneBox {
   readonly id: string;
   readonly kind: BoxKind;
   readonly label: string;
-  /** Of its centre. */
+  /** The center of the box. */
   readonly x: number;
   readonly y: number;
   readonly width: number;
@@ -26,12 +26,12 @@ export interface SceneEdge extends LinkStatus {
 }
 
 export interface Scene {
-  /** What lies on something else comes after it. */
+  /** In paint order. */
   readonly boxes: readonly SceneBox[];
   readonly lines: readonly SceneEdge[];
   readonly width: number;
   readonly height: number;
-  /** Ports that there was no room for. */
+  /** The number of ports beyond `MAX_PORTS_PER_SIDE`. */
   readonly omitted: number;
 }
 
@@ -39,9 +39,9 @@ export interface Scene {
 export interface SceneDimensions {
   readonly card: number;
   readonly transit: number;
-  /** Between them, where the lines are. */
+  /** Space for the edges between cards and transit nodes. */
   readonly gap: number;
-  /** Whether cards have room for two texts beside each other. */
+  /** Whether a card fits two labels side by side. */
   readonly wide: boolean;
 }
 
@@ -52,13 +52,13 @@ const [CARD_HEADER_PX, PORT_ROW_PX, CARD_FOOTER_PX, CARD_GAP_PX] = [28, 21, 7, 1
 const TRANSIT_HEIGHT_PX = 38;
 const MAX_TRANSIT_OFFSET_PX = 220;
 const BADGE_SIZE_PX = 17;
-/** Ports on one side: the table beside the picture has them all. */
+/** Further ports appear only in the table. */
 const MAX_PORTS_PER_SIDE = 40;
 
 export interface GraphSides {
   readonly left: readonly AttachedPort[];
   readonly right: readonly AttachedPort[];
-  /** Default: of no route in particular. */
+  /** Defaults to the port's own state, independent of any route. */
   readonly getLinkStatus?: (attached: AttachedPort) => LinkStatus;
 }
 
@@ -83,7 +83,7 @@ export function layoutScene(
   const pitch = TRANSIT_HEIGHT_PX + CARD_GAP_PX * 2;
   const middle = transits.length * pitch - CARD_GAP_PX * 2;
   const height = Math.max(middle, ...columns.map((column) => column.height));
-  // In sight at first, however many routers there are.
+  // Keep the transit nodes in the initial viewport, even with many routers.
   const top = Math.min((height - middle) / 2, MAX_TRANSIT_OFFSET_PX) + TRANSIT_HEIGHT_PX / 2;
   const nodes = transits.map(
     (one, i): SceneBox => ({
@@ -119,7 +119,7 @@ interface ColumnLayout {
   readonly ports: ReadonlyMap<AttachedPort, SceneBox>;
 }
 
-/** Routers below each other. */
+/** A vertical stack of router cards. */
 class RouterColumn {
   readonly height: number;
   readonly #topologyIndex: TopologyIndex;
@@ -138,7 +138,10 @@ class RouterColumn {
     this.height = heights.reduce((sum, height) => sum + height + CARD_GAP_PX, -CARD_GAP_PX);
   }
 
-  /** @param id what the ids of its boxes begin with; @param x of its left side */
+  /**
+   * @param id the prefix of the box IDs
+   * @param x the left edge
+   */
   layout(id: string, x: number, height: number): ColumnLayout {
     const boxes: SceneBox[] = [];
     const ports = new Map<AttachedPort, SceneBox>();
@@ -203,7 +206,7 @@ function computeCardHeight(ports: readonly AttachedPort[]): number {
   return CARD_HEADER_PX + ports.length * PORT_ROW_PX + CARD_FOOTER_PX;
 }
 
-/** The first one, which says most. */
+/** Returns the port's first address, or else its name. */
 function getPortLabel({ port: { addresses, name } }: AttachedPort): string {
   return addresses[0]?.split("/")[0] ?? name;
 }

@@ -1,11 +1,11 @@
-/** How boxes and lines look, on the canvas and in what is saved. */
+/** Node and edge styles, shared by the canvas and the SVG export. */
 
 import type { BoxKind, SceneBox, SceneEdge } from "./graph-layout.ts";
 import type { Palette } from "./palette.ts";
 import { measureTextWidth, truncateToWidth } from "./palette.ts";
 
 export interface BoxStyle {
-  /** null: a text on something else. */
+  /** null for a label without a background. */
   readonly fill: string | null;
   readonly border: string | null;
   readonly foreground: string;
@@ -60,7 +60,7 @@ export interface LineStyle {
   readonly dashes: readonly number[];
 }
 
-/** Each state has its own dashes: colours only help. */
+/** Returns the style of an edge. Dash patterns and widths keep the states distinguishable without color. */
 export function getLineStyle(
   state: SceneEdge["state"],
   { faint, muted, accent, danger }: Palette,
@@ -77,17 +77,17 @@ export function getLineStyle(
   return styles[state];
 }
 
-/** Between the side of a card and its texts. */
+/** Horizontal padding of a card. */
 const TEXT_INSET_PX = 11;
 
 export interface BoxLabel {
   readonly text: string;
   readonly width: number;
-  /** Of the text's own middle, from that of its box. */
+  /** Horizontal offset of the text's center from the box's center. */
   readonly shift: number;
 }
 
-/** What fits into a box, and where in it. */
+/** Truncates and positions the label of a box. */
 export function layoutLabel(box: SceneBox, palette: Palette): BoxLabel {
   const { weight, size, align } = getBoxStyle(box.kind, palette);
   const font = `${weight} ${size}px ${palette.font}`;
@@ -102,7 +102,7 @@ interface Point {
   readonly y: number;
 }
 
-/** A line leaves and arrives level: two arcs, that meet in the middle. */
+/** Two quadratic curves that meet in the middle and are horizontal at both ends. */
 export interface Curve {
   readonly start: Point;
   readonly end: Point;

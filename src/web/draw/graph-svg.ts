@@ -1,4 +1,4 @@
-/** A scene as SVG: what is saved, and what is printed. */
+/** Renders a scene as SVG, for saving and printing. */
 import { s } from "../util/dom.ts";
 import type { Scene, SceneBox, SceneEdge } from "./graph-layout.ts";
 import { computeCurve, getBoxStyle, getLineStyle, layoutLabel } from "./graph-style.ts";
@@ -13,7 +13,7 @@ export function renderSceneSvg({ boxes, lines, width, height }: Scene, palette: 
   ]);
 }
 
-/** A sheet of paper, with a margin around what is drawn. */
+/** Creates an SVG document with a background and a margin. */
 export function createSvgDocument(
   width: number,
   height: number,
@@ -35,7 +35,7 @@ function renderBox(box: SceneBox, palette: Palette): SVGElement {
   const { x, y, width, height } = box;
   const { fill, border, foreground, radius, weight, size, align } = getBoxStyle(box.kind, palette);
   const { text, width: wide, shift } = layoutLabel(box, palette);
-  // Anchored where it is aligned, so that other letters keep it in its box.
+  // Anchor the text at its aligned edge, so that it stays in its box with a different font.
   const anchor = align === "middle" ? 0 : ((align === "start" ? -1 : 1) * wide) / 2;
   const at = { x: x + shift + anchor, y: y + size * 0.35, "text-anchor": align };
   const frame = { x: x - width / 2, y: y - height / 2, width, height, rx: radius, fill, stroke: border };
@@ -67,7 +67,7 @@ function renderLine(line: SceneEdge, palette: Palette): SVGElement {
   );
 }
 
-/** @param side 1: it points to the right */
+/** @param side 1 to point right, -1 to point left */
 function renderArrowhead(x: number, y: number, side: number, fill: string): SVGElement {
   const back = x - side * 9;
   return s("path", { d: `M${x} ${y}L${back} ${y - 5}L${back} ${y + 5}Z`, fill });

@@ -1,4 +1,4 @@
-/** The marks of the matrix, wherever it is drawn: shapes first, for colours only help. */
+/** The cell markers of the matrix. States differ in shape, so that they do not depend on color. */
 
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import { s } from "../util/dom.ts";
@@ -6,9 +6,9 @@ import type { Palette } from "./palette.ts";
 
 export type MarkerState = Pick<MatrixCell, "state" | "hasFindings" | "change">;
 
-/** A shape around 0, 0. */
+/** A shape centered on the origin. */
 export interface MarkerShape {
-  /** As in SVG. */
+  /** SVG path data. */
   readonly d: string;
   readonly fill: string;
   readonly stroke: string;
@@ -16,7 +16,7 @@ export interface MarkerShape {
   readonly dashes: readonly number[];
 }
 
-/** From the middle of a mark to the end of all that may be around it. */
+/** Radius of a marker, including its ring. */
 export const MARKER_RADIUS_PX = 11;
 
 const DISC = circlePath(6);
@@ -44,7 +44,7 @@ export function getMarkerShapes(
   ];
 }
 
-/** The marks at a place in a picture. */
+/** Renders a marker at a position in an SVG document. */
 export function renderMarkerAt(marker: MarkerState, x: number, y: number, palette: Palette): SVGElement[] {
   return getMarkerShapes(marker, palette).map(({ d, fill, stroke, width, dashes }) =>
     s("path", {
@@ -58,7 +58,7 @@ export function renderMarkerAt(marker: MarkerState, x: number, y: number, palett
   );
 }
 
-/** The marks as a picture of their own, beside a text that says the same. */
+/** Renders a marker as a decorative inline icon. */
 export function renderMarkerIcon(marker: MarkerState, palette: Palette): SVGElement {
   const attributes = {
     class: "mark",

@@ -1,4 +1,4 @@
-/** Where in a matrix what is: names at the left and at the top, which stay in sight, and cells. */
+/** The geometry of the matrix: sticky row and column headers, and cells. */
 import type { TopologyElement } from "#core/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { isPresent } from "../model/topology-index.ts";
@@ -6,16 +6,16 @@ import { MARKER_RADIUS_PX } from "./markers.ts";
 import type { Palette } from "./palette.ts";
 import { measureTextWidth, truncateToWidth } from "./palette.ts";
 
-/** A cell; without a row the name of a column, and the other way round. */
+/** A cell, or a header if `row` or `column` is null. */
 export interface MatrixPosition {
   readonly row: number | null;
   readonly column: number | null;
 }
 
-/** A name as there is room for it. */
+/** A header label, truncated to fit. */
 export interface MatrixLabel {
   readonly text: string;
-  /** Whether doctor has found something. */
+  /** Whether the resource has errors or warnings. */
   readonly hasFindings: boolean;
   readonly isPresent: boolean;
 }
@@ -24,24 +24,21 @@ export interface MatrixLabel {
 export interface MatrixLayout {
   readonly rows: readonly MatrixLabel[];
   readonly columns: readonly MatrixLabel[];
-  /** How wide a cell is, and how high. */
   readonly cellWidth: number;
   readonly rowHeight: number;
-  /** How wide names of rows are, and how high those of columns. */
   readonly rowHeaderWidth: number;
   readonly columnHeaderHeight: number;
-  /** Whether names of columns stand on end, since they are wider than a cell. */
+  /** Whether column labels are vertical, because they are wider than a cell. */
   readonly rotateColumnLabels: boolean;
   readonly width: number;
   readonly height: number;
-  /** Of its letters. */
   readonly fontSize: number;
 }
 
-/** Between a name and the cells, with room for what marks findings. */
+/** Space between a label and the cells, including the findings dot. */
 export const LABEL_MARGIN_PX = 18;
 
-/** @param availableWidth how wide it may be without having to be moved */
+/** @param availableWidth the width that fits without scrolling */
 export function computeMatrixLayout(
   index: TopologyIndex,
   { font: family }: Palette,
@@ -50,7 +47,7 @@ export function computeMatrixLayout(
   const { zones, transits } = index.topology;
   const scale = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 15;
   const size = 13 * scale;
-  // They are heavier when they are pointed at.
+  // Measure with the bold weight of a highlighted label.
   const font = `600 ${size}px ${family}`;
   const widest = (all: readonly { readonly name: string }[]) =>
     Math.max(0, ...all.map(({ name }) => measureTextWidth(name, font)));

@@ -1,4 +1,4 @@
-/** Paints what is in sight of a matrix. */
+/** Paints the visible part of the matrix. */
 import type { MatrixCell } from "../model/matrix-cells.ts";
 import type { MarkerState } from "./markers.ts";
 import { getMarkerShapes, MARKER_RADIUS_PX } from "./markers.ts";
@@ -6,7 +6,7 @@ import type { MatrixLabel, MatrixLayout, MatrixPosition } from "./matrix-layout.
 import { LABEL_MARGIN_PX } from "./matrix-layout.ts";
 import type { Palette } from "./palette.ts";
 
-/** What of it is seen. */
+/** The visible area, in pixels. */
 export interface Viewport {
   readonly x: number;
   readonly y: number;
@@ -14,16 +14,14 @@ export interface Viewport {
   readonly height: number;
 }
 
-/** What there is to be seen. */
 export interface MatrixPaintContext {
   readonly grid: MatrixLayout;
   readonly palette: Palette;
   readonly sprites: MarkerSpriteCache;
-  /** Those of a row. */
   readonly getRowCells: (row: number) => readonly MatrixCell[];
 }
 
-/** @param cursor what is pointed at: its row and its column stand out */
+/** @param cursor the position whose row and column are highlighted */
 export function paintMatrix(
   canvas: HTMLCanvasElement,
   { grid, palette, sprites, getRowCells }: MatrixPaintContext,
@@ -72,7 +70,7 @@ export function paintMatrix(
         sprites.draw(context, matrixCell, x(matrixCell.column), y(one));
   }
 
-  // Names lie on what has moved below them.
+  // Paint the headers last, so that they cover the cells scrolled beneath them.
   const pen = { context, grid, palette };
   for (const one of visibleRows) {
     context.fillStyle = one === row ? palette.tint : palette.background;
@@ -111,13 +109,13 @@ function resetCanvas(
   context.clearRect(0, 0, width, height);
 }
 
-/** Numbers of what is at least partly between two places. */
+/** Lists the indexes that overlap the range from `start` to `end`. */
 function visibleIndexes(start: number, end: number, count: number): number[] {
   const first = Math.max(Math.floor(start), 0);
   return Array.from({ length: Math.max(Math.min(Math.ceil(end), count) - first, 0) }, (_, i) => first + i);
 }
 
-/** Each mark is drawn once, and copied to wherever it is: a thousand of them in a few milliseconds. */
+/** Renders each marker once and then copies it, which paints a thousand markers in a few milliseconds. */
 export class MarkerSpriteCache {
   readonly #palette: Palette;
   readonly #sprites = new Map<string, HTMLCanvasElement>();
@@ -166,7 +164,7 @@ interface LabelPaintContext {
   readonly palette: Palette;
 }
 
-/** A name, with a dot between it and the cells if something is wrong with what it names. */
+/** Paints a header label, with a dot if its resource has findings. */
 function paintLabel(
   {
     context,

@@ -1,4 +1,4 @@
-/** The colours and the letters of the page, for pictures that no style sheet reaches. */
+/** The page's colors and font, for canvas and SVG output that CSS does not apply to. */
 
 const COLOURS = [
   "foreground",
@@ -19,7 +19,7 @@ export interface Palette extends Readonly<Record<Colour, string>> {
   readonly font: string;
 }
 
-/** As they are now, in the light or the dark. */
+/** Reads the palette of the current theme. */
 export function readPalette(): Palette {
   const probe = document.createElement("i");
   document.body.append(probe);
@@ -35,14 +35,14 @@ export function readPalette(): Palette {
 
 const context = document.createElement("canvas").getContext("2d");
 
-/** How wide a text is, in pixels. */
+/** Measures a text, in pixels. */
 export function measureTextWidth(text: string, font: string): number {
   if (context === null) return 0;
   context.font = font;
   return context.measureText(text).width;
 }
 
-/** A text that is no wider than it may be. */
+/** Shortens a text with an ellipsis to fit `width`. */
 export function truncateToWidth(text: string, font: string, width: number): string {
   if (measureTextWidth(text, font) <= width) return text;
   let end = text.length - 1;

@@ -1,12 +1,12 @@
-/** The topology that a page was written with. */
+/** Reads the data embedded in the HTML page. */
 import type { Topology } from "#core/topology/model";
 
-/** From which event on a live page is to be told what changes; null: it is none. */
+/** Returns the event ID from which a live page resumes; null for a static page. */
 export function readLiveEventId(document: Document): string | null {
   return document.getElementById("topology")?.dataset.live ?? null;
 }
 
-/** Unpacks it: base64 of gzip of JSON, as src/commands/shared/format/topology-html.ts has put it there. */
+/** Decodes the base64-encoded, gzipped JSON written by src/commands/shared/format/topology-html.ts. */
 export async function readEmbeddedTopology(document: Document): Promise<Topology> {
   const text = document.getElementById("topology")?.textContent ?? "";
   const bytes = Uint8Array.from(atob(text), (character) => character.charCodeAt(0));

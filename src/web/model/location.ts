@@ -1,4 +1,4 @@
-/** Where somebody is in the page. It is in the page's address, so a link leads to what its sender saw. */
+/** The current view. It is stored in the URL fragment, so that views can be linked to. */
 
 export type ViewLocation =
   | { readonly view: "overview" }
@@ -12,15 +12,14 @@ export type ViewLocation =
 export const OVERVIEW_LOCATION: ViewLocation = { view: "overview" };
 
 /**
- * The fragment of an address.
- *
+ * Formats a location as a URL fragment.
  * @example formatLocationHash({ view: "router", zone: "az1", router: "lr/1" }); // "#/router/az1/lr%2F1"
  */
 export function formatLocationHash(target: ViewLocation): string {
   return `#/${toPathSegments(target).map(encodeSegment).join("/")}`;
 }
 
-/** Half a surrogate pair, which some name may have, can't be in an address. */
+/** Replaces lone surrogates, which `encodeURIComponent` rejects. */
 function encodeSegment(segment: string): string {
   return encodeURIComponent(segment.replace(/\p{Cs}/gu, "\ufffd"));
 }
@@ -45,7 +44,7 @@ function toPathSegments(target: ViewLocation): string[] {
   }
 }
 
-/** What a fragment means; the overview if it means nothing. */
+/** Parses a URL fragment. Returns the overview if it is invalid. */
 export function parseLocationHash(hash: string): ViewLocation {
   const [view, first, second] = hash.replace(/^#\/?/, "").split("/").map(decodeSegment);
   if (view === "changes") return { view };
@@ -67,7 +66,7 @@ function decodeSegment(segment: string): string {
   }
 }
 
-/** One level up: where Escape leads. */
+/** Returns the location that the Escape key navigates to. */
 export function getParentLocation(target: ViewLocation): ViewLocation {
   return target.view === "router" ? { view: "zone", zone: target.zone } : OVERVIEW_LOCATION;
 }

@@ -1,26 +1,26 @@
-/** Where zones and transit switches meet: the cells of the matrix. */
+/** The cells of the matrix of zones and transit switches. */
 import type { TopologyChangeKind, TopologyPort, TransitDatapath } from "#core/topology/model";
 import type { ViewLocation } from "./location.ts";
 import type { TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation, isPresent } from "./topology-index.ts";
 
-/** `unbound`: none of its ports is bound to a gateway, so no packets get through. */
+/** `unbound`: no port of the cell is bound to a gateway, so it cannot carry traffic. */
 export type MatrixCellState = "advertising" | "bound" | "unbound";
 
 export interface MatrixCell {
   readonly transit: TransitDatapath;
-  /** That of its zone, among all. */
+  /** Index into `Topology.zones`. */
   readonly column: number;
   readonly zone: string;
   readonly ports: readonly TopologyPort[];
   readonly state: MatrixCellState;
   readonly routes: number;
-  /** Whether doctor has found something that is wrong with one of the ports. */
+  /** Whether any of the ports has an error or warning. */
   readonly hasFindings: boolean;
   readonly change: TopologyChangeKind | undefined;
 }
 
-/** The zones that are on a transit switch or router, in the order of the columns. */
+/** Builds a cell for each zone that is attached to a transit datapath, in column order. */
 export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): MatrixCell[] {
   const byZone = new Map<string, TopologyPort[]>();
   for (const port of transit.ports) {
@@ -42,14 +42,14 @@ export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): 
         state: !isBound ? "unbound" : routes > 0 ? "advertising" : "bound",
         routes,
         hasFindings: index.getErrorsAndWarnings(...ports).length > 0,
-        // Of several ports that are there, one may have come; gone it is when all are.
+        // A cell counts as removed only if all its ports are.
         change: ports.some(isPresent) ? ports.find(isPresent)?.change : "removed",
       },
     ];
   });
 }
 
-/** Where more is told of it. */
+/** Returns the view that a cell links to. */
 export function getCellLocation({ transit, ports }: MatrixCell): ViewLocation {
   const [port] = ports;
   return ports.length === 1 && port !== undefined

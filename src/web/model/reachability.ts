@@ -1,22 +1,22 @@
-/** The way of packets to a network, and of the answers: who has a route there, and a route back. */
+/** Determines which routers have a route to a network, and whether a return route exists. */
 import type { TransitRoute } from "#core/topology/model";
 import type { AttachedPort, TopologyIndex } from "./topology-index.ts";
 
-/** How one port that could lead to the network fares. */
+/** The reachability of the network from one port. */
 export interface PeerReachability {
   readonly attached: AttachedPort;
-  /** `unknown`: its zone's databases were not read. */
+  /** `unknown`: the zone's databases are unavailable. */
   readonly forwardRoute: "yes" | "no" | "unknown";
   /** Index into `Topology.ruleChains`. */
   readonly evaluationIndex: number | null;
-  /** Routes that the network's router has learned from the one behind this port; null: it can't be told. */
+  /** The number of routes that the network's routers learned from this port's router; null if unknown. */
   readonly returnRoutes: number | null;
 }
 
 export interface NetworkReachability {
-  /** The ports behind which the network is. */
+  /** The next hop ports of the network. */
   readonly sources: readonly AttachedPort[];
-  /** All others on the same transit switches. */
+  /** The other ports on the same transit switches. */
   readonly peers: readonly PeerReachability[];
 }
 
@@ -49,7 +49,10 @@ export function computeReachability(
   return { sources, peers };
 }
 
-/** How many routes of each other router some ports have learned; null if that was not read. */
+/**
+ * Counts the routes that the ports learned, by advertising router. Returns null if their zones are
+ * unavailable.
+ */
 function countLearnedRoutesByRouter(
   index: TopologyIndex,
   ports: readonly AttachedPort[],
@@ -65,8 +68,9 @@ function countLearnedRoutesByRouter(
 }
 
 /**
- * How packets fare between a router and a transit switch. `unbound`: the port is bound to no gateway; `reachable`,
- * `noRoute` and `unknown`: as far as one route is concerned; the last two: since an earlier look.
+ * The states of a link between a router and a transit switch. `unbound`: the port has no gateway.
+ * `reachable`, `noRoute` and `unknown` refer to one route. `added` and `removed` refer to an earlier
+ * snapshot.
  */
 export const LINK_STATES = [
   "default",
@@ -80,12 +84,12 @@ export const LINK_STATES = [
 
 export interface LinkStatus {
   readonly state: (typeof LINK_STATES)[number];
-  /** Ways on which there is a route. */
+  /** The directions in which a route exists. */
   readonly toRouter: boolean;
   readonly toTransit: boolean;
 }
 
-/** Packets go from the other routers to the sources, and answers the other way. */
+/** Creates a lookup of link states for traffic from the peers to the sources, and for the replies. */
 export function createLinkStatusLookup({
   sources,
   peers,
@@ -104,7 +108,7 @@ export function createLinkStatusLookup({
       };
     }
     const { forwardRoute, returnRoutes } = peer;
-    // A line that is no way there has no arrow for the way back, which the table has.
+    // Without a forward route, the return route is shown only in the table.
     if (forwardRoute !== "yes")
       return { state: forwardRoute === "no" ? "noRoute" : "unknown", toTransit: false, toRouter: false };
     return { state: "reachable", toTransit: true, toRouter: (returnRoutes ?? 0) > 0 };

@@ -1,4 +1,4 @@
-/** Finds what somebody types: names, addresses and prefixes. */
+/** Searches the topology by name, address or prefix. */
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatPrefix, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { ViewLocation } from "./location.ts";
@@ -8,13 +8,13 @@ import { getPortLocation, getTransitLocation } from "./topology-index.ts";
 export interface SearchResult {
   readonly kind: string;
   readonly name: string;
-  /** Where it is, or what it has to do with the question. */
+  /** The location of the result, or why it matches. */
   readonly detail: string;
   readonly target: ViewLocation;
 }
 
 interface SearchEntry extends SearchResult {
-  /** What is looked through, in small letters. */
+  /** The searchable text, in lower case. */
   readonly text: string;
 }
 
@@ -33,7 +33,7 @@ export class TopologySearch {
     this.#topologyIndex = index;
   }
 
-  /** Makes what is looked through, unless it is there: best while nobody waits for it. */
+  /** Builds the index if necessary. Call it early, so that the first query is fast. */
   ensureIndex(): SearchIndex {
     this.#index ??= {
       entries: [...generateEntries(this.#topologyIndex)],
@@ -42,7 +42,7 @@ export class TopologySearch {
     return this.#index;
   }
 
-  /** The best first; of an address, the longest prefix that covers it. */
+  /** Returns the best matches first. For an address, that is the longest matching prefix. */
   find(text: string): SearchResult[] {
     const query = text.trim().toLowerCase();
     if (query === "") return [];
@@ -64,13 +64,13 @@ export class TopologySearch {
       .slice(0, MAX_RESULTS / 2)
       .map((network, i) => {
         const prefix = formatPrefix(network);
-        const detail = i === 0 ? "the longest prefix that covers it" : "covers it, too";
+        const detail = i === 0 ? "longest prefix match" : "less specific match";
         return { kind: "route", name: prefix, detail, target: { view: "route", prefix } };
       });
   }
 }
 
-/** The whole name, its beginning, a part of it; null: none of it. */
+/** Returns 0 for an exact match, 1 for a prefix match, 2 for a substring match, or null. */
 function rankMatch({ text }: SearchEntry, query: string): number | null {
   const at = text.indexOf(query);
   if (at < 0) return null;
@@ -110,7 +110,7 @@ function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {
   }
 }
 
-/** Where a network is. */
+/** Lists the zones that originate a network. */
 function formatOriginZones(index: TopologyIndex, network: string): string {
   return [...new Set(index.getRoutesToNetwork(network).map(({ zone }) => zone))].join(", ");
 }
@@ -119,7 +119,7 @@ function createEntry(hit: SearchResult): SearchEntry {
   return { ...hit, text: hit.name.toLowerCase() };
 }
 
-/** A port is found by its addresses, too. */
+/** Makes a port searchable by its addresses. */
 function buildPortSearchText(name: string, addresses: readonly string[]): Pick<SearchEntry, "text"> {
   return { text: [name, ...addresses].join(" ").toLowerCase() };
 }

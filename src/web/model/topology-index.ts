@@ -1,4 +1,4 @@
-/** A topology, found by what the views ask for. */
+/** Indexes a topology for the views. */
 
 import { clearHostBits, formatPrefix, parsePrefix } from "#core/net/prefix";
 import type {
@@ -13,7 +13,7 @@ import type {
 } from "#core/topology/model";
 import type { ViewLocation } from "./location.ts";
 
-/** A port, with what it is on. */
+/** A port with its transit switch or router. */
 export interface AttachedPort {
   readonly port: TopologyPort;
   readonly transit: TransitDatapath;
@@ -25,7 +25,7 @@ export interface ZoneRouter {
   readonly ports: readonly AttachedPort[];
 }
 
-/** A route as one router that could learn it sees it. */
+/** A route and its outcome at one receiving port. */
 export interface IncomingRoute {
   readonly route: TransitRoute;
   readonly outcome: TransitRoute["outcomes"][number];
@@ -53,7 +53,7 @@ export class TopologyIndex {
     this.#routesByPort = groupBy(routes, ({ port }) => port ?? "");
   }
 
-  /** Made when it is asked for: there may be many, and the first view needs none. */
+  /** Built lazily, because there can be many routes and the overview does not need them. */
   get #byNetwork(): ReadonlyMap<string, readonly TransitRoute[]> {
     this.#routesByNetwork ??= groupBy(this.topology.routes, ({ prefix }) => normalizePrefix(prefix));
     return this.#routesByNetwork;
@@ -72,7 +72,7 @@ export class TopologyIndex {
     return router === undefined ? all : all.filter(({ port }) => port.router === router);
   }
 
-  /** The ports of others on the same transits. */
+  /** Returns the other ports on the same transit switches and routers. */
   getPeerPorts(ports: readonly AttachedPort[]): AttachedPort[] {
     const own = new Set(ports.map(({ port }) => port));
     const transits = new Set(ports.map(({ transit }) => transit));
@@ -86,7 +86,7 @@ export class TopologyIndex {
     return [...routers].flatMap(([name, ports]) => (name === null ? [] : [{ zone, name, ports }]));
   }
 
-  /** Findings about some things, each once, the worst first. */
+  /** Returns the distinct findings for the resources, most severe first. */
   getFindings(...resources: readonly Pick<TopologyElement, "problems">[]): DoctorProblem[] {
     const indexes = new Set(resources.flatMap(({ problems }) => problems));
     return [...indexes]
@@ -94,12 +94,12 @@ export class TopologyIndex {
       .flatMap((problemIndex) => this.topology.problems[problemIndex] ?? []);
   }
 
-  /** The same without mere notes. */
+  /** Like `getFindings`, but omits notes. */
   getErrorsAndWarnings(...resources: readonly Pick<TopologyElement, "problems">[]): DoctorProblem[] {
     return this.getFindings(...resources).filter(({ severity }) => severity !== "info");
   }
 
-  /** What a port's router offers others there, kept back or not. */
+  /** Returns the routes that originate at a port, including filtered ones. */
   getRoutesFromPort(port: string): readonly TransitRoute[] {
     return this.#routesByPort.get(port) ?? [];
   }
@@ -112,7 +112,7 @@ export class TopologyIndex {
     return this.#byNetwork.get(network) ?? [];
   }
 
-  /** What others offer some ports. */
+  /** Returns the routes that other routers advertise to the ports. */
   getIncomingRoutes(ports: readonly AttachedPort[]): IncomingRoute[] {
     const names = new Set(ports.map(({ port }) => port.name));
     const switches = new Set(ports.map(({ transit }) => transit.name));
@@ -137,7 +137,7 @@ function groupBy<T, K>(all: Iterable<T>, keyOf: (one: T) => K): Map<K, T[]> {
   return groups;
 }
 
-/** What is gone since an earlier look is shown all the same. */
+/** Whether an element still exists. A comparison also shows removed elements. */
 export function isPresent({ change }: { readonly change?: TopologyChangeKind }): boolean {
   return change !== "removed";
 }
@@ -146,13 +146,13 @@ export function isAdvertised(route: TransitRoute): boolean {
   return route.state === "advertised" && isPresent(route);
 }
 
-/** What routes to one network have in common: zones write it with host bits, or without. */
+/** Clears the host bits, which zones may or may not store. */
 export function normalizePrefix(prefix: string): string {
   const parsed = parsePrefix(prefix);
   return parsed === null ? prefix : formatPrefix(clearHostBits(parsed));
 }
 
-/** Where more is told of what a port belongs to. */
+/** Returns the view of the port's router, or of its transit datapath if it has no router. */
 export function getPortLocation({ port, transit }: AttachedPort): ViewLocation {
   const { zone, router } = port;
   return router === null ? getTransitLocation(transit) : { view: "router", zone, router };
@@ -162,7 +162,7 @@ export function getTransitLocation({ kind, name }: TransitDatapath): ViewLocatio
   return { view: kind === "switch" ? "switch" : "transit-router", name };
 }
 
-/** Of a zone that could not be read only the uuid of a router is known: its beginning tells enough. */
+/** Formats a router's name. In an unavailable zone only the UUID is known, which is abbreviated. */
 export function formatRouterName({ port: { router, routerPort, name } }: AttachedPort): string {
   if (router === null) return name;
   return routerPort === null && /^[0-9a-f]{8}-/.test(router) ? `router ${router.slice(0, 8)}` : router;

@@ -1,7 +1,7 @@
-/** Elements, made one by one: a text stays a text, whoever wrote it. */
+/** DOM builders. Strings are never parsed as HTML, so database contents cannot inject markup. */
 import { escapeControlChars, toPrintable } from "#core/util/printable";
 
-/** What an element contains; texts go through `toPrintable`, but for those that are nodes already. */
+/** A child of an element. Strings pass through `toPrintable`; use a `Text` node to bypass it. */
 export type Child = Node | string | number | null;
 
 type Attributes = Readonly<Record<string, string | number | boolean | null | undefined>>;
@@ -15,7 +15,7 @@ export function h<K extends keyof HTMLElementTagNameMap>(
   return populateElement(document.createElement(tag), attributes, children);
 }
 
-/** The same for pictures. */
+/** Like `h`, for SVG elements. */
 export function s<K extends keyof SVGElementTagNameMap>(
   tag: K,
   attributes: Attributes = {},
@@ -56,7 +56,7 @@ const ICONS = {
 
 export type IconName = keyof typeof ICONS;
 
-/** @param label what it says, where no text beside it does */
+/** @param label the accessible name, if no adjacent text provides it */
 export function icon(name: IconName, label?: string): SVGElement {
   const attributes = label === undefined ? { "aria-hidden": "true" } : { role: "img", "aria-label": label };
   const path = s("path", { d: ICONS[name] });

@@ -1,6 +1,6 @@
 import type { TopologyChangeKind } from "#core/topology/model";
 
-/** @param time ISO 8601 @returns `18 December 2026, 06:12 UTC`: whoever gets a link may be elsewhere. */
+/** Formats an ISO 8601 time as `18 December 2026, 06:12 UTC`. Pages are shared across time zones. */
 export function formatUtcDate(time: string): string {
   const date = new Date(time);
   if (Number.isNaN(date.getTime())) return time;
@@ -15,7 +15,7 @@ export function formatQuantity(number: number, singular: string, plural = `${sin
 
 /** Labels for elements that differ from the earlier snapshot. */
 export const CHANGE_LABELS: Readonly<Record<TopologyChangeKind, string>> = {
-  added: "new",
-  removed: "gone",
+  added: "added",
+  removed: "removed",
   changed: "changed",
 };

@@ -13,15 +13,15 @@ export function buildChangesView({ topology }: TopologyIndex): WebView {
   const { since = null, differences = [], unknown = [] } = topology.changes ?? {};
   const number = differences.reduce((sum, { resources }) => sum + resources.length, 0);
   return {
-    kind: "Compared with a snapshot",
-    title: number === 0 ? "Nothing has changed" : formatQuantity(number, "change"),
+    kind: "Snapshot comparison",
+    title: number === 0 ? "No changes" : formatQuantity(number, "change"),
     facts: since === null ? [] : [`since ${formatUtcDate(since)}`],
     diagram: null,
     sections: [
       ...differences.map(renderDifference),
       unknown.length === 0
         ? null
-        : h("p", { class: "note" }, `Nothing is said of ${unknown.join(", ")}: only one side has it.`),
+        : h("p", { class: "note" }, `Not compared (available on one side only): ${unknown.join(", ")}.`),
     ],
   };
 }
@@ -32,9 +32,9 @@ function renderDifference({ kind, zone, change, resources }: ResourceDiff): HTML
     title: "Before",
     cell: (resource) => resource.old ?? "",
   };
-  const now: HtmlTableColumn<ChangedResource> = { title: "Now", cell: (resource) => resource.new ?? "" };
+  const now: HtmlTableColumn<ChangedResource> = { title: "After", cell: (resource) => resource.new ?? "" };
   return renderHtmlTable(title, resources, [
-    { title: "What", cell: ({ name }) => [name, renderChangeBadge(change)] },
+    { title: "Name", cell: ({ name }) => [name, renderChangeBadge(change)] },
     ...(resources.some((resource) => resource.old !== undefined) ? [before] : []),
     ...(resources.some((resource) => resource.new !== undefined) ? [now] : []),
   ]);

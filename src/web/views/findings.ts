@@ -3,14 +3,14 @@ import type { TopologyIndex } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 
-/** @param code of one check; null: of all */
+/** @param code the check to show; null for all checks */
 export function buildFindingsView({ topology }: TopologyIndex, code: string | null): WebView {
   const all = topology.problems.filter((problem) => code === null || problem.code === code);
   return {
     kind: "Doctor",
-    title: all.length === 0 ? "Nothing found" : formatQuantity(all.length, "finding"),
+    title: all.length === 0 ? "No problems found" : formatQuantity(all.length, "finding"),
     facts: code === null ? [] : [code],
     diagram: null,
-    sections: [renderFindings(all, "By kind", code !== null)],
+    sections: [renderFindings(all, "By check", code !== null)],
   };
 }

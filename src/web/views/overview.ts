@@ -13,10 +13,10 @@ import { h } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 
-/** Findings that are told here; all others are a step away. */
+/** The overview links to the remaining findings. */
 const MAX_OVERVIEW_FINDINGS = 3;
 
-/** Up to there a table has room for what there is to say. */
+/** Larger topologies use the canvas matrix. */
 const TABLE_MATRIX_LIMITS = { zones: 8, ports: 150 };
 
 function createMatrixDiagram(index: TopologyIndex): Diagram {
@@ -43,28 +43,28 @@ export function buildOverview(index: TopologyIndex): WebView {
       ...(routers === 0 ? [] : [formatQuantity(routers, "transit router")]),
       formatQuantity(ports, "port"),
       formatQuantity(routes.filter(isAdvertised).length, "advertised route"),
-      ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "What has changed")]),
+      ...(changes === undefined ? [] : [renderLink({ view: "changes" }, "Changes")]),
     ],
     diagram,
     sections: [
       ...unavailable.flatMap(({ zone, reason }) =>
         zone === null
-          ? [h("p", { class: "none" }, `A database of all zones could not be read: ${reason}`)]
+          ? [h("p", { class: "none" }, `Cannot read an IC database: ${reason}`)]
           : [],
       ),
       transits.length === 0 && unavailable.every(({ zone }) => zone !== null)
         ? h(
             "p",
             {},
-            "There is no transit switch yet. The next command: ",
+            "No transit switches. To create one, run: ",
             h("code", {}, "ovn-ic-nbctl ts-add ts1"),
           )
         : null,
-      renderFindings(errorsAndWarnings.slice(0, MAX_OVERVIEW_FINDINGS), "What doctor has found"),
+      renderFindings(errorsAndWarnings.slice(0, MAX_OVERVIEW_FINDINGS), "Findings"),
       more > 0
         ? h("p", {}, renderLink({ view: "findings", code: null }, `All ${errorsAndWarnings.length} findings`))
         : null,
-      // The matrix of few zones is a table itself.
+      // The table matrix is already accessible and needs no extra tables.
       ...(diagram instanceof CanvasMatrix ? [renderZoneTable(index), renderTransitTable(index)] : []),
       unreadZones.length === 0 ? null : h("p", { class: "note" }, describeUnreadZones(unreadZones)),
     ],
@@ -73,5 +73,5 @@ export function buildOverview(index: TopologyIndex): WebView {
 
 function describeUnreadZones(zones: readonly string[]): string {
   const whose = zones.length === 1 ? zones[0] : formatQuantity(zones.length, "zone");
-  return `The databases of ${whose} were not read: what is learned there is not known.`;
+  return `Learned routes are unknown for ${whose}: databases unavailable.`;
 }

@@ -9,7 +9,7 @@ import { buildTransitView } from "./transit.ts";
 import type { WebView } from "./view.ts";
 import { buildZoneView } from "./zone.ts";
 
-/** What there is to see at a place. */
+/** Builds the view for a location. */
 export function buildView(index: TopologyIndex, target: ViewLocation): WebView {
   switch (target.view) {
     case "overview":

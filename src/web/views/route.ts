@@ -23,7 +23,7 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
     right: reachability.peers.map(({ attached }) => attached),
     getLinkStatus: createLinkStatusLookup(reachability),
   };
-  const label = `The way of packets to ${network}, and back`;
+  const label = `Forward and return paths to ${network}`;
   return {
     kind: "Route",
     title: network,
@@ -34,7 +34,7 @@ export function buildRouteView(index: TopologyIndex, prefix: string): WebView {
       h(
         "section",
         {},
-        h("h2", {}, "Rule by rule"),
+        h("h2", {}, "Rule evaluation"),
         ...routes.map((route) => renderRouteExplanation(index, route)),
       ),
     ],
@@ -48,39 +48,39 @@ function summarizeReachability({ sources, peers }: NetworkReachability): string[
   const has = (forwardRoute: PeerReachability["forwardRoute"]) =>
     peers.filter((peer) => peer.forwardRoute === forwardRoute).length;
   return [
-    `behind ${zones.slice(0, 3).join(", ") || "a router on no transit switch"}`,
-    `${formatQuantity(has("yes"), "other port")} can send there`,
-    ...(has("no") === 0 ? [] : [`${has("no")} can't`]),
-    ...(has("unknown") === 0 ? [] : [`of ${has("unknown")} it isn't known`]),
+    `via ${zones.slice(0, 3).join(", ") || "a router without a transit switch port"}`,
+    `reachable from ${formatQuantity(has("yes"), "port")}`,
+    ...(has("no") === 0 ? [] : [`${has("no")} without a route`]),
+    ...(has("unknown") === 0 ? [] : [`${has("unknown")} unknown`]),
   ];
 }
 
 const ROUTE_STATUS_CELLS = {
   yes: () => [icon("ok"), "has a route"],
   no: () => [icon("failed"), "no route"],
-  unknown: () => [icon("unknown"), "not read"],
+  unknown: () => [icon("unknown"), "unknown"],
 } as const;
 
 function renderReachabilityTable(network: string, peers: readonly PeerReachability[]): HTMLElement {
   const state = (name: string, parts: readonly (Node | string)[]) =>
     h("span", { class: `state ${name}` }, ...parts);
-  return renderHtmlTable(`From and to ${network}`, peers, [
+  return renderHtmlTable(`Reachability of ${network}`, peers, [
     {
       title: "Router",
       cell: ({ attached }) =>
         renderLink(getPortLocation(attached), `${attached.port.zone} / ${formatRouterName(attached)}`),
     },
     {
-      title: "Over",
+      title: "Transit switch",
       cell: ({ attached: { transit } }) => renderLink({ view: "switch", name: transit.name }, transit.name),
     },
     {
-      title: "There",
+      title: "Forward path",
       cell: ({ forwardRoute }) =>
         state(forwardRoute === "no" ? "filtered" : forwardRoute, ROUTE_STATUS_CELLS[forwardRoute]()),
     },
     {
-      title: "Back",
+      title: "Return path",
       cell: ({ returnRoutes }) =>
         returnRoutes === null
           ? state("unknown", ROUTE_STATUS_CELLS.unknown())
@@ -91,7 +91,7 @@ function renderReachabilityTable(network: string, peers: readonly PeerReachabili
   ]);
 }
 
-/** A route's way out of its zone, and into others: closed where all is well. */
+/** Renders the advertising and learning rules of a route. Only failed steps are expanded. */
 function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTMLElement {
   const { zone, router, transitSwitch, state, prefix, outcomes, change } = route;
   const step = (
@@ -117,13 +117,13 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
       "h3",
       {},
       h("span", { class: "prefix" }, prefix),
-      ` of ${zone}${router === null ? "" : ` / ${router}`} on ${transitSwitch}`,
+      ` from ${zone}${router === null ? "" : ` / ${router}`} on ${transitSwitch}`,
       renderChangeBadge(change),
     ),
-    step("Out", route.ruleChain, state !== "advertised", renderRouteState(index, state, route.ruleChain)),
+    step("Advertising", route.ruleChain, state !== "advertised", renderRouteState(index, state, route.ruleChain)),
     ...outcomes.map((outcome) => {
       const more = outcome.ports.length - 3;
-      const title = `Into ${formatRouters(outcome.ports).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+      const title = `Learning at ${formatRouters(outcome.ports).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
       return step(
         title,
         outcome.ruleChain,

@@ -14,7 +14,7 @@ export function buildTransitView(index: TopologyIndex, kind: TransitDatapath["ki
   if (transit === undefined) return buildNotFoundView(`transit ${kind} ${name}`);
   const { key, change } = transit;
   const ports = transit.ports.map((port) => ({ port, transit }));
-  // Zones at both sides: half as high, and the lines are shorter.
+  // Split the ports between both sides, which halves the height and shortens the edges.
   const half = Math.ceil(ports.length / 2);
   const sides = { left: ports.slice(0, half), right: ports.slice(half) };
   const zones = new Set(transit.ports.map(({ zone }) => zone)).size;
@@ -24,13 +24,13 @@ export function buildTransitView(index: TopologyIndex, kind: TransitDatapath["ki
     facts: [
       formatQuantity(zones, "zone"),
       formatQuantity(ports.length, "port"),
-      key === null ? "no key yet" : `key ${key}`,
+      key === null ? "no tunnel key" : `key ${key}`,
       ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
     ],
     diagram:
       ports.length === 0
         ? null
-        : new GraphDiagram(index, sides, `Transit ${kind} ${name}, and the routers on it`),
+        : new GraphDiagram(index, sides, `Transit ${kind} ${name} and its attached routers`),
     sections: [
       renderFindings(index.getFindings(transit, ...transit.ports), "Findings"),
       ports.length === 0 ? null : renderPortTable(index, "Ports", ports, "transit"),

@@ -1,20 +1,20 @@
-/** What a place in the page shows. */
+/** The content of one view. */
 
 import type { Diagram } from "../draw/diagram.ts";
 import { h } from "../util/dom.ts";
 
 export interface WebView {
-  /** What kind of thing it is about. */
+  /** The type of resource, shown in the breadcrumbs. */
   readonly kind: string;
   readonly title: string;
-  /** Facts under the title. */
+  /** Summary items under the title. */
   readonly facts: readonly (Node | string)[];
   readonly diagram: Diagram | null;
   readonly sections: readonly (Node | null)[];
 }
 
-/** Of something that isn't there: an old link, or one from elsewhere. */
+/** Builds the view for a stale link, or a link from another topology. */
 export function buildNotFoundView(what: string): WebView {
-  const text = `There is no ${what} in what was read. It may have been there when the link was made.`;
-  return { kind: "Nothing here", title: what, facts: [], diagram: null, sections: [h("p", {}, text)] };
+  const text = `This topology has no ${what}. It may have been removed after the link was created.`;
+  return { kind: "Not found", title: what, facts: [], diagram: null, sections: [h("p", {}, text)] };
 }

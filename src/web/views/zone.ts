@@ -11,7 +11,7 @@ import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 
-/** With more ports of others, a picture of one zone would be one of all. */
+/** With more peer ports, the diagram of one zone would show most of the topology. */
 const MAX_PEER_PORTS = 60;
 
 export function buildZoneView(index: TopologyIndex, name: string): WebView {
@@ -25,7 +25,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
     facts: [
       formatQuantity(gateways.length, "gateway"),
       formatQuantity(ports.length, "port"),
-      ...(zone.loaded ? [] : ["its own databases were not read"]),
+      ...(zone.loaded ? [] : ["databases unavailable"]),
       ...(change === undefined ? [] : [renderChangeBadge(change) ?? ""]),
     ],
     diagram: createPortDiagram(index, ports, name),
@@ -53,7 +53,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
   };
 }
 
-/** Some ports, and who is at the other end, if these are few enough to be told from each other. */
+/** Creates a diagram of the ports, with their peers if there are at most `MAX_PEER_PORTS`. */
 export function createPortDiagram(
   index: TopologyIndex,
   ports: readonly AttachedPort[],
@@ -65,6 +65,6 @@ export function createPortDiagram(
   return new GraphDiagram(
     index,
     { left: ports, right },
-    `${name}, the transit switches that it is on, and who else is there`,
+    `${name}, its transit switches and its peers`,
   );
 }

@@ -1,6 +1,6 @@
 /**
- * What a file says of a zone, as an edit of its northbound database: options, and the places of its routers
- * on transit switches. What was made from a file carries a mark, and only that is ever removed.
+ * Plans the NB edits for a zone of a manifest: options, HA chassis groups and router attachments. Rows
+ * created from a manifest carry `MANAGED_MARKER`, and only those are pruned.
  */
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas } from "#core/model/index";
@@ -13,7 +13,7 @@ import { isManaged, MANAGED_MARKER } from "./manifest.ts";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 
-/** A router's port on a transit switch, as the file has it. */
+/** A router's attachment to a transit switch, as declared in the manifest. */
 export interface DesiredAttachment {
   readonly router: string;
   readonly transitSwitch: string;
@@ -28,7 +28,7 @@ export function listDesiredAttachments(manifest: ZoneManifest | null): DesiredAt
   );
 }
 
-/** @param transitSwitches those that there are, or will be */
+/** @param transitSwitches the transit switches that exist or are about to be created */
 export function planZoneApply(
   zone: string,
   manifest: ZoneManifest | null,
@@ -52,7 +52,7 @@ export function planZoneApply(
         const [router] = txn.find("Logical_Router", "name", name);
         if (router === undefined)
           throw new PreconditionError(
-            `zone ${zone} has no router ${name}: ovn-nbctl lr-add ${name} makes one`,
+            `router ${name} not found in zone ${zone}; create it with: ovn-nbctl lr-add ${name}`,
           );
         for (const [key, value] of Object.entries(declared?.options ?? {}))
           txn.setKey("Logical_Router", router._uuid, "options", key, value);
@@ -65,10 +65,10 @@ export function planZoneApply(
 }
 
 /**
- * Removes the groups of gateways that were made from a file, and that nobody uses any more: in a transaction
- * of its own, since a server keeps a row as long as a port refers to it that goes in the same one.
+ * Deletes unused managed HA chassis groups. This needs a separate transaction, because the server refuses to
+ * delete a group in the transaction that removes the last port that refers to it.
  *
- * @param before what the file says of the zone
+ * @param before the result of `planZoneApply`
  */
 export function planChassisGroupPrune(
   before: DatabaseEdit<"nb">,
@@ -98,7 +98,7 @@ function applyAttachment(
   );
   if (other !== undefined && !ports.some((port) => port.router.name === name))
     throw new PreconditionError(
-      `${router}'s port on ${transitSwitch} is called ${other.router.name}, and not ${name}: ovn-ic detach removes it`,
+      `the port of ${router} on ${transitSwitch} is named ${other.router.name}, not ${name}; remove it with ovn-icctl detach`,
     );
   const port = ensureAttachment(txn, {
     router,
@@ -120,11 +120,11 @@ function applyAttachment(
   if (group === undefined) return;
   const [known] = txn.find("HA_Chassis_Group", "name", group);
   if (known === undefined)
-    throw new PreconditionError(`there is no ha_chassis_group ${group}: neither in the file nor in the zone`);
+    throw new PreconditionError(`ha_chassis_group ${group} not found in the manifest or in the zone`);
   txn.update("Logical_Router_Port", port.routerPort, { ha_chassis_group: known._uuid });
 }
 
-/** Whether it is this port of a router that the file means: one without a name is any. */
+/** Whether a declared attachment refers to a router port. One without `router_port` matches any port. */
 function matchesAttachment(
   one: DesiredAttachment,
   router: string,
@@ -140,10 +140,7 @@ function pruneAttachments(txn: NbTransaction, kept: readonly DesiredAttachment[]
     if (!isKept) removeAttachment(txn, router, transitSwitch, port);
 }
 
-/**
- * A router that still has a port on a transit switch once a file is pruned: somebody has made it by hand, or
- * the file has it. null: none.
- */
+/** Finds a router that is still attached to a transit switch after pruning, or returns null. */
 export function findRemainingRouter(
   txn: NbTransaction,
   manifest: ZoneManifest | null,
@@ -157,13 +154,12 @@ export function findRemainingRouter(
 interface ExistingAttachment {
   readonly router: string;
   readonly transitSwitch: string;
-  /** The router port. */
+  /** The name of the router port. */
   readonly port: string;
-  /** Whether the file has it, or no file has made it. */
+  /** Whether the attachment is in the manifest or is unmanaged. */
   readonly isKept: boolean;
 }
 
-/** What routers have on transit switches. */
 function* listExistingAttachments(
   txn: NbTransaction,
   desired: readonly DesiredAttachment[],
@@ -209,7 +205,7 @@ function applyChassisGroup(
 }
 
 function pruneChassisGroups(txn: NbTransaction, kept: NonNullable<ZoneManifest["ha_chassis_groups"]>): void {
-  // Ports that no router has any more are there until the server takes them away.
+  // Start from the routers, because detached ports remain until the server garbage-collects them.
   const ports = [...txn.rows("Logical_Router")].flatMap((router) => router.ports);
   const used = new Set(ports.map((uuid) => txn.get("Logical_Router_Port", uuid)?.ha_chassis_group));
   for (const { _uuid, name, external_ids } of [...txn.rows("HA_Chassis_Group")]) {

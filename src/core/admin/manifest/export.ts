@@ -1,4 +1,3 @@
-/** What there is, as a file from which `apply` makes the same. */
 
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { FleetState, ZoneState } from "#core/state/fleet-state";
@@ -6,7 +5,7 @@ import { UNNAMED_ZONE } from "#core/state/fleet-state";
 import type { AttachmentManifest, Manifest, ZoneManifest } from "./manifest.ts";
 import { MANAGED_MARKER } from "./manifest.ts";
 
-/** Of zones that have no name, or whose databases could not be read, nothing is said. */
+/** Exports the current configuration as a manifest. Omits unnamed and unavailable zones. */
 export function exportManifest({ ic, zones }: FleetState): Manifest {
   const { Transit_Switch, Transit_Switch_Port, Transit_Router, Transit_Router_Port, IC_NB_Global } = ic.icNb;
   const switches = [...Transit_Switch].map((row) => {
@@ -45,7 +44,6 @@ function exportTransit<T>(
   return omitEmpty({ ...maps, ports: toSortedRecord(ports) });
 }
 
-/** Options that are about interconnection. */
 const IC_OPTION_PATTERN = /^ic-/;
 
 function exportZone({ view }: ZoneState): ZoneManifest {
@@ -95,7 +93,7 @@ function exportPriorities(
   return toSortedRecord(gateways.map(({ chassis_name, priority }) => [chassis_name, priority] as const));
 }
 
-/** Without the mark of what was made from a file: that isn't part of what is wanted. */
+/** Exports the entries that match `keys`, except for `MANAGED_MARKER`. */
 function exportMap(map: ReadonlyMap<string, string>, keys = /^/): Record<string, string> {
   return toSortedRecord([...map].filter(([key]) => keys.test(key) && key !== MANAGED_MARKER[0]));
 }
@@ -104,7 +102,7 @@ function toSortedRecord<T>(entries: readonly (readonly [string, T])[]): Record<s
   return Object.fromEntries([...entries].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Without what says nothing. */
+/** Omits undefined values and empty strings, arrays and objects. */
 function omitEmpty<T extends object>(columns: T): Partial<T> {
   const isNonEmpty = (value: unknown) =>
     value !== "" &&

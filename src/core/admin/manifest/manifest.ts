@@ -43,7 +43,7 @@ export interface AttachmentManifest {
   readonly networks?: readonly string[];
   readonly mac?: string;
   readonly gateway_chassis?: ChassisPriorities;
-  /** A name of `ha_chassis_groups`. */
+  /** The name of an HA chassis group. */
   readonly ha_chassis_group?: string;
   readonly options?: StringMap;
 }
@@ -53,7 +53,7 @@ export interface ZoneManifest {
   readonly ha_chassis_groups?: Named<ChassisPriorities>;
   readonly routers?: Named<{
     readonly options?: StringMap;
-    /** Several where a router has several ports on one switch. */
+    /** An array if the router has several ports on one transit switch. */
     readonly transit_switches?: Named<AttachmentManifest | readonly AttachmentManifest[]>;
   }>;
 }
